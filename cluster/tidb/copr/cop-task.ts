@@ -10,8 +10,8 @@ const RANGES_PER_TASK = 25_000;
 export interface CopTask {
   readonly region: CachedRegion;
   readonly ranges: readonly KeyRange[];
-  /** Where its answers go if those of all tasks are read in order. */
-  readonly channel: Channel<CopResponse> | undefined;
+  /** Where its answers go: its own channel if those of all tasks are read in order. */
+  readonly channel: Channel<CopResponse>;
   /** Rows of its next page; undefined: it is answered at once. */
   readonly pageSize: number | undefined;
 }

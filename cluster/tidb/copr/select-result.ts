@@ -1,13 +1,12 @@
 import { SqlError } from '../../shared/errors.ts';
 import { removeFrom } from '../../shared/remove-from.ts';
-import { Channel, Gate, type Wait } from '../../sim/index.ts';
+import { Channel, Gate, type Task, type Wait } from '../../sim/index.ts';
 import type { Chunk } from '../chunk.ts';
 import type { ReplicaRead, ScanCursor, ScanSpec } from '../transaction.ts';
 import type { TxnClient } from '../txn/client.ts';
 import { type CopResponse, CopScan, type DataResponse } from './cop-scan.ts';
 import { type CopTask, type LocatedRanges, locateRanges } from './cop-task.ts';
 import { CopWorker } from './cop-worker.ts';
-import { RateLimit } from './rate-limit.ts';
 
 /**
  * The rows of a scan, chunk by chunk. Holds one decoded answer at a time: the one it gave last is
@@ -61,11 +60,15 @@ class CopIterator {
   private tasks: readonly CopTask[] = [];
   /** The task that is read from, where order matters. */
   private current = 0;
-  private tokens: RateLimit | undefined = undefined;
+  /** A task may be sent for each; a destroyed one stays out for good. TiDB's `sendRate`. */
+  private tokens = 0;
+  private tokensOut = 0;
+  /** The sender, while it waits for a token. */
+  private sender: Task | undefined = undefined;
   private queue: Channel<CopTask> | undefined = undefined;
   private shared: Channel<CopResponse> | undefined = undefined;
   private launched = false;
-  private failure: { readonly error: unknown } | undefined = undefined;
+  private failure: SqlError | undefined = undefined;
   private readonly whenLaunched = new Gate();
   /** The answer given last is the last of all. */
   private last = false;
@@ -76,7 +79,7 @@ class CopIterator {
       scan.client.copWorkers--;
       if (error === undefined) return;
       if (!(error instanceof SqlError)) throw error;
-      this.failure = { error };
+      this.failure = error;
       this.isLaunched();
     });
   }
@@ -85,7 +88,7 @@ class CopIterator {
   *next(): Wait<DataResponse | undefined> {
     const { scan } = this;
     if (!this.launched) yield* this.whenLaunched.wait(scan.process);
-    if (this.failure !== undefined) throw this.failure.error;
+    if (this.failure !== undefined) throw this.failure;
     for (;;) {
       const channel = this.shared ?? this.tasks[this.current]?.channel;
       if (channel === undefined || this.knowsEnd(channel)) break;
@@ -99,10 +102,8 @@ class CopIterator {
       // Tasks that share a channel say when they are done; that of a single one is closed then.
       if (response === undefined && (this.shared !== undefined || scan.closed)) break;
       this.taskRead();
-      this.current++;
     }
-    const { tokens } = this;
-    scan.end(tokens === undefined || scan.closed ? 0 : tokens.capacity - tokens.free);
+    scan.end(scan.closed ? 0 : this.tokensOut);
     return undefined;
   }
 
@@ -115,7 +116,6 @@ class CopIterator {
     if (this.scan.reader?.interruption.error !== undefined) return false;
     this.last = false;
     this.taskRead();
-    this.current++;
     channel.abandon();
     return true;
   }
@@ -125,11 +125,11 @@ class CopIterator {
     const { bugs } = this.scan.client;
     if (bugs.has('mem.cancelNotPropagated')) return;
     this.scan.close();
-    this.tokens?.close();
+    this.sender?.resume(undefined);
     this.queue?.abandon();
     if (bugs.has('mem.goroutineStuckInSend')) return;
     this.shared?.abandon();
-    for (const { channel } of this.tasks) channel?.abandon();
+    for (const { channel } of this.tasks) channel.abandon();
   }
 
   /** Builds the tasks, starts the workers, and becomes the sender; or does the only task. */
@@ -140,13 +140,10 @@ class CopIterator {
     const concurrency = this.prepare(parts);
     this.isLaunched();
     const [only] = this.tasks;
-    if (only === undefined || this.tasks.length > 1) {
-      yield* this.sendTasks(this.startWorkers(concurrency));
-      return;
-    }
+    if (only === undefined || this.tasks.length > 1) return yield* this.sendTasks(concurrency);
     // One task needs neither a sender nor a channel of tasks; the difference cannot be observed.
-    this.tokens?.tryTake();
-    yield* new CopWorker(this.scan, this.shared, true).runTask(only);
+    this.tokensOut++;
+    yield* new CopWorker(this.scan, true).runTask(only);
     this.shared?.close();
   }
 
@@ -158,49 +155,49 @@ class CopIterator {
   /** Makes the state that sender and workers share; returns the number of workers. */
   private prepare(parts: readonly LocatedRanges[]): number {
     const { process, spec, settings, action, pages, reader } = this.scan;
-    const profile = reader === undefined ? undefined : reader.memory.profile.coprocessor;
+    const profile = reader?.memory.profile.coprocessor;
     const most = spec.serial === true ? 1 : settings.concurrency;
     let concurrency = Math.max(1, Math.min(most, parts.length));
     if (spec.keepOrder) {
       concurrency = Math.min(concurrency, profile?.orderedConcurrency ?? concurrency);
-      this.tokens = new RateLimit(process, 2 * concurrency);
     } else {
-      this.tokens = new RateLimit(process, concurrency);
       const room = settings.rateLimitAction ? 2 * concurrency : concurrency;
       this.shared = new Channel(process, profile?.handsOver === true ? 0 : room);
     }
-    action?.setTokens(this.tokens.capacity);
+    this.tokens = spec.keepOrder ? 2 * concurrency : concurrency;
+    action?.setTokens(this.tokens);
     const room = profile?.orderedRoom ?? 2;
     this.tasks = parts.map(({ region, ranges }) => ({
       region,
       ranges,
-      channel: spec.keepOrder ? new Channel(process, room) : undefined,
+      channel: this.shared ?? new Channel(process, room),
       pageSize: pages?.first,
     }));
     return concurrency;
   }
 
-  private startWorkers(concurrency: number): Channel<CopTask> {
+  /** Starts the workers, and gives out tasks in order, each for a token. */
+  private *sendTasks(concurrency: number): Wait<void> {
     const { scan } = this;
     const queue = new Channel<CopTask>(scan.process, 1);
     this.queue = queue;
     let running = concurrency;
     scan.client.copWorkers += concurrency;
     for (let i = concurrency; i > 0; i--) {
-      scan.process.spawn(new CopWorker(scan, this.shared, false).run(queue), (error) => {
+      scan.process.spawn(new CopWorker(scan, false).run(queue), (error) => {
         if (error !== undefined) throw error;
         scan.client.copWorkers--;
         if (--running === 0) this.shared?.close();
       });
     }
-    return queue;
-  }
-
-  /** Gives out tasks in order, each for a token. */
-  private *sendTasks(queue: Channel<CopTask>): Wait<void> {
-    const tokens = this.tokens as RateLimit;
     for (const task of this.tasks) {
-      if (!(yield* tokens.take())) break;
+      if (!scan.closed && this.tokensOut === this.tokens) {
+        this.sender = scan.process.world.currentTask();
+        yield;
+        this.sender = undefined;
+      }
+      if (scan.closed) break;
+      this.tokensOut++;
       if (!(yield* queue.send(task))) break;
     }
     queue.close();
@@ -209,9 +206,12 @@ class CopIterator {
   /** The sender may give out another task, unless the token is destroyed. */
   private taskRead(): void {
     const { closed, action, client } = this.scan;
+    this.current++;
     if (closed) return;
     const lost = client.bugs.has('mem.rateLimit.tokenNotReturned') && action?.hasActed === true;
-    if (action?.taskRead() !== false && !lost) this.tokens?.give();
+    if (action?.taskRead() === false || lost) return;
+    if (--this.tokensOut < 0) throw new Error('a token was given back that was not taken');
+    this.sender?.resume(undefined);
   }
 
   private *receive(channel: Channel<CopResponse>): Wait<CopResponse | undefined> {

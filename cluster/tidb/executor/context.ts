@@ -15,6 +15,7 @@ import type { Interruption, Transaction } from '../transaction.ts';
 import type { RuntimeStats } from './explain/runtime-stats.ts';
 import type { Naps } from './expression/functions/sleep.ts';
 import type { Value } from './expression/value.ts';
+import { TABLE_BYTES, type TableBytes } from './go-map-bytes.ts';
 import type { LinkedRow } from './write/write-row.ts';
 
 /** The session as the functions of SQL see it. */
@@ -171,6 +172,20 @@ export class StatementContext {
   get shared(): Map<object, unknown> {
     this.parts ??= new Map();
     return this.parts;
+  }
+
+  /** The simulation's clock, µs. */
+  get clockUs(): number {
+    return this.memory.process.world.nowUs;
+  }
+
+  get tableBytes(): TableBytes {
+    return TABLE_BYTES[this.memory.profile.name];
+  }
+
+  /** A system variable that is a number or a switch. */
+  variable(name: string): number {
+    return Number(this.session.systemVariable(name).value);
   }
 
   warn(code: number, message: string, level: Warning['level'] = 'Warning'): void {

@@ -44,10 +44,9 @@ class ContainerWorld {
     });
     this.session = this.newSession(1);
     const { statement } = this.session;
-    this.container = new RowContainer([BIGINT], statement);
-    this.container.tracker.attachTo(statement.newExecutorTracker(1));
-    this.container.diskTracker.attachTo(statement.newDiskTracker(1));
-    statement.addAction(this.container.action(), 'hard');
+    const [held, disk] = [statement.newExecutorTracker(1), statement.newDiskTracker(1)];
+    this.container = new RowContainer([BIGINT], statement, held, disk);
+    this.container.mayBeSpilled();
   }
 
   /** A session that runs a statement. */
@@ -93,16 +92,16 @@ function* values(container: RowContainer): Wait<number[]> {
 test('rows spill as a whole, later ones go to disk at once, and all are read back', () => {
   const at = new ContainerWorld(3 * CHUNK);
   const { container, session } = at;
-  for (let i = 0; i < 2; i++) at.start(container.add(chunk(i * 1024), 1024));
+  for (let i = 0; i < 2; i++) at.start(container.add(chunk(i * 1024)));
   expect([container.spilled, session.consumed]).toEqual([false, 2 * CHUNK]);
-  at.start(container.add(chunk(2048), 1024));
+  at.start(container.add(chunk(2048)));
   at.pass(3 * ON_DISK + 10);
   expect([container.spilled, session.consumed, session.diskConsumed]).toEqual([
     true,
     0,
     3 * ON_DISK,
   ]);
-  at.start(container.add(chunk(3072), 1024));
+  at.start(container.add(chunk(3072)));
   at.pass(ON_DISK + 10);
   expect([session.consumed, session.diskConsumed]).toEqual([0, 4 * ON_DISK]);
   const read = at.start(values(container));
@@ -115,8 +114,8 @@ test('rows spill as a whole, later ones go to disk at once, and all are read bac
 
 test('a task that exceeds the quota while rows are written waits until they are', () => {
   const at = new ContainerWorld(2 * CHUNK);
-  at.start(at.container.add(chunk(0), 1024));
-  at.start(at.container.add(chunk(1024), 1024));
+  at.start(at.container.add(chunk(0)));
+  at.start(at.container.add(chunk(1024)));
   at.pass(1);
   const tracker = at.session.statement.newExecutorTracker(2);
   const other = at.start(tracker.consume(100));
@@ -130,12 +129,15 @@ test('a task that exceeds the quota while rows are written waits until they are'
 
 test('a task that adds rows while others are written waits, and its rows follow theirs', () => {
   const at = new ContainerWorld(2 * CHUNK);
-  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024), 1024));
+  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
   at.pass(1);
-  const late = at.start(at.container.add(chunk(2048), 1024));
+  const late = at.start(at.container.add(chunk(2048)));
   expect(late.ended).toBe(false);
   at.pass(1_000_000);
-  expect([late.ended, at.container.numRows, at.session.consumed]).toEqual([true, 3072, 0]);
+  expect([late.ended, at.session.consumed]).toEqual([true, 0]);
+  const read = at.start(values(at.container));
+  at.pass(1_000_000);
+  expect(read.value).toEqual(Array.from({ length: 3072 }, (_, i) => i));
   at.end();
 });
 
@@ -143,7 +145,7 @@ test('a statement too large even with all rows on disk is ended, and once only',
   const at = new ContainerWorld(2 * CHUNK);
   const tracker = at.session.statement.newExecutorTracker(2);
   at.start(tracker.consume(CHUNK));
-  at.start(at.container.add(chunk(0), 1024));
+  at.start(at.container.add(chunk(0)));
   at.pass(1_000_000);
   expect(at.container.spilled).toBe(true);
   const first = at.start(tracker.consume(2 * CHUNK));
@@ -156,7 +158,7 @@ test('a statement too large even with all rows on disk is ended, and once only',
 
 test('closing while rows are written lets waiters go on and leaves nothing', () => {
   const at = new ContainerWorld(2 * CHUNK);
-  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024), 1024));
+  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
   at.pass(1);
   const tracker = at.session.statement.newExecutorTracker(2);
   const waiting = at.start(tracker.consume(100));
@@ -170,7 +172,7 @@ test('closing while rows are written lets waiters go on and leaves nothing', () 
 
 test('a reader of the rows gets the error of a full temporary storage', () => {
   const at = new ContainerWorld(2 * CHUNK, 2 * ON_DISK);
-  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024), 1024));
+  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
   at.pass(1_000_000);
   expect(at.log).toEqual(['memory exceeds quota, spill to disk now.', 'spill to disk failed']);
   const read = at.start(at.container.getChunk(0));
@@ -182,7 +184,7 @@ test('a reader of the rows gets the error of a full temporary storage', () => {
 test('a file that another statement is writing is not counted as left by this one', () => {
   const left: number[] = [];
   const at = new ContainerWorld(2 * CHUNK, -1, ({ left: { files } }) => left.push(files));
-  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024), 1024));
+  for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
   // In the middle of the first chunk: the file holds bytes that are not charged yet.
   at.pass(ON_DISK / 2);
   expect(at.node.storage.files).toMatchObject([{ bytes: ON_DISK }]);
@@ -201,7 +203,7 @@ test('a file that is not removed is left by the statement that made it', () => {
   const left: number[] = [];
   const at = new ContainerWorld(2 * CHUNK, -1, ({ left: { files } }) => left.push(files));
   at.session.statement.storage.create('forgotten');
-  at.start(at.container.add(chunk(0), 1024));
+  at.start(at.container.add(chunk(0)));
   at.end();
   expect(left).toEqual([1]);
 });

@@ -34,8 +34,8 @@ export interface StatementMemory {
    * @param workers that charge it side by side; absent: one
    */
   newExecutorTracker(planId: number, workers?: number): Tracker;
-  /** The same for its bytes on disk. */
-  newDiskTracker(planId: number): Tracker;
+  /** The same for its bytes on disk; undefined without `tidb_enable_tmp_storage_on_oom`. */
+  newDiskTracker(planId: number): Tracker | undefined;
   /** Most that an operator has held so far; undefined if it has no tracker. */
   maxConsumed(planId: number): { readonly memory?: number; readonly disk?: number };
   /** Gives an action its place: at the statement or, from v6.4, at its session. */
@@ -44,8 +44,6 @@ export interface StatementMemory {
   readonly quota: number;
   /** MEMORY_QUOTA of a hint: bytes instead of the session's, told before anything is charged. */
   demandQuota(bytes: number): void;
-  /** `tidb_enable_tmp_storage_on_oom`: operators may register actions that spill. */
-  readonly spillAllowed: boolean;
   readonly storage: FileSource;
   /** Where spilling and workers run. */
   readonly process: Process;

@@ -5,6 +5,7 @@ import { existing } from '../ddl/table-context.ts';
 import { GroupTable } from '../executor/aggregate/group-table.ts';
 import { formatDatetime, VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { TableInfo } from '../schema/catalog.ts';
+import { TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import { type Listing, listing } from '../show/listing.ts';
 import type { AnalyzeTable } from '../sql/index.ts';
@@ -55,14 +56,14 @@ function* countRows(
     ranges: [{ space: records, start: records.prefix, end: prefixEnd(records.prefix) }],
     ...{ readTs, columns: [...position], keepOrder: false, descending: false, limit: undefined },
   });
-  const values = columns.map(() => new GroupTable(1));
+  // Values are counted as they are stored, whatever their collation.
+  const values = columns.map(() => new GroupTable([TEXT]));
   let rows = 0;
   for (let chunk = yield* scan.next(); chunk !== undefined; chunk = yield* scan.next()) {
     const { length } = chunk;
-    const [groups, fresh] = [new Int32Array(length), new Int32Array(length)];
     for (const [i, groupsOf] of values.entries()) {
       if (!counted.has(i)) continue;
-      groupsOf.assign([chunk.columns[i] as Column], length, groups, fresh);
+      groupsOf.assign([chunk.columns[i] as Column], length);
     }
     rows += length;
   }

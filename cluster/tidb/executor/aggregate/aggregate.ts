@@ -10,27 +10,18 @@ import type { Compiled } from '../context.ts';
 import type { TableBytes } from '../go-map-bytes.ts';
 
 export type BitsName = 'BIT_AND' | 'BIT_OR' | 'BIT_XOR';
+type PickingName = 'MIN' | 'MAX' | 'FIRST_ROW';
 
 /** The aggregates of how far values lie apart: of all values, or estimated from a sample. */
 export type SpreadName = 'VAR_POP' | 'VAR_SAMP' | 'STDDEV_POP' | 'STDDEV_SAMP';
 
-/** Whether an aggregate is one of them. */
 export function isSpread(name: string): name is SpreadName {
   return name.startsWith('VAR_') || name.startsWith('STDDEV_');
 }
 
 /** An aggregate function of a query, ready to run. */
 export interface Aggregate {
-  readonly name:
-    | 'COUNT'
-    | 'SUM'
-    | 'MIN'
-    | 'MAX'
-    | 'AVG'
-    | 'GROUP_CONCAT'
-    | 'FIRST_ROW'
-    | BitsName
-    | SpreadName;
+  readonly name: 'COUNT' | 'SUM' | 'AVG' | 'GROUP_CONCAT' | PickingName | BitsName | SpreadName;
   readonly distinct: boolean;
   /** COUNT(*) has none. An aggregate that merges partial results has their columns here. */
   readonly args: readonly Compiled[];
@@ -48,35 +39,20 @@ export function ownArguments({ args, order = [] }: Aggregate): readonly Compiled
 /** The type an aggregate gives. Source: MySQL, "Aggregate Function Descriptions". */
 export function aggregateType(name: Aggregate['name'], args: readonly Compiled[]): SqlType {
   const of = args[0]?.type ?? BIGINT;
-  switch (name) {
-    case 'COUNT':
-      return BIGINT;
-    case 'SUM':
-      if (of.kind === 'int') return decimalType(of.length + 22, 0);
-      return of.kind === 'decimal' ? decimalType(of.length + 22, of.scale) : realResult(of);
-    case 'AVG':
-      if (of.kind === 'int') return decimalType(of.length + 4, 4);
-      if (of.kind === 'decimal') return decimalType(of.length + 4, of.scale + 4);
-      return /date|time/.test(of.kind) ? { ...DOUBLE, scale: 4, fixed: true } : realResult(of);
-    case 'GROUP_CONCAT':
-      return TEXT;
-    case 'BIT_AND':
-    case 'BIT_OR':
-    case 'BIT_XOR':
-      return UNSIGNED_BIGINT;
-    case 'VAR_POP':
-    case 'VAR_SAMP':
-    case 'STDDEV_POP':
-    case 'STDDEV_SAMP':
-      return DOUBLE;
-    default:
-      return of.kind === 'real' && of.scale > 0 ? { ...of, fixed: true } : of;
+  if (name === 'COUNT') return BIGINT;
+  if (name === 'GROUP_CONCAT') return TEXT;
+  if (name.startsWith('BIT_')) return UNSIGNED_BIGINT;
+  if (isSpread(name)) return DOUBLE;
+  // A DOUBLE is shown with the digits that its operand was defined with.
+  const fixed = of.kind === 'real' && of.scale > 0;
+  if (name !== 'SUM' && name !== 'AVG') return fixed ? { ...of, fixed } : of;
+  if (of.kind === 'int' || of.kind === 'decimal') {
+    const scale = of.kind === 'int' ? 0 : of.scale;
+    if (name === 'SUM') return decimalType(of.length + 22, scale);
+    return decimalType(of.length + 4, scale + 4);
   }
-}
-
-/** A DOUBLE; shown with the digits that its operand was defined with. */
-function realResult({ kind, scale }: SqlType): SqlType {
-  return kind === 'real' && scale > 0 ? { ...DOUBLE, scale, fixed: true } : DOUBLE;
+  if (name === 'AVG' && /date|time/.test(of.kind)) return { ...DOUBLE, scale: 4, fixed: true };
+  return fixed ? { ...DOUBLE, scale: of.scale, fixed } : DOUBLE;
 }
 
 /**
@@ -131,27 +107,12 @@ export function stateBytes(aggregate: Aggregate, tables: TableBytes): number {
 }
 
 function plainBytes({ name, args, type }: Aggregate): number {
-  switch (name) {
-    case 'COUNT':
-    case 'BIT_AND':
-    case 'BIT_OR':
-    case 'BIT_XOR':
-      return COUNTER;
-    case 'SUM':
-    case 'AVG':
-      return type.kind === 'real' ? 8 + COUNTER : DECIMAL + COUNTER;
-    case 'GROUP_CONCAT':
-      return CONCAT + BUFFER;
-    case 'VAR_POP':
-    case 'VAR_SAMP':
-    case 'STDDEV_POP':
-    case 'STDDEV_SAMP':
-      return COUNTER + 16;
-    case 'FIRST_ROW':
-      return firstRowBytes(type);
-    default:
-      return valueBytes(args[0]?.type ?? type) + FLAG + POINTER;
-  }
+  if (name === 'COUNT' || name.startsWith('BIT_')) return COUNTER;
+  if (name === 'SUM' || name === 'AVG') return valueBytes(type) + COUNTER;
+  if (name === 'GROUP_CONCAT') return CONCAT + BUFFER;
+  if (isSpread(name)) return COUNTER + 16;
+  if (name === 'FIRST_ROW') return firstRowBytes(type);
+  return valueBytes(args[0]?.type ?? type) + FLAG + POINTER;
 }
 
 /** Bytes of the partial result of FIRST_ROW. Two flags stand before the value, aligned to it. */

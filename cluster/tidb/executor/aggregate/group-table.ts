@@ -1,5 +1,9 @@
 import type { Column } from '../../../shared/columns/column.ts';
-import { KeyWords, mixWord } from '../rows/keys.ts';
+import type { Chunk } from '../../chunk.ts';
+import type { SqlType } from '../../schema/catalog-type.ts';
+import { take } from '../rows/columns.ts';
+import { KeyWords, keyColumns, mixWord, NULL_WORD } from '../rows/keys.ts';
+import { withRoom } from '../with-room.ts';
 
 /** Places of a page of the array by code. */
 const PAGE = 4096;
@@ -15,64 +19,61 @@ export class GroupTable {
   /** Groups so far. */
   count = 0;
   private readonly words = new KeyWords();
-  private readonly keys: Float64Array[];
+  private keys: Float64Array[];
   private slots = new Int32Array(64).fill(-1);
   private hashes = new Int32Array(64);
   /** Each code's group + 1, by page; the code of NULL, -1, has the first place. */
   private readonly byCode: Int32Array[] = [];
   private dense: boolean;
+  /** Groups of the last chunk's rows, and the rows that opened one. */
+  groups = new Int32Array(0);
+  fresh = new Int32Array(0);
 
-  /** @param width number of key columns; none makes one group of everything */
-  constructor(width: number) {
-    this.keys = Array.from({ length: width }, () => new Float64Array(64));
-    this.dense = width === 1;
+  /** @param types of the key columns; none makes one group of everything */
+  constructor(private readonly types: readonly SqlType[]) {
+    this.keys = types.map(() => new Float64Array(64));
+    this.dense = types.length === 1;
   }
 
-  /**
-   * Writes the group of every row into `groups` and the rows that opened one into `fresh`; how many
-   * did.
-   */
-  assign(
-    columns: readonly Column[],
-    length: number,
-    groups: Int32Array,
-    fresh: Int32Array,
-  ): number {
-    const [first] = columns;
-    if (first === undefined) return this.assignAll(length, groups, fresh);
-    if (this.dense) {
-      if (first.kind === 'string' && this.words.isCoded(first)) {
-        return this.assignCodes(first.codes, length, groups, fresh);
-      }
-      this.leaveDense();
-    }
+  /** Finds or opens the group of every row; how many were opened. */
+  assign(keys: readonly Column[], length: number): number {
+    this.groups = withRoom(this.groups, length);
+    this.fresh = withRoom(this.fresh, length);
+    const { groups, fresh, count: before } = this;
+    const columns = keyColumns(keys, this.types);
+    const codes = this.denseCodes(columns);
+    if (codes !== undefined) return this.assignCodes(codes, length);
     const words = columns.map((column) => this.words.of(column, length));
-    let opened = 0;
-    for (let row = 0; row < length; row++) {
-      const before = this.count;
+    // Without keys all rows are in the group of the first, 0.
+    const looked = words.length === 0 ? Math.min(1, length) : length;
+    for (let row = 0; row < looked; row++) {
+      const next = this.count;
       groups[row] = this.lookup(words, row);
-      if (this.count > before) fresh[opened++] = row;
+      if (this.count > next) fresh[next - before] = row;
     }
-    return opened;
+    return this.count - before;
   }
 
-  /** Writes the group of every row into `groups`, -1 for those whose key is not there. */
-  find(columns: readonly Column[], length: number, groups: Int32Array): void {
-    const [first] = columns;
-    if (first === undefined) {
-      groups.fill(this.count - 1, 0, length);
-      return;
-    }
-    if (this.dense && first.kind === 'string' && this.words.isCoded(first)) {
-      for (let row = 0; row < length; row++)
-        groups[row] = this.groupOfCode(first.codes[row] as number);
-      return;
-    }
-    if (this.dense) this.leaveDense();
+  /** As `assign`, where whole rows are keys: those that were not there before. */
+  unseen(chunk: Chunk): Chunk {
+    const count = this.assign(chunk.columns, chunk.length);
+    return count === chunk.length ? chunk : take(chunk, this.fresh, 0, count);
+  }
+
+  /** Tells of each row whether its key has a group. */
+  knows(keys: readonly Column[], length: number): (row: number) => boolean {
+    const columns = keyColumns(keys, this.types);
+    const codes = this.denseCodes(columns);
+    if (codes !== undefined) return (row) => this.groupOfCode(codes[row] as number) >= 0;
     const words = columns.map((column) => this.words.of(column, length));
-    for (let row = 0; row < length; row++) {
-      groups[row] = this.slots[this.slotOf(words, row, hashOf(words, row))] as number;
-    }
+    return (row) => this.slots[this.slotOf(words, row, hashOf(words, row))] !== -1;
+  }
+
+  /** The codes by which groups are looked up, for as long as all keys have had such. */
+  private denseCodes([first]: readonly Column[]): Int32Array | undefined {
+    const codes = this.dense ? this.words.codesOf(first) : undefined;
+    if (this.dense && codes === undefined) this.leaveDense();
+    return codes;
   }
 
   /** All groups in order of their codes; undefined where keys have none. */
@@ -95,20 +96,8 @@ export class GroupTable {
     return (page[place % PAGE] ?? 0) - 1;
   }
 
-  private assignAll(length: number, groups: Int32Array, fresh: Int32Array): number {
-    groups.fill(0, 0, length);
-    if (this.count > 0 || length === 0) return 0;
-    this.count = 1;
-    fresh[0] = 0;
-    return 1;
-  }
-
-  private assignCodes(
-    codes: Int32Array,
-    length: number,
-    groups: Int32Array,
-    fresh: Int32Array,
-  ): number {
+  private assignCodes(codes: Int32Array, length: number): number {
+    const { groups, fresh } = this;
     let page: Int32Array = NO_PAGE;
     let begin = -PAGE;
     // No branch on what is read here: the processor then waits for many cache misses at once.
@@ -155,7 +144,7 @@ export class GroupTable {
       for (let at = 0; at < page.length; at++) {
         const group = (page[at] as number) - 1;
         const code = number * PAGE + at - 1;
-        if (group >= 0) codes[group] = code < 0 ? this.words.nullWord : code;
+        if (group >= 0) codes[group] = code < 0 ? NULL_WORD : code;
       }
     }
     this.count = 0;
@@ -199,14 +188,8 @@ export class GroupTable {
   }
 
   private growKeys(): void {
-    const hashes = new Int32Array(this.hashes.length * 2);
-    hashes.set(this.hashes);
-    this.hashes = hashes;
-    for (let i = 0; i < this.keys.length; i++) {
-      const grown = new Float64Array(hashes.length);
-      grown.set(this.keys[i] as Float64Array);
-      this.keys[i] = grown;
-    }
+    this.hashes = withRoom(this.hashes, this.count);
+    this.keys = this.keys.map((words) => withRoom(words, this.count));
   }
 
   private rehash(): void {

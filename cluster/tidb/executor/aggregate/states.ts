@@ -2,7 +2,13 @@ import { type Column, IntColumn, StringColumn } from '../../../shared/columns/co
 import { type Decimal, toInt } from '../../../shared/datum.ts';
 import type { Chunk } from '../../chunk.ts';
 import { dataBytes, utf8Bytes } from '../../memory/chunk-bytes.ts';
-import { DOUBLE, isWrapped, type SqlType, UNSIGNED_BIGINT } from '../../schema/catalog-type.ts';
+import {
+  BIGINT,
+  DOUBLE,
+  isWrapped,
+  type SqlType,
+  UNSIGNED_BIGINT,
+} from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import {
   complain,
@@ -12,17 +18,18 @@ import {
   toReal,
   toText,
 } from '../expression/coerce.ts';
-import { type Compare, orderOf, orderWithNull } from '../expression/compare.ts';
+import { type Compare, orderOf, tupleOrder } from '../expression/compare.ts';
 import { addDecimals, decimal, divideDecimals } from '../expression/decimal.ts';
 import { readValue, toStored, type Value } from '../expression/value.ts';
-import { LOAD_FACTOR, TABLE_BYTES } from '../go-map-bytes.ts';
+import { LOAD_FACTOR } from '../go-map-bytes.ts';
 import { append, columnFor, computeColumn, emptyLike, take } from '../rows/columns.ts';
-import { keyColumns } from '../rows/keys.ts';
+import { withRoom } from '../with-room.ts';
 import {
   type Aggregate,
   type BitsName,
   distinctBucket,
   isNumber,
+  isSpread,
   ownArguments,
   partialTypes,
 } from './aggregate.ts';
@@ -44,6 +51,7 @@ export interface GroupedRows {
 export class SortedRows implements GroupedRows {
   readonly sorted = true;
   readonly count: number;
+  readonly opened: number;
   private written: Int32Array | undefined = undefined;
 
   /**
@@ -53,26 +61,19 @@ export class SortedRows implements GroupedRows {
   constructor(
     private readonly length: number,
     readonly fresh: Int32Array,
-    readonly opened: number,
     before: number,
   ) {
-    this.count = before + opened;
+    this.opened = fresh.length;
+    this.count = before + fresh.length;
   }
 
   get groups(): Int32Array {
-    this.written ??= this.write();
-    return this.written;
-  }
-
-  private write(): Int32Array {
+    if (this.written !== undefined) return this.written;
     const { length, fresh, opened, count } = this;
-    const groups = new Int32Array(length);
     const before = count - opened;
-    for (let at = 0; at < opened; at++) {
-      groups.fill(before + at, fresh[at], at + 1 < opened ? fresh[at + 1] : length);
-    }
-    groups.fill(before - 1, 0, opened === 0 ? length : fresh[0]);
-    return groups;
+    this.written = new Int32Array(length).fill(before - 1, 0, fresh[0]);
+    for (let at = 0; at < opened; at++) this.written.fill(before + at, fresh[at], fresh[at + 1]);
+    return this.written;
   }
 }
 
@@ -122,19 +123,6 @@ function columnOfValues(
   return column;
 }
 
-/** Lengthens an array of doubles for `count` groups. */
-function grown(
-  array: Float64Array<ArrayBuffer>,
-  count: number,
-  fill: number,
-): Float64Array<ArrayBuffer> {
-  if (count <= array.length) return array;
-  const next = new Float64Array(Math.max(64, count, array.length * 2));
-  if (fill !== 0) next.fill(fill, array.length);
-  next.set(array);
-  return next;
-}
-
 /** Lengthens a state's column to `count` groups; new ones are NULL. */
 function lengthen(column: Column, count: number): void {
   if (column.length >= count) return;
@@ -149,13 +137,15 @@ function lengthen(column: Column, count: number): void {
 function countColumn(counts: Float64Array, count: number): IntColumn {
   const column = new IntColumn(0);
   column.vacant = false;
-  column.floats = counts.length >= count ? counts : grown(new Float64Array(counts), count, 0);
+  column.floats = withRoom(counts, count);
   column.length = count;
   return column;
 }
 
 export function newState(aggregate: Aggregate): AggregateState {
-  return new (aggregate.distinct ? DistinctState : STATES[aggregate.name])(aggregate);
+  const { name, distinct } = aggregate;
+  if (distinct) return new DistinctState(aggregate);
+  return isSpread(name) ? new VarianceState(aggregate) : new STATES[name](aggregate);
 }
 
 /** COUNT: of rows, or of those that are not NULL. */
@@ -163,7 +153,7 @@ class CountState extends AggregateState {
   private counts = new Float64Array(0);
 
   update(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
-    this.counts = grown(this.counts, count, 0);
+    this.counts = withRoom(this.counts, count);
     const { counts } = this;
     const [arg] = this.aggregate.args;
     const column = arg === undefined ? undefined : computeColumn(ctx, arg, chunk);
@@ -175,7 +165,7 @@ class CountState extends AggregateState {
   }
 
   override merge(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
-    this.counts = grown(this.counts, count, 0);
+    this.counts = withRoom(this.counts, count);
     const column = computeColumn(ctx, this.arg, chunk);
     for (let row = 0; row < chunk.length; row++) {
       const group = groups[row] as number;
@@ -214,35 +204,16 @@ class FirstRowState extends AggregateState {
 
 /** SUM and AVG: doubles while they are exact, decimals beside them otherwise. */
 class SumState extends AggregateState {
-  private readonly value: Compiled;
-  private readonly counted: Compiled | undefined;
-  private readonly type: SqlType;
-  private readonly average: boolean;
+  /** An AVG that merges partial results is given counts and sums. */
+  private readonly value = this.aggregate.args.at(-1) as Compiled;
+  private readonly counted = this.aggregate.args.at(-2);
+  private readonly type = this.aggregate.type;
+  private readonly average = this.aggregate.name === 'AVG';
   /** Type of the sum; for AVG, of the dividend. */
-  private readonly sumType: SqlType;
+  private readonly sumType = partialTypes(this.aggregate).at(-1) as SqlType;
   private sums = new Float64Array(0);
   private counts = new Float64Array(0);
   private readonly exact = new Map<number, Decimal>();
-
-  constructor(aggregate: Aggregate) {
-    super(aggregate);
-    const { name, args, type } = aggregate;
-    this.type = type;
-    this.average = name === 'AVG';
-    // An AVG that merges partial results is given counts and sums.
-    this.value = args.at(-1) as Compiled;
-    this.counted = args.length > 1 ? args[0] : undefined;
-    this.sumType = partialTypes(aggregate).at(-1) as SqlType;
-  }
-
-  update(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void {
-    this.addAll(ctx, chunk, rows, undefined);
-  }
-
-  override merge(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void {
-    const counts = this.counted === undefined ? undefined : computeColumn(ctx, this.counted, chunk);
-    this.addAll(ctx, chunk, rows, counts);
-  }
 
   override partials(ctx: StatementContext, count: number): Column[] {
     const sums = columnOfValues(ctx, this.sumType, count, (group) => this.sum(group));
@@ -253,15 +224,10 @@ class SumState extends AggregateState {
     return columnOfValues(ctx, this.type, count, (group) => this.result(group));
   }
 
-  /** @param counts how many rows went into each value; undefined is one into each */
-  private addAll(
-    ctx: StatementContext,
-    chunk: Chunk,
-    { groups, count }: GroupedRows,
-    counts: Column | undefined,
-  ): void {
-    this.sums = grown(this.sums, count, 0);
-    this.counts = grown(this.counts, count, 0);
+  update(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
+    const counts = this.counted && computeColumn(ctx, this.counted, chunk);
+    this.sums = withRoom(this.sums, count);
+    this.counts = withRoom(this.counts, count);
     const { type } = this.value;
     const column = computeColumn(ctx, this.value, chunk);
     const plain =
@@ -277,7 +243,7 @@ class SumState extends AggregateState {
     }
   }
 
-  private add(ctx: StatementContext, group: number, value: Exclude<Value, null>): void {
+  private add(ctx: StatementContext, group: number, value: NotNull): void {
     const sum = this.sums[group] as number;
     if (this.type.kind === 'real') {
       this.sums[group] = sum + toReal(value, this.value.type, ctx);
@@ -297,10 +263,8 @@ class SumState extends AggregateState {
     if ((this.counts[group] ?? 0) === 0) return null;
     const sum = this.sums[group] as number;
     if (this.type.kind === 'real') return sum;
-    return addDecimals(
-      this.exact.get(group) ?? decimal(0n, this.sumType.scale),
-      decimal(BigInt(sum), 0),
-    );
+    const exact = this.exact.get(group) ?? decimal(0n, this.sumType.scale);
+    return addDecimals(exact, decimal(BigInt(sum), 0));
   }
 
   private result(group: number): Value {
@@ -314,7 +278,7 @@ class SumState extends AggregateState {
 }
 
 /** The value as a double if it is an integer that one holds, else NaN. */
-function wholeNumber(value: Exclude<Value, null>, { kind }: SqlType): number {
+function wholeNumber(value: NotNull, { kind }: SqlType): number {
   if (typeof value === 'number') return kind === 'int' ? value : Number.NaN;
   if (typeof value !== 'object' || value.scale !== 0) return Number.NaN;
   const whole = Number(value.unscaled);
@@ -342,21 +306,17 @@ class VarianceState extends AggregateState {
 
   override merge(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
     this.reserve(count);
-    const [counts, sums, squares] = this.aggregate.args.map((arg) =>
-      computeColumn(ctx, arg, chunk),
-    );
+    const columns = this.aggregate.args.map((arg) => computeColumn(ctx, arg, chunk));
     for (let row = 0; row < chunk.length; row++) {
-      const values = [counts, sums, squares].map((column) => Number(column?.get(row)));
-      this.addPart(groups[row] as number, ...(values as [number, number, number]));
+      const [values = 0, sum = 0, squares = 0] = columns.map((column) => Number(column.get(row)));
+      this.addPart(groups[row] as number, values, sum, squares);
     }
   }
 
   override partials(ctx: StatementContext, count: number): Column[] {
     this.reserve(count);
-    const [sums, squares] = [this.sums, this.squares].map((values) =>
-      columnOfValues(ctx, DOUBLE, count, (group) => values[group] as number),
-    ) as [Column, Column];
-    return [countColumn(this.counts, count), sums, squares];
+    const reals = (of: Float64Array) => columnOfValues(ctx, DOUBLE, count, (at) => of[at] ?? 0);
+    return [countColumn(this.counts, count), reals(this.sums), reals(this.squares)];
   }
 
   results(ctx: StatementContext, count: number): Column {
@@ -394,9 +354,9 @@ class VarianceState extends AggregateState {
   }
 
   private reserve(count: number): void {
-    this.counts = grown(this.counts, count, 0);
-    this.sums = grown(this.sums, count, 0);
-    this.squares = grown(this.squares, count, 0);
+    this.counts = withRoom(this.counts, count);
+    this.sums = withRoom(this.sums, count);
+    this.squares = withRoom(this.squares, count);
   }
 }
 
@@ -407,47 +367,31 @@ export const NO_BITS: Readonly<Record<BitsName, bigint>> = {
   BIT_XOR: 0n,
 };
 
-/** Takes one more value in. */
-export function withBits(name: BitsName, bits: bigint, operand: bigint): bigint {
+/** Takes one more integer in, as 64 bits. */
+export function withBits(name: BitsName, bits: bigint, value: number | bigint): bigint {
+  const operand = BigInt.asUintN(64, BigInt(value));
   if (name === 'BIT_AND') return bits & operand;
   return name === 'BIT_OR' ? bits | operand : bits ^ operand;
 }
 
-/** The 64 bits of a value that is not NULL. */
-export function bitsOf(
-  value: Exclude<Value, null>,
-  { type }: Compiled,
-  ctx: StatementContext,
-): bigint {
-  return BigInt.asUintN(64, BigInt(toInteger(value, type, ctx)));
-}
-
-/** BIT_AND, BIT_OR and BIT_XOR of groups. */
 class BitsState extends AggregateState {
   private readonly name = this.aggregate.name as BitsName;
-  private readonly groups: bigint[] = [];
+  private readonly bits: bigint[] = [];
 
-  update(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
-    this.reserve(count);
-    const column = computeColumn(ctx, this.arg, chunk);
+  update(ctx: StatementContext, chunk: Chunk, { groups }: GroupedRows): void {
+    const { arg, name, bits } = this;
+    const column = computeColumn(ctx, arg, chunk);
     for (let row = 0; row < chunk.length; row++) {
-      const value = readValue(column, row, this.arg.type);
+      const value = readValue(column, row, arg.type);
       if (value === null) continue;
       const group = groups[row] as number;
-      const operand = bitsOf(value, this.arg, ctx);
-      this.groups[group] = withBits(this.name, this.groups[group] as bigint, operand);
+      bits[group] = withBits(name, bits[group] ?? NO_BITS[name], toInteger(value, arg.type, ctx));
     }
   }
 
   results(ctx: StatementContext, count: number): Column {
-    this.reserve(count);
-    return columnOfValues(ctx, UNSIGNED_BIGINT, count, (group) =>
-      toInt(this.groups[group] as bigint),
-    );
-  }
-
-  private reserve(count: number): void {
-    while (this.groups.length < count) this.groups.push(NO_BITS[this.name]);
+    const none = NO_BITS[this.name];
+    return columnOfValues(ctx, UNSIGNED_BIGINT, count, (group) => toInt(this.bits[group] ?? none));
   }
 }
 
@@ -459,7 +403,7 @@ class ExtremeState extends AggregateState {
 
   update(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void {
     const column = computeColumn(ctx, this.arg, chunk);
-    const best = this.bestOf(ctx, rows.count);
+    const best = this.results(ctx, rows.count);
     const from = this.plain(column);
     const to = this.plain(best);
     if (from === undefined || to === undefined) {
@@ -469,10 +413,6 @@ class ExtremeState extends AggregateState {
   }
 
   results(ctx: StatementContext, count: number): Column {
-    return this.bestOf(ctx, count);
-  }
-
-  private bestOf(ctx: StatementContext, count: number): Column {
     this.best ??= columnFor(this.arg.type, ctx, Math.max(1, count));
     lengthen(this.best, count);
     return this.best;
@@ -509,13 +449,19 @@ class ExtremeState extends AggregateState {
     { fresh, opened, count }: GroupedRows,
     to: Float64Array,
   ): void {
-    const extreme = this.sign > 0 ? greatest : least;
+    const { sign } = this;
     let row = 0;
     for (let at = 0; at <= opened; at++) {
       const end = at < opened ? (fresh[at] as number) : length;
       const group = count - opened - 1 + at;
-      if (end > row) to[group] = extreme(from, row, end, to[group] as number);
-      row = end;
+      if (end === row) continue;
+      let best = (to[group] as number) * sign;
+      while (row < end && Number.isNaN(best)) best = (from[row++] as number) * sign;
+      for (; row < end; row++) {
+        const value = (from[row] as number) * sign;
+        if (value > best) best = value;
+      }
+      to[group] = best * sign;
     }
   }
 
@@ -526,9 +472,7 @@ class ExtremeState extends AggregateState {
       if (value === null) continue;
       const group = groups[row] as number;
       const before = readValue(best, group, type);
-      if (before !== null && this.order(value as NotNull, before as NotNull) * this.sign <= 0) {
-        continue;
-      }
+      if (before !== null && this.order(value, before) * this.sign <= 0) continue;
       if (typeof value === 'string') {
         this.valueBytes += utf8Bytes(value) - (typeof before === 'string' ? utf8Bytes(before) : 0);
       }
@@ -537,42 +481,20 @@ class ExtremeState extends AggregateState {
   }
 }
 
-/** The greatest of some values and of `before`, the greatest so far; NaN is none. */
-function greatest(values: Float64Array, from: number, to: number, before: number): number {
-  let best = before;
-  let row = from;
-  while (row < to && Number.isNaN(best)) best = values[row++] as number;
-  for (; row < to; row++) {
-    const value = values[row] as number;
-    if (value > best) best = value;
-  }
-  return best;
-}
-
-/** As `greatest`. */
-function least(values: Float64Array, from: number, to: number, before: number): number {
-  let best = before;
-  let row = from;
-  while (row < to && Number.isNaN(best)) best = values[row++] as number;
-  for (; row < to; row++) {
-    const value = values[row] as number;
-    if (value < best) best = value;
-  }
-  return best;
-}
-
 /** `unsafe.Sizeof(bytes.Buffer{})`: made for the first value of a group. */
 const BUFFER_BYTES = 40;
 
 /** GROUP_CONCAT. */
 class ConcatState extends AggregateState {
+  private readonly args = ownArguments(this.aggregate);
+  private readonly by = this.aggregate.args.slice(this.args.length);
+  private readonly compare = tupleOrder(this.by, this.aggregate.order);
   private readonly texts: (string[] | undefined)[] = [];
   /** Sort keys of each text, in the order of `texts`. */
   private readonly keys: Value[][][] = [];
 
   update(ctx: StatementContext, chunk: Chunk, { groups }: GroupedRows): void {
-    const args = ownArguments(this.aggregate);
-    const by = this.aggregate.args.slice(args.length);
+    const { args, by } = this;
     for (let row = 0; row < chunk.length; row++) {
       const values = args.map((arg) => arg.evaluate(ctx, chunk, row));
       if (values.includes(null)) continue;
@@ -586,7 +508,7 @@ class ConcatState extends AggregateState {
   }
 
   override merge(ctx: StatementContext, chunk: Chunk, { groups }: GroupedRows): void {
-    const column = computeColumn(ctx, this.aggregate.args[0] as Compiled, chunk);
+    const column = computeColumn(ctx, this.arg, chunk);
     for (let row = 0; row < chunk.length; row++) {
       const text = column.get(row);
       if (text !== null) this.add(groups[row] as number, String(text));
@@ -595,7 +517,7 @@ class ConcatState extends AggregateState {
 
   results(ctx: StatementContext, count: number): Column {
     const column = new StringColumn(Math.max(1, count), ctx.scratch);
-    const limit = Number(ctx.session.systemVariable('group_concat_max_len').value);
+    const limit = ctx.variable('group_concat_max_len');
     for (let group = 0; group < count; group++) {
       const text = this.inOrder(group)?.join(this.aggregate.separator) ?? null;
       const whole = text === null || utf8Bytes(text) <= limit;
@@ -609,18 +531,8 @@ class ConcatState extends AggregateState {
     const texts = this.texts[group];
     const keys = this.keys[group];
     if (texts === undefined || keys === undefined) return texts;
-    const { args, order = [] } = this.aggregate;
-    const by = args.slice(args.length - order.length);
-    const orders = by.map(({ type }) => orderWithNull(type));
-    const compare = (a: readonly Value[], b: readonly Value[]): number => {
-      for (const [i, compareKey] of orders.entries()) {
-        const sign = compareKey(a[i] as Value, b[i] as Value);
-        if (sign !== 0) return order[i] ? -sign : sign;
-      }
-      return 0;
-    };
     const places = [...texts.keys()];
-    places.sort((a, b) => compare(keys[a] as Value[], keys[b] as Value[]));
+    places.sort((a, b) => this.compare(keys[a] as Value[], keys[b] as Value[]));
     return places.map((at) => texts[at] as string);
   }
 
@@ -657,51 +569,34 @@ const NUMBER_BYTES = 8;
  * groups in memory go on growing.
  */
 class DistinctState extends AggregateState {
+  private readonly args = ownArguments(this.aggregate);
   /** Each group with each combination of arguments that it has had. */
-  private readonly seen: GroupTable;
-  private readonly args: readonly Compiled[];
-  private readonly inner: AggregateState;
-  private combinations = new Int32Array(0);
-  private fresh = new Int32Array(0);
+  private readonly seen = new GroupTable([BIGINT, ...this.args.map(({ type }) => type)]);
+  private readonly inner = newState({ ...this.aggregate, distinct: false });
+  /** Of each group's set; 0 buckets stands for the first one. */
   private sizes = new Float64Array(0);
   private buckets = new Float64Array(0);
 
-  constructor(aggregate: Aggregate) {
-    super(aggregate);
-    this.args = ownArguments(aggregate);
-    this.inner = newState({ ...aggregate, distinct: false });
-    this.seen = new GroupTable(1 + this.args.length);
-  }
-
   update(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void {
     const { length } = chunk;
-    this.sizes = grown(this.sizes, rows.count, 0);
-    this.buckets = grown(this.buckets, rows.count, 1);
-    if (length > this.fresh.length) {
-      this.combinations = new Int32Array(length);
-      this.fresh = new Int32Array(length);
-    }
-    const { fresh } = this;
+    this.sizes = withRoom(this.sizes, rows.count);
+    this.buckets = withRoom(this.buckets, rows.count);
     const values = this.args.map((arg) => computeColumn(ctx, arg, chunk));
-    const types = this.args.map(({ type }) => type);
-    const keys = [groupColumn(rows.groups, length), ...keyColumns(values, types)];
-    const opened = this.seen.assign(keys, length, this.combinations, fresh);
+    const owners = countColumn(new Float64Array(rows.groups.subarray(0, length)), length);
+    const opened = this.seen.assign([owners, ...values], length);
+    const { fresh } = this.seen;
+    const groups = new Int32Array(opened);
     let count = 0;
     for (let i = 0; i < opened; i++) {
       const row = fresh[i] as number;
       if (values.some((column) => column.isNull(row))) continue;
-      this.charge(ctx, rows.groups[row] as number, values, row);
+      groups[count] = rows.groups[row] as number;
+      this.charge(ctx, groups[count] as number, values, row);
       fresh[count++] = row;
     }
     if (count === 0) return;
-    const groups = new Int32Array(count);
-    for (let i = 0; i < count; i++) groups[i] = rows.groups[fresh[i] as number] as number;
     const grouped = { groups, count: rows.count, fresh: groups, opened: 0, sorted: false };
     this.inner.update(ctx, count === length ? chunk : take(chunk, fresh, 0, count), grouped);
-  }
-
-  override merge(): void {
-    throw new Error('DISTINCT has no partial results');
   }
 
   override partials(): Column[] {
@@ -712,18 +607,12 @@ class DistinctState extends AggregateState {
     return this.inner.results(ctx, count);
   }
 
-  private charge(
-    ctx: StatementContext,
-    group: number,
-    values: readonly Column[],
-    row: number,
-  ): void {
-    const tables = TABLE_BYTES[ctx.memory.profile.name];
+  private charge(ctx: StatementContext, group: number, values: Column[], row: number): void {
     const size = (this.sizes[group] as number) + 1;
-    const buckets = this.buckets[group] as number;
+    const buckets = this.buckets[group] || 1;
     this.sizes[group] = size;
     if (size > LOAD_FACTOR * buckets) {
-      this.valueBytes += distinctBucket(this.args, tables) * buckets;
+      this.valueBytes += distinctBucket(this.args, ctx.tableBytes) * buckets;
       this.buckets[group] = buckets * 2;
     }
     if (isNumber(this.args)) this.valueBytes += NUMBER_BYTES;
@@ -731,16 +620,15 @@ class DistinctState extends AggregateState {
   }
 }
 
-function groupColumn(groups: Int32Array, length: number): Column {
-  const column = new IntColumn(length);
-  column.floats.set(groups.subarray(0, length));
-  column.length = length;
-  return column;
-}
-
-const STATES: Readonly<Record<Aggregate['name'], new (aggregate: Aggregate) => AggregateState>> = {
-  ...{ COUNT: CountState, SUM: SumState, AVG: SumState, MIN: ExtremeState, MAX: ExtremeState },
-  ...{ BIT_AND: BitsState, BIT_OR: BitsState, BIT_XOR: BitsState, FIRST_ROW: FirstRowState },
-  ...{ VAR_POP: VarianceState, VAR_SAMP: VarianceState, GROUP_CONCAT: ConcatState },
-  ...{ STDDEV_POP: VarianceState, STDDEV_SAMP: VarianceState },
+const STATES = {
+  COUNT: CountState,
+  SUM: SumState,
+  AVG: SumState,
+  MIN: ExtremeState,
+  MAX: ExtremeState,
+  BIT_AND: BitsState,
+  BIT_OR: BitsState,
+  BIT_XOR: BitsState,
+  FIRST_ROW: FirstRowState,
+  GROUP_CONCAT: ConcatState,
 };

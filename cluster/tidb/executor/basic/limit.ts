@@ -11,10 +11,7 @@ export interface RowWindow {
 }
 
 /** The numbers of a LIMIT. Throws 1210 for a value that is not a count. */
-export function windowOf(
-  ctx: StatementContext,
-  window: RowWindow,
-): { readonly offset: number; readonly count: number } {
+export function windowOf(ctx: StatementContext, window: RowWindow) {
   const offset = window.offset === undefined ? 0 : rowCount(ctx, window.offset);
   return { offset, count: rowCount(ctx, window.count) };
 }
@@ -51,9 +48,7 @@ export class Limit extends Plan {
   protected start(ctx: StatementContext): Executor {
     const { offset, count } = windowOf(ctx, this.window);
     if (count === 0) return ready();
-    const child = this.child.open(ctx);
-    const rows = this.given === undefined ? child : picked(child, this.given);
-    return limited(rows, offset, count);
+    return limited(picked(this.child.open(ctx), this.given), offset, count);
   }
 }
 

@@ -1,21 +1,11 @@
-import type { Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
 import { listBytes } from '../../memory/chunk-bytes.ts';
 import type { Tracker } from '../../memory/tracker.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { GroupTable } from '../aggregate/group-table.ts';
 import type { StatementContext } from '../context.ts';
-import {
-  type Executor,
-  type JoinRole,
-  Operator,
-  operator,
-  Plan,
-  type Rows,
-  rowsOf,
-} from '../plan.ts';
-import { take } from '../rows/columns.ts';
-import { keyColumns } from '../rows/keys.ts';
+import { type Executor, operator, Plan, type Rows, rowsOf } from '../plan.ts';
+import { takeWhere } from '../rows/columns.ts';
 
 /** One input after the other; all give the same types. */
 export class UnionAll extends Plan {
@@ -29,12 +19,10 @@ export class UnionAll extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const children = this.inputs.map((child) => child.open(ctx));
-    return operator(
-      function* () {
-        for (const child of children) yield* rowsOf(child);
-      },
-      ...children,
-    );
+    function* rows(): Rows {
+      for (const child of children) yield* rowsOf(child);
+    }
+    return operator(rows, ...children);
   }
 }
 
@@ -66,67 +54,35 @@ export class SetDifference extends Plan {
     this.types = options.left.types.slice(0, options.types.length);
   }
 
-  protected override roleOf(input: Plan): JoinRole {
-    return input === this.options.right ? 'Build' : 'Probe';
+  protected override get buildSide(): Plan {
+    return this.options.right;
   }
 
   protected start(ctx: StatementContext): Executor {
-    return new SetDifferenceExecutor(ctx, this.id, this.options);
-  }
-}
-
-class SetDifferenceExecutor extends Operator {
-  /** Rows of the right side have the first groups. */
-  private readonly table: GroupTable;
-  private readonly tracker: Tracker;
-  private readonly left: Executor;
-  private readonly right: Executor;
-
-  constructor(
-    ctx: StatementContext,
-    id: number,
-    private readonly options: SetDifferenceOptions,
-  ) {
-    super();
-    this.table = new GroupTable(options.types.length);
-    this.tracker = ctx.memory.newExecutorTracker(id);
-    this.left = this.hold(options.left.open(ctx));
-    this.right = this.hold(options.right.open(ctx));
-    this.hold(this.tracker);
+    const tracker = ctx.memory.newExecutorTracker(this.id);
+    const [left, right] = [this.options.left.open(ctx), this.options.right.open(ctx)];
+    return operator(() => this.rows(left, right, tracker), left, right, tracker);
   }
 
-  protected *rows(): Rows {
-    const { left, right, options, table } = this;
+  private *rows(left: Executor, right: Executor, tracker: Tracker): Rows {
+    const { types, operator } = this.options;
+    // Rows of the right side have the first groups.
+    const table = new GroupTable(types);
+    const assign = (chunk: Chunk) => tracker.consume(listBytes(table.unseen(chunk), types));
     for (let chunk = yield* right.next(); chunk !== undefined; chunk = yield* right.next()) {
-      yield* this.groupsOf(chunk);
+      yield* assign(chunk);
     }
     const rightGroups = table.count;
     const given = new Set<number>();
-    const width = options.types.length;
     for (let chunk = yield* left.next(); chunk !== undefined; chunk = yield* left.next()) {
       const { columns, length } = chunk;
-      const groups = yield* this.groupsOf({ columns: columns.slice(-width), length });
-      const rows = new Int32Array(length);
-      let count = 0;
-      for (let row = 0; row < length; row++) {
-        const group = groups[row] as number;
-        const wanted = group < rightGroups === (options.operator === 'INTERSECT');
-        if (!wanted || given.has(group)) continue;
-        given.add(group);
-        rows[count++] = row;
-      }
-      yield take({ columns: columns.slice(0, width), length }, rows, 0, count);
+      yield* assign({ columns: columns.slice(-types.length), length });
+      yield takeWhere({ columns: columns.slice(0, types.length), length }, (row) => {
+        const group = table.groups[row] as number;
+        const wanted = group < rightGroups === (operator === 'INTERSECT') && !given.has(group);
+        if (wanted) given.add(group);
+        return wanted;
+      });
     }
-  }
-
-  private *groupsOf(chunk: Chunk): Wait<Int32Array> {
-    const { length } = chunk;
-    const { types } = this.options;
-    const columns = keyColumns(chunk.columns, types);
-    const groups = new Int32Array(length);
-    const fresh = new Int32Array(length);
-    const opened = this.table.assign(columns, length, groups, fresh);
-    yield* this.tracker.consume(listBytes(take(chunk, fresh, 0, opened), types));
-    return groups;
   }
 }

@@ -1,12 +1,13 @@
 import { SqlError } from '../../../shared/errors.ts';
 import { Gate, type Wait } from '../../../sim/index.ts';
-import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
+import type { Chunk } from '../../chunk.ts';
 import { LABEL_CTE } from '../../memory/labels.ts';
 import { RowContainer } from '../../memory/row-container.ts';
 import type { Tracker } from '../../memory/tracker.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { GroupTable } from '../aggregate/group-table.ts';
 import { type RowWindow, windowOf } from '../basic/limit.ts';
+import { cached } from '../cached.ts';
 import { chargeWork, type StatementContext } from '../context.ts';
 import { measured } from '../explain/runtime-stats.ts';
 import {
@@ -17,9 +18,8 @@ import {
   Plan,
   type Rows,
 } from '../plan.ts';
-import { take, view } from '../rows/columns.ts';
-import { keyColumns } from '../rows/keys.ts';
-import { pagesOf } from '../rows/pages.ts';
+import { pagesOf, view } from '../rows/columns.ts';
+import { chunksOf } from '../rows/spillable-rows.ts';
 
 /** The recursive part of a common table expression. */
 interface Recursion {
@@ -36,7 +36,8 @@ interface Recursion {
 export class SharedCte {
   /** Labels its trackers. 0 until `assignIds` has run. */
   id = 0;
-  private recursion: Recursion | undefined = undefined;
+  recursive: Plan | undefined = undefined;
+  window: RowWindow | undefined = undefined;
 
   constructor(
     /** N of `CTE_N`. */
@@ -48,19 +49,12 @@ export class SharedCte {
 
   /** Makes it recursive: that part can be planned only when the seed's columns are known. */
   complete(recursion: Recursion): void {
-    this.recursion = recursion;
+    this.recursive = recursion.plan;
+    this.window = recursion.window;
   }
 
   get types(): readonly SqlType[] {
     return this.seed.types;
-  }
-
-  get recursive(): Plan | undefined {
-    return this.recursion?.plan;
-  }
-
-  get window(): RowWindow | undefined {
-    return this.recursion?.window;
   }
 
   /** Rows expected. */
@@ -95,9 +89,7 @@ export class CteFullScan extends Plan {
     private readonly cte: SharedCte,
     private readonly object: string,
   ) {
-    super([]);
-    this.types = cte.types;
-    this.estimate = cte.estimate;
+    super([], cte.types, cte.estimate);
     this.info = `data:CTE_${cte.index}`;
   }
 
@@ -120,9 +112,7 @@ export class CteTable extends Plan {
   override readonly info: string;
 
   constructor(private readonly cte: SharedCte) {
-    super([]);
-    this.types = cte.types;
-    this.estimate = cte.seed.estimate;
+    super([], cte.types, cte.seed.estimate);
     this.info = `Scan on CTE_${cte.index}`;
   }
 
@@ -159,25 +149,18 @@ class CteRun {
   ) {
     const { memory } = ctx;
     this.tracker = memory.newExecutorTracker(cte.id);
-    this.disk = memory.spillAllowed ? memory.newDiskTracker(cte.id) : undefined;
+    this.disk = memory.newDiskTracker(cte.id);
     this.result = this.container();
     this.input = this.container();
     this.output = this.container();
-    this.seen = cte.distinct ? new GroupTable(cte.types.length) : undefined;
-    const { offset, count } =
-      cte.window === undefined
-        ? { offset: 0, count: Number.MAX_SAFE_INTEGER }
-        : windowOf(ctx, cte.window);
+    this.seen = cte.distinct ? new GroupTable(cte.types) : undefined;
+    const { offset = 0, count = Infinity } = cte.window ? windowOf(ctx, cte.window) : {};
     this.wanted = { offset, end: offset + count };
   }
 
   /** The run of a statement's common table expression, begun when it is first asked for. */
   static of(ctx: StatementContext, cte: SharedCte): CteRun {
-    const known = ctx.shared.get(cte) as CteRun | undefined;
-    if (known !== undefined) return known;
-    const run = new CteRun(ctx, cte);
-    ctx.shared.set(cte, run);
-    return run;
+    return cached(ctx.shared, cte, () => new CteRun(ctx, cte)) as CteRun;
   }
 
   reader(): Executor {
@@ -192,11 +175,6 @@ class CteRun {
     return operator(() => chunksOf(this.input));
   }
 
-  private *all(): Rows {
-    yield* this.ready();
-    yield* chunksOf(this.result);
-  }
-
   /** One reader less. */
   private release(reader: Executor): void {
     if (!this.readers.delete(reader) || this.readers.size > 0) return;
@@ -205,20 +183,20 @@ class CteRun {
     this.tracker.close();
   }
 
-  private *ready(): Wait<void> {
+  private *all(): Rows {
     if (this.state === 'new') {
       this.state = 'computing';
       try {
         yield* this.compute();
       } catch (error) {
         this.failure = error;
-      } finally {
-        this.state = 'ready';
-        this.computed.open();
       }
+      this.state = 'ready';
+      this.computed.open();
     }
     while (this.state === 'computing') yield* this.computed.wait(this.ctx.memory.process);
     if (this.failure !== undefined) throw this.failure;
+    yield* chunksOf(this.result);
   }
 
   private *compute(): Wait<void> {
@@ -226,20 +204,14 @@ class CteRun {
     const { recursive } = this.cte;
     if (recursive === undefined) return;
     for (let step = 1; this.input.numChunks > 0 && this.rows < this.wanted.end; step++) {
-      this.checkDepth(step);
+      if (step > this.ctx.variable('cte_max_recursion_depth')) {
+        const advice = 'Try increasing @@cte_max_recursion_depth to a larger value';
+        throw new SqlError(3636, `Recursive query aborted after ${step} iterations. ${advice}`);
+      }
       yield* this.runInto(recursive.open(this.ctx), this.output);
       [this.input, this.output] = [this.output, this.input];
       yield* this.output.reset();
     }
-  }
-
-  private checkDepth(step: number): void {
-    const { value } = this.ctx.session.systemVariable('cte_max_recursion_depth');
-    if (step <= Number(value)) return;
-    throw new SqlError(
-      3636,
-      `Recursive query aborted after ${step} iterations. Try increasing @@cte_max_recursion_depth to a larger value`,
-    );
   }
 
   /** Adds the rows of a part to the next step's input and, within the LIMIT, to the result. */
@@ -249,7 +221,7 @@ class CteRun {
         const chunk = yield* executor.next();
         yield* chargeWork(this.ctx, 1 + (chunk?.length ?? 0));
         if (chunk === undefined) return;
-        yield* this.add(this.unseen(chunk), output);
+        yield* this.add(this.seen?.unseen(chunk) ?? chunk, output);
         if (this.rows >= this.wanted.end) return;
       }
     } finally {
@@ -259,38 +231,18 @@ class CteRun {
 
   private *add(chunk: Chunk, output: RowContainer): Wait<void> {
     for (const page of pagesOf(chunk)) {
-      yield* output.add(page, MAX_CHUNK_ROWS);
+      yield* output.add(page);
       const from = Math.min(page.length, Math.max(0, this.wanted.offset - this.rows));
       const to = Math.min(page.length, Math.max(0, this.wanted.end - this.rows));
       this.rows += page.length;
-      if (to > from) yield* this.result.add(view(page, from, to - from), MAX_CHUNK_ROWS);
+      if (to > from) yield* this.result.add(view(page, from, to - from));
     }
-  }
-
-  /** Under UNION, the rows that were not there before. */
-  private unseen(chunk: Chunk): Chunk {
-    const { seen } = this;
-    if (seen === undefined) return chunk;
-    const fresh = new Int32Array(chunk.length);
-    const groups = new Int32Array(chunk.length);
-    const keys = keyColumns(chunk.columns, this.cte.types);
-    const count = seen.assign(keys, chunk.length, groups, fresh);
-    return count === chunk.length ? chunk : take(chunk, fresh, 0, count);
   }
 
   private container(): RowContainer {
     const { memory } = this.ctx;
-    const rows = new RowContainer(this.cte.types, memory);
-    rows.tracker.label = LABEL_CTE;
-    rows.tracker.attachTo(this.tracker);
-    if (this.disk !== undefined) {
-      rows.diskTracker.attachTo(this.disk);
-      memory.addAction(rows.action(), 'hard');
-    }
+    const rows = new RowContainer(this.cte.types, memory, this.tracker, this.disk, LABEL_CTE);
+    rows.mayBeSpilled();
     return rows;
   }
-}
-
-function* chunksOf(rows: RowContainer): Rows {
-  for (let at = 0; at < rows.numChunks; at++) yield yield* rows.getChunk(at);
 }

@@ -1,7 +1,7 @@
 import { sortKey } from '../../../shared/collations/sort-key.ts';
 import type { Decimal } from '../../../shared/datum.ts';
 import type { SqlType, TypeKind } from '../../schema/catalog-type.ts';
-import type { StatementContext } from '../context.ts';
+import type { Compiled, StatementContext } from '../context.ts';
 import { type NotNull, toDatetime, toDecimal, toReal, toText, toTime } from './coerce.ts';
 import { DAY_US, daysOf, momentUs, ZERO_MOMENT } from './dates/temporal.ts';
 import { compareDecimals } from './decimal.ts';
@@ -34,6 +34,18 @@ export function orderWithNull(type: SqlType): (a: Value, b: Value) => number {
   return (a, b) => {
     if (a === null || b === null) return a === b ? 0 : a === null ? -1 : 1;
     return order(a, b);
+  };
+}
+
+/** The order of lists of values: by the first that differ. */
+export function tupleOrder(keys: readonly Compiled[], descending: readonly boolean[] = []) {
+  const orders = keys.map(({ type }) => orderWithNull(type));
+  return (a: readonly Value[], b: readonly Value[]): number => {
+    for (let i = 0; i < orders.length; i++) {
+      const sign = orders[i]?.(a[i] as Value, b[i] as Value) ?? 0;
+      if (sign !== 0) return descending[i] === true ? -sign : sign;
+    }
+    return 0;
   };
 }
 

@@ -8,11 +8,12 @@ import {
   StringColumn,
 } from '../../../shared/columns/column.ts';
 import { columnView } from '../../../shared/columns/column-view.ts';
-import type { Chunk } from '../../chunk.ts';
-
+import type { Stored } from '../../../shared/key.ts';
+import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
 import { type SqlType, storageKind } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { toStored } from '../expression/value.ts';
+import { type Executor, operator } from '../plan.ts';
 
 /** An empty column that rows of `column` can be appended to. */
 export function emptyLike(column: Column, capacity = 32): Column {
@@ -40,17 +41,10 @@ export function append(
   }
 }
 
-/** A column that is never read: `count` NULLs without an array. */
-function unread(column: Column, count: number): Column {
-  const blank = emptyLike(column, 0);
-  blank.length = count;
-  return blank;
-}
-
 /**
  * Rows of a chunk as a chunk of their own.
  *
- * @param wanted whether to copy each column; true where not given
+ * @param wanted whether to copy each column, true where not given; the others are vacant
  */
 export function take(
   chunk: Chunk,
@@ -60,12 +54,21 @@ export function take(
   wanted: readonly boolean[] = [],
 ): Chunk {
   const columns = chunk.columns.map((column, i) => {
-    if (wanted[i] === false) return unread(column, count);
-    const taken = emptyLike(column, Math.max(1, count));
-    appendRows(taken, column, rows, start, count);
+    const isRead = wanted[i] !== false;
+    const taken = emptyLike(column, isRead ? Math.max(1, count) : 0);
+    if (isRead) appendRows(taken, column, rows, start, count);
+    else taken.length = count;
     return taken;
   });
   return { columns, length: count };
+}
+
+/** The rows that are wanted; the chunk itself if all are. */
+export function takeWhere(chunk: Chunk, isWanted: (row: number) => boolean): Chunk {
+  const rows = new Int32Array(chunk.length);
+  let count = 0;
+  for (let row = 0; row < chunk.length; row++) if (isWanted(row)) rows[count++] = row;
+  return count === chunk.length ? chunk : take(chunk, rows, 0, count);
 }
 
 /**
@@ -74,6 +77,13 @@ export function take(
  */
 export function view({ columns }: Chunk, start: number, count: number): Chunk {
   return { columns: columns.map((column) => columnView(column, start, count)), length: count };
+}
+
+/** The rows of a chunk, each as the list of its stored values. */
+export function tuplesOf({ columns, length }: Chunk): Stored[][] {
+  const tuples: Stored[][] = [];
+  for (let row = 0; row < length; row++) tuples.push(columns.map((column) => column.get(row)));
+  return tuples;
 }
 
 /** The numbers of rows that stand side by side. `Int32Array.from` would take many times as long. */
@@ -132,4 +142,24 @@ export function computeColumn(ctx: StatementContext, compiled: Compiled, chunk: 
 
 export function columnFor(type: SqlType, ctx: StatementContext, capacity = 32): Column {
   return newColumn(storageKind(type), ctx.scratch, capacity);
+}
+
+/** Cuts rows into chunks of at most `rows` rows, which share their arrays. */
+export function* pagesOf(chunk: Chunk, rows = MAX_CHUNK_ROWS): Generator<Chunk, void, unknown> {
+  if (chunk.length <= rows) {
+    if (chunk.length > 0) yield chunk;
+    return;
+  }
+  for (let at = 0; at < chunk.length; at += rows) {
+    yield view(chunk, at, Math.min(rows, chunk.length - at));
+  }
+}
+
+/** Cuts the output of an operator in the same way. */
+export function paged(executor: Executor): Executor {
+  return operator(function* () {
+    for (let chunk = yield* executor.next(); chunk !== undefined; chunk = yield* executor.next()) {
+      yield* pagesOf(chunk);
+    }
+  }, executor);
 }

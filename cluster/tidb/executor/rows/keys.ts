@@ -7,43 +7,16 @@ import { type Column, type IntColumn, StringColumn } from '../../../shared/colum
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
+import { cached } from '../cached.ts';
 import type { Compiled, StatementContext } from '../context.ts';
+import { withRoom } from '../with-room.ts';
 import { computeColumn } from './columns.ts';
 
 /** The sort keys of a dictionary's texts in one collation; each is worked out once. */
-class SortKeys {
-  private readonly keys = new Dictionary();
+interface SortKeys {
+  readonly keys: Dictionary;
   /** Code of its sort key + 1, by a text's code. */
-  private known = new Int32Array(0);
-
-  constructor(
-    private readonly from: Dictionary,
-    private readonly collation: string | undefined,
-  ) {}
-
-  of({ codes, length }: StringColumn): StringColumn {
-    const column = new StringColumn(Math.max(1, length), this.keys);
-    for (let row = 0; row < length; row++) {
-      const code = codes[row] as number;
-      column.codes[row] = code < 0 ? code : this.keyOf(code);
-    }
-    column.length = length;
-    return column;
-  }
-
-  private keyOf(code: number): number {
-    const { strings } = this.from;
-    if (code >= this.known.length) {
-      const known = new Int32Array(Math.max(64, 2 * strings.length));
-      known.set(this.known);
-      this.known = known;
-    }
-    const known = this.known[code] as number;
-    if (known > 0) return known - 1;
-    const key = this.keys.code(sortKey(strings[code] as string, this.collation));
-    this.known[code] = key + 1;
-    return key;
-  }
+  known: Int32Array;
 }
 
 const SORT_KEYS = new WeakMap<Dictionary, Map<string | undefined, SortKeys>>();
@@ -51,12 +24,19 @@ const SORT_KEYS = new WeakMap<Dictionary, Map<string | undefined, SortKeys>>();
 /** A column as a key; itself, where texts compare by their characters. */
 export function keyColumn(column: Column, { collation }: SqlType): Column {
   if (column.kind !== 'string' || column.vacant || !folds(collation)) return column;
-  const { dictionary } = column;
-  const keys = SORT_KEYS.get(dictionary) ?? new Map<string | undefined, SortKeys>();
-  SORT_KEYS.set(dictionary, keys);
-  const known = keys.get(collation) ?? new SortKeys(dictionary, collation);
-  keys.set(collation, known);
-  return known.of(column);
+  const { dictionary, codes, length } = column;
+  const all = cached(SORT_KEYS, dictionary, () => new Map<string | undefined, SortKeys>());
+  const own = cached(all, collation, () => ({ keys: new Dictionary(), known: new Int32Array(0) }));
+  own.known = withRoom(own.known, dictionary.strings.length);
+  const { keys, known } = own;
+  const keyed = new StringColumn(Math.max(1, length), keys);
+  for (let row = 0; row < length; row++) {
+    const code = codes[row] as number;
+    if (code >= 0) known[code] ||= keys.code(sortKey(column.get(row) as string, collation)) + 1;
+    keyed.codes[row] = code < 0 ? code : (known[code] as number) - 1;
+  }
+  keyed.length = length;
+  return keyed;
 }
 
 export function keyColumns(columns: readonly Column[], types: readonly SqlType[]): Column[] {
@@ -67,24 +47,13 @@ export function computeKey(ctx: StatementContext, compiled: Compiled, chunk: Chu
   return keyColumn(computeColumn(ctx, compiled, chunk), compiled.type);
 }
 
-/** Keys of rows as doubles, so that grouping and joining compare nothing else. */
-
 const TWO_32 = 2 ** 32;
 
-interface PaddingCheck {
-  checked: number;
-  found: boolean;
-}
-
 /** Tells whether a dictionary holds a string that ends with a blank; grows with the dictionary. */
-const paddingChecks = new WeakMap<Dictionary, PaddingCheck>();
+const paddingChecks = new WeakMap<Dictionary, { checked: number; found: boolean }>();
 
 function hasPadding(dictionary: Dictionary): boolean {
-  let check = paddingChecks.get(dictionary);
-  if (check === undefined) {
-    check = { checked: 0, found: false };
-    paddingChecks.set(dictionary, check);
-  }
+  const check = cached(paddingChecks, dictionary, () => ({ checked: 0, found: false }));
   const { strings } = dictionary;
   for (; check.checked < strings.length && !check.found; check.checked++) {
     check.found = (strings[check.checked] as string).endsWith(' ');
@@ -93,7 +62,7 @@ function hasPadding(dictionary: Dictionary): boolean {
 }
 
 /** Word of NULL: no integer that a double holds exactly and no code. */
-const NULL_WORD = -(2 ** 60);
+export const NULL_WORD = -(2 ** 60);
 /** Words of strings that the first dictionary does not know. */
 const FOREIGN_BASE = 2 ** 33;
 /**
@@ -106,7 +75,6 @@ const WIDE_BASE = 2 ** 55;
  * so that grouping and joining compare doubles only. Strings equal under PAD SPACE share a word.
  */
 export class KeyWords {
-  readonly nullWord = NULL_WORD;
   private home: Dictionary | undefined = undefined;
   private readonly foreign = new Map<string, number>();
   private readonly wide = new WideNumbers();
@@ -130,11 +98,12 @@ export class KeyWords {
     return this.of(column, length);
   }
 
-  /** Whether words of this column are its dictionary codes as they are (NULL is -1). */
-  isCoded(column: Column): boolean {
-    if (column.kind !== 'string') return false;
+  /** The codes of a column, if they are its words as they are, but for NULL, which is -1. */
+  codesOf(column: Column | undefined): Int32Array | undefined {
+    if (column?.kind !== 'string' || column.vacant) return undefined;
     this.home ??= column.dictionary;
-    return this.home === column.dictionary && !hasPadding(this.home) && this.foreign.size === 0;
+    const isHome = this.home === column.dictionary && this.foreign.size === 0;
+    return isHome && !hasPadding(this.home) ? column.codes : undefined;
   }
 
   /** Without NULLs doubles are their own words: the two zeros are equal anyway. */
@@ -151,8 +120,8 @@ export class KeyWords {
 
   private ofStrings(column: StringColumn, length: number): Float64Array {
     const words = new Float64Array(length);
-    const { codes } = column;
-    if (this.isCoded(column)) {
+    const codes = this.codesOf(column);
+    if (codes !== undefined) {
       for (let row = 0; row < length; row++) {
         const code = codes[row] as number;
         words[row] = code < 0 ? NULL_WORD : code;
@@ -201,7 +170,13 @@ class WideNumbers {
   numberOf(low: number, high: number): number {
     const slot = this.slotOf(low, high);
     const known = this.slots[slot] as number;
-    return known < 0 ? this.add(low, high, slot) : known;
+    if (known >= 0) return known;
+    const number = this.count++;
+    this.slots[slot] = number;
+    this.halves[2 * number] = low;
+    this.halves[2 * number + 1] = high;
+    if (2 * this.count === this.slots.length) this.grow();
+    return number;
   }
 
   private slotOf(low: number, high: number): number {
@@ -214,19 +189,9 @@ class WideNumbers {
     }
   }
 
-  private add(low: number, high: number, slot: number): number {
-    const number = this.count++;
-    this.slots[slot] = number;
-    this.halves[2 * number] = low;
-    this.halves[2 * number + 1] = high;
-    if (2 * this.count === this.slots.length) this.grow();
-    return number;
-  }
-
   private grow(): void {
     const { halves } = this;
-    this.halves = new Int32Array(2 * halves.length);
-    this.halves.set(halves);
+    this.halves = withRoom(halves, 2 * halves.length);
     this.slots = new Int32Array(2 * this.slots.length).fill(-1);
     for (let number = 0; number < this.count; number++) {
       const [low, high] = [halves[2 * number] as number, halves[2 * number + 1] as number];

@@ -1,26 +1,11 @@
 import type { Column } from '../../../shared/columns/column.ts';
 import { type PackedColumn, packColumn } from '../../../shared/columns/packed-column.ts';
 import type { Wait } from '../../../sim/index.ts';
-import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
-import { RowContainer } from '../../memory/row-container.ts';
-import type { StatementMemory } from '../../memory/statement-memory.ts';
-import type { Tracker } from '../../memory/tracker.ts';
-import type { SqlType } from '../../schema/catalog-type.ts';
-import type { StatementContext } from '../context.ts';
-import { columnFor, RowBuffer, take } from './columns.ts';
-
-/** Types, columns and trackers of rows that can be spilled. */
-interface SpillableOptions {
-  readonly types: readonly SqlType[];
-  /** Whether each column of gathered rows is wanted; true where not given. */
-  readonly wanted?: readonly boolean[];
-  readonly memory: StatementMemory;
-  readonly label: number;
-  /** The operator's own tracker. */
-  readonly parent: Tracker;
-  /** The operator's tracker of bytes on disk; undefined if it may not spill. */
-  readonly disk: Tracker | undefined;
-}
+import type { Chunk } from '../../chunk.ts';
+import type { ListInDisk } from '../../memory/list-in-disk.ts';
+import type { RowContainer } from '../../memory/row-container.ts';
+import type { Rows } from '../plan.ts';
+import { RowBuffer, take } from './columns.ts';
 
 /**
  * Rows that an operator keeps to read them in any order: one behind the other while they are in
@@ -31,37 +16,22 @@ export class SpillableRows {
   length = 0;
   /** The rows once more, to be gathered fast; gone when they have been spilled. */
   private held: HeldRows | undefined;
-  private readonly container: RowContainer;
   /** Number of the first row of each chunk of the container. */
   private readonly starts: number[] = [];
 
-  constructor(private readonly options: SpillableOptions) {
-    const { types, memory, label, parent, disk } = options;
-    this.held = new HeldRows(options.wanted);
-    this.container = new RowContainer(types, memory);
-    this.container.tracker.label = label;
-    this.container.tracker.attachTo(parent);
-    if (disk !== undefined) this.container.diskTracker.attachTo(disk);
-  }
-
-  /** Lets an exceeded quota move them to disk from now on: the first row is about to come. */
-  mayBeSpilled(why: 'build' | 'sort'): void {
-    const { memory, disk } = this.options;
-    if (disk === undefined) return;
-    const { container } = this;
-    memory.addAction(why === 'build' ? container.action() : container.sortAction(), 'hard');
+  /** @param wanted whether each column of gathered rows is wanted; true where not given */
+  constructor(
+    readonly container: RowContainer,
+    private readonly wanted?: readonly boolean[],
+  ) {
+    this.held = new HeldRows(wanted);
   }
 
   /** Adds a chunk of at most `tidb_max_chunk_size` rows. */
   *add(chunk: Chunk): Wait<void> {
     this.starts.push(this.length);
     this.length += chunk.length;
-    yield* this.container.add(this.held?.add(chunk) ?? chunk, MAX_CHUNK_ROWS);
-  }
-
-  /** They are being written to disk, or are about to be. */
-  get spilling(): boolean {
-    return this.container.spilling;
+    yield* this.container.add(this.held?.add(chunk) ?? chunk);
   }
 
   /** Whether they are on disk; waits for a spill that is under way or about to begin. */
@@ -71,13 +41,14 @@ export class SpillableRows {
   }
 
   /** Rows by number, from wherever they are. */
-  *gather(ctx: StatementContext, numbers: Int32Array, count: number): Wait<Chunk> {
+  *gather(numbers: Int32Array, count: number): Wait<Chunk> {
     if (yield* this.spilled()) this.forget();
-    const { inMemory } = this;
-    const { wanted } = this.options;
-    if (inMemory === undefined) return yield* this.fetch(numbers, count);
-    if (inMemory.columns.length > 0) return take(inMemory, numbers, 0, count, wanted);
-    return { columns: this.options.types.map((type) => columnFor(type, ctx)), length: 0 };
+    if (this.held !== undefined) return take(this.held.plain, numbers, 0, count, this.wanted);
+    const chunks = numbers.subarray(0, count).map((number) => this.chunkOf(number));
+    const rows = chunks.map(
+      (chunk, at) => (numbers[at] as number) - (this.starts[chunk] as number),
+    );
+    return yield* this.container.getRows(chunks, rows);
   }
 
   get inMemory(): RowBuffer | undefined {
@@ -92,18 +63,6 @@ export class SpillableRows {
   close(): void {
     this.forget();
     this.container.close();
-  }
-
-  private *fetch(numbers: Int32Array, count: number): Wait<Chunk> {
-    const chunks = new Int32Array(count);
-    const rows = new Int32Array(count);
-    for (let at = 0; at < count; at++) {
-      const number = numbers[at] as number;
-      const chunk = this.chunkOf(number);
-      chunks[at] = chunk;
-      rows[at] = number - (this.starts[chunk] as number);
-    }
-    return yield* this.container.getRows(chunks, rows);
   }
 
   /** The last chunk that does not begin behind a row. */
@@ -166,4 +125,9 @@ class PackedChunk implements Chunk {
   get columns(): readonly Column[] {
     return this.packed.map((column) => column.unpacked());
   }
+}
+
+/** Reads the chunks `[from, to)` back. */
+export function* chunksOf(rows: ListInDisk | RowContainer, from = 0, to = rows.numChunks): Rows {
+  for (let at = from; at < to; at++) yield yield* rows.getChunk(at);
 }

@@ -22,22 +22,26 @@ export function orderText(keys: readonly SortKey[]): string {
     .join(', ');
 }
 
-/** Compares two rows of one chunk. */
-type CompareRows = (a: number, b: number) => number;
+type Order<T> = (a: T, b: T) => number;
 
 /** The order of a chunk's rows by some keys. Ties are left to the caller. */
-function rowOrder(ctx: StatementContext, chunk: Chunk, keys: readonly SortKey[]): CompareRows {
+function rowOrder(ctx: StatementContext, chunk: Chunk, keys: readonly SortKey[]): Order<number> {
   const compares = keys.map(({ compiled, descending }) => {
     const { type } = compiled;
     const keys = computeKey(ctx, compiled, chunk);
     const compare = columnOrder(keys, folds(type.collation) ? TEXT : type);
     return descending ? (a: number, b: number) => compare(b, a) : compare;
   });
+  return firstDifference(compares);
+}
+
+/** The order by the first of some orders that tells two things apart. */
+export function firstDifference<T>(compares: readonly Order<T>[]): Order<T> {
   const [only] = compares;
   if (only !== undefined && compares.length === 1) return only;
   return (a, b) => {
     for (let i = 0; i < compares.length; i++) {
-      const sign = (compares[i] as CompareRows)(a, b);
+      const sign = (compares[i] as Order<T>)(a, b);
       if (sign !== 0) return sign;
     }
     return 0;
@@ -45,16 +49,12 @@ function rowOrder(ctx: StatementContext, chunk: Chunk, keys: readonly SortKey[])
 }
 
 /** Numbers of a chunk's rows in order; equal ones as they came. */
-export function sortedNumbers(
-  ctx: StatementContext,
-  chunk: Chunk,
-  keys: readonly SortKey[],
-): Int32Array {
+export function sortedNumbers(ctx: StatementContext, chunk: Chunk, keys: readonly SortKey[]) {
   const numbers = rowNumbers(0, chunk.length);
   return numbers.length > 1 ? numbers.sort(rowOrder(ctx, chunk, keys)) : numbers;
 }
 
-function columnOrder(column: Column, type: SqlType): CompareRows {
+function columnOrder(column: Column, type: SqlType): Order<number> {
   const integers = column.kind === 'int' && !isWrapped(type);
   if (integers && column.bigs !== undefined) return compareWide(column);
   if (integers || column.kind === 'real') {
@@ -78,7 +78,7 @@ const SLACK_ROWS = 4096;
 
 /** Keeps of all rows that it is given those that come first in an order. Ties are broken freely. */
 export class TopRows {
-  private buffer = new RowBuffer();
+  rows = new RowBuffer();
 
   constructor(
     private readonly ctx: StatementContext,
@@ -86,27 +86,19 @@ export class TopRows {
     private readonly wanted: number,
   ) {}
 
-  get rows(): Chunk {
-    return this.buffer;
-  }
-
   /** Takes rows in; the chunk is only read. */
   add(chunk: Chunk): void {
-    this.buffer.adopt(this.best(chunk));
-    if (this.buffer.length > this.wanted + SLACK_ROWS) this.cut();
+    this.rows.adopt(this.best(chunk));
+    if (this.rows.length > this.wanted + SLACK_ROWS) this.result();
   }
 
-  /** The first rows, in order. */
+  /** Cuts them down to the first rows, in order. */
   result(): Chunk {
-    this.cut();
-    return this.buffer;
-  }
-
-  private cut(): void {
-    if (this.buffer.length <= 1) return;
-    const best = this.best(this.buffer);
-    this.buffer = new RowBuffer();
-    this.buffer.adopt(best);
+    if (this.rows.length <= 1) return this.rows;
+    const best = this.best(this.rows);
+    this.rows = new RowBuffer();
+    this.rows.adopt(best);
+    return this.rows;
   }
 
   /** The first rows of a chunk in order, as many as are wanted. */

@@ -1,18 +1,16 @@
 import type { Wait } from '../../../sim/index.ts';
-import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
-import { chunkBytes } from '../../memory/chunk-bytes.ts';
+import { MAX_CHUNK_ROWS } from '../../chunk.ts';
+import { listBytes } from '../../memory/chunk-bytes.ts';
 import { LABEL_SORTED_ROWS } from '../../memory/labels.ts';
 import { recovering } from '../../memory/panic.ts';
 import { SORT_WORKER } from '../../memory/recover-sites.ts';
-import type { Tracker } from '../../memory/tracker.ts';
+import { RowContainer } from '../../memory/row-container.ts';
 import type { StatementContext } from '../context.ts';
-import { TABLE_BYTES } from '../go-map-bytes.ts';
-import { type Executor, Operator, Plan, type Rows, rowsOf } from '../plan.ts';
-import { take } from '../rows/columns.ts';
-import { pagesOf } from '../rows/pages.ts';
+import { type Executor, operator, Plan, type Rows, rowsOf } from '../plan.ts';
+import { pagesOf, take } from '../rows/columns.ts';
 import { HeldRows, SpillableRows } from '../rows/spillable-rows.ts';
 import { orderText, type SortKey, sortedNumbers } from './order.ts';
-import { type RowOrderOptions, SortedRows, SortedRuns, SortMerge } from './sorted-runs.ts';
+import { merged, SortedRuns, type Sorting } from './sorted-runs.ts';
 
 /** Sorts everything. Rows that compare equal keep their order. */
 export class Sort extends Plan {
@@ -29,14 +27,11 @@ export class Sort extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const { id, keys, types } = this;
-    const options = { ctx, id, keys, types, child: this.child.open(ctx) };
-    const { flaggedSpill } = TABLE_BYTES[ctx.memory.profile.name];
-    return flaggedSpill ? new FlaggedSort(options) : new SortExecutor(options);
+    const child = this.child.open(ctx);
+    const tracker = ctx.memory.newExecutorTracker(id);
+    const sorting = { ctx, child, keys, types, tracker, disk: ctx.memory.newDiskTracker(id) };
+    return ctx.tableBytes.flaggedSpill ? flaggedSort(sorting) : partitionedSort(sorting);
   }
-}
-
-interface SortOptions extends RowOrderOptions {
-  readonly child: Executor;
 }
 
 /**
@@ -44,107 +39,50 @@ interface SortOptions extends RowOrderOptions {
  * is sorted and written to disk, and another one begun. At the end the partitions are merged.
  * Source: TiDB `executor/sort.go`.
  */
-class SortExecutor extends Operator {
-  private readonly tracker: Tracker;
-  private readonly disk: Tracker | undefined;
-  private readonly partitions: SortPartition[] = [];
-
-  constructor(private readonly options: SortOptions) {
-    super();
-    this.hold(options.child);
-    const { ctx, id } = options;
-    this.tracker = ctx.memory.newExecutorTracker(id);
-    this.disk = ctx.memory.spillAllowed ? ctx.memory.newDiskTracker(id) : undefined;
-  }
-
-  protected *rows(): Rows {
-    const merge = yield* this.readChild();
-    const [only, second] = this.partitions;
-    if (only === undefined || second !== undefined) yield* rowsOf(merge);
-    else while (yield* only.fetch()) yield only.batch;
-  }
-
-  override close(): void {
-    super.close();
-    for (const partition of this.partitions) partition.close();
-    this.tracker.close();
-  }
-
-  private *readChild(): Wait<SortMerge> {
-    let current = this.begin();
-    for (let chunk = yield* this.options.child.next(); chunk !== undefined; ) {
-      for (const window of pagesOf(chunk)) {
-        if (yield* current.rows.spilled()) {
-          current.sortRows();
-          current.rows.forget();
-          current = this.begin();
-        }
-        yield* this.add(current, window);
-      }
-      chunk = yield* this.options.child.next();
-    }
-    current.sortRows();
-    const forgets = this.options.ctx.bugs.has('mem.sortPartitionLost');
-    if (forgets && this.partitions.length > 1) this.partitions.pop()?.close();
-    return new SortMerge(this.partitions, this.options.keys);
-  }
-
-  private *add({ rows }: SortPartition, chunk: Chunk): Wait<void> {
-    yield* rows.add(chunk);
-    const { rowPointer } = TABLE_BYTES[this.options.ctx.memory.profile.name];
-    yield* this.tracker.consume(rowPointer * chunk.length);
-  }
-
-  private begin(): SortPartition {
-    const { ctx, types, keys } = this.options;
-    const rows = new SpillableRows({
-      types,
-      memory: ctx.memory,
-      label: LABEL_SORTED_ROWS,
-      parent: this.tracker,
-      disk: this.disk,
-    });
-    rows.mayBeSpilled('sort');
-    const partition = new SortPartition(ctx, keys, rows);
-    this.partitions.push(partition);
+function partitionedSort(sorting: Sorting): Executor {
+  const { ctx, child, keys, types, tracker, disk } = sorting;
+  const partitions: SpillableRows[] = [];
+  function begin(): SpillableRows {
+    const container = new RowContainer(types, ctx.memory, tracker, disk, LABEL_SORTED_ROWS);
+    container.mayBeSpilled('sort-spill');
+    const partition = new SpillableRows(container);
+    partitions.push(partition);
     return partition;
   }
-}
-
-/**
- * Rows that are sorted together: all of them, or as many as came before the quota was exceeded.
- * Only their numbers are sorted; the rows stay, and are spilled, in the order in which they came.
- */
-class SortPartition extends SortedRows {
-  private order: Int32Array | undefined = undefined;
-  private given = 0;
-
-  constructor(
-    ctx: StatementContext,
-    by: readonly SortKey[],
-    readonly rows: SpillableRows,
-  ) {
-    super(ctx, by);
-  }
-
-  /** No more rows will come. They must still be in memory, be it that they are on disk too. */
-  sortRows(): void {
-    const { inMemory } = this.rows;
+  // Only numbers are sorted; the rows stay, and are spilled, in the order in which they came.
+  function inOrder(partition: SpillableRows): Executor {
+    const { inMemory } = partition;
     if (inMemory === undefined) throw new Error('rows are sorted before they are forgotten');
-    this.order = sortedNumbers(this.ctx, inMemory, this.by);
+    const order = sortedNumbers(ctx, inMemory, keys);
+    return operator(function* () {
+      for (let at = 0; at < order.length; at += MAX_CHUNK_ROWS) {
+        const numbers = order.subarray(at, at + MAX_CHUNK_ROWS);
+        yield yield* partition.gather(numbers, numbers.length);
+      }
+    });
   }
-
-  close(): void {
-    this.rows.close();
+  function* rows(): Rows {
+    const sorted: Executor[] = [];
+    let current = begin();
+    for (let chunk = yield* child.next(); chunk !== undefined; chunk = yield* child.next()) {
+      for (const page of pagesOf(chunk)) {
+        if (yield* current.spilled()) {
+          sorted.push(inOrder(current));
+          current.forget();
+          current = begin();
+        }
+        yield* current.add(page);
+        yield* tracker.consume(ctx.tableBytes.rowPointer * page.length);
+      }
+    }
+    if (sorted.length > 0 && ctx.bugs.has('mem.sortPartitionLost')) partitions.pop()?.close();
+    else sorted.push(inOrder(current));
+    yield* sorted.length === 1 ? rowsOf(sorted[0] as Executor) : merged(sorting, sorted);
   }
-
-  protected *read(): Wait<Chunk | undefined> {
-    if (this.order === undefined) throw new Error('a partition is read before it is sorted');
-    const numbers = this.order.subarray(this.given, this.given + MAX_CHUNK_ROWS);
-    this.given += numbers.length;
-    if (numbers.length === 0) return undefined;
-    return yield* this.rows.gather(this.ctx, numbers, numbers.length);
-  }
+  const close = (): void => {
+    for (const partition of partitions) partition.close();
+  };
+  return operator(rows, child, { close }, tracker);
 }
 
 /**
@@ -152,56 +90,35 @@ class SortPartition extends SortedRows {
  * them are sorted and written, and it begins anew. It can be told so even while it gives its rows,
  * and writes those that are left. Source: TiDB `executor/sortexec/sort.go`.
  */
-class FlaggedSort extends Operator {
-  private readonly tracker: Tracker;
-  private readonly runs: SortedRuns | undefined;
-  private inMemory = new HeldRows();
-
-  constructor(private readonly options: SortOptions) {
-    super();
-    const { memory } = options.ctx;
-    this.hold(options.child);
-    this.tracker = memory.newExecutorTracker(options.id);
-    this.runs = memory.spillAllowed ? this.hold(new SortedRuns(options, this.tracker)) : undefined;
-    this.hold(this.tracker);
+function flaggedSort(sorting: Sorting): Executor {
+  const { ctx, child, keys, types, tracker } = sorting;
+  const runs = new SortedRuns(sorting);
+  let held = new HeldRows();
+  function* spill(order: Int32Array): Wait<void> {
+    if (order.length > 0) yield* runs.write(held.plain, order);
+    if (runs.files.length > 1 && ctx.bugs.has('mem.sortPartitionLost')) runs.files.pop()?.close();
+    held = new HeldRows();
+    tracker.close();
   }
-
-  protected *rows(): Rows {
-    const { runs } = this;
-    let order = yield* recovering(this.readChild(), SORT_WORKER, this.options.ctx.memory, []);
-    for (;;) {
-      if (runs !== undefined && (runs.needed || runs.length > 0)) {
-        yield* this.spill(runs, order);
-        yield* rowsOf(runs.merged());
-        return;
-      }
-      if (order.length === 0) return;
-      const numbers = order.subarray(0, MAX_CHUNK_ROWS);
-      order = order.subarray(numbers.length);
-      yield take(this.inMemory.plain, numbers, 0, numbers.length);
-    }
-  }
-
-  /** Gives the order of the rows that are in memory at the end. */
-  private *readChild(): Wait<Int32Array> {
-    const { ctx, child, types, keys } = this.options;
-    const { rowPointer } = TABLE_BYTES[ctx.memory.profile.name];
+  function* read(): Wait<void> {
     for (let chunk = yield* child.next(); chunk !== undefined; chunk = yield* child.next()) {
       for (const page of pagesOf(chunk)) {
-        this.inMemory.add(page);
-        const bytes = chunkBytes(page, types, MAX_CHUNK_ROWS) + rowPointer * page.length;
-        yield* this.tracker.consume(bytes);
-        if (this.runs?.needed !== true) continue;
-        yield* this.spill(this.runs, sortedNumbers(ctx, this.inMemory.plain, keys));
+        held.add(page);
+        yield* tracker.consume(listBytes(page, types) + ctx.tableBytes.rowPointer * page.length);
+        if (runs.action.needed) yield* spill(sortedNumbers(ctx, held.plain, keys));
       }
     }
-    return sortedNumbers(ctx, this.inMemory.plain, keys);
   }
-
-  private *spill(runs: SortedRuns, order: Int32Array): Wait<void> {
-    if (order.length > 0) yield* runs.write(this.inMemory.plain, order);
-    if (runs.length > 1 && this.options.ctx.bugs.has('mem.sortPartitionLost')) runs.drop();
-    this.inMemory = new HeldRows();
-    this.tracker.close();
+  function* rows(): Rows {
+    yield* recovering(read(), SORT_WORKER, ctx.memory, []);
+    let order = sortedNumbers(ctx, held.plain, keys);
+    while (!runs.action.needed && runs.files.length === 0) {
+      if (order.length === 0) return;
+      yield take(held.plain, order, 0, Math.min(MAX_CHUNK_ROWS, order.length));
+      order = order.subarray(MAX_CHUNK_ROWS);
+    }
+    yield* spill(order);
+    yield* rowsOf(runs.merged());
   }
+  return operator(rows, child, runs, tracker);
 }

@@ -7,9 +7,9 @@ import {
   type BitsName,
   type SpreadName,
 } from '../aggregate/aggregate.ts';
-import { bitsOf, NO_BITS, withBits } from '../aggregate/states.ts';
+import { NO_BITS, withBits } from '../aggregate/states.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
-import { type NotNull, toDecimal, toReal } from '../expression/coerce.ts';
+import { type NotNull, toDecimal, toInteger, toReal } from '../expression/coerce.ts';
 import { orderOf } from '../expression/compare.ts';
 import { decimal, divideDecimals, rescale } from '../expression/decimal.ts';
 import { commonType, converted } from '../expression/expression-case.ts';
@@ -366,7 +366,7 @@ function bitsIn(partition: WindowPartition, arg: Compiled, name: BitsName): Runn
   let bits = NO_BITS[name];
   const add = (row: number): void => {
     const value = partition.value(arg, row);
-    if (value !== null) bits = withBits(name, bits, bitsOf(value, arg, partition.ctx));
+    if (value !== null) bits = withBits(name, bits, toInteger(value, arg.type, partition.ctx));
   };
   return {
     clear: () => {
