@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { RegionHeartbeat } from './pd/heartbeat.ts';
 import type { BasicCluster } from './pd/inventory/basic-cluster.ts';
-import { mergeRegion } from './pd/operators/merge-step.ts';
 import { Operator, OperatorKind } from './pd/operators/operator.ts';
+import { mergeRegion } from './pd/operators/steps.ts';
 import { scheduleConfig } from './pd/schedule-config.ts';
 import { PdRules } from './pd-rules.ts';
 

@@ -1,13 +1,12 @@
-import type { RegionHeartbeat } from './heartbeat.ts';
 import {
-  decree,
   mergeOperators,
   movePeerOperator,
-  splitRegionOperator,
+  operatorAlong,
+  type Refusal,
   transferLeaderOperator,
 } from './operators/create-operator.ts';
-import type { Operator } from './operators/operator.ts';
-import type { Refusal } from './operators/operator-builder.ts';
+import { type Operator, OperatorKind, Priority } from './operators/operator.ts';
+import { splitRegion } from './operators/steps.ts';
 import type { ScheduleContext } from './schedule-context.ts';
 
 /** Operations on regions for an administrator (`pd-ctl operator add …`). Stores by node. */
@@ -26,27 +25,18 @@ export type AdminRequest =
 export function adminOperators(
   context: ScheduleContext,
   request: AdminRequest,
-): readonly Operator[] | Refusal {
+): Operator | readonly Operator[] | Refusal {
   const region = context.cluster.region(request.region);
   if (region === undefined) return `no region ${request.region}`;
-  const found = operatorsFor(context, request, region);
-  if (typeof found === 'string') return found;
-  return 'status' in found ? [found] : found;
-}
-
-function operatorsFor(
-  context: ScheduleContext,
-  request: AdminRequest,
-  region: RegionHeartbeat,
-): Operator | readonly Operator[] | Refusal {
-  const purpose = decree(`admin-${request.kind}`);
+  const description = `admin-${request.kind}`;
+  const purpose = { description, kind: OperatorKind.admin, priority: Priority.urgent };
   switch (request.kind) {
     case 'transfer-leader':
       return transferLeaderOperator(context, purpose, region, request.store);
     case 'move-peer':
       return movePeerOperator(context, purpose, region, request.from, request.to);
     case 'split-region':
-      return splitRegionOperator(context, purpose, region);
+      return operatorAlong(context, purpose, region, [splitRegion(region.region)]);
     case 'merge-region': {
       const target = context.cluster.region(request.target);
       if (target === undefined) return `no region ${request.target}`;

@@ -1,3 +1,5 @@
+import { DEFAULT_SCHEDULERS } from './schedule-config.ts';
+
 export interface EtcdState {
   /** Upper bound of handed-out timestamps, ms. */
   readonly savedMs: number;
@@ -14,7 +16,7 @@ export const INITIAL_STATE: EtcdState = {
   leader: undefined,
   lease: 0,
   nextId: 100,
-  schedulers: ['balance-leader-scheduler', 'balance-region-scheduler'],
+  schedulers: DEFAULT_SCHEDULERS,
 };
 
 /** A transaction of PD on etcd; those of a leader are void once it holds the key no more. */
@@ -28,13 +30,13 @@ export type EtcdCommand =
   | { readonly kind: 'set-schedulers'; readonly member: number; readonly names: readonly string[] };
 
 /** The state after a command, and whether its condition held. */
-export interface EtcdOutcome {
+export interface EtcdResult {
   readonly state: EtcdState;
   readonly ok: boolean;
 }
 
 /** Applies one transaction. Pure: every member comes to the same state. */
-export function applyEtcd(state: EtcdState, command: EtcdCommand): EtcdOutcome {
+export function applyEtcd(state: EtcdState, command: EtcdCommand): EtcdResult {
   switch (command.kind) {
     case 'campaign':
       if (state.leader !== undefined) return { state, ok: false };

@@ -12,38 +12,34 @@
  * | region target | no | no | no | no | add | no |
  */
 
+import type { RegionHeartbeat } from './heartbeat.ts';
+import { peerOn } from './inventory/region-view.ts';
 import type { StoreInfo } from './inventory/store-info.ts';
 import type { ScheduleContext } from './schedule-context.ts';
 
-/** A rule that a store passes or not. */
-export type StoreFilter = (store: StoreInfo, context: ScheduleContext) => boolean;
-
-/** May be relieved of leaders. */
-export const isLeaderSource: StoreFilter = (store, { nowUs }) =>
-  !store.isTombstone && !store.isDown(nowUs) && !store.isDisconnected(nowUs);
-
-/** May be given leaders. */
-export const isLeaderTarget: StoreFilter = (store, { nowUs }) => store.state(nowUs) === 'up';
-
-/** May be relieved of peers. */
-export const isRegionSource: StoreFilter = (store, { nowUs }) =>
-  store.removeLimit.isAvailable(nowUs);
-
-/** May be given peers. */
-export const isRegionTarget: StoreFilter = (store, context) =>
-  isLeaderTarget(store, context) &&
-  store.addLimit.isAvailable(context.nowUs) &&
-  !store.hasManyPendingPeers;
-
-/** The stores that pass, by id. */
-export function storesPassing(context: ScheduleContext, filter: StoreFilter): StoreInfo[] {
-  return context.cluster.stores.filter((store) => filter(store, context));
+export function leaderSources({ cluster, nowUs }: ScheduleContext): StoreInfo[] {
+  return cluster.stores.filter((store) => !store.isDown(nowUs) && !store.isDisconnected(nowUs));
 }
 
-/** One of the stores, each with the same chance. */
-export function pickStore(
-  { rng }: ScheduleContext,
-  stores: readonly StoreInfo[],
-): StoreInfo | undefined {
-  return stores.length === 0 ? undefined : stores[rng.nextInt(stores.length)];
+export function leaderTargets({ cluster, nowUs }: ScheduleContext): StoreInfo[] {
+  return cluster.stores.filter((store) => store.state(nowUs) === 'up');
+}
+
+export function regionSources({ cluster, nowUs }: ScheduleContext): StoreInfo[] {
+  return cluster.stores.filter((store) => store.removeLimit.isAvailable(nowUs));
+}
+
+/** Of those that have no peer of the region yet. */
+export function regionTargets(context: ScheduleContext, region: RegionHeartbeat): StoreInfo[] {
+  return leaderTargets(context).filter(
+    ({ id, addLimit, pending }) =>
+      addLimit.isAvailable(context.nowUs) &&
+      pending.size <= context.config.maxPendingPeerCount &&
+      peerOn(region, id) === undefined,
+  );
+}
+
+/** The least score first; of equals, the least id. */
+export function ranked(stores: StoreInfo[], score: (store: StoreInfo) => number): StoreInfo[] {
+  return stores.toSorted((a, b) => score(a) - score(b) || a.id - b.id);
 }

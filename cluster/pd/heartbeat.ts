@@ -31,14 +31,15 @@ export interface PeerWish {
  * The step of an operator that a leader is to take. It is void once the region's epoch has moved.
  * Source: kvproto `pdpb.RegionHeartbeatResponse`.
  */
-export type RegionHeartbeatResponse = {
+export type RegionHeartbeatResponse = StepCommand & {
   readonly region: number;
   readonly epoch: RegionEpoch;
-} & (
+};
+
+export type StepCommand =
   | { readonly kind: 'transfer-leader'; readonly peer: number }
   /** One wish is a simple change, several are a joint one, none ends a joint phase. */
   | { readonly kind: 'change-peer'; readonly wishes: readonly PeerWish[] }
   | { readonly kind: 'merge'; readonly target: RegionInfo }
   /** Split in the middle. */
-  | { readonly kind: 'split-region' }
-);
+  | { readonly kind: 'split-region' };

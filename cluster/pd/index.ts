@@ -16,12 +16,12 @@
  * lease run out (3 s more), and the new leader of PD saves a window before it serves.
  *
  * **Regions** are known from heartbeats (`heartbeat.ts`): the leader keeps them on disk and passes
- * them on to the other members (`region-storage.ts`), so that a successor knows the way.
+ * them on to the other members (`region-tree.ts`), so that a successor knows the way.
  */
 export { Coordinator } from './coordinator.ts';
 export { EtcdStorage } from './etcd.ts';
 export type { RegionHeartbeat } from './heartbeat.ts';
+export { RegionStorage } from './inventory/region-tree.ts';
 export { type MemberContext, PdMember } from './member.ts';
-export { RegionStorage } from './region-storage.ts';
 export type { PdReply, PdRequest, RegionRoute } from './request.ts';
 export { type ScheduleConfig, scheduleConfig } from './schedule-config.ts';

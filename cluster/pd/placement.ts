@@ -1,24 +1,14 @@
 import { type Process, Rng } from '../sim/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
-import { Coordinator, type SplitIds } from './coordinator.ts';
+import { Coordinator } from './coordinator.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse, StoreHeartbeat } from './heartbeat.ts';
-import { IdPool } from './id-pool.ts';
-import type { ScheduleConfig } from './schedule-config.ts';
+import type { IdPool } from './id-pool.ts';
+import type { MemberContext } from './member.ts';
+import type { SplitIds } from './request.ts';
 import type { PdWitness } from './witness.ts';
 
 /** Ids a round of schedulers may use up at most. */
 const IDS_AT_HAND = 100;
-
-export interface PlacementOptions {
-  readonly process: Process;
-  readonly config: ScheduleConfig;
-  readonly bugs: ReadonlySet<string>;
-  readonly witness: PdWitness;
-  /** Regions that this member remembers. */
-  readonly knownRegions: number;
-  readonly schedulers: readonly string[];
-  readonly saveIds: (count: number, done: (first: number | undefined) => void) => void;
-}
 
 /**
  * The coordinator in the life of a leader: given time, ids from etcd, and a way to push steps to
@@ -27,23 +17,24 @@ export interface PlacementOptions {
 export class Placement {
   readonly coordinator: Coordinator;
   private readonly process: Process;
-  private readonly ids: IdPool;
   private readonly witness: PdWitness;
   private ended = false;
   private armedUs = Number.POSITIVE_INFINITY;
 
-  constructor(options: PlacementOptions) {
-    const { process, config, bugs, witness, knownRegions, schedulers, saveIds } = options;
+  constructor(
+    { process, config, bugs, witness, regions }: MemberContext,
+    schedulers: readonly string[],
+    private readonly ids: IdPool,
+  ) {
     this.process = process;
     this.witness = witness;
-    this.ids = new IdPool(saveIds);
     const { seed, nowUs } = process.world;
     this.coordinator = new Coordinator({
       config,
       nowUs,
       stream: (label) => new Rng(seed, `pd/${label}/${process.node}/${nowUs}`),
       allocId: () => this.ids.take(),
-      knownRegions,
+      knownRegions: regions.all().length,
       schedulers,
       bugs,
     });
@@ -57,11 +48,9 @@ export class Placement {
 
   /** Takes the heartbeats of regions; returns the next steps for their leaders. */
   regionHeartbeats(heartbeats: readonly RegionHeartbeat[]): RegionHeartbeatResponse[] {
-    const steps: RegionHeartbeatResponse[] = [];
-    for (const heartbeat of heartbeats) {
-      const step = this.coordinator.regionHeartbeat(heartbeat, this.nowUs);
-      if (step !== undefined) steps.push(step);
-    }
+    const steps = heartbeats.flatMap(
+      (one) => this.coordinator.regionHeartbeat(one, this.nowUs) ?? [],
+    );
     this.show();
     this.arm();
     return steps;

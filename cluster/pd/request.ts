@@ -1,6 +1,6 @@
 /** The wire to PD. Names are kvproto's `pdpb`. */
+
 import type { RegionInfo } from '../tikv/request.ts';
-import type { SplitIds } from './coordinator.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse, StoreHeartbeat } from './heartbeat.ts';
 
 /** Requests that PD answers; only its leader does. */
@@ -14,7 +14,6 @@ export type PdRequest =
       readonly endKey: string;
       readonly limit: number;
     }
-  | { readonly kind: 'get-members' }
   /** Fresh ids for tables, indexes and sessions: `count` of them, never given twice. */
   | { readonly kind: 'alloc-id'; readonly count: number }
   | { readonly kind: 'get-region-by-id'; readonly id: number }
@@ -35,7 +34,6 @@ export type PdReply =
   | { readonly kind: 'tso'; readonly ts: number }
   | { readonly kind: 'region'; readonly route: RegionRoute | undefined }
   | { readonly kind: 'regions'; readonly routes: readonly RegionRoute[] }
-  | { readonly kind: 'members'; readonly leader: number | undefined }
   | { readonly kind: 'id'; readonly first: number }
   | { readonly kind: 'split-ids'; readonly ids: readonly SplitIds[] }
   /** The next steps for the leaders of the regions in a heartbeat. */
@@ -43,3 +41,9 @@ export type PdReply =
   | { readonly kind: 'ok' }
   | { readonly kind: 'not-leader'; readonly leader: number | undefined }
   | { readonly kind: 'error'; readonly message: string };
+
+/** The ids of a region that a split makes: its own, and one for each peer. */
+export interface SplitIds {
+  readonly region: number;
+  readonly peers: readonly number[];
+}

@@ -30,16 +30,12 @@ export class Tso {
   private readonly followsBack: boolean;
   private physicalMs = 0;
   private logical = 0;
-  private savedMs = 0;
+  /** The upper bound, as far as this member itself saved it. */
+  savedMs = 0;
   private serving = false;
 
   constructor(bugs: ReadonlySet<string>) {
     this.followsBack = bugs.has('tso.physicalFollowsClockBack');
-  }
-
-  /** The saved upper bound, ms, as far as this member itself saved it. */
-  get rememberedMs(): number {
-    return this.savedMs;
   }
 
   /** Becoming leader: time must lie beyond everything a predecessor may have handed out. */

@@ -1,30 +1,38 @@
-import type { RegionHeartbeat } from '../heartbeat.ts';
+import type { RegionInfo } from '../../tikv/request.ts';
+import type { RegionRoute } from '../request.ts';
+import { isOlder } from './region-view.ts';
 
 /**
- * Regions in order of keys; ranges do not overlap, but there may be gaps while PD has not heard of
- * everything. Looking one up takes a binary search. A heartbeat that leaves the range alone
- * replaces one element; only a split or a merge moves the elements behind it, and moving ten
- * thousand references takes microseconds. Source: PD `core.regionTree`, which is a B-tree.
+ * The latest report of each region, by id and in order of keys; ranges do not overlap, but there
+ * may be gaps while PD has not heard of everything. Two rules keep it sane. A report whose epoch is
+ * older than the known one is refused, since messages overtake each other. And where two regions
+ * claim the same keys, the one with the larger version is right, since every split and every merge
+ * raises the version of all whose range it changes.
+ *
+ * A report that leaves the range alone replaces one element; only a split or a merge moves the
+ * elements behind it, and moving ten thousand references takes microseconds. Source: PD
+ * `core.regionTree`, which is a B-tree.
  */
-export class RegionTree {
-  private readonly regions: RegionHeartbeat[] = [];
+export class RegionTree<Report extends { readonly region: RegionInfo }> {
+  private readonly byId = new Map<number, Report>();
+  private readonly regions: Report[] = [];
 
-  get size(): number {
-    return this.regions.length;
+  all(): readonly Report[] {
+    return this.regions;
   }
 
-  find(key: string): RegionHeartbeat | undefined {
+  get(id: number): Report | undefined {
+    return this.byId.get(id);
+  }
+
+  locate(key: string): Report | undefined {
     const found = this.regions[this.firstEndingBehind(key)];
     return found !== undefined && found.region.startKey <= key ? found : undefined;
   }
 
   /** Regions that have keys in `[startKey, endKey)`, in order; `endKey` '' is no bound. */
-  overlapping(
-    startKey: string,
-    endKey: string,
-    limit = Number.POSITIVE_INFINITY,
-  ): RegionHeartbeat[] {
-    const found: RegionHeartbeat[] = [];
+  overlapping(startKey: string, endKey: string, limit = Number.POSITIVE_INFINITY): Report[] {
+    const found: Report[] = [];
     for (let at = this.firstEndingBehind(startKey); found.length < limit; at++) {
       const region = this.regions[at];
       if (region === undefined) break;
@@ -34,29 +42,25 @@ export class RegionTree {
     return found;
   }
 
-  /** Puts a region in the place of all that overlap it. */
-  put(region: RegionHeartbeat): void {
-    const { startKey, endKey } = region.region;
-    const from = this.firstEndingBehind(startKey);
-    let to = from;
-    while (to < this.regions.length) {
-      const other = (this.regions[to] as RegionHeartbeat).region;
-      if (endKey !== '' && other.startKey >= endKey) break;
-      to++;
+  /** Takes a report in. Returns those that it replaces, or undefined: "region is stale". */
+  put(report: Report): readonly Report[] | undefined {
+    const { id, epoch, startKey, endKey } = report.region;
+    const known = this.byId.get(id);
+    if (known !== undefined && isOlder(epoch, known.region.epoch)) return undefined;
+    const replaced = this.overlapping(startKey, endKey);
+    if (replaced.some(({ region }) => region.epoch.version > epoch.version)) return undefined;
+    this.regions.splice(this.firstEndingBehind(startKey), replaced.length, report);
+    if (known !== undefined && !replaced.includes(known)) {
+      this.regions.splice(this.regions.indexOf(known), 1);
+      replaced.push(known);
     }
-    if (to === from + 1) this.regions[from] = region;
-    else this.regions.splice(from, to - from, region);
-  }
-
-  remove({ region: { id, startKey } }: RegionHeartbeat): void {
-    const at = this.firstEndingBehind(startKey);
-    if (this.regions[at]?.region.id === id) this.regions.splice(at, 1);
+    for (const { region } of replaced) if (region.id !== id) this.byId.delete(region.id);
+    this.byId.set(id, report);
+    return replaced;
   }
 
   /** The regions that meet this one to the left and to the right. */
-  neighbours({
-    region,
-  }: RegionHeartbeat): [before: RegionHeartbeat | undefined, after: RegionHeartbeat | undefined] {
+  neighbours({ region }: Report): [before: Report | undefined, after: Report | undefined] {
     const at = this.firstEndingBehind(region.startKey);
     const before = this.regions[at - 1];
     const after = this.regions[at + 1];
@@ -72,10 +76,18 @@ export class RegionTree {
     let high = this.regions.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      const { endKey } = (this.regions[middle] as RegionHeartbeat).region;
+      const { endKey } = (this.regions[middle] as Report).region;
       if (endKey === '' || endKey > key) high = middle;
       else low = middle + 1;
     }
     return low;
   }
 }
+
+/**
+ * A PD member's knowledge of the regions. It is on the member's own disk and thus outlives its
+ * incarnations; the leader learns from heartbeats and passes news on to the others (PD's region
+ * syncer), so that a new leader can tell clients at once where to go. An outdated entry does
+ * no harm: stores check every request.
+ */
+export class RegionStorage extends RegionTree<RegionRoute> {}

@@ -2,7 +2,8 @@
  * Questions about a region as PD knows it, from the latest heartbeat of its leader. Source of the
  * definitions: PD `server/core/region.go`, `server/schedule/filter/healthy.go`.
  */
-import type { PeerInfo, RegionEpoch } from '../../tikv/request.ts';
+
+import type { PeerInfo, RegionEpoch, RegionInfo } from '../../tikv/request.ts';
 import type { RegionHeartbeat } from '../heartbeat.ts';
 
 export function peerOn({ region }: RegionHeartbeat, store: number): PeerInfo | undefined {
@@ -23,6 +24,10 @@ export function isVoter(peer: PeerInfo): boolean {
   return peer.role !== 'learner';
 }
 
+export function voterStores({ region }: RegionHeartbeat): number[] {
+  return region.peers.filter(isVoter).map(({ store }) => store);
+}
+
 /** Whether a joint change is under way. */
 export function isInJointState({ region }: RegionHeartbeat): boolean {
   return region.peers.some(({ role }) => role === 'incoming-voter' || role === 'demoting-voter');
@@ -33,6 +38,10 @@ export function isPending(region: RegionHeartbeat, peer: number): boolean {
   return region.pendingPeers.includes(peer);
 }
 
+export function isDownOrPending(region: RegionHeartbeat, peer: number): boolean {
+  return region.downPeers.includes(peer) || isPending(region, peer);
+}
+
 /** No peer is down, none lags behind. */
 export function isHealthy({ downPeers, pendingPeers }: RegionHeartbeat): boolean {
   return downPeers.length === 0 && pendingPeers.length === 0;
@@ -41,6 +50,15 @@ export function isHealthy({ downPeers, pendingPeers }: RegionHeartbeat): boolean
 /** The region has all the voters it should have, and nothing else. */
 export function isReplicated({ region }: RegionHeartbeat, maxReplicas: number): boolean {
   return region.peers.length === maxReplicas && region.peers.every(({ role }) => role === 'voter');
+}
+
+/** Healthy and replicated: it may be moved or merged. */
+export function isIntact(region: RegionHeartbeat, maxReplicas: number): boolean {
+  return isHealthy(region) && isReplicated(region, maxReplicas);
+}
+
+export function sameRange(a: RegionInfo, b: RegionInfo): boolean {
+  return a.startKey === b.startKey && a.endKey === b.endKey;
 }
 
 export function sameEpoch(a: RegionEpoch, b: RegionEpoch): boolean {

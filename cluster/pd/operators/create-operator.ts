@@ -1,18 +1,48 @@
 /** The operators that schedulers and checkers ask for. Source: PD `operator/create_operator.go`. */
+
+import type { PeerInfo } from '../../tikv/request.ts';
 import type { RegionHeartbeat } from '../heartbeat.ts';
-import { isInJointState, isVoter, leaderStore, peerOn } from '../inventory/region-view.ts';
+import {
+  isDownOrPending,
+  isInJointState,
+  isVoter,
+  leaderPeer,
+  leaderStore,
+  peerOn,
+  voterStores,
+} from '../inventory/region-view.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
-import { mergeRegion } from './merge-step.ts';
-import { Operator, OperatorKind, Priority, type PriorityLevel } from './operator.ts';
-import { type Refusal, type Route, routeOutOfJoint, routeTo } from './operator-builder.ts';
-import { splitRegion, transferLeader } from './steps.ts';
+import { enterJoint, leaveJoint } from './joint-steps.ts';
+import { Operator, OperatorKind, type OperatorPlan } from './operator.ts';
+import {
+  addLearner,
+  mergeRegion,
+  type PeerPlace,
+  promoteLearner,
+  removePeer,
+  type Step,
+  transferLeader,
+} from './steps.ts';
 
 /** The origin of an operator, its kind, and how urgent it is. */
-export interface Purpose {
-  readonly description: string;
-  /** Flags of {@link OperatorKind} beside those that the steps bring. */
-  readonly kind: number;
-  readonly priority?: PriorityLevel;
+export type Purpose = Omit<OperatorPlan, 'region' | 'steps'>;
+
+/** Why there is no operator, in words. */
+export type Refusal = string;
+
+/** For schedulers and checkers, to which the reason is of no use. */
+export function unlessRefused(made: Operator | readonly Operator[] | Refusal): Operator[] {
+  return typeof made === 'string' ? [] : [made].flat();
+}
+
+export function operatorAlong(
+  { nowUs, config }: ScheduleContext,
+  purpose: Purpose,
+  region: RegionHeartbeat,
+  steps: readonly Step[] | Refusal,
+): Operator | Refusal {
+  if (typeof steps === 'string') return steps;
+  return new Operator({ ...purpose, region, steps }, nowUs, config);
 }
 
 /** The leadership goes to a store that has a healthy voter. */
@@ -24,13 +54,11 @@ export function transferLeaderOperator(
 ): Operator | Refusal {
   const peer = peerOn(region, store);
   if (peer === undefined || !isVoter(peer)) return `no voter on store ${store}`;
-  const { downPeers, pendingPeers } = region;
-  if (downPeers.includes(peer.id) || pendingPeers.includes(peer.id)) return 'the voter is not well';
+  if (isDownOrPending(region, peer.id)) return 'the voter is not well';
   if (isInJointState(region)) return 'the region is in a joint state';
   const from = leaderStore(region);
   if (from === store) return `store ${store} leads already`;
-  const steps = [transferLeader(from, { id: peer.id, store })];
-  return make(context, purpose, region, { steps, kind: OperatorKind.leader });
+  return operatorAlong(context, purpose, region, [transferLeader(from, peer)]);
 }
 
 export function movePeerOperator(
@@ -43,47 +71,7 @@ export function movePeerOperator(
   if (peerOn(region, from) === undefined) return `no peer on store ${from}`;
   if (peerOn(region, to) !== undefined) return `a peer is already on store ${to}`;
   const stores = voterStores(region).map((store) => (store === from ? to : store));
-  return along(context, purpose, region, routeTo(context, region, stores));
-}
-
-/** The region gets a voter on a store; a learner there is promoted. */
-export function addVoterOperator(
-  context: ScheduleContext,
-  purpose: Purpose,
-  region: RegionHeartbeat,
-  store: number,
-): Operator | Refusal {
-  const stores = [...voterStores(region), store];
-  return along(context, purpose, region, routeTo(context, region, stores));
-}
-
-export function removePeerOperator(
-  context: ScheduleContext,
-  purpose: Purpose,
-  region: RegionHeartbeat,
-  from: number,
-): Operator | Refusal {
-  const stores = voterStores(region).filter((store) => store !== from);
-  return along(context, purpose, region, routeTo(context, region, stores));
-}
-
-/** A joint state that was left behind is ended. */
-export function leaveJointOperator(
-  context: ScheduleContext,
-  purpose: Purpose,
-  region: RegionHeartbeat,
-): Operator | Refusal {
-  return along(context, purpose, region, routeOutOfJoint(context, region));
-}
-
-/** The region is split in the middle. */
-export function splitRegionOperator(
-  context: ScheduleContext,
-  purpose: Purpose,
-  region: RegionHeartbeat,
-): Operator {
-  const steps = [splitRegion(region.region)];
-  return make(context, purpose, region, { steps, kind: OperatorKind.split });
+  return operatorAlong(context, purpose, region, routeTo(context, region, stores));
 }
 
 /**
@@ -99,51 +87,108 @@ export function mergeOperators(
   if (isInJointState(source) || isInJointState(target)) return 'a region is in a joint state';
   const stores = voterStores(target);
   if (stores.length !== target.region.peers.length) return 'the target has learners';
-  const move = hasVotersOn(source, stores)
-    ? { steps: [], kind: 0 }
-    : routeTo(context, source, stores);
-  if (typeof move === 'string') return move;
-  const isUncounted = context.bugs.has('pd.mergeLimitIgnored');
-  const kind = isUncounted ? move.kind : move.kind | OperatorKind.merge;
   const [from, to] = [source.region, target.region];
-  const steps = [...move.steps, mergeRegion(from, to, false)];
-  const active = make(context, purpose, source, { steps, kind });
-  const waiting = { steps: [mergeRegion(from, to, true)], kind };
-  const passive = make(context, purpose, target, waiting);
+  const isAligned = from.peers.length === stores.length && stores.every((id) => peerOn(source, id));
+  const move = isAligned ? [] : routeTo(context, source, stores);
+  if (typeof move === 'string') return move;
+  const { bugs, nowUs, config } = context;
+  const counted = bugs.has('pd.mergeLimitIgnored') ? 0 : OperatorKind.merge;
+  const steps = [...move, mergeRegion(from, to, false)];
+  const plan = { ...purpose, kind: purpose.kind | counted, region: source, steps };
+  const active = new Operator(plan, nowUs, config);
+  const waiting = { kind: active.kind, region: target, steps: [mergeRegion(from, to, true)] };
+  const passive = new Operator({ ...purpose, ...waiting }, nowUs, config);
   active.twin = passive;
   passive.twin = active;
   return [active, passive];
 }
 
-/** The purpose of an administrator's operator, which pushes others aside. */
-export function decree(description: string): Purpose {
-  return { description, kind: OperatorKind.admin, priority: Priority.urgent };
-}
-
-function voterStores({ region }: RegionHeartbeat): number[] {
-  return region.peers.filter(isVoter).map(({ store }) => store);
-}
-
-function hasVotersOn(region: RegionHeartbeat, stores: readonly number[]): boolean {
-  const { peers } = region.region;
-  return peers.length === stores.length && stores.every((store) => peerOn(region, store));
-}
-
-function along(
+/**
+ * The steps after which exactly these stores have a voter and no store has anything else:
+ *
+ * 1. A new voter begins as a learner, which fetches the data without counting towards any majority.
+ * 2. One voter more or less is a simple change. Anything else is a joint one, in which learners are
+ *    promoted and voters demoted at once.
+ * 3. Demoted peers are removed.
+ *
+ * A leader that is to go hands over first: before the joint change to a voter that stays, or, if
+ * none does, in the midst of it to one that comes. Source: PD `operator/builder.go`.
+ */
+export function routeTo(
   context: ScheduleContext,
-  purpose: Purpose,
   region: RegionHeartbeat,
-  route: Route | Refusal,
-): Operator | Refusal {
-  return typeof route === 'string' ? route : make(context, purpose, region, route);
+  stores: readonly number[],
+): Step[] | Refusal {
+  if (isInJointState(region)) return 'the region is in a joint state';
+  const leader = chooseLeader(context, region, stores);
+  if (leader === undefined) return 'no store may lead the region';
+  const added = stores
+    .filter((store) => peerOn(region, store) === undefined)
+    .map((store) => ({ id: context.allocId(), store }));
+  const staying = region.region.peers.filter(({ store }) => stores.includes(store));
+  const leaving = region.region.peers.filter(({ store }) => !stores.includes(store));
+  const promote = [...staying.filter((peer) => !isVoter(peer)).map(place), ...added];
+  const demote = leaving.filter(isVoter).map(place);
+  const removed = [...demote, ...leaving.filter((peer) => !isVoter(peer)).map(place)];
+  const transfer = handOver(region, [...staying, ...added], leader);
+
+  const steps = added.map(addLearner);
+  if (promote.length + demote.length > 1) {
+    const [enter, leave] = [enterJoint({ promote, demote }), leaveJoint({ promote, demote })];
+    if (voterStores(region).includes(leader)) steps.push(...transfer, enter, leave);
+    else if (isVoter(leaderPeer(region))) steps.push(enter, ...transfer, leave);
+    else steps.push(enter, leave, ...transfer);
+  } else steps.push(...promote.map(promoteLearner), ...transfer);
+  steps.push(...removed.map(removePeer));
+  return steps.length === 0 ? 'there is nothing to do' : steps;
 }
 
-function make(
-  { nowUs, config }: ScheduleContext,
-  purpose: Purpose,
+/** The steps that end a joint state in which the region was left. */
+export function routeOutOfJoint(
+  context: ScheduleContext,
   region: RegionHeartbeat,
-  { steps, kind }: Route,
-): Operator {
-  const plan = { ...purpose, kind: purpose.kind | kind, region, steps };
-  return new Operator(plan, nowUs, config);
+): Step[] | Refusal {
+  const { peers } = region.region;
+  const promote = peers.filter(({ role }) => role === 'incoming-voter');
+  const demote = peers.filter(({ role }) => role === 'demoting-voter');
+  const stores = peers.filter(staysVoter).map(({ store }) => store);
+  const leader = chooseLeader(context, region, stores) ?? stores[0];
+  if (leader === undefined) return 'no store may lead the region';
+  return [...handOver(region, peers, leader), leaveJoint({ promote, demote })];
+}
+
+/** No step if that store leads already. */
+function handOver(region: RegionHeartbeat, peers: readonly PeerPlace[], to: number): Step[] {
+  const from = leaderStore(region);
+  const peer = peers.find(({ store }) => store === to);
+  return peer === undefined || from === to ? [] : [transferLeader(from, peer)];
+}
+
+function place({ id, store }: PeerPlace): PeerPlace {
+  return { id, store };
+}
+
+function staysVoter({ role }: PeerInfo): boolean {
+  return role === 'voter' || role === 'incoming-voter';
+}
+
+/**
+ * The store that leads afterwards, among those that have a voter then: the present one if it may,
+ * else one that has a vote already rather than one that gets it.
+ */
+function chooseLeader(
+  context: ScheduleContext,
+  region: RegionHeartbeat,
+  stores: readonly number[],
+): number | undefined {
+  const present = leaderPeer(region);
+  if (stores.includes(present.store) && staysVoter(present)) return present.store;
+  const able = stores.filter((store) => {
+    const peer = peerOn(region, store);
+    if (peer !== undefined && isDownOrPending(region, peer.id)) return false;
+    return context.cluster.store(store)?.state(context.nowUs) === 'up';
+  });
+  const sorted = able.sort((a, b) => a - b);
+  const votes = (store: number): boolean => peerOn(region, store)?.role === 'voter';
+  return sorted.find(votes) ?? sorted[0];
 }

@@ -1,3 +1,5 @@
+import type { Operator } from './operator.ts';
+
 /** Changes to one store by the operators under way, once they have finished. */
 export interface StoreInfluence {
   leaderCount: number;
@@ -7,35 +9,21 @@ export interface StoreInfluence {
   removeCost: number;
 }
 
-const NONE: Readonly<StoreInfluence> = {
-  leaderCount: 0,
-  regionBytes: 0,
-  addCost: 0,
-  removeCost: 0,
-};
-
 /**
  * Changes to the stores by a set of operators, once they have finished. Balancers look at
  * the cluster as it will be, or else they would move the same surplus again and again while the
  * first move is on its way. Source: PD `operator.OpInfluence`.
  */
-export class Influence {
-  private readonly stores = new Map<number, StoreInfluence>();
-
-  on(store: number): Readonly<StoreInfluence> {
-    return this.stores.get(store) ?? NONE;
+export class Influence extends Map<number, StoreInfluence> {
+  on(store: number): StoreInfluence {
+    if (!this.has(store))
+      this.set(store, { leaderCount: 0, regionBytes: 0, addCost: 0, removeCost: 0 });
+    return this.get(store) as StoreInfluence;
   }
 
-  of(store: number): StoreInfluence {
-    let influence = this.stores.get(store);
-    if (influence === undefined) {
-      influence = { ...NONE };
-      this.stores.set(store, influence);
-    }
+  static of(operators: Iterable<Operator>): Influence {
+    const influence = new Influence();
+    for (const operator of operators) operator.influence(influence);
     return influence;
-  }
-
-  entries(): Iterable<[store: number, influence: Readonly<StoreInfluence>]> {
-    return this.stores.entries();
   }
 }

@@ -19,12 +19,9 @@ export class OperatorCounters {
   private readonly tallies = new Map<string, Record<OperatorStatus, number>>();
 
   count({ description, status }: Operator): void {
-    let tally = this.tallies.get(description);
-    if (tally === undefined) {
-      tally = { ...EMPTY };
-      this.tallies.set(description, tally);
-    }
+    const tally = this.tallies.get(description) ?? { ...EMPTY };
     tally[status]++;
+    this.tallies.set(description, tally);
   }
 
   /** The operators of one description, e.g. `shuffle-leader`. */

@@ -1,0 +1,85 @@
+import type { Rng } from '../../sim/index.ts';
+import type { Operator } from './operator.ts';
+import type { Step } from './steps.ts';
+
+/** Chance of a bucket to be served, by priority: low, medium, high, urgent. */
+const WEIGHTS = [1, 4, 9, 16] as const;
+
+/**
+ * Operators that are to be started, in one bucket for each priority. Higher priorities are served
+ * more often, yet none starves. The two operators of a merge wait, and are served, together.
+ * Source: PD `schedule.RandBuckets`.
+ */
+export class WaitingOperators {
+  private readonly buckets = WEIGHTS.map((weight) => ({ weight, groups: [] as Operator[][] }));
+
+  constructor(private readonly rng: Rng) {}
+
+  /** One operator, or the two of a merge. */
+  put(group: [Operator, ...Operator[]]): void {
+    this.buckets[group[0].priority]?.groups.push(group);
+  }
+
+  /** Takes the next group out, by lot among the priorities. */
+  take(): readonly Operator[] | undefined {
+    const filled = this.buckets.filter(({ groups }) => groups.length > 0);
+    if (filled.length === 0) return undefined;
+    let lot = this.rng.nextInt(filled.reduce((total, { weight }) => total + weight, 0));
+    for (const { weight, groups } of filled) {
+      if (lot < weight) return groups.shift();
+      lot -= weight;
+    }
+    return undefined;
+  }
+
+  /** How many groups of this description wait. */
+  count(description: string): number {
+    const all = this.buckets.flatMap(({ groups }) => groups);
+    return all.filter(([first]) => first?.description === description).length;
+  }
+}
+
+/** An operator that nothing has been heard of for so long is looked at again. */
+const FAST_NOTIFY_US = 2_000_000;
+const SLOW_NOTIFY_US = 5_000_000;
+
+/**
+ * When running operators are due to be pushed. There are only two delays, so each has a queue of
+ * its own that is in order by itself: a map remembers the order of its insertions. Source: PD
+ * `operatorQueue`, which is a heap.
+ */
+export class NotifyQueue {
+  private readonly fast = new Map<Operator, number>();
+  private readonly slow = new Map<Operator, number>();
+
+  /** Puts an operator, or puts it back, behind those of its delay. */
+  put(operator: Operator, step: Step | undefined, nowUs: number): void {
+    this.delete(operator);
+    if (step?.isFast === true) this.fast.set(operator, nowUs + FAST_NOTIFY_US);
+    else this.slow.set(operator, nowUs + SLOW_NOTIFY_US);
+  }
+
+  delete(operator: Operator): void {
+    this.fast.delete(operator);
+    this.slow.delete(operator);
+  }
+
+  /** Takes out and returns an operator that is due, the fast ones first. */
+  take(nowUs: number): Operator | undefined {
+    for (const queue of [this.fast, this.slow]) {
+      for (const [operator, dueUs] of queue) {
+        if (dueUs > nowUs) break;
+        queue.delete(operator);
+        return operator;
+      }
+    }
+    return undefined;
+  }
+
+  /** When the next one is due; infinity if there is none. */
+  get nextDueUs(): number {
+    const [fastUs = Number.POSITIVE_INFINITY] = this.fast.values();
+    const [slowUs = Number.POSITIVE_INFINITY] = this.slow.values();
+    return Math.min(fastUs, slowUs);
+  }
+}

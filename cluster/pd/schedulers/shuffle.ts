@@ -1,0 +1,83 @@
+/** The schedulers that act at random, for the sake of trouble. */
+
+import type { Rng } from '../../sim/index.ts';
+import { leaderTargets, regionSources, regionTargets } from '../filters.ts';
+import type { RegionHeartbeat } from '../heartbeat.ts';
+import { isIntact } from '../inventory/region-view.ts';
+import { pick } from '../inventory/store-info.ts';
+import {
+  mergeOperators,
+  movePeerOperator,
+  transferLeaderOperator,
+  unlessRefused,
+} from '../operators/create-operator.ts';
+import { type Operator, OperatorKind, Priority } from '../operators/operator.ts';
+import type { ScheduleContext } from '../schedule-context.ts';
+
+const priority = Priority.high;
+
+/**
+ * A random store that may lead gets the leadership of a random healthy region that it follows.
+ * Transfers are by decree, so they do not count against the leader limit, and the scheduler goes on
+ * as fast as it may. Source: PD `schedulers/shuffle_leader.go`.
+ */
+export function shuffleLeader(context: ScheduleContext): readonly Operator[] {
+  const { cluster, rng } = context;
+  const target = pick(rng, leaderTargets(context));
+  if (target === undefined) return [];
+  const region = cluster.randomRegion(target, 'followers', rng);
+  if (region === undefined) return [];
+  const purpose = { description: 'shuffle-leader', kind: OperatorKind.admin, priority };
+  return unlessRefused(transferLeaderOperator(context, purpose, region, target.id));
+}
+
+/**
+ * The stores are gone through in random order until one has a healthy region with all its replicas
+ * that it follows, or else leads; the peer there moves to a random store that has none of the
+ * region yet. Each move copies the region, so the stores' limits hold it back. Source: PD
+ * `schedulers/shuffle_region.go`.
+ */
+export function shuffleRegion(context: ScheduleContext): readonly Operator[] {
+  const { cluster, config, rng } = context;
+  const accept = (region: RegionHeartbeat): boolean => isIntact(region, config.maxReplicas);
+  for (const source of shuffle(rng, regionSources(context))) {
+    const region =
+      cluster.randomRegion(source, 'followers', rng, accept) ??
+      cluster.randomRegion(source, 'leaders', rng, accept);
+    if (region === undefined) continue;
+    const target = pick(rng, regionTargets(context, region));
+    if (target === undefined) return [];
+    const purpose = { description: 'shuffle-region', kind: OperatorKind.region, priority };
+    return unlessRefused(movePeerOperator(context, purpose, region, source.id, target.id));
+  }
+  return [];
+}
+
+/**
+ * Merges a random region that a random store leads with the region behind it or the one before.
+ * Unlike the merge checker it asks neither for sizes nor for how long ago the region was split, so
+ * it makes regions that the next split check takes apart again. Source: PD
+ * `schedulers/random_merge.go`.
+ */
+export function randomMerge(context: ScheduleContext): readonly Operator[] {
+  const { cluster, config, rng } = context;
+  const store = pick(rng, regionSources(context));
+  const region = store && cluster.randomRegion(store, 'leaders', rng);
+  if (region === undefined) return [];
+  const [before, behind] = cluster.neighbours(region);
+  let target = behind;
+  if (!config.oneWayMerge) target = rng.chance(1, 2) ? (before ?? behind) : (behind ?? before);
+  if (target === undefined) return [];
+  if (!isIntact(region, config.maxReplicas) || !isIntact(target, config.maxReplicas)) return [];
+  const purpose = { description: 'random-merge', kind: 0, priority };
+  return unlessRefused(mergeOperators(context, purpose, region, target));
+}
+
+/** Fisher and Yates, in place. */
+function shuffle<T>(rng: Rng, items: T[]): T[] {
+  for (let last = items.length - 1; last > 0; last--) {
+    const other = rng.nextInt(last + 1);
+    [items[last], items[other]] = [items[other] as T, items[last] as T];
+  }
+  return items;
+}
