@@ -3,10 +3,14 @@
  * appended as in the thesis; that is as safe as long as a leader proposes none before the last one
  * has been applied, and no peer campaigns while a committed one is not applied yet.
  */
-import { confChangeEntry, type Entry } from './entry.ts';
+
+import { type Entry, newEntry } from './entry.ts';
 import { type ConfChange, type ConfState, changed, isJoint, isVoter } from './membership.ts';
 import { becomeFollower, broken, type RaftNode } from './node.ts';
 import { appendEntry, commitByQuorum, trackMembers } from './replication.ts';
+
+/** A membership change names a handful of peers. */
+const CONF_CHANGE_BYTES = 64;
 
 /** Proposes a change; undefined if this is not the time for it, or if it makes no sense. */
 export function proposeConfChange<P>(
@@ -20,7 +24,7 @@ export function proposeConfChange<P>(
   if (changed(node.conf, change) === undefined) return undefined;
   const index = node.log.lastIndex + 1;
   node.pendingConfIndex = index;
-  return appendEntry(node, confChangeEntry(node.term, index, payload, change));
+  return appendEntry(node, newEntry(node.term, index, payload, CONF_CHANGE_BYTES, change));
 }
 
 /** The driver applies a change. Every peer does so at the same place of its log. */

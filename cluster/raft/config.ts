@@ -19,8 +19,6 @@ export interface RaftConfig {
   readonly maxInflight: number;
   /** Weight of entries in one append; an entry heavier than that travels alone. */
   readonly maxBytesPerMessage: number;
-  /** Weight of proposals that are not committed yet, above which new ones are refused. */
-  readonly maxUncommittedBytes: number;
   /** A uniform integer in `[0, bound)`. */
   readonly random: (bound: number) => number;
   /** Ask whether an election could be won before starting one (thesis §9.6). */
@@ -49,7 +47,6 @@ export const DEFAULT_RAFT_CONFIG: Omit<RaftConfig, 'id' | 'name' | 'random'> = {
   heartbeatTicks: 2,
   maxInflight: 256,
   maxBytesPerMessage: 1 << 20,
-  maxUncommittedBytes: Number.POSITIVE_INFINITY,
   preVote: true,
   checkQuorum: true,
   broadcastCommit: false,

@@ -11,7 +11,8 @@
  * A pre-candidate asks in the name of the term after its own and changes nothing, at home or
  * elsewhere: a peer that comes back from a partition cannot depose anybody by its high term alone.
  */
-import { normalEntry } from './entry.ts';
+
+import { newEntry } from './entry.ts';
 import { isVoter, members } from './membership.ts';
 import type { Draft, RaftMessage } from './message.ts';
 import {
@@ -49,7 +50,7 @@ function tryElection<P>(node: RaftNode<P>): void {
   node.electionElapsed = 0;
   drawElectionTimeout(node);
   node.votes.clear();
-  askForVotes(node, 'pre-vote', node.term + 1, false);
+  askForVotes(node, 'pre-vote', false);
   count(node, node.id, true);
 }
 
@@ -61,19 +62,14 @@ function holdElection<P>(node: RaftNode<P>, byOrder: boolean): void {
   reset(node, node.term + 1);
   node.role = 'candidate';
   node.vote = node.id;
-  askForVotes(node, 'vote', node.term, byOrder);
+  askForVotes(node, 'vote', byOrder);
 }
 
-function askForVotes<P>(
-  node: RaftNode<P>,
-  kind: 'vote' | 'pre-vote',
-  term: number,
-  byOrder: boolean,
-): void {
+function askForVotes<P>(node: RaftNode<P>, kind: 'vote' | 'pre-vote', byOrder: boolean): void {
   for (const id of members(node.conf)) {
     if (id === node.id || !isVoter(node.conf, id)) continue;
     const message = begin(node, kind, id);
-    message.term = term;
+    if (kind === 'pre-vote') message.term++;
     message.index = node.log.lastIndex;
     message.logTerm = node.log.lastTerm;
     if (byOrder) message.mark = 'transfer';
@@ -148,16 +144,11 @@ export function handleVote<P>(node: RaftNode<P>, message: RaftMessage<P>): void 
 
 function count<P>(node: RaftNode<P>, from: number, granted: boolean): void {
   if (!node.votes.has(from)) node.votes.set(from, granted);
-  switch (voteResult(node.conf, node.votes)) {
-    case 'won':
-      if (node.role === 'pre-candidate') holdElection(node, false);
-      else becomeLeader(node);
-      break;
-    case 'lost':
-      becomeFollower(node, node.term, 0);
-      break;
-    case 'pending':
-  }
+  const result = voteResult(node.conf, node.votes);
+  if (result === 'lost') becomeFollower(node, node.term, 0);
+  if (result !== 'won') return;
+  if (node.role === 'pre-candidate') holdElection(node, false);
+  else becomeLeader(node);
 }
 
 /**
@@ -172,5 +163,5 @@ function becomeLeader<P>(node: RaftNode<P>): void {
   // Predecessors may have left a membership change.
   node.pendingConfIndex = lastIndex;
   trackMembers(node);
-  appendEntry(node, normalEntry(node.term, lastIndex + 1, undefined, 0));
+  appendEntry(node, newEntry(node.term, lastIndex + 1, undefined, 0));
 }

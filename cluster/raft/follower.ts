@@ -3,7 +3,6 @@
  */
 
 import type { Entry } from './entry.ts';
-import type { RaftLog } from './log.ts';
 import { members } from './membership.ts';
 import type { RaftMessage, Snapshot } from './message.ts';
 import { begin, commitTo, type RaftNode, send } from './node.ts';
@@ -35,7 +34,12 @@ export function handleAppend<P>(node: RaftNode<P>, message: RaftMessage<P>): voi
 function takeOver<P>(node: RaftNode<P>, { entries }: RaftMessage<P>): void {
   const { log, persistence, bugs } = node;
   let start = 0;
-  if (!bugs.has('stale-append-truncates-committed')) start = agreement(log, entries);
+  if (!bugs.has('stale-append-truncates-committed')) {
+    for (const { index, term } of entries) {
+      if (!log.matches(index, term)) break;
+      start++;
+    }
+  }
   const first = entries[start];
   if (first === undefined) return;
   if (first.index <= log.lastIndex) {
@@ -43,16 +47,6 @@ function takeOver<P>(node: RaftNode<P>, { entries }: RaftMessage<P>): void {
     persistence.truncatedFrom(first.index);
   }
   for (let i = start; i < entries.length; i++) log.push(entries[i] as Entry<P>);
-}
-
-/** How many of the entries are in the log already. */
-function agreement<P>(log: RaftLog<P>, entries: readonly Entry<P>[]): number {
-  let count = 0;
-  for (const { index, term } of entries) {
-    if (!log.matches(index, term)) break;
-    count++;
-  }
-  return count;
 }
 
 function acknowledge<P>(node: RaftNode<P>, to: number, index: number): void {

@@ -6,7 +6,8 @@
  * The price: followers of a sleeping group do not notice that their leader died; a request must
  * wake them.
  */
-import { broadcastHeartbeats, handleHeartbeat } from './heartbeat.ts';
+
+import { broadcastHeartbeats } from './heartbeat.ts';
 import { isJoint } from './membership.ts';
 import type { RaftMessage } from './message.ts';
 import { begin, commitTo, type RaftNode, send } from './node.ts';
@@ -52,7 +53,7 @@ export function isLateGoodNight<P>(node: RaftNode<P>, message: RaftMessage<P>): 
 }
 
 /** The leader says good night. */
-function handleGoodNight<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
+export function handleGoodNight<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   commitTo(node, message.commit);
   node.night = message.context;
   if (node.log.lastIndex === message.commit) node.hibernated = true;
@@ -61,15 +62,8 @@ function handleGoodNight<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
 
 /** Whether a message ends a peer's sleep. Answers that were under way do not. */
 export function wakes<P>({ kind, mark }: RaftMessage<P>): boolean {
-  switch (kind) {
-    case 'append-response':
-    case 'heartbeat-response':
-      return mark === 'wake';
-    case 'heartbeat':
-      return mark !== 'hibernate';
-    default:
-      return true;
-  }
+  if (kind === 'append-response' || kind === 'heartbeat-response') return mark === 'wake';
+  return mark !== 'hibernate';
 }
 
 /**
@@ -103,10 +97,4 @@ function wakeUpCall<P>(node: RaftNode<P>, leader: number): RaftMessage<P> {
   message.mark = 'wake';
   message.commit = node.commit;
   return message;
-}
-
-/** A heartbeat is a good night or a sign of life. */
-export function handleAnyHeartbeat<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
-  if (message.mark === 'hibernate') handleGoodNight(node, message);
-  else handleHeartbeat(node, message);
 }

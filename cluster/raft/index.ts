@@ -94,8 +94,7 @@ export {
   type Restored,
 } from './config.ts';
 export { type Entry, type HardState, withinLog } from './entry.ts';
-export { RaftInvariantError } from './errors.ts';
-export { RaftLog } from './log.ts';
+export { RaftInvariantError, RaftLog } from './log.ts';
 export {
   type ConfChange,
   type ConfState,
@@ -105,7 +104,7 @@ export {
 } from './membership.ts';
 export type { MessageKind, RaftMessage, Snapshot, SnapshotMeta } from './message.ts';
 export type { Role } from './node.ts';
-export type { Progress, ProgressState } from './progress.ts';
+export type { Progress } from './progress.ts';
 export { Raft } from './raft.ts';
 export type { ReadState } from './read-queue.ts';
 export type { Ready, SoftState } from './ready.ts';

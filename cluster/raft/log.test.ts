@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { normalEntry } from './entry.ts';
-import { RaftInvariantError } from './errors.ts';
-import { RaftLog } from './log.ts';
+import { newEntry } from './entry.ts';
+import { RaftInvariantError, RaftLog } from './log.ts';
 
 /** A log that begins behind index 2 of term 1, with entries of these terms. */
 function logOf(...terms: number[]): RaftLog<string> {
@@ -9,7 +8,7 @@ function logOf(...terms: number[]): RaftLog<string> {
 }
 
 function entriesFrom(index: number, ...terms: number[]) {
-  return terms.map((term, i) => normalEntry(term, index + i, `${term}`, 10));
+  return terms.map((term, i) => newEntry(term, index + i, `${term}`, 10));
 }
 
 const termsOf = (log: RaftLog<string>): number[] => log.entries.map(({ term }) => term);

@@ -1,5 +1,4 @@
 import type { Entry } from './entry.ts';
-import { RaftInvariantError } from './errors.ts';
 
 /**
  * A log whose beginning may have been cut off: entries `truncatedIndex + 1 … lastIndex`. A peer
@@ -12,35 +11,26 @@ import { RaftInvariantError } from './errors.ts';
  * ```
  */
 export class RaftLog<P> {
-  private kept: Entry<P>[];
-  private truncated: number;
-  private termBefore: number;
+  private kept: Entry<P>[] = [];
 
   /** Entries must follow one another from `truncatedIndex + 1` on. */
-  constructor(truncatedIndex = 0, truncatedTerm = 0, entries: readonly Entry<P>[] = []) {
-    this.truncated = truncatedIndex;
-    this.termBefore = truncatedTerm;
-    this.kept = [];
+  constructor(
+    /** Index of the last entry that was cut off; 0 if none was. */
+    public truncatedIndex = 0,
+    /** Its term, which is still needed to match the entry behind it. */
+    public truncatedTerm = 0,
+    entries: readonly Entry<P>[] = [],
+  ) {
     for (const entry of entries) this.push(entry);
   }
 
-  /** Index of the last entry that was cut off; 0 if none was. */
-  get truncatedIndex(): number {
-    return this.truncated;
-  }
-
-  /** Its term, which is still needed to match the entry behind it. */
-  get truncatedTerm(): number {
-    return this.termBefore;
-  }
-
   get lastIndex(): number {
-    return this.truncated + this.kept.length;
+    return this.truncatedIndex + this.kept.length;
   }
 
   get lastTerm(): number {
     const { kept } = this;
-    return kept.length === 0 ? this.termBefore : (kept[kept.length - 1] as Entry<P>).term;
+    return kept.length === 0 ? this.truncatedTerm : (kept[kept.length - 1] as Entry<P>).term;
   }
 
   /** The entries that were not cut off. */
@@ -50,13 +40,13 @@ export class RaftLog<P> {
 
   /** The entry at an index; undefined if it was cut off or is not there yet. */
   at(index: number): Entry<P> | undefined {
-    return this.kept[index - this.truncated - 1];
+    return this.kept[index - this.truncatedIndex - 1];
   }
 
   /** The term at an index; undefined if it was cut off or is not there yet. */
   term(index: number): number | undefined {
-    if (index === this.truncated) return this.termBefore;
-    return this.kept[index - this.truncated - 1]?.term;
+    if (index === this.truncatedIndex) return this.truncatedTerm;
+    return this.kept[index - this.truncatedIndex - 1]?.term;
   }
 
   /** Appends the next entry. Throws on a gap: the caller has compared the index before. */
@@ -77,36 +67,36 @@ export class RaftLog<P> {
 
   /** Drops the entry at `index` and all behind it. */
   truncateFrom(index: number): void {
-    if (index <= this.truncated) throw new RaftInvariantError(`entry ${index} was compacted`);
-    if (index <= this.lastIndex) this.kept.length = index - this.truncated - 1;
+    if (index <= this.truncatedIndex) throw new RaftInvariantError(`entry ${index} was compacted`);
+    if (index <= this.lastIndex) this.kept.length = index - this.truncatedIndex - 1;
   }
 
   /** Drops all entries up to and including `index`, which must be there. */
   compact(index: number): void {
-    if (index <= this.truncated) return;
+    if (index <= this.truncatedIndex) return;
     const term = this.term(index);
     if (term === undefined)
       throw new RaftInvariantError(`entry ${index} is not there to compact to`);
-    this.kept.splice(0, index - this.truncated);
-    this.truncated = index;
-    this.termBefore = term;
+    this.kept.splice(0, index - this.truncatedIndex);
+    this.truncatedIndex = index;
+    this.truncatedTerm = term;
   }
 
   /** Forgets everything; a snapshot stands for the log up to `index`. */
   reset(index: number, term: number): void {
     this.kept = [];
-    this.truncated = index;
-    this.termBefore = term;
+    this.truncatedIndex = index;
+    this.truncatedTerm = term;
   }
 
   /**
    * Entries from `from` up to `to` (inclusive), as many as weigh no more than `maxBytes`, but at
    * least one. Both ends must lie in the log.
    */
-  slice(from: number, to: number, maxBytes: number): readonly Entry<P>[] {
+  slice(from: number, to: number, maxBytes = Number.POSITIVE_INFINITY): readonly Entry<P>[] {
     const { kept } = this;
-    const start = from - this.truncated - 1;
-    const end = to - this.truncated;
+    const start = from - this.truncatedIndex - 1;
+    const end = to - this.truncatedIndex;
     let bytes = 0;
     for (let i = start; i < end; i++) {
       bytes += (kept[i] as Entry<P>).bytes;
@@ -132,7 +122,12 @@ export class RaftLog<P> {
    */
   lastIndexWithin(index: number, term: number): number {
     let at = Math.min(index, this.lastIndex);
-    while (at > this.truncated && (this.term(at) as number) > term) at--;
+    while (at > this.truncatedIndex && (this.term(at) as number) > term) at--;
     return at;
   }
+}
+
+/** Something that Raft rules out has happened: entries lost from a disk, two leaders in a term. */
+export class RaftInvariantError extends Error {
+  override readonly name = 'RaftInvariantError';
 }

@@ -67,7 +67,10 @@ export function members({ voters, outgoing, learners }: ConfState): number[] {
  * a joint phase, an end of none, or no voter left.
  */
 export function changed(conf: ConfState, change: ConfChange): ConfState | undefined {
-  if (change.kind === 'leave-joint') return isJoint(conf) ? leaveJoint(conf) : undefined;
+  if (change.kind === 'leave-joint') {
+    const { voters, learners, learnersNext } = conf;
+    return isJoint(conf) ? confOf(voters, [...learners, ...learnersNext]) : undefined;
+  }
   if (isJoint(conf)) return undefined;
   const next =
     change.kind === 'simple'
@@ -92,10 +95,6 @@ function enterJoint(
     learnersNext: demoted,
     autoLeave,
   };
-}
-
-function leaveJoint({ voters, learners, learnersNext }: ConfState): ConfState {
-  return confOf(voters, [...learners, ...learnersNext]);
 }
 
 function withChanges(conf: ConfState, changes: readonly PeerChange[]): ConfState {

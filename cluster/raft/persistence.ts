@@ -52,12 +52,9 @@ export class Persistence {
 
   /** Ready `number` is on disk. The term it brought there, or 0 if it had been told already. */
   done(number: number): number {
-    const { underWay } = this;
     let term = 0;
-    while (underWay.length > 0) {
-      const write = underWay[0] as (typeof underWay)[number];
-      if (write.number > number) break;
-      underWay.shift();
+    for (let write = this.underWay[0]; write && write.number <= number; write = this.underWay[0]) {
+      this.underWay.shift();
       term = write.term;
       if (write.last > this.persisted) this.persisted = write.last;
     }

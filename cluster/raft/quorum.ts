@@ -2,17 +2,9 @@
  * Majorities, of one set of voters or of both halves of a joint configuration (thesis §4.3): a
  * decision needs a majority of each.
  */
-import type { ConfState } from './membership.ts';
 
-/** One voter's share in a decision about numbers that only grow. */
-interface Counted {
-  readonly id: number;
-  readonly voter: boolean;
-  readonly outgoing: boolean;
-  readonly match: number;
-  readonly ackedRound: number;
-  readonly recentActive: boolean;
-}
+import type { ConfState } from './membership.ts';
+import type { Progress } from './progress.ts';
 
 /** How many of `count` voters are a majority. */
 export function majority(count: number): number {
@@ -20,12 +12,12 @@ export function majority(count: number): number {
 }
 
 /** The highest log index that a quorum holds. */
-export function quorumMatch(peers: readonly Counted[]): number {
+export function quorumMatch(peers: readonly Progress[]): number {
   return Math.min(reached(peers, true, false), reached(peers, false, false));
 }
 
 /** The latest round of heartbeats that a quorum has answered. */
-export function quorumRound(peers: readonly Counted[]): number {
+export function quorumRound(peers: readonly Progress[]): number {
   return Math.min(reached(peers, true, true), reached(peers, false, true));
 }
 
@@ -33,7 +25,7 @@ export function quorumRound(peers: readonly Counted[]): number {
 const scratch: number[] = [];
 
 /** The number that a majority of one half has reached; no limit if the half is empty. */
-function reached(peers: readonly Counted[], incoming: boolean, rounds: boolean): number {
+function reached(peers: readonly Progress[], incoming: boolean, rounds: boolean): number {
   let count = 0;
   for (const peer of peers) {
     if (!(incoming ? peer.voter : peer.outgoing)) continue;
@@ -49,16 +41,13 @@ function reached(peers: readonly Counted[], incoming: boolean, rounds: boolean):
 }
 
 /** Whether a quorum has been heard of; a leader hears itself. */
-export function isQuorumActive(peers: readonly Counted[], self: number): boolean {
-  let balance = 0;
-  let outgoingBalance = 0;
-  for (const { id, voter, outgoing, recentActive } of peers) {
-    const weight = recentActive || id === self ? 1 : -1;
-    if (voter) balance += weight;
-    if (outgoing) outgoingBalance += weight;
-  }
-  const hasOutgoing = peers.some(({ outgoing }) => outgoing);
-  return balance > 0 && (outgoingBalance > 0 || !hasOutgoing);
+export function isQuorumActive(peers: readonly Progress[], self: number): boolean {
+  const isActive = (half: readonly Progress[]): boolean =>
+    half.filter(({ id, recentActive }) => recentActive || id === self).length * 2 > half.length;
+  const outgoing = peers.filter((peer) => peer.outgoing);
+  return (
+    isActive(peers.filter(({ voter }) => voter)) && (outgoing.length === 0 || isActive(outgoing))
+  );
 }
 
 /** How an election stands. */
@@ -73,13 +62,8 @@ export function voteResult(conf: ConfState, votes: ReadonlyMap<number, boolean>)
 }
 
 function halfResult(voters: readonly number[], votes: ReadonlyMap<number, boolean>): VoteResult {
-  let granted = 0;
-  let refused = 0;
-  for (const id of voters) {
-    const vote = votes.get(id);
-    if (vote === true) granted++;
-    else if (vote === false) refused++;
-  }
+  const granted = voters.filter((id) => votes.get(id) === true).length;
+  const refused = voters.filter((id) => votes.get(id) === false).length;
   const needed = voters.length === 0 ? 0 : majority(voters.length);
   if (granted >= needed) return 'won';
   return voters.length - refused < needed ? 'lost' : 'pending';

@@ -1,25 +1,18 @@
 import { applyConfChange, leaveJointIfDue, proposeConfChange } from './conf-change.ts';
 import type { RaftConfig, Restored } from './config.ts';
 import { campaign, countOwnVote } from './election.ts';
-import type { Entry } from './entry.ts';
+import { type Entry, newEntry } from './entry.ts';
 import { canHibernate, hibernate, wakeGroup } from './hibernation.ts';
 import type { RaftLog } from './log.ts';
 import type { ConfChange, ConfState } from './membership.ts';
 import type { RaftMessage, Snapshot } from './message.ts';
-import { broken, progressOf, RaftNode, type Role } from './node.ts';
+import { begin, broken, progressOf, RaftNode, type Role, send } from './node.ts';
 import type { Progress } from './progress.ts';
 import { readIndex } from './reads.ts';
 import { type Ready, ReadyCollector } from './ready.ts';
-import {
-  countSelf,
-  propose,
-  provideSnapshot,
-  snapshotReported,
-  unreachable,
-} from './replication.ts';
+import { appendEntry, countSelf, transferLeader } from './replication.ts';
 import { step } from './step.ts';
 import { tick } from './tick.ts';
-import { transferLeader } from './transfer.ts';
 
 /**
  * One peer of a group. It is driven from outside: told of time (`tick`), of messages (`step`) and
@@ -76,18 +69,13 @@ export class Raft<P> {
     return this.node.log.lastIndex;
   }
 
-  /** Last index known to be on the own disk. */
-  get persistedIndex(): number {
-    return this.node.persistence.persisted;
-  }
-
   /** Membership as of the last change applied. */
   get conf(): ConfState {
     return this.node.conf;
   }
 
   /** The log in memory, to be read only. */
-  get log(): Omit<RaftLog<P>, 'push' | 'append' | 'truncateFrom' | 'compact' | 'reset'> {
+  get log(): Readonly<Omit<RaftLog<P>, 'push' | 'append' | 'truncateFrom' | 'compact' | 'reset'>> {
     return this.node.log;
   }
 
@@ -123,13 +111,16 @@ export class Raft<P> {
   /**
    * Proposes a command that weighs `bytes`; its index, under which it will be applied unless
    * another leader's entry takes that place: then its term differs. Undefined if this peer does not
-   * lead, is handing over, or has too much uncommitted.
+   * lead, or is handing over.
    *
    * @param urgent followers are told as soon as it is committed
    */
   propose(payload: P, bytes: number, urgent = false): number | undefined {
     this.wake(0);
-    return propose(this.node, payload, bytes, urgent);
+    const { role, transferee, log, term } = this.node;
+    if (role !== 'leader' || transferee !== 0) return undefined;
+    if (urgent) this.node.urgentIndex = log.lastIndex + 1;
+    return appendEntry(this.node, newEntry(term, log.lastIndex + 1, payload, bytes));
   }
 
   /**
@@ -163,19 +154,35 @@ export class Raft<P> {
     transferLeader(this.node, to);
   }
 
-  /** The driver could not reach a peer. */
+  /** The driver could not reach a peer: appends sent ahead are taken for lost. */
   reportUnreachable(id: number): void {
-    unreachable(this.node, id);
+    const peer = progressOf(this.node, id);
+    if (peer?.state === 'replicate') peer.becomeProbe();
   }
 
   /** A snapshot has, or has not, arrived. The driver must tell of one or the other. */
   reportSnapshot(id: number, ok: boolean): void {
-    snapshotReported(this.node, id, ok);
+    const peer = progressOf(this.node, id);
+    if (peer?.state !== 'snapshot') return;
+    if (!ok) peer.pendingSnapshot = 0;
+    peer.becomeProbe();
+    // Its own answer, or the next heartbeat's, will show where to go on.
+    peer.paused = true;
   }
 
   /** Answers `snapshotsWanted`; undefined if none can be made now. */
   provideSnapshot(to: number, snapshot: Snapshot | undefined): void {
-    provideSnapshot(this.node, to, snapshot);
+    const peer = progressOf(this.node, to);
+    if (peer?.state !== 'snapshot' || peer.pendingSnapshot !== 0) return;
+    if (snapshot === undefined) {
+      this.reportSnapshot(to, false);
+      return;
+    }
+    peer.pendingSnapshot = snapshot.meta.index;
+    const message = begin(this.node, 'snapshot', to);
+    message.snapshot = snapshot;
+    message.bytes = snapshot.bytes;
+    send(this.node, message);
   }
 
   /** Whether `ready` would say anything. */

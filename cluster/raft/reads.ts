@@ -6,7 +6,6 @@
  * A new leader may know an older commit index than its predecessor, until it has committed an entry
  * of its own term; before that it answers no reads (§8).
  */
-import type { RaftMessage } from './message.ts';
 import { begin, progressOf, type RaftNode, send } from './node.ts';
 import { quorumRound } from './quorum.ts';
 
@@ -23,17 +22,7 @@ export function readIndex<P>(node: RaftNode<P>, context: number): boolean {
   return true;
 }
 
-/** A follower's reader asks the leader. */
-export function handleReadIndex<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
-  acceptRead(node, message.from, message.context);
-}
-
-/** The leader has answered. */
-export function handleReadIndexResponse<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
-  node.readStates.push({ context: message.context, index: message.index });
-}
-
-function acceptRead<P>(node: RaftNode<P>, from: number, context: number): boolean {
+export function acceptRead<P>(node: RaftNode<P>, from: number, context: number): boolean {
   const { log, commit, term, bugs } = node;
   const committedInTerm = log.term(commit) === term;
   if (!committedInTerm && !bugs.has('new-leader-reads-before-own-term-commit')) return false;

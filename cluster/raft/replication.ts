@@ -3,9 +3,10 @@
  * are being stepped; `sendAppends` runs when the driver collects a Ready, so that everything
  * proposed since the last one travels in one append per follower.
  */
-import { type Entry, normalEntry } from './entry.ts';
+
+import type { Entry } from './entry.ts';
 import { members } from './membership.ts';
-import type { RaftMessage, Snapshot } from './message.ts';
+import type { RaftMessage } from './message.ts';
 import { begin, commitTo, progressOf, type RaftNode, send } from './node.ts';
 import { Progress } from './progress.ts';
 import { quorumMatch } from './quorum.ts';
@@ -13,27 +14,9 @@ import { quorumMatch } from './quorum.ts';
 /** Puts an entry at the end of the leader's log. */
 export function appendEntry<P>(node: RaftNode<P>, entry: Entry<P>): number {
   node.log.push(entry);
-  node.uncommittedBytes += entry.bytes;
   node.appendsDue = true;
   if (node.bugs.has('leader-counts-itself-before-persist')) countSelf(node, entry.index);
   return entry.index;
-}
-
-/** A client's command; undefined while leadership is being handed over or too much is pending. */
-export function propose<P>(
-  node: RaftNode<P>,
-  payload: P,
-  bytes: number,
-  urgent: boolean,
-): number | undefined {
-  if (node.role !== 'leader' || node.transferee !== 0) return undefined;
-  const { uncommittedBytes, config, log } = node;
-  // A single command that is too heavy by itself must get through somehow.
-  if (uncommittedBytes > 0 && uncommittedBytes + bytes > config.maxUncommittedBytes) {
-    return undefined;
-  }
-  if (urgent) node.urgentIndex = log.lastIndex + 1;
-  return appendEntry(node, normalEntry(node.term, log.lastIndex + 1, payload, bytes));
 }
 
 /** Follows the configuration: newcomers are probed, former members are forgotten. */
@@ -63,15 +46,12 @@ export function commitByQuorum<P>(node: RaftNode<P>): void {
   const index = quorumMatch(node.peers);
   if (index <= node.commit) return;
   if (log.term(index) !== node.term && !bugs.has('commit-old-term-by-count')) return;
-  for (let at = node.commit + 1; at <= index; at++) settle(node, log.at(at));
+  for (let at = node.commit + 1; at <= index; at++) {
+    // A peer that is about to join or leave should hear of it soon.
+    if (log.at(at)?.kind === 'conf-change') node.commitDue = true;
+  }
   if (node.config.broadcastCommit || node.urgentIndex > node.commit) node.commitDue = true;
   commitTo(node, index);
-}
-
-function settle<P>(node: RaftNode<P>, entry: Entry<P> | undefined): void {
-  node.uncommittedBytes = Math.max(0, node.uncommittedBytes - (entry?.bytes ?? 0));
-  // A peer that is about to join or leave should hear of it soon.
-  if (entry?.kind === 'conf-change') node.commitDue = true;
 }
 
 /** Whether `sendAppends` would send anything. */
@@ -101,7 +81,10 @@ function sendAppend<P>(node: RaftNode<P>, peer: Progress): boolean {
   const logTerm = log.term(index);
   peer.due = false;
   if (logTerm === undefined) {
-    wantSnapshot(node, peer);
+    // A peer that is down would only make the driver build snapshots in vain.
+    if (!peer.recentActive) return false;
+    peer.becomeSnapshot();
+    node.snapshotsWanted.push(peer.id);
     return false;
   }
   const message = begin(node, 'append', peer.id);
@@ -119,49 +102,6 @@ function sendAppend<P>(node: RaftNode<P>, peer: Progress): boolean {
   return true;
 }
 
-function wantSnapshot<P>(node: RaftNode<P>, peer: Progress): void {
-  // A peer that is down would only make the driver build snapshots in vain.
-  if (!peer.recentActive) return;
-  peer.becomeSnapshot();
-  node.snapshotsWanted.push(peer.id);
-}
-
-/** Sends a snapshot the driver has made; undefined if it could not. */
-export function provideSnapshot<P>(
-  node: RaftNode<P>,
-  to: number,
-  snapshot: Snapshot | undefined,
-): void {
-  const peer = progressOf(node, to);
-  if (peer?.state !== 'snapshot' || peer.pendingSnapshot !== 0) return;
-  if (snapshot === undefined) {
-    peer.becomeProbe();
-    peer.paused = true;
-    return;
-  }
-  peer.pendingSnapshot = snapshot.meta.index;
-  const message = begin(node, 'snapshot', to);
-  message.snapshot = snapshot;
-  message.bytes = snapshot.bytes;
-  send(node, message);
-}
-
-/** The driver knows whether a snapshot has arrived. */
-export function snapshotReported<P>(node: RaftNode<P>, id: number, ok: boolean): void {
-  const peer = progressOf(node, id);
-  if (peer?.state !== 'snapshot') return;
-  if (!ok) peer.pendingSnapshot = 0;
-  peer.becomeProbe();
-  // Its own answer, or the next heartbeat's, will show where to go on.
-  peer.paused = true;
-}
-
-/** Nothing gets through to a peer: appends sent ahead are taken for lost. */
-export function unreachable<P>(node: RaftNode<P>, id: number): void {
-  const peer = progressOf(node, id);
-  if (peer?.state === 'replicate') peer.becomeProbe();
-}
-
 /** A follower answers an append. */
 export function handleAppendResponse<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   const peer = progressOf(node, message.from);
@@ -174,12 +114,8 @@ export function handleAppendResponse<P>(node: RaftNode<P>, message: RaftMessage<
     return;
   }
   const news = peer.accepted(message.index);
-  if (peer.state === 'probe') peer.becomeReplicate();
-  else if (peer.state === 'snapshot' && peer.match >= node.log.truncatedIndex) {
-    peer.pendingSnapshot = 0;
-    peer.becomeProbe();
-    peer.becomeReplicate();
-  }
+  const isRestored = peer.state === 'snapshot' && peer.match >= node.log.truncatedIndex;
+  if (peer.state === 'probe' || isRestored) peer.becomeReplicate();
   if (peer.due || peer.next <= node.log.lastIndex) node.appendsDue = true;
   if (!news) return;
   commitByQuorum(node);
@@ -194,4 +130,23 @@ export function hurry<P>(node: RaftNode<P>, peer: Progress): void {
   }
   peer.due = true;
   node.appendsDue = true;
+}
+
+/**
+ * Hands over to a voter, or asks the leader to (thesis §3.10): no more proposals, the successor is
+ * brought up to date, then told to hold an election at once. Its votes are asked for by order of
+ * the leader, so that peers that still hear the leader may grant them.
+ */
+export function transferLeader<P>(node: RaftNode<P>, to: number): void {
+  if (node.role === 'leader') {
+    const peer = progressOf(node, to);
+    if (!peer || to === node.transferee || to === node.id || !node.conf.voters.includes(to)) return;
+    node.transferee = to;
+    node.transferElapsed = 0;
+    hurry(node, peer);
+  } else if (node.leader !== 0) {
+    const message = begin(node, 'transfer-leader', node.leader);
+    message.context = to;
+    send(node, message);
+  }
 }

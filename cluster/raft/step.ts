@@ -1,13 +1,13 @@
 /** A message arrives: first its term is compared, then the rule for its kind is applied. */
+
 import { campaign, handleVote, handleVoteRequest } from './election.ts';
 import { handleAppend, handleSnapshot } from './follower.ts';
-import { handleHeartbeatResponse } from './heartbeat.ts';
-import { handleAnyHeartbeat, isLateGoodNight, wakes, wakeUp } from './hibernation.ts';
+import { handleHeartbeat, handleHeartbeatResponse } from './heartbeat.ts';
+import { handleGoodNight, isLateGoodNight, wakes, wakeUp } from './hibernation.ts';
 import type { MessageKind, RaftMessage } from './message.ts';
 import { becomeFollower, begin, broken, type RaftNode, send } from './node.ts';
-import { handleReadIndex, handleReadIndexResponse } from './reads.ts';
-import { handleAppendResponse } from './replication.ts';
-import { handleTransferLeader } from './transfer.ts';
+import { acceptRead } from './reads.ts';
+import { handleAppendResponse, transferLeader } from './replication.ts';
 
 /** Takes in one message. One for another peer is ignored: its addressee lived here before. */
 export function step<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
@@ -29,7 +29,8 @@ function acceptTerm<P>(node: RaftNode<P>, message: RaftMessage<P>): boolean {
   // A trial speaks of a term that may never come, and so does its granting.
   if (kind === 'pre-vote' && !node.bugs.has('pre-vote-bumps-term')) return true;
   if (kind === 'pre-vote-response' && !reject) return true;
-  becomeFollower(node, term, isFromLeader(message) ? from : 0);
+  const isFromLeader = kind === 'append' || kind === 'heartbeat' || kind === 'snapshot';
+  becomeFollower(node, term, isFromLeader ? from : 0);
   return true;
 }
 
@@ -40,37 +41,26 @@ function isLoyal<P>(node: RaftNode<P>): boolean {
   return node.leader !== 0 && node.electionElapsed < node.config.electionTicks;
 }
 
-function isFromLeader<P>({ kind }: RaftMessage<P>): boolean {
-  return kind === 'append' || kind === 'heartbeat' || kind === 'snapshot';
-}
-
 /**
  * A sender that missed an election learns of the later term where it must: a candidate, so that it
  * does not lag one term behind for ever, and a leader that no other peer would tell, because its
  * followers are loyal.
  */
 function answerOutdated<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
-  const kind = answerKind(message.kind);
+  const kind = ANSWERS[message.kind];
   if (kind === undefined) return;
   const answer = begin(node, kind, message.from);
   answer.reject = true;
   send(node, answer);
 }
 
-function answerKind(kind: MessageKind): MessageKind | undefined {
-  switch (kind) {
-    case 'append':
-    case 'heartbeat':
-    case 'snapshot':
-      return 'append-response';
-    case 'vote':
-      return 'vote-response';
-    case 'pre-vote':
-      return 'pre-vote-response';
-    default:
-      return undefined;
-  }
-}
+const ANSWERS: Partial<Record<MessageKind, MessageKind>> = {
+  append: 'append-response',
+  heartbeat: 'append-response',
+  snapshot: 'append-response',
+  vote: 'vote-response',
+  'pre-vote': 'pre-vote-response',
+};
 
 function handle<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   switch (message.kind) {
@@ -81,7 +71,8 @@ function handle<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
     case 'heartbeat':
       if (isLateGoodNight(node, message)) break;
       follow(node, message.from);
-      handleAnyHeartbeat(node, message);
+      if (message.mark === 'hibernate') handleGoodNight(node, message);
+      else handleHeartbeat(node, message);
       break;
     case 'snapshot':
       follow(node, message.from);
@@ -99,26 +90,19 @@ function handle<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
       campaign(node, true);
       break;
     case 'read-index-response':
-      handleReadIndexResponse(node, message);
+      node.readStates.push({ context: message.context, index: message.index });
       break;
-    default:
-      if (node.role === 'leader') handleAsLeader(node, message);
-  }
-}
-
-function handleAsLeader<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
-  switch (message.kind) {
     case 'append-response':
-      handleAppendResponse(node, message);
+      if (node.role === 'leader') handleAppendResponse(node, message);
       break;
     case 'heartbeat-response':
-      handleHeartbeatResponse(node, message);
+      if (node.role === 'leader') handleHeartbeatResponse(node, message);
       break;
     case 'read-index':
-      handleReadIndex(node, message);
+      if (node.role === 'leader') acceptRead(node, message.from, message.context);
       break;
     case 'transfer-leader':
-      handleTransferLeader(node, message);
+      if (node.role === 'leader') transferLeader(node, message.context);
   }
 }
 

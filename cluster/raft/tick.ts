@@ -1,10 +1,10 @@
 /** Time passes: timeouts of followers and candidates, duties of leaders. */
+
 import { leaveJointIfDue } from './conf-change.ts';
 import { campaign } from './election.ts';
 import { broadcastHeartbeats } from './heartbeat.ts';
 import { becomeFollower, type RaftNode } from './node.ts';
 import { isQuorumActive } from './quorum.ts';
-import { tickTransfer } from './transfer.ts';
 
 /** One tick. A sleeping peer does not feel it. */
 export function tick<P>(node: RaftNode<P>): void {
@@ -17,24 +17,19 @@ export function tick<P>(node: RaftNode<P>): void {
 }
 
 function tickLeader<P>(node: RaftNode<P>): void {
-  tickTransfer(node);
-  const { electionTicks, heartbeatTicks } = node.config;
+  const { electionTicks, heartbeatTicks, checkQuorum } = node.config;
+  // The successor may be dead.
+  if (node.transferee !== 0 && ++node.transferElapsed >= electionTicks) node.transferee = 0;
   if (node.electionElapsed >= electionTicks) {
     node.electionElapsed = 0;
-    if (!keepsQuorum(node)) {
+    if (checkQuorum && !isQuorumActive(node.peers, node.id)) {
       becomeFollower(node, node.term, 0);
       return;
     }
+    for (const peer of node.peers) peer.recentActive = false;
   }
   if (++node.heartbeatElapsed < heartbeatTicks) return;
   node.heartbeatElapsed = 0;
   broadcastHeartbeats(node);
   leaveJointIfDue(node);
-}
-
-/** Whether a quorum was heard of lately; begins to look anew. */
-function keepsQuorum<P>(node: RaftNode<P>): boolean {
-  const active = isQuorumActive(node.peers, node.id);
-  for (const peer of node.peers) peer.recentActive = false;
-  return active || !node.config.checkQuorum;
 }
