@@ -9,7 +9,7 @@
  * - **default**: long values apart from their records. Here a value always lies with its lock or
  *   its record, so there is no third family.
  *
- * The files of this folder are TiKV's commands, one each. A command is a pure function: it reads
+ * The files of this folder are TiKV's commands. A command is a pure function: it reads
  * through an `MvccReader` and answers with a list of `Modify`, or with errors and no modification.
  * The store latches the keys, runs the command, replicates the list as one Raft command and applies
  * it whole. Nothing here waits, sends or reads a clock: all time is in the request's timestamps.
@@ -19,7 +19,7 @@
  * 1. *Begin.* The client takes `startTs` from the oracle: its snapshot and its name.
  * 2. *Read* (`reader.ts`). The newest put or delete at or below `startTs`, unless a lock may still
  *    turn into a commit in there; then the reader asks that lock's primary (step 5).
- * 3. *Lock* (`acquire-pessimistic-lock.ts`; pessimistic only). Each statement locks the keys it is
+ * 3. *Lock* (`pessimistic-lock.ts`; pessimistic only). Each statement locks the keys it is
  *    about to use, at a `forUpdateTs` of its own. A record newer than that means the statement read
  *    too early: it starts over with a newer one.
  * 4. *Prewrite* (`prewrite.ts`). Every mutation becomes a lock that names one key of the
@@ -27,8 +27,8 @@
  * 5. *Commit* (`commit.ts`). `commitTs` is taken from the oracle; replacing the primary's lock
  *    by a write record decides the transaction in one atomic step. The other keys follow at
  *    leisure. A transaction that meets one of their locks meanwhile asks the primary
- *    (`check-txn-status.ts`: committed, rolled back, alive, or dead by its TTL and rolled back
- *    there and then) and finishes the work (`resolve-lock.ts`).
+ *    (`txn-status.ts`: committed, rolled back, alive, or dead by its TTL and rolled back
+ *    there and then) and finishes the work (`resolveLock`).
  *
  * ## Without the second phase
  *
@@ -37,7 +37,7 @@
  * can change. So prewrite puts a `minCommitTs` into each lock, and the primary's lock names all
  * other keys. Once the last key is locked the transaction is committed, at the greatest of these
  * timestamps; the client answers and tells the keys afterwards. If the client dies, a transaction
- * that meets a lock asks *all* keys (`check-secondary-locks.ts`): all locked means committed; a key
+ * that meets a lock asks *all* keys (`checkSecondaryLocks`): all locked means committed; a key
  * without its lock gets a protected Rollback, so that the prewrite which would have completed the
  * transaction can never succeed.
  *
@@ -57,9 +57,8 @@
  * (`rollbackTs`), or the commit record would bury the rollback. And a transaction that is slow, or
  * whose request comes twice, must be told what its first attempt decided (`prewrite.ts`).
  *
- * Along the way `txn-heart-beat.ts` keeps a long transaction's primary alive,
- * `pessimistic-rollback.ts` lets go of locks a failed statement took, and `rollback.ts` gives a
- * transaction up.
+ * Along the way `txnHeartBeat` keeps a long transaction's primary alive, `pessimisticRollback` lets
+ * go of locks a failed statement took, and `batchRollback` gives a transaction up.
  *
  * ## Contents of a store
  *
@@ -109,20 +108,12 @@
  * issues 42937 (primary mismatch), 33641 (late prewrites). The design of async commit: TiKV's
  * `docs` and TiDB's "async commit" proposal (2020).
  */
-export { type AcquireResult, acquirePessimisticLock } from './acquire-pessimistic-lock.ts';
-export {
-  type CheckSecondaryLocksResult,
-  checkSecondaryLocks,
-} from './check-secondary-locks.ts';
-export { type CheckTxnStatusResult, checkTxnStatus } from './check-txn-status.ts';
-export { commit } from './commit.ts';
+export { batchRollback, commit, resolveLock } from './commit.ts';
 export { MAX_TS, type Modify, type MvccReader, type WriteCursor } from './engine.ts';
-export { pessimisticRollback } from './pessimistic-rollback.ts';
+export { acquirePessimisticLock, pessimisticRollback } from './pessimistic-lock.ts';
 export { type PrewriteResult, prewrite } from './prewrite.ts';
 export { blockingLock, blocksRead, visibleValue } from './reader.ts';
 export * from './records.ts';
 export type * from './request.ts';
-export { type ResolveLockKeys, resolveLock } from './resolve-lock.ts';
-export { batchRollback } from './rollback.ts';
 export type { CommandResult, Rules } from './rules.ts';
-export { type HeartBeatResult, txnHeartBeat } from './txn-heart-beat.ts';
+export { checkSecondaryLocks, checkTxnStatus, txnHeartBeat } from './txn-status.ts';

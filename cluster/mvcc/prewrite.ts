@@ -1,19 +1,10 @@
-import type { Key } from '../shared/key.ts';
 import { composeTs, physicalMs } from '../shared/timestamp.ts';
-import { putCommitRecord } from './commit.ts';
-import { findCommitRecord } from './commit-record.ts';
-import { MAX_TS, type Modify, type MvccReader, type WriteCursor } from './engine.ts';
-import { existsAt } from './reader.ts';
-import { type Lock, type LockType, WRITE_ROLLBACK } from './records.ts';
-import type { KeyError, Mutation, MutationOp, PrewriteRequest } from './request.ts';
-import {
-  type CommandResult,
-  NO_ERRORS,
-  NO_LOCKS,
-  NO_MODIFIES,
-  type Rules,
-  SOUND,
-} from './rules.ts';
+import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
+import { conflict, existsAt, isOwnRollback } from './reader.ts';
+import { type Lock, WRITE_ROLLBACK } from './records.ts';
+import type { KeyError, Mutation, PrewriteRequest } from './request.ts';
+import { type CommandResult, NONE, type Rules, SOUND } from './rules.ts';
+import { findCommitRecord, MvccTxn } from './txn.ts';
 
 export interface PrewriteResult extends CommandResult {
   /**
@@ -52,11 +43,9 @@ export function prewrite(
   const fresh: Draft[] = [];
   let replaced = 0;
   let locked: KeyError[] | undefined;
-  let protocol = protocolOf(request);
+  let isTwoPhase = request.tryOnePc !== true && request.secondaries === undefined;
   let minCommitTs = Math.max(request.minCommitTs, request.startTs + 1);
-  const { mutations } = request;
-  for (let i = 0; i < mutations.length; i++) {
-    const mutation = mutations[i] as Mutation;
+  for (const mutation of request.mutations) {
     const standing = reader.lock(mutation.key);
     const error = checkMutation(reader, request, mutation, standing, rules);
     if (error !== undefined) {
@@ -64,7 +53,7 @@ export function prewrite(
       if (locked === undefined) locked = [error];
       else locked.push(error);
     } else if (standing !== undefined && standing.type !== 'pessimistic') {
-      if (hasFallenBack(standing, request, rules)) protocol = 'two-phase';
+      if (hasFallenBack(standing, request, rules)) isTwoPhase = true;
       minCommitTs = Math.max(minCommitTs, standing.minCommitTs);
     } else if (mutation.op !== 'check-not-exists') {
       if (standing !== undefined) replaced++;
@@ -72,8 +61,28 @@ export function prewrite(
     }
   }
   if (locked !== undefined) return refusedWith(locked);
-  if (protocol === 'two-phase') return lockAll(fresh);
-  return calculate({ request, protocol, minCommitTs, maxTs, replaced }, fresh, rules);
+  if (isTwoPhase) return locking(fresh);
+
+  // A commit timestamp above every read there has been. Reads that come later find the locks in
+  // memory, so no reader can be overtaken.
+  const { startTs, forUpdateTs, maxCommitTs = 0, tryOnePc, primary, secondaries } = request;
+  const blind = tryOnePc && rules.bugs.has('txn.onePcMaxTs');
+  const floor = Math.max(blind ? 0 : maxTs, startTs, forUpdateTs) + 1;
+  for (const lock of fresh) {
+    // The transaction has taken so long that others may be about to judge it by its time to live,
+    // or the schema may have changed: then the oracle decides.
+    if (maxCommitTs > 0 && Math.max(floor, lock.minCommitTs) > maxCommitTs) return locking(fresh);
+    minCommitTs = Math.max(minCommitTs, floor, lock.minCommitTs);
+  }
+  if (tryOnePc) {
+    const txn = new MvccTxn(reader, startTs, rules.bugs);
+    return commitAtOnce(txn, fresh, minCommitTs, replaced > 0);
+  }
+  for (const lock of fresh) {
+    lock.minCommitTs = Math.max(floor, lock.minCommitTs);
+    lock.secondaries = lock.key.encoded === primary.encoded ? secondaries : NONE;
+  }
+  return locking(fresh, minCommitTs);
 }
 
 /**
@@ -87,14 +96,6 @@ function isLate({ maxCommitTs = 0, isRetry }: PrewriteRequest, maxTs: number): b
 
 /** A lock that no reader has seen yet: a calculated timestamp is still to be written into it. */
 type Draft = { -readonly [Field in keyof Lock]: Lock[Field] };
-
-/** How a transaction means to be decided. */
-type Protocol = 'two-phase' | 'async' | 'one-phase';
-
-function protocolOf(request: PrewriteRequest): Protocol {
-  if (request.tryOnePc === true) return 'one-phase';
-  return request.secondaries === undefined ? 'two-phase' : 'async';
-}
 
 /**
  * This key was prewritten before. The decision of that attempt stands: the client that asks again
@@ -124,98 +125,33 @@ function endedBy(
   const record = findCommitRecord(reader, key, request.startTs);
   if (record.kind !== 'committed') return refusedWith([error]);
   const onePcCommitTs = request.tryOnePc === true ? record.commitTs : 0;
-  return { ...UNCHANGED, minCommitTs: record.commitTs, onePcCommitTs };
+  return { ...locking(NONE), minCommitTs: record.commitTs, onePcCommitTs };
 }
 
-const UNCHANGED: PrewriteResult = {
-  modifies: NO_MODIFIES,
-  errors: NO_ERRORS,
-  minCommitTs: 0,
-  onePcCommitTs: 0,
-  memoryLocks: NO_LOCKS,
-};
+/** With a calculated timestamp an async commit, else two phases. */
+function locking(locks: readonly Lock[], minCommitTs = 0): PrewriteResult {
+  const modifies: Modify[] = [];
+  for (const lock of locks) modifies.push({ kind: 'put-lock', lock });
+  const memoryLocks = minCommitTs > 0 ? locks : NONE;
+  return { modifies, errors: NONE, minCommitTs, onePcCommitTs: 0, memoryLocks };
+}
+
+/** @param unlocks whether pessimistic locks stand on the keys */
+function commitAtOnce(txn: MvccTxn, locks: Draft[], ts: number, unlocks: boolean): PrewriteResult {
+  const { bugs, startTs, modifies } = txn;
+  let commitTs = bugs.has('txn.commitsAtStart') ? startTs : ts;
+  if (bugs.has('txn.commitsAhead')) commitTs += composeTs((physicalMs(startTs) % 3) * 100, 0);
+  for (const lock of locks) {
+    lock.minCommitTs = commitTs;
+    txn.putCommitRecord(lock, commitTs);
+    if (unlocks) txn.unlock(lock.key);
+  }
+  return { modifies, errors: NONE, minCommitTs: 0, onePcCommitTs: commitTs, memoryLocks: locks };
+}
 
 function refusedWith(errors: readonly KeyError[]): PrewriteResult {
-  return { ...UNCHANGED, errors };
+  return { modifies: NONE, errors, minCommitTs: 0, onePcCommitTs: 0, memoryLocks: NONE };
 }
-
-/** Classic two-phase commit, also the fallback of requests that cannot have more. */
-function lockAll(locks: readonly Lock[]): PrewriteResult {
-  return {
-    modifies: putLocks(locks),
-    errors: NO_ERRORS,
-    minCommitTs: 0,
-    onePcCommitTs: 0,
-    memoryLocks: NO_LOCKS,
-  };
-}
-
-function putLocks(locks: readonly Lock[]): Modify[] {
-  const modifies: Modify[] = [];
-  for (let i = 0; i < locks.length; i++) {
-    modifies.push({ kind: 'put-lock', lock: locks[i] as Lock });
-  }
-  return modifies;
-}
-
-/** Facts that {@link calculate} needs of a prewrite whose keys are all in order. */
-interface Calculation {
-  readonly request: PrewriteRequest;
-  readonly protocol: 'async' | 'one-phase';
-  /** Greatest among the keys that were prewritten before. */
-  readonly minCommitTs: number;
-  readonly maxTs: number;
-  /** How many locks take the place of a pessimistic one. */
-  readonly replaced: number;
-}
-
-/**
- * Async commit and 1PC: a commit timestamp above every read there has been. Reads that come later
- * find the locks in memory, so no reader can be overtaken. Above `maxCommitTs` the transaction has
- * taken so long that others may be about to judge it by its time to live, or the schema may have
- * changed: then the oracle decides.
- */
-function calculate(of: Calculation, locks: readonly Draft[], rules: Rules): PrewriteResult {
-  const { request, protocol } = of;
-  const { startTs, forUpdateTs, maxCommitTs = 0 } = request;
-  const isOnePc = protocol === 'one-phase';
-  const blind = isOnePc && rules.bugs.has('txn.onePcMaxTs');
-  const floor = Math.max(blind ? 0 : of.maxTs, startTs, forUpdateTs) + 1;
-  let newest = of.minCommitTs;
-  for (let i = 0; i < locks.length; i++) {
-    const minCommitTs = Math.max(floor, (locks[i] as Draft).minCommitTs);
-    if (maxCommitTs > 0 && minCommitTs > maxCommitTs) return lockAll(locks);
-    if (minCommitTs > newest) newest = minCommitTs;
-  }
-  if (!isOnePc) return lockAsync(request, locks, floor, newest);
-  if (rules.bugs.has('txn.commitsAtStart')) newest = startTs;
-  if (rules.bugs.has('txn.commitsAhead')) newest += composeTs((physicalMs(startTs) % 3) * 100, 0);
-  const modifies: Modify[] = [];
-  for (const lock of locks) {
-    lock.minCommitTs = newest;
-    putCommitRecord(lock, newest, modifies, rules);
-    if (of.replaced > 0) modifies.push({ kind: 'delete-lock', key: lock.key });
-  }
-  return { modifies, errors: NO_ERRORS, minCommitTs: 0, onePcCommitTs: newest, memoryLocks: locks };
-}
-
-function lockAsync(
-  request: PrewriteRequest,
-  locks: readonly Draft[],
-  floor: number,
-  minCommitTs: number,
-): PrewriteResult {
-  const primary = request.primary.encoded;
-  const { secondaries = NO_KEYS } = request;
-  for (const lock of locks) {
-    lock.minCommitTs = Math.max(floor, lock.minCommitTs);
-    lock.secondaries = lock.key.encoded === primary ? secondaries : NO_KEYS;
-  }
-  const modifies = putLocks(locks);
-  return { modifies, errors: NO_ERRORS, minCommitTs, onePcCommitTs: 0, memoryLocks: locks };
-}
-
-const NO_KEYS: readonly Key[] = [];
 
 /** Whether one key may be locked for this transaction, or is already. */
 function checkMutation(
@@ -232,35 +168,19 @@ function checkMutation(
       // A pessimistic transaction that finds another's lock on its key has lost its own: waiting
       // for that other transaction would not bring it back.
       if (pessimisticLock) return { kind: 'PessimisticLockNotFound', key, startTs };
-      return { kind: 'KeyIsLocked', lock: shownTo(request, standing) };
+      // It has waited for its locks already, and need not respect one that it meets now: a time to
+      // live of 0 asks its client to end the other at once (TiKV `PrewriteMutation::lock_info`).
+      const lock = request.forUpdateTs === 0 ? standing : { ...standing, ttlMs: 0 };
+      return { kind: 'KeyIsLocked', lock };
     }
     if (standing.type !== 'pessimistic') return undefined;
     if (request.forUpdateTs === 0) return { kind: 'LockTypeNotMatch', key, startTs };
   }
   if (!pessimisticLock) return checkNewerVersion(reader, request, mutation, rules);
-  return standing === undefined ? amendPessimisticLock(reader, key, startTs, rules) : undefined;
-}
-
-/**
- * A pessimistic transaction has waited for its locks already. It need not respect a lock that it
- * meets now: a time to live of 0 asks its client to end the other transaction at once. Source: TiKV
- * `actions/prewrite.rs`, `PrewriteMutation::lock_info`.
- */
-function shownTo({ forUpdateTs }: PrewriteRequest, lock: Lock): Lock {
-  return forUpdateTs === 0 ? lock : { ...lock, ttlMs: 0 };
-}
-
-/**
- * A lost pessimistic lock (leader crash, expired TTL) may be taken again if nothing at all happened
- * to the key since the transaction began. Lock and Rollback records count: a Lock record is the
- * only trace of a transaction that used this key as a mutex.
- */
-function amendPessimisticLock(
-  reader: MvccReader,
-  key: Key,
-  startTs: number,
-  rules: Rules,
-): KeyError | undefined {
+  if (standing !== undefined) return undefined;
+  // A lost pessimistic lock (leader crash, expired TTL) may be taken again ("amended") if nothing
+  // at all happened to the key since the transaction began. Lock and Rollback records count: a Lock
+  // record is the only trace of a transaction that used this key as a mutex.
   const newest = reader.writes(key, MAX_TS);
   if (!newest.valid || newest.commitTs < startTs) return undefined;
   if (rules.bugs.has('txn.amendAlways')) return undefined;
@@ -275,88 +195,40 @@ function amendPessimisticLock(
  */
 function checkNewerVersion(
   reader: MvccReader,
-  request: PrewriteRequest,
-  mutation: Mutation,
+  { startTs, forUpdateTs, isRetry }: PrewriteRequest,
+  { key, op }: Mutation,
   rules: Rules,
 ): KeyError | undefined {
-  const { key, op } = mutation;
-  const mustBeAbsent = op === 'insert' || op === 'check-not-exists';
-  if (request.forUpdateTs === 0) {
-    const newest = reader.writes(key, MAX_TS);
-    return checkOptimistic(newest, request, key) ?? checkAbsent(newest, key, mustBeAbsent);
-  }
-  if (request.isRetry && !rules.bugs.has('txn.retriedPrewriteSkipsCheck')) {
-    const error = checkRetried(reader.writes(key, MAX_TS), request, key);
-    if (error !== undefined) return error;
-  }
-  return mustBeAbsent ? checkLazily(reader.writes(key, MAX_TS), request, key) : undefined;
-}
-
-/** A key that INSERT wrote without a lock must be as it was when the transaction began. */
-function checkLazily(
-  newest: WriteCursor,
-  { startTs }: PrewriteRequest,
-  key: Key,
-): KeyError | undefined {
-  if (newest.valid && newest.commitTs > startTs) {
-    return conflict(key, startTs, newest, 'LazyUniquenessCheck');
-  }
-  return checkAbsent(newest, key, true);
-}
-
-function checkOptimistic(
-  newest: WriteCursor,
-  request: PrewriteRequest,
-  key: Key,
-): KeyError | undefined {
-  const { startTs } = request;
-  if (!newest.valid) return undefined;
-  if (newest.commitTs > startTs) return conflict(key, startTs, newest, 'Optimistic');
-  return isOwnRollback(newest, startTs)
-    ? conflict(key, startTs, newest, 'SelfRolledBack')
-    : undefined;
-}
-
-/** Walks down to `startTs`: rollbacks of others may lie above the rollback of this transaction. */
-function checkRetried(
-  cursor: WriteCursor,
-  request: PrewriteRequest,
-  key: Key,
-): KeyError | undefined {
-  const { startTs, forUpdateTs } = request;
-  for (; cursor.valid && cursor.commitTs >= startTs; cursor.next()) {
-    if (isOwnRollback(cursor, startTs)) return conflict(key, startTs, cursor, 'SelfRolledBack');
-    if (cursor.commitTs > forUpdateTs && cursor.type !== WRITE_ROLLBACK) {
-      return { kind: 'PessimisticLockNotFound', key, startTs };
+  const isOptimistic = forUpdateTs === 0;
+  if (!isOptimistic && isRetry && !rules.bugs.has('txn.retriedPrewriteSkipsCheck')) {
+    // Down to `startTs`: rollbacks of others may lie above the rollback of this transaction.
+    const cursor = reader.writes(key, MAX_TS);
+    for (; cursor.valid && cursor.commitTs >= startTs; cursor.next()) {
+      if (isOwnRollback(cursor, startTs)) return conflict(key, startTs, cursor, 'SelfRolledBack');
+      if (cursor.commitTs > forUpdateTs && cursor.type !== WRITE_ROLLBACK) {
+        return { kind: 'PessimisticLockNotFound', key, startTs };
+      }
     }
   }
-  return undefined;
-}
-
-function isOwnRollback(cursor: WriteCursor, startTs: number): boolean {
-  if (cursor.commitTs !== startTs) return false;
-  return cursor.type === WRITE_ROLLBACK || cursor.overlappedRollback;
-}
-
-function checkAbsent(cursor: WriteCursor, key: Key, mustBeAbsent: boolean): KeyError | undefined {
-  return mustBeAbsent && existsAt(cursor) ? { kind: 'AlreadyExist', key } : undefined;
-}
-
-function conflict(
-  key: Key,
-  startTs: number,
-  record: WriteCursor,
-  reason: 'Optimistic' | 'SelfRolledBack' | 'LazyUniquenessCheck',
-): KeyError {
-  const { startTs: conflictStartTs, commitTs: conflictCommitTs } = record;
-  return { kind: 'WriteConflict', key, startTs, conflictStartTs, conflictCommitTs, reason };
+  // A key that INSERT wrote without a lock must be as it was when the transaction began.
+  const mustBeAbsent = op === 'insert' || op === 'check-not-exists';
+  if (!isOptimistic && !mustBeAbsent) return undefined;
+  const newest = reader.writes(key, MAX_TS);
+  if (!newest.valid) return undefined;
+  if (newest.commitTs > startTs) {
+    return conflict(key, startTs, newest, isOptimistic ? 'Optimistic' : 'LazyUniquenessCheck');
+  }
+  if (isOptimistic && isOwnRollback(newest, startTs)) {
+    return conflict(key, startTs, newest, 'SelfRolledBack');
+  }
+  return mustBeAbsent && existsAt(newest) ? { kind: 'AlreadyExist', key } : undefined;
 }
 
 /**
  * TTL and minCommitTs may have been pushed on the pessimistic lock it replaces: never lower them.
  */
 function lockFor(request: PrewriteRequest, mutation: Mutation, replaced: Lock | undefined): Draft {
-  const type = lockTypeOf(mutation.op);
+  const type = mutation.op === 'delete' || mutation.op === 'lock' ? mutation.op : 'put';
   return {
     key: mutation.key,
     type,
@@ -370,9 +242,4 @@ function lockFor(request: PrewriteRequest, mutation: Mutation, replaced: Lock | 
     secondaries: undefined,
     rollbackTs: replaced?.rollbackTs,
   };
-}
-
-function lockTypeOf(op: MutationOp): LockType {
-  if (op === 'delete') return 'delete';
-  return op === 'lock' ? 'lock' : 'put';
 }

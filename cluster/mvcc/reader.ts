@@ -1,7 +1,7 @@
 import type { Key } from '../shared/key.ts';
 import { MAX_TS, type MvccReader, type WriteCursor } from './engine.ts';
-import { type Lock, WRITE_DELETE, WRITE_PUT } from './records.ts';
-import type { LockedValue } from './request.ts';
+import { type Lock, WRITE_DELETE, WRITE_PUT, WRITE_ROLLBACK } from './records.ts';
+import type { KeyError, LockedValue } from './request.ts';
 
 /**
  * Whether a snapshot read at `readTs` must stop at `lock`, because its transaction may still commit
@@ -14,11 +14,8 @@ export function blocksRead(lock: Lock, readTs: number, bypass: readonly number[]
   if (bypass.includes(lock.startTs)) return false;
   // "The newest" on one key: an undecided primary has not committed yet, so the version before it
   // is the newest there is. An async commit may be decided without the primary knowing.
-  return !(
-    readTs === MAX_TS &&
-    lock.secondaries === undefined &&
-    lock.key.encoded === lock.primary.encoded
-  );
+  const isPrimary = lock.key.encoded === lock.primary.encoded;
+  return !(readTs === MAX_TS && lock.secondaries === undefined && isPrimary);
 }
 
 /** The lock on `key` that a read at `readTs` must wait for or resolve, if any. */
@@ -52,4 +49,19 @@ export function existsAt(cursor: WriteCursor): boolean {
     cursor.next();
   }
   return false;
+}
+
+export function isOwnRollback(cursor: WriteCursor, startTs: number): boolean {
+  if (cursor.commitTs !== startTs) return false;
+  return cursor.type === WRITE_ROLLBACK || cursor.overlappedRollback;
+}
+
+export function conflict(
+  key: Key,
+  startTs: number,
+  record: WriteCursor,
+  reason: Extract<KeyError, { kind: 'WriteConflict' }>['reason'],
+): KeyError {
+  const { startTs: conflictStartTs, commitTs: conflictCommitTs } = record;
+  return { kind: 'WriteConflict', key, startTs, conflictStartTs, conflictCommitTs, reason };
 }

@@ -1,6 +1,5 @@
 import { type Bugs, NO_BUGS } from '../shared/bugs.ts';
 import type { Modify } from './engine.ts';
-import type { Lock } from './records.ts';
 import type { KeyError } from './request.ts';
 
 /** Arguments of the commands beside reader and request. */
@@ -21,14 +20,5 @@ export interface CommandResult {
   readonly errors: readonly KeyError[];
 }
 
-/** The outcome of a command that may not be applied. */
-export function refused(errors: readonly KeyError[]): CommandResult {
-  return { modifies: NO_MODIFIES, errors };
-}
-
-/** Shared, so that a refusal allocates no list. */
-export const NO_MODIFIES: readonly Modify[] = [];
-/** Shared, so that a success allocates no list. */
-export const NO_ERRORS: readonly KeyError[] = [];
-/** Shared, as the others. */
-export const NO_LOCKS: readonly Lock[] = [];
+/** Shared, so that no empty list is allocated. */
+export const NONE: readonly never[] = [];

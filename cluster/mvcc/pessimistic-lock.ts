@@ -1,9 +1,14 @@
 import type { Key } from '../shared/key.ts';
 import { MAX_TS, type Modify, type MvccReader, type WriteCursor } from './engine.ts';
-import { existsAt } from './reader.ts';
-import { type Lock, WRITE_DELETE, WRITE_LOCK, WRITE_PUT, WRITE_ROLLBACK } from './records.ts';
-import type { KeyError, LockedValue, PessimisticLockRequest } from './request.ts';
-import { type CommandResult, NO_ERRORS, NO_MODIFIES, type Rules, SOUND } from './rules.ts';
+import { conflict, existsAt, isOwnRollback } from './reader.ts';
+import { type Lock, WRITE_DELETE, WRITE_LOCK, WRITE_PUT } from './records.ts';
+import type {
+  KeyError,
+  LockedValue,
+  PessimisticLockRequest,
+  PessimisticRollbackRequest,
+} from './request.ts';
+import { type CommandResult, NONE, type Rules, SOUND } from './rules.ts';
 
 /** Outcome of a lock request. `values` are parallel to the keys, empty if not asked for. */
 export interface AcquireResult extends CommandResult {
@@ -33,12 +38,12 @@ export function acquirePessimisticLock(
     const error =
       (held === undefined ? undefined : checkHeld(request, key, held)) ??
       checkRecords(reader, request, i, held === undefined, values, rules);
-    if (error !== undefined) return { modifies: NO_MODIFIES, values: [], errors: [error] };
+    if (error !== undefined) return { modifies: NONE, values: [], errors: [error] };
     if (held === undefined || held.forUpdateTs < request.forUpdateTs) {
       modifies.push({ kind: 'put-lock', lock: pessimisticLock(request, key, held) });
     }
   }
-  return { modifies, values, errors: NO_ERRORS };
+  return { modifies, values, errors: NONE };
 }
 
 function checkHeld(request: PessimisticLockRequest, key: Key, held: Lock): KeyError | undefined {
@@ -74,10 +79,7 @@ function checkRecords(
       exists = cursor.type === WRITE_PUT;
       if (exists && returnValues) value = cursor.value();
     }
-    if (cursor.commitTs > startTs) continue;
-    if (cursor.type === WRITE_ROLLBACK || cursor.overlappedRollback) {
-      return { kind: 'PessimisticLockRolledBack', key, startTs };
-    }
+    if (isOwnRollback(cursor, startTs)) return { kind: 'PessimisticLockRolledBack', key, startTs };
   }
   if (exists === undefined && (returnValues || shouldNotExist)) {
     exists = existsAt(cursor);
@@ -100,24 +102,14 @@ function checkConflict(
   rules: Rules,
 ): KeyError | undefined {
   const { startTs, forUpdateTs } = request;
-  if (rules.bugs.has('txn.conflictCheckIgnoresLockType')) skipLockRecords(cursor);
+  if (rules.bugs.has('txn.conflictCheckIgnoresLockType')) {
+    while (cursor.valid && cursor.type === WRITE_LOCK) cursor.next();
+  }
   if (!cursor.valid || cursor.commitTs <= forUpdateTs) return undefined;
   // Without this the retried statement with its old forUpdateTs would meet the same conflict for
   // ever.
   if (request.retry === true && rules.bugs.has('txn.staleForUpdateTs')) return undefined;
-  return {
-    kind: 'WriteConflict',
-    key,
-    startTs,
-    conflictStartTs: cursor.startTs,
-    conflictCommitTs: cursor.commitTs,
-    reason: 'PessimisticRetry',
-  };
-}
-
-/** Only the mutant skips them. */
-function skipLockRecords(cursor: WriteCursor): void {
-  while (cursor.valid && cursor.type === WRITE_LOCK) cursor.next();
+  return conflict(key, startTs, cursor, 'PessimisticRetry');
 }
 
 function pessimisticLock(request: PessimisticLockRequest, key: Key, held: Lock | undefined): Lock {
@@ -134,4 +126,24 @@ function pessimisticLock(request: PessimisticLockRequest, key: Key, held: Lock |
     secondaries: undefined,
     rollbackTs: held?.rollbackTs,
   };
+}
+
+/**
+ * Releases pessimistic locks a statement no longer wants. Leaves no record, since the transaction
+ * goes on and may lock the same key again; and leaves locks with a greater forUpdateTs, which a
+ * later attempt took while this request was on its way. Source: TiKV
+ * `commands/pessimistic_rollback.rs`.
+ */
+export function pessimisticRollback(
+  reader: MvccReader,
+  request: PessimisticRollbackRequest,
+): CommandResult {
+  const modifies: Modify[] = [];
+  const { keys, startTs, forUpdateTs } = request;
+  for (const key of keys) {
+    const lock = reader.lock(key);
+    if (lock === undefined || lock.type !== 'pessimistic' || lock.startTs !== startTs) continue;
+    if (lock.forUpdateTs <= forUpdateTs) modifies.push({ kind: 'delete-lock', key });
+  }
+  return { modifies, errors: NONE };
 }

@@ -1,0 +1,181 @@
+import type { Bugs } from '../shared/bugs.ts';
+import type { Key, Stored } from '../shared/key.ts';
+import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
+import {
+  type Lock,
+  type LockType,
+  WRITE_DELETE,
+  WRITE_LOCK,
+  WRITE_PUT,
+  WRITE_ROLLBACK,
+  type WriteRecord,
+  type WriteType,
+} from './records.ts';
+import type { KeyError } from './request.ts';
+import { type CommandResult, NONE } from './rules.ts';
+
+/** Outcome of one transaction, by the write records of one key. */
+export type CommitRecord =
+  | { readonly kind: 'committed'; readonly commitTs: number }
+  | { readonly kind: 'rolled-back' }
+  | { readonly kind: 'none'; readonly overlapped?: OverlappedWrite };
+
+/** Another transaction's commit record in the very place where a rollback record would go. */
+export interface OverlappedWrite {
+  readonly write: WriteRecord;
+  readonly value: readonly Stored[] | null;
+}
+
+/**
+ * Looks for the outcome of the transaction that began at `startTs`, newest record first: a
+ * pessimistic transaction may commit long after younger ones did, so no record above `startTs` can
+ * be skipped. Source: TiKV `SnapshotReader::get_txn_commit_record`.
+ */
+export function findCommitRecord(reader: MvccReader, key: Key, startTs: number): CommitRecord {
+  const cursor = reader.writes(key, MAX_TS);
+  for (; cursor.valid && cursor.commitTs >= startTs; cursor.next()) {
+    const { type, commitTs, overlappedRollback, protectedRollback } = cursor;
+    if (cursor.startTs === startTs) {
+      return type === WRITE_ROLLBACK ? { kind: 'rolled-back' } : { kind: 'committed', commitTs };
+    }
+    if (commitTs !== startTs) continue;
+    if (overlappedRollback) return { kind: 'rolled-back' };
+    const write = {
+      type,
+      startTs: cursor.startTs,
+      commitTs,
+      overlappedRollback,
+      protectedRollback,
+    };
+    const value = type === WRITE_PUT ? cursor.value() : null;
+    return { kind: 'none', overlapped: { write, value } };
+  }
+  return { kind: 'none' };
+}
+
+function writeTypeOf(type: LockType): WriteType {
+  if (type === 'put') return WRITE_PUT;
+  return type === 'delete' ? WRITE_DELETE : WRITE_LOCK;
+}
+
+/**
+ * The changes that one command makes in the name of one transaction. Source: TiKV `MvccTxn`,
+ * `actions/commit.rs`, `actions/cleanup.rs`.
+ */
+export class MvccTxn {
+  readonly modifies: Modify[] = [];
+
+  constructor(
+    private readonly reader: MvccReader,
+    readonly startTs: number,
+    readonly bugs: Bugs,
+  ) {}
+
+  /** The first error ends the command, and nothing is changed. */
+  eachKey(keys: readonly Key[], act: (key: Key) => KeyError | undefined): CommandResult {
+    for (const key of keys) {
+      const error = act(key);
+      if (error !== undefined) return { modifies: NONE, errors: [error] };
+    }
+    return { modifies: this.modifies, errors: NONE };
+  }
+
+  unlock(key: Key): void {
+    this.modifies.push({ kind: 'delete-lock', key });
+  }
+
+  commitLock(lock: Lock, commitTs: number): KeyError | undefined {
+    const { key, minCommitTs } = lock;
+    if (commitTs < minCommitTs && !this.bugs.has('txn.commitIgnoresMinCommitTs')) {
+      return { kind: 'CommitTsExpired', key, minCommitTs };
+    }
+    this.putCommitRecord(lock, commitTs);
+    this.unlock(key);
+    return undefined;
+  }
+
+  /**
+   * Writes the record that a lock becomes at `commitTs`. A pessimistic lock was left by an attempt
+   * that the transaction gave up: nothing was written under it, so there is nothing to commit.
+   */
+  putCommitRecord({ key, startTs, type, value, rollbackTs }: Lock, commitTs: number): void {
+    if (type === 'pessimistic' && !this.bugs.has('txn.staleForceLockCommitted')) return;
+    if (type === 'lock' && this.bugs.has('txn.lockRecordDropped')) return;
+    const remembered = rollbackTs?.includes(commitTs) === true;
+    const write = {
+      type: writeTypeOf(type),
+      startTs,
+      commitTs,
+      overlappedRollback: remembered && !this.bugs.has('txn.overlappedRollbackLost'),
+      protectedRollback: false,
+    };
+    this.modifies.push({ kind: 'put-write', key, write, value });
+  }
+
+  /**
+   * Rolls one key back, whether its lock stands or not. Only the primary of a pessimistic
+   * transaction is protected: an optimistic prewrite that comes late is refused by whichever newer
+   * record collapsed its own, while a pessimistic one looks no further down than its forUpdateTs.
+   */
+  rollback(key: Key): KeyError | undefined {
+    const { reader, startTs } = this;
+    const lock = reader.lock(key);
+    const isLocked = lock?.startTs === startTs;
+    const record = findCommitRecord(reader, key, startTs);
+    if (record.kind === 'none') {
+      const isProtected = isLocked && lock.forUpdateTs > 0 && key.encoded === lock.primary.encoded;
+      this.collapsePreviousRollback(key);
+      this.putRollback(key, isProtected, record.overlapped);
+    }
+    // With an outcome on record a lock is the work of a prewrite that came twice: the outcome
+    // stands.
+    if (isLocked) this.unlock(key);
+    if (isLocked || record.kind !== 'committed') return undefined;
+    return { kind: 'Committed', key, startTs, commitTs: record.commitTs };
+  }
+
+  /**
+   * Writes a protected Rollback on a key that carries no lock of the transaction, so that it can
+   * never be prewritten there. `standing` is another transaction's lock on the key: if that one may
+   * yet commit at exactly our startTs, its lock must remember us, or its commit record would bury
+   * our rollback.
+   */
+  rollbackMissingLock(key: Key, standing: Lock | undefined, overlapped?: OverlappedWrite): void {
+    if (standing && overlapped === undefined && standing.minCommitTs <= this.startTs) {
+      const rollbackTs = [...(standing.rollbackTs ?? []), this.startTs];
+      this.modifies.push({ kind: 'put-lock', lock: { ...standing, rollbackTs } });
+    }
+    this.putRollback(key, true, overlapped);
+  }
+
+  /**
+   * Where another's commit took the place, only a protected rollback survives, as a flag. The other
+   * kind is a courtesy: without it a late prewrite leaves a lock that is never committed.
+   */
+  private putRollback(key: Key, isProtected: boolean, overlapped?: OverlappedWrite): void {
+    if (overlapped === undefined) {
+      const write: WriteRecord = {
+        type: WRITE_ROLLBACK,
+        startTs: this.startTs,
+        commitTs: this.startTs,
+        overlappedRollback: false,
+        protectedRollback: isProtected,
+      };
+      this.modifies.push({ kind: 'put-write', key, write, value: null });
+    } else if (isProtected) {
+      const write = { ...overlapped.write, overlappedRollback: true };
+      this.modifies.push({ kind: 'put-write', key, write, value: overlapped.value });
+    }
+  }
+
+  /**
+   * Keeps a key that is rolled back again and again from growing: the record just below the new one
+   * goes if it is an unprotected rollback.
+   */
+  private collapsePreviousRollback(key: Key): void {
+    const previous = this.reader.writes(key, this.startTs);
+    if (!previous.valid || previous.type !== WRITE_ROLLBACK) return;
+    if (previous.protectedRollback && !this.bugs.has('txn.rollbackCollapsed')) return;
+    this.modifies.push({ kind: 'delete-write', key, commitTs: previous.commitTs });
+  }
+}
