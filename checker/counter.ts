@@ -46,6 +46,10 @@ export class CounterJudge extends PlainJudge {
     const counters = new Map<number, Sums>();
     const sumsOf = (operation: number): Sums =>
       entryOf(counters, this.key.at(operation), () => new Sums());
+    const count = (sums: Sums['surely'], operation: number): void => {
+      const number = this.added.at(operation);
+      sums[number < 0 ? 'taken' : 'added'] += number;
+    };
     /** By reading that is under way: what was sure when it began. */
     const surely = new Map<number, Sums['surely']>();
     let readings = 0;
@@ -53,13 +57,12 @@ export class CounterJudge extends PlainJudge {
       begin: (operation) => {
         const sums = sumsOf(operation);
         if (this.says(operation)) surely.set(operation, { ...sums.surely });
-        else if (this.operations.outcome.at(operation) !== FAIL)
-          this.count(sums.perhaps, operation);
+        else if (this.operations.outcome.at(operation) !== FAIL) count(sums.perhaps, operation);
       },
       end: (operation) => {
         const sums = sumsOf(operation);
         const before = surely.get(operation);
-        if (before === undefined) return this.count(sums.surely, operation);
+        if (before === undefined) return count(sums.surely, operation);
         surely.delete(operation);
         readings++;
         const lowest = before.added + sums.perhaps.taken;
@@ -73,11 +76,6 @@ export class CounterJudge extends PlainJudge {
   private says(operation: number): boolean {
     if (Number.isNaN(this.found.at(operation))) return false;
     return this.finalReadings.size === 0 || this.finalReadings.has(operation);
-  }
-
-  private count(sums: { added: number; taken: number }, operation: number): void {
-    const number = this.added.at(operation);
-    sums[number < 0 ? 'taken' : 'added'] += number;
   }
 
   private judge(reading: number, lowest: number, highest: number): void {

@@ -1,4 +1,3 @@
-import { BankJudge } from './bank.ts';
 import { CounterJudge } from './counter.ts';
 import { EtcdJudge } from './etcd/judge.ts';
 import { IsolationJudge } from './isolation/index.ts';
@@ -8,14 +7,17 @@ import { LinearJudge } from './linear/judge.ts';
 import { MultiRegisterModel } from './linear/multi-register-model.ts';
 import { RegisterModel } from './linear/register-model.ts';
 import { CounterModel, MutexModel, QueueModel } from './linear/small-models.ts';
-import { LongForkJudge } from './long-fork.ts';
-import { MonotonicJudge } from './monotonic.ts';
+import {
+  BankJudge,
+  LongForkJudge,
+  MonotonicJudge,
+  SequentialJudge,
+  UniqueIdsJudge,
+} from './plain-judges.ts';
 import type { RecordedJudge } from './recorded/judge.ts';
 import type { Scalars } from './recorded/scalars.ts';
-import { SequentialJudge } from './sequential.ts';
 import { SetJudge } from './set.ts';
 import { TotalQueueJudge } from './total-queue.ts';
-import { UniqueIdsJudge } from './unique-ids.ts';
 
 export interface HistoryHints {
   /** Of a bank: the sum of all balances. */

@@ -1,5 +1,11 @@
-import { type Call, ObjectModel, REFUSED, SILENT, type TimedCall } from '../linear/object-model.ts';
-import { TextStates } from '../linear/text-states.ts';
+import {
+  type Call,
+  ObjectModel,
+  REFUSED,
+  SILENT,
+  TextStates,
+  type TimedCall,
+} from '../linear/object-model.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { HistoryProblem } from '../recorded/form.ts';
 import {

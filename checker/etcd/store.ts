@@ -93,12 +93,8 @@ export function textOfResults(failure: boolean, results: readonly Result[]): str
 export function textOfRequest({ Type, Range, Txn, ...request }: Request): string {
   if (Range) return textOfRange(Range);
   if (!Txn) {
-    const { LeaseID, Revision } = {
-      ...request.LeaseGrant,
-      ...request.LeaseRevoke,
-      ...request.Compact,
-    };
-    return `${Type} ${LeaseID ?? Revision ?? ''}`.trimEnd();
+    const lease = request.LeaseRevoke ?? request.LeaseGrant;
+    return `${Type} ${lease?.LeaseID ?? request.Compact?.Revision ?? ''}`.trimEnd();
   }
   const conditions = (Txn.Conditions ?? []).map(({ Key, ExpectedRevision = 0, ExpectedVersion }) =>
     ExpectedVersion ? `${Key} has version ${ExpectedVersion}` : `${Key} is at ${ExpectedRevision}`,
@@ -183,7 +179,11 @@ function transact(store: Store, transaction: Transaction): Outcome {
   const results = operations.map((operation): Result => {
     if (operation.Type === 'range-operation') return read(next, operation.Range);
     if (operation.Type === 'put-operation') {
-      hasChanged = put(next, entries, operation) || hasChanged;
+      const { Key, Value, LeaseID: lease = 0 } = operation.Put;
+      if (lease !== 0 && !store.leases.has(lease)) return {};
+      const version = (entries.get(Key)?.version ?? 0) + 1;
+      entries.set(Key, { value: plainValue(Value), modified: next.revision, version, lease });
+      hasChanged = true;
       return {};
     }
     const isThere = entries.delete(operation.Delete.Key);
@@ -191,14 +191,6 @@ function transact(store: Store, transaction: Transaction): Outcome {
     return { Deleted: isThere ? 1 : 0 };
   });
   return { store: hasChanged ? next : store, failure, results };
-}
-
-function put(store: Store, entries: Map<string, Entry>, { Put }: StoreOperation): boolean {
-  const { Key, Value, LeaseID = 0 } = Put;
-  if (LeaseID !== 0 && !store.leases.has(LeaseID)) return false;
-  const version = (entries.get(Key)?.version ?? 0) + 1;
-  entries.set(Key, { value: plainValue(Value), modified: store.revision, version, lease: LeaseID });
-  return true;
 }
 
 function revoke(store: Store, lease: LeaseId): Store {

@@ -36,8 +36,7 @@ function reasonFor(
   const wrote = data.model === 'lists' ? 'appended' : 'wrote';
   const value = (of: number): string => versions.valueText(of);
   const source = (kind & WR) !== 0 ? to : from;
-  const first = data.first.at(source);
-  for (let access = first; access < first + data.count.at(source); access++) {
+  for (let access = data.first.at(source); access < data.behind.at(source); access++) {
     const seen = version.at(access);
     if (seen < 0 || (isWrite.at(access) === 1) !== ((kind & WW) !== 0)) continue;
     const key = versions.keyText(data.key.at(access));
@@ -79,8 +78,7 @@ export function describeTransaction(
 ): string {
   const { versions, isWrite, key, version, model } = data;
   const texts: string[] = [];
-  const first = data.first.at(transaction);
-  for (let access = first; access < first + data.count.at(transaction); access++) {
+  for (let access = data.first.at(transaction); access < data.behind.at(transaction); access++) {
     const of = versions.keyText(key.at(access));
     const seen = version.at(access);
     if (isWrite.at(access) === 1) {

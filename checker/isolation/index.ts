@@ -110,9 +110,7 @@ const VALUES_SHOWN = 20;
 /** Why a history cannot be judged: it is empty, or a value has two writers. */
 function problemOf({ versions, operations }: Transactions, committed: number): string {
   if (committed === 0) return 'no transaction is known to have committed';
-  const { rewritten } = versions;
-  for (let i = 0; i < rewritten.length; i += 3) {
-    const [version = 0, first = 0, second = 0] = rewritten.slice(i, i + 3);
+  for (const [version, first, second] of versions.rewritten) {
     if (operations.outcome.at(first) === FAIL) continue;
     // A write that failed and was tried again counts for the second try only.
     if (operations.outcome.at(second) === FAIL) versions.writer.values[version] = first;

@@ -72,14 +72,14 @@ export type ModelName = keyof typeof MODELS;
 /** Weaker ones first. */
 export const MODEL_NAMES = Object.keys(MODELS) as ModelName[];
 
-/** Anomalies that a model forbids, with those of all weaker models. */
-function forbiddenBy(model: ModelName): ReadonlySet<string> {
-  return new Set([...impliedBy(model)].flatMap((name) => [...MODELS[name].forbids]));
+/** By itself, or by a weaker one. */
+function forbids(model: ModelName, anomaly: string): boolean {
+  return [...impliedBy(model)].some((name) => MODELS[name].forbids.some((one) => one === anomaly));
 }
 
 /** Whether a model forbids an anomaly; one that no model knows is never allowed. */
 export function isForbiddenBy(model: ModelName, anomaly: string): boolean {
-  return weakestWithout(anomaly) < 0 || forbiddenBy(model).has(anomaly);
+  return weakestWithout(anomaly) < 0 || forbids(model, anomaly);
 }
 
 /** The worse anomaly first: the one that rules out a weaker model. */
@@ -89,7 +89,7 @@ export function byWeight(one: { name: string }, other: { name: string }): number
 
 /** Place of the weakest model that forbids an anomaly; -1 if no model knows it. */
 function weakestWithout(anomaly: string): number {
-  return MODEL_NAMES.findIndex((model) => forbiddenBy(model).has(anomaly));
+  return MODEL_NAMES.findIndex((model) => forbids(model, anomaly));
 }
 
 /** Models that some anomalies rule out: the weakest, and all stronger ones. */
@@ -99,10 +99,7 @@ export interface RuledOut {
 }
 
 export function ruledOutBy(anomalies: readonly string[]): RuledOut {
-  const broken = MODEL_NAMES.filter((model) => {
-    const forbidden = forbiddenBy(model);
-    return anomalies.some((name) => forbidden.has(name));
-  });
+  const broken = MODEL_NAMES.filter((model) => anomalies.some((name) => forbids(model, name)));
   const isWeakest = (model: ModelName): boolean =>
     [...impliedBy(model)].every((weaker) => weaker === model || !broken.includes(weaker));
   return {

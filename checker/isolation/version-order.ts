@@ -3,14 +3,9 @@ import type { AnomalyLog } from '../recorded/anomaly.ts';
 import { Digraph, Edges, Knots, mayStand, REAL_TIME, type VersionOrder } from './digraph.ts';
 import type { Transactions } from './transactions.ts';
 
-export interface Repetition {
-  readonly version: number;
-  readonly reader: number;
-}
-
 /** Where each value stands in the list of its key, as the longest reading tells. */
 export interface ListPlaces extends Pick<VersionOrder, 'place'> {
-  readonly repetitions: readonly Repetition[];
+  readonly repetitions: { readonly version: number; readonly reader: number }[];
   versionsOf(key: number): Int32Array;
 }
 
@@ -30,7 +25,7 @@ export function placeValues({ versions, longest }: Transactions): ListPlaces {
   const lists = Array.from({ length: keys }, (_, key) => longest.listOf(key));
   for (let key = 0; key < keys; key++) versions.initialOf(key);
   const place = new Int32Array(versions.count).fill(-1);
-  const repetitions: Repetition[] = [];
+  const repetitions: ListPlaces['repetitions'] = [];
   for (const [key, list] of lists.entries()) {
     for (let i = 0; i < list.length; i++) {
       const version = list[i] as number;
@@ -47,40 +42,29 @@ export function placeValues({ versions, longest }: Transactions): ListPlaces {
  */
 export function orderLists(data: Transactions, places: ListPlaces): ListOrder {
   const { versions } = data;
+  const { writer } = versions;
   const unread = unreadByKey(data, places.place);
   const edges = new Edges();
   for (let key = 0; key < versions.keyCount; key++) {
     // Where readings disagree, the order of the longest is not that of the others.
     if (data.disagreeingKeys.has(key)) continue;
     const list = places.versionsOf(key);
-    linkVersions(data, list, versions.initialOf(key), unread.get(key) ?? [], edges);
+    const late = unread.get(key) ?? [];
+    // Each version leads to the next one that another transaction wrote and that may stand.
+    let next = -1;
+    let nextByAnother = -1;
+    for (let i = list.length - 1; i >= -1; i--) {
+      const version = i < 0 ? versions.initialOf(key) : (list[i] as number);
+      const own = writer.at(version);
+      const successor = next >= 0 && writer.at(next) === own ? nextByAnother : next;
+      if (successor >= 0) edges.add(version, successor, 0);
+      else for (const other of late) if (writer.at(other) !== own) edges.add(version, other, 0);
+      if (!mayStand(data, version)) continue;
+      nextByAnother = successor;
+      next = version;
+    }
   }
   return { ...places, successors: new Digraph(versions.count, edges) };
-}
-
-/** Links each version to the next one that another transaction wrote and that may stand. */
-function linkVersions(
-  data: Transactions,
-  list: Int32Array,
-  initial: number,
-  unread: readonly number[],
-  edges: Edges,
-): void {
-  const { writer } = data.versions;
-  let next = -1;
-  let nextByAnother = -1;
-  for (let i = list.length - 1; i >= -1; i--) {
-    const version = i < 0 ? initial : (list[i] as number);
-    const own = writer.at(version);
-    const successor = next >= 0 && writer.at(next) === own ? nextByAnother : next;
-    if (successor >= 0) edges.add(version, successor, 0);
-    else {
-      for (const late of unread) if (writer.at(late) !== own) edges.add(version, late, 0);
-    }
-    if (!mayStand(data, version)) continue;
-    if (next >= 0 && writer.at(next) !== own) nextByAnother = next;
-    next = version;
-  }
 }
 
 /** At most this many unread appends of a key are linked: all of its appends may be unread. */
@@ -158,20 +142,13 @@ function cyclicKeys(data: Transactions, order: Digraph, log: AnomalyLog): Readon
 /** At most this many versions of a key are remembered as the latest: more are from stale reads. */
 const FRONTIER = 16;
 
-interface Latest {
-  readonly version: number;
-  readonly endedAt: number;
-}
-
 function addRealTimeOrder(data: Transactions, edges: Edges): void {
-  const { operations, isWrite, key, version: accessed } = data;
-  const frontier = new Map<number, Latest[]>();
+  const { operations, versions, first, behind, isWrite, key, version: accessed } = data;
+  const frontier = new Map<number, { readonly version: number; readonly endedAt: number }[]>();
   operations.inTime({
-    end: (transaction) => endTransaction(data, transaction, frontier),
     begin(transaction) {
       if (!operations.isOk(transaction)) return;
-      const first = data.first.at(transaction);
-      for (let access = first; access < first + data.count.at(transaction); access++) {
+      for (let access = first.at(transaction); access < behind.at(transaction); access++) {
         if (isWrite.at(access) === 0) continue;
         const written = accessed.at(access);
         for (const { version } of frontier.get(key.at(access)) ?? []) {
@@ -179,27 +156,19 @@ function addRealTimeOrder(data: Transactions, edges: Edges): void {
         }
       }
     },
+    // The versions that it read or wrote join the latest of each key; a write replaces older ones.
+    end(transaction) {
+      const endedAt = operations.completedAt.at(transaction);
+      const beganAt = operations.invokedAt.at(transaction);
+      for (let access = first.at(transaction); access < behind.at(transaction); access++) {
+        const version = accessed.at(access);
+        if (versions.isInitial(version)) continue;
+        const wrote = isWrite.at(access) === 1;
+        const latest = (frontier.get(key.at(access)) ?? []).filter(
+          (other) => other.version !== version && !(wrote && other.endedAt < beganAt),
+        );
+        frontier.set(key.at(access), [...latest.slice(1 - FRONTIER), { version, endedAt }]);
+      }
+    },
   });
-}
-
-/** Adds the versions it read or wrote to the latest of each key; a write replaces older ones. */
-function endTransaction(
-  data: Transactions,
-  transaction: number,
-  frontier: Map<number, Latest[]>,
-): void {
-  const { operations, versions } = data;
-  const endedAt = operations.completedAt.at(transaction);
-  const beganAt = operations.invokedAt.at(transaction);
-  const first = data.first.at(transaction);
-  for (let access = first; access < first + data.count.at(transaction); access++) {
-    const version = data.version.at(access);
-    const key = data.key.at(access);
-    if (versions.isInitial(version)) continue;
-    const isWrite = data.isWrite.at(access) === 1;
-    const latest = (frontier.get(key) ?? []).filter(
-      (other) => other.version !== version && !(isWrite && other.endedAt < beganAt),
-    );
-    frontier.set(key, [...latest.slice(1 - FRONTIER), { version, endedAt }]);
-  }
 }

@@ -3,7 +3,7 @@
 import { FAIL } from '../recorded/operations.ts';
 import type { Digraph, VersionOrder } from './digraph.ts';
 import type { Transactions } from './transactions.ts';
-import type { Evidence, ListOrder } from './version-order.ts';
+import type { Evidence } from './version-order.ts';
 
 /**
  * Whether each transaction agrees with itself: it reads the values it has read or written before
@@ -69,8 +69,11 @@ export function checkForeignReads(evidence: Evidence, isWhole: boolean): void {
   const writerOf = (of: number): number => versions.writer.at(of);
   const hasFailed = (of: number): boolean =>
     writerOf(of) >= 0 && operations.outcome.at(writerOf(of)) === FAIL;
-  const aborted = firstOfEachKey(data, hasFailed, lists);
-  const unwritten = firstOfEachKey(data, (of) => writerOf(of) < 0, lists);
+  /** By key, of lists: the first version of a kind; -1 if there is none. */
+  const firstOfEachKey = (is: (version: number) => boolean): Int32Array =>
+    new Int32Array(versions.keyCount).map((_, of) => lists?.versionsOf(of).find(is) ?? -1);
+  const aborted = firstOfEachKey(hasFailed);
+  const unwritten = firstOfEachKey((of) => writerOf(of) < 0);
   checkUpdates(evidence, aborted);
   /** The suspect version of the key, if a reading that ends in `read` shows it; else `read`. */
   const shown = (suspect: number, read: number): number => {
@@ -96,16 +99,6 @@ export function checkForeignReads(evidence: Evidence, isWhole: boolean): void {
       add('G1b', read, 'itself replaced before it ended');
     }
   });
-}
-
-/** By key, of lists: the first version of a kind; -1 if there is none. */
-function firstOfEachKey(
-  { versions }: Transactions,
-  is: (version: number) => boolean,
-  lists?: ListOrder,
-): Int32Array {
-  const first = new Int32Array(versions.keyCount).fill(-1);
-  return lists === undefined ? first : first.map((_, key) => lists.versionsOf(key).find(is) ?? -1);
 }
 
 /** Finds committed appends that stand behind a failed one. */
@@ -204,13 +197,12 @@ export function checkStaleKeys({ data, log }: Evidence, { successors }: VersionO
 }
 
 /** By version: the first transaction to end that read or wrote it; -1 if none did. */
-function firstToSee({ operations, versions, version, first, count }: Transactions): Int32Array {
+function firstToSee({ operations, versions, version, first, behind }: Transactions): Int32Array {
   const seenBy = new Int32Array(versions.count).fill(-1);
   const { completed } = operations;
   for (let i = completed.length - 1; i >= 0; i--) {
     const transaction = completed.at(i);
-    const from = first.at(transaction);
-    for (let access = from; access < from + count.at(transaction); access++) {
+    for (let access = first.at(transaction); access < behind.at(transaction); access++) {
       if (version.at(access) >= 0) seenBy[version.at(access)] = transaction;
     }
   }

@@ -2,9 +2,15 @@ import { entryOf } from '../entry-of.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { HistoryProblem } from '../recorded/form.ts';
 import { NIL } from '../recorded/scalars.ts';
-import { ANYTHING, type Call, ObjectModel, REFUSED, type TimedCall } from './object-model.ts';
+import {
+  ANYTHING,
+  type Call,
+  ObjectModel,
+  REFUSED,
+  TextStates,
+  type TimedCall,
+} from './object-model.ts';
 import { FirstValue } from './register-model.ts';
-import { TextStates } from './text-states.ts';
 
 interface Access {
   readonly isWrite: boolean;

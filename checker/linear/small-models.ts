@@ -3,8 +3,15 @@
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { HistoryProblem, LIST } from '../recorded/form.ts';
 import { NIL } from '../recorded/scalars.ts';
-import { ANYTHING, type Call, keyedValue, ObjectModel, REFUSED, SILENT } from './object-model.ts';
-import { TextStates } from './text-states.ts';
+import {
+  ANYTHING,
+  type Call,
+  keyedValue,
+  ObjectModel,
+  REFUSED,
+  SILENT,
+  TextStates,
+} from './object-model.ts';
 
 const ACQUIRE = 0;
 const RELEASE = 1;

@@ -7,6 +7,8 @@ export const FAIL = 1;
 /** It may have happened, at any time after its invocation. */
 export const INFO = 2;
 
+export const OUTCOMES = { ok: OK, fail: FAIL, info: INFO } as const;
+
 /**
  * The operations of a history in the order in which they were begun, as columns. Times are on one
  * axis: µs where the history has them for both ends, else positions in the history.

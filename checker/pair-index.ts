@@ -1,4 +1,4 @@
-import { textOfHalves } from '../int64-halves.ts';
+import { resized } from './growing.ts';
 
 /** Lows that differ in these bits only are neighbours. */
 const BLOCK_BITS = 4;
@@ -31,12 +31,14 @@ export class PairIndex {
     const slot = this.slotOf(high, low);
     const found = this.slots[slot] as number;
     if (found !== 0) return found - 1;
-    const number = this.count++;
-    if (number === this.highs.length) {
+    if (this.count === this.highs.length) {
       this.grow();
-      return this.enter(this.slotOf(high, low), number, high, low);
+      return this.numberOf(high, low);
     }
-    return this.enter(slot, number, high, low);
+    this.highs[this.count] = high;
+    this.lows[this.count] = low;
+    this.slots[slot] = this.count + 1;
+    return this.count++;
   }
 
   /** The number of a pair, or -1 if it was never seen. */
@@ -44,24 +46,10 @@ export class PairIndex {
     return (this.slots[this.slotOf(high, low)] as number) - 1;
   }
 
-  /** The pair with a number, taken for the halves of a 64-bit integer. */
-  text(number: number): string {
-    return textOfHalves(this.highs[number] as number, this.lows[number] as number);
-  }
-
-  private enter(slot: number, number: number, high: number, low: number): number {
-    this.highs[number] = high;
-    this.lows[number] = low;
-    this.slots[slot] = number + 1;
-    return number;
-  }
-
   private grow(): void {
     const { highs, lows } = this;
-    this.highs = new Int32Array(highs.length * 2);
-    this.lows = new Int32Array(lows.length * 2);
-    this.highs.set(highs);
-    this.lows.set(lows);
+    this.highs = resized(highs, this.count * 2);
+    this.lows = resized(lows, this.count * 2);
     this.slots = new Int32Array(this.slots.length * 2);
     this.mask = this.slots.length - 1;
     for (let number = 0; number < highs.length; number++) {

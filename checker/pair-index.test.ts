@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { halvesOf } from '../int64-halves.ts';
+import { halvesOf, textOfHalves } from './int64-halves.ts';
 import { PairIndex } from './pair-index.ts';
 
 it('numbers 64-bit groups by first appearance and spells them back', () => {
@@ -14,7 +14,10 @@ it('numbers 64-bit groups by first appearance and spells them back', () => {
         const { high, low } = halvesOf(text);
         expect(index.numberOf(high, low)).toBe(distinct.indexOf(text));
       }
-      expect(distinct.map((_, number) => index.text(number))).toEqual(distinct);
+      const { highs, lows } = index;
+      expect(
+        distinct.map((_, at) => textOfHalves(highs[at] as number, lows[at] as number)),
+      ).toEqual(distinct);
       const { high, low } = halvesOf(String(absent));
       expect(index.find(high, low)).toBe(distinct.indexOf(String(absent)));
     }),
