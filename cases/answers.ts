@@ -72,6 +72,11 @@ export function integerOf(datum: Datum | undefined): number | bigint {
   throw new UnexpectedAnswer(`an integer was expected, not ${String(datum)}`);
 }
 
+/** Same, of one that stays far below 2^53. */
+export function numberOf(datum: Datum | undefined): number {
+  return Number(integerOf(datum));
+}
+
 /** Same, with NULL as null. */
 export function integerOrNull(datum: Datum | undefined): number | bigint | null {
   return datum === null ? null : integerOf(datum);

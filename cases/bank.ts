@@ -1,10 +1,6 @@
-import type { Datum } from '../cluster/shared/datum.ts';
-import type { Session } from '../cluster/shared/session.ts';
-import { integerOf, UnexpectedAnswer } from './answers.ts';
-import type { CaseRandom } from './case-random.ts';
-import type { Operation } from './operation.ts';
-import type { Workload } from './transactions/transaction-case.ts';
-import type { TransactionOptions } from './transactions/transaction-options.ts';
+import { numberOf, UnexpectedAnswer } from './answers.ts';
+import type { CaseRandom, Operation } from './case-definition.ts';
+import { newTable, type TransactionOptions, type Workload } from './transactions/workload.ts';
 
 const FIRST_BALANCE = 100;
 /** Amounts are from 1 to this. */
@@ -26,13 +22,7 @@ interface Books {
   /** Every way to read id and balance of all accounts. */
   readonly readings: readonly string[];
   /** The statement that notes a transfer in the further tables. */
-  note?(transfer: Transfer): string;
-}
-
-interface Transfer {
-  readonly from: number;
-  readonly to: number;
-  readonly amount: number;
+  note?(from: number, to: number, amount: number): string;
 }
 
 /**
@@ -54,11 +44,10 @@ export const BANK2 = bankWith({
     'SELECT account, SUM(amount) FROM bank2_transfers GROUP BY account',
   ],
   tables: (accounts) => [
-    'DROP TABLE IF EXISTS bank2_transfers',
-    'CREATE TABLE bank2_transfers (account INT NOT NULL, amount BIGINT NOT NULL)',
+    ...newTable('bank2_transfers', 'account INT NOT NULL, amount BIGINT NOT NULL'),
     `INSERT INTO bank2_transfers VALUES ${firstRows(accounts)}`,
   ],
-  note: ({ from, to, amount }) =>
+  note: (from, to, amount) =>
     `INSERT INTO bank2_transfers VALUES (${from}, ${-amount}), (${to}, ${amount})`,
 });
 
@@ -81,8 +70,7 @@ function bankWith(books: Books): Workload<BankOptions> {
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [
-      `DROP TABLE IF EXISTS ${name}`,
-      `CREATE TABLE ${name} (id INT PRIMARY KEY, balance BIGINT NOT NULL${more})`,
+      ...newTable(name, `id INT PRIMARY KEY, balance BIGINT NOT NULL${more}`),
       `INSERT INTO ${name} VALUES ${firstRows(accounts)}`,
       ...(books.tables?.(accounts) ?? []),
     ],
@@ -106,7 +94,7 @@ function reading(sql: string): Operation {
     value: null,
     async perform(session) {
       const { rows } = await session.execute(sql);
-      return Object.fromEntries(rows.map(([id, balance]) => [String(id), plain(balance)]));
+      return Object.fromEntries(rows.map(([id, balance]) => [String(id), numberOf(balance)]));
     },
   };
 }
@@ -123,29 +111,17 @@ function transfer(books: Books, options: BankOptions, random: CaseRandom): Opera
     f: 'transfer',
     value,
     async perform(session) {
-      const left = (await balanceOf(session, name, from, lock)) - amount;
-      const right = (await balanceOf(session, name, to, lock)) + amount;
+      const balanceOf = async (account: number): Promise<number> => {
+        const sql = `SELECT balance FROM ${name} WHERE id = ${account}${lock}`;
+        return numberOf((await session.execute(sql)).rows[0]?.[0]);
+      };
+      const left = (await balanceOf(from)) - amount;
+      const right = (await balanceOf(to)) + amount;
       if (left < 0) throw new UnexpectedAnswer(`account ${from} has too little`);
       await session.execute(`UPDATE ${name} SET balance = ${left} WHERE id = ${from}`);
       await session.execute(`UPDATE ${name} SET balance = ${right} WHERE id = ${to}`);
-      if (books.note !== undefined) await session.execute(books.note(value));
+      if (books.note !== undefined) await session.execute(books.note(from, to, amount));
       return value;
     },
   };
-}
-
-async function balanceOf(
-  session: Session,
-  bank: string,
-  account: number,
-  lock: string,
-): Promise<number> {
-  const sql = `SELECT balance FROM ${bank} WHERE id = ${account}${lock}`;
-  const { rows } = await session.execute(sql);
-  return plain(rows[0]?.[0]);
-}
-
-/** Balances stay far below 2^53. */
-function plain(datum: Datum | undefined): number {
-  return Number(integerOf(datum));
 }

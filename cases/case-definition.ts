@@ -1,6 +1,5 @@
 import type { Rule } from '../checker/rule.ts';
-import type { CaseRandom } from './case-random.ts';
-import type { Operation } from './operation.ts';
+import type { Session } from '../cluster/shared/session.ts';
 
 /** A case as its author writes it: tables, clients and rules. */
 export interface CaseDefinition {
@@ -45,4 +44,24 @@ export function problemOfCase(value: unknown): string {
     return '"rules" must be an object with a function for each rule';
   }
   return '';
+}
+
+/** One operation of a case: a transaction, and its entry in the history. */
+export interface Operation {
+  /** Name of the operation in the history: `transfer`, `read`. */
+  readonly f: string;
+  /** The request; recorded as the value if no answer comes. */
+  readonly value: unknown;
+  /** Sends the statements between BEGIN and COMMIT; gives the value with its answers. */
+  perform(session: Session): Promise<unknown>;
+}
+
+export type NextOperation = () => Operation;
+
+/** A stream of draws: one for each label, so that no client's draws shift another's. */
+export interface CaseRandom {
+  /** A uniform integer in `[0, bound)`. */
+  nextInt(bound: number): number;
+  /** A uniform integer in `[0, 2^63)`. */
+  nextInt63(): bigint;
 }

@@ -1,7 +1,7 @@
 import type { HistoryJudge } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
-import type { CaseRandom } from './case-random.ts';
+import type { CaseRandom } from './case-definition.ts';
 
 /** All that a case may touch: sessions, time, randomness, and the history it leaves behind. */
 export interface CaseContext {
@@ -33,8 +33,6 @@ export interface CaseContext {
 export interface Case {
   /** Name on the command line. */
   readonly name: string;
-  /** One line for a list of cases. */
-  readonly summary: string;
   /** Every option with its value, in the order of the help text. */
   readonly settings: readonly (readonly [name: string, value: string])[];
   /** Schema and first rows. No faults yet. Rejects when the database cannot be prepared. */

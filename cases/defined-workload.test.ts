@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { ScriptedDatabase } from '../testing/scripted-database.ts';
-import { type CaseDefinition, problemOfCase } from './case-definition.ts';
-import type { CaseRandom } from './case-random.ts';
+import { type CaseDefinition, type CaseRandom, problemOfCase } from './case-definition.ts';
 import { workloadOf } from './defined-workload.ts';
 import { OperationSession } from './operation-session.ts';
-import { TRANSACTION_DEFAULTS } from './transactions/transaction-options.ts';
+import { TRANSACTION_DEFAULTS } from './transactions/workload.ts';
 
 const GOOD: CaseDefinition = {
   ...{ name: 'sums', summary: '', tables: [], rules: { none: () => undefined } },

@@ -1,8 +1,7 @@
 import { RuleJudge } from '../checker/rule-judge.ts';
 import { toInt } from '../cluster/shared/datum.ts';
-import type { CaseDefinition } from './case-definition.ts';
-import type { Operation } from './operation.ts';
-import type { Workload } from './transactions/transaction-case.ts';
+import type { CaseDefinition, Operation } from './case-definition.ts';
+import type { Workload } from './transactions/workload.ts';
 
 export function workloadOf(definition: CaseDefinition): Workload {
   const { name, summary, tables, rules, concurrency, finalReads = [] } = definition;

@@ -13,7 +13,7 @@ import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
 import type { Case } from './case.ts';
 import type { CaseDefinition } from './case-definition.ts';
 import { workloadOf } from './defined-workload.ts';
-import { LEDGER_SUMMARY, LedgerCase } from './ledger/ledger.ts';
+import { LedgerCase } from './ledger/ledger.ts';
 import {
   LEDGER_DEFAULTS,
   LEDGER_PRESETS,
@@ -24,15 +24,16 @@ import { LONG_FORK } from './long-fork.ts';
 import { MONOTONIC } from './monotonic.ts';
 import { REGISTER } from './register.ts';
 import { SEQUENTIAL } from './sequential.ts';
-import { TransactionCase, type Workload } from './transactions/transaction-case.ts';
+import { TransactionCase } from './transactions/transaction-case.ts';
+import { type AccessOptions, LIST_APPEND, RW_REGISTER } from './transactions/transactions.ts';
 import {
   TRANSACTION_DEFAULTS,
   type TransactionOptions,
-} from './transactions/transaction-options.ts';
-import { type AccessOptions, LIST_APPEND, RW_REGISTER } from './transactions/transactions.ts';
+  type Workload,
+} from './transactions/workload.ts';
 
 export type { Case, CaseContext } from './case.ts';
-export type { CaseRandom } from './case-random.ts';
+export type { CaseRandom } from './case-definition.ts';
 export {
   LEDGER_DEFAULTS,
   LEDGER_PRESETS,
@@ -46,7 +47,7 @@ export { formatMemoryMix, type MemoryMix, parseMemoryMix } from './ledger/memory
 export {
   ISOLATION_LEVELS,
   READ_LOCKS,
-} from './transactions/transaction-options.ts';
+} from './transactions/workload.ts';
 
 /** Options of all cases that `wavetank check` has a judge for. */
 export interface WorkloadSettings extends BankOptions, AccessOptions {}
@@ -72,7 +73,7 @@ export interface CaseKind {
 /** Every case by its name on the command line. */
 export const CASES = {
   ledger: {
-    summary: LEDGER_SUMMARY,
+    summary: 'postings between accounts; the last balances must always sum to 0',
     takes: Object.keys(LEDGER_DEFAULTS),
     defaults: ({ preset, scaleDenominator }) => LEDGER_PRESETS[preset](scaleDenominator),
     make: (request) => new LedgerCase(ledgerOptions(request)),

@@ -1,6 +1,5 @@
-import type { CaseRandom } from './case-random.ts';
-import type { Operation } from './operation.ts';
-import type { Workload } from './transactions/transaction-case.ts';
+import type { CaseRandom, Operation } from './case-definition.ts';
+import { newTable, type Workload, writeOperation } from './transactions/workload.ts';
 
 /** Keys that are read together. */
 const GROUP = 3;
@@ -14,34 +13,20 @@ export const LONG_FORK: Workload = {
   summary: 'single writes, read in groups; all readers see them in one order',
   judgedAs: 'long-fork',
   defaults: {},
-  tables: () => [
-    'DROP TABLE IF EXISTS long_fork',
-    'CREATE TABLE long_fork (id BIGINT PRIMARY KEY, val BIGINT NOT NULL)',
-  ],
+  tables: () => newTable('long_fork', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start() {
-    const groups = { written: 0 };
+    let written = 0;
     return {
       client: (random) => () => {
         // The keys of the latest group are still being written while they are read.
-        const group = Math.floor(groups.written / GROUP);
-        return random.nextInt(4) === 0 ? write(groups.written++) : readGroup(group, random);
+        if (random.nextInt(4) > 0) return readGroup(Math.floor(written / GROUP), random);
+        const key = written++;
+        const sql = `INSERT INTO long_fork (id, val) VALUES (${key}, 1)`;
+        return writeOperation([['w', key, 1]], sql);
       },
-      finalReads: [],
     };
   },
 };
-
-function write(key: number): Operation {
-  const value = [['w', key, 1]];
-  return {
-    f: 'write',
-    value,
-    async perform(session) {
-      await session.execute(`INSERT INTO long_fork (id, val) VALUES (${key}, 1)`);
-      return value;
-    },
-  };
-}
 
 function readGroup(latest: number, random: CaseRandom): Operation {
   const first = Math.max(0, latest - random.nextInt(2)) * GROUP;

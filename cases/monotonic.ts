@@ -1,7 +1,7 @@
 import type { Session } from '../cluster/shared/session.ts';
-import { integerOf } from './answers.ts';
-import type { Operation } from './operation.ts';
-import type { Workload } from './transactions/transaction-case.ts';
+import { numberOf } from './answers.ts';
+import type { Operation } from './case-definition.ts';
+import { newTable, type Workload } from './transactions/workload.ts';
 
 const COUNTERS = 8;
 
@@ -12,8 +12,7 @@ export const MONOTONIC: Workload = {
   judgedAs: 'monotonic',
   defaults: {},
   tables: () => [
-    'DROP TABLE IF EXISTS counters',
-    'CREATE TABLE counters (id INT PRIMARY KEY, val BIGINT NOT NULL)',
+    ...newTable('counters', 'id INT PRIMARY KEY, val BIGINT NOT NULL'),
     `INSERT INTO counters VALUES ${Array.from({ length: COUNTERS }, (_, id) => `(${id}, 0)`)}`,
   ],
   start: () => ({
@@ -38,5 +37,5 @@ function increment(id: number): Operation {
 
 async function counters(session: Session, where: string): Promise<Record<string, number>> {
   const { rows } = await session.execute(`SELECT id, val FROM counters${where}`);
-  return Object.fromEntries(rows.map(([id, value]) => [String(id), Number(integerOf(value))]));
+  return Object.fromEntries(rows.map(([id, value]) => [String(id), numberOf(value)]));
 }

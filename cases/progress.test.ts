@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ScriptedDatabase } from '../testing/scripted-database.ts';
+import { proveProgress } from './case-client.ts';
 import { Client } from './client.ts';
-import { proveProgress } from './progress.ts';
 
 /** The record of a client that never succeeds, given whether it is interrupted. */
 async function failing(interrupted: boolean): Promise<string[]> {
@@ -18,7 +18,7 @@ async function failing(interrupted: boolean): Promise<string[]> {
       return false;
     },
   };
-  await database.during(proveProgress(context, prover, 1_000_000));
+  await database.during(proveProgress(prover, 1_000_000));
   return database.ops.map(({ f, outcome }) => `${f} ${outcome}`);
 }
 

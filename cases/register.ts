@@ -1,15 +1,19 @@
-import type { Session } from '../cluster/shared/session.ts';
-import { integerOf, UnexpectedAnswer } from './answers.ts';
-import type { CaseRandom } from './case-random.ts';
-import type { Operation } from './operation.ts';
+import { UnexpectedAnswer } from './answers.ts';
+import type { CaseRandom, Operation } from './case-definition.ts';
 import { type KeyOptions, KeyPool } from './transactions/key-pool.ts';
-import type { Workload } from './transactions/transaction-case.ts';
-import type { TransactionOptions } from './transactions/transaction-options.ts';
+import { registersIn } from './transactions/transactions.ts';
+import {
+  newTable,
+  type TransactionOptions,
+  type Workload,
+  writeOperation,
+} from './transactions/workload.ts';
 
 export type RegisterOptions = TransactionOptions & KeyOptions;
 
 /** Values are below this, so that a cas finds the expected value now and then. */
 const VALUES = 5;
+const { read, writeSql } = registersIn('register');
 
 /**
  * Jepsen's register: reads, writes and compare-and-sets of single keys, each of which must seem to
@@ -20,13 +24,10 @@ export const REGISTER: Workload<RegisterOptions> = {
   summary: 'reads, writes and compare-and-sets of single rows; each row is linearizable',
   judgedAs: 'cas-register',
   defaults: { keyCount: 10, maxWritesPerKey: 100 },
-  tables: () => [
-    'DROP TABLE IF EXISTS register',
-    'CREATE TABLE register (id BIGINT PRIMARY KEY, val BIGINT NOT NULL)',
-  ],
+  tables: () => newTable('register', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start(options) {
     const pool = new KeyPool(options);
-    return { client: (random) => () => draw(pool, random), finalReads: [] };
+    return { client: (random) => () => draw(pool, random) };
   },
 };
 
@@ -35,43 +36,21 @@ function draw(pool: KeyPool, random: CaseRandom): Operation {
   const kind = random.nextInt(3);
   if (kind === 0) {
     const value = [key, null];
-    return {
-      f: 'read',
-      value,
-      perform: async (session) => [key, await storedIn(session, key, '')],
-    };
+    return { f: 'read', value, perform: async (session) => [key, await read(session, key, '')] };
   }
   pool.valueFor(key);
   const written = random.nextInt(VALUES);
-  const write = { f: 'write', value: [key, written], perform: put(key, written) };
-  return kind === 1 ? write : compareAndSet(key, random.nextInt(VALUES), written);
-}
-
-function compareAndSet(key: number, expected: number, written: number): Operation {
+  if (kind === 1) return writeOperation([key, written], writeSql(key, written));
+  const expected = random.nextInt(VALUES);
   const value = [key, [expected, written]];
   return {
     f: 'cas',
     value,
     async perform(session) {
-      const found = await storedIn(session, key, ' FOR UPDATE');
+      const found = await read(session, key, ' FOR UPDATE');
       if (found !== expected) throw new UnexpectedAnswer(`held ${found}, not ${expected}`);
-      await put(key, written)(session);
+      await session.execute(writeSql(key, written));
       return value;
     },
   };
-}
-
-function put(key: number, written: number): Operation['perform'] {
-  return async (session) => {
-    await session.execute(
-      `INSERT INTO register (id, val) VALUES (${key}, ${written}) ` +
-        `ON DUPLICATE KEY UPDATE val = ${written}`,
-    );
-    return [key, written];
-  };
-}
-
-async function storedIn(session: Session, key: number, lock: string): Promise<number | null> {
-  const { rows } = await session.execute(`SELECT val FROM register WHERE id = ${key}${lock}`);
-  return rows.length === 0 ? null : Number(integerOf(rows[0]?.[0]));
 }

@@ -1,5 +1,5 @@
-import type { Operation } from './operation.ts';
-import type { Workload } from './transactions/transaction-case.ts';
+import type { Operation } from './case-definition.ts';
+import { newTable, type Workload, writeOperation } from './transactions/workload.ts';
 
 /** Elements of a chain; then its client begins a new one. */
 const LENGTH = 20;
@@ -13,10 +13,7 @@ export const SEQUENTIAL: Workload = {
   summary: 'rows that one client inserts one by one; all others see them in that order',
   judgedAs: 'sequential',
   defaults: {},
-  tables: () => [
-    'DROP TABLE IF EXISTS chains',
-    'CREATE TABLE chains (chain BIGINT, element INT, PRIMARY KEY (chain, element))',
-  ],
+  tables: () => newTable('chains', 'chain BIGINT, element INT, PRIMARY KEY (chain, element)'),
   start({ concurrency }) {
     const written = new Array<number>(concurrency).fill(0);
     const chainOf = (client: number): number =>
@@ -24,26 +21,13 @@ export const SEQUENTIAL: Workload = {
     return {
       client: (random, client) => () => {
         if (random.nextInt(2) === 0) return read(chainOf(random.nextInt(concurrency)));
-        const operation = write(chainOf(client), (written[client] as number) % LENGTH);
+        const row = [chainOf(client), (written[client] as number) % LENGTH];
         written[client] = (written[client] as number) + 1;
-        return operation;
+        return writeOperation(row, `INSERT INTO chains VALUES (${row.join(', ')})`);
       },
-      finalReads: [],
     };
   },
 };
-
-function write(chain: number, element: number): Operation {
-  const value = [chain, element];
-  return {
-    f: 'write',
-    value,
-    async perform(session) {
-      await session.execute(`INSERT INTO chains VALUES (${chain}, ${element})`);
-      return value;
-    },
-  };
-}
 
 function read(chain: number): Operation {
   return {

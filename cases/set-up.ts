@@ -1,7 +1,6 @@
 import { classifyFailure, SqlError } from '../cluster/shared/errors.ts';
 import { failureText } from './answers.ts';
-import type { CaseContext } from './case.ts';
-import type { Client } from './client.ts';
+import { type Client, excerptOf } from './client.ts';
 
 const RETRY_LIMIT = 200;
 const RETRY_PAUSE_US = 3_000_000;
@@ -11,17 +10,13 @@ const WRONG_LIMIT = 3;
 const WRONG_STATES = /^(21|22|23|42)/;
 /** A duplicate entry, and a table that exists. */
 const ALREADY_THERE: ReadonlySet<number> = new Set([1062, 1050]);
-const EXCERPT_CHARS = 80;
 
 /**
  * Executes until it works. If an earlier try was not answered, it may have worked: then a duplicate
  * says so. Rejects with the statement when it never works.
  */
-export async function executeWithRetry(
-  ctx: CaseContext,
-  client: Client,
-  sql: string,
-): Promise<void> {
+export async function executeWithRetry(client: Client, sql: string): Promise<void> {
+  const { ctx } = client;
   let failure = 'no connection';
   let maybeDone = false;
   let wrong = 0;
@@ -43,6 +38,5 @@ export async function executeWithRetry(
       maybeDone ||= classifyFailure(error, true) === 'info';
     }
   }
-  const start = sql.length > EXCERPT_CHARS ? `${sql.slice(0, EXCERPT_CHARS)}…` : sql;
-  throw new Error(`gave up after ${tries} tries: ${failure}, in: ${start}`);
+  throw new Error(`gave up after ${tries} tries: ${failure}, in: ${excerptOf(sql)}`);
 }

@@ -12,9 +12,7 @@ import { type NemesisDefinition, problemOfNemesis } from '../nemesis/definition.
 import type { Nemesis } from '../nemesis/nemesis.ts';
 
 export { integerOf, UnexpectedAnswer } from '../cases/answers.ts';
-export type { CaseDefinition } from '../cases/case-definition.ts';
-export type { CaseRandom } from '../cases/case-random.ts';
-export type { Operation } from '../cases/operation.ts';
+export type { CaseDefinition, CaseRandom, Operation } from '../cases/case-definition.ts';
 export type { Op } from '../checker/history.ts';
 export type { Breach, Rule } from '../checker/rule.ts';
 export type { Datum, Decimal, Parameter, Real } from '../cluster/shared/datum.ts';

@@ -13,22 +13,19 @@ const SETTLE_US = 5_000_000;
 export type LoadAccounts = typeof loadAccounts;
 
 /** Sets the transaction mode and makes the empty table. */
-export async function createTable(
-  ctx: CaseContext,
-  client: Client,
-  { txnMode, primaryKey }: LedgerOptions,
-): Promise<void> {
-  const { source } = ctx;
+export async function createTable(client: Client, options: LedgerOptions): Promise<void> {
+  const { txnMode, primaryKey } = options;
+  const { source } = client.ctx;
   const { dialect } = source;
   if (dialect !== 'mysql' && source.beginWith !== undefined) {
     source.beginWith(setTxnMode(txnMode, 'session'));
   } else if (dialect !== 'mysql') {
-    await executeWithRetry(ctx, client, setTxnMode(txnMode));
+    await executeWithRetry(client, setTxnMode(txnMode));
     client.close();
-    await ctx.sleepUs(SETTLE_US);
+    await client.ctx.sleepUs(SETTLE_US);
   }
-  await executeWithRetry(ctx, client, DROP_TABLE);
-  await executeWithRetry(ctx, client, createLedger(primaryKey, dialect));
+  await executeWithRetry(client, DROP_TABLE);
+  await executeWithRetry(client, createLedger(primaryKey, dialect));
   client.close();
 }
 
@@ -41,29 +38,16 @@ export async function loadAccounts(
   let next = 1;
   const work = async (client: Client): Promise<void> => {
     while (next <= accounts && !ctx.stopping()) {
-      const from = next;
-      next = Math.min(from + BATCH, accounts + 1);
-      await loadBatch(ctx, client, from, next);
+      const value: LoadValue = { from: next, until: Math.min(next + BATCH, accounts + 1) };
+      next = value.until;
+      const random = ctx.rng(`ledger-load-${value.from}`);
+      const invokedAtUs = ctx.nowUs();
+      // The text is drawn once: a retry of a batch that did get in collides instead of doubling it.
+      const sql = insertAccounts(value.from, value.until, () => random.nextInt63());
+      await executeWithRetry(client, sql);
+      client.record({ f: LEDGER_F.load, outcome: 'ok', value, invokedAtUs });
     }
     client.close();
   };
   await Promise.all(clients.map(work));
-}
-
-async function loadBatch(
-  ctx: CaseContext,
-  client: Client,
-  from: number,
-  until: number,
-): Promise<void> {
-  const random = ctx.rng(`ledger-load-${from}`);
-  const invokedAtUs = ctx.nowUs();
-  // The text is drawn once: a retry of a batch that did get in collides instead of doubling it.
-  await executeWithRetry(
-    ctx,
-    client,
-    insertAccounts(from, until, () => random.nextInt63()),
-  );
-  const value: LoadValue = { from, until };
-  client.record({ f: LEDGER_F.load, outcome: 'ok', value, invokedAtUs, error: '' });
 }

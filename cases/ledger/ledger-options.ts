@@ -1,3 +1,4 @@
+import { SECOND_US } from '../pacing.ts';
 import { formatMemoryMix, type MemoryMix } from './memory-mix.ts';
 
 /** How the table's primary key can be asked for. */
@@ -43,8 +44,6 @@ export interface LedgerOptions {
   /** A run in which no verification succeeds for longer than this is not called valid; in µs. */
   readonly verificationBoundUs: number;
 }
-
-const SECOND_US = 1_000_000;
 
 /** tipocket's defaults, and our bounds. */
 export const LEDGER_DEFAULTS: LedgerOptions = {

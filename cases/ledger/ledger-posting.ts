@@ -1,29 +1,52 @@
+import { LEDGER_F, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
 import { classifyFailure } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { COMMITTED, giveUp, integerOf, type TransactionEnd, UnexpectedAnswer } from '../answers.ts';
-import type { CaseRandom } from '../case-random.ts';
+import type { CaseRandom } from '../case-definition.ts';
+import type { Client } from '../client.ts';
+import { ArrivalSchedule, PacedClient, periodOf } from '../pacing.ts';
+import type { LedgerOptions } from './ledger-options.ts';
 import { insertPosting, type PostingSide, selectLast } from './ledger-sql.ts';
 
 /** Amounts are below this, as in tipocket. */
 const AMOUNTS = 100;
 
 /** A posting as it is asked for; the causality ids are filled in as far as it gets. */
-export interface Posting {
-  readonly group: string;
-  readonly a: number;
-  readonly b: number;
-  readonly amount: number;
-  cidA: number | null;
-  cidB: number | null;
-}
+export type Posting = { -readonly [Field in keyof TransferValue]: TransferValue[Field] };
 
-/** Draws a posting; undefined when both accounts come out the same, which tipocket skips. */
-export function drawPosting(random: CaseRandom, accounts: number): Posting | undefined {
-  const group = String(random.nextInt63());
-  const a = random.nextInt(accounts) + 1;
-  const b = random.nextInt(accounts) + 1;
-  const amount = random.nextInt(AMOUNTS);
-  return a === b ? undefined : { group, a, b, amount, cidA: null, cidB: null };
+/** One worker of the ledger: posts one posting at a time and records the outcome of each. */
+export class LedgerWorker extends PacedClient {
+  private readonly random: CaseRandom;
+  private readonly accounts: number;
+
+  constructor(client: Client, { accounts, concurrency, transfersPerSecond }: LedgerOptions) {
+    const { ctx, process } = client;
+    const random = ctx.rng(`ledger-worker-${process}`);
+    let schedule: ArrivalSchedule | undefined;
+    if (transfersPerSecond !== undefined) {
+      const periodUs = periodOf(concurrency, transfersPerSecond);
+      schedule = new ArrivalSchedule(ctx.nowUs() + random.nextInt(periodUs), periodUs);
+    }
+    super(`worker-${process}`, client, schedule);
+    this.random = random;
+    this.accounts = accounts;
+  }
+
+  /** Posts nothing if both accounts are the same, as in tipocket, or if there is no connection. */
+  async attempt(untilUs: number): Promise<boolean> {
+    const { random, accounts, client } = this;
+    const group = String(random.nextInt63());
+    const a = random.nextInt(accounts) + 1;
+    const b = random.nextInt(accounts) + 1;
+    const amount = random.nextInt(AMOUNTS);
+    if (a === b) return false;
+    const session = await client.open(untilUs);
+    if (session === undefined) return false;
+    const posting: Posting = { group, a, b, amount, cidA: null, cidB: null };
+    const value = (): TransferValue => ({ ...posting, server: client.server });
+    const begun = this.begun(LEDGER_F.transfer, value);
+    return this.complete(begun, await performPosting(session, posting));
+  }
 }
 
 /** Performs one posting in one transaction. Rejects only if the error is not the database's. */

@@ -9,17 +9,12 @@ import type { PrimaryKey, VerifyFrom } from './ledger-options.ts';
 
 export const DROP_TABLE = 'DROP TABLE IF EXISTS ledger_accounts';
 
-const KEY_WORDS: Readonly<Record<PrimaryKey, string>> = {
-  default: '',
-  clustered: ' CLUSTERED',
-  nonclustered: ' NONCLUSTERED',
-};
-
 /**
  * The table, then a TRUNCATE, in one text. `posting_group_id` makes a repeated posting collide.
  * MySQL gives a TIMESTAMP a value of its own unless it is told that there may be none.
  */
 export function createLedger(primaryKey: PrimaryKey, dialect: Dialect = 'tidb'): string {
+  const clustering = primaryKey === 'default' ? '' : ` ${primaryKey.toUpperCase()}`;
   const time = dialect === 'tidb' ? 'TIMESTAMP' : 'TIMESTAMP NULL';
   return `
 CREATE TABLE IF NOT EXISTS ledger_accounts (
@@ -33,7 +28,7 @@ CREATE TABLE IF NOT EXISTS ledger_accounts (
   account_id VARCHAR(32),
   transaction_id VARCHAR(32),
   scheme VARCHAR(32),
-  PRIMARY KEY (account_id, posting_group_id)${KEY_WORDS[primaryKey]},
+  PRIMARY KEY (account_id, posting_group_id)${clustering},
   INDEX (transaction_id),
   INDEX (posting_group_id)
 );

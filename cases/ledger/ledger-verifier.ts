@@ -1,14 +1,13 @@
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { integerOrNull } from '../answers.ts';
-import type { CaseContext } from '../case.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
-import type { VerifyFrom } from './ledger-options.ts';
+import { SECOND_US } from '../pacing.ts';
+import type { LedgerOptions } from './ledger-options.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY } from './ledger-sql.ts';
 import { scanTotal, type TableSlices } from './ledger-table-scan.ts';
 
-const SECOND_US = 1_000_000;
 /** After the load, before it is looked back on: PD's time is a little behind. */
 const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
 
@@ -21,23 +20,17 @@ const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
 export class LedgerVerifier extends CaseClient {
   private scanned = false;
 
-  /**
-   * @param intervalUs pause between two verifications
-   * @param from the replicas that are read
-   */
   constructor(
-    ctx: CaseContext,
     client: Client,
     private readonly slices: TableSlices,
-    private readonly intervalUs: number,
-    private readonly from: VerifyFrom,
+    private readonly options: LedgerOptions,
   ) {
-    super(ctx, VERIFIER, client);
+    super(VERIFIER, client);
   }
 
   /** Verifies the ledger as it was loaded, once that can be looked back on. */
   async verifyLoaded(): Promise<boolean> {
-    if (this.from === 'stale') await this.ctx.sleepUs(LOOK_BACK_US);
+    if (this.options.verifyFrom === 'stale') await this.ctx.sleepUs(LOOK_BACK_US);
     return this.attempt(Number.POSITIVE_INFINITY);
   }
 
@@ -51,17 +44,18 @@ export class LedgerVerifier extends CaseClient {
   }
 
   protected async loop(untilUs: number): Promise<void> {
-    while (await this.pause(this.intervalUs, untilUs)) await this.attempt(untilUs);
+    while (await this.pause(this.options.intervalUs, untilUs)) await this.attempt(untilUs);
   }
 
   private async ask(session: Session): Promise<VerifyValue> {
-    if (this.from !== 'leader') await session.execute(readFrom(this.from));
-    if (this.from !== 'stale') await session.execute('BEGIN');
+    const { verifyFrom } = this.options;
+    if (verifyFrom !== 'leader') await session.execute(readFrom(verifyFrom));
+    if (verifyFrom !== 'stale') await session.execute('BEGIN');
     if (this.ctx.source.dialect !== 'mysql') await session.execute(READ_FROM_TIKV);
     const { rows } = await session.execute(VERIFY);
     const sum = integerOrNull(rows[0]?.[0]);
     const total = sum === null ? null : String(sum);
-    if (total === '0' || this.scanned || this.from === 'stale') return { total };
+    if (total === '0' || this.scanned || verifyFrom === 'stale') return { total };
     this.ctx.log(`verification: total ${total ?? 'NULL'}, scanning the same snapshot`);
     this.scanned = true;
     return { total, scanTotal: await scanTotal(session, this.slices) };

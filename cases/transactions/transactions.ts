@@ -1,10 +1,14 @@
 import type { Session } from '../../cluster/shared/session.ts';
-import { integerOf } from '../answers.ts';
-import type { CaseRandom } from '../case-random.ts';
-import type { Operation } from '../operation.ts';
+import { numberOf } from '../answers.ts';
+import type { CaseRandom, Operation } from '../case-definition.ts';
 import { type KeyOptions, KeyPool } from './key-pool.ts';
-import type { Load, Workload } from './transaction-case.ts';
-import type { ReadLock, TransactionOptions } from './transaction-options.ts';
+import {
+  type Load,
+  newTable,
+  type ReadLock,
+  type TransactionOptions,
+  type Workload,
+} from './workload.ts';
 
 export interface AccessOptions extends TransactionOptions, KeyOptions {
   /** Accesses of a transaction are from 1 to this. */
@@ -21,7 +25,7 @@ interface Store {
   /** Word for its writes in a history. */
   readonly writes: string;
   read(session: Session, key: number, lock: string): Promise<unknown>;
-  write(session: Session, key: number, value: number): Promise<void>;
+  writeSql(key: number, value: number): string;
 }
 
 /** A list is a text of numbers with commas between them, as in Jepsen's tests of SQL databases. */
@@ -34,12 +38,9 @@ const LISTS: Store = {
     return typeof text === 'string' ? text.split(',').map(Number) : [];
   },
 
-  async write(session, key, value) {
-    await session.execute(
-      `INSERT INTO lists (id, val) VALUES (${key}, '${value}') ` +
-        `ON DUPLICATE KEY UPDATE val = CONCAT(val, ',${value}')`,
-    );
-  },
+  writeSql: (key, value) =>
+    `INSERT INTO lists (id, val) VALUES (${key}, '${value}') ` +
+    `ON DUPLICATE KEY UPDATE val = CONCAT(val, ',${value}')`,
 };
 
 /**
@@ -51,28 +52,22 @@ export const LIST_APPEND: Workload<AccessOptions> = {
   summary: 'transactions that read lists and append to them; no cycle that isolation forbids',
   judgedAs: 'list-append',
   defaults: ACCESS_DEFAULTS,
-  tables: () => [
-    'DROP TABLE IF EXISTS lists',
-    'CREATE TABLE lists (id BIGINT PRIMARY KEY, val TEXT NOT NULL)',
-  ],
+  tables: () => newTable('lists', 'id BIGINT PRIMARY KEY, val TEXT NOT NULL'),
   start: (options) => accessLoad(options, LISTS),
 };
 
-const REGISTERS: Store = {
-  writes: 'w',
-
-  async read(session, key, lock) {
-    const { rows } = await session.execute(`SELECT val FROM registers WHERE id = ${key}${lock}`);
-    return rows.length === 0 ? null : Number(integerOf(rows[0]?.[0]));
-  },
-
-  async write(session, key, value) {
-    await session.execute(
-      `INSERT INTO registers (id, val) VALUES (${key}, ${value}) ` +
-        `ON DUPLICATE KEY UPDATE val = ${value}`,
-    );
-  },
-};
+export function registersIn(table: string): Store {
+  return {
+    writes: 'w',
+    async read(session, key, lock) {
+      const { rows } = await session.execute(`SELECT val FROM ${table} WHERE id = ${key}${lock}`);
+      return rows.length === 0 ? null : numberOf(rows[0]?.[0]);
+    },
+    writeSql: (key, value) =>
+      `INSERT INTO ${table} (id, val) VALUES (${key}, ${value}) ` +
+      `ON DUPLICATE KEY UPDATE val = ${value}`,
+  };
+}
 
 /** Elle's rw-register: as list-append, with values that are written over and so tell less. */
 export const RW_REGISTER: Workload<AccessOptions> = {
@@ -80,11 +75,8 @@ export const RW_REGISTER: Workload<AccessOptions> = {
   summary: 'transactions that read and write registers; no cycle that isolation forbids',
   judgedAs: 'rw-register',
   defaults: ACCESS_DEFAULTS,
-  tables: () => [
-    'DROP TABLE IF EXISTS registers',
-    'CREATE TABLE registers (id BIGINT PRIMARY KEY, val BIGINT NOT NULL)',
-  ],
-  start: (options) => accessLoad(options, REGISTERS),
+  tables: () => newTable('registers', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
+  start: (options) => accessLoad(options, registersIn('registers')),
 };
 
 /** Transactions of a few reads and writes each, drawn by chance. */
@@ -119,7 +111,7 @@ function transaction(store: Store, accesses: readonly Access[], readLock: ReadLo
     async perform(session) {
       const done: Access[] = [];
       for (const [f, key, value] of accesses) {
-        if (f === store.writes) await store.write(session, key, Number(value));
+        if (f === store.writes) await session.execute(store.writeSql(key, Number(value)));
         done.push([f, key, f === store.writes ? value : await store.read(session, key, lock)]);
       }
       return done;

@@ -1,5 +1,5 @@
 import type { Case } from '../../cases/case.ts';
-import type { CaseRandom } from '../../cases/case-random.ts';
+import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import type { MemoryUsage } from '../../cluster/memory-record.ts';
