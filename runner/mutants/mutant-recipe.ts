@@ -32,6 +32,15 @@ export interface MutantRecipe {
   readonly seeds: readonly [string, ...string[]];
 }
 
+/** Makes the recipes of a group. Most defects show in one of two seeds, and without a fault. */
+export function recipesOf(group: MutantGroup) {
+  return (
+    bug: BugName,
+    settings: Settings,
+    more: Partial<Pick<MutantRecipe, 'case' | 'faults' | 'seeds'>> = {},
+  ): MutantRecipe => ({ bugs: [bug], group, settings, seeds: ['1', '2'], ...more });
+}
+
 export function nameOf({ bugs }: Pick<MutantRecipe, 'bugs'>): string {
   return bugs.join(' + ');
 }
@@ -93,13 +102,15 @@ export function fault(
 /** Clients of other cases than the ledger that do not pause either. */
 export const UNPACED = { preset: 'hot', scaleDenominator: 64 } as const satisfies Settings;
 
+/** A run of such clients. */
+export function unpaced(seconds: number, settings: Settings = {}): Settings {
+  return { ...UNPACED, nemeses: [], runTimeUs: seconds * SECOND_US, ...settings };
+}
+
 /** Small, fast runs in which postings meet: the settings that most recipes begin with. */
 export function hot(seconds: number, settings: Settings = {}): Settings {
-  return {
-    ...{ preset: 'hot', accounts: 20, concurrency: 20, nemeses: [] },
-    runTimeUs: seconds * SECOND_US,
-    ...settings,
-  };
+  const runTimeUs = seconds * SECOND_US;
+  return { preset: 'hot', accounts: 20, concurrency: 20, nemeses: [], runTimeUs, ...settings };
 }
 
 /**
@@ -107,22 +118,11 @@ export function hot(seconds: number, settings: Settings = {}): Settings {
  * stuck yet; cheap, for recipes that have to sit out elections.
  */
 export function calm(seconds: number, settings: Settings = {}): Settings {
-  return {
-    ...{ preset: 'oom', scaleDenominator: 16, accounts: 500, concurrency: 120, nemeses: [] },
-    runTimeUs: seconds * SECOND_US,
-    ...settings,
-  };
+  const many = { preset: 'oom', scaleDenominator: 16, accounts: 500, concurrency: 120 } as const;
+  return hot(seconds, { ...many, ...settings });
 }
 
 /** Runs in which the table is split into many regions, so that postings are spread over them. */
 export function spread(seconds: number, settings: Settings = {}): Settings {
   return hot(seconds, { scaleDenominator: 1024, accounts: 1500, ...settings });
 }
-
-/**
- * One TiDB node is far from the stores: its commits are long on their way, while the verifications
- * of the other read at timestamps that these must not fall below.
- */
-export const FAR_AWAY = [
-  fault('delay', 'tidb-0', [0.5, 4.9], { latencyUs: 40_000, jitterUs: 40_000, correlation: 0 }),
-];

@@ -2,7 +2,7 @@ import type { CaseName } from '../../cases/index.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { Settings } from '../settings/settings.ts';
-import { type MutantRecipe, UNPACED } from './mutant-recipe.ts';
+import { type MutantRecipe, recipesOf, unpaced } from './mutant-recipe.ts';
 
 /**
  * Recipes of defects of transactions and indexes that other cases show than the ledger: a chain of
@@ -11,15 +11,11 @@ import { type MutantRecipe, UNPACED } from './mutant-recipe.ts';
  */
 
 function recipe(bug: BugName, workload: CaseName, settings: Settings = {}): MutantRecipe {
-  return {
-    ...{ bugs: [bug], group: 'isolation', case: workload, seeds: ['1', '2'] },
-    settings: { ...UNPACED, nemeses: [], runTimeUs: 2 * SECOND_US, ...settings },
-  };
+  return recipesOf('isolation')(bug, unpaced(2, settings), { case: workload });
 }
 
 const OPTIMISTIC: Settings = { txnMode: 'optimistic', readLock: 'none' };
 
-/** Defects that the checkers of isolation see, each with the run that shows it. */
 export const ISOLATION_RECIPES: readonly MutantRecipe[] = [
   recipe('txn.blindAutoRetry', 'bank', OPTIMISTIC),
   recipe('txn.pointGetSkipsLock', 'rw-register'),

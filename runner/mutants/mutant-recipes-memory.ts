@@ -1,13 +1,14 @@
 import type { MemoryMix } from '../../cases/index.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { Settings } from '../settings/settings.ts';
-import type { MutantRecipe } from './mutant-recipe.ts';
+import { type MutantRecipe, recipesOf } from './mutant-recipe.ts';
 
 /**
  * Recipes of defects of memory control: nothing goes wrong but that readers sort, join and
  * aggregate under quotas too small for it. A wrong answer is seen by the same query without a
  * quota; all else by the contract of a quota.
  */
+const recipe = recipesOf('memory of sql');
 
 const NOTHING: MemoryMix = { sort: 0, join: 0, aggregate: 0, distinct: 0 };
 const SORTS: MemoryMix = { ...NOTHING, sort: 1 };
@@ -43,14 +44,6 @@ const SLOWED_DOWN = reading(EVERYTHING, {
   runTimeUs: 6 * SECOND_US,
 });
 
-/** Two seeds are enough for a defect that every other reading meets. */
-const SEEDS = ['1', '2'] as const;
-
-function recipe(bug: MutantRecipe['bugs'][0], settings: Settings): MutantRecipe {
-  return { bugs: [bug], group: 'memory of sql', settings, seeds: SEEDS };
-}
-
-/** Defects of memory control, each with the run that shows it. */
 export const MEMORY_RECIPES: readonly MutantRecipe[] = [
   recipe('mem.hashAggSpill.wrongResult', reading(AGGREGATES)),
   recipe('mem.aggPartitionLost', reading(AGGREGATES)),

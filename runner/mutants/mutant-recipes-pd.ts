@@ -1,10 +1,11 @@
 import { SECOND_US } from '../settings/duration.ts';
-import { fault, hot, type MutantRecipe } from './mutant-recipe.ts';
+import { fault, hot, type MutantRecipe, recipesOf } from './mutant-recipe.ts';
 
 /**
  * Recipes of defects of PD: timestamps and leases. A handful of clients will do, for it is the
  * assertions that see them, at the first timestamp that is wrong.
  */
+const recipe = recipesOf('pd and time');
 
 const FEW = { accounts: 10, concurrency: 2 } as const;
 
@@ -24,63 +25,21 @@ const AHEAD_THEN_DEAD = [
 const CUT_OFF = [fault('partition', 'pd-0', [2, 20], { direction: 'both' })];
 
 export const PD_RECIPES: readonly MutantRecipe[] = [
-  {
-    bugs: ['tso.windowNotPersisted'],
-    group: 'pd and time',
-    settings: hot(11, FEW),
-    faults: LEAP_WHILE_SAVING,
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['tso.noResyncOnReelection'],
-    group: 'pd and time',
-    settings: hot(32, FEW),
-    faults: AHEAD_THEN_DEAD,
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['tso.physicalFollowsClockBack'],
-    group: 'pd and time',
-    settings: hot(12, FEW),
+  recipe('tso.windowNotPersisted', hot(11, FEW), { faults: LEAP_WHILE_SAVING }),
+  recipe('tso.noResyncOnReelection', hot(32, FEW), { faults: AHEAD_THEN_DEAD }),
+  recipe('tso.physicalFollowsClockBack', hot(12, FEW), {
     faults: [fault('skew', 'pd-0', [2, 10], { offsetUs: -5 * SECOND_US })],
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['tso.twoLeaders'],
-    group: 'pd and time',
-    settings: hot(20, FEW),
-    faults: [fault('pause', 'pd-0', [2, 12])],
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['tso.unavailableAfterLeaderChange'],
-    group: 'pd and time',
-    settings: hot(12, FEW),
+  }),
+  recipe('tso.twoLeaders', hot(20, FEW), { faults: [fault('pause', 'pd-0', [2, 12])] }),
+  recipe('tso.unavailableAfterLeaderChange', hot(12, FEW), {
     faults: [fault('kill', 'pd-0', [2, 11])],
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['clock.ttlFromLocalClock'],
-    group: 'pd and time',
-    settings: hot(6),
+  }),
+  recipe('clock.ttlFromLocalClock', hot(6), {
     faults: [
       fault('skew', 'tidb-0', [1, 5], { offsetUs: 600 * SECOND_US }),
       fault('kill', 'tidb-0', [3, 4]),
     ],
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['pd.leaseTooLong'],
-    group: 'pd and time',
-    settings: hot(25, FEW),
-    faults: CUT_OFF,
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['pd.leaseWithoutQuorum'],
-    group: 'pd and time',
-    settings: hot(25, FEW),
-    faults: CUT_OFF,
-    seeds: ['1', '2'],
-  },
+  }),
+  recipe('pd.leaseTooLong', hot(25, FEW), { faults: CUT_OFF }),
+  recipe('pd.leaseWithoutQuorum', hot(25, FEW), { faults: CUT_OFF }),
 ];

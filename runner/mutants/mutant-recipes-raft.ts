@@ -1,13 +1,22 @@
 import { SECOND_US } from '../settings/duration.ts';
-import { calm, fault, faults, hot, type MutantRecipe, spread, UNPACED } from './mutant-recipe.ts';
+import {
+  calm,
+  fault,
+  faults,
+  hot,
+  type MutantRecipe,
+  recipesOf,
+  spread,
+  unpaced,
+} from './mutant-recipe.ts';
 
 /**
  * Recipes of defects of Raft. In most of them the store that leads the ledger's region, tikv-1 with
  * these seeds, is taken away, and the two others then show whether they kept to the rules.
  * An election takes 10 to 20 s, hence the length of the runs; little happens in them.
  */
+const recipe = recipesOf('raft and regions');
 
-const GROUP = 'raft and regions';
 const MS = 1000;
 
 /** Few clients: these defects need a region, not a crowd. */
@@ -89,104 +98,39 @@ const DIVERGED = [
   fault('scheduler', 'pd', [12, 34], { scheduler: 'shuffle-leader-scheduler' }),
 ];
 
-/** Defects of Raft and regions, each with the run that shows it. */
 export const RAFT_RECIPES: readonly MutantRecipe[] = [
-  ...BROKEN_AT_ONCE.map(
-    (bug): MutantRecipe => ({ bugs: [bug], group: GROUP, settings: hot(1, FEW), seeds: ['1'] }),
-  ),
-  {
-    bugs: ['raft.apply-before-persist'],
-    group: GROUP,
-    settings: hot(2, FEW),
+  ...BROKEN_AT_ONCE.map((bug) => recipe(bug, hot(1, FEW), { seeds: ['1'] })),
+  recipe('raft.apply-before-persist', hot(2, FEW), {
     faults: faults('slow_disk', ['tikv-0', 'tikv-2'], [0.2, 1.5], { factor: 100 }),
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.single-step-joint'],
-    group: GROUP,
-    settings: hot(20, { ...FEW, tikv: 5, transfersPerSecond: 20 }),
+  }),
+  recipe('raft.single-step-joint', hot(20, { ...FEW, tikv: 5, transfersPerSecond: 20 }), {
     faults: MOVING,
     seeds: ['1', '2', '3'],
-  },
-  {
-    bugs: ['raft.vote-twice-per-term'],
-    group: GROUP,
-    settings: hot(26, FEW),
-    faults: RIVALS,
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.vote-ignores-log'],
-    group: GROUP,
-    settings: hot(30, FEW),
-    faults: BEHIND,
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.stale-append-truncates-committed'],
-    group: GROUP,
-    settings: hot(4, { ...FEW, concurrency: 4 }),
+  }),
+  recipe('raft.vote-twice-per-term', hot(26, FEW), { faults: RIVALS }),
+  recipe('raft.vote-ignores-log', hot(30, FEW), { faults: BEHIND }),
+  recipe('raft.stale-append-truncates-committed', hot(4, { ...FEW, concurrency: 4 }), {
     faults: STALE,
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.read-index-without-quorum'],
-    group: GROUP,
-    settings: calm(26),
-    faults: [island(1, 25)],
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.leaseWallClock'],
-    group: GROUP,
-    settings: calm(26),
+  }),
+  recipe('raft.read-index-without-quorum', calm(26), { faults: [island(1, 25)] }),
+  recipe('raft.leaseWallClock', calm(26), {
     faults: [fault('skew', 'tikv-1', [0.5, 25], { offsetUs: -20 * SECOND_US }), island(1, 25)],
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.leaseSurvivesTransfer'],
-    group: GROUP,
-    settings: calm(6, { scaleDenominator: 128, concurrency: 60, intervalUs: 2 * SECOND_US }),
-    faults: HANDOVER,
-    seeds: ['1', '2', '16', '17', '18', '19'],
-  },
-  {
-    bugs: ['raft.applySkipsEpochCheck'],
-    group: GROUP,
-    settings: spread(8, { concurrency: 8, intervalUs: 3 * SECOND_US }),
+  }),
+  recipe(
+    'raft.leaseSurvivesTransfer',
+    calm(6, { scaleDenominator: 128, concurrency: 60, intervalUs: 2 * SECOND_US }),
+    { faults: HANDOVER, seeds: ['1', '2', '16', '17', '18', '19'] },
+  ),
+  recipe('raft.applySkipsEpochCheck', spread(8, { concurrency: 8, intervalUs: 3 * SECOND_US }), {
     faults: MERGING,
     seeds: ['1', '2', '3'],
-  },
-  {
-    bugs: ['raft.followerSkipsWrite'],
-    group: GROUP,
-    settings: hot(0.3, FEW),
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.new-leader-reads-before-own-term-commit'],
-    group: GROUP,
-    settings: hot(37),
-    faults: SLOW_START,
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['raft.skip-log-matching-check'],
-    group: GROUP,
-    settings: calm(36, { concurrency: 200 }),
+  }),
+  recipe('raft.followerSkipsWrite', hot(0.3, FEW)),
+  recipe('raft.new-leader-reads-before-own-term-commit', hot(37), { faults: SLOW_START }),
+  recipe('raft.skip-log-matching-check', calm(36, { concurrency: 200 }), {
     faults: DIVERGED,
     seeds: ['1', '2', '3'],
-  },
-  {
-    bugs: ['split.keepsItsKeys'],
-    ...{ group: GROUP, case: 'bank' },
-    settings: { ...UNPACED, nemeses: [], runTimeUs: 2 * SECOND_US },
-    seeds: ['1', '2'],
-  },
-  {
-    bugs: ['split.losesConfVer'],
-    ...{ group: GROUP, case: 'bank' },
-    settings: { ...UNPACED, nemeses: [], runTimeUs: 2 * SECOND_US },
-    seeds: ['1', '2'],
-  },
+  }),
+  recipe('split.keepsItsKeys', unpaced(2), { case: 'bank' }),
+  recipe('split.losesConfVer', unpaced(2), { case: 'bank' }),
 ];

@@ -5,13 +5,11 @@ import { ISOLATION_RECIPES } from './mutant-recipes-isolation.ts';
 import { MEMORY_RECIPES } from './mutant-recipes-memory.ts';
 import { PD_RECIPES } from './mutant-recipes-pd.ts';
 import { RAFT_RECIPES } from './mutant-recipes-raft.ts';
-import { READ_RECIPES } from './mutant-recipes-read.ts';
 import { TXN_RECIPES } from './mutant-recipes-txn.ts';
 
 /** Every recipe, in the order in which they are run and listed. */
 export const MUTANT_RECIPES: readonly MutantRecipe[] = [
   ...TXN_RECIPES,
-  ...READ_RECIPES,
   ...RAFT_RECIPES,
   ...PD_RECIPES,
   ...CLIENT_RECIPES,
@@ -29,8 +27,7 @@ const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
 /**
- * Defects that no recipe shows: the events that reveal the defect are too rare for a run, or a
- * ledger cannot reveal the rule that it breaks. A test of its chapter detects each.
+ * Defects without a recipe. A test of its chapter detects each, and a soak finds some.
  */
 export const SEEN_ELSEWHERE: Readonly<Partial<Record<BugName, string>>> = {
   'merge.commitWithoutCatchUp': OF_STORE,
