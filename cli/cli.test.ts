@@ -50,7 +50,7 @@ describe('bad input is answered with one clear line and exit code 2', () => {
     [
       'a defect that only a test shows',
       'mutants gc.leavesLocks',
-      /gc\.leavesLocks: no run shows this defect, only cluster\/tidb\/txn\/gc-worker\.test\.ts$/,
+      /gc\.leavesLocks has no recipe, see cluster\/tidb\/txn\/gc-worker\.test\.ts; .* add --blind$/,
     ],
     [
       'no nemesis beside another one',

@@ -77,7 +77,8 @@ function chosen(names: readonly string[]): readonly MutantRecipe[] {
     oneNamed('defect', name, Object.keys(BUGS));
     const test = elsewhere[name];
     if (test !== undefined) {
-      throw new UsageError(`${name}: no run shows this defect, only ${test.replaceAll('`', '')}`);
+      const seen = `${name} has no recipe, see ${test.replaceAll('`', '')}`;
+      throw new UsageError(`${seen}; to have a soak look for it, add --blind`);
     }
   }
   if (names.length === 0) return MUTANT_RECIPES;

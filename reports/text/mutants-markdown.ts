@@ -51,7 +51,7 @@ ${results.map((result) => broken(result.name, notes)).join('\n')}
 
 ## Seen elsewhere
 
-Seeded defects that no run of a case shows, and the test that sees them instead.
+Seeded defects that have no recipe, and the test that sees each. A soak finds some of them.
 
 ${notes.elsewhere.map(({ name, text }) => `- \`${name}\`: ${text}`).join('\n')}
 `;
