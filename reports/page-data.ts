@@ -1,8 +1,7 @@
 import type { Op } from '../checker/history.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import type { Reproduction } from '../runner/reproduce/reproduction.ts';
-import type { ContributionInWords } from '../runner/shrink/contribution-words.ts';
-import type { ShrinkReport } from '../runner/shrink/shrink-report.ts';
+import type { ContributionInWords, ShrinkReport } from '../runner/shrink/shrink-report.ts';
 import type { StoreIndex } from '../runner/soak/store-index.ts';
 import type {
   KeyOperation,

@@ -8,8 +8,7 @@ import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { nameOf } from '../../runner/shrink/anomaly.ts';
-import { contributionInWords } from '../../runner/shrink/contribution-words.ts';
-import type { ShrinkReport } from '../../runner/shrink/shrink-report.ts';
+import { contributionInWords, type ShrinkReport } from '../../runner/shrink/shrink-report.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
@@ -30,7 +29,7 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
   const out = existsSync(join(run, FILES.run)) ? '' : outOf(flags);
   const folder = RunFolder.find(out, run);
   const { shrink } = await import('../../runner/shrink/shrink.ts');
-  const { sizeOfRun } = await import('../../runner/shrink/size-of-run.ts');
+  const { sizeOfRun } = await import('../../runner/shrink/reduce-load.ts');
   const startedMs = performance.now();
   let shownSize = '';
   const elapsedMs = (): number => performance.now() - startedMs;

@@ -14,12 +14,11 @@ import {
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import { ALL_CASES, isDrawn, LATER_NEMESES } from '../../runner/soak/draw-run.ts';
+import { ALL_CASES, LATER_NEMESES } from '../../runner/soak/draw-run.ts';
 import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
 import { SoakFolder, type SoakPlan } from '../../runner/soak/soak-folder.ts';
-import { SEED_RANGE } from '../../runner/soak/soak-seeds.ts';
-import { SHARD, type Shard, seedsOf } from '../../runner/soak/soak-shard.ts';
-import { DRAWS, SWARM_DIMENSIONS, type Swarm } from '../../runner/soak/swarm.ts';
+import { SEED_RANGE, SHARD, type Shard, seedsOf } from '../../runner/soak/soak-seeds.ts';
+import { DRAWS, isDrawn, SWARM_DIMENSIONS, type Swarm } from '../../runner/soak/swarm.ts';
 import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { DEFAULT_CASE } from '../commands/outcome.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from './parse-flags.ts';

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { SETTING_LIST, type SettingName } from '../../runner/settings/settings.ts';
-import { SWARM_DIMENSIONS } from '../../runner/soak/swarm.ts';
+import { isDrawn, SWARM_DIMENSIONS } from '../../runner/soak/swarm.ts';
 import {
   ANY_RUNS,
   formatRunTime,
@@ -70,7 +70,9 @@ export function withSoakOptions(command: Command): Command {
   const drawn: readonly SettingName[] = SWARM_DIMENSIONS;
   for (const [name, setting] of SETTING_LIST) {
     if (OTHERWISE.includes(name)) continue;
-    const text = drawn.includes(name) ? 'drawn for each seed' : defaultOf(name);
+    const own = defaultOf(name);
+    const usual = isDrawn(name) ? `drawn for each seed; if a case is named: ${own}` : own;
+    const text = drawn.includes(name) ? 'drawn for each seed' : usual;
     command.addOption(settingOption(setting, text));
   }
   return withOutput(withConfig(command, 'settings for all seeds; flags override them'));

@@ -21,3 +21,18 @@ export type FirstFailing = (
 
 /** Makes a run simpler in one respect for as long as it fails. */
 export type Reduction = (run: FailingRun, firstFailing: FirstFailing) => Promise<FailingRun>;
+
+/**
+ * Takes the first proposal that still fails, and asks for proposals again, until none does. They
+ * come with the simplest first: it is also the quickest to try.
+ */
+export function simplest(propose: (run: FailingRun) => readonly PlannedOptions[]): Reduction {
+  return async (run, firstFailing) => {
+    let best = run;
+    for (;;) {
+      const found = await firstFailing(propose(best));
+      if (found === undefined) return best;
+      best = found;
+    }
+  };
+}

@@ -1,14 +1,14 @@
 import { kindNamed } from '../../cases/index.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { CaseOverrides } from '../settings/options.ts';
-import type { FailingRun, PlannedOptions, Reduction } from './failing-run.ts';
-import { simplest } from './simplest.ts';
+import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
+import type { RunSize } from './shrink-report.ts';
 
 /** Options that make a load large, with their least values. */
 const LEAST = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } as const;
 
 /** Option that makes a load large. */
-export type Size = keyof typeof LEAST | 'transfersPerSecond';
+type Size = keyof typeof LEAST | 'transfersPerSecond';
 
 /** Fewer clients, accounts and keys, shorter transactions, and no other readers. */
 export const fewerClientsAndRows: Reduction = simplest(({ options }) => {
@@ -55,4 +55,12 @@ export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size
 function withoutReaders(options: PlannedOptions): PlannedOptions[] {
   const { memoryMix, ...caseOverrides } = options.caseOverrides;
   return memoryMix === undefined ? [] : [{ ...options, caseOverrides }];
+}
+
+export function sizeOfRun({ options, operations }: FailingRun): RunSize {
+  const { tidb, tikv, pd, runTimeUs, plan } = options;
+  return {
+    ...{ faults: plan.faults.length, clients: sizeOf(options, 'concurrency') },
+    ...{ nodes: tidb + tikv + pd, operations, seconds: runTimeUs / SECOND_US },
+  };
 }

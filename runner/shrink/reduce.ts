@@ -2,8 +2,7 @@ import { planProblems } from '../../nemesis/plan-problems.ts';
 import { topologyFor } from '../settings/options.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
-import { leap } from './leap.ts';
-import { endSooner, lessTime, REDUCTIONS } from './reductions.ts';
+import { endSooner, leap, lessTime, REDUCTIONS } from './reductions.ts';
 
 /**
  * From the second round on each run is tried with the first of these seeds too: with everything

@@ -15,9 +15,8 @@ import type { FailingRun, FirstFailing } from './failing-run.ts';
 import { keepShrinkReport, keepShrunk } from './keep-shrunk.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { reduce } from './reduce.ts';
+import { sizeOfRun } from './reduce-load.ts';
 import type { Anomaly, ShrinkReport } from './shrink-report.ts';
-import { sizeOfRun } from './size-of-run.ts';
-import { timeLimit } from './time-limit.ts';
 import { Trials } from './trials.ts';
 
 /**
@@ -48,7 +47,7 @@ const NO_NEMESES = { nemeses: [], nemesisMode: DEFAULTS.nemesisMode } as const;
 const MARGIN_MS = 1000;
 
 /** The run to shrink, the time for it, and the workers. */
-export interface ShrinkRequest {
+interface ShrinkRequest {
   readonly folder: RunFolder;
   /** Wall time, in ms. */
   readonly budgetMs: number;
@@ -155,4 +154,14 @@ function momentOf(folder: RunFolder, { check }: Anomaly): number | undefined {
 function reportOf(folder: RunFolder): RunReport | undefined {
   const file = folder.file(FILES.report);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as RunReport) : undefined;
+}
+
+/** A signal that is aborted after so much wall time, or as soon as `stop` is. */
+function timeLimit(stop: AbortSignal, ms: number): AbortSignal {
+  const limit = new AbortController();
+  const end = (): void => limit.abort();
+  setTimeout(end, ms).unref();
+  stop.addEventListener('abort', end, { once: true });
+  if (stop.aborted) end();
+  return limit.signal;
 }

@@ -6,8 +6,8 @@ import { SECOND_US } from '../settings/duration.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { changedSettings, shownSettings } from '../settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../settings/settings.ts';
-import { ALL_CASES, NOT_DRAWN, optionsOfSeed } from './draw-run.ts';
-import { DRAWS, drawSettings } from './swarm.ts';
+import { ALL_CASES, optionsOfSeed } from './draw-run.ts';
+import { DRAWS, drawSettings, NOT_DRAWN } from './swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
 const SWARM = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: DRAWS } as const;

@@ -4,7 +4,7 @@ import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import { type RunOptions, resolveOptions } from '../settings/options.ts';
-import type { SettingName, Settings } from '../settings/settings.ts';
+import type { Settings } from '../settings/settings.ts';
 import { onTarget } from './draw-on-target.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { drawSettings, MEBIBYTE, pick, type Swarm } from './swarm.ts';
@@ -44,21 +44,6 @@ const THINKING = [0, 0, 20 * MS_US, 400 * MS_US];
 /** … and in long runs such as come near the life of a lock, or outlast it. */
 const LIVES = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_US];
 const LONG_US = 120 * SECOND_US;
-
-/** Settings that no seed draws, with the reason. */
-export const NOT_DRAWN: Readonly<Partial<Record<SettingName, string>>> = {
-  seed: 'it is what the others are drawn from',
-  bugs: 'they are switched on to test Wavetank itself',
-  target: 'all seeds run on the same servers',
-  passwordFile: 'it belongs to real servers',
-  out: 'it is a folder on this machine',
-  isolation: 'below repeatable read a healthy TiDB breaks the rules of these cases',
-};
-
-/** Whether seeds of all cases draw a setting. */
-export function isDrawn(name: SettingName): boolean {
-  return NOT_DRAWN[name] === undefined;
-}
 
 /** Nemeses that soaks of 0.1.0 did not know. */
 export const LATER_NEMESES: readonly string[] = ['far_node', 'reset', 'storm', 'region-shuffle'];

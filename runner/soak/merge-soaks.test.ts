@@ -7,7 +7,7 @@ import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 import { SOAK_FILES, SoakFolder, type SoakPlan } from './soak-folder.ts';
 import type { SeedResult } from './soak-ledger.ts';
-import { SHARD, seedsOf } from './soak-shard.ts';
+import { SHARD, seedsOf } from './soak-seeds.ts';
 import { SHORT_RUNS } from './swarm-run-time.ts';
 
 const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS };

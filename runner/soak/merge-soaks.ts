@@ -7,7 +7,7 @@ import type { SoakEnd, SoakEnding } from './soak.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import { inOrder, oneForEachSeed, readLedger } from './soak-ledger.ts';
 import type { SoakReport } from './soak-report.ts';
-import { formatShard } from './soak-shard.ts';
+import { formatShard } from './soak-seeds.ts';
 
 /** Result of several soaks, as if they had been one. */
 export interface MergedSoak {

@@ -2,7 +2,7 @@ import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index
 import { Rng } from '../../cluster/sim/rng.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { SECOND_US } from '../settings/duration.ts';
-import type { Settings } from '../settings/settings.ts';
+import type { SettingName, Settings } from '../settings/settings.ts';
 import type { ServerVersion } from '../target/demands.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 
@@ -16,7 +16,7 @@ import type { RunTimeRange } from './swarm-run-time.ts';
  * narrows it down by hand.
  */
 
-/** Settings that can be drawn. All others are the same for all seeds of a soak. */
+/** Settings that a soak of one case draws. All others are the same for all its seeds. */
 export const SWARM_DIMENSIONS = [
   ...['tidb', 'tikv', 'pd', 'nemeses', 'nemesisMode', 'preset', 'scaleDenominator'],
   ...['accounts', 'concurrency', 'intervalUs', 'txnMode', 'verifyFrom', 'runTimeUs'],
@@ -24,8 +24,20 @@ export const SWARM_DIMENSIONS = [
   ...['serverMemoryLimit', 'memoryMix'],
 ] as const satisfies readonly (keyof Settings)[];
 
-/** Name of a setting that a swarm draws. */
-export type SwarmDimension = (typeof SWARM_DIMENSIONS)[number];
+/** Settings that no seed draws, with the reason. */
+export const NOT_DRAWN: Readonly<Partial<Record<SettingName, string>>> = {
+  seed: 'it is what the others are drawn from',
+  bugs: 'they are switched on to test Wavetank itself',
+  target: 'all seeds run on the same servers',
+  passwordFile: 'it belongs to real servers',
+  out: 'it is a folder on this machine',
+  isolation: 'below repeatable read a healthy TiDB breaks the rules of these cases',
+};
+
+/** Whether seeds of all cases draw a setting. */
+export function isDrawn(name: SettingName): boolean {
+  return NOT_DRAWN[name] === undefined;
+}
 
 /** Choices of a swarm. Plain JSON: a soak keeps them, so that it draws the same when resumed. */
 export interface Swarm {
