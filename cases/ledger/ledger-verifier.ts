@@ -18,6 +18,8 @@ const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
  * is wrong or the answer. One of the past is a statement without a transaction, and not scanned.
  */
 export class LedgerVerifier extends CaseClient {
+  /** The longest time that a verification took before the faults began, or after their end. */
+  calmUs = 0;
   private scanned = false;
 
   constructor(
@@ -34,8 +36,17 @@ export class LedgerVerifier extends CaseClient {
     return this.attempt(Number.POSITIVE_INFINITY);
   }
 
-  /** One verification; whether the database answered it. */
   async attempt(untilUs: number): Promise<boolean> {
+    const fromUs = this.ctx.nowUs();
+    const isAnswered = await this.verify(untilUs);
+    const tookUs = this.ctx.nowUs() - fromUs;
+    // After faults, one that fails may have waited for a time-out.
+    if (isAnswered || this.calmUs === 0) this.calmUs = Math.max(this.calmUs, tookUs);
+    return isAnswered;
+  }
+
+  /** One verification; whether the database answered it. */
+  private async verify(untilUs: number): Promise<boolean> {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
     const operation = { f: LEDGER_F.verify, unanswered: null };
@@ -44,7 +55,7 @@ export class LedgerVerifier extends CaseClient {
   }
 
   protected async loop(untilUs: number): Promise<void> {
-    while (await this.pause(this.options.intervalUs, untilUs)) await this.attempt(untilUs);
+    while (await this.pause(this.options.intervalUs, untilUs)) await this.verify(untilUs);
   }
 
   private async ask(session: Session): Promise<VerifyValue> {

@@ -186,3 +186,14 @@ test('log lines have the time at which they were written', async () => {
   const written = logs.map(({ line }) => Number(/:\d\d\.(\d{3}) /.exec(line)?.[1]));
   expect(written).toEqual(logs.map(({ atUs }) => Math.floor(atUs / 1000) % 1000));
 });
+
+test('a reader that needs minutes for a large table is not taken for stuck', async () => {
+  const large = { accounts: 12_000, scaleDenominator: 1024, memQuotaBytes: 2 ** 26 };
+  const memoryMix = { sort: 1, join: 1, aggregate: 1, distinct: 1 };
+  const calm = { concurrency: 2, runTimeUs: 10 * SECOND_US, nemeses: [] };
+  const { verdict, ops } = await runInMemory({ ...large, ...calm, memoryMix }, drain);
+  const proofs = ops.filter(({ f }) => f === 'progress');
+  const longestUs = Math.max(...proofs.map((op) => op.completedAtUs - op.invokedAtUs));
+  expect(longestUs).toBeGreaterThan(120 * SECOND_US);
+  expect(verdict.verdict).toBe('valid');
+});
