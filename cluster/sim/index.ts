@@ -56,5 +56,5 @@ export { hashText, Rng } from './rng.ts';
 export { type Call, isRpcError, type RpcError } from './rpc.ts';
 export { EVENT_HARNESS, type EventTarget } from './scheduler.ts';
 export { Gate, type Settled, settleAll, sleep, type Task, type Wait } from './task.ts';
-export type { Checkpoint, TracedEvent } from './trace.ts';
+export type { Checkpoint } from './trace.ts';
 export { World } from './world.ts';

@@ -14,24 +14,12 @@ export interface Checkpoint {
   readonly hash: string;
 }
 
-/** One event, as {@link Trace.watch} shows it. */
-export interface TracedEvent {
-  readonly index: number;
-  readonly timeUs: number;
-  readonly kind: number;
-  readonly node: number;
-  readonly digest: number;
-}
-
 /** The rolling hash of one run. */
 export class Trace {
   events = 0;
   readonly checkpoints: Checkpoint[] = [];
   private high = 0x6a09e667;
   private low = 0xbb67ae85 | 0;
-  private watchFrom = Number.POSITIVE_INFINITY;
-  private watchTo = 0;
-  private watcher: ((event: TracedEvent) => void) | undefined = undefined;
 
   /** Folds one event in. */
   add(timeUs: number, kind: number, node: number, digest: number): void {
@@ -45,30 +33,13 @@ export class Trace {
     l = Math.imul(l ^ (l >>> 15), 0x846ca68b);
     this.high = (h ^ l) | 0;
     this.low = (l + 0x9e3779b9) | 0;
-    const index = this.events++;
-    if (index >= this.watchFrom && index < this.watchTo) {
-      this.watcher?.({ index, timeUs, kind, node, digest });
-    }
-    if (this.events % CHECKPOINT_EVENTS === 0) this.checkpoint(timeUs);
-  }
-
-  /**
-   * Shows every event with index in `[from, to)` to `watcher`: how `replay` names the first
-   * difference.
-   */
-  watch(from: number, to: number, watcher: (event: TracedEvent) => void): void {
-    this.watchFrom = from;
-    this.watchTo = to;
-    this.watcher = watcher;
+    if (++this.events % CHECKPOINT_EVENTS !== 0) return;
+    this.checkpoints.push({ events: this.events, timeUs, hash: this.hash() });
   }
 
   /** 16 hexadecimal digits. */
   hash(): string {
     return hex(this.high) + hex(this.low);
-  }
-
-  private checkpoint(timeUs: number): void {
-    this.checkpoints.push({ events: this.events, timeUs, hash: this.hash() });
   }
 }
 

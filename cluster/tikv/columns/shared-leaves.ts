@@ -64,13 +64,13 @@ class SharedLeaves {
   }
 }
 
-const kinships = new WeakMap<Dictionary, SharedLeaves>();
+const byCluster = new WeakMap<Dictionary, SharedLeaves>();
 
-/** A cluster has one dictionary, and so the stores that have the same are kin. */
+/** A cluster has one dictionary, so stores with the same one share their leaves. */
 export function sharedLeavesOf(dictionary: Dictionary): SharedLeaves {
-  const known = kinships.get(dictionary);
+  const known = byCluster.get(dictionary);
   if (known !== undefined) return known;
   const made = new SharedLeaves();
-  kinships.set(dictionary, made);
+  byCluster.set(dictionary, made);
   return made;
 }
