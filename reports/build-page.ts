@@ -3,15 +3,11 @@ import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { bundleForBrowser } from './browser-script.ts';
 import {
-  DATA_MARK,
   PAGES,
   type PageName,
-  PLAIN_MARK,
   pack,
   packageRoot,
-  SIMULATION_MARK,
   simulationPath,
-  TITLE_MARK,
   templatePath,
 } from './template.ts';
 
@@ -66,13 +62,13 @@ function assemble(script: string, style: string): string {
 <meta http-equiv="Content-Security-Policy" content="${CONTENT_SECURITY_POLICY}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<title>${TITLE_MARK}</title>
+<title>%WAVETANK_TITLE%</title>
 <style>${style}</style>
 </head>
 <body>
-<main id="page"><noscript><pre>${PLAIN_MARK}</pre></noscript></main>
-<script type="text/plain" id="data">${DATA_MARK}</script>
-<script type="text/plain" id="simulation">${SIMULATION_MARK}</script>
+<main id="page"><noscript><pre>%WAVETANK_PLAIN%</pre></noscript></main>
+<script type="text/plain" id="data">%WAVETANK_DATA%</script>
+<script type="text/plain" id="simulation">%WAVETANK_SIMULATION%</script>
 <script type="module">${script}</script>
 `;
 }

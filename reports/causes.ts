@@ -1,4 +1,5 @@
 import type { IndexedRun } from '../runner/soak/store-index.ts';
+import { groupBy } from './group-by.ts';
 
 /** Runs that failed by one defect, as far as the checks tell. */
 export interface Cause {
@@ -18,14 +19,8 @@ const DAY_MS = 86_400_000;
 /** Failures by their defect: the invalid first, then the most frequent. Runs are newest first. */
 export function causesOf(runs: readonly IndexedRun[]): Cause[] {
   const defects = defectsOf(runs);
-  const byDefect = new Map<string, IndexedRun[]>();
-  for (const run of runs) {
-    if (run.signature === '') continue;
-    const key = `${run.verdict} ${defects.get(run.signature)}`;
-    const alike = byDefect.get(key);
-    if (alike === undefined) byDefect.set(key, [run]);
-    else alike.push(run);
-  }
+  const failed = runs.filter(({ signature }) => signature !== '');
+  const byDefect = groupBy(failed, (run) => `${run.verdict} ${defects.get(run.signature)}`);
   const lastDay = dayOf(runs[0]);
   const causes = [...byDefect.values()].map((alike) => causeOf(alike, lastDay));
   const rank = ({ latest }: Cause): number => (latest.verdict === 'invalid' ? 0 : 1);
@@ -33,11 +28,8 @@ export function causesOf(runs: readonly IndexedRun[]): Cause[] {
 }
 
 function causeOf(alike: readonly IndexedRun[], lastDay: number): Cause {
-  const daily = Array<number>(DAYS).fill(0);
-  for (const run of alike) {
-    const at = DAYS - 1 - (lastDay - dayOf(run));
-    if (at >= 0) daily[at] = (daily[at] as number) + 1;
-  }
+  const days = alike.map((run) => DAYS - 1 - (lastDay - dayOf(run)));
+  const daily = Array.from({ length: DAYS }, (_, at) => days.filter((day) => day === at).length);
   const [latest, first] = [alike[0], alike.at(-1)] as [IndexedRun, IndexedRun];
   const smallest = alike.reduce((a, b) => (b.simulatedSeconds < a.simulatedSeconds ? b : a));
   return { latest, smallest, first, count: alike.length, daily };
@@ -59,12 +51,7 @@ export interface Sighting {
  * one. Two are taken for one if half of the runs with the rarer signature have the other, too.
  */
 export function defectsOf(sightings: readonly Sighting[]): ReadonlyMap<string, string> {
-  const runs = new Map<string, Sighting[]>();
-  for (const sighting of sightings) {
-    const alike = runs.get(sighting.signature);
-    if (alike === undefined) runs.set(sighting.signature, [sighting]);
-    else alike.push(sighting);
-  }
+  const runs = groupBy(sightings, ({ signature }) => signature);
   const defects = new Map<string, string>();
   for (const [signature, alike] of [...runs].sort(([, a], [, b]) => b.length - a.length)) {
     const known = [...defects].find(([other]) => {

@@ -20,7 +20,7 @@ import { signed } from './wording.ts';
  */
 export function renderHtml(
   report: RunReport,
-  template: string = readTemplate('report'),
+  template = readTemplate('report'),
   shrunk?: ShrunkRun,
 ): string {
   const { summary } = report;
@@ -39,42 +39,27 @@ const RUNS_SHOWN = 2000;
  * A store as one HTML file, to lie in its folder: every soak and every run with verdict, cause and
  * a link to its report. `template` as for a report.
  */
-export function renderStoreHtml(
-  index: StoreIndex,
-  template: string = readTemplate('store'),
-): string {
+export function renderStoreHtml(index: StoreIndex, template = readTemplate('store')): string {
   const { soaks } = index;
   const runs = index.runs.slice(0, RUNS_SHOWN);
   const data: StorePageData = { soaks, runs, runsOmitted: index.runs.length - runs.length };
-  return fillPage(template, { title: 'Runs and soaks · Wavetank', plain: plainText(data), data });
+  const plain = `${[...soaks, ...runs].map(row).join('\n')}\n`;
+  return fillPage(template, { title: 'Runs and soaks · Wavetank', plain, data });
 }
 
 /** A run that ended after the page was written: put behind it, it is shown as a part of it. */
 export function renderAddedRun(run: IndexedRun): string {
   const data = JSON.stringify(run).replaceAll('<', '\\u003c');
-  const plain = escapeHtml(runRow(run));
+  const plain = escapeHtml(row(run));
   return (
     `<script type="application/json" class="run">${data}</script>\n` +
     `<noscript><pre>${plain}</pre></noscript>\n`
   );
 }
 
-function plainText({ soaks, runs }: StorePageData): string {
-  const lines = [
-    ...soaks.map((soak) => row(soak, `soak, seeds ${soak.seeds}`)),
-    ...runs.map(runRow),
-  ];
-  return `${lines.join('\n')}\n`;
-}
-
-function runRow(run: IndexedRun): string {
-  return row(run, `seed ${run.seed}`);
-}
-
-function row(
-  { verdict, case: name, startedAt, cause, folder }: IndexedRun | IndexedSoak,
-  title: string,
-) {
+function row(indexed: IndexedRun | IndexedSoak): string {
+  const { verdict, case: name, startedAt, cause, folder } = indexed;
+  const title = 'seeds' in indexed ? `soak, seeds ${indexed.seeds}` : `seed ${indexed.seed}`;
   return `${signed(verdict)}  ${startedAt}  ${name}, ${title}: ${cause}  ${folder}`;
 }
 
@@ -84,7 +69,7 @@ function row(
  */
 export function renderReproductionHtml(
   data: ReproductionPageData,
-  template: string = readTemplate('reproduction'),
+  template = readTemplate('reproduction'),
 ): string {
   const { report } = data;
   const { words: outcome } = outcomeOf(report);

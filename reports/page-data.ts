@@ -4,7 +4,6 @@ import type { Reproduction } from '../runner/reproduce/reproduction.ts';
 import type { ContributionInWords, ShrinkReport } from '../runner/shrink/shrink-report.ts';
 import type { StoreIndex } from '../runner/soak/store-index.ts';
 import type {
-  KeyOperation,
   MemoryReport,
   OperationSeries,
   RunReport,
@@ -89,12 +88,19 @@ const WORDS_LIMIT = 400;
 
 export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
   const { series, keyOperations, ...rest } = report;
-  const keep = keptWindow(report.firstViolation);
-  const violation = report.firstViolation;
+  const first = report.firstViolation;
+  const keep = first && {
+    fromUs: first.fromUs - KEEP_AROUND_US,
+    toUs: first.untilUs + KEEP_AROUND_US,
+  };
+  const logs = first?.logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })) ?? [];
   return {
-    report: violation === undefined ? rest : { ...rest, firstViolation: cutLogs(violation) },
+    report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs } },
     operations: series.operations.map((one) => thin(one, series.bucketUs, keep)),
-    keyOperations: keyOperations.map(pageOperation),
+    keyOperations: keyOperations.map(({ op }) => {
+      const { value: _, ...facts } = op;
+      return { ...facts, words: cut(operationWords(op), WORDS_LIMIT) };
+    }),
     ...(shrunk === undefined ? {} : { shrunk }),
   };
 }
@@ -106,14 +112,6 @@ export function bucketNumbers(deltas: readonly number[]): number[] {
     bucket += delta;
     return bucket;
   });
-}
-
-function keptWindow(violation: Violation | undefined): TimeWindow | undefined {
-  if (violation === undefined) return undefined;
-  return {
-    fromUs: violation.fromUs - KEEP_AROUND_US,
-    toUs: violation.untilUs + KEEP_AROUND_US,
-  };
 }
 
 function thin(series: OperationSeries, bucketUs: number, keep?: TimeWindow): PageSeries {
@@ -145,19 +143,7 @@ function perSecond(count: number, bucketUs: number): number {
   return Math.round((count * 1e9) / bucketUs) / 1000;
 }
 
-function cutLogs(violation: Violation): Violation {
-  return {
-    ...violation,
-    logs: violation.logs.map((log) => ({ ...log, line: cut(log.line) })),
-  };
-}
-
-function pageOperation({ op }: KeyOperation): PageOperation {
-  const { value: _, ...rest } = op;
-  return { ...rest, words: cut(operationWords(op), WORDS_LIMIT) };
-}
-
-function cut(text: string, limit: number = TEXT_LIMIT): string {
+function cut(text: string, limit: number): string {
   if (text.length <= limit) return text;
   const missing = text.length - limit;
   return `${text.slice(0, limit)}… (${missing} more characters in the run folder)`;

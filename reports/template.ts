@@ -3,15 +3,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 
-/** Stands in the template where the packed data goes. */
-export const DATA_MARK = '%WAVETANK_DATA%';
-/** Stands in the template where the packed simulation goes, if the page is to have it. */
-export const SIMULATION_MARK = '%WAVETANK_SIMULATION%';
-/** Stands in the template where the title goes (escaped text). */
-export const TITLE_MARK = '%WAVETANK_TITLE%';
-/** Stands in the template where the words for a reader without scripts go (escaped text). */
-export const PLAIN_MARK = '%WAVETANK_PLAIN%';
-
 /**
  * The folder of the package, whether this file runs from source or from `dist`: both have
  * package.json as their nearest one above.
@@ -62,18 +53,15 @@ export interface PageContent {
   readonly simulation?: string;
 }
 
-export function fillPage(
-  template: string,
-  { title, plain, data, simulation = '' }: PageContent,
-): string {
-  const titled = fill(template, TITLE_MARK, escapeHtml(title));
-  const told = fill(titled, PLAIN_MARK, escapeHtml(plain));
-  return fill(fill(told, DATA_MARK, pack(data)), SIMULATION_MARK, simulation);
-}
-
-/** One mark replaced by text, taken literally (`$` and all). */
-function fill(template: string, mark: string, text: string): string {
-  return template.split(mark).join(text);
+/** Puts each part where the template has its mark, such as `%WAVETANK_TITLE%`. */
+export function fillPage(template: string, content: PageContent): string {
+  const { title, plain, data, simulation = '' } = content;
+  // Functions, because a replacement that is a text gives "$" a meaning.
+  return template
+    .replace('%WAVETANK_DATA%', () => pack(data))
+    .replace('%WAVETANK_SIMULATION%', () => simulation)
+    .replace('%WAVETANK_PLAIN%', () => escapeHtml(plain))
+    .replace('%WAVETANK_TITLE%', () => escapeHtml(title));
 }
 
 export function escapeHtml(text: string): string {

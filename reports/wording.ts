@@ -1,6 +1,6 @@
-import type { VerdictKind } from '../checker/checker.ts';
-import type { IssueLine } from '../runner/reproduce/reproduction.ts';
+import type { CheckResult, VerdictKind } from '../checker/checker.ts';
 import type { DurationSummary, RunSummary } from '../runner/store/report.ts';
+import { groupBy } from './group-by.ts';
 import { span } from './virtual-time.ts';
 
 /** Verdict as a sign that reads without colour. */
@@ -68,12 +68,12 @@ export function factor(ratio: number): string {
 }
 
 /** Number and lengths: `12 times, 10.4 s to 19.7 s, median 14.2 s`; `none`. */
-export function spells(spell: DurationSummary): string {
-  const { shortestUs, medianUs, longestUs } = spell;
-  if (spell.count === 0) return 'none';
-  if (spell.count === 1) return `once, ${span(longestUs)}`;
+export function durations(summary: DurationSummary): string {
+  const { shortestUs, medianUs, longestUs } = summary;
+  if (summary.count === 0) return 'none';
+  if (summary.count === 1) return `once, ${span(longestUs)}`;
   const range = `${span(shortestUs)} to ${span(longestUs)}`;
-  return `${count(spell.count)} times, ${range}, median ${span(medianUs)}`;
+  return `${count(summary.count)} times, ${range}, median ${span(medianUs)}`;
 }
 
 /** Only the ledger verifies while its load goes on. */
@@ -82,8 +82,35 @@ export function verificationRows({ verifications }: RunSummary): [string, string
   return ok + failed === 0 ? [] : [['verifications', `${ok} ok, ${failed} failed`]];
 }
 
-/** Equal lines of a log as one: `destroy one token now × 14: 15 … 2 of 15 left`. */
-export function lineRun({ words, detail, count: times }: Omit<IssueLine, 'found'>): string {
-  const often = times > 1 ? ` × ${count(times)}` : '';
-  return detail === '' ? `${words}${often}` : `${words}${often}: ${detail}`;
+/** The finding of one or more checks that did not hold. */
+export interface CheckLine extends Pick<CheckResult, 'verdict' | 'cause' | 'atUs'> {
+  readonly names: readonly string[];
+}
+
+/**
+ * Checks that did not hold, the invalid first. Those that one reason kept from running are one
+ * line; where the run ended too early, that is the reason of all.
+ */
+export function failedLines(checks: readonly CheckResult[]): CheckLine[] {
+  const lines: CheckLine[] = checks
+    .filter(({ verdict }) => verdict === 'invalid')
+    .map(({ name, ...check }) => ({ ...check, names: [name] }));
+  const unknown = checks.filter(({ verdict }) => verdict === 'unknown');
+  const unfinished = unknown.find(({ name }) => name === 'run.complete');
+  for (const [cause, alike] of groupBy(unknown, (check) => (unfinished ?? check).cause)) {
+    lines.push({ verdict: 'unknown', cause, names: alike.map(({ name }) => name) });
+  }
+  return lines;
+}
+
+/** `ledger.total-zero`; of several: how many, `12 checks could not run`. */
+export function nameOfLine({ names }: CheckLine): string {
+  return names.length === 1 ? (names[0] as string) : `${names.length} checks could not run`;
+}
+
+/** `this run has a seeded defect: tso.twoLeaders (…)`; empty if it has none. */
+export function seededDefects({ seededDefects: defects = [] }: RunSummary): string {
+  if (defects.length === 0) return '';
+  const told = defects.map(({ name, effect }) => `${name} (${effect})`).join(', ');
+  return `This run has a seeded defect: ${told}`;
 }

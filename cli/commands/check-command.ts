@@ -1,12 +1,11 @@
 import { dirname } from 'node:path';
-import { Chalk, type ChalkInstance } from 'chalk';
 import { worst } from '../../checker/checker.ts';
 import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import type { Anomaly } from '../../checker/recorded/anomaly.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import { printable } from '../../reports/text/printable.ts';
-import { verdictColour } from '../../reports/text/text.ts';
-import { count, counted, VERDICT_SIGN } from '../../reports/wording.ts';
+import { painted } from '../../reports/text/terminal.ts';
+import { count, counted, signed } from '../../reports/wording.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -52,32 +51,29 @@ function requestOf({ workload, model, total }: CheckFlags): CheckRequest {
 }
 
 export function renderHistory(history: CheckedHistory, colour: boolean): string {
-  const paint = new Chalk({ level: colour ? 1 : 0 });
   const { file, workload, verdict, operations, problem, notes, anomalies }: CheckedHistory =
     JSON.parse(JSON.stringify(history), (_, value) =>
       typeof value === 'string' ? printable(value) : value,
     );
-  const sign = verdictColour(verdict, paint)(`${VERDICT_SIGN[verdict]} ${verdict}`);
+  const sign = painted({ colour }, verdict, signed(verdict));
   const size = `${counted(operations.all, 'operation')}, ${count(operations.ok)} ok`;
   const lines = [`${sign}  ${file}: ${workload}, ${size}`];
   if (problem !== '') lines.push(`  ${problem}`);
   lines.push(...notes.map((note) => `  ${note}`));
-  for (const anomaly of anomalies) lines.push('', ...anomalyLines(history, anomaly, paint));
-  lines.push(...modelLines(history));
+  for (const anomaly of anomalies) lines.push('', ...anomalyLines(history, anomaly, colour));
+  const { weakest, stronger } = history.ruledOut;
+  const beyond = stronger.length > 0 ? ' and every stronger model' : '';
+  if (weakest.length > 0) lines.push('', `  rules out ${weakest.join(', ')}${beyond}`);
   return `${lines.join('\n')}\n`;
 }
 
-function anomalyLines(
-  { allowed }: CheckedHistory,
-  anomaly: Anomaly,
-  paint: ChalkInstance,
-): string[] {
+function anomalyLines({ allowed }: CheckedHistory, anomaly: Anomaly, colour: boolean): string[] {
   const { name, count: times, text, witnesses, reasons } = anomaly;
   const often = times > 1 ? ` × ${count(times)}` : '';
   const harmless = allowed.includes(name) ? ' (allowed)' : '';
   const names = witnesses.map((_, i) => (reasons.length > 0 ? `T${i + 1} = ` : ''));
   return [
-    `  ${paint.bold(name)}${often}${harmless}: ${text}`,
+    `  ${painted({ colour }, 'plain', name)}${often}${harmless}: ${text}`,
     ...witnesses.map((witness, i) => {
       const by = witness.process < 0 ? '' : `, process ${witness.process}`;
       return `    ${names[i]}operation ${witness.position}${by}: ${witness.text}`;
@@ -88,10 +84,4 @@ function anomalyLines(
     }),
     ...(reasons.length > 0 ? ['    so T1 would have to come before itself'] : []),
   ];
-}
-
-function modelLines({ ruledOut: { weakest, stronger } }: CheckedHistory): string[] {
-  if (weakest.length === 0) return [];
-  const beyond = stronger.length > 0 ? ' and every stronger model' : '';
-  return ['', `  rules out ${weakest.join(', ')}${beyond}`];
 }

@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { performance } from 'node:perf_hooks';
-import Table from 'cli-table3';
 import { noReturnInWords, sizeInWords } from '../../reports/text/run-size.ts';
+import { framed } from '../../reports/text/terminal.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
@@ -64,15 +63,10 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
   return EXIT.valid;
 }
 
-export function renderShrinkText(report: ShrinkReport): string {
+function renderShrinkText(report: ShrinkReport): string {
   const { before, after, contributions, trials, wallSeconds, ending, command } = report;
-  const table = new Table({
-    head: ['what is left', 'without it', 'breaks at'],
-    style: { head: [], border: [], compact: true },
-  });
-  for (const each of contributions.map(contributionInWords)) {
-    table.push([each.part, each.without, each.breaksAt.join('\n')]);
-  }
+  const words = contributions.map(contributionInWords);
+  const rows = words.map(({ part, without, breaksAt }) => [part, without, breaksAt.join('\n')]);
   const why = {
     complete: 'nothing that was tried can be left out',
     time: 'its time was over: a longer --budget may find less',
@@ -83,7 +77,7 @@ export function renderShrinkText(report: ShrinkReport): string {
     `before: ${sizeInWords(before)}`,
     `now:    ${sizeInWords(after)}`,
     ...noReturnInWords(report),
-    ...(contributions.length === 0 ? [] : [table.toString()]),
+    ...(rows.length === 0 ? [] : [framed(['what is left', 'without it', 'breaks at'], rows)]),
     `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`,
     `run it: ${command}`,
   ].join('\n')}\n`;

@@ -1,7 +1,7 @@
+import type { VerdictKind } from '../../checker/checker.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import type { RunReport } from '../../runner/store/report.ts';
-import { seededDefects } from '../text/text.ts';
-import { VERDICT_SIGN, violatedOrNot } from '../wording.ts';
+import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 
 /** Output of a command that GitHub shows in a workflow. */
 export interface GithubNote {
@@ -22,39 +22,28 @@ export function githubNoteOfRun(report: RunReport): GithubNote {
   const { summary, headline } = report;
   const title = `${summary.case} on ${summary.profile}, seed ${summary.seed}`;
   if (headline === undefined) return note(summary.verdict, title, summary.cause, []);
-  const details = [
-    headline.rule === ''
-      ? ''
-      : `${violatedOrNot(summary.verdict)}: ${headline.violated}, ${headline.rule}.`,
-    seededDefects(summary),
-  ].filter((line) => line !== '');
-  const { sentence } = headline;
+  const { sentence, violated, rule } = headline;
+  const broken = rule && `${violatedOrNot(summary.verdict)}: ${violated}, ${rule}.`;
+  const details = [broken, seededDefects(summary)].filter((line) => line !== '');
   const failure = { title, sentence, details, command: report.replayCommand };
   return note(summary.verdict, title, '', [failure]);
 }
 
 /** A soak for GitHub: each kind of failure with the first seed that has it. */
 export function githubNoteOfSoak({ verdict, cause, ...soak }: SoakReport): GithubNote {
-  const failures = soak.failures.map(
-    (group): Failure => ({
-      title: `${group.check}, seed ${group.seeds[0] ?? '?'}`,
-      sentence: group.cause,
-      details: group.count === 1 ? [] : [`Seen with ${group.count} seeds.`],
-      command: group.command,
-    }),
-  );
+  const failures = soak.failures.map((group) => ({
+    title: `${group.check}, seed ${group.seeds[0] ?? '?'}`,
+    sentence: group.cause,
+    details: group.count === 1 ? [] : [`Seen with ${group.count} seeds.`],
+    command: group.command,
+  }));
   return note(verdict, `soak of ${soak.case}, seeds ${soak.seeds.range}`, cause, failures);
 }
 
-function note(
-  verdict: keyof typeof VERDICT_SIGN,
-  title: string,
-  text: string,
-  failures: readonly Failure[],
-): GithubNote {
+function note(verdict: VerdictKind, title: string, text: string, failures: Failure[]): GithubNote {
   const level = verdict === 'invalid' ? 'error' : 'warning';
   const parts = [
-    `### ${VERDICT_SIGN[verdict]} ${verdict}: ${markdown(title)}`,
+    `### ${signed(verdict)}: ${markdown(title)}`,
     ...(text === '' ? [] : [markdown(text)]),
     ...failures.flatMap(({ sentence, details, command }) => [
       `**${markdown(sentence)}**`,

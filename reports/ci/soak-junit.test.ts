@@ -7,7 +7,7 @@ import {
   sampleSoakReport,
 } from '../../testing/samples/sample-soak.ts';
 import { assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
-import { renderSoakJunit } from './soak-junit.ts';
+import { renderSoakJunit } from './junit.ts';
 
 describe('JUnit XML of a soak', () => {
   it('has one test case a seed', () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Column, downsample, rowsToKeep, type Series } from './downsample.ts';
+import { type Column, rowsToKeep, type Series, type TimeWindow } from './downsample.ts';
 
 const value = fc.option(fc.integer({ min: -1000, max: 1000 }), { nil: null });
 
@@ -79,3 +79,12 @@ describe('downsampling', () => {
     );
   });
 });
+
+/** The series with only the rows `rowsToKeep` names. */
+function downsample(series: Series, limit: number, keep?: TimeWindow): Series {
+  const rows = rowsToKeep(series, limit, keep);
+  return {
+    atUs: rows.map((row) => series.atUs[row] as number),
+    columns: series.columns.map((column) => rows.map((row) => column[row] ?? null)),
+  };
+}

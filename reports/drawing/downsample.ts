@@ -41,17 +41,10 @@ export function rowsToKeep(series: Series, limit: number, keep?: TimeWindow): nu
     chooseExtremes(series, start, Math.min(rows, start + size), chosen);
   }
   chosen.add(rows - 1);
-  if (keep !== undefined) chooseWindow(series.atUs, keep, chosen);
+  series.atUs.forEach((at, row) => {
+    if (keep !== undefined && at >= keep.fromUs && at <= keep.toUs) chosen.add(row);
+  });
   return [...chosen].sort((a, b) => a - b);
-}
-
-/** The series with only the rows `rowsToKeep` names. */
-export function downsample(series: Series, limit: number, keep?: TimeWindow): Series {
-  const rows = rowsToKeep(series, limit, keep);
-  return {
-    atUs: rows.map((row) => series.atUs[row] as number),
-    columns: series.columns.map((column) => rows.map((row) => column[row] ?? null)),
-  };
 }
 
 function chooseExtremes(series: Series, start: number, end: number, chosen: Set<number>): void {
@@ -69,25 +62,11 @@ function chooseExtremes(series: Series, start: number, end: number, chosen: Set<
   }
 }
 
-function chooseWindow(atUs: readonly number[], keep: TimeWindow, chosen: Set<number>): void {
-  for (let row = 0; row < atUs.length; row++) {
-    const at = atUs[row] as number;
-    if (at >= keep.fromUs && at <= keep.toUs) chosen.add(row);
-  }
-}
-
-/** Levels of all nodes over one time axis. */
-export interface LevelRows {
-  /** Beginnings of stretches, ascending. */
-  readonly atUs: readonly number[];
-  readonly nodes: readonly { readonly node: string; readonly values: readonly number[] }[];
-}
-
 /** Rows drawn at most. */
 const ROW_LIMIT = 4_000;
 
-/** Levels as columns: 0 where a node did not grow, since only growth is told. */
-export function levelRows({ levels, levelUs }: MemoryReport): LevelRows {
+/** Levels of all nodes over one time axis: 0 where a node did not grow, as only growth is told. */
+export function levelRows({ levels, levelUs }: MemoryReport) {
   const times = new Set<number>();
   const byNode = new Map<string, Map<number, number>>();
   for (const { node, fromUs, consumed } of levels) {

@@ -1,3 +1,6 @@
+import { clock, clockMs } from '../virtual-time.ts';
+import type { TimeWindow } from './downsample.ts';
+
 /**
  * Layout of the timeline as plain numbers: where a band starts, how wide it is, in which row its
  * label stands. No drawing here, so the maths is tested without a browser.
@@ -11,9 +14,7 @@ export interface Span {
 }
 
 /** The part of the run that is shown, and its width. */
-export interface Viewport {
-  readonly fromUs: number;
-  readonly toUs: number;
+export interface Viewport extends TimeWindow {
   /** Width of the drawing area in pixels. */
   readonly width: number;
 }
@@ -61,10 +62,10 @@ export function layBands<S extends Span>(
     .sort((a, b) => a.fromUs - b.fromUs || a.untilUs - b.untilUs);
   const rowEndsUs: number[] = [];
   const placed = shown.map((span) => {
-    const box = clip(span, view);
-    const row = firstFreeRow(rowEndsUs, span.fromUs);
+    const free = rowEndsUs.findIndex((endUs) => endUs <= span.fromUs);
+    const row = free < 0 ? rowEndsUs.length : free;
     rowEndsUs[row] = span.untilUs;
-    return { ...box, row, span };
+    return { ...clip(span, view), row, span };
   });
   return placed.map((band, i) => {
     const next = placed.find((other, k) => k > i && other.row === band.row);
@@ -75,11 +76,7 @@ export function layBands<S extends Span>(
 
 const LABEL_PADDING = 4;
 
-function labelPlace(
-  { x, width }: Pick<Band, 'x' | 'width'>,
-  labelWidth: number,
-  endX: number,
-): number | undefined {
+function labelPlace({ x, width }: Band, labelWidth: number, endX: number): number | undefined {
   const needed = labelWidth + 2 * LABEL_PADDING;
   if (needed <= width) return x + LABEL_PADDING;
   return x + width + needed <= endX ? x + width + LABEL_PADDING : undefined;
@@ -92,11 +89,6 @@ function clip(span: Span, view: Viewport): Pick<Band, 'x' | 'width' | 'cutLeft' 
   const right = cutRight ? view.width : xOf(view, span.untilUs);
   const width = Math.max(right - left, MIN_BAND_WIDTH);
   return { x: Math.min(left, view.width - width), width, cutLeft, cutRight };
-}
-
-function firstFreeRow(rowEndsUs: readonly number[], fromUs: number): number {
-  const row = rowEndsUs.findIndex((endUs) => endUs <= fromUs);
-  return row < 0 ? rowEndsUs.length : row;
 }
 
 /**
@@ -115,6 +107,12 @@ export function ticksUs(view: Viewport, minGap: number): number[] {
   const marks: number[] = [];
   for (let at = Math.ceil(view.fromUs / step) * step; at <= view.toUs; at += step) marks.push(at);
   return marks;
+}
+
+/** With milliseconds where the marks are less than a second apart. */
+export function tickLabels(marks: readonly number[]): string[] {
+  const [first = 0, second = Number.POSITIVE_INFINITY] = marks;
+  return marks.map(second - first < 1_000_000 ? clockMs : clock);
 }
 
 const SECONDS = [

@@ -1,7 +1,9 @@
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import type { Outage, Phase, ReportedNode } from '../../runner/store/report.ts';
-import type { PageOperation } from '../page-data.ts';
+import type { Outage, RunReport, Scene } from '../../runner/store/report.ts';
+import { groupBy } from '../group-by.ts';
+import type { PageOperation, ShrunkRun } from '../page-data.ts';
 import { clockMs, span } from '../virtual-time.ts';
+import type { TimeWindow } from './downsample.ts';
 import type { Span } from './lanes.ts';
 
 /**
@@ -21,12 +23,8 @@ export interface Lane {
   readonly spans: readonly LaneSpan[];
 }
 
-export interface TimelineSource {
-  readonly nodes: readonly ReportedNode[];
-  readonly faults: readonly FaultRecord[];
-  readonly outages?: readonly Outage[];
+export interface TimelineSource extends Pick<RunReport, 'nodes' | 'faults' | 'outages' | 'phases'> {
   readonly operations: readonly PageOperation[];
-  readonly phases: readonly Phase[];
 }
 
 /** Faults that take a node's process away; every other fault leaves it running. */
@@ -53,59 +51,106 @@ export function toLanes(source: TimelineSource): Lane[] {
   const rest = [
     { name: 'cluster', isNode: false, spans: others.map(faultSpan) },
     { name: 'operations', isNode: false, spans: operations.map(operationSpan) },
-    { name: 'phase', isNode: false, spans: phases.map(phaseSpan) },
+    { name: 'phase', isNode: false, spans: phases.map((phase) => hinted(phase.name, phase)) },
   ];
   return [...nodeLanes, ...rest.filter((lane) => lane.spans.length > 0)];
 }
 
 /** A fault as a span of its node's lane. */
-export function faultSpan(fault: FaultRecord): LaneSpan {
-  const { nemesis, fault: kind, hit, atUs, untilUs, tookEffect, healed } = fault;
+function faultSpan(fault: FaultRecord): LaneSpan {
+  const { nemesis, fault: kind, hit, atUs: fromUs, untilUs, tookEffect, healed } = fault;
   const effect = tookEffect ? 'took effect' : 'did not take effect';
-  const hint = [
-    `${nemesis}: ${kind} ${hit}`,
-    stretch(atUs, untilUs),
-    `${effect}, ${healed ? 'healed' : 'not healed'}`,
-    ...[fault.effect, fault.note].filter((line) => line !== ''),
-  ].join('\n');
-  const inForce = DOWN_FAULTS.has(kind) ? 'down' : 'fault';
-  return {
-    fromUs: atUs,
-    untilUs,
-    label: tookEffect ? kind : `${kind} (no effect)`,
-    hint,
-    look: tookEffect ? inForce : 'missed',
-  };
+  const state = `${effect}, ${healed ? 'healed' : 'not healed'}`;
+  const title = `${nemesis}: ${kind} ${hit}`;
+  const told = hinted(title, { fromUs, untilUs }, state, fault.effect, fault.note);
+  if (!tookEffect) return { ...told, label: `${kind} (no effect)`, look: 'missed' };
+  return { ...told, label: kind, look: DOWN_FAULTS.has(kind) ? 'down' : 'fault' };
 }
 
-function outageSpan({ fromUs, untilUs, why, waitedUs, fault }: Outage): LaneSpan {
+function outageSpan({ why, waitedUs, fault, ...time }: Outage): LaneSpan {
   const isPlanned = fault !== undefined;
-  const hint = [
-    `no answer: ${why}`,
-    stretch(fromUs, untilUs),
-    isPlanned ? `under ${fault}` : 'no fault of the plan explains it',
-    `clients waited up to ${span(waitedUs)}`,
-  ].join('\n');
+  const cause = isPlanned ? `under ${fault}` : 'no fault of the plan explains it';
+  const told = hinted(`no answer: ${why}`, time, cause, `clients waited up to ${span(waitedUs)}`);
   const label = `no answer${isPlanned ? '' : ', not planned'}, waited ${span(waitedUs)}`;
-  return { fromUs, untilUs, label, hint, look: isPlanned ? 'silent' : 'down' };
+  return { ...told, label, look: isPlanned ? 'silent' : 'down' };
 }
 
-function operationSpan(op: PageOperation): LaneSpan {
-  const { index, f, outcome, invokedAtUs, completedAtUs } = op;
-  return {
-    fromUs: invokedAtUs,
-    untilUs: completedAtUs,
-    label: `#${index}`,
-    hint: `#${index} ${f} ${outcome}\n${stretch(invokedAtUs, completedAtUs)}`,
-    look: 'plain',
-  };
+function operationSpan({ index, f, outcome, invokedAtUs, completedAtUs }: PageOperation): LaneSpan {
+  const time = { fromUs: invokedAtUs, untilUs: completedAtUs };
+  return { ...hinted(`#${index} ${f} ${outcome}`, time), label: `#${index}` };
 }
 
-function phaseSpan({ name, fromUs, untilUs }: Phase): LaneSpan {
-  const hint = `${name}\n${stretch(fromUs, untilUs)}`;
-  return { fromUs, untilUs, label: name, hint, look: 'plain' };
+/** A plain span whose hint has its label, its time, and those of the remarks that say something. */
+function hinted(label: string, time: Omit<Span, 'label'>, ...remarks: string[]): LaneSpan {
+  const { fromUs, untilUs } = time;
+  const lines = [label, `${clockMs(fromUs)} to ${clockMs(untilUs)}`, ...remarks.filter(Boolean)];
+  return { fromUs, untilUs, label, hint: lines.join('\n'), look: 'plain' };
 }
 
-function stretch(fromUs: number, untilUs: number): string {
-  return `${clockMs(fromUs)} to ${clockMs(untilUs)}`;
+/** Leaders before the last of them that are drawn. */
+const REIGNS = 3;
+/** Of a reign that began long ago only the end is drawn; µs. */
+const LONGEST_US = 60_000_000;
+const SHORTEST_US = 1_000_000;
+
+/**
+ * A lane for each node that led or that the headline names, and below it one for the faults that it
+ * met meanwhile.
+ */
+export function drawScene(
+  { reigns }: Scene,
+  faults: readonly FaultRecord[],
+  atUs: number,
+  sentence: string,
+): TimeWindow & { readonly lanes: readonly Lane[] } {
+  const shown = reigns.slice(-REIGNS);
+  const blamed = sentence.match(/\b(?:tikv|pd)-\d+\b/g) ?? [];
+  const nodes = [...new Set([...shown.map(({ node }) => node), ...blamed])].sort();
+  const hits = faults.filter((fault) => fault.tookEffect && fault.atUs <= atUs);
+  const suspects = hits.filter(({ hit }) => nodes.some((node) => hit.split(',').includes(node)));
+  const begin = Math.min(...[...shown.map(({ fromUs }) => fromUs), ...suspects.map((f) => f.atUs)]);
+  const fromUs = Math.max(0, atUs - LONGEST_US, Math.min(begin, atUs - SHORTEST_US));
+  const lanes = nodes.flatMap((name): Lane[] => {
+    const own = suspects.filter(({ hit }) => hit.split(',').includes(name));
+    const led = shown.filter(({ node }) => node === name);
+    const spans = led.map(({ label, ...time }): LaneSpan => {
+      return { ...hinted(`${name} leads, ${label}`, time), label, look: 'leads' };
+    });
+    const faulty = { name: '', isNode: false, spans: own.map(faultSpan) };
+    return [{ name, isNode: false, spans }, ...(own.length === 0 ? [] : [faulty])];
+  });
+  return { fromUs, toUs: atUs + (atUs - fromUs) / 16, lanes };
+}
+
+/**
+ * End of the timeline of a shrunk run: that of its safety phase, or a little after the run was
+ * lost, which may have been later.
+ */
+export function courseEndUs({ after, noReturn }: Pick<ShrunkRun, 'after' | 'noReturn'>): number {
+  return Math.max(after.seconds * 1e6, (noReturn?.lostAtUs ?? 0) * 1.1);
+}
+
+/**
+ * The timeline of a shrunk run, from the start of its safety phase: a lane for each target of a
+ * fault, and one that says from when on the run was lost.
+ */
+export function shrunkLanes(shrunk: ShrunkRun): Lane[] {
+  const faults = shrunk.contributions.flatMap(({ part }) => (typeof part === 'string' ? [] : part));
+  const lanes = [...groupBy(faults, ({ target }) => target)].map(([name, own]) => {
+    const spans = own.map(({ fault, atUs, untilUs }): LaneSpan => {
+      const hint = `${fault} ${name} from ${span(atUs)} to ${span(untilUs)}`;
+      return { fromUs: atUs, untilUs, label: fault, hint, look: 'fault' };
+    });
+    return { name, isNode: false, spans };
+  });
+  if (shrunk.noReturn === undefined) return lanes;
+  const { lostAtUs } = shrunk.noReturn;
+  const then = span(lostAtUs);
+  const open = { fromUs: 0, untilUs: lostAtUs, label: `open until ${then}` };
+  const lost = { fromUs: lostAtUs, untilUs: courseEndUs(shrunk), label: 'sure to fail' };
+  const spans: LaneSpan[] = [
+    { ...open, hint: `before ${then} it could have ended otherwise`, look: 'plain' },
+    { ...lost, hint: `sure to fail from ${then} on`, look: 'down' },
+  ];
+  return [...lanes, { name: 'outcome', isNode: false, spans: spans.slice(lostAtUs > 0 ? 0 : 1) }];
 }

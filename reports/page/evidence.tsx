@@ -1,10 +1,15 @@
 import type { JSX } from 'preact';
-import type { ChainEntry, ChainExcerpt } from '../../checker/ledger/chain-excerpt.ts';
-import type { PageData, PageOperation } from '../page-data.ts';
+import { useMemo } from 'preact/hooks';
+import type { ChainEntry } from '../../checker/ledger/chain-excerpt.ts';
+import type { Scene } from '../../runner/store/report.ts';
+import { courseEndUs, drawScene, shrunkLanes } from '../drawing/timeline-lanes.ts';
+import type { PageData, PageOperation, ShrunkRun } from '../page-data.ts';
+import { noReturnInWords, sizeInWords } from '../text/run-size.ts';
 import { clockMs, span } from '../virtual-time.ts';
-import { MemoryCloseUp } from './charts/memory-close-up.tsx';
-import { Head } from './parts.tsx';
-import { Scene } from './scene.tsx';
+import { MemoryCloseUp } from './charts/memory.tsx';
+import { Timeline } from './charts/timeline.tsx';
+import { View } from './charts/view.tsx';
+import { type Columns, CopyableCommand, Section, share, Table } from './parts.tsx';
 import { Steps } from './steps.tsx';
 
 /** The ledger's last read is a whole table, and whether a client got on is said by the finding. */
@@ -29,94 +34,46 @@ function Operations({ report, keyOperations }: PageData): JSX.Element | null {
     'margin-left': share(invokedAtUs - fromUs, untilUs - fromUs),
     width: share(completedAtUs - invokedAtUs, untilUs - fromUs),
   });
+  const failure = ({ outcome, error = '' }: PageOperation) =>
+    outcome !== 'ok' && <div class="unknown">{`${OUTCOMES[outcome]}: ${error}`}</div>;
+  const stretch = `${clockMs(fromUs)} to ${clockMs(untilUs)}`;
+  const columns: Columns<PageOperation> = [
+    ['#', 'num', (op) => `#${op.index}`],
+    ['client', 'tight', (op) => `client ${op.process}`],
+    ['operation', 'wide', (op) => [op.words, failure(op)]],
+    ['began', 'num', (op) => clockMs(op.invokedAtUs)],
+    ['took', 'num tight', (op) => span(op.completedAtUs - op.invokedAtUs)],
+    operations.length > 1 && [stretch, 'when', (op) => <div style={place(op)} />],
+  ];
   return (
     <div class="scene">
       <h2>What the clients saw</h2>
-      <table class="stack operations">
-        <Head
-          names={[
-            '#',
-            'client',
-            'operation',
-            'began',
-            'took',
-            ...(operations.length > 1 ? [`${clockMs(fromUs)} to ${clockMs(untilUs)}`] : []),
-          ]}
-          figures={['#', 'began', 'took']}
-        />
-        <tbody>
-          {operations.map((operation) => (
-            <tr key={operation.index}>
-              <td class="num">#{operation.index}</td>
-              <td class="tight">client {operation.process}</td>
-              <td class="wide">
-                {operation.words}
-                {operation.outcome !== 'ok' && (
-                  <div class="unknown">
-                    {OUTCOMES[operation.outcome]}: {operation.error}
-                  </div>
-                )}
-              </td>
-              <td class="num">{clockMs(operation.invokedAtUs)}</td>
-              <td class="num tight">{span(operation.completedAtUs - operation.invokedAtUs)}</td>
-              {operations.length > 1 && (
-                <td class="when">
-                  <div style={place(operation)} />
-                </td>
-              )}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table class="stack operations" columns={columns} rows={operations} />
     </div>
   );
 }
 
 const OUTCOMES = { fail: 'failed', info: 'outcome unknown' } as const;
 
-function share(part: number, whole: number): string {
-  return `${whole === 0 ? 0 : (100 * part) / whole}%`;
-}
-
 const STATES = { sound: '', wrong: '✗', missing: 'missing' } as const;
 
 /** Entries of the account around the bad one. */
-function Chain({ chain }: { chain: ChainExcerpt }): JSX.Element {
-  return (
-    <table class="entries">
-      <caption>Account {chain.account}, as the final read found it</caption>
-      <Head
-        names={['entry', 'amount', 'balance', 'written by', '']}
-        figures={['entry', 'amount', 'balance']}
-      />
-      <tbody>
-        {chain.entries.map((entry, i) => (
-          <EntryRow key={i} {...entry} />
-        ))}
-      </tbody>
-    </table>
-  );
-}
-
-function EntryRow({ entry, amount, balance, op, state }: ChainEntry): JSX.Element {
-  return (
-    <tr class={state}>
-      <td class="num">{shown(entry)}</td>
-      <td class="num">{amount !== null && amount >= 0 ? `+${amount}` : shown(amount)}</td>
-      <td class="num">{state === 'missing' ? '–' : shown(balance)}</td>
-      <td class="tight">{op === undefined ? writerless(entry) : `transfer #${op}`}</td>
-      <td class="invalid">{STATES[state]}</td>
-    </tr>
-  );
-}
+const CHAIN_COLUMNS: Columns<ChainEntry> = [
+  ['entry', 'num', ({ entry }) => entry ?? 'NULL'],
+  [
+    'amount',
+    'num',
+    ({ amount }) => (amount === null ? 'NULL' : `${amount < 0 ? '' : '+'}${amount}`),
+  ],
+  ['balance', 'num', ({ state, balance }) => (state === 'missing' ? '–' : (balance ?? 'NULL'))],
+  ['written by', 'tight', writerOf],
+  ['', 'invalid', ({ state }) => STATES[state]],
+];
 
 /** The first entry of each account is there before the first transfer. */
-function writerless(entry: number | null): string {
+function writerOf({ op, entry }: ChainEntry): string {
+  if (op !== undefined) return `transfer #${op}`;
   return entry === 0 ? 'the loader' : 'no transfer';
-}
-
-function shown(value: number | null): string {
-  return value === null ? 'NULL' : String(value);
 }
 
 /** Evidence for the headline: the leaders, the statement, or the transactions. */
@@ -129,11 +86,67 @@ export function Evidence(data: PageData): JSX.Element {
   const hasSteps = retraced !== undefined && retraced.steps.length > 0;
   return (
     <>
-      {violation?.scene && <Scene scene={violation.scene} violation={violation} report={report} />}
+      {violation?.scene && <Leaders {...data} scene={violation.scene} atUs={violation.atUs} />}
       {culprit && <MemoryCloseUp worst={culprit} plan={retraced?.plan} />}
-      {chain && <Chain chain={chain} />}
+      {chain && (
+        <Table
+          class="entries"
+          caption={`Account ${chain.account}, as the final read found it`}
+          columns={CHAIN_COLUMNS}
+          rows={chain.entries}
+          rowProps={({ state }) => ({ class: state })}
+        />
+      )}
       {hasSteps && <Steps retraced={retraced} faults={report.faults} />}
       {!violation?.scene && !culprit && !hasSteps && <Operations {...data} />}
     </>
+  );
+}
+
+/** The way to the first violation: a drawing of the leaders, and a list of the events. */
+function Leaders({ report, scene, atUs }: PageData & { scene: Scene; atUs: number }): JSX.Element {
+  const { title, reigns, steps } = scene;
+  const sentence = report.headline?.sentence ?? '';
+  const { lanes, ...whole } = drawScene(scene, report.faults, atUs, sentence);
+  const view = useMemo(() => new View(whole), [scene]);
+  const label = `${title}; the list below says the same`;
+  return (
+    <div class="scene">
+      <h2>{title}</h2>
+      {reigns.length > 0 && <Timeline view={view} lanes={lanes} label={label} violationUs={atUs} />}
+      <ol class="steps">
+        {steps.map(({ atUs, node, text }, i) => (
+          <li key={i}>
+            <time>{clockMs(atUs)}</time> <b>{node}</b> {text}
+          </li>
+        ))}
+        <li class="invalid">
+          <time>{clockMs(atUs)}</time> {sentence}
+        </li>
+      </ol>
+    </div>
+  );
+}
+
+/** The smallest run with the same failure: its parts, and the moment from which it was lost. */
+export function Smallest(shrunk: ShrunkRun): JSX.Element {
+  // Its own time is not that of the run it was made from.
+  const view = useMemo(() => new View({ fromUs: 0, toUs: courseEndUs(shrunk) }), []);
+  const { before, after, command, words } = shrunk;
+  const columns: Columns<(typeof words)[number]> = [
+    ['what is left', '', ({ part }) => part],
+    ['without it', '', ({ without }) => without],
+    ['breaks at', 'wide', ({ breaksAt }) => breaksAt.join('; ')],
+  ];
+  return (
+    <Section id="smallest" title="Smallest failure" hint={`of ${sizeInWords(before)}`}>
+      <p>
+        It still fails with {sizeInWords(after)}.
+        {noReturnInWords(shrunk).map((words) => ` ${words}`)}
+      </p>
+      <Timeline view={view} lanes={shrunkLanes(shrunk)} label="timeline of the smallest failure" />
+      <div class="scroll">{words.length > 0 && <Table columns={columns} rows={words} />}</div>
+      <CopyableCommand command={command} purpose="Run the smallest failure" />
+    </Section>
   );
 }

@@ -4,7 +4,7 @@ import type { LogLine } from '../../runner/store/report.ts';
 import type { PageData } from '../page-data.ts';
 import { clock, clockMs } from '../virtual-time.ts';
 import { hasWords } from '../wording.ts';
-import { Section } from './parts.tsx';
+import { Section, searchField } from './parts.tsx';
 
 /** Lines shown before and after the first violation; the others are folded away. */
 const BEFORE = 8;
@@ -18,27 +18,29 @@ export function Log({ report }: PageData): JSX.Element | null {
   const [words, setWords] = useState('');
   const violation = report.firstViolation;
   if (violation === undefined || violation.logs.length === 0) return null;
-  const { logs, logsOmitted: omitted, fromUs, untilUs } = violation;
+  const { logs, logsOmitted: omitted, atUs, fromUs, untilUs } = violation;
   const nodes = nodesConcerned(report);
   const near = logs.filter(({ node }) => nodes.has(node));
   const found = logs.filter(({ node, line }) => hasWords(`${node} ${line}`, words));
   const isPhone = matchMedia('(max-width: 700px)').matches;
+  const here = `${clockMs(atUs)} ${report.headline?.sentence ?? violation.check}`;
+  const marked = (lines: readonly LogLine[], before = lines.length, after = lines.length) => {
+    const at = lines.filter((line) => line.atUs <= atUs).length;
+    return (
+      <div class="log mono">
+        {lines.slice(Math.max(0, at - before), at).map(logLine)}
+        <div class="here">{here}</div>
+        {lines.slice(at, at + after).map(logLine)}
+      </div>
+    );
+  };
+  const search = searchField('log lines', 'node, connection or text', setWords);
   return (
-    <Section
-      title="Log around the first violation"
-      tools={
-        <input
-          type="search"
-          placeholder="node, connection or text"
-          aria-label="Show log lines with these words"
-          onInput={(event) => setWords(event.currentTarget.value)}
-        />
-      }
-    >
+    <Section title="Log around the first violation" tools={search}>
       {words === '' && (
         <details open={!isPhone}>
           <summary>{near.length === 0 ? 'All nodes' : [...nodes].join(', ')}</summary>
-          <Lines report={report} logs={near.length === 0 ? logs : near} isShort />
+          {marked(near.length === 0 ? logs : near, BEFORE, AFTER)}
         </details>
       )}
       <details open={words !== ''}>
@@ -47,7 +49,7 @@ export function Log({ report }: PageData): JSX.Element | null {
           {clock(untilUs)}
           {omitted > 0 && `, ${omitted} more are in the run folder`}
         </summary>
-        <Lines report={report} logs={found} />
+        {marked(found)}
       </details>
     </Section>
   );
@@ -62,27 +64,6 @@ function nodesConcerned({ headline, retraced, memory }: PageData['report']): Set
     ...steps.flatMap(({ node, requests }) => [node, ...requests.map(({ store }) => store)]),
     ...(worst?.isCulprit === true ? [worst.node] : []),
   ]);
-}
-
-interface LinesProps {
-  readonly report: PageData['report'];
-  readonly logs: readonly LogLine[];
-  readonly isShort?: boolean;
-}
-
-function Lines({ report, logs, isShort = false }: LinesProps): JSX.Element {
-  const { atUs = 0, check = '' } = report.firstViolation ?? {};
-  const before = logs.filter((log) => log.atUs <= atUs);
-  const after = logs.slice(before.length);
-  return (
-    <div class="log mono">
-      {before.slice(isShort ? -BEFORE : 0).map(logLine)}
-      <div class="here">
-        {clockMs(atUs)} {report.headline?.sentence ?? check}
-      </div>
-      {after.slice(0, isShort ? AFTER : undefined).map(logLine)}
-    </div>
-  );
 }
 
 export function logLine(log: LogLine, i: number): JSX.Element {

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { PageData } from '../page-data.ts';
-import { joinPlan, type PlanOutcome, rowsAround, startUs } from '../text/plan-outcome.ts';
+import { faultOf, joinPlan, type PlanOutcome, rowsAround } from '../text/plan-outcome.ts';
 import { clock, span } from '../virtual-time.ts';
-import type { View } from './charts/view.ts';
-import { Head, Section } from './parts.tsx';
+import type { View } from './charts/view.tsx';
+import { type Columns, Section, Table } from './parts.tsx';
 
 /** Rows shown before the reader asks for all: a day has hundreds, and few of them matter. */
 const ROWS_SHOWN = 100;
@@ -15,71 +15,52 @@ export function PlanTable({ report, view }: PageData & { view: View }): JSX.Elem
   const rows = joinPlan(report.plan, report.faults);
   const limit = all ? rows.length : ROWS_SHOWN;
   const shown = rowsAround(rows, report.firstViolation?.atUs ?? 0, limit);
+  const hint = `${rows.length || 'none'} planned`;
+  const tools = shown.length < rows.length && (
+    <button type="button" onClick={() => showAll(true)}>
+      Show all; {shown.length} shown
+    </button>
+  );
   return (
-    <Section
-      class="screen-only"
-      title="Faults"
-      hint={rows.length === 0 ? 'none planned' : `${rows.length} planned`}
-      tools={
-        shown.length < rows.length && (
-          <button type="button" onClick={() => showAll(true)}>
-            Show all; {shown.length} shown
-          </button>
-        )
-      }
-    >
-      {rows.length > 0 && (
-        <div class="scroll">
-          <table>
-            <Head
-              names={['at', 'for', 'nemesis', 'fault', 'target', 'took effect', 'healed', 'note']}
-              figures={['at', 'for']}
-            />
-            <tbody>
-              {shown.map((row) => (
-                <PlanRow key={`${startUs(row)} ${row.planned?.target}`} row={row} view={view} />
-              ))}
-            </tbody>
-          </table>
-        </div>
-      )}
+    <Section class="screen-only" title="Faults" hint={hint} tools={tools}>
+      <div class="scroll">
+        {rows.length > 0 && <Table columns={columnsOn(view)} rows={shown} />}
+      </div>
     </Section>
   );
 }
 
-function PlanRow({ row, view }: { row: PlanOutcome; view: View }): JSX.Element {
-  const fault = row.happened ?? row.planned;
-  if (fault === undefined) return <tr />;
-  const length = fault.untilUs - fault.atUs;
-  const show = (): void =>
-    view.show({ fromUs: fault.atUs - length / 2, toUs: fault.untilUs + length / 2 });
-  return (
-    <tr>
-      <td class="num">
-        <button type="button" title="Show on the timeline" onClick={show}>
-          {clock(fault.atUs)}
-        </button>
-      </td>
-      <td class="num tight">{span(length)}</td>
-      <td class="tight">{fault.nemesis}</td>
-      <td class="tight">{describe(fault.fault, row)}</td>
-      <td class="tight">{row.happened?.hit ?? fault.target}</td>
-      <td class="tight">
-        {row.happened === undefined ? 'not reached' : yesNo(row.happened.tookEffect)}
-      </td>
-      <td class="tight">{row.happened === undefined ? '–' : yesNo(row.happened.healed)}</td>
-      <td class="wide">{outcome(row)}</td>
-    </tr>
-  );
-}
-
-function outcome({ happened }: PlanOutcome): string {
-  return [happened?.effect, happened?.note].filter((text) => text).join('; ');
-}
-
-function describe(fault: string, { planned }: PlanOutcome): string {
-  const parameters = Object.entries(planned?.parameters ?? {}).map(([k, v]) => `${k}=${v}`);
-  return [fault, ...parameters].join(' ');
+function columnsOn(view: View): Columns<PlanOutcome> {
+  const start = (row: PlanOutcome) => {
+    const { atUs, untilUs } = faultOf(row);
+    const marginUs = (untilUs - atUs) / 2;
+    const show = (): void => view.show({ fromUs: atUs - marginUs, toUs: untilUs + marginUs });
+    return (
+      <button type="button" title="Show on the timeline" onClick={show}>
+        {clock(atUs)}
+      </button>
+    );
+  };
+  const parameters = ({ planned }: PlanOutcome): string[] =>
+    Object.entries(planned?.parameters ?? {}).map(([name, value]) => `${name}=${value}`);
+  return [
+    ['at', 'num', start],
+    ['for', 'num tight', (row) => span(faultOf(row).untilUs - faultOf(row).atUs)],
+    ['nemesis', 'tight', (row) => faultOf(row).nemesis],
+    ['fault', 'tight', (row) => [faultOf(row).fault, ...parameters(row)].join(' ')],
+    ['target', 'tight', ({ happened, planned }) => happened?.hit ?? planned?.target],
+    [
+      'took effect',
+      'tight',
+      ({ happened }) => (happened ? yesNo(happened.tookEffect) : 'not reached'),
+    ],
+    ['healed', 'tight', ({ happened }) => (happened ? yesNo(happened.healed) : '–')],
+    [
+      'note',
+      'wide',
+      ({ happened }) => [happened?.effect, happened?.note].filter(Boolean).join('; '),
+    ],
+  ];
 }
 
 function yesNo(yes: boolean): JSX.Element {

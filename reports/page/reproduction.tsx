@@ -3,38 +3,47 @@
  * whether each ended as it must; then the same picture of each: memory against quota on one scale,
  * the worst statement, and the log of the first breach beside the log in the issue.
  */
+
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { ColumnResult, IssueLine, Reproduction } from '../../runner/reproduce/reproduction.ts';
-import { logLines } from '../log-lines.ts';
+import type { ColumnResult, Reproduction } from '../../runner/reproduce/reproduction.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
-import { outcomeOf } from '../reproduction-outcome.ts';
-import { bytes, count, lineRun, signed } from '../wording.ts';
-import { Counts, Levels } from './charts/memory.tsx';
-import { MemoryCloseUp } from './charts/memory-close-up.tsx';
-import { View } from './charts/view.ts';
-import { CopyableCommand } from './copy.tsx';
-import { mount } from './mount.tsx';
-import { Head, Section } from './parts.tsx';
+import { lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
+import { bytes, count, signed } from '../wording.ts';
+import { actionCounts, Levels, MemoryCloseUp } from './charts/memory.tsx';
+import { View } from './charts/view.tsx';
+import { CopyableCommand, mount, Section, Table, textColumns } from './parts.tsx';
 
-interface Side {
-  readonly column: ColumnResult;
-  readonly picture: ReproductionPicture | null;
-}
+type Picture = ReproductionPicture | null;
 
 function Page({ report, pictures }: ReproductionPageData): JSX.Element {
-  const sides = report.columns.map((column, i) => ({ column, picture: pictures[i] ?? null }));
   const toUs = Math.max(1, ...pictures.map((picture) => picture?.untilUs ?? 0));
   const view = useMemo(() => new View({ fromUs: 0, toUs }), [toUs]);
+  const sides = (of: (picture: Picture, column: ColumnResult) => JSX.Element | undefined) => (
+    <div class="sides">
+      {report.columns.map((column, i) => (
+        <article key={column.title}>
+          <h3>{column.title}</h3>
+          {of(pictures[i] ?? null, column) ?? NOTHING}
+        </article>
+      ))}
+    </div>
+  );
+  // The most bytes of any run: the scale that all share.
+  const reach = pictures
+    .flatMap((picture) => picture?.memory?.levels ?? [])
+    .reduce((most, { consumed }) => Math.max(most, consumed), 0);
+  const levels = (run: Picture) =>
+    run?.memory && <Levels memory={run.memory} report={run} view={view} reach={reach} />;
   return (
     <>
       <Outcome {...report} />
-      <Sides sides={sides} of={(side) => <Ending {...side} />} />
+      {sides(ending)}
       <Section title="Memory against quota" hint="One scale, one time axis. Drag to zoom.">
-        <Sides sides={sides} of={({ picture }) => memoryOf(picture, view, highest(pictures))} />
+        {sides(levels)}
       </Section>
       <Section title="The statement that held most">
-        <Sides sides={sides} of={({ picture }) => worstOf(picture)} />
+        {sides((run) => run?.memory?.worst && <MemoryCloseUp worst={run.memory.worst} />)}
       </Section>
       <Section title="The log of the first breach" hint="Equal lines in a row are one row.">
         <Logs {...report} />
@@ -62,26 +71,8 @@ function Outcome(report: Reproduction): JSX.Element {
   );
 }
 
-interface SidesProps {
-  readonly sides: readonly Side[];
-  readonly of: (side: Side) => JSX.Element;
-}
-
-function Sides({ sides, of }: SidesProps): JSX.Element {
-  return (
-    <div class="sides">
-      {sides.map((side) => (
-        <article key={side.column.title}>
-          <h3>{side.column.title}</h3>
-          {of(side)}
-        </article>
-      ))}
-    </div>
-  );
-}
-
 /** The end of a run in figures, with a link to its report and the command that repeats it. */
-function Ending({ column, picture }: Side): JSX.Element {
+function ending(picture: Picture, column: ColumnResult): JSX.Element {
   const { summary, expected, trouble, command } = column;
   if (summary === undefined) return <p class="invalid">It gave no answer: {trouble}</p>;
   const { verdict, cause, verifications, memory } = summary;
@@ -98,8 +89,7 @@ function Ending({ column, picture }: Side): JSX.Element {
           `; ${bytes(memory.peakTracked)} held at most, quota ${bytes(memory.quota)}`}
       </p>
       <p>
-        <Counts actions={memory?.actions ?? {}} />{' '}
-        {picture !== null && <a href={picture.link}>report of the run</a>}
+        {actionCounts(memory)} {picture !== null && <a href={picture.link}>report of the run</a>}
       </p>
       <CopyableCommand command={command} />
     </>
@@ -108,49 +98,13 @@ function Ending({ column, picture }: Side): JSX.Element {
 
 const NOTHING = <p class="soft">No statement had memory to account for.</p>;
 
-function memoryOf(picture: ReproductionPicture | null, view: View, reach: number): JSX.Element {
-  if (picture?.memory === undefined) return NOTHING;
-  return <Levels memory={picture.memory} report={picture} view={view} reach={reach} />;
-}
-
-function worstOf(picture: ReproductionPicture | null): JSX.Element {
-  const worst = picture?.memory?.worst;
-  return worst === undefined ? NOTHING : <MemoryCloseUp worst={worst} />;
-}
-
-/** The most bytes of any run: the scale that all share. */
-function highest(pictures: readonly (ReproductionPicture | null)[]): number {
-  return pictures.reduce((most, picture) => {
-    const levels = picture?.memory?.levels ?? [];
-    return levels.reduce((top, { consumed }) => Math.max(top, consumed), most);
-  }, 0);
-}
-
-function Logs({ issueLog, columns }: Reproduction): JSX.Element {
-  const logs = columns.map(({ title, lines }) => ({ title, texts: logLines(lines) }));
-  const rows = Math.max(issueLog.length, ...logs.map(({ texts }) => texts.length));
+function Logs(report: Reproduction): JSX.Element {
+  const { head, rows } = logTable(report, (line) => `${line.found ? '✓' : '✗'} ${lineRun(line)}`);
   return (
     <div class="wide-table">
-      <table id="logs">
-        <Head names={['log in the issue', ...columns.map(({ title }) => title)]} />
-        <tbody>
-          {Array.from({ length: rows }, (_, row) => (
-            <tr key={row}>
-              <td>{ofIssue(issueLog[row])}</td>
-              {logs.map(({ title, texts }) => (
-                <td key={title}>{texts[row]}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table id="logs" columns={textColumns(head)} rows={rows} />
     </div>
   );
-}
-
-function ofIssue(line: IssueLine | undefined): string {
-  if (line === undefined) return '';
-  return `${line.found ? '✓' : '✗'} ${lineRun(line)}`;
 }
 
 mount<ReproductionPageData>('comparison', (data) => <Page {...data} />);

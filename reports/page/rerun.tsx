@@ -2,34 +2,24 @@
  * The run, run again by the page itself: with all of its faults to the same trace, or without some
  * of them, to see which ones the failure needs.
  */
+
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Attempt, AttemptResult } from '../../runner/run/attempt.ts';
 import type { AttemptNews } from '../../runner/run/page-worker.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import type { PageData } from '../page-data.ts';
 import { clock, clockMs } from '../virtual-time.ts';
 import { signed } from '../wording.ts';
-import { unpack } from './mount.tsx';
-import { Section } from './parts.tsx';
+import { Section, unpack } from './parts.tsx';
 
 /** Faults that can be switched off one by one; a longer plan is shrunk from the shell. */
 const FAULTS_LISTED = 40;
 
-type Fault = PageData['report']['plan'][number];
-
 interface Outcome {
   readonly without: readonly number[];
   readonly result: AttemptResult;
-}
-
-/** Progress of the simulation in the page, and the outcomes so far. */
-interface Simulation {
-  readonly reachedUs: number | undefined;
-  readonly outcomes: readonly Outcome[];
-  readonly error: string;
-  readonly start: (attempt: Attempt) => Promise<void>;
-  readonly stop: () => void;
 }
 
 export function Rerun({ report }: PageData): JSX.Element | null {
@@ -40,71 +30,43 @@ export function Rerun({ report }: PageData): JSX.Element | null {
   const untilUs = Math.round(summary.simulatedSeconds * 1e6);
   const running = reachedUs !== undefined;
   const run = () => start({ options: options as RunOptions, without, untilUs });
+  const tools = (
+    <>
+      <button type="button" onClick={running ? stop : run}>
+        {running ? 'Stop' : 'Run'}
+      </button>
+      <span class="soft" role="status">
+        {running && `${clock(reachedUs)} of ${clock(untilUs)}`}
+      </span>
+    </>
+  );
+  const names = plan.map(nameOf);
+  const toggle = (fault: number): void =>
+    setWithout(without.includes(fault) ? without.filter((f) => f !== fault) : [...without, fault]);
+  const switches = names.slice(0, FAULTS_LISTED).map((name, i) => (
+    <label key={name}>
+      <input type="checkbox" checked={!without.includes(i)} onChange={() => toggle(i)} /> {name}
+    </label>
+  ));
   return (
-    <Section
-      id="rerun"
-      class="screen-only"
-      title="Run it here"
-      tools={
-        <>
-          <button type="button" onClick={running ? stop : run}>
-            {running ? 'Stop' : 'Run'}
-          </button>
-          <span class="soft" role="status">
-            {running && `${clock(reachedUs)} of ${clock(untilUs)}`}
-          </span>
-        </>
-      }
-    >
+    <Section id="rerun" class="screen-only" title="Run it here" tools={tools}>
       <p class="soft">
         This page holds the whole simulation. Switch a fault off, run, and see whether it still
         fails.
       </p>
       {error !== '' && <p role="alert">The run could not be repeated here: {error}</p>}
-      <Faults plan={plan} without={without} disabled={running} change={setWithout} />
-      <ol>
-        {outcomes.map((outcome, place) => (
-          <Result key={place} {...outcome} plan={plan} hash={summary.hash} />
-        ))}
-      </ol>
+      <fieldset disabled={running}>
+        <legend>Faults of the plan</legend>
+        {switches}
+      </fieldset>
+      <ol>{outcomes.map((outcome) => resultOf(outcome, names, summary.hash))}</ol>
     </Section>
   );
 }
 
-function Faults(props: {
-  readonly plan: readonly Fault[];
-  readonly without: readonly number[];
-  readonly disabled: boolean;
-  readonly change: (without: readonly number[]) => void;
-}): JSX.Element {
-  const { plan, without, disabled, change } = props;
-  const toggle = (fault: number): void =>
-    change(without.includes(fault) ? without.filter((f) => f !== fault) : [...without, fault]);
-  return (
-    <fieldset disabled={disabled}>
-      <legend>Faults of the plan</legend>
-      {plan.slice(0, FAULTS_LISTED).map((fault, place) => (
-        <label key={nameOf(fault)}>
-          <input
-            type="checkbox"
-            checked={!without.includes(place)}
-            onChange={() => toggle(place)}
-          />{' '}
-          {nameOf(fault)}
-        </label>
-      ))}
-    </fieldset>
-  );
-}
-
-function Result({
-  without,
-  result,
-  plan,
-  hash,
-}: Outcome & { readonly plan: readonly Fault[]; readonly hash: string }): JSX.Element {
+function resultOf({ without, result }: Outcome, names: string[], hash: string): JSX.Element {
   const same = result.hash === hash ? ', event by event as before' : '';
-  const faults = without.map((place) => nameOf(plan[place] as Fault)).join(', ');
+  const faults = without.map((place) => names[place]).join(', ');
   return (
     <li data-hash={result.hash}>
       <b>{signed(result.verdict)}</b>{' '}
@@ -114,12 +76,13 @@ function Result({
   );
 }
 
-function nameOf({ fault, target, parameters, atUs }: Fault): string {
+function nameOf({ fault, target, parameters, atUs }: PlannedFault): string {
   const { scheduler = target } = parameters;
   return `${fault} ${scheduler} at ${clock(atUs)}`;
 }
 
-function useSimulation(): Simulation {
+/** Progress of the simulation in the page, and the outcomes so far. */
+function useSimulation() {
   const [reachedUs, setReachedUs] = useState<number | undefined>(undefined);
   const [outcomes, setOutcomes] = useState<readonly Outcome[]>([]);
   const [error, setError] = useState('');
@@ -155,8 +118,7 @@ function useSimulation(): Simulation {
 
 /** The simulation that the page carries, in a thread of its own. */
 async function startWorker(hear: (news: AttemptNews) => void): Promise<Worker> {
-  const packed = document.getElementById('simulation')?.textContent ?? '';
-  const script = (await unpack(packed)) as string;
+  const script = (await unpack('simulation')) as string;
   const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
   const worker = new Worker(url);
   URL.revokeObjectURL(url);

@@ -3,34 +3,44 @@
  * with its verdict, its cause and the way to its report. A person comes here with a question ("what
  * failed last night?"), so runs can be narrowed down by verdict and by any word in their row.
  */
+
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { IndexedFailure, IndexedRun, IndexedSoak } from '../../runner/soak/store-index.ts';
-import { causesOf } from '../causes.ts';
+import { type Cause, causesOf } from '../causes.ts';
 import type { StorePageData } from '../page-data.ts';
 import { span } from '../virtual-time.ts';
 import { count, counted, hasWords, short, signed } from '../wording.ts';
-import { CopyableCommand } from './copy.tsx';
-import { mount } from './mount.tsx';
-import { Head, Section } from './parts.tsx';
+import {
+  type Columns,
+  CopyableCommand,
+  mount,
+  Section,
+  searchField,
+  Table,
+  verdictOf,
+} from './parts.tsx';
 
 const VERDICTS: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 
 function Page(data: StorePageData): JSX.Element {
+  const { runs, runsOmitted, soaks } = data;
+  const size = `${counted(runs.length + runsOmitted, 'run')}, ${counted(soaks.length, 'soak')}`;
+  const causes = causesOf(runs);
   return (
     <>
       <header>
         <h1>
-          Wavetank{' '}
-          <span class="soft">
-            {counted(data.runs.length + data.runsOmitted, 'run')},{' '}
-            {counted(data.soaks.length, 'soak')}
-          </span>
+          Wavetank <span class="soft">{size}</span>
         </h1>
       </header>
-      <Causes {...data} />
-      <Soaks {...data} />
+      {causes.length > 0 && (
+        <Section id="causes" title="Failures by cause" hint={`${count(causes.length)} different`}>
+          <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
+        </Section>
+      )}
+      {soaks.length > 0 && <Section title="Soaks">{soaks.map(soakArticle)}</Section>}
       <Runs {...data} />
     </>
   );
@@ -41,32 +51,21 @@ function Runs({ runs, runsOmitted }: StorePageData): JSX.Element {
   const [words, setWords] = useState('');
   const shown = runs.filter((run) => matches(run, verdict, words));
   const of = (kind: VerdictKind): number => runs.filter((run) => run.verdict === kind).length;
+  const toggle = (kind: VerdictKind): void => setVerdict(verdict === kind ? undefined : kind);
+  const tools = (
+    <>
+      {VERDICTS.map((kind) => (
+        <button type="button" aria-pressed={verdict === kind} onClick={() => toggle(kind)}>
+          {signed(kind, `${count(of(kind))} ${kind}`)}
+        </button>
+      ))}
+      {searchField('runs', 'seed, nemesis, cause, …', setWords)}
+      <span class="soft">{count(shown.length)} shown</span>
+    </>
+  );
   return (
-    <Section
-      title="Runs"
-      tools={
-        <>
-          {VERDICTS.map((kind) => (
-            <button
-              key={kind}
-              type="button"
-              aria-pressed={verdict === kind}
-              onClick={() => setVerdict(verdict === kind ? undefined : kind)}
-            >
-              {signed(kind, `${count(of(kind))} ${kind}`)}
-            </button>
-          ))}
-          <input
-            type="search"
-            placeholder="seed, nemesis, cause, …"
-            aria-label="Show runs with these words"
-            onInput={(event) => setWords(event.currentTarget.value)}
-          />
-          <span class="soft">{count(shown.length)} shown</span>
-        </>
-      }
-    >
-      <RunTable runs={shown} />
+    <Section title="Runs" tools={tools}>
+      <Table id="runs" class="stack" columns={RUN_COLUMNS} rows={shown} />
       {runsOmitted > 0 && <p class="soft">{count(runsOmitted)} older runs are not on this page.</p>}
     </Section>
   );
@@ -78,133 +77,54 @@ function matches(run: IndexedRun, verdict: VerdictKind | undefined, words: strin
   return hasWords(`${seed} ${run.case} ${configuration} ${cause} ${name} ${soak}`, words);
 }
 
-function RunTable({ runs }: { runs: readonly IndexedRun[] }): JSX.Element {
-  return (
-    <table id="runs" class="stack">
-      <Head
-        names={['verdict', 'begun', 'seed', 'configuration', 'simulated', 'wall', 'cause']}
-        figures={['seed', 'simulated', 'wall']}
-      />
-      <tbody>
-        {runs.map((run) => (
-          <RunRow key={run.folder} run={run} />
-        ))}
-      </tbody>
-    </table>
-  );
-}
+const linkTo = (run: IndexedRun, text: string) => <a href={run.report || run.folder}>{text}</a>;
+const seeded = (defects?: string) => defects && <div class="soft">seeded defect: {defects}</div>;
+const soakOf = ({ soak }: IndexedRun) => soak && <span class="soft"> (soak {soak})</span>;
+const commitOf = ({ commit }: IndexedRun) => commit && <code> {commit}</code>;
 
-function RunRow({ run }: { run: IndexedRun }): JSX.Element {
-  const { verdict, report, folder } = run;
-  return (
-    <tr>
-      <td class={`tight ${verdict}`}>{signed(verdict)}</td>
-      <td class="tight">
-        <a href={report === '' ? folder : report}>{moment(run.startedAt)}</a>
-      </td>
-      <td class="num">{run.seed}</td>
-      <td>
-        {run.case}, {run.configuration}
-        {run.soak !== '' && <span class="soft"> (soak {run.soak})</span>}
-      </td>
-      <td class="num tight">{span(run.simulatedSeconds * 1e6)}</td>
-      <td class="num tight">{span(run.wallSeconds * 1e6)}</td>
-      <td class="wide">
-        {short(run.cause)}
-        {run.defects !== undefined && <div class="soft">seeded defect: {run.defects}</div>}
-      </td>
-    </tr>
-  );
-}
+const RUN_COLUMNS: Columns<IndexedRun> = [
+  ['verdict', 'tight', verdictOf],
+  ['begun', 'tight', (run) => linkTo(run, moment(run.startedAt))],
+  ['seed', 'num', (run) => run.seed],
+  ['configuration', '', (run) => [`${run.case}, ${run.configuration}`, soakOf(run)]],
+  ['simulated', 'num tight', (run) => span(run.simulatedSeconds * 1e6)],
+  ['wall', 'num tight', (run) => span(run.wallSeconds * 1e6)],
+  ['cause', 'wide', (run) => [short(run.cause), seeded(run.defects)]],
+];
+
+/** Causes of the failed runs, each once, with the shortest run that shows it. */
+const CAUSE_COLUMNS: Columns<Cause> = [
+  ['verdict', 'tight', ({ latest }) => verdictOf(latest)],
+  ['runs', 'num', (cause) => count(cause.count)],
+  ['cause', 'wide', ({ smallest: run }) => [linkTo(run, short(run.cause)), seeded(run.defects)]],
+  ['latest', 'tight', ({ latest }) => moment(latest.startedAt)],
+  ['since', 'tight', ({ first }) => [moment(first.startedAt), commitOf(first)]],
+  ['last 14 days', 'tight', trend],
+];
 
 /** ISO 8601 without the letters between, to the second; UTC, as the folders are named. */
 function moment(iso: string): string {
   return iso.slice(0, 19).replace('T', ' ');
 }
 
-/** Runs that ended after the page was written: each has put itself behind it. */
-function addedRuns(): IndexedRun[] {
-  const added = [...document.querySelectorAll('script.run')];
-  return added.map(({ textContent }) => JSON.parse(textContent ?? '') as IndexedRun);
-}
-
-mount<StorePageData>('index', (data) => {
-  const runs = [...addedRuns(), ...data.runs];
-  runs.sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
-  return <Page {...data} runs={runs} />;
-});
-
-/** Causes of the failed runs, each once, with the shortest run that shows it. */
-function Causes({ runs }: StorePageData): JSX.Element | null {
-  const causes = causesOf(runs);
-  if (causes.length === 0) return null;
-  return (
-    <Section id="causes" title="Failures by cause" hint={`${count(causes.length)} different`}>
-      <table class="stack">
-        <Head
-          names={['verdict', 'runs', 'cause', 'latest', 'since', 'last 14 days']}
-          figures={['runs']}
-        />
-        <tbody>
-          {causes.map(({ latest, smallest, count: times, first, daily }) => (
-            <tr key={latest.folder}>
-              <td class={`tight ${latest.verdict}`}>{signed(latest.verdict)}</td>
-              <td class="num">{count(times)}</td>
-              <td class="wide">
-                <a href={smallest.report === '' ? smallest.folder : smallest.report}>
-                  {short(smallest.cause)}
-                </a>
-                {smallest.defects !== undefined && (
-                  <div class="soft">seeded defect: {smallest.defects}</div>
-                )}
-              </td>
-              <td class="tight">{moment(latest.startedAt)}</td>
-              <td class="tight">
-                {moment(first.startedAt)}
-                {first.commit !== '' && <code> {first.commit}</code>}
-              </td>
-              <td class="tight">
-                <Trend daily={daily} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </Section>
-  );
-}
-
 /** A bar for each day, as high as the number of failures on it. */
-function Trend({ daily }: { daily: readonly number[] }): JSX.Element {
+function trend({ daily }: Cause): JSX.Element {
   const most = Math.max(...daily);
-  const bars = daily.map((times, day) => ({
-    x: day * 6,
-    height: times === 0 ? 1 : Math.max(3, (20 * times) / most),
-  }));
+  const bars = daily.map((times, day) => {
+    const height = times === 0 ? 1 : Math.max(3, (20 * times) / most);
+    return <rect key={day} x={day * 6} y={20 - height} width={5} height={height} />;
+  });
   const spoken = `failures on each of the last ${daily.length} days: ${daily.join(', ')}`;
   return (
     <svg class="trend" viewBox={`0 0 ${daily.length * 6} 20`} role="img" aria-label={spoken}>
       <title>{spoken}</title>
-      {bars.map(({ x, height }) => (
-        <rect key={x} x={x} y={20 - height} width={5} height={height} />
-      ))}
+      {bars}
     </svg>
   );
 }
 
-/** Every soak, newest first, with each kind of failure it found and how to see that again. */
-function Soaks({ soaks }: StorePageData): JSX.Element | null {
-  if (soaks.length === 0) return null;
-  return (
-    <Section title="Soaks">
-      {soaks.map((soak) => (
-        <Soak key={soak.folder} soak={soak} />
-      ))}
-    </Section>
-  );
-}
-
-function Soak({ soak }: { soak: IndexedSoak }): JSX.Element {
+/** A soak, with each kind of failure it found and how to see that again. */
+function soakArticle(soak: IndexedSoak): JSX.Element {
   const { verdict, name, simulatedSeconds, wallSeconds, summary, folder } = soak;
   const outcomes = soak.outcomes.map(([outcome, n]) => `${count(n)} ${outcome}`).join(', ');
   const times = `${span(simulatedSeconds * 1e6)} simulated in ${span(wallSeconds * 1e6)}`;
@@ -218,23 +138,27 @@ function Soak({ soak }: { soak: IndexedSoak }): JSX.Element {
       </h2>
       <p>{soak.cause}</p>
       <p class="soft">{outcomes === '' ? 'no result yet' : `${outcomes}; ${times}`}</p>
-      {soak.failures.map((failure) => (
-        <Failure key={`${failure.outcome} ${failure.signature}`} failure={failure} />
-      ))}
+      {soak.failures.map(failureOfSoak)}
     </article>
   );
 }
 
-function Failure({ failure }: { failure: IndexedFailure }): JSX.Element {
+function failureOfSoak(failure: IndexedFailure): JSX.Element {
   const { outcome, verdict, what, seed, link, command, seededDefects } = failure;
   return (
     <div class="failure">
       <b class={verdict}>{signed(verdict, `${outcome} ×${count(failure.count)}`)}</b> {short(what)}{' '}
-      (smallest: <a href={link}>seed {seed}</a>)
-      {seededDefects !== undefined && (
-        <div class="soft">seeded defect: {seededDefects.join(', ')}</div>
-      )}
+      (smallest: <a href={link}>seed {seed}</a>){seeded(seededDefects?.join(', '))}
       <CopyableCommand command={command} />
     </div>
   );
 }
+
+mount<StorePageData>('index', (data) => {
+  // Runs that ended after the page was written: each has put itself behind it.
+  const scripts = [...document.querySelectorAll('script.run')];
+  const added = scripts.map(({ textContent }) => JSON.parse(textContent ?? '') as IndexedRun);
+  const runs = [...added, ...data.runs];
+  runs.sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
+  return <Page {...data} runs={runs} />;
+});

@@ -2,11 +2,26 @@ import type { JSX } from 'preact';
 import type { PageData } from '../page-data.ts';
 import { faultsAround } from '../text/plan-outcome.ts';
 import { clockMs } from '../virtual-time.ts';
-import { short, signed, violatedOrNot } from '../wording.ts';
+import {
+  type CheckLine,
+  failedLines,
+  nameOfLine,
+  short,
+  signed,
+  VERDICT_SIGN,
+  violatedOrNot,
+} from '../wording.ts';
+import { type Columns, Section, Table, verdictOf } from './parts.tsx';
 
 /** The top of the page: the violation, its rule and its time. */
 export function Verdict({ report }: PageData): JSX.Element {
-  const { summary, headline } = report;
+  const { summary, headline, faults, firstViolation: first } = report;
+  // A reader would otherwise look for a defect that was put there on purpose.
+  const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
+    <span key={name}>
+      <code>{name}</code>, {effect}.{' '}
+    </span>
+  ));
   return (
     <header class={`verdict ${summary.verdict}`}>
       <p class="run">
@@ -21,35 +36,44 @@ export function Verdict({ report }: PageData): JSX.Element {
           {violatedOrNot(summary.verdict)}: <code>{headline.violated}</code>, {headline.rule}.
         </p>
       )}
-      <When report={report} />
-      <SeededDefects report={report} />
+      {first !== undefined && (
+        <p>
+          First seen at <b>{clockMs(first.atUs)}</b>.{' '}
+          {faultsAround(faults, first.atUs, first.beganUs)}
+        </p>
+      )}
+      {defects.length > 0 && <p class="seeded">This run has a seeded defect: {defects}</p>}
     </header>
   );
 }
 
-function When({ report }: Pick<PageData, 'report'>): JSX.Element | null {
-  const first = report.firstViolation;
-  if (first === undefined) return null;
+/** Every check with its verdict: first those that did not hold, with their rule and their cause. */
+export function Checks({ report }: PageData): JSX.Element {
+  const failed = failedLines(report.checks);
+  const held = report.checks.filter(({ verdict }) => verdict === 'valid');
+  const nameOf = (line: CheckLine) =>
+    line.names.length === 1 ? <code>{line.names[0]}</code> : nameOfLine(line);
+  const remarkOn = ({ names }: CheckLine) => {
+    if (names.length > 1) return <div class="soft">{names.join(', ')}</div>;
+    const rule = report.rules[names[0] ?? ''];
+    return rule && <div class="soft">Rule: {rule}</div>;
+  };
+  const columns: Columns<CheckLine> = [
+    ['verdict', 'tight', verdictOf],
+    ['check', 'tight', nameOf],
+    ['first at', 'num', ({ atUs }) => atUs !== undefined && clockMs(atUs)],
+    ['cause', 'wide', (line) => [line.cause, remarkOn(line)]],
+  ];
   return (
-    <p>
-      First seen at <b>{clockMs(first.atUs)}</b>.{' '}
-      {faultsAround(report.faults, first.atUs, first.beganUs)}
-    </p>
-  );
-}
-
-/** Warns a reader, who would otherwise look for a defect that was put there on purpose. */
-function SeededDefects({ report }: Pick<PageData, 'report'>): JSX.Element | null {
-  const defects = report.summary.seededDefects ?? [];
-  if (defects.length === 0) return null;
-  return (
-    <p class="seeded">
-      This run has a seeded defect:{' '}
-      {defects.map(({ name, effect }) => (
-        <span key={name}>
-          <code>{name}</code>, {effect}.{' '}
-        </span>
-      ))}
-    </p>
+    <Section title="Checks" hint={`${held.length} of ${report.checks.length} held`}>
+      {failed.length > 0 && <Table class="stack" columns={columns} rows={failed} />}
+      <div class="held">
+        {held.map((check) => (
+          <span key={check.name}>
+            <span class="valid">{VERDICT_SIGN.valid}</span> <code>{check.name}</code>
+          </span>
+        ))}
+      </div>
+    </Section>
   );
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { unknown, valid } from '../../checker/checker.ts';
-import { failedLines, nameOfLine } from './text.ts';
+import { failedLines, nameOfLine } from '../wording.ts';
 
 const WRONG = { name: 'a', verdict: 'invalid', cause: 'it is wrong', ops: [], atUs: 7 } as const;
 

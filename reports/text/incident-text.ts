@@ -1,12 +1,8 @@
-import Table from 'cli-table3';
-import type {
-  Explanation,
-  Incident,
-  IncidentsOfStatement,
-  LogExtent,
-} from '../../runner/explain/incident.ts';
+import type { Explanation, Incident, LogExtent } from '../../runner/explain/incident.ts';
+import { groupBy } from '../group-by.ts';
 import { bytes, count, counted } from '../wording.ts';
 import { printable } from './printable.ts';
+import { framed, shortened } from './terminal.ts';
 
 /** Up to so many incidents are told one by one. */
 const FEW = 5;
@@ -40,47 +36,25 @@ export function renderExplanation({ incidents, untold, statements, logs }: Expla
 
 /** The incident of which the log tells most, for each statement and each event of a server. */
 function renderKinds(incidents: readonly Incident[]): string[] {
-  const kinds = new Map<string, { best: Incident; count: number; last: Incident }>();
-  for (const incident of incidents) {
-    const name = incident.digest || incident.title.replace(/[\d.]+/g, '');
-    const kind = kinds.get(name);
-    if (kind === undefined) {
-      kinds.set(name, { best: incident, count: 1, last: incident });
-      continue;
-    }
-    kind.count++;
-    kind.last = incident;
-    if (incident.story.length > kind.best.story.length) kind.best = incident;
-  }
-  return [...kinds.values()].slice(0, MOST_KINDS).map(({ best, count: times, last }) => {
-    const more =
-      times === 1 ? '' : `  ${count(times - 1)} more like it, the last at ${last.time}\n`;
-    return `${renderIncident(best)}${more}`;
+  const kinds = groupBy(incidents, ({ digest, title }) => digest || title.replace(/[\d.]+/g, ''));
+  return [...kinds.values()].slice(0, MOST_KINDS).map((alike) => {
+    const best = alike.reduce((a, b) => (b.story.length > a.story.length ? b : a));
+    const more = `  ${count(alike.length - 1)} more like it, the last at ${alike.at(-1)?.time}\n`;
+    return renderIncident(best) + (alike.length === 1 ? '' : more);
   });
 }
 
-function renderStatements(statements: readonly IncidentsOfStatement[]): string {
-  const table = new Table({
-    head: ['digest', 'statement', 'times', 'most memory', 'endings'],
-    style: { head: [], border: [], compact: true },
+function renderStatements(statements: Explanation['statements']): string {
+  const rows = statements.slice(0, MOST_KINDS).map(({ digest, sql, count: n, most, endings }) => {
+    const ends = Object.entries(endings).map(([ending, times]) => `${count(times)} ${ending}`);
+    const line = printable(sql.replace(/\s+/g, ' ').trim());
+    const statement = sql === '' ? 'not in the log' : shortened(line, SQL_CHARS);
+    const memory = most === 0 ? '–' : bytes(most);
+    return [digest.slice(0, DIGEST_CHARS) || '–', statement, count(n), memory, ends.join(', ')];
   });
-  for (const { digest, sql, count: times, most, endings } of statements.slice(0, MOST_KINDS)) {
-    const ends = Object.entries(endings).map(([ending, n]) => `${count(n)} ${ending}`);
-    table.push([
-      digest === '' ? '–' : digest.slice(0, DIGEST_CHARS),
-      sql === '' ? 'not in the log' : shortened(sql),
-      count(times),
-      most === 0 ? '–' : bytes(most),
-      ends.join(', '),
-    ]);
-  }
+  const table = framed(['digest', 'statement', 'times', 'most memory', 'endings'], rows);
   const others = statements.length - MOST_KINDS;
-  return `${table.toString()}\n${others > 0 ? `and ${counted(others, 'statement')} more\n` : ''}`;
-}
-
-function shortened(sql: string): string {
-  const line = printable(sql.replace(/\s+/g, ' ').trim());
-  return line.length > SQL_CHARS ? `${line.slice(0, SQL_CHARS - 1)}…` : line;
+  return `${table}\n${others > 0 ? `and ${counted(others, 'statement')} more\n` : ''}`;
 }
 
 /** The period that a log covers: an older incident is in an older file. */

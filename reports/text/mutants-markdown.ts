@@ -2,16 +2,11 @@ import type { MutantsReport } from '../../runner/mutants/mutants-report.ts';
 import { counted } from '../wording.ts';
 import { MUTANT_COLUMNS, mutantCells } from './mutants-text.ts';
 
-export interface MutantNote {
-  readonly name: string;
-  readonly text: string;
-}
-
 export interface MutantNotes {
   /** The rule that each defect breaks, by name. */
   readonly broken: Readonly<Record<string, string>>;
   /** Defects that no run shows, and where they are seen instead. */
-  readonly elsewhere: readonly MutantNote[];
+  readonly elsewhere: readonly { readonly name: string; readonly text: string }[];
   /** Reasons why some checks are never the only one to detect a defect. */
   readonly neverAlone: Readonly<Record<string, string>>;
 }
@@ -19,6 +14,12 @@ export interface MutantNotes {
 /** The kill matrix as a document: measured results, broken rules, defects that no run shows. */
 export function renderMutantsMarkdown(report: MutantsReport, notes: MutantNotes): string {
   const { killed, results, controls } = report;
+  const valid = `${controls.valid} of ${counted(controls.runs, 'control')} valid`;
+  const rows = results
+    .map(mutantCells)
+    .map(([name = '', ...rest]) => [name.replaceAll(/[\w.-]+\.[\w-]+/g, '`$&`'), ...rest]);
+  const table = [MUTANT_COLUMNS, MUTANT_COLUMNS.map(() => '---'), ...rows];
+  const rule = (bug: string): string => `\`${bug}\`: ${notes.broken[bug] ?? ''}`;
   return `# Seeded defects
 
 Each seeded defect is a rule that a flag can break, with the check that detects it. The page is written by
@@ -31,15 +32,9 @@ defects, runs with only one of them must also be valid.
 To see a defect, name it: \`npx wavetank mutants txn.isolationForgotten\` runs its recipe, keeps the report, and prints
 the command of the run.
 
-${killed} of ${counted(results.length, 'recipe')} killed, ${controls.valid} of ${counted(
-    controls.runs,
-    'control',
-  )} valid; wavetank ${report.versions.wavetank}.
+${killed} of ${counted(results.length, 'recipe')} killed, ${valid}; wavetank ${report.versions.wavetank}.
 
-${table(
-  [...MUTANT_COLUMNS],
-  results.map((result) => mutantCells(result)),
-)}
+${table.map((cells) => `| ${cells.join(' | ')} |`).join('\n')}
 
 ## Checks without a defect of their own
 
@@ -47,7 +42,7 @@ ${withoutOwn(report.neverAlone, notes)}
 
 ## Broken rules
 
-${results.map((result) => broken(result.name, notes)).join('\n')}
+${results.map(({ name }) => `- ${name.split(' + ').map(rule).join('; and ')}`).join('\n')}
 
 ## Seen elsewhere
 
@@ -60,23 +55,6 @@ ${notes.elsewhere.map(({ name, text }) => `- \`${name}\`: ${text}`).join('\n')}
 function withoutOwn(names: readonly string[], { neverAlone: reasons }: MutantNotes): string {
   if (names.length === 0) return 'Each check is the only one to detect some defect.';
   const lines = names.map((name) => `- \`${name}\`: ${reasons[name] ?? 'no defect yet'}`);
-  return [
-    'Every defect that these checks detect is also detected by another check.',
-    '',
-    ...lines,
-  ].join('\n');
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [
-    head,
-    head.map(() => '---'),
-    ...rows.map(([name = '', ...rest]) => [name.replaceAll(/[\w.-]+\.[\w-]+/g, '`$&`'), ...rest]),
-  ];
-  return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
-}
-
-function broken(name: string, { broken: texts }: MutantNotes): string {
-  const bugs = name.split(' + ');
-  return `- ${bugs.map((bug) => `\`${bug}\`: ${texts[bug] ?? ''}`).join('; and ')}`;
+  const heading = 'Every defect that these checks detect is also detected by another check.';
+  return `${heading}\n\n${lines.join('\n')}`;
 }

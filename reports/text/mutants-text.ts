@@ -1,10 +1,8 @@
-import { Chalk } from 'chalk';
-import Table from 'cli-table3';
 import type { MutantResult, MutantRun } from '../../runner/mutants/mutants.ts';
 import type { MutantsReport } from '../../runner/mutants/mutants-report.ts';
 import { span } from '../virtual-time.ts';
 import { counted } from '../wording.ts';
-import { oneLine, type TextOptions } from './text.ts';
+import { framed, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
 
 /** The columns of the kill matrix; `docs/mutants.md` has the same. */
 export const MUTANT_COLUMNS = [
@@ -15,43 +13,28 @@ export const MUTANT_COLUMNS = [
   'virtual time',
   'wall',
   'control',
-] as const;
+];
 
-/** Longest cause, in characters; the rest is cut. */
-const CAUSE_CHARS = 160;
-
-export function mutantCells(result: MutantResult): string[] {
-  const { name, outcome, adversity, controls } = result;
-  const last = result.tried.at(-1);
-  const detected = last?.detectedUs === undefined ? '–' : span(last.detectedUs);
-  const wall = result.tried.reduce((sum, { wallSeconds }) => sum + wallSeconds, 0);
+export function mutantCells({ name, outcome, adversity, controls, tried }: MutantResult): string[] {
+  const killer = outcome === 'killed' ? tried.at(-1) : undefined;
+  const detected = killer?.detectedUs === undefined ? '–' : span(killer.detectedUs);
+  const wall = tried.reduce((sum, { wallSeconds }) => sum + wallSeconds, 0);
+  const bad = controls.map(({ verdict }) => verdict).filter((verdict) => verdict !== 'valid');
+  const control = bad.join(', ') || (controls.length > 1 ? 'valid, and each alone' : 'valid');
   return [
     name,
     outcome,
-    outcome === 'killed' ? (last?.check ?? '') : '–',
+    killer?.check ?? '–',
     adversity,
-    outcome === 'killed' ? detected : '–',
+    detected,
     `${wall.toFixed(1)} s`,
-    controlWord(controls),
+    control,
   ];
-}
-
-function controlWord(controls: readonly MutantRun[]): string {
-  const bad = controls.filter(({ verdict }) => verdict !== 'valid');
-  if (bad.length > 0) return bad.map(({ verdict }) => verdict).join(', ');
-  return controls.length > 1 ? `valid, and each alone` : 'valid';
 }
 
 /** The kill matrix for a terminal, the troubles below it, and one last line that counts. */
 export function renderMutantsText(report: MutantsReport, options: TextOptions): string {
-  const paint = new Chalk({ level: options.colour ? 1 : 0 });
-  const table = new Table({
-    head: [...MUTANT_COLUMNS],
-    style: { head: [], border: [], compact: true },
-  });
-  for (const result of report.results) table.push(mutantCells(result));
-  const troubles = report.results.flatMap(troublesOf);
-  const { killed, results, controls } = report;
+  const { killed, results, controls, neverAlone, folder } = report;
   const last =
     `${killed} of ${counted(results.length, 'defect')} killed, ` +
     `${controls.valid} of ${counted(controls.runs, 'control')} valid, ` +
@@ -61,14 +44,14 @@ export function renderMutantsText(report: MutantsReport, options: TextOptions): 
       .filter((run) => run.report !== undefined)
       .map((run) => `${described(`${name}: invalid`, run)}\n  report: ${run.report}`),
   );
-  const colour = report.exitCode === 0 ? paint.green.bold : paint.red.bold;
-  const kept = report.folder === '' ? [] : [`runs: ${report.folder}`];
-  const { neverAlone } = report;
-  const unproved =
-    neverAlone.length === 0
-      ? []
-      : [`without a defect that only they see: ${neverAlone.join(', ')}`];
-  return `${[table.toString(), ...unproved, ...seen, ...troubles, colour(last), ...kept].join('\n')}\n`;
+  return `${joined([
+    framed(MUTANT_COLUMNS, results.map(mutantCells)),
+    neverAlone.length > 0 && `without a defect that only they see: ${neverAlone.join(', ')}`,
+    ...seen,
+    ...results.flatMap(troublesOf),
+    painted(options, report.exitCode === 0 ? 'valid' : 'invalid', last),
+    folder && `runs: ${folder}`,
+  ])}\n`;
 }
 
 /** Unexpected verdicts, each with the command that shows it. */
@@ -83,8 +66,7 @@ function troublesOf(result: MutantResult): string[] {
 }
 
 function described(finding: string, { check, cause, command }: MutantRun): string {
-  const text = oneLine(cause);
-  const short = text.length > CAUSE_CHARS ? `${text.slice(0, CAUSE_CHARS - 1)}…` : text;
+  const short = shortened(oneLine(cause));
   const why = check === '' ? short : `${check}: ${short}`;
   return `${finding}${why === '' ? '' : `, ${why}`}\n  ${command}`;
 }

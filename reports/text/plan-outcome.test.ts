@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
-import { faultsAround, joinPlan, rowsAround, startUs } from './plan-outcome.ts';
+import { faultOf, faultsAround, joinPlan, rowsAround } from './plan-outcome.ts';
 
 const MINUTE_US = 60_000_000;
 
@@ -59,7 +59,7 @@ describe('the rows around a moment', () => {
   const rows = [1, 5, 9, 13, 17].map((minute) => ({ happened: happened(minute, 'tikv-0') }));
   const minutes = (atMinute: number, limit: number): number[] => {
     const chosen = rowsAround(rows, atMinute * MINUTE_US, limit);
-    return chosen.map((row) => startUs(row) / MINUTE_US);
+    return chosen.map((row) => faultOf(row).atUs / MINUTE_US);
   };
 
   it('are all of them when they are few', () => {

@@ -1,13 +1,13 @@
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { clock, span } from '../virtual-time.ts';
 
-/** One line of the plan: the planned fault beside the one that happened. */
-export interface PlanOutcome {
-  /** Absent for a fault that happened without being planned (by hand, into a live cluster). */
-  readonly planned?: PlannedFault;
-  /** Absent for a fault the run did not get to. */
-  readonly happened?: FaultRecord;
-}
+/**
+ * The planned fault beside the one that happened. The run may not have got to it; or it happened
+ * without being planned (by hand, into a live cluster).
+ */
+export type PlanOutcome =
+  | { readonly planned: PlannedFault; readonly happened?: never }
+  | { readonly planned?: PlannedFault; readonly happened: FaultRecord };
 
 /**
  * Joins the plan with the faults that happened, in order of time. A record belongs to the plan's
@@ -28,17 +28,13 @@ export function joinPlan(
     return { planned };
   });
   for (const happened of left) rows.push({ happened });
-  return rows.sort((a, b) => startUs(a) - startUs(b));
+  return rows.sort((a, b) => faultOf(a).atUs - faultOf(b).atUs);
 }
 
-/** Faults in force at any time of a stretch: `kill tikv-1`. */
-export function faultsWithin(
-  faults: readonly FaultRecord[],
-  fromUs: number,
-  untilUs: number = fromUs,
-): string[] {
+/** Faults in force at a moment: `kill tikv-1`. */
+export function faultsAt(faults: readonly FaultRecord[], atUs: number): string[] {
   return faults
-    .filter((fault) => fault.tookEffect && fault.atUs <= untilUs && fault.untilUs >= fromUs)
+    .filter((fault) => fault.tookEffect && fault.atUs <= atUs && fault.untilUs >= atUs)
     .map(({ fault, hit }) => `${fault} ${hit}`);
 }
 
@@ -57,9 +53,9 @@ export function mergedFaults(
   return merged;
 }
 
-/** Actual start of the fault, else the planned one; µs. */
-export function startUs(row: PlanOutcome): number {
-  return row.happened?.atUs ?? row.planned?.atUs ?? 0;
+/** The fault as it happened, else as it was planned. */
+export function faultOf(row: PlanOutcome): FaultRecord | PlannedFault {
+  return row.happened === undefined ? row.planned : row.happened;
 }
 
 /** At most `limit` rows in order of time: those around a moment, half of them before it. */
@@ -68,7 +64,7 @@ export function rowsAround(
   atUs: number,
   limit: number,
 ): readonly PlanOutcome[] {
-  const before = rows.filter((row) => startUs(row) <= atUs).length;
+  const before = rows.filter((row) => faultOf(row).atUs <= atUs).length;
   const last = Math.max(0, rows.length - limit);
   const from = Math.min(last, Math.max(0, before - Math.ceil(limit / 2)));
   return rows.slice(from, from + limit);
@@ -79,11 +75,7 @@ export function rowsAround(
  * when the transaction began; else the last one before, and the next, which may have destroyed what
  * was written. They are a reader's first suspects.
  */
-export function faultsAround(
-  faults: readonly FaultRecord[],
-  atUs: number,
-  beganUs: number = atUs,
-): string {
+export function faultsAround(faults: readonly FaultRecord[], atUs: number, beganUs = atUs): string {
   const seen = faults.filter(({ tookEffect }) => tookEffect);
   const inForce = seen.filter((fault) => fault.atUs <= atUs && beganUs <= fault.untilUs);
   if (inForce.length > 0) return `In force then: ${inForce.map(since).join(', ')}.`;

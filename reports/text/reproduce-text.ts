@@ -1,34 +1,21 @@
-import { Chalk } from 'chalk';
-import Table from 'cli-table3';
-import type { ColumnResult, Reproduction } from '../../runner/reproduce/reproduction.ts';
-import { logLines } from '../log-lines.ts';
-import { outcomeOf } from '../reproduction-outcome.ts';
-import { bytes, count, lineRun, VERDICT_SIGN } from '../wording.ts';
-import { type TextOptions, verdictColour } from './text.ts';
+import type { Reproduction } from '../../runner/reproduce/reproduction.ts';
+import type { RunSummary } from '../../runner/store/report.ts';
+import { lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
+import { bytes, count, signed } from '../wording.ts';
+import { framed, painted, type TextOptions } from './terminal.ts';
 
-/** Figures of a column, in the order in which they are printed. */
-const FIGURES: readonly (readonly [name: string, value: (column: ColumnResult) => string])[] = [
-  ['verdict', ({ summary, trouble }) => summary?.verdict ?? trouble],
-  ['cause', ({ summary }) => (summary === undefined ? '' : summary.cause)],
-  [
-    'verifications',
-    ({ summary: s }) =>
-      s === undefined ? '' : `${count(s.verifications.ok)} ok, ${s.verifications.failed} failed`,
-  ],
-  [
-    'memory at most',
-    ({ summary: s }) =>
-      s?.memory === undefined ? '' : `${bytes(s.memory.peakTracked)} of ${bytes(s.memory.quota)}`,
-  ],
-  [
-    'actions',
-    ({ summary: s }) =>
-      Object.entries(s?.memory?.actions ?? {})
-        .map(([name, times]) => `${name} ${count(times)}`)
-        .join(', '),
-  ],
-  ['report', ({ summary }) => summary?.report ?? ''],
-];
+/** Figures of a run that gave an answer, in the order in which they are printed. */
+const FIGURES: Readonly<Record<string, (summary: RunSummary) => string>> = {
+  cause: ({ cause }) => cause,
+  verifications: ({ verifications: { ok, failed } }) => `${count(ok)} ok, ${failed} failed`,
+  'memory at most': ({ memory }) =>
+    memory === undefined ? '' : `${bytes(memory.peakTracked)} of ${bytes(memory.quota)}`,
+  actions: ({ memory }) =>
+    Object.entries(memory?.actions ?? {})
+      .map(([name, times]) => `${name} ${count(times)}`)
+      .join(', '),
+  report: ({ report }) => report,
+};
 
 const COLUMN_WIDTH = 44;
 
@@ -37,30 +24,18 @@ const COLUMN_WIDTH = 44;
  * runs of equal lines as one. The last line says whether the issue was reproduced.
  */
 export function renderReproduction(report: Reproduction, options: TextOptions): string {
-  const paint = new Chalk({ level: options.colour ? 1 : 0 });
-  const figures = new Table({
-    head: ['', ...report.columns.map(({ title }) => title)],
-    colWidths: [16, ...report.columns.map(() => COLUMN_WIDTH)],
-    wordWrap: true,
-    style: { head: [], border: [] },
-  });
-  for (const [name, value] of FIGURES) figures.push([name, ...report.columns.map(value)]);
+  const { columns } = report;
+  const rows = [['verdict', ...columns.map(({ summary, trouble }) => summary?.verdict ?? trouble)]];
+  for (const [name, figure] of Object.entries(FIGURES)) {
+    rows.push([name, ...columns.map(({ summary }) => (summary ? figure(summary) : ''))]);
+  }
+  const widths = columns.map(() => COLUMN_WIDTH);
+  const logs = logTable(report, lineRun);
   const { verdict, words, cause } = outcomeOf(report);
-  const last = verdictColour(verdict, paint)(`${VERDICT_SIGN[verdict]} ${words}: ${cause}`);
-  const commands = report.columns.map(({ title, command }) => `${title}: ${command}`);
-  return `${[figures.toString(), logs(report), commands.join('\n'), last].join('\n\n')}\n`;
-}
-
-/** The logs of the first breach, the issue's first. */
-function logs({ issueLog, columns }: Reproduction): string {
-  const sides = [issueLog.map(lineRun), ...columns.map(({ lines }) => logLines(lines))];
-  const table = new Table({
-    head: ['log in the issue', ...columns.map(({ title }) => title)],
-    colWidths: sides.map(() => COLUMN_WIDTH),
-    wordWrap: true,
-    style: { head: [], border: [] },
-  });
-  const rows = Math.max(...sides.map(({ length }) => length));
-  for (let row = 0; row < rows; row++) table.push(sides.map((side) => side[row] ?? ''));
-  return table.toString();
+  return `${[
+    framed(['', ...columns.map(({ title }) => title)], rows, [16, ...widths]),
+    framed(logs.head, logs.rows, [COLUMN_WIDTH, ...widths]),
+    columns.map(({ title, command }) => `${title}: ${command}`).join('\n'),
+    painted(options, verdict, signed(verdict, `${words}: ${cause}`)),
+  ].join('\n\n')}\n`;
 }

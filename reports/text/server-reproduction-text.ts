@@ -1,8 +1,7 @@
-import { Chalk } from 'chalk';
 import type { ServerReproduction } from '../../runner/reproduce/on-server.ts';
 import { bytes } from '../wording.ts';
 import { renderIncident } from './incident-text.ts';
-import type { TextOptions } from './text.ts';
+import { painted, type TextOptions } from './terminal.ts';
 
 const ENDINGS: Readonly<Record<ServerReproduction['ending'], string>> = {
   answered: 'answers the verification under every quota',
@@ -17,7 +16,6 @@ export function renderServerReproduction(
   { version, quota, ending, error, sessionUsable, incidents, asKnown }: ServerReproduction,
   options: TextOptions,
 ): string {
-  const paint = new Chalk({ level: options.colour ? 1 : 0 });
   const told =
     incidents.length > 0
       ? incidents.map(renderIncident).join('\n')
@@ -26,7 +24,7 @@ export function renderServerReproduction(
   const after = sessionUsable ? 'its session stays usable' : 'its session is lost';
   const sum = `${version} ${ENDINGS[ending]} (quota ${bytes(quota)}), and ${after}`;
   const last = asKnown
-    ? paint.green.bold(`✓ ${sum}, as is known of this version`)
-    : paint.red.bold(`✗ ${sum}, which is not known of this version`);
+    ? painted(options, 'valid', `✓ ${sum}, as is known of this version`)
+    : painted(options, 'invalid', `✗ ${sum}, which is not known of this version`);
   return `${told}\n${client}${last}\n`;
 }

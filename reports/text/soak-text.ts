@@ -1,9 +1,8 @@
-import { Chalk, type ChalkInstance } from 'chalk';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
 import { span } from '../virtual-time.ts';
-import { count, counted, factor, VERDICT_SIGN } from '../wording.ts';
+import { count, counted, factor, signed } from '../wording.ts';
 import { noReturnInWords, sizeInWords } from './run-size.ts';
-import { oneLine, type TextOptions, verdictColour } from './text.ts';
+import { joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
 
 /** Distinct failures that are shown; the rest is in `summary.json`. */
 const FAILURES_SHOWN = 10;
@@ -11,50 +10,48 @@ const FAILURES_SHOWN = 10;
 /** Seeds for each one in which a rare defect shows. */
 const RARE = 1000;
 
-/** Longest cause, in characters; the report of the run has the rest. */
-const CAUSE_CHARS = 160;
-
 /**
  * A soak for a terminal, to be read in ten seconds: the seeds, their outcomes, each distinct
  * failure with the command that shows it again, and at the very end verdict, cause, the place of
  * the rest, and the next step. Ends with a line feed.
  */
 export function renderSoakText(report: SoakReport, options: TextOptions): string {
-  const paint = new Chalk({ level: options.colour ? 1 : 0 });
-  const parts = [figures(report), failures(report, paint), lastLines(report, paint)];
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
+  const { verdict, cause, index, resume, failures } = report;
+  const shown = failures.slice(0, FAILURES_SHOWN).map((group) => failure(group, options));
+  const hidden = failures.length - shown.length;
+  if (hidden > 0)
+    shown.push(`and ${counted(hidden, 'more kind')} in ${report.folder}/summary.json`);
+  const last = [painted(options, verdict, signed(verdict)), cause, `report: ${index}`];
+  if (resume !== '') last.push(`resume: ${resume}`);
+  else if (failures[0]?.command) last.push(`run it again: ${failures[0].command}`);
+  return `${joined([figures(report), shown.join('\n'), last.join('\n')], '\n\n')}\n`;
 }
 
+const ENDINGS = {
+  complete: '',
+  time: ', as many as the time allowed',
+  failure: ', until the first failure',
+  stopped: ', then stopped',
+  failed: ', then the soak could not go on',
+};
+
 function figures(report: SoakReport): string {
+  const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
+  const { done, asked, range, outcomes } = report.seeds;
+  const seen = Object.entries(outcomes).filter(([, n]) => n > 0);
+  const speed = `median ${factor(speedMedian)} wall time`;
+  const { compared, mismatches } = determinism;
+  const twice = `${counted(compared, 'seed')} run twice, ${count(mismatches)} with another trace`;
   const rows: [string, string][] = [
-    ['seeds', seeds(report)],
-    ['outcomes', outcomes(report)],
-    ['time', times(report)],
+    ['seeds', `${count(done)} of ${count(asked)} (${range}), ${report.case}${ENDINGS[ending]}`],
+    ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
+    ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
     ...searched(report),
     ['nemeses', nemeses(report)],
-    ['determinism', determinism(report)],
+    ['determinism', determinism.asked ? twice : 'not checked (--check-determinism)'],
     ['bound', bound(report)],
   ];
   return rows.map(([name, value]) => `${name.padEnd(13)}${value}`).join('\n');
-}
-
-function seeds({ seeds: { done, asked, range }, case: name, ending }: SoakReport): string {
-  const why = {
-    ...{ complete: '', time: ', as many as the time allowed' },
-    failure: ', until the first failure',
-    ...{ stopped: ', then stopped', failed: ', then the soak could not go on' },
-  };
-  return `${count(done)} of ${count(asked)} (${range}), ${name}${why[ending]}`;
-}
-
-function outcomes({ seeds: { outcomes } }: SoakReport): string {
-  const seen = Object.entries(outcomes).filter(([, n]) => n > 0);
-  return seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet';
-}
-
-function times({ simulatedSeconds, wallSeconds, speedMedian }: SoakReport): string {
-  const speed = `median ${factor(speedMedian)} wall time`;
-  return `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`;
 }
 
 /** Nothing, if no seed told: soaks of 0.1.0 did not. */
@@ -81,11 +78,6 @@ function nemeses({ nemeses: { none = 0, ...drawn } }: SoakReport): string {
   return none === 0 ? some : `${without}; ${some}`;
 }
 
-function determinism({ determinism: { asked, compared, mismatches } }: SoakReport): string {
-  if (!asked) return 'not checked (--check-determinism)';
-  return `${counted(compared, 'seed')} run twice, ${count(mismatches)} with another trace`;
-}
-
 function bound({ bound: { judged, failures, rateBelow } }: SoakReport): string {
   if (judged === 0) return 'no seed was judged: nothing can be said';
   const seen = `${counted(failures, 'failure')} in ${count(judged)}`;
@@ -101,50 +93,20 @@ function percent(share: number): string {
   return `${Number((share * 100).toPrecision(2))} %`;
 }
 
-function failures(report: SoakReport, paint: ChalkInstance): string {
-  const shown = report.failures.slice(0, FAILURES_SHOWN);
-  const hidden = report.failures.length - shown.length;
-  const more =
-    hidden > 0 ? [`and ${counted(hidden, 'more kind')} in ${report.folder}/summary.json`] : [];
-  return [...shown.map((group) => failure(group, paint)), ...more].join('\n');
-}
-
-function failure(group: FailureGroup, paint: ChalkInstance): string {
+function failure(group: FailureGroup, options: TextOptions): string {
   const { outcome, verdict, check, cause, command, report, smallest, seededDefects, also } = group;
-  const head = `${VERDICT_SIGN[verdict]} ${outcome} ×${count(group.count)}`;
+  const head = painted(options, verdict, signed(verdict, `${outcome} ×${count(group.count)}`));
   const [first = '', ...others] = group.seeds;
-  const seeds = others.length === 0 ? '' : ` (also ${others.slice(0, 5).join(', ')}${more(group)})`;
+  const more = group.count > 6 ? ', …' : '';
+  const seeds = others.length === 0 ? '' : ` (also ${others.slice(0, 5).join(', ')}${more})`;
   const lines = [
-    ...(seededDefects === undefined ? [] : [`seeded defect: ${seededDefects.join(', ')}`]),
-    ...(smallest === undefined
-      ? []
-      : [
-          `smallest, ${sizeInWords(smallest.after)}: ${smallest.command}`,
-          ...noReturnInWords(smallest),
-        ]),
+    `${head}  ${check}: ${shortened(oneLine(cause))}`,
+    seededDefects && `seeded defect: ${seededDefects.join(', ')}`,
+    smallest && `smallest, ${sizeInWords(smallest.after)}: ${smallest.command}`,
+    ...(smallest ? noReturnInWords(smallest) : []),
     `seed ${first}${seeds}: ${command}`,
-    ...(report === undefined ? [] : [`report: ${report}`]),
-    ...(also === undefined ? [] : [`seen elsewhere as ${cut(also.join('; '))}`]),
+    report && `report: ${report}`,
+    also && `seen elsewhere as ${shortened(also.join('; '))}`,
   ];
-  const title = `${verdictColour(verdict, paint)(head)}  ${check}: ${cut(oneLine(cause))}`;
-  return [title, ...lines.map((line) => `  ${line}`)].join('\n');
-}
-
-function cut(text: string): string {
-  return text.length > CAUSE_CHARS ? `${text.slice(0, CAUSE_CHARS - 1)}…` : text;
-}
-
-function more({ count: all }: FailureGroup): string {
-  return all > 6 ? ', …' : '';
-}
-
-function lastLines(report: SoakReport, paint: ChalkInstance): string {
-  const { verdict, cause, index, resume } = report;
-  const next = resume === '' ? (report.failures[0]?.command ?? '') : resume;
-  return [
-    verdictColour(verdict, paint)(`${VERDICT_SIGN[verdict]} ${verdict}`),
-    cause,
-    `report: ${index}`,
-    ...(next === '' ? [] : [`${resume === '' ? 'run it again' : 'resume'}: ${next}`]),
-  ].join('\n');
+  return joined(lines, '\n  ');
 }

@@ -1,20 +1,20 @@
 import type { JSX } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import type { Phase } from '../../../runner/store/report.ts';
 import { mostUnderFaults } from '../../drawing/downsample.ts';
 import { bucketNumbers, type PageData, type PageSeries } from '../../page-data.ts';
 import { count } from '../../wording.ts';
-import { type ChartDrawing, type ChartSpec, createChart } from './chart.ts';
-import { useTheme, useWidth, type View } from './view.ts';
+import { Chart, type ChartSpec } from './chart.tsx';
+import type { View } from './view.tsx';
 
 /** Throughput and latency of one kind of operation, which the reader chooses. */
-export function Charts({
-  report,
-  operations,
-  view,
-}: PageData & { view: View }): JSX.Element | null {
+export function Charts({ report, operations, view }: PageData & { view: View }): JSX.Element {
   const [chosen, choose] = useState(busiest(operations, report.phases));
   const series = operations[chosen];
+  const specs = useMemo(
+    () => series && [throughput(series, report.phases), latency(series)],
+    [series, report],
+  );
   if (series === undefined) return <p class="soft">No operation completed.</p>;
   return (
     <div>
@@ -31,7 +31,9 @@ export function Charts({
           </span>
         )}
       </div>
-      <ChartPair report={report} series={series} view={view} />
+      {specs?.map((spec) => (
+        <Chart key={spec.name} spec={spec} report={report} view={view} />
+      ))}
     </div>
   );
 }
@@ -44,26 +46,6 @@ function busiest(operations: readonly PageSeries[], phases: readonly Phase[]): n
     return one.ok.reduce((sum, rate, row) => sum + ((endsUs[row] ?? 0) < fromUs ? 0 : rate), 0);
   });
   return Math.max(0, totals.indexOf(Math.max(...totals)));
-}
-
-interface ChartPairProps {
-  readonly report: PageData['report'];
-  readonly series: PageSeries;
-  readonly view: View;
-}
-
-function ChartPair({ report, series, view }: ChartPairProps): JSX.Element {
-  const specs = useMemo(
-    () => [throughput(series, report.phases), latency(series)],
-    [series, report],
-  );
-  return (
-    <>
-      {specs.map((spec) => (
-        <Chart key={spec.name} spec={spec} report={report} view={view} />
-      ))}
-    </>
-  );
 }
 
 /** The moment of each row: `within` says where in its bucket, 0 its beginning, 0.5 its middle. */
@@ -104,27 +86,4 @@ function latency(series: PageSeries): ChartSpec {
       { name: 'longest', colour: '--purple', values: series.maxUs },
     ],
   };
-}
-
-type ChartProps = Pick<ChartDrawing, 'spec' | 'report' | 'view'>;
-
-export function Chart({ spec, report, view }: ChartProps): JSX.Element {
-  const box = useRef<HTMLDivElement>(null);
-  const legend = useRef<HTMLDivElement>(null);
-  const width = useWidth(box);
-  const theme = useTheme();
-  // The canvas is drawn in the colours of the theme, so a change of theme makes a new one.
-  useEffect(() => {
-    if (box.current === null || legend.current === null || width === 0) return undefined;
-    return createChart(box.current, { width, spec, report, view, legend: legend.current });
-  }, [spec, report, view, theme, width]);
-  return (
-    <div class="chart">
-      <div class="name">
-        {spec.name}
-        <div ref={legend} />
-      </div>
-      <div ref={box} />
-    </div>
-  );
 }

@@ -1,14 +1,21 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { MemoryReport, MemorySummary } from '../../../runner/store/report.ts';
+import type {
+  MemoryReport,
+  MemorySummary,
+  Retraced,
+  StatementAct,
+  TrackedBytes,
+  WorstStatement,
+} from '../../../runner/store/report.ts';
 import { levelRows } from '../../drawing/downsample.ts';
 import type { Backdrop, PageData } from '../../page-data.ts';
+import { clockMs, span } from '../../virtual-time.ts';
 import { bytes, count } from '../../wording.ts';
-import { Section } from '../parts.tsx';
-import type { ChartLine, ChartMark, ChartSpec } from './chart.ts';
-import { Chart } from './charts.tsx';
-import { ACTION_COLOURS, MemoryCloseUp } from './memory-close-up.tsx';
-import type { View } from './view.ts';
+import { logLine } from '../log.tsx';
+import { type Columns, Section, share, Table, textColumns } from '../parts.tsx';
+import { Chart, type ChartLine, type ChartSpec } from './chart.tsx';
+import { FullWidth, GUTTER, RIGHT_EDGE, type View } from './view.tsx';
 
 /** Colours of the nodes' lines, in their order; those of the actions stay free. */
 const NODE_COLOURS = ['--blue', '--green', '--node', '--soft'];
@@ -17,19 +24,15 @@ const NODE_COLOURS = ['--blue', '--green', '--node', '--soft'];
 export function Memory({ report, view }: PageData & { view: View }): JSX.Element | null {
   const { memory } = report;
   if (memory === undefined) return null;
+  const { quota, actions, actionsMeasured: all } = memory;
+  const hint = (
+    <>
+      Quota of most statements {bytes(quota)}; {actionCounts(report.summary.memory)}
+      {actions.length < all && `(${count(actions.length)} of ${count(all)} drawn)`}
+    </>
+  );
   return (
-    <Section
-      id="memory"
-      class="screen-only"
-      title="Memory"
-      hint={
-        <>
-          Quota of most statements {bytes(memory.quota)};{' '}
-          <Counts actions={report.summary.memory?.actions ?? {}} />
-          {thinned(memory)}
-        </>
-      }
-    >
+    <Section id="memory" class="screen-only" title="Memory" hint={hint}>
       <Levels memory={memory} report={report} view={view} reach={0} />
       {memory.worst?.isCulprit === false && <MemoryCloseUp worst={memory.worst} />}
     </Section>
@@ -37,24 +40,13 @@ export function Memory({ report, view }: PageData & { view: View }): JSX.Element
 }
 
 /** Each action and how often it was taken, in the colour of its dots. */
-export function Counts({ actions }: Pick<MemorySummary, 'actions'>): JSX.Element {
-  const counts = Object.entries(actions);
-  if (counts.length === 0) return <>no action was taken</>;
-  return (
-    <>
-      {counts.map(([name, times]) => (
-        <span key={name} class="count">
-          <span style={{ color: `var(${ACTION_COLOURS[name] ?? '--ink'})` }}>●</span> {name}{' '}
-          {count(times)}
-        </span>
-      ))}
-    </>
-  );
-}
-
-function thinned({ actions, actionsMeasured }: MemoryReport): string {
-  if (actions.length === actionsMeasured) return '';
-  return `(${count(actions.length)} of ${count(actionsMeasured)} drawn)`;
+export function actionCounts(memory: MemorySummary | undefined): ComponentChildren {
+  const counts = Object.entries(memory?.actions ?? {}).map(([name, times]) => (
+    <span key={name} class="count">
+      {dot(name)} {name} {count(times)}
+    </span>
+  ));
+  return counts.length === 0 ? 'no action was taken' : counts;
 }
 
 interface LevelsProps {
@@ -87,19 +79,162 @@ function levels(memory: MemoryReport): ChartSpec {
     const quota = { name: 'quota of one statement', colour: '--ink', dashed: true };
     lines.push({ ...quota, values: atUs.map(() => memory.quota) });
   }
-  const seconds = memory.levelUs / 1e6;
-  return {
-    name: `tracked bytes: most in each ${seconds} s`,
-    kind: 'bytes',
+  const marks = memory.actions.map(({ atUs, action, consumed }) => ({
     atUs,
-    stepped: true,
-    lines,
-    marks: memory.actions.map(
-      ({ atUs: at, action, consumed }): ChartMark => ({
-        atUs: at,
-        value: consumed,
-        colour: ACTION_COLOURS[action] ?? '--ink',
-      }),
-    ),
-  };
+    value: consumed,
+    colour: colourOf(action),
+  }));
+  const name = `tracked bytes: most in each ${memory.levelUs / 1e6} s`;
+  return { name, kind: 'bytes', atUs, stepped: true, lines, marks };
+}
+
+/** Colour of each action, wherever it is drawn. */
+const ACTION_COLOURS: Readonly<Record<string, string>> = {
+  'rate-limit': '--blue',
+  delegate: '--purple',
+  spill: '--green',
+  'sort-spill': '--green',
+  'agg-spill': '--green',
+  log: '--soft',
+  cancel: '--vermilion',
+  'server-kill': '--mark',
+};
+
+const colourOf = (action: string): string => ACTION_COLOURS[action] ?? '--ink';
+const dot = (action: string) => <span style={{ color: `var(${colourOf(action)})` }}>●</span>;
+
+const HEIGHT = 150;
+const TOP = 18;
+const BOTTOM = 22;
+
+/**
+ * A statement and its memory: both answers, plan, actions, end, and the holders of the bytes. It is
+ * the one that the headline is about, or else the one that held most for its quota.
+ */
+export function MemoryCloseUp(props: { worst: WorstStatement; plan?: Retraced['plan'] }) {
+  const { worst, plan } = props;
+  const { node, connection, beganUs, maxConsumed, quota, peak } = worst;
+  const Heading = worst.isCulprit ? 'h2' : 'h3';
+  const part = quota > 0 ? `, ${percent(maxConsumed, quota)} of its quota` : '';
+  return (
+    <div class="worst">
+      <Heading>
+        {worst.isCulprit ? 'The statement' : 'Worst statement'}: {bytes(maxConsumed)}
+        {part}
+      </Heading>
+      <p class="soft">
+        {node}, connection {connection}, from {clockMs(beganUs)} for {span(worst.endedUs - beganUs)}
+        ; {endOf(worst)}
+      </p>
+      <pre>{worst.sql.trim()}</pre>
+      {worst.answers && <Table class="answers" columns={ANSWER_COLUMNS} rows={[worst.answers]} />}
+      {plan !== undefined && (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: on a telephone it scrolls, also by key.
+        <div class="scroll" tabIndex={0}>
+          <Table class="plan" columns={textColumns(plan.columns)} rows={plan.rows} />
+        </div>
+      )}
+      {worst.actions.length > 1 && <FullWidth draw={(width) => course(worst, width)} />}
+      <div class="pair">
+        {peak !== undefined && <Peak peak={peak} isLeft={worst.isLeft} />}
+        {worst.actions.length > 0 && <Acts worst={worst} />}
+      </div>
+      {worst.logs.length > 0 && (
+        <details>
+          <summary>What {node} logged from the first action to the end</summary>
+          <div class="log mono">{worst.logs.map(logLine)}</div>
+        </details>
+      )}
+    </div>
+  );
+}
+
+const ANSWER_COLUMNS: Columns<readonly string[]> = [
+  ['answer with this quota', 'invalid', ([limited]) => limited],
+  ['without a quota', '', ([, unlimited]) => unlimited],
+];
+
+function endOf({ errorCode, errorText, maxDisk, isLeft }: WorstStatement): string {
+  const disk = maxDisk > 0 ? `it spilled ${bytes(maxDisk)} to disk; ` : '';
+  if (isLeft) return `${disk}it ended, and this was still charged`;
+  if (errorText === undefined) return `${disk}it succeeded`;
+  const code = errorCode === undefined ? '' : `error ${errorCode}: `;
+  return `${disk}it ended with ${code}${errorText}`;
+}
+
+/** Cut, as in the findings on quotas: what is over a quota is never shown as less. */
+function percent(part: number, whole: number): string {
+  return `${Math.floor((part / whole) * 100)} %`;
+}
+
+/** Bytes at each action, from the first to the end: a dot, with the tokens left over it. */
+function course(worst: WorstStatement, width: number): JSX.Element {
+  const { actions, quota, endedUs } = worst;
+  const fromUs = actions[0]?.atUs ?? worst.beganUs;
+  const most = Math.max(quota, ...actions.map(({ consumed }) => consumed)) * 1.1;
+  const x = (atUs: number): number => ((atUs - fromUs) / Math.max(1, endedUs - fromUs)) * width;
+  const y = (held: number): number => TOP + (1 - held / most) * (HEIGHT - TOP - BOTTOM);
+  const line = actions.map(({ atUs, consumed }) => `${x(atUs)},${y(consumed)}`).join(' ');
+  const label = (text: string | number, left: number, top: number, anchor = 'end') => (
+    <text class="soft" x={left} y={top} text-anchor={anchor}>
+      {text}
+    </text>
+  );
+  const outerWidth = GUTTER + width + RIGHT_EDGE;
+  return (
+    <svg width={outerWidth} height={HEIGHT} role="img" aria-label="bytes at actions">
+      <g transform={`translate(${GUTTER},0)`}>
+        <line x2={width} y1={y(0)} y2={y(0)} stroke="var(--line)" />
+        <line x2={width} y1={y(quota)} y2={y(quota)} stroke="var(--ink)" stroke-dasharray="5 4" />
+        {label(bytes(quota), -10, y(quota) + 4)}
+        {label(0, -10, y(0) + 4)}
+        <polyline points={line} fill="none" stroke="var(--soft)" />
+        {actions.map(({ action, tokensLeft, atUs, consumed }, i) => (
+          <g key={i} transform={`translate(${x(atUs)},${y(consumed)})`}>
+            <title>{`${clockMs(atUs)} ${action}, ${bytes(consumed)}`}</title>
+            <circle r={action === 'cancel' ? 5.5 : 4} fill={`var(${colourOf(action)})`} />
+            {tokensLeft !== undefined && label(tokensLeft, 0, -8, 'middle')}
+          </g>
+        ))}
+        {label(clockMs(fromUs), 0, HEIGHT - 6, 'start')}
+        {label(clockMs(endedUs), width, HEIGHT - 6)}
+      </g>
+    </svg>
+  );
+}
+
+function Acts({ worst }: { worst: WorstStatement }): JSX.Element {
+  const hasTokens = worst.actions.some(({ tokensLeft }) => tokensLeft !== undefined);
+  const columns: Columns<StatementAct> = [
+    ['at', 'tight', ({ atUs }) => clockMs(atUs)],
+    ['action', 'tight', ({ action }) => [dot(action), ` ${action}`]],
+    hasTokens && ['tokens', 'num', ({ tokensLeft }) => tokensLeft],
+    ['held', 'num tight', ({ consumed }) => bytes(consumed)],
+    ['of quota', 'num tight', ({ consumed }) => percent(consumed, worst.quota)],
+  ];
+  return (
+    <div class="scroll">
+      <Table columns={columns} rows={worst.actions} />
+    </div>
+  );
+}
+
+/** The holders of the bytes when most were held: a bar for each tracker. */
+function Peak({ peak, isLeft }: { peak: TrackedBytes; isLeft: boolean }): JSX.Element {
+  type Row = TrackedBytes & { readonly depth: number };
+  const rowsOf = (tracker: TrackedBytes, depth: number): Row[] => [
+    { ...tracker, depth },
+    ...tracker.children.flatMap((child) => rowsOf(child, depth + 1)),
+  ];
+  const name = (row: Row) => <span style={{ paddingLeft: `${row.depth * 16}px` }}>{row.name}</span>;
+  const columns: Columns<Row> = [
+    [isLeft ? 'after the end' : 'at the peak', 'tight', name],
+    ['held', 'num tight', (row) => bytes(row.consumed)],
+    [
+      '',
+      'wide',
+      (row) => <div class="bar" style={{ width: share(row.consumed, peak.consumed) }} />,
+    ],
+  ];
+  return <Table class="peak" columns={columns} rows={rowsOf(peak, 0)} />;
 }

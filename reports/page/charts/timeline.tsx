@@ -1,9 +1,17 @@
 import type { JSX } from 'preact';
-import { useRef, useState } from 'preact/hooks';
-import { type Band, layBands, ticksUs, usAt, type Viewport, xOf } from '../../drawing/lanes.ts';
+import { useState } from 'preact/hooks';
+import {
+  type Band,
+  layBands,
+  tickLabels,
+  ticksUs,
+  usAt,
+  type Viewport,
+  xOf,
+} from '../../drawing/lanes.ts';
 import type { Lane, LaneSpan } from '../../drawing/timeline-lanes.ts';
 import { clock, clockMs } from '../../virtual-time.ts';
-import { GUTTER, RIGHT_EDGE, TICK_GAP, useCursor, useRange, useWidth, type View } from './view.ts';
+import { FullWidth, GUTTER, RIGHT_EDGE, TICK_GAP, useShared, type View } from './view.tsx';
 
 /** Top of the vertical lines, below the numbers of the axis. */
 const LINE_TOP = 14;
@@ -19,14 +27,14 @@ interface LineProps {
 /** Round moments along the top, each with a line through all lanes. */
 function TimeAxis({ viewport, height }: LineProps): JSX.Element {
   const marks = ticksUs(viewport, TICK_GAP);
-  const fine = marks.length > 1 && (marks[1] as number) - (marks[0] as number) < 1_000_000;
+  const labels = tickLabels(marks);
   return (
     <g>
-      {marks.map((at) => (
+      {marks.map((at, i) => (
         <g key={at} transform={`translate(${xOf(viewport, at)},0)`}>
           <line y1={LINE_TOP} y2={height} stroke="var(--line)" />
           <text class="soft" y={11} text-anchor="middle">
-            {fine ? clockMs(at) : clock(at)}
+            {labels[i]}
           </text>
         </g>
       ))}
@@ -35,11 +43,8 @@ function TimeAxis({ viewport, height }: LineProps): JSX.Element {
 }
 
 /** The moment of the first violation, named. */
-function ViolationLine({
-  viewport,
-  height,
-  atUs,
-}: LineProps & { atUs: number }): JSX.Element | null {
+function ViolationLine(props: LineProps & { atUs: number }): JSX.Element | null {
+  const { viewport, height, atUs } = props;
   const x = xOf(viewport, atUs);
   if (x < 0 || x > viewport.width) return null;
   const rightHalf = x > viewport.width / 2;
@@ -55,7 +60,7 @@ function ViolationLine({
 
 /** The moment under the pointer, wherever on the page it is. */
 function CursorLine({ view, viewport, height }: LineProps & { view: View }): JSX.Element | null {
-  const cursor = useCursor(view);
+  const cursor = useShared(view.cursorUs);
   if (cursor === undefined) return null;
   const x = xOf(viewport, cursor);
   if (x < 0 || x > viewport.width) return null;
@@ -79,18 +84,8 @@ const CHAR_WIDTH = 6.2;
 /** Characters of a name that fit beside its lane. */
 const NAME_CHARS = 13;
 
-interface LaneBands extends Pick<Lane, 'name' | 'isNode'> {
-  readonly bands: readonly Band<LaneSpan>[];
-}
-
 /** One lane: its name, a bar if it is a node's, and its bands. */
-function LaneRow({
-  name,
-  isNode,
-  bands,
-  y,
-  width,
-}: LaneBands & { y: number; width: number }): JSX.Element {
+function laneRow({ name, isNode }: Lane, bands: Band<LaneSpan>[], y: number, width: number) {
   return (
     <g transform={`translate(0,${y})`}>
       <text class="soft" x={-10} y={13} text-anchor="end">
@@ -98,9 +93,7 @@ function LaneRow({
         {name.length > NAME_CHARS ? `…${name.slice(1 - NAME_CHARS)}` : name}
       </text>
       {isNode && <rect y={7} width={width} height={5} fill="var(--node)" />}
-      {bands.map((band, i) => (
-        <BandShape key={i} band={band} />
-      ))}
+      {bands.map(bandShape)}
     </g>
   );
 }
@@ -114,23 +107,15 @@ const LOOKS: Readonly<Record<LaneSpan['look'], readonly [fill: string, stroke: s
   plain: ['var(--raised)', 'var(--soft)'],
 };
 
-function BandShape({ band }: { band: Band<LaneSpan> }): JSX.Element {
-  const { span, x, width, labelX } = band;
-  const y = band.row * ROW_HEIGHT + 2;
+function bandShape({ span, x, width, labelX, row }: Band<LaneSpan>): JSX.Element {
+  const y = row * ROW_HEIGHT + 2;
   const [fill, stroke] = LOOKS[span.look];
+  const paint = { fill, stroke, 'stroke-dasharray': span.look === 'missed' ? '3 2' : undefined };
   return (
     <g>
       <title>{span.hint}</title>
       {span.look === 'down' && <rect x={x} width={width} y={y} height={15} fill="var(--paper)" />}
-      <rect
-        x={x}
-        width={width}
-        y={y + 0.5}
-        height={14}
-        fill={fill}
-        stroke={stroke}
-        stroke-dasharray={span.look === 'missed' ? '3 2' : undefined}
-      />
+      <rect x={x} width={width} y={y + 0.5} height={14} {...paint} />
       {labelX !== undefined && (
         <text class={labelX > x + width ? 'outside' : ''} x={labelX} y={y + 11.5}>
           {span.label}
@@ -143,57 +128,34 @@ function BandShape({ band }: { band: Band<LaneSpan> }): JSX.Element {
 /** A drag narrower than this is a click that slipped. Pixels. */
 const MIN_DRAG = 4;
 
-interface Selection {
-  readonly x: number;
-  readonly width: number;
-}
-
-interface ZoomDrag {
-  /** The selection so far, while the pointer is down. */
-  readonly selection: Selection | undefined;
-  readonly handlers: Readonly<Record<string, (event: PointerEvent) => void>>;
-}
-
 /** Zoom by dragging over the timeline: the same gesture as in the charts below it. */
-function useZoomDrag(view: View, viewport: Viewport): ZoomDrag {
+function useZoomDrag(view: View, viewport: Viewport) {
   const [drag, setDrag] = useState<{ from: number; to: number }>();
-  const selection =
-    drag === undefined
-      ? undefined
-      : { x: Math.min(drag.from, drag.to), width: Math.abs(drag.to - drag.from) };
-  const finish = (): void => {
-    setDrag(undefined);
-    if (selection === undefined || selection.width < MIN_DRAG) return;
-    view.show({
-      fromUs: usAt(viewport, selection.x),
-      toUs: usAt(viewport, selection.x + selection.width),
-    });
+  const selection = drag && {
+    x: Math.min(drag.from, drag.to),
+    width: Math.abs(drag.to - drag.from),
   };
-  const move = (event: PointerEvent): void => {
-    const x = place(event, viewport);
-    view.point(usAt(viewport, x));
-    if (drag !== undefined) setDrag({ from: drag.from, to: x });
+  /** Place of the pointer in the drawing area, kept inside it. Pixels. */
+  const place = (event: PointerEvent): number => {
+    const { left } = (event.currentTarget as SVGSVGElement).getBoundingClientRect();
+    return Math.min(Math.max(event.clientX - left - GUTTER, 0), viewport.width);
   };
-  const begin = (event: PointerEvent): void => {
-    const x = place(event, viewport);
-    setDrag({ from: x, to: x });
-  };
-  return {
-    selection,
-    handlers: {
-      onPointerDown: begin,
-      onPointerMove: move,
-      onPointerUp: finish,
-      onPointerLeave: () => view.point(undefined),
-      onDblClick: () => view.show(view.whole),
+  const handlers = {
+    onPointerDown: (event: PointerEvent) => setDrag({ from: place(event), to: place(event) }),
+    onPointerMove(event: PointerEvent) {
+      view.cursorUs.set(usAt(viewport, place(event)));
+      if (drag !== undefined) setDrag({ ...drag, to: place(event) });
     },
+    onPointerUp() {
+      setDrag(undefined);
+      if (selection === undefined || selection.width < MIN_DRAG) return;
+      const { x, width } = selection;
+      view.show({ fromUs: usAt(viewport, x), toUs: usAt(viewport, x + width) });
+    },
+    onPointerLeave: () => view.cursorUs.set(undefined),
+    onDblClick: () => view.show(view.whole),
   };
-}
-
-/** Place of the pointer in the drawing area, kept inside it. Pixels. */
-function place(event: PointerEvent, viewport: Viewport): number {
-  const { left } = (event.currentTarget as SVGSVGElement).getBoundingClientRect();
-  return Math.min(Math.max(event.clientX - left - GUTTER, 0), viewport.width);
+  return { selection, handlers };
 }
 
 /** Height of the axis, in pixels, and of the line below it that names the first violation. */
@@ -210,51 +172,31 @@ interface TimelineProps {
 
 /** Lanes over a stretch of time, as wide as the page. */
 export function Timeline(props: TimelineProps): JSX.Element {
-  const box = useRef<HTMLDivElement>(null);
-  const width = useWidth(box);
-  return (
-    <div class="drawing" ref={box}>
-      {width > 0 && <Drawing {...props} width={Math.max(80, width - GUTTER - RIGHT_EDGE)} />}
-    </div>
-  );
+  return <FullWidth draw={(width) => <Drawing {...props} width={width} />} />;
 }
 
-function Drawing({
-  view,
-  lanes,
-  label,
-  violationUs,
-  width,
-}: TimelineProps & { width: number }): JSX.Element {
-  const viewport: Viewport = { ...useRange(view), width };
-  const drag = useZoomDrag(view, viewport);
+function Drawing(props: TimelineProps & { width: number }): JSX.Element {
+  const { view, lanes, label, violationUs, width } = props;
+  const viewport: Viewport = { ...useShared(view.range), width };
+  const { selection, handlers } = useZoomDrag(view, viewport);
   let height = AXIS_HEIGHT + (violationUs === undefined ? 0 : FLAG_HEIGHT);
-  const rows = lanes.map(({ spans, ...lane }) => {
-    const bands = layBands(spans, viewport, CHAR_WIDTH);
+  const rows = lanes.map((lane) => {
+    const bands = layBands(lane.spans, viewport, CHAR_WIDTH);
     const y = height;
     height += ROW_HEIGHT * Math.max(1, ...bands.map((band) => band.row + 1));
-    return { ...lane, bands, y, width };
+    return laneRow(lane, bands, y, width);
   });
   height += 4;
   const lines = { viewport, height };
+  const outerWidth = GUTTER + width + RIGHT_EDGE;
   return (
-    <svg
-      {...drag.handlers}
-      width={GUTTER + width + RIGHT_EDGE}
-      height={height}
-      role="img"
-      aria-label={label}
-    >
+    <svg {...handlers} width={outerWidth} height={height} role="img" aria-label={label}>
       <g transform={`translate(${GUTTER},0)`}>
         <rect width={width} height={height} fill="transparent" />
         <TimeAxis {...lines} />
-        {rows.map((row) => (
-          <LaneRow key={row.y} {...row} />
-        ))}
+        {rows}
         {violationUs !== undefined && <ViolationLine {...lines} atUs={violationUs} />}
-        {drag.selection !== undefined && (
-          <rect {...drag.selection} height={height} fill="var(--band)" />
-        )}
+        {selection !== undefined && <rect {...selection} height={height} fill="var(--band)" />}
         <CursorLine {...lines} view={view} />
       </g>
     </svg>

@@ -1,10 +1,22 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
-import { ticksUs } from '../../drawing/lanes.ts';
+import type { TimeWindow } from '../../drawing/downsample.ts';
+import { tickLabels, ticksUs } from '../../drawing/lanes.ts';
 import type { Backdrop } from '../../page-data.ts';
 import { mergedFaults } from '../../text/plan-outcome.ts';
-import { clock, clockMs, span } from '../../virtual-time.ts';
+import { clock, span } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
-import { colour, GUTTER, RIGHT_EDGE, TICK_GAP, type View } from './view.ts';
+import {
+  colour,
+  GUTTER,
+  IS_DARK,
+  RIGHT_EDGE,
+  TICK_GAP,
+  useShared,
+  useWidth,
+  type View,
+} from './view.tsx';
 
 /** One line of a chart; null where there is nothing to draw. */
 export interface ChartLine {
@@ -42,13 +54,10 @@ export interface ChartSpec {
   readonly limit?: number;
 }
 
-/** A chart, and where it is drawn. */
-export interface ChartDrawing {
-  readonly width: number;
+interface ChartProps {
   readonly spec: ChartSpec;
   readonly report: Backdrop;
   readonly view: View;
-  readonly legend: HTMLElement;
 }
 
 const WRITTEN: Readonly<Record<ChartSpec['kind'], (value: number) => string>> = {
@@ -61,49 +70,63 @@ const HEIGHT = 170;
 /** Below this many points each one is drawn as a dot: a line through few points would invent. */
 const DOT_LIMIT = 240;
 
-/** Draws a chart into `box`, tied to the page's shared view; returns a function that removes it. */
-export function createChart(box: HTMLElement, drawing: ChartDrawing): () => void {
-  const { spec, view } = drawing;
-  const data = [spec.atUs, ...spec.lines.map((line) => line.values)] as uPlot.AlignedData;
-  const plot = new uPlot(options(drawing), data, box);
-  const stopRange = view.onRange(() => showRange(plot, view));
-  const stopCursor = view.onCursor(() => showCursor(plot, view));
-  showRange(plot, view);
-  const reset = (): void => view.show(view.whole);
-  plot.over.addEventListener('dblclick', reset);
-  const leave = (): void => view.point(undefined);
-  plot.over.addEventListener('mouseleave', leave);
-  return () => {
-    stopRange();
-    stopCursor();
-    plot.destroy();
+/** A chart that is tied to the page's shared view. */
+export function Chart(props: ChartProps): JSX.Element {
+  const { spec, report, view } = props;
+  const box = useRef<HTMLDivElement>(null);
+  const legend = useRef<HTMLDivElement>(null);
+  const width = useWidth(box);
+  const isDark = useShared(IS_DARK);
+  useEffect(() => {
+    if (box.current === null || legend.current === null || width === 0) return undefined;
+    const data = [spec.atUs, ...spec.lines.map((line) => line.values)] as uPlot.AlignedData;
+    const plot = new uPlot(options(props, width, legend.current), data, box.current);
+    const show = ({ fromUs, toUs }: TimeWindow) => plot.setScale('x', { min: fromUs, max: toUs });
+    const stopRange = view.range.listen(show);
+    // Its own cursor goes where another drawing's is, without telling the view again.
+    const stopCursor = view.cursorUs.listen((us) =>
+      plot.setCursor({ left: us === undefined ? -10 : plot.valToPos(us, 'x'), top: -10 }, false),
+    );
+    show(view.range.value);
+    plot.over.addEventListener('dblclick', () => view.show(view.whole));
+    plot.over.addEventListener('mouseleave', () => view.cursorUs.set(undefined));
+    return () => {
+      stopRange();
+      stopCursor();
+      plot.destroy();
+    };
+  }, [spec, report, view, isDark, width]);
+  return (
+    <div class="chart">
+      <div class="name">
+        {spec.name}
+        <div ref={legend} />
+      </div>
+      <div ref={box} />
+    </div>
+  );
+}
+
+function options(
+  { spec, report, view }: ChartProps,
+  width: number,
+  legend: Element,
+): uPlot.Options {
+  const { fromUs, toUs } = view.range.value;
+  const linear: uPlot.Scale = { range: (_u, _min, max) => [0, topOf(spec, max) * 1.05] };
+  const takeCursor = (u: uPlot): void => {
+    const { left = -1 } = u.cursor;
+    if (left >= 0) view.cursorUs.set(u.posToVal(left, 'x'));
   };
-}
-
-function showRange(plot: uPlot, view: View): void {
-  plot.setScale('x', { min: view.range.fromUs, max: view.range.toUs });
-}
-
-/** Puts the chart's own cursor where another drawing's is; without telling the view again. */
-function showCursor(plot: uPlot, view: View): void {
-  const left = view.cursorUs === undefined ? -10 : plot.valToPos(view.cursorUs, 'x');
-  plot.setCursor({ left, top: -10 }, false);
-}
-
-function options({ width, spec, report, view, legend }: ChartDrawing): uPlot.Options {
-  const latency = spec.kind === 'latency';
-  const { fromUs, toUs } = view.range;
   return {
     width,
     height: HEIGHT,
     padding: [8, RIGHT_EDGE, 0, 0],
     scales: {
       x: { time: false, auto: false, min: fromUs, max: toUs },
-      y: latency
-        ? { distr: 3, log: 10 }
-        : { range: (_u, _min, max) => [0, topOf(spec, max) * 1.05] },
+      y: spec.kind === 'latency' ? { distr: 3, log: 10 } : linear,
     },
-    axes: [timeAxis(width - GUTTER - RIGHT_EDGE), axisOf(spec.kind)],
+    axes: [timeAxis(width - GUTTER - RIGHT_EDGE), valueAxis(spec.kind)],
     series: [
       { label: 'at', value: (_u, at) => (at === null ? '–' : clock(at)) },
       ...spec.lines.map((line) => toSeries(line, spec)),
@@ -114,7 +137,7 @@ function options({ width, spec, report, view, legend }: ChartDrawing): uPlot.Opt
       drawClear: [(u) => drawFaults(u, report)],
       draw: [(u) => drawMarks(u, spec.marks ?? []), (u) => drawViolation(u, report)],
       setSelect: [(u) => takeSelection(u, view)],
-      setCursor: [(u) => takeCursor(u, view)],
+      setCursor: [takeCursor],
     },
   };
 }
@@ -153,34 +176,25 @@ function timeAxis(width: number): uPlot.Axis {
     ...axisLook(),
     size: 28,
     splits: (_u, _axis, fromUs, toUs) => ticksUs({ fromUs, toUs, width }, TICK_GAP),
-    values: (_u, splits) => {
-      const step = (splits[1] ?? 0) - (splits[0] ?? 0);
-      return splits.map((at) => (splits.length > 1 && step < 1e6 ? clockMs(at) : clock(at)));
-    },
+    values: (_u, splits) => tickLabels(splits),
   };
 }
 
-function axisOf(kind: ChartSpec['kind']): uPlot.Axis {
-  const look = axisLook();
-  return { ...look, size: GUTTER, ...VALUE_AXES[kind](look) };
-}
-
-/** The parts of an axis of values that differ. */
-const VALUE_AXES: Readonly<
-  Record<ChartSpec['kind'], (look: Partial<uPlot.Axis>) => Partial<uPlot.Axis>>
-> = {
-  rate: () => ({}),
-  bytes: () => ({
-    incrs: Array.from({ length: 40 }, (_, power) => 2 ** power),
-    values: (_u, splits) => splits.map((value) => bytes(value)),
-  }),
-  latency: ({ grid, ticks }) => ({
+function valueAxis(kind: ChartSpec['kind']): uPlot.Axis {
+  const axis = { ...axisLook(), size: GUTTER };
+  if (kind === 'rate') return axis;
+  if (kind === 'bytes') {
+    const incrs = Array.from({ length: 40 }, (_, power) => 2 ** power);
+    return { ...axis, incrs, values: (_u, splits) => splits.map(bytes) };
+  }
+  return {
+    ...axis,
     filter: decades,
-    grid: { ...grid, filter: decades },
-    ticks: { ...ticks, filter: decades },
+    grid: { ...axis.grid, filter: decades },
+    ticks: { ...axis.ticks, filter: decades },
     values: (_u, splits) => splits.map((value) => (value === null ? '' : decade(value))),
-  }),
-};
+  };
+}
 
 /** Marks and lines at whole powers of ten only: between them a logarithmic grid is only noise. */
 function decades(_u: uPlot, splits: number[]): (number | null)[] {
@@ -246,9 +260,4 @@ function takeSelection(u: uPlot, view: View): void {
   if (width <= 0) return;
   u.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
   view.show({ fromUs: u.posToVal(left, 'x'), toUs: u.posToVal(left + width, 'x') });
-}
-
-function takeCursor(u: uPlot, view: View): void {
-  const left = u.cursor.left ?? -1;
-  if (left >= 0) view.point(u.posToVal(left, 'x'));
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LineRun, MemoryLineKind } from '../runner/reproduce/memory-lines.ts';
-import { logLines } from './log-lines.ts';
+import { logLines } from './reproduction-outcome.ts';
 
 function line(kind: MemoryLineKind, detail = ''): LineRun {
   return { kind, words: kind, count: 1, first: '', detail };
