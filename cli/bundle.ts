@@ -21,11 +21,8 @@ function noticesOf(root: string, files: readonly string[]): string {
 }
 
 function notice(folder: string): string {
-  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
-    readonly name: string;
-    readonly version: string;
-    readonly license?: string;
-  };
+  type Manifest = Readonly<{ name: string; version: string; license?: string }>;
+  const manifest: Manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const { name, version, license = 'see below' } = manifest;
   const texts = readdirSync(folder)
     .filter((file) => LICENCE.test(file))
@@ -39,9 +36,6 @@ const REQUIRE = [
   'const require = bundleRequire(import.meta.url);',
 ].join('\n');
 
-/** Files to bundle, by their names without ending. */
-type Entries = Readonly<Record<string, string>>;
-
 /** Packages whose code is in the pages of reports. */
 const IN_PAGES = ['node_modules/preact/', 'node_modules/uplot/'];
 
@@ -54,7 +48,7 @@ const IN_PAGES = ['node_modules/preact/', 'node_modules/uplot/'];
  *
  * @param entries the files that others start or import, by their names in `folder`
  */
-export async function bundle(entries: Entries, folder: string): Promise<void> {
+export async function bundle(entries: Record<string, string>, folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   const { metafile } = await build({
     entryPoints: entries,

@@ -38,31 +38,10 @@ function wavetank(...args: string[]) {
 /** The soak that a command line asks for, read by the program's own grammar. */
 async function resolved(line: string): Promise<ResolvedSoak> {
   let given: [string | undefined, SoakFlags] | undefined;
-  const never = () => Promise.resolve(0);
-  const soak = (name: string | undefined, flags: SoakFlags) => {
-    given = [name, flags];
-    return never();
-  };
-  const actions = {
-    ...{
-      run: never,
-      plan: never,
-      replay: never,
-      mutants: never,
-      reproduce: never,
-      serve: never,
-      check: never,
-      list: never,
-      explain: never,
-      export: never,
-      worker: never,
-      merge: never,
-      shrink: never,
-    },
-    soak,
-  };
   const args = line.split(' ').filter((word) => word !== '');
-  buildProgram(actions, () => {}).parse(['soak', ...args], { from: 'user' });
+  buildProgram((_, name, flags) => {
+    given = [name, flags];
+  }).parse(['soak', ...args], { from: 'user' });
   if (given === undefined) throw new Error(`no soak: ${line}`);
   return resolveSoak(...given);
 }

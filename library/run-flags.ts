@@ -8,7 +8,7 @@ type CamelCased<Flag extends string> = Flag extends `${infer Head}-${infer Tail}
 
 /**
  * Settings of `wavetank run`, with the values of their flags. The package declares them one by one,
- * each with its help (`flag-interface.ts`).
+ * each with its help (`write-types.ts`).
  */
 export type RunFlags = {
   readonly [Name in keyof Table as CamelCased<

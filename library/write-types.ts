@@ -1,7 +1,9 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { flagInterface } from './flag-interface.ts';
+import { camelCased } from '../cli/flags/parse-flags.ts';
+import { defaultOf } from '../cli/flags/setting-options.ts';
+import { SETTING_LIST } from '../runner/settings/settings.ts';
 
 const ENTRY = 'library/index.ts';
 const FLAG_FILE = 'library/run-flags.ts';
@@ -39,4 +41,27 @@ function declarationsOf(fileName: string, text: string): string {
   const message = ts.flattenDiagnosticMessageText(problem.messageText, ' ');
   const { line = 0 } = problem.file?.getLineAndCharacterOfPosition(problem.start ?? 0) ?? {};
   throw new Error(`${fileName}:${line + 1}: the library needs a written type here: ${message}`);
+}
+
+/** Columns of a line of code, less its indent. */
+const WIDTH = 94;
+
+/** The type `RunFlags` for users, whose editors show the help of each setting. */
+function flagInterface(): string {
+  const members = SETTING_LIST.map(([name, { flag, help, many }]) => {
+    const otherwise = defaultOf(name);
+    const text = `\`--${flag}\`: ${help}${otherwise === '' ? '' : ` (default: ${otherwise})`}`;
+    const type = many ? 'string | readonly string[]' : 'string | number';
+    return `${comment(text)}\n  readonly ${camelCased(flag)}?: ${type};\n`;
+  });
+  return `/** Settings of \`wavetank run\`, with the values of their flags. */
+export interface RunFlags {
+${members.join('')}}
+`;
+}
+
+function comment(text: string): string {
+  if (text.length <= WIDTH - 4) return `  /** ${text} */`;
+  const lines = ` ${text}`.match(new RegExp(`.{1,${WIDTH}}(?= |$)`, 'g')) ?? [];
+  return `  /**\n${lines.map((line) => `   *${line}`).join('\n')}\n   */`;
 }

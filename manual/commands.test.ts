@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { readArguments } from '../cli/flags/arguments.ts';
 import { parseFlag, parseSettings } from '../cli/flags/parse-flags.ts';
 import { resolve } from '../cli/flags/resolve.ts';
+import { buildProgram } from '../cli/program.ts';
 import { packageRoot } from '../reports/template.ts';
 import { parseConfig } from '../runner/settings/config.ts';
 import { topologyFor } from '../runner/settings/options.ts';
@@ -13,15 +14,17 @@ import { readPlan } from '../runner/settings/plan-file.ts';
 import { RUN_TIME_RANGE } from '../runner/soak/swarm-run-time.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { PROGRAM } from '../testing/program.ts';
-import { notingProgram } from './command-tables.ts';
 import { membersOf } from './declarations.ts';
-import { pages } from './pages.ts';
-import { shellLines } from './shell-lines.ts';
+import { pages } from './tables.ts';
 
 /** Commands that end at once are really run, in the order of their page. */
 const QUICK = /^npx wavetank (plan|list|export) /;
 /** Programs of others, with which a reader reaches a server or starts one. */
 const OTHERS = ['mysql', 'redis-server', 'kubectl'];
+
+/** Blocks of code without a language hold commands. */
+const BLOCK = /^ *```(\w*)\n(.*?)^ *```$/gms;
+const WORD = /'[^']*'|"[^"]*"|[^\s'"]+/g;
 
 const LINES = pages().flatMap(({ name, text }) =>
   shellLines(text).map((line) => ({ page: name, ...line })),
@@ -37,8 +40,8 @@ describe('commands in the manual', () => {
     const end = words.indexOf('>');
     const { args } = readArguments(words.slice(2, end < 0 ? undefined : end));
     const called: (readonly unknown[])[] = [];
-    notingProgram((...call) => called.push(call)).parse(args, { from: 'user' });
-    const [[command, subject, flags = subject] = []] = called;
+    buildProgram((...call) => called.push(call)).parse(args, { from: 'user' });
+    const [command, subject, flags = subject] = called[0]?.slice(0, -1) ?? [];
     // A plan is a file that another command of the page writes.
     const { plan: _, runTime, ...rest } = flags as Record<string, string>;
     // A soak takes a range, and throws if it is given none.
@@ -115,3 +118,21 @@ describe('configuration in the manual', () => {
     expect(Object.keys(read)).not.toEqual([]);
   });
 });
+
+interface ShellLine {
+  /** Without comment. */
+  readonly text: string;
+  readonly words: readonly string[];
+}
+
+/** The commands of a page, in order. */
+function shellLines(page: string): ShellLine[] {
+  return [...page.matchAll(BLOCK)]
+    .flatMap(([, language, lines = '']) => (language === '' ? lines.split('\n') : []))
+    .map((line) => line.replace(/(^|\s)#.*$/, '').trim())
+    .filter((line) => line !== '')
+    .map((text) => ({
+      text,
+      words: [...text.matchAll(WORD)].map(([word]) => word.replace(/^(['"])(.*)\1$/, '$2')),
+    }));
+}

@@ -17,11 +17,9 @@ export function membersOf(file: string, name: string): Member[] {
   const tree = treeOf(file);
   for (const statement of tree.statements) {
     if (ts.isInterfaceDeclaration(statement) && statement.name.text === name) {
-      const inFull = (type: string): string => withLiterals(tree, type);
       return statement.members
         .filter((member) => ts.isPropertySignature(member) || ts.isMethodSignature(member))
-        .map(fieldOf)
-        .map((field) => ({ ...field, text: inFull(field.text) }));
+        .map(fieldOf);
     }
     if (!ts.isVariableStatement(statement)) continue;
     const found = statement.declarationList.declarations.find(
@@ -37,12 +35,7 @@ function treeOf(file: string): ts.SourceFile {
   return ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true);
 }
 
-/** A type with the words that it stands for, if it is a name for a few words. */
-function withLiterals(tree: ts.SourceFile, type: string): string {
-  return /^\w+$/.test(type) ? (literalsOf(tree, type) ?? type) : type;
-}
-
-/** Looks the name up in the file, or in the file that it is imported from. */
+/** The few words that a name stands for, in the file or in the one that it is imported from. */
 function literalsOf(tree: ts.SourceFile, name: string): string | undefined {
   for (const statement of tree.statements) {
     if (ts.isTypeAliasDeclaration(statement) && statement.name.text === name) {
@@ -60,12 +53,12 @@ function literalsOf(tree: ts.SourceFile, name: string): string | undefined {
 }
 
 function fieldOf(member: ts.PropertySignature | ts.MethodSignature): Member {
-  return {
-    name: member.name.getText(),
-    text: ts.isMethodSignature(member) ? methodText(member) : typeText(member.type),
-    optional: member.questionToken !== undefined,
-    comment: commentOf(member),
-  };
+  let text = typeText(member.type);
+  if (ts.isMethodSignature(member)) {
+    text = `(${member.parameters.map((parameter) => parameter.getText()).join(', ')}) => ${text}`;
+  } else if (/^\w+$/.test(text)) text = literalsOf(member.getSourceFile(), text) ?? text;
+  const optional = member.questionToken !== undefined;
+  return { name: member.name.getText(), text, optional, comment: commentOf(member) };
 }
 
 function valuesOf(initializer: ts.Expression): Member[] {
@@ -77,10 +70,6 @@ function valuesOf(initializer: ts.Expression): Member[] {
     optional: false,
     comment: commentOf(property),
   }));
-}
-
-function methodText({ parameters, type }: ts.MethodSignature): string {
-  return `(${parameters.map((parameter) => parameter.getText()).join(', ')}) => ${typeText(type)}`;
 }
 
 /** A type as a reader of JSON needs it: `readonly` says nothing there. */

@@ -2,9 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../reports/template.ts';
-import { anchorsOf, linksOf } from './links.ts';
-import { pages } from './pages.ts';
-import { fillTables } from './tables.ts';
+import { fillTables, pages } from './tables.ts';
 
 const ALL = pages();
 
@@ -25,4 +23,23 @@ function leadsSomewhere(page: string, link: string): boolean {
   const path = file === '' ? page : join(dirname(page), file);
   if (!path.startsWith(packageRoot()) || !existsSync(path)) return false;
   return anchor === undefined || anchorsOf(readFileSync(path, 'utf8')).includes(anchor);
+}
+
+/** Links of a page to other files and headings, as they are written. */
+function linksOf(page: string): string[] {
+  return [...withoutCode(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
+}
+
+/** Targets of links into a page: its headings as GitHub spells them. */
+function anchorsOf(page: string): string[] {
+  return [...withoutCode(page).matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
+    title
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N}\s_-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+function withoutCode(page: string): string {
+  return page.replaceAll(/^ *```.*?^ *```$/gms, '');
 }

@@ -13,3 +13,13 @@ function cell(text: string): string {
   const parts = text.replaceAll('|', '\\|').split('`');
   return parts.map((part, i) => (i % 2 === 0 ? part.replaceAll('<', '&lt;') : part)).join('`');
 }
+
+/** Things by their name, which is the first column. */
+export function namedTable<T>(
+  head: readonly string[],
+  things: Readonly<Record<string, T>>,
+  cellsOf: (thing: T) => string[] = (thing) => [String(thing)],
+): string {
+  const rows = Object.entries(things).map(([name, thing]) => [code(name), ...cellsOf(thing)]);
+  return table(head, rows);
+}

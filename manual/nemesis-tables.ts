@@ -1,9 +1,9 @@
 import { Rng } from '../cluster/sim/rng.ts';
-import { FAULT_KINDS, type FaultKind } from '../nemesis/fault-kinds.ts';
+import type { FaultKind } from '../nemesis/fault-kinds.ts';
 import { NEMESES } from '../nemesis/index.ts';
-import { MOMENTS } from '../nemesis/moments.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { topologyOf } from '../nemesis/targets.ts';
+import { groupBy } from '../reports/group-by.ts';
 import { code, table } from './markdown.ts';
 
 /** Rounds enough to show every value that a nemesis can draw: the widest range has 1,000. */
@@ -12,67 +12,35 @@ const TOPOLOGY = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
 
 /** Every nemesis, with the faults it plans and the parameters it draws for them. */
 export function nemesisTable(): string {
-  return table(
-    ['nemesis', 'effect', 'faults and their parameters'],
-    NEMESES.map((nemesis) => [
-      code(nemesis.name),
-      nemesis.summary +
-        (nemesis.leastPd === undefined ? '' : `; needs ${nemesis.leastPd} PD members`),
-      nemesis.name === 'storm' ? 'those of other nemeses' : faultsOf(nemesis),
-    ]),
-  );
+  const rows = NEMESES.map((nemesis) => {
+    const { name, summary, leastPd } = nemesis;
+    const effect = summary + (leastPd === undefined ? '' : `; needs ${leastPd} PD members`);
+    return [code(name), effect, name === 'storm' ? 'those of other nemeses' : faultsOf(nemesis)];
+  });
+  return table(['nemesis', 'effect', 'faults and their parameters'], rows);
 }
 
-/** Every kind of fault that a plan may hold. */
-export function faultTable(): string {
-  const kinds: [string, FaultKind][] = Object.entries(FAULT_KINDS);
-  return table(
-    ['fault', 'effect', 'target', 'parameters'],
-    kinds.map(([name, { summary, target, parameters }]) => [
-      code(name),
-      summary,
-      target.expected,
-      Object.entries(parameters)
-        .filter(([parameter]) => parameter !== 'pick')
-        .map(([parameter, { expected, optional }]) => {
-          return `${code(parameter)}${optional ? ' (optional)' : ''}: ${shortRule(parameter, expected)}`;
-        })
-        .join('; '),
-    ]),
-  );
+export function faultCells({ summary, target, parameters }: FaultKind): string[] {
+  const told = Object.entries(parameters).flatMap(([name, { expected, optional }]) => {
+    // Durations are accepted in place of microseconds.
+    const rule = name.endsWith('Us') ? 'a duration' : expected.replace('a whole number from ', '');
+    return name === 'pick' ? [] : `${code(name)}${optional ? ' (optional)' : ''}: ${rule}`;
+  });
+  return [summary, target.expected, told.join('; ')];
 }
-
-export function eventTable(): string {
-  return table(
-    ['event', 'when'],
-    Object.entries(MOMENTS).map(([name, when]) => [code(name), when]),
-  );
-}
-
-type Values = Map<string, Set<number | string>>;
 
 function faultsOf(nemesis: Nemesis): string {
-  const kinds = new Map<string, Values>();
-  const random = new Rng('1', nemesis.name);
-  for (let round = 0; round < ROUNDS; round++) {
-    const { faults } = nemesis.generate({ random, topology: TOPOLOGY, startUs: 0 });
-    for (const { fault, parameters = {} } of faults) {
-      const values: Values = kinds.get(fault) ?? new Map();
-      kinds.set(fault, values);
-      for (const [name, value] of Object.entries(parameters)) {
-        if (value !== undefined) values.set(name, (values.get(name) ?? new Set()).add(value));
-      }
-    }
-  }
-  return [...kinds].map(([fault, values]) => describe(fault, values)).join('; ');
-}
-
-function describe(fault: string, values: Values): string {
-  const shown = [...values].flatMap(([name, drawn]) => {
-    const text = name === 'pick' ? '' : rangeOf(name, [...drawn]);
-    return text === '' ? [] : [`${name} ${text}`];
+  const occasion = { random: new Rng('1', nemesis.name), topology: TOPOLOGY, startUs: 0 };
+  const faults = Array.from({ length: ROUNDS }, () => nemesis.generate(occasion).faults).flat();
+  const kinds = [...groupBy(faults, ({ fault }) => fault)].map(([fault, alike]) => {
+    const drawn = alike.flatMap(({ parameters = {} }) => Object.entries(parameters));
+    const shown = [...groupBy(drawn, ([name]) => name)].flatMap(([name, entries]) => {
+      const text = rangeOf(name, [...new Set(entries.flatMap(([, value]) => value ?? []))]);
+      return name === 'pick' || text === '' ? [] : `${name} ${text}`;
+    });
+    return code(fault) + (shown.length === 0 ? '' : `: ${shown.join(', ')}`);
   });
-  return code(fault) + (shown.length === 0 ? '' : `: ${shown.join(', ')}`);
+  return kinds.join('; ');
 }
 
 /** Few words are listed; more of them are nodes, drawn anew each time. */
@@ -85,9 +53,4 @@ function rangeOf(name: string, drawn: readonly (number | string)[]): string {
   return (
     sign + [...ends].map((end) => (name.endsWith('Us') ? `${end / 1000}ms` : end)).join(' to ')
   );
-}
-
-/** Durations are accepted in place of microseconds. */
-function shortRule(parameter: string, expected: string): string {
-  return parameter.endsWith('Us') ? 'a duration' : expected.replace('a whole number from ', '');
 }

@@ -1,111 +1,66 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { CASES } from '../cases/index.ts';
 import { CHECK_RULES, SHARED_RULES } from '../checker/check-rules.ts';
 import { defaultOf } from '../cli/flags/setting-options.ts';
 import { INVARIANTS } from '../cluster/invariant-names.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
 import { PROFILES, type Profile } from '../cluster/shared/profiles.ts';
+import { FAULT_KINDS } from '../nemesis/fault-kinds.ts';
+import { MOMENTS } from '../nemesis/moments.ts';
+import { packageRoot } from '../reports/template.ts';
 import { RUN_CHECKS } from '../runner/run/run-checks.ts';
-import { SETTING_LIST, type Setting } from '../runner/settings/settings.ts';
+import { SETTING_LIST } from '../runner/settings/settings.ts';
 import { commandTable, optionTable } from './command-tables.ts';
-import { membersOf } from './declarations.ts';
-import { code, table } from './markdown.ts';
-import { eventTable, faultTable, nemesisTable } from './nemesis-tables.ts';
-import { type Page, pages } from './pages.ts';
+import { type Member, membersOf } from './declarations.ts';
+import { code, namedTable, table } from './markdown.ts';
+import { faultCells, nemesisTable } from './nemesis-tables.ts';
 
 /**
  * Every table that a page can show, by the name in its mark. Each is made from the program's own
  * data, so that a page cannot contradict it.
  */
-export const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
+const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   pages: pageTable,
   commands: commandTable,
-  options: (command = '') => optionTable(command),
-  settings: (section = '') => settingTable(section),
-  cases: () =>
-    table(
-      ['case', 'workload and rule'],
-      Object.entries(CASES).map(([name, { summary }]) => [code(name), summary]),
-    ),
+  options: optionTable,
+  settings: settingTable,
+  cases: () => namedTable(['case', 'workload and rule'], CASES, ({ summary }) => [summary]),
   nemeses: nemesisTable,
-  events: eventTable,
-  faults: faultTable,
-  'run-checks': runCheckTable,
+  events: () => namedTable(['event', 'when'], MOMENTS),
+  faults: () => namedTable(['fault', 'effect', 'target', 'parameters'], FAULT_KINDS, faultCells),
+  'run-checks': () => namedTable(['check', 'rule'], RUN_CHECKS),
   'case-checks': caseCheckTable,
-  invariants: invariantTable,
-  defects: () =>
-    table(
-      ['defect', 'effect'],
-      Object.entries(BUGS).map(([name, text]) => [code(name), text]),
-    ),
+  invariants: () => namedTable(['invariant', 'rule'], INVARIANTS),
+  defects: () => namedTable(['defect', 'effect'], BUGS),
   profiles: profileTable,
-  fields: (file = '', name = '') => fieldTable(file, name),
-  values: (file = '', name = '') => valueTable(file, name),
+  /** The fields of an interface, which is the shape of a JSON object. */
+  fields(file, name) {
+    const rows = membersOf(file, name).map((field) => [code(field.name), ...memberCells(field)]);
+    return table(['field', 'type', 'meaning'], rows);
+  },
+  /** The members of a constant: names of files, exit codes. */
+  values: (file, name) => table(['value', 'meaning'], membersOf(file, name).map(memberCells)),
 };
 
-export function runCheckTable(): string {
-  return rules('check', RUN_CHECKS);
-}
-
 /** Checks of the cases' histories; `…` stands for the name of a case. */
-export function caseCheckTable(): string {
+function caseCheckTable(): string {
   const shared = Object.entries(SHARED_RULES).map(([name, rule]) => [`….${name}`, rule]);
-  return rules('check', { ...CHECK_RULES, ...Object.fromEntries(shared) });
+  return namedTable(['check', 'rule'], { ...CHECK_RULES, ...Object.fromEntries(shared) });
 }
 
-export function invariantTable(): string {
-  return rules('invariant', INVARIANTS);
+function memberCells({ text, optional, comment }: Member): string[] {
+  return [code(text) + (optional ? ', optional' : ''), comment];
 }
 
-function rules(head: string, all: Readonly<Record<string, string>>): string {
-  return table(
-    [head, 'rule'],
-    Object.entries(all).map(([name, rule]) => [code(name), rule]),
-  );
-}
-
-/**
- * Settings of one section of the configuration file; `run` are those without a section.
- */
-export function settingTable(section: string): string {
-  const chosen = SETTING_LIST.filter(([, { key }]) => sectionOf(key) === section);
-  return table(
-    ['flag', 'key', 'default', 'values', 'meaning'],
-    chosen.map(([name, setting]) => [
-      code(`--${setting.flag}`),
-      code(setting.key.join('.')),
-      defaultOf(name),
-      valuesOf(setting),
-      setting.help,
-    ]),
-  );
-}
-
-function sectionOf(key: Setting<unknown>['key']): string {
-  return key.length === 1 ? 'run' : key[0];
-}
-
-function valuesOf({ many, scalar }: Setting<unknown>): string {
-  return many ? 'names, separated by commas; a list in the file' : scalar.expected;
-}
-
-/** The fields of an interface, which is the shape of a JSON object. */
-export function fieldTable(file: string, name: string): string {
-  return table(
-    ['field', 'type', 'meaning'],
-    membersOf(file, name).map((field) => [
-      code(field.name),
-      code(field.text) + (field.optional ? ', optional' : ''),
-      field.comment,
-    ]),
-  );
-}
-
-/** The members of a constant: names of files, exit codes. */
-export function valueTable(file: string, name: string): string {
-  return table(
-    ['value', 'meaning'],
-    membersOf(file, name).map(({ text, comment }) => [code(text), comment]),
-  );
+/** Settings of one section of the configuration file; `run` are those without a section. */
+function settingTable(section: string): string {
+  const chosen = SETTING_LIST.filter(([, { key }]) => (key.at(-2) ?? 'run') === section);
+  const rows = chosen.map(([name, { flag, key, many, scalar, help }]) => {
+    const values = many ? 'names, separated by commas; a list in the file' : scalar.expected;
+    return [code(`--${flag}`), code(key.join('.')), defaultOf(name), values, help];
+  });
+  return table(['flag', 'key', 'default', 'values', 'meaning'], rows);
 }
 
 const FILE = 'cluster/shared/profiles.ts';
@@ -122,7 +77,7 @@ const PARTS: readonly (readonly [declaration: string, part: (profile: Profile) =
 ];
 
 /** Differences between the versions of TiDB, with the value of each version. */
-export function profileTable(): string {
+function profileTable(): string {
   const profiles = Object.values(PROFILES);
   const rows = PARTS.flatMap(([declaration, part]) =>
     membersOf(FILE, declaration).map(({ name, comment }) => [
@@ -143,7 +98,7 @@ function spelt(value: unknown): string {
 }
 
 /** The pages under docs/, each with its first sentence; those named come first. */
-export function pageTable(...first: readonly string[]): string {
+function pageTable(...first: readonly string[]): string {
   const rank = ({ name }: Page): number => {
     const at = first.findIndex((each) => name === `docs/${each}.md`);
     return at < 0 ? first.length : at;
@@ -169,5 +124,21 @@ export function fillTables(page: string): string {
     if (table === undefined) throw new Error(`unknown table "${name}" in a page`);
     const text = table(...words.trim().split(/\s+/));
     return `<!-- table: ${name}${words} -->\n${text}\n<!-- end -->`;
+  });
+}
+
+export interface Page {
+  /** From the root of the repository: `docs/soak.md`. */
+  readonly name: string;
+  readonly path: string;
+  readonly text: string;
+}
+
+/** README.md and every page under docs/. */
+export function pages(): Page[] {
+  const docs = readdirSync(join(packageRoot(), 'docs')).filter((name) => name.endsWith('.md'));
+  return ['README.md', ...docs.sort().map((name) => `docs/${name}`)].map((name) => {
+    const path = join(packageRoot(), name);
+    return { name, path, text: readFileSync(path, 'utf8') };
   });
 }

@@ -1,5 +1,5 @@
 import type { CheckResult, VerdictKind } from '../checker/checker.ts';
-import type { DurationSummary, RunSummary } from '../runner/store/report.ts';
+import type { RunSummary } from '../runner/store/report.ts';
 import { groupBy } from './group-by.ts';
 import { span } from './virtual-time.ts';
 
@@ -68,7 +68,7 @@ export function factor(ratio: number): string {
 }
 
 /** Number and lengths: `12 times, 10.4 s to 19.7 s, median 14.2 s`; `none`. */
-export function durations(summary: DurationSummary): string {
+export function durations(summary: NonNullable<RunSummary['cluster']>['withoutTso']): string {
   const { shortestUs, medianUs, longestUs } = summary;
   if (summary.count === 0) return 'none';
   if (summary.count === 1) return `once, ${span(longestUs)}`;

@@ -2,12 +2,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { TextDecoder } from 'node:util';
 import { constants, createGunzip } from 'node:zlib';
 import { encodingOf, whyUnread } from '../../runner/settings/read-text.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
+
+type Pieces = AsyncIterable<Uint8Array>;
 
 const STDIN = '-';
 
@@ -67,29 +68,22 @@ function filesOf(name: string): string[] {
   throw new UsageError(`${name} holds no history such as history.edn: name a file`);
 }
 
-async function* unpacked(file: string, source: Readable): AsyncGenerator<Uint8Array> {
+async function* unpacked(file: string, source: Pieces): Pieces {
   const { head, all } = await withHead(source);
   const beginsWith = (magic: readonly number[]): boolean =>
     magic.every((byte, i) => head[i] === byte);
   if (beginsWith(ZIP)) throw new UsageError(`${file} is a zip archive: unpack it first`);
   const program = Object.keys(PACKED).find((each) => beginsWith(PACKED[each] ?? []));
   if (program === undefined) yield* all;
-  else if (program === 'gzip') yield* gunzipped(all);
-  else yield* unpackedBy(program, file, all);
+  else if (program === 'gzip') {
+    // A file that was cut off yields its readable part.
+    const gunzip = createGunzip({ finishFlush: constants.Z_SYNC_FLUSH });
+    pipeline(all, gunzip).catch(() => undefined);
+    yield* gunzip as Pieces;
+  } else yield* unpackedBy(program, file, all);
 }
 
-async function* gunzipped(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  // A file that was cut off yields its readable part.
-  const gunzip = createGunzip({ finishFlush: constants.Z_SYNC_FLUSH });
-  pipeline(packed, gunzip).catch(() => undefined);
-  yield* gunzip as AsyncIterable<Uint8Array>;
-}
-
-async function* unpackedBy(
-  program: string,
-  file: string,
-  packed: AsyncIterable<Uint8Array>,
-): AsyncGenerator<Uint8Array> {
+async function* unpackedBy(program: string, file: string, packed: Pieces): Pieces {
   const child = spawn(program, ['-dc'], { stdio: ['pipe', 'pipe', 'ignore'] });
   await once(child, 'spawn').catch(() => {
     throw new UsageError(`install ${program} to unpack ${basename(file)}`);
@@ -98,7 +92,7 @@ async function* unpackedBy(
   pipeline(packed, child.stdin).catch(() => undefined);
   try {
     let isEmpty = true;
-    for await (const piece of child.stdout as AsyncIterable<Uint8Array>) {
+    for await (const piece of child.stdout as Pieces) {
       isEmpty = false;
       yield piece;
     }
@@ -114,9 +108,7 @@ async function* unpackedBy(
 const HEAD_BYTES = 6;
 
 /** The first bytes of a stream, which may come one by one, and all of it. */
-async function withHead(
-  source: AsyncIterable<Uint8Array>,
-): Promise<{ head: Uint8Array; all: AsyncGenerator<Uint8Array> }> {
+async function withHead(source: Pieces): Promise<{ head: Uint8Array; all: Pieces }> {
   const pieces = source[Symbol.asyncIterator]();
   let head = new Uint8Array(0);
   while (head.length < HEAD_BYTES) {
@@ -136,7 +128,7 @@ async function withHead(
 }
 
 /** Editors on Windows save a mark in front, and sometimes UTF-16. */
-async function* asUtf8(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* asUtf8(source: Pieces): AsyncGenerator<Uint8Array> {
   const { head, all } = await withHead(source);
   const encoding = encodingOf(head);
   if (encoding === 'utf-8') {

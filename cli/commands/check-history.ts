@@ -53,7 +53,7 @@ export async function checkHistory(
     for await (const piece of source) reader.push(piece, false);
     reader.push(new Uint8Array(0), true);
     const all = judge.operations.length;
-    if (all === 0) throw new UsageError(`${file}: no operations found${sampleOf(reader)}`);
+    if (all === 0) throw noOperations(file, reader);
     const { succeeded, anomalies, problem } = judge.conclude(reader.isWhole);
     const names = anomalies.map(({ name }) => name);
     const allowed = names.filter((name) => !isForbiddenBy(request.model ?? STRONGEST, name));
@@ -66,9 +66,9 @@ export async function checkHistory(
       notes: notesOn(reader),
     };
   } catch (error) {
-    if (error instanceof HistoryProblem)
-      throw new UsageError(`${file}: ${printable(error.message)}`);
-    throw error;
+    if (!(error instanceof HistoryProblem)) throw error;
+
+    throw new UsageError(`${file}: ${printable(error.message)}`);
   } finally {
     // After an error there may be more to read, and a program that unpacks it.
     await source.return(undefined);
@@ -95,29 +95,23 @@ async function recognise(
   }
   if (recogniser.certain === undefined) reader.push(new Uint8Array(0), true);
   if (recogniser.best !== undefined) return recogniser.best;
-  const reason =
-    recogniser.operations.length === 0
-      ? `no operations found${sampleOf(reader)}`
-      : `no workload recognised: say it with --workload=${WORKLOAD_NAMES.join('|')}`;
-  throw new UsageError(`${file}: ${reason}`);
+  if (recogniser.operations.length === 0) throw noOperations(file, reader);
+  const flag = `--workload=${WORKLOAD_NAMES.join('|')}`;
+  throw new UsageError(`${file}: no workload recognised: say it with ${flag}`);
 }
 
-function sampleOf({ firstStrange }: HistoryReader): string {
+function noOperations(file: string, { firstStrange }: HistoryReader): UsageError {
   const expected = 'expected lines such as {:type :invoke, :process 0, :f :read, :value nil}';
-  return firstStrange === ''
-    ? `: ${expected}`
-    : `; ${expected}, not: ${printable(firstStrange.slice(0, 60))}`;
+  const sample = printable(firstStrange.slice(0, 60));
+  const hint = sample === '' ? `: ${expected}` : `; ${expected}, not: ${sample}`;
+  return new UsageError(`${file}: no operations found${hint}`);
 }
 
 function notesOn({ strangeLines, firstStrange, cutOffLine, isWhole }: HistoryReader): string[] {
   const strange = `${strangeLines}, such as ${firstStrange.slice(0, 60)}`;
   return [
-    ...(isWhole
-      ? []
-      : ['the beginning is missing: values without a write are taken as older ones']),
-    ...(cutOffLine > 0
-      ? [`the history ends in the middle of an operation, in line ${cutOffLine}`]
-      : []),
-    ...(strangeLines > 0 ? [`ignored lines without an operation: ${strange}`] : []),
-  ];
+    !isWhole && 'the beginning is missing: values without a write are taken as older ones',
+    cutOffLine > 0 && `the history ends in the middle of an operation, in line ${cutOffLine}`,
+    strangeLines > 0 && `ignored lines without an operation: ${strange}`,
+  ].filter((note) => note !== false);
 }

@@ -10,7 +10,7 @@ const SCRIPTS = {
 } as const;
 
 /** `wavetank completion bash`: a script that completes the commands and flags that there are. */
-export async function completionCommand(program: Command, shell: string): Promise<number> {
+export async function completionCommand(shell: string, _flags: unknown, program: Command) {
   const shells = Object.keys(SCRIPTS) as (keyof typeof SCRIPTS)[];
   process.stdout.write(SCRIPTS[oneNamed('shell', shell, shells)](program));
   return EXIT.valid;
@@ -22,10 +22,8 @@ function optionsOf({ options }: Command): Option[] {
 
 function bashScript({ commands }: Command): string {
   const cases = commands.map((command) => {
-    const words = [
-      ...command.commands.map((each) => each.name()),
-      ...optionsOf(command).map(({ long }) => long ?? ''),
-    ];
+    const flags = optionsOf(command).map(({ long }) => long ?? '');
+    const words = [...command.commands.map((each) => each.name()), ...flags];
     return `    ${command.name()}) words='${words.join(' ')}' ;;\n`;
   });
   const names = commands.map((command) => command.name()).join(' ');

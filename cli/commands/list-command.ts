@@ -1,7 +1,7 @@
 import { CASES } from '../../cases/index.ts';
 import { CHECK_RULES } from '../../checker/check-rules.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
+import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { RUN_CHECKS } from '../../runner/run/run-checks.ts';
 import { unknownName } from '../../runner/settings/suggest.ts';
@@ -13,12 +13,12 @@ const LISTS: Readonly<Record<string, () => readonly Row[]>> = {
   nemeses: () => NEMESES.map(({ name, origin, summary }) => [name, `${summary} (${origin})`]),
   checkers: () => [...Object.entries(RUN_CHECKS), ...Object.entries(CHECK_RULES)],
   mutants: () => Object.entries(BUGS),
-  profiles: () => Object.values(PROFILES).map(profileRow),
+  profiles: () =>
+    Object.values(PROFILES).map(({ name, clusteredIndex }) => [
+      name,
+      `tidb_enable_clustered_index = ${clusteredIndex}`,
+    ]),
 };
-
-function profileRow({ name, clusteredIndex }: Profile): Row {
-  return [name, `tidb_enable_clustered_index = ${clusteredIndex}`];
-}
 
 /** `wavetank list`: names and one line about each. */
 export async function listCommand(kind: string): Promise<number> {

@@ -1,4 +1,3 @@
-import { performance } from 'node:perf_hooks';
 import { span } from '../../reports/virtual-time.ts';
 import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
 import { Interrupt } from './interrupt.ts';
@@ -56,14 +55,10 @@ export class LongWork {
 
   private show(): void {
     const { parts, done } = this.state();
-    const all = [...parts, timeLeft(performance.now() - this.startedMs, done)];
+    const leftUs = (1 - done) * ((performance.now() - this.startedMs) / done) * 1000;
+    const all = [...parts, done > 0 ? `about ${span(leftUs)} left` : 'time left unknown'];
     this.stream.write(
       this.stream.isTTY === true ? replaceable(all, this.stream) : `${all.join(' · ')}\n`,
     );
   }
-}
-
-function timeLeft(elapsedMs: number, done: number): string {
-  if (done <= 0) return 'time left unknown';
-  return `about ${span((1 - done) * (elapsedMs / done) * 1000)} left`;
 }

@@ -37,3 +37,8 @@ export function printResult(
 export function hasColour(): boolean {
   return process.stdout.isTTY === true && !('NO_COLOR' in process.env);
 }
+
+/** Tells people of trouble, however quiet the command is to be. */
+export function warn(text: string): void {
+  process.stderr.write(`wavetank: ${text}\n`);
+}

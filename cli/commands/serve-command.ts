@@ -2,12 +2,15 @@ import { once } from 'node:events';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
+import { simulatedSite } from '../../runner/faults/index.ts';
 import { progressOn } from '../../runner/run/progress.ts';
+import { DataFolder } from '../../runner/serve/data-folder.ts';
 import { HURRY_US } from '../../runner/serve/hurry.ts';
 import { readMoment } from '../../runner/serve/moment.ts';
-import type { PdServer } from '../../runner/serve/pd-server.ts';
-import type { ServedWorld, ServeOptions, Serving } from '../../runner/serve/serve.ts';
-import type { TidbToml } from '../../runner/serve/tidb-toml.ts';
+import { servePd } from '../../runner/serve/pd-server.ts';
+import type { ServedWorld } from '../../runner/serve/serve.ts';
+import { readTidbToml } from '../../runner/serve/tidb-toml.ts';
+import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { durationOf, oneOf, wholeNumber } from '../../runner/settings/scalar.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
@@ -18,6 +21,9 @@ import type { RunFolder } from '../../runner/store/run-folder.ts';
 import { camelCased, parseFlag, parseSettings } from '../flags/parse-flags.ts';
 import { outOf, resolve } from '../flags/resolve.ts';
 import { RUN_FLAGS, SERVE_DEFAULTS, type ServeFlags } from '../flags/serve-options.ts';
+import { warn } from './outcome.ts';
+
+const PORT = wholeNumber(0, 65_535);
 
 /** The cluster to open a port on. */
 interface Subject {
@@ -32,17 +38,20 @@ interface Subject {
 
 /** `wavetank serve`: a cluster behind a port, until it is interrupted. */
 export async function serveCommand(flags: ServeFlags): Promise<number> {
-  const where = placeOf(flags);
+  const { host, user, password } = flags;
+  const plugin = parseFlag('auth', oneOf(AUTH_PLUGINS), flags.auth) ?? SERVE_DEFAULTS.plugin;
+  const port = parseFlag('port', PORT, flags.port) ?? SERVE_DEFAULTS.port;
+  const hurryUs = parseFlag('hurry', durationOf(1), flags.hurry) ?? HURRY_US;
   const subject = flags.at === undefined ? await live(flags) : await past(flags, flags.at);
-  const [{ serve }, { DataFolder }] = await Promise.all([
-    import('../../runner/serve/serve.ts'),
-    import('../../runner/serve/data-folder.ts'),
-  ]);
+  const { serve } = await import('../../runner/serve/serve.ts');
   // Their `--config` is Wavetank's own file, this one is TiDB's.
   const { config: _config, ...own } = flags;
-  const data = new DataFolder((message) => process.stderr.write(`wavetank: ${message}\n`));
+  const data = new DataFolder(warn);
   const serving = await serve({
-    ...where,
+    port,
+    host,
+    account: { user, password, plugin },
+    hurryUs,
     world() {
       data.open(outOf(own), subject.options.seed);
       return subject.world(data.path);
@@ -54,8 +63,14 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
     record: (...file) => data.record(...file),
     say: (message) => process.stdout.write(`${message}\n`),
   });
-  const pd = await pdOf(flags, serving.cluster);
-  const lines = [welcome(serving, subject, where), ...subject.opened(serving.cluster)];
+  const pdPort = parseFlag('pd-port', PORT, flags.pdPort);
+  const pd =
+    pdPort === undefined ? undefined : await servePd(serving.cluster, { host, port: pdPort });
+  const { profile, tidb, tikv, pd: members, seed } = subject.options;
+  const cluster = `${profile} with ${tidb} TiDB, ${tikv} TiKV, ${members} PD, seed ${seed}${subject.when}`;
+  const command = `mysql -h ${host} -P ${serving.port} -u ${user}${password && ' -p'} test`;
+  const welcome = `serving ${cluster} on ${host}:${serving.port} (Ctrl-C stops it): ${command}`;
+  const lines = [welcome, ...subject.opened(serving.cluster)];
   if (pd !== undefined) lines.push(`PD answers on http://${flags.host}:${pd.port}/pd/api/v1`);
   if (data.path !== undefined) lines.push(`the nodes write tidb.log below ${data.path}/`);
   process.stdout.write(`${lines.join('\n')}\n`);
@@ -68,32 +83,26 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
   return EXIT.valid;
 }
 
-async function pdOf(flags: ServeFlags, cluster: SimulatedCluster): Promise<PdServer | undefined> {
-  const port = parseFlag('pd-port', wholeNumber(0, 65_535), flags.pdPort);
-  if (port === undefined) return undefined;
-  const { servePd } = await import('../../runner/serve/pd-server.ts');
-  return servePd(cluster, { host: flags.host, port });
-}
-
 /** A new cluster, and faults if there are to be any. */
 async function live(flags: ServeFlags): Promise<Subject> {
-  for (const flag of RUN_FLAGS) {
-    if (flags[camelCased(flag)] !== undefined)
-      throw new UsageError(`--${flag} works only with --at`);
-  }
+  const odd = RUN_FLAGS.find((flag) => flags[camelCased(flag)] !== undefined);
+  if (odd !== undefined) throw new UsageError(`--${odd} works only with --at`);
   const settings = { tidbReplicas: String(SERVE_DEFAULTS.tidb), scale: '1', nemesis: 'none' };
   const { options } = resolve(undefined, { ...settings, ...flags, config: false });
   const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs } = options;
-  const configuration = flags.config === undefined ? {} : await configured(flags.config);
+  const { config: file } = flags;
+  const { configuration = {}, ignored = [] } = file === undefined ? {} : readTidbToml(file);
+  const remark = `${file}: ignored, because they are not simulated: ${ignored.join(', ')}\n`;
+  if (ignored.length > 0) process.stderr.write(remark);
   // Mistakes are answered before the simulator is loaded.
-  const [{ liveWorld }, { decidePlan }, { Injector }, { simulatedSite }, load] = await Promise.all([
-    import('../../runner/serve/serve.ts'),
-    import('../../runner/settings/decide-plan.ts'),
-    import('../../runner/run/inject.ts'),
-    import('../../runner/faults/index.ts'),
-    import('../../runner/run/load-definitions.ts'),
-  ]);
-  const loaded = await load.loadDefinitions(options);
+  const { liveWorld } = await import('../../runner/serve/serve.ts');
+  const { Injector } = await import('../../runner/run/inject.ts');
+  const { loadDefinitions } = await import('../../runner/run/load-definitions.ts');
+  const loaded = await loadDefinitions(options);
+  const onBroken = ({ stack }: Error): void => warn(`internal error; please report it\n${stack}`);
+  // By the wall clock, as the log of the application goes.
+  const tellFault = (event: string) =>
+    process.stdout.write(`${new Date().toTimeString().slice(0, 8)} ${event}\n`);
   return {
     ...{ options, when: '' },
     world(dataFolder) {
@@ -108,32 +117,11 @@ async function live(flags: ServeFlags): Promise<Subject> {
   };
 }
 
-/** By the wall clock, as the log of the application goes. */
-function tellFault(event: string): void {
-  process.stdout.write(`${new Date().toTimeString().slice(0, 8)} ${event}\n`);
-}
-
-function onBroken({ stack }: Error): void {
-  process.stderr.write(`wavetank: internal error; please report it\n${stack}\n`);
-}
-
-/** The settings of the file that are simulated; reports the others as ignored. */
-async function configured(file: string): Promise<TidbToml['configuration']> {
-  const { readTidbToml } = await import('../../runner/serve/tidb-toml.ts');
-  const { configuration, ignored } = readTidbToml(file);
-  if (ignored.length > 0) {
-    process.stderr.write(
-      `${file}: ignored, because they are not simulated: ${ignored.join(', ')}\n`,
-    );
-  }
-  return configuration;
-}
-
 async function past(flags: ServeFlags, at: string): Promise<Subject> {
   if (flags.config !== undefined)
     throw new UsageError('--config and --at exclude each other: leave one out');
   const { folder, atUs } = readMoment(outOf(flags), at);
-  const options = folder === undefined ? describedRun(flags) : keptRun(folder, flags);
+  const options = optionsOfRun(folder, flags);
   const { pastOf } = await import('../../runner/serve/past.ts');
   let violation = '';
   return {
@@ -152,38 +140,15 @@ async function past(flags: ServeFlags, at: string): Promise<Subject> {
   };
 }
 
-function describedRun(flags: ServeFlags): RunOptions {
-  const { seed } = parseSettings(flags);
-  if (seed !== undefined) return resolve(undefined, { ...flags, config: false }).options;
-  throw new UsageError('--at: name the run, as in last@1h, or give its --seed');
-}
-
-function keptRun(folder: RunFolder, flags: ServeFlags): RunOptions {
+/** Those of a kept run, or else of the one that the flags describe. */
+function optionsOfRun(folder: RunFolder | undefined, flags: ServeFlags): RunOptions {
   const { out: _out, ...given } = parseSettings(flags);
+  if (folder === undefined) {
+    if (given.seed !== undefined) return resolve(undefined, { ...flags, config: false }).options;
+    throw new UsageError('--at: name the run, as in last@1h, or give its --seed');
+  }
   const [name] = Object.keys(given) as (keyof typeof given)[];
   const flag = name === undefined ? flags.plan && 'plan' : SETTINGS[name].flag;
   if (flag === undefined) return repeatableRecord(folder).options;
   throw new UsageError(`--${flag}: ${folder.path} has its own value: leave the flag out`);
-}
-
-type Place = Omit<ServeOptions, 'world' | 'log' | 'record' | 'say'>;
-
-function placeOf(flags: ServeFlags): Place {
-  const { host, user, password } = flags;
-  const plugin = parseFlag('auth', oneOf(AUTH_PLUGINS), flags.auth) ?? SERVE_DEFAULTS.plugin;
-  return {
-    port: parseFlag('port', wholeNumber(0, 65_535), flags.port) ?? SERVE_DEFAULTS.port,
-    host,
-    account: { user, password, plugin },
-    hurryUs: parseFlag('hurry', durationOf(1), flags.hurry) ?? HURRY_US,
-  };
-}
-
-/** One line: the cluster, its address, and a command that connects to it. */
-function welcome(serving: Serving, { options, when }: Subject, { host, account }: Place): string {
-  const { profile, tidb, tikv, pd, seed } = options;
-  const cluster = `${profile} with ${tidb} TiDB, ${tikv} TiKV, ${pd} PD, seed ${seed}${when}`;
-  const password = account.password === '' ? '' : ' -p';
-  const command = `mysql -h ${host} -P ${serving.port} -u ${account.user}${password} test`;
-  return `serving ${cluster} on ${host}:${serving.port} (Ctrl-C stops it): ${command}`;
 }

@@ -1,6 +1,4 @@
-import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { noReturnInWords, sizeInWords } from '../../reports/text/run-size.ts';
 import { framed } from '../../reports/text/terminal.ts';
 import { span } from '../../reports/virtual-time.ts';
@@ -9,13 +7,12 @@ import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { nameOf } from '../../runner/shrink/anomaly.ts';
 import { contributionInWords, type ShrinkReport } from '../../runner/shrink/shrink-report.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { BUDGET_MS, type ShrinkFlags } from '../flags/command-options.ts';
 import { parseFlag, wallMs } from '../flags/parse-flags.ts';
-import { outOf } from '../flags/resolve.ts';
+import { runNamed } from '../flags/resolve.ts';
 import { LongWork } from './long-work.ts';
-import { printResult } from './outcome.ts';
+import { printResult, warn } from './outcome.ts';
 
 /** A shrink that is over sooner finds nothing. */
 const BUDGET_MIN_MS = 2000;
@@ -24,9 +21,7 @@ const BUDGET_MIN_MS = 2000;
 export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
   const budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS) ?? BUDGET_MS;
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? availableParallelism();
-  // A folder that is named needs no configuration, which may be a broken one.
-  const out = existsSync(join(run, FILES.run)) ? '' : outOf(flags);
-  const folder = RunFolder.find(out, run);
+  const folder = runNamed(run, flags);
   const { shrink } = await import('../../runner/shrink/shrink.ts');
   const { sizeOfRun } = await import('../../runner/shrink/reduce-load.ts');
   const startedMs = performance.now();
@@ -56,7 +51,7 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
     const why = stop.aborted
       ? 'was not run again: nothing was kept'
       : `did not fail again within ${budgetMs / 1000} s: try a longer --budget`;
-    process.stderr.write(`wavetank: ${folder.path} ${why}\n`);
+    warn(` ${folder.path} ${why}`);
     return EXIT.unknown;
   }
   printResult(flags, report, () => renderShrinkText(report));

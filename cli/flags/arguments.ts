@@ -17,30 +17,25 @@ const SINGLE_DASH = /^-([A-Za-z][\w.-]+)(=.*)?$/s;
  * Left alone: one-letter flags, negative numbers, and everything after `--`.
  */
 export function withDoubleDashes(args: readonly string[]): string[] {
-  const end = args.indexOf('--');
-  const flags = end < 0 ? args : args.slice(0, end);
-  const rest = end < 0 ? [] : args.slice(end);
-  return [...flags.map((arg) => (SINGLE_DASH.test(arg) ? `-${arg}` : arg)), ...rest];
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  return args.map((arg, i) => (i < end && SINGLE_DASH.test(arg) ? `-${arg}` : arg));
 }
 
 /**
  * tipocket's flags for things that a simulated cluster lacks: Kubernetes, images, logs, metrics,
- * and other cases than the ledger. `true` marks those that stand without a value.
+ * and other cases than the ledger. The switches among them stand without a value.
  */
-const WITHOUT_MEANING: Readonly<Record<string, boolean>> = {
-  ...of(false, 'client', 'round', 'request-count', 'mode', 'history', 'mysql-version'),
-  ...of(false, 'namespace', 'repository', 'storage-class', 'monitor-svc', 'wait-duration', 'pprof'),
-  ...of(false, 'hub', 'tidb-hub', 'tikv-hub', 'pd-hub', 'tiflash-hub'),
-  ...of(false, 'image-version', 'tidb-image', 'tikv-image', 'pd-image', 'tiflash-image'),
-  ...of(false, 'tidb-config', 'tikv-config', 'pd-config', 'prepare-sql', 'tiflash-replicas'),
-  ...of(false, 'cluster-name', 'tiflash-data-replicas', 'binlog-image'),
-  ...of(false, 'loki-addr', 'loki-username', 'loki-password', 'log-path'),
-  ...of(true, 'purge', 'delNS', 'enable-hint', 'relay-log'),
-};
-
-function of(isSwitch: boolean, ...names: readonly string[]): Record<string, boolean> {
-  return Object.fromEntries(names.map((name) => [name, isSwitch]));
-}
+const SWITCHES = ['purge', 'delNS', 'enable-hint', 'relay-log'];
+const WITHOUT_MEANING = [
+  ...['client', 'round', 'request-count', 'mode', 'history', 'mysql-version'],
+  ...['namespace', 'repository', 'storage-class', 'monitor-svc', 'wait-duration', 'pprof'],
+  ...['hub', 'tidb-hub', 'tikv-hub', 'pd-hub', 'tiflash-hub'],
+  ...['image-version', 'tidb-image', 'tikv-image', 'pd-image', 'tiflash-image'],
+  ...['tidb-config', 'tikv-config', 'pd-config', 'prepare-sql', 'tiflash-replicas'],
+  ...['cluster-name', 'tiflash-data-replicas', 'binlog-image'],
+  ...['loki-addr', 'loki-username', 'loki-password', 'log-path'],
+  ...SWITCHES,
+];
 
 /** `failpoint.tidb`, `cdc.log`, `dm.mysql.version`: parts of tipocket that are not here. */
 const OF_A_PART = /^[a-z]+\.[a-z.-]+$/;
@@ -65,11 +60,11 @@ export function withoutTipocketFlags(given: readonly string[]): Understood {
     const arg = given[i] ?? '';
     const [, name = '', inline] = FLAG.exec(arg) ?? [];
     if (arg === '--') return { args: [...args, ...given.slice(i)], ignored };
-    if (!Object.hasOwn(WITHOUT_MEANING, name) && !OF_A_PART.test(name)) {
+    if (!WITHOUT_MEANING.includes(name) && !OF_A_PART.test(name)) {
       args.push(arg);
       continue;
     }
-    const value = inline ?? (WITHOUT_MEANING[name] ? 'true' : given[++i]) ?? '';
+    const value = inline ?? (SWITCHES.includes(name) ? 'true' : given[++i]) ?? '';
     const version = PROFILE_NAMES.find((known) => VERSIONS.includes(name) && value.endsWith(known));
     if (version === undefined) ignored.push(`-${name}`);
     else args.push(`--tidb-version=${version}`);

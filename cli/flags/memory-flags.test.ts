@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { parseConfig } from '../../runner/settings/config.ts';
-import { systemVariables } from '../../runner/settings/memory-overrides.ts';
-import { resolveOptions } from '../../runner/settings/options.ts';
+import { resolveOptions, systemVariables } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { parseBytes } from '../../runner/settings/scalar.ts';
 import { parseSettings } from './parse-flags.ts';

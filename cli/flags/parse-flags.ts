@@ -1,21 +1,12 @@
 import { durationOf, readScalar, type Scalar } from '../../runner/settings/scalar.ts';
-import {
-  SETTING_LIST,
-  type SettingName,
-  type Settings,
-  splitList,
-} from '../../runner/settings/settings.ts';
+import { type Settings, settingsFrom, splitList } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 
 /**
  * The value of a flag that is not a setting of a run; undefined if the flag was not given. Throws a
  * `UsageError` that names the flag, the expected value and the given one.
  */
-export function parseFlag<T>(
-  flag: string,
-  scalar: Scalar<T>,
-  text: string | undefined,
-): T | undefined {
+export function parseFlag<T>(flag: string, scalar: Scalar<T>, text?: string): T | undefined {
   if (text === undefined) return undefined;
   const value = readScalar(scalar, text);
   if (value !== undefined) return value;
@@ -36,14 +27,11 @@ export type Texts<Name extends string> = { readonly [flag in Name]?: string };
 
 /** The settings that flags gave. Throws a `UsageError` that names the flag. */
 export function parseSettings(flags: RawFlags): Settings {
-  const settings: Partial<Record<SettingName, unknown>> = {};
-  for (const [name, setting] of SETTING_LIST) {
-    const text = flags[camelCased(setting.flag)];
-    if (typeof text !== 'string') continue;
-    settings[name] = setting.many ? splitList(text) : parseFlag(setting.flag, setting.scalar, text);
-  }
-  // Each value was read by the setting's own scalar, so it has the setting's type.
-  return settings as Settings;
+  return settingsFrom(({ flag, many, scalar }) => {
+    const text = flags[camelCased(flag)];
+    if (typeof text !== 'string') return undefined;
+    return many ? splitList(text) : parseFlag(flag, scalar, text);
+  });
 }
 
 /** A flag as commander names its value: `run-time` is `runTime`. */

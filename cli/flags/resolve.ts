@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
-import { dirname, resolve as resolvePath } from 'node:path';
+import { dirname, join, resolve as resolvePath } from 'node:path';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
 import { DEFAULT_CONFIG, type FileSettings, loadConfig } from '../../runner/settings/config.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
@@ -15,6 +15,7 @@ import { readPlan } from '../../runner/settings/plan-file.ts';
 import { isThere, readText } from '../../runner/settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
+import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { serversNamed } from '../../runner/target/named-servers.ts';
 import { DEFAULT_CASE, type RunFlags } from '../commands/outcome.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
@@ -39,9 +40,13 @@ export function resolve(caseName: string | undefined, flags: RunFlags): Resolved
     demandOwnSettings(named, file.settings, placed);
   }
   const settings = located({ ...settingsFor(target, file.settings), ...given });
+  const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
   const options = withTopology(resolveOptions(named, settings, drawSeed));
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
-  return { options: flags.plan === undefined ? options : withPlan(options, flags.plan), out };
+  if (flags.plan === undefined) return { options, out };
+  const text = readText('--plan', flags.plan);
+  const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs);
+  return { options: { ...options, plan }, out };
 }
 
 /** The whole path of a file that defines a case or a nemesis; any other name as it is. */
@@ -70,6 +75,11 @@ export function outOf(flags: OutFlags): string {
   return folderAt('--out', out ?? readConfig(flags.config).settings.out ?? DEFAULTS.out);
 }
 
+/** Finds a kept run. A folder that is named needs no configuration, which may be a broken one. */
+export function runNamed(run: string, flags: OutFlags): RunFolder {
+  return RunFolder.find(existsSync(join(run, FILES.run)) ? '' : outOf(flags), run);
+}
+
 /** A folder that there is, or that can still be made. */
 export function folderAt(flag: string, path: string): string {
   let found = path;
@@ -82,13 +92,4 @@ export function folderAt(flag: string, path: string): string {
 export function withTopology(options: RunOptions): RunOptions {
   const topology = serversNamed(options.target ?? '')?.topology;
   return topology === undefined ? options : { ...options, topology };
-}
-
-function withPlan(options: RunOptions, file: string): RunOptions {
-  const text = readText('--plan', file);
-  return { ...options, plan: readPlan(file, text, topologyFor(options), options.runTimeUs) };
-}
-
-function drawSeed(): string {
-  return randomBytes(8).readBigUInt64LE().toString();
 }

@@ -1,13 +1,20 @@
 import { type Command, Option } from 'commander';
+import { CASES, PRESET_SCALES } from '../../cases/index.ts';
+import { costsAtScale } from '../../cluster/shared/costs.ts';
+import { PROFILES } from '../../cluster/shared/profiles.ts';
+import { GlobalVariables } from '../../cluster/tidb/language.ts';
+import { groupBy } from '../../reports/group-by.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
+import { MEMORY_SETTINGS, VARIABLES } from '../../runner/settings/options.ts';
+import { printed } from '../../runner/settings/replay-command.ts';
 import {
   SETTING_LIST,
   SETTINGS,
   type Setting,
   type SettingName,
+  type Settings,
 } from '../../runner/settings/settings.ts';
-import { usualValue } from '../../runner/settings/usual-value.ts';
 
 const CONFIG_HELP =
   'configuration file; flags override it (default: harness.config.yaml if it exists)';
@@ -21,13 +28,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly SettingName[]
   ['Run:', ['runTimeUs', 'seed', 'preset', 'scaleDenominator', 'out']],
   ['Faults:', ['nemeses', 'nemesisMode', 'bugs']],
   ['Cluster:', ['tidb', 'tikv', 'pd', 'profile', 'target', 'passwordFile']],
-  [
-    'Memory of SQL:',
-    [
-      ...(['memQuotaBytes', 'oomAction', 'rateLimitAction', 'executorConcurrency'] as const),
-      ...(['tmpStorage', 'tmpStorageQuotaBytes', 'serverMemoryLimit'] as const),
-    ],
-  ],
+  ['Memory of SQL:', MEMORY_SETTINGS],
 ];
 
 /** Gives a command one flag for each setting of a run, and those for the configuration file. */
@@ -82,5 +83,37 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
 
 /** The value of a setting that is left out, for the help text; empty if there is none. */
 export function defaultOf(name: SettingName): string {
-  return WITHOUT_VALUE[name] ?? usualValue(name) ?? '';
+  return WITHOUT_VALUE[name] ?? usualValue(name);
+}
+
+/** More cases than this are called the others. */
+const CASES_NAMED = 3;
+
+/**
+ * The value of a setting that is left out, printed as a flag would give it. It is asked of the
+ * preset, the version and the cases themselves: `200; other cases: 20`. Empty if there is none.
+ */
+function usualValue(name: SettingName): string {
+  const { preset, profile } = DEFAULTS;
+  const scaleDenominator = PRESET_SCALES[preset];
+  const fixed: Settings = { ...DEFAULTS, scaleDenominator };
+  if (fixed[name] !== undefined) return printed(name, fixed[name]);
+  const variable = Object.entries(VARIABLES).find(([setting]) => setting === name)?.[1];
+  if (variable === undefined) return valueByCase(name, scaleDenominator);
+  const variables = new GlobalVariables(PROFILES[profile], costsAtScale(scaleDenominator));
+  const value = SETTINGS[name].scalar.parse(variables.get(variable).toLowerCase());
+  return printed(name, value);
+}
+
+/** Cases have defaults of their own; the first case that has the setting goes without its name. */
+function valueByCase(name: SettingName, scaleDenominator: number): string {
+  const values = Object.entries(CASES).flatMap(([caseName, kind]) => {
+    const defaults: Settings = kind.defaults({ preset: DEFAULTS.preset, scaleDenominator });
+    return defaults[name] === undefined ? [] : { caseName, value: printed(name, defaults[name]) };
+  });
+  const told = [...groupBy(values, ({ value }) => value)].map(([value, cases], i) => {
+    const names = cases.map(({ caseName }) => caseName).join(', ');
+    return i === 0 ? value : `${cases.length > CASES_NAMED ? 'other cases' : names}: ${value}`;
+  });
+  return told.join('; ');
 }

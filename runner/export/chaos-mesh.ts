@@ -5,12 +5,6 @@ import type { Plan } from '../../nemesis/plan.ts';
 import { type Experiment, experimentFor, span } from '../target/kubernetes/experiment.ts';
 import type { OperatedCluster } from '../target/kubernetes/operators.ts';
 
-/** The Workflow, and the faults that Chaos Mesh has no word for, with the reason. */
-export interface ChaosMeshExport {
-  readonly yaml: string;
-  readonly unsupported: readonly string[];
-}
-
 /** The field of a template that holds an experiment of that kind. */
 const FIELDS: Readonly<Record<Experiment['kind'], string>> = {
   PodChaos: 'podChaos',
@@ -22,8 +16,9 @@ const FIELDS: Readonly<Record<Experiment['kind'], string>> = {
 /**
  * A plan as a Workflow of Chaos Mesh, for a cluster that TiDB Operator runs: all faults are
  * branches of one parallel template, and each waits for its time, strikes, and ends by deadline.
+ * Beside it, the faults that Chaos Mesh has no word for, with the reason.
  */
-export function toChaosMesh({ faults }: Plan, where: OperatedCluster): ChaosMeshExport {
+export function toChaosMesh({ faults }: Plan, where: OperatedCluster) {
   const unsupported = new Set<string>();
   const branches = withoutTouchingKills(faults).flatMap((planned, index) => {
     const experiment = experimentFor(planned, where);
@@ -44,10 +39,8 @@ export function toChaosMesh({ faults }: Plan, where: OperatedCluster): ChaosMesh
     metadata: { name: `wavetank-plan-${digest}`, namespace: where.namespace },
     spec,
   };
-  return {
-    yaml: stringify(workflow, { aliasDuplicateObjects: false }),
-    unsupported: [...unsupported],
-  };
+  const yaml = stringify(workflow, { aliasDuplicateObjects: false });
+  return { yaml, unsupported: [...unsupported] };
 }
 
 /** The last fault has so long to be healed before the whole Workflow ends. */

@@ -1,5 +1,6 @@
-import type { FaultSurface, Refusal } from '../../cluster/surface.ts';
+import type { FaultSurface, NodeInfo, Refusal } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
+import { isRole, type Role } from '../../nemesis/targets.ts';
 
 /** The part of a cluster that a fault uses: its fault surface and its virtual clock. */
 export interface FaultHost extends FaultSurface {
@@ -56,7 +57,39 @@ export function wordOf({ fault, parameters }: PlannedFault, name: string): strin
   return value;
 }
 
-/** `1 packet`, `2 packets`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+/** A handler of faults that hit one node; the fault waits while no node fills its role. */
+export function onNode(
+  arm: (node: NodeInfo, ...given: Parameters<FaultHandler>) => ArmedFault | NotNow,
+): FaultHandler {
+  return (host, planned, label) => {
+    const node = nodeFor(host, planned, planned.target);
+    return typeof node === 'string' ? node : arm(node, host, planned, label);
+  };
 }
+
+/** The node that a name in a fault means; roles are filled in as the cluster is now. */
+function nodeFor(host: FaultHost, { parameters }: PlannedFault, name: string): NodeInfo | NotNow {
+  if (!isRole(name)) {
+    const node = host.nodes().find((candidate) => candidate.name === name);
+    if (node === undefined) throw new Error(`the plan names a node that does not exist: ${name}`);
+    return node;
+  }
+  const leader = host.pdLeader();
+  if (leader === undefined) return VACANT[name];
+  const members = host.nodes().filter(({ kind, alive }) => kind === 'pd' && alive);
+  const holders = members.filter(({ id }) => (id === leader) === (name === 'pd-leader'));
+  const { pick } = parameters;
+  return holders[(typeof pick === 'number' ? pick : 0) % holders.length] ?? VACANT[name];
+}
+
+/** The nodes of a list of names; or the reason, if no node fills one of the roles among them. */
+export function nodesFor(host: FaultHost, fault: PlannedFault, names: string): NodeInfo[] | NotNow {
+  const nodes = (names.match(/[^,]+/g) ?? []).map((name) => nodeFor(host, fault, name));
+  const vacancy = nodes.find((node) => typeof node === 'string');
+  return vacancy ?? nodes.filter((node) => typeof node !== 'string');
+}
+
+const VACANT: Readonly<Record<Role, NotNow>> = {
+  'pd-leader': 'no member of PD leads',
+  'pd-follower': 'PD has no leader, or no other member that is alive',
+};

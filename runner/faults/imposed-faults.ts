@@ -1,44 +1,19 @@
-import type { ClockFault } from '../../cluster/sim/clock.ts';
 import type { DiskFault } from '../../cluster/sim/disk.ts';
 import type { Faulty } from '../../cluster/sim/faulty.ts';
 import type { LinkFault } from '../../cluster/sim/link-fault.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { nodesFor, onNode } from './aim.ts';
-import {
-  type ArmedFault,
-  counted,
-  type FaultHandler,
-  type FaultHost,
-  wholeOf,
-  wordOf,
-} from './handler.ts';
+import { type FaultHandler, type FaultHost, nodesFor, onNode, wholeOf, wordOf } from './handler.ts';
 
-/** One fault that is imposed on links, clocks or disks. */
-export interface ImposedFault<F> {
-  /** The target that a reader is told. */
-  readonly hit: string;
-  readonly label: string;
-  readonly fault: F;
-  readonly things: readonly Faulty<F>[];
-  /** Describes the effect, given the number of times that the fault struck. */
-  readonly effect: (hits: number) => string;
-}
+/** Describes the effect of a fault, given the number of times that it struck. */
+type Effect = (hits: number) => string;
 
-/** A fault that is imposed on things by name, and lifted by name. */
-export function imposedFault<F>({
-  hit,
-  label,
-  fault,
-  things,
-  effect,
-}: ImposedFault<F>): ArmedFault {
+/** A fault that is imposed on links, clocks or disks by name, and lifted by name. */
+function imposed<F>(fault: F, label: string, things: Faulty<F>[], effect: Effect) {
   const force = (thing: Faulty<F>) => thing.inForce.find((one) => one.label === label);
   return {
-    hit,
-    inject() {
+    inject(): undefined {
       for (const thing of things) thing.impose(label, fault);
-      return undefined;
     },
     heal() {
       for (const thing of things) if (force(thing) !== undefined) thing.lift(label);
@@ -67,11 +42,11 @@ export const partition: FaultHandler = (host, planned, label) => {
   const outward = direction === 'in' ? [] : pairs;
   const inward = direction === 'out' ? [] : pairs.map(([id, other]): Way => [other, id]);
   const hit = inside.map(({ name }) => name).join(',');
-  return onWays(host, hit, label, [...outward, ...inward], { kind: 'block' });
+  return { hit, ...onWays(host, label, [...outward, ...inward], { kind: 'block' }) };
 };
 
 /** Cuts the cluster in two, but for the target, which both sides see. */
-export const bridge: FaultHandler = onNode((host, planned, label, middle) => {
+export const bridge: FaultHandler = onNode((middle, host, planned, label) => {
   const side = nodesFor(host, planned, wordOf(planned, 'side'));
   if (typeof side === 'string') return side;
   const isThere = (node: NodeInfo): boolean => side.some(({ id }) => id === node.id);
@@ -79,32 +54,24 @@ export const bridge: FaultHandler = onNode((host, planned, label, middle) => {
   const ways = nodes.flatMap((from) =>
     nodes.filter((to) => isThere(from) !== isThere(to)).map((to): Way => [from.id, to.id]),
   );
-  return onWays(host, middle.name, label, ways, { kind: 'block' });
+  return { hit: middle.name, ...onWays(host, label, ways, { kind: 'block' }) };
 });
 
 /** Holds all that a node sends and is sent. */
-export const clog: FaultHandler = onNode((host, _, label, { id, name }) => {
+export const clog: FaultHandler = onNode(({ id, name }, host, _, label) => {
   const ways = everyoneBut(host, id).flatMap((other): Way[] => [
     [id, other],
     [other, id],
   ]);
-  return onWays(host, name, label, ways, { kind: 'clog' });
+  return { hit: name, ...onWays(host, label, ways, { kind: 'clog' }) };
 });
 
-function striking(kind: 'loss' | 'corrupt' | 'duplicate' | 'reorder' | 'reset'): FaultHandler {
+export function striking(kind: 'loss' | 'corrupt' | 'duplicate' | 'reorder' | 'reset') {
   return outgoing((planned) => ({
     ...{ kind, percent: wholeOf(planned, 'percent') },
     correlation: wholeOf(planned, 'correlation'),
   }));
 }
-
-export const loss = striking('loss');
-export const corrupt = striking('corrupt');
-export const duplicate = striking('duplicate');
-/** Lets later messages overtake those that a node sends. */
-export const reorder = striking('reorder');
-/** Breaks off calls that a node makes, and answers that it gives. */
-export const reset = striking('reset');
 
 export const delay: FaultHandler = outgoing((planned) => ({
   kind: 'delay',
@@ -115,9 +82,9 @@ export const delay: FaultHandler = outgoing((planned) => ({
 
 /** netem on a node's interface: all that it sends, also to the client machine. */
 function outgoing(faultOf: (planned: PlannedFault) => LinkFault): FaultHandler {
-  return onNode((host, planned, label, { id, name }) => {
+  return onNode(({ id, name }, host, planned, label) => {
     const ways = everyoneBut(host, id).map((other): Way => [id, other]);
-    return onWays(host, name, label, ways, faultOf(planned));
+    return { hit: name, ...onWays(host, label, ways, faultOf(planned)) };
   });
 }
 
@@ -126,19 +93,10 @@ function everyoneBut(host: FaultHost, id: number): number[] {
   return [host.clientId, ...nodes].filter((other) => other !== id);
 }
 
-function onWays(
-  host: FaultHost,
-  hit: string,
-  label: string,
-  ways: readonly Way[],
-  fault: LinkFault,
-): ArmedFault {
+function onWays(host: FaultHost, label: string, ways: readonly Way[], fault: LinkFault) {
   const [verb, noun] = EFFECTS[fault.kind];
-  return imposedFault({
-    ...{ hit, label, fault },
-    things: ways.map(([from, to]) => host.link(from, to)),
-    effect: (hits) => `${verb} ${counted(hits, noun)}`,
-  });
+  const links = ways.map(([from, to]) => host.link(from, to));
+  return imposed(fault, label, links, (hits) => `${verb} ${counted(hits, noun)}`);
 }
 
 /** Only one-way messages can be doubled or overtaken. */
@@ -153,43 +111,28 @@ const EFFECTS: Readonly<Record<LinkFault['kind'], readonly [verb: string, noun: 
   reset: ['broke off', 'call'],
 };
 
-/** A wall clock is off by a constant. */
-export const skew: FaultHandler = onClock((planned) => ({
-  ...{ offsetUs: wholeOf(planned, 'offsetUs'), strobeUs: 0 },
-}));
+/** A wall clock is off by a constant; as a strobe, it jumps there and back. */
+export const onClock: FaultHandler = onNode(({ id, name }, host, planned, label) => {
+  const clock = host.clock(id);
+  const offsetUs = wholeOf(planned, 'offsetUs');
+  const strobeUs = planned.fault === 'strobe' ? wholeOf(planned, 'periodUs') : 0;
+  const effect = (): string => {
+    const off = `${Math.abs(clock.skewUs) / 1000} ms ${clock.skewUs > 0 ? 'ahead' : 'behind'}`;
+    return `the clock was ${clock.skewUs === 0 ? 'right' : off} when it ended`;
+  };
+  return { hit: name, ...imposed({ offsetUs, strobeUs }, label, [clock], effect) };
+});
 
-/** A wall clock jumps there and back. */
-export const strobe: FaultHandler = onClock((planned) => ({
-  ...{ offsetUs: wholeOf(planned, 'offsetUs'), strobeUs: wholeOf(planned, 'periodUs') },
-}));
-
-function onClock(faultOf: (planned: PlannedFault) => ClockFault): FaultHandler {
-  return onNode((host, planned, label, { id, name }) => {
-    const clock = host.clock(id);
-    const fault = faultOf(planned);
-    const effect = (): string => `the clock was ${shown(clock.skewUs)} when it ended`;
-    return imposedFault({ hit: name, label, fault, things: [clock], effect });
-  });
-}
-
-function shown(skewUs: number): string {
-  if (skewUs === 0) return 'right';
-  return `${Math.abs(skewUs) / 1000} ms ${skewUs > 0 ? 'ahead' : 'behind'}`;
-}
-
-/** A disk takes a multiple of its time for every sync. */
-export const slowDisk: FaultHandler = onDisk('slowed', (planned) => ({
-  ...{ kind: 'slow', factor: wholeOf(planned, 'factor') },
-}));
-
-/** A disk ends no sync. */
-export const stallDisk: FaultHandler = onDisk('held up', () => ({ kind: 'stall' }));
-
-function onDisk(verb: string, faultOf: (planned: PlannedFault) => DiskFault): FaultHandler {
-  return onNode((host, planned, label, { id, name }) => {
+export function onDisk(verb: string, faultOf: (planned: PlannedFault) => DiskFault): FaultHandler {
+  return onNode(({ id, name }, host, planned, label) => {
     const disk = host.disk(id);
     if (disk === undefined) return `${name} has no disk`;
     const effect = (hits: number) => `${verb} ${counted(hits, 'sync')}`;
-    return imposedFault({ hit: name, label, fault: faultOf(planned), things: [disk], effect });
+    return { hit: name, ...imposed(faultOf(planned), label, [disk], effect) };
   });
+}
+
+/** `1 packet`, `2 packets`. */
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,9 +1,12 @@
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
 import { UsageError } from '../settings/usage-error.ts';
 import type { SeedEnd } from '../soak/run-seed.ts';
 import type { SoakPlan } from '../soak/soak-folder.ts';
+import { StoreError } from '../store/store-error.ts';
 import { TRACE_VERSION } from '../store/version.ts';
-import type { PackedFile } from './packed-files.ts';
 import { placeOf } from './redis-address.ts';
 
 /**
@@ -61,5 +64,40 @@ export async function greet(redis: Redis, url: string): Promise<void> {
       `--queue: ${placeOf(url)} refuses the connection (${answer}); ` +
         'give its password as in redis://:password@host:6379',
     );
+  }
+}
+
+/** Larger files stay away: the seed's command gives them again. */
+const FILE_BYTES_MAX = 32 * 1024 * 1024;
+
+export interface PackedFile {
+  /** Relative to the folder packed. */
+  readonly path: string;
+  /** Gzip, in base64. */
+  readonly content: string;
+}
+
+export function packFiles(folder: string): PackedFile[] {
+  return readdirSync(folder, { recursive: true }).flatMap((name) => {
+    const path = String(name);
+    const file = join(folder, path);
+    const stats = statSync(file);
+    if (!stats.isFile() || stats.size > FILE_BYTES_MAX) return [];
+    const content = gzipSync(new Uint8Array(readFileSync(file))).toString('base64');
+    return [{ path, content }];
+  });
+}
+
+/** Unpacks files into a folder; none of them leaves it. */
+export function unpackFiles(folder: string, files: readonly PackedFile[]): void {
+  for (const { path, content } of files) {
+    const target = resolve(folder, path);
+    if (!target.startsWith(resolve(folder) + sep))
+      throw new Error(`${path} leads out of ${folder}`);
+    StoreError.guard(target, () => {
+      mkdirSync(dirname(target), { recursive: true });
+      const packed = new Uint8Array(Buffer.from(content, 'base64'));
+      writeFileSync(target, new Uint8Array(gunzipSync(packed)));
+    });
   }
 }

@@ -9,8 +9,7 @@ import { filesOf, inProject } from '../soak/plan-files.ts';
 import { runSeed } from '../soak/run-seed.ts';
 import { WorkerPool } from '../worker/worker-pool.ts';
 import type { WorkerProgram } from '../worker/worker-process.ts';
-import { packFiles } from './packed-files.ts';
-import { connect, greet, QUEUE, type SeedAnswer, type SeedJob } from './seed-job.ts';
+import { connect, greet, packFiles, QUEUE, type SeedAnswer, type SeedJob } from './seed-job.ts';
 
 /** A worker that gives no sign of life for so long has lost its seed to another; wall ms. */
 const LOCK_MS = 10_000;
@@ -38,10 +37,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
   const redis = connect(url);
   const stopped = stop.aborted ? Promise.resolve() : once(stop, 'abort');
   await Promise.race([greet(redis, url), stopped]);
-  if (stop.aborted) {
-    redis.disconnect();
-    return;
-  }
+  if (stop.aborted) return redis.disconnect();
   const pool = new WorkerPool(program);
   const project = process.cwd();
   const trouble = new AbortController();

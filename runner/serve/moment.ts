@@ -25,15 +25,11 @@ export interface Moment {
 export function readMoment(out: string, text: string): Moment {
   const at = text.lastIndexOf('@');
   const time = text.slice(at + 1);
-  if (at < 0) return { atUs: momentUs(text, text) };
-  const folder = RunFolder.find(out, text.slice(0, at));
-  return { folder, atUs: time === FAILURE ? failureUs(folder) : momentUs(time, text) };
-}
-
-function momentUs(time: string, text: string): number {
-  const us = clockUs(time) ?? parseDuration(time);
-  if (us !== undefined) return us;
-  throw new UsageError(`--at: expected ${EXPECTED}, got "${text}"`);
+  const folder = at < 0 ? undefined : RunFolder.find(out, text.slice(0, at));
+  if (folder !== undefined && time === FAILURE) return { folder, atUs: failureUs(folder) };
+  const atUs = clockUs(time) ?? parseDuration(time);
+  if (atUs === undefined) throw new UsageError(`--at: expected ${EXPECTED}, got "${text}"`);
+  return { ...(folder && { folder }), atUs };
 }
 
 /** A moment as reports print it. */

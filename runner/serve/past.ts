@@ -1,4 +1,5 @@
 import { serverVersion } from '../../cluster/shared/profiles.ts';
+import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { assemble } from '../run/assemble.ts';
 import { loadDefinitions } from '../run/load-definitions.ts';
 import type { Progress } from '../run/progress.ts';
@@ -9,7 +10,6 @@ import { UNWATCHED } from '../run/simulation.ts';
 import { formatDuration } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { UsageError } from '../settings/usage-error.ts';
-import { HeldSource } from './held-source.ts';
 import type { ServedWorld } from './serve.ts';
 
 export interface Past extends ServedWorld {
@@ -36,14 +36,15 @@ export async function pastOf(
   const observer = { ...UNWATCHED, step: progress.update.bind(progress) };
   const loaded = await loadDefinitions(options);
   const input = assemble(loaded.options, observer, drain, loaded.kind);
-  const source = new HeldSource(input.cluster.source);
+  let isHeld = false;
+  const source = holdable(input.cluster.source, () => isHeld);
   try {
     const { simulatedUs } = await simulate({ ...input, source, haltUs: untilUs });
     const end = formatDuration(simulatedUs);
     throw new UsageError(`--at: the run ends at ${end}, before ${formatDuration(untilUs)}`);
   } catch (error) {
     if (!(error instanceof Halted)) throw error;
-    source.isHeld = true;
+    isHeld = true;
     const { violation } = error;
     const onViolation = (later: Violation): void =>
       progress.say(`violated after that moment: ${later.rule}: ${later.message}`);
@@ -52,4 +53,24 @@ export async function pastOf(
   } finally {
     progress.done();
   }
+}
+
+/**
+ * The sessions of a case, until they are held: from then on no request of the case leaves the
+ * client machine. Its connections stay as they are, with their transactions and their locks. Before
+ * that, the trace is unchanged: answers are settled in the same events.
+ */
+function holdable(source: SessionSource, isHeld: () => boolean): SessionSource {
+  const never = new Promise<never>(() => {});
+  const wrap = (session: Session): Session => ({
+    id: session.id,
+    execute: (sql, params) => (isHeld() ? never : session.execute(sql, params)),
+    close: () => (isHeld() ? undefined : session.close()),
+  });
+  return {
+    get nodeCount() {
+      return source.nodeCount;
+    },
+    connect: (node) => (isHeld() ? never : source.connect(node).then(wrap)),
+  };
 }

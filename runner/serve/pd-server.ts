@@ -1,9 +1,18 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { SimulatedCluster } from '../../cluster/surface.ts';
+import type { AdminRequest } from '../../cluster/pd/admin.ts';
+import type { PdControl, PdView, SimulatedCluster } from '../../cluster/surface.ts';
+import type { HostAndPort } from '../settings/address.ts';
 import { UsageError } from '../settings/usage-error.ts';
-import { answerPd, type PdAnswer, type PdQuestion } from './pd-http.ts';
+
+/**
+ * PD's HTTP API, as far as `pd-ctl`, tipocket and Wavetank's own faults ask for it: members,
+ * stores, regions, schedulers and operators of the simulated PD, in the words and the JSON of the
+ * real one.
+ */
+
+type Body = Readonly<Record<string, unknown>>;
 
 const ROOT = '/pd/api/v1';
 
@@ -13,22 +22,16 @@ export interface PdServer {
 }
 
 /** Opens PD's HTTP port on a cluster. Throws a `UsageError` when the port cannot be had. */
-export async function servePd(
-  cluster: SimulatedCluster,
-  { host, port }: { readonly host: string; readonly port: number },
-): Promise<PdServer> {
+export async function servePd(cluster: SimulatedCluster, where: HostAndPort): Promise<PdServer> {
+  const { host, port } = where;
   const server = createServer(async (request, response) => {
     const [status, body] = await answer(cluster, request);
     response.writeHead(status, { 'content-type': 'application/json; charset=UTF-8' });
     response.end(`${JSON.stringify(body)}\n`);
   });
-  try {
-    await once(server.listen(port, host), 'listening');
-  } catch (error) {
-    throw new UsageError(
-      `--pd-port: cannot listen on ${host}:${port}: ${(error as Error).message}`,
-    );
-  }
+  await once(server.listen(port, host), 'listening').catch(({ message }: Error) => {
+    throw new UsageError(`--pd-port: cannot listen on ${host}:${port}: ${message}`);
+  });
   return {
     port: (server.address() as AddressInfo).port,
     stop() {
@@ -46,13 +49,14 @@ async function answer(cluster: SimulatedCluster, request: IncomingMessage): Prom
   if (!path.startsWith(ROOT)) return [404, `expected a path below ${ROOT}`];
   const body = parsed(text);
   if (body === undefined) return [400, 'expected a JSON object'];
-  const question = { method, path: path.slice(ROOT.length), body };
+  const question = `${method} ${path.slice(ROOT.length)}`;
+  // Inside the world, as the requests of PD's own clients arrive there.
   return new Promise((resolve) => {
-    cluster.at(cluster.nowUs(), () => resolve(answerPd(cluster, question)));
+    cluster.at(cluster.nowUs(), () => resolve(answerPd(cluster, question, body)));
   });
 }
 
-function parsed(text: string): PdQuestion['body'] | undefined {
+function parsed(text: string): Body | undefined {
   if (text === '') return {};
   try {
     const value: unknown = JSON.parse(text);
@@ -60,4 +64,137 @@ function parsed(text: string): PdQuestion['body'] | undefined {
   } catch {
     return undefined;
   }
+}
+
+export type PdAnswer = readonly [status: number, body: unknown];
+
+function answerPd(cluster: SimulatedCluster, question: string, body: Body): PdAnswer {
+  for (const [pattern, route] of Object.entries(routesOf(cluster, body))) {
+    const match = new RegExp(`^${pattern}$`).exec(question);
+    if (match !== null) return route(decodeURIComponent(match[1] ?? ''));
+  }
+  return [404, `Wavetank does not simulate ${question} of PD`];
+}
+
+type Route = (argument: string) => PdAnswer;
+
+/** By patterns of method and path. */
+function routesOf(cluster: SimulatedCluster, body: Body): Record<string, Route> {
+  const { pdControl: pd } = cluster;
+  const { name } = body;
+  const done = (refusal: string | undefined, text: string): PdAnswer =>
+    refusal === undefined ? [200, text] : [500, refusal];
+  const viewed = (read: (view: PdView) => unknown): PdAnswer => {
+    const view = pd.view();
+    return view === undefined ? [503, 'no leader'] : [200, read(view)];
+  };
+  const list = (regions: readonly Region[]) => ({
+    count: regions.length,
+    regions: regions.map(told),
+  });
+  const one = (isWanted: (region: Region['region']) => boolean): PdAnswer =>
+    viewed(({ regions }) => regions.filter(({ region }) => isWanted(region)).map(told)[0] ?? null);
+  return {
+    'GET /members': () => [200, members(cluster)],
+    'GET /schedulers': () => [200, pd.schedulers() ?? []],
+    'POST /schedulers': () => done(pd.addScheduler(String(name)), 'The scheduler is created.'),
+    'DELETE /schedulers/([\\w-]+)': (it) =>
+      done(pd.removeScheduler(it), 'The scheduler is removed.'),
+    'GET /stores': () => viewed((view) => stores(view, cluster)),
+    'GET /regions': () => viewed(({ regions }) => list(regions)),
+    'GET /regions/sibling/(\\d+)': (id) =>
+      viewed(({ regions }) => {
+        const at = regions.findIndex(({ region }) => region.id === Number(id));
+        return list(regions.filter((_, i) => at >= 0 && Math.abs(i - at) === 1));
+      }),
+    'GET /region/id/(\\d+)': (id) => one((region) => region.id === Number(id)),
+    'GET /region/key/(.+)': (key) =>
+      one(({ startKey, endKey }) => startKey <= key && (endKey === '' || key < endKey)),
+    'POST /operators': () => {
+      const request = operatorOf(pd, body);
+      const refusal = typeof request === 'string' ? request : pd.request(request);
+      return done(refusal, 'The operator is created.');
+    },
+  };
+}
+
+function members(cluster: SimulatedCluster) {
+  const all = cluster
+    .nodes()
+    .filter(({ kind }) => kind === 'pd')
+    .map(({ id, name }) => ({ name, member_id: id, client_urls: [`http://${name}:2379`] }));
+  const leader = all.find(({ member_id: id }) => id === cluster.pdLeader());
+  return { members: all, leader, etcd_leader: leader };
+}
+
+const STATE_NAMES: Readonly<Record<PdView['stores'][number]['state'], string>> = {
+  ...{ up: 'Up', disconnected: 'Disconnected', down: 'Down' },
+  ...{ offline: 'Offline', tombstone: 'Tombstone' },
+};
+
+function stores({ stores: all }: PdView, cluster: SimulatedCluster) {
+  const nodes = new Map(cluster.nodes().map(({ id, name }) => [id, name]));
+  const told = all.map(({ id, state, regions, leaders }) => ({
+    store: { id, address: `${nodes.get(id)}:20160`, state_name: STATE_NAMES[state] },
+    status: { leader_count: leaders, region_count: regions },
+  }));
+  return { count: told.length, stores: told };
+}
+
+type Region = PdView['regions'][number];
+
+function told({ region, leader, approximateSizeBytes, approximateKeys }: Region) {
+  const peers = region.peers.map(({ id, store, role }) => ({
+    ...{ id, store_id: store, role_name: role === 'learner' ? 'Learner' : 'Voter' },
+  }));
+  return {
+    ...{ id: region.id, start_key: hex(region.startKey), end_key: hex(region.endKey) },
+    epoch: { conf_ver: region.epoch.confVer, version: region.epoch.version },
+    ...{ peers, leader: peers.find(({ id }) => id === leader) },
+    approximate_size: Math.round(approximateSizeBytes / 2 ** 20),
+    approximate_keys: approximateKeys,
+  };
+}
+
+/** Keys are made of 16-bit units here. */
+function hex(key: string): string {
+  return [...key]
+    .map((unit) => unit.charCodeAt(0).toString(16).padStart(4, '0'))
+    .join('')
+    .toUpperCase();
+}
+
+/** An operator as PD's API names it; or why it cannot be had. */
+function operatorOf(pd: PdControl, body: Body): AdminRequest | string {
+  const { name, to_store_ids: wanted } = body;
+  const id = (field: string): number => Number(body[field]);
+  const region = id('region_id');
+  switch (name) {
+    case 'transfer-leader':
+      return { kind: name, region, store: id('to_store_id') };
+    case 'transfer-peer':
+      return { kind: 'move-peer', region, from: id('from_store_id'), to: id('to_store_id') };
+    case 'transfer-region':
+      return moveTo(pd.view(), region, wanted);
+    case 'merge-region':
+      return { kind: name, region: id('source_region_id'), target: id('target_region_id') };
+    case 'split-region':
+      return { kind: name, region };
+    default:
+      return `unknown operator ${String(name)}`;
+  }
+}
+
+/** The stores that a region is to have, as the move of one peer. */
+function moveTo(view: PdView | undefined, id: number, wanted: unknown): AdminRequest | string {
+  const to = Array.isArray(wanted) ? wanted.map(Number) : [];
+  const peers = view?.regions.find(({ region }) => region.id === id)?.region.peers ?? [];
+  const home = peers.map(({ store }) => store);
+  const leaving = home.filter((store) => !to.includes(store));
+  const coming = to.filter((store) => !home.includes(store));
+  const [from, target] = [leaving[0], coming[0]];
+  if (from === undefined || target === undefined || leaving.length + coming.length > 2) {
+    return 'Wavetank moves one peer at a time';
+  }
+  return { kind: 'move-peer', region: id, from, to: target };
 }

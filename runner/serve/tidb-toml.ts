@@ -24,11 +24,10 @@ const ITEMS = {
 
 /** Reads a `tidb.toml`. Throws a `UsageError` that names the place of each mistake. */
 export function readTidbToml(file: string): TidbToml {
-  const entries = flat(parsed(file));
   const complaints: string[] = [];
   const configuration: Record<string, unknown> = {};
   const ignored: string[] = [];
-  for (const [name, value] of entries) {
+  for (const [name, value] of flat(parsed(file))) {
     if (!isItem(name)) {
       ignored.push(name);
       continue;

@@ -35,7 +35,7 @@ const FORM = 'mysql://user@host:port,host2:port/database?tls=off|on|verify&ca=<f
 
 /** Reads `mysql://…`. Throws a `UsageError` that says what to type. */
 export function parseAddress(text: string): Address {
-  const [, login = '', hosts = '', database, query = ''] =
+  const [, login = '', hosts = '', database = '', query = ''] =
     /^mysql:\/\/([^@/\s]+)@([^/?\s]+)(?:\/([^?\s]*))?(?:\?(\S*))?$/.exec(text) ?? [];
   if (hosts === '') throw unlike(FORM, text);
   return { ...accountOf(login, database, query), servers: hosts.split(',').map(parseServer) };
@@ -53,47 +53,42 @@ export function isOnKubernetes(target: string | undefined): target is string {
 
 /** Reads `kubernetes:…`; the user is root unless it is named. */
 export function parseClusterAddress(text: string): ClusterAddress {
-  const [, login = 'root', namespace, cluster, database, query = ''] = CLUSTER.exec(text) ?? [];
+  const [, login = 'root', namespace, cluster, database = '', query = ''] =
+    CLUSTER.exec(text) ?? [];
   if (namespace === undefined || cluster === undefined) throw unlike(CLUSTER_FORM, text);
   return { ...accountOf(login, database, query), namespace, cluster };
 }
 
 function unlike(form: string, text: string): UsageError {
-  return new UsageError(`--target: expected ${form}, got ${withoutPassword(text)}`);
+  const withoutPassword = text.replace(/^(mysql:\/\/|kubernetes:)([^:@/\s]*):[^@/\s]*@/, '$1$2@');
+  return refusal(`expected ${form}, got ${withoutPassword}`);
 }
 
-function accountOf(
-  login: string,
-  database: string | undefined,
-  query: string,
-): Omit<Address, 'servers'> {
+const refusal = (why: string) => new UsageError(`--target: ${why}`);
+
+function accountOf(login: string, database: string, query: string): Omit<Address, 'servers'> {
   if (login.includes(':')) {
-    throw new UsageError(
-      '--target: other users can see a password here: ' +
-        'set WAVETANK_PASSWORD or use --password-file',
+    throw refusal(
+      'other users can see a password here: set WAVETANK_PASSWORD or use --password-file',
     );
   }
-  if (database !== undefined && !/^[\w$-]{0,64}$/.test(database)) {
-    throw new UsageError(`--target: "${database}" is not a valid database name`);
+  if (!/^[\w$-]{0,64}$/.test(database)) throw refusal(`"${database}" is not a valid database name`);
+  const parameters = new URLSearchParams(query);
+  const odd = [...parameters.keys()].find((name) => name !== 'tls' && name !== 'ca');
+  if (odd !== undefined) throw refusal(`unknown parameter "${odd}", expected tls or ca`);
+  const ca = parameters.get('ca');
+  const tls = parameters.get('tls') ?? (ca === null ? 'off' : 'verify');
+  if (tls !== 'off' && tls !== 'on' && tls !== 'verify') {
+    throw refusal(`expected tls=off, tls=on or tls=verify, got tls=${tls}`);
   }
-  return {
-    user: decodeURIComponent(login),
-    ...(database === undefined || database === '' ? {} : { database }),
-    ...parseQuery(new URLSearchParams(query)),
-  };
-}
-
-/** The address as it may be printed. */
-export function withoutPassword(text: string): string {
-  return text.replace(/^(mysql:\/\/|kubernetes:)([^:@/\s]*):[^@/\s]*@/, '$1$2@');
+  const user = decodeURIComponent(login);
+  return { user, ...(database === '' ? {} : { database }), tls, ...(ca === null ? {} : { ca }) };
 }
 
 function parseServer(text: string): HostAndPort {
   const server = hostAndPort(text, DEFAULT_PORT);
   if (server !== undefined) return server;
-  throw new UsageError(
-    `--target: expected a host and its port, such as 127.0.0.1:4000, got ${text}`,
-  );
+  throw refusal(`expected a host and its port, such as 127.0.0.1:4000, got ${text}`);
 }
 
 /** Reads `db-1:4000` and `[::1]:4000`; undefined for anything else. `usual` is the port if absent. */
@@ -103,17 +98,4 @@ export function hostAndPort(text: string, usual = 0): HostAndPort | undefined {
   const host = bracketed ?? plain;
   const port = Number(digits);
   return host !== undefined && port > 0 && port <= PORT_MAX ? { host, port } : undefined;
-}
-
-function parseQuery(query: URLSearchParams): Pick<Address, 'tls' | 'ca'> {
-  for (const name of query.keys()) {
-    if (name === 'tls' || name === 'ca') continue;
-    throw new UsageError(`--target: unknown parameter "${name}", expected tls or ca`);
-  }
-  const ca = query.get('ca');
-  const tls = query.get('tls') ?? (ca === null ? 'off' : 'verify');
-  if (tls !== 'off' && tls !== 'on' && tls !== 'verify') {
-    throw new UsageError(`--target: expected tls=off, tls=on or tls=verify, got tls=${tls}`);
-  }
-  return { tls, ...(ca === null ? {} : { ca }) };
 }

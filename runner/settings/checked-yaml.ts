@@ -14,13 +14,11 @@ type Path = readonly PropertyKey[];
 /** The schema of one value that stands in the file as a plain scalar. */
 export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
   return z.unknown().transform((value, context): T => {
-    const parsed = isScalarValue(value) ? readScalar(scalar, String(value)) : undefined;
+    const isScalar = ['string', 'number', 'bigint', 'boolean'].includes(typeof value);
+    const parsed = isScalar ? readScalar(scalar, String(value)) : undefined;
     if (parsed !== undefined) return parsed;
-    context.issues.push({
-      code: 'custom',
-      message: `expected ${scalar.expected}, got ${show(value)}`,
-      input: value,
-    });
+    const message = `expected ${scalar.expected}, got ${show(value)}`;
+    context.issues.push({ code: 'custom', message, input: value });
     return z.NEVER;
   });
 }
@@ -36,27 +34,16 @@ export function readCheckedYaml<T>(
   schema: z.ZodType<T>,
   meant: KeyMeant = () => undefined,
 ): CheckedYaml<T> {
-  const lines = new LineCounter();
+  const lineCounter = new LineCounter();
   // Whole numbers as bigint: a seed has more digits than a double can hold.
-  const document = parseDocument(text, {
-    lineCounter: lines,
-    prettyErrors: false,
-    intAsBigInt: true,
-  });
+  const document = parseDocument(text, { lineCounter, prettyErrors: false, intAsBigInt: true });
   const complain = (offset: number, message: string): string => {
-    const { line, col } = lines.linePos(offset);
+    const { line, col } = lineCounter.linePos(offset);
     return `${file}:${line}:${col} ${message}`;
   };
   const locate = (path: Path, message: string): string =>
     complain(offsetOf(document, path), path.length === 0 ? message : `${dotted(path)}: ${message}`);
-  const tab = /^ *\t/m.exec(text);
-  if (document.errors.length > 0 && tab !== null) {
-    throw new UsageError(complain(tab.index, 'this line is indented with a tab: use spaces'));
-  }
-  if (document.errors.length > 0) {
-    throw new UsageError(document.errors.map((e) => complain(e.pos[0], e.message)).join('\n'));
-  }
-  const unreadable = unreadableNodes(document);
+  const unreadable = unreadableParts(document, text);
   if (unreadable.length > 0) {
     throw new UsageError(unreadable.map(([at, message]) => complain(at, message)).join('\n'));
   }
@@ -68,8 +55,13 @@ export function readCheckedYaml<T>(
   throw new UsageError(complaints.map(({ path, message }) => locate(path, message)).join('\n'));
 }
 
-/** Nodes that YAML accepts and no person can read: the offset, and the remedy. */
-function unreadableNodes(document: Document): [offset: number, message: string][] {
+/** Errors of YAML; else nodes that it accepts and no person can read: offset, and remedy. */
+function unreadableParts(document: Document, text: string): [offset: number, message: string][] {
+  if (document.errors.length > 0) {
+    const tab = text.search(/^ *\t/m);
+    if (tab >= 0) return [[tab, 'this line is indented with a tab: use spaces']];
+    return document.errors.map(({ pos, message }) => [pos[0], message]);
+  }
   const found: [number, string][] = [];
   /** The latest value of each name: an alias stands for the one before it. */
   const named = new Map<string, Node>();
@@ -86,10 +78,8 @@ function unreadableNodes(document: Document): [offset: number, message: string][
       if (meant !== undefined) Object.assign(node, { resolve: () => meant });
       if (meant !== undefined || gone.has(source)) return;
       gone.add(source);
-      found.push([
-        range?.[0] ?? 0,
-        `*${source} refers to &${source}, which does not exist: write out its value`,
-      ]);
+      const remedy = `*${source} refers to &${source}, which does not exist: write out its value`;
+      found.push([range?.[0] ?? 0, remedy]);
     },
     Scalar(key, node) {
       keep(key, node);
@@ -108,11 +98,6 @@ export interface CheckedYaml<T> {
   locate(path: Path, message: string): string;
 }
 
-interface Complaint {
-  readonly path: Path;
-  readonly message: string;
-}
-
 type KeyMeant = (unknown: string) => string | undefined;
 
 function explain(
@@ -120,7 +105,7 @@ function explain(
   schema: z.ZodType,
   document: Document,
   meant: KeyMeant,
-): Complaint[] {
+): { readonly path: Path; readonly message: string }[] {
   const { path } = issue;
   if (issue.code === 'unrecognized_keys') {
     const known = keysAt(schema, path).join(', ');
@@ -130,11 +115,10 @@ function explain(
       return { path: [...path, key], message: `unknown key "${key}": ${hint}` };
     });
   }
-  if (issue.code === 'invalid_key') {
-    return issue.issues.map(({ message }) => ({ path, message }));
-  }
+  if (issue.code === 'invalid_key') return issue.issues.map(({ message }) => ({ path, message }));
   if (issue.code !== 'invalid_type') return [{ path, message: issue.message }];
-  const got = show(plain(document.getIn(path)));
+  const node = document.getIn(path);
+  const got = show(isNode(node) ? node.toJSON() : node);
   return [{ path, message: `expected ${TYPES[issue.expected] ?? issue.expected}, got ${got}` }];
 }
 
@@ -170,14 +154,6 @@ function offsetOf(document: Document, path: Path): number {
 function dotted(path: Path): string {
   const parts = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`));
   return parts.join('').replace(/^\./, '');
-}
-
-function isScalarValue(value: unknown): value is string | number | bigint | boolean {
-  return ['string', 'number', 'bigint', 'boolean'].includes(typeof value);
-}
-
-function plain(value: unknown): unknown {
-  return isNode(value) ? value.toJSON() : value;
 }
 
 function show(value: unknown): string {

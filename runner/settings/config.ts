@@ -7,13 +7,7 @@ import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.
 import { NONE } from './options.ts';
 import { isThere, readText } from './read-text.ts';
 import { someText } from './scalar.ts';
-import {
-  SETTING_LIST,
-  type Setting,
-  type SettingName,
-  type Settings,
-  splitList,
-} from './settings.ts';
+import { SETTING_LIST, type Setting, type Settings, settingsFrom, splitList } from './settings.ts';
 import { nearMatches, unknownName } from './suggest.ts';
 import { UsageError } from './usage-error.ts';
 
@@ -55,17 +49,11 @@ export function parseConfig(file: string, text: string): FileSettings {
   const read: CheckedYaml<FileValue> = readCheckedYaml(file, text, SCHEMA, keyMeant);
   demandKnownNames(read);
   const { value } = read;
-  const settings: Partial<Record<SettingName, unknown>> = {};
-  for (const [name, { key }] of SETTING_LIST) {
-    const found = key.reduce<unknown>(
-      (block, part) => (block as FileValue | undefined)?.[part],
-      value,
-    );
-    if (found !== undefined) settings[name] = found;
-  }
+  const settings = settingsFrom(({ key: [first, second] }) =>
+    second === undefined ? value[first] : (value[first] as FileValue | undefined)?.[second],
+  );
   const { case: name } = value;
-  // The schema was made from the same table as the type, so a value that passed it has that type.
-  return { ...(typeof name === 'string' ? { case: name } : {}), settings: settings as Settings };
+  return { ...(typeof name === 'string' ? { case: name } : {}), settings };
 }
 
 /** The key for a flag, for a key without its section, and for a misspelt one: `cluster.tikv`. */

@@ -6,20 +6,13 @@ import {
   PRESET_SCALES,
 } from '../../cases/index.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import type { ProfileName } from '../../cluster/shared/profiles.ts';
+import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import { findNemesis, NEMESES } from '../../nemesis/index.ts';
 import type { NemesisMode, Plan } from '../../nemesis/plan.ts';
 import { ANY_SIZE, type Topology, topologyOf } from '../../nemesis/targets.ts';
 import { isOnKubernetes, parseAddress, parseClusterAddress } from './address.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS } from './defaults.ts';
-import {
-  COMMIT_SETTINGS,
-  type CommitOverrides,
-  MEMORY_SETTINGS,
-  type MemoryOverrides,
-  memoryOverridesOf,
-} from './memory-overrides.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed, unknownName } from './suggest.ts';
 import { UsageError } from './usage-error.ts';
@@ -33,6 +26,16 @@ export const CASE_SETTINGS = [
 
 /** Options of a case that were set by hand; absent ones come from the preset. Times in µs. */
 export type CaseOverrides = Pick<Settings, (typeof CASE_SETTINGS)[number]>;
+
+export const MEMORY_SETTINGS = [
+  ...(['memQuotaBytes', 'oomAction', 'rateLimitAction', 'executorConcurrency'] as const),
+  ...(['tmpStorage', 'serverMemoryLimit', 'tmpStorageQuotaBytes'] as const),
+] as const;
+
+/** Memory control as it was set by hand; an absent setting is the version's default. */
+type MemoryOverrides = Pick<Settings, (typeof MEMORY_SETTINGS)[number]>;
+
+const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
 
 /**
  * Everything that decides the trace of a run, with nothing left to a default. Two runs with equal
@@ -60,7 +63,7 @@ export interface RunOptions {
   readonly caseOverrides: CaseOverrides;
   readonly memory: MemoryOverrides;
   /** Absent: as the version does it. */
-  readonly commit?: CommitOverrides;
+  readonly commit?: Pick<Settings, (typeof COMMIT_SETTINGS)[number]>;
   /** Servers that the run takes place on, without a password; absent: the simulated cluster. */
   readonly target?: string;
   readonly passwordFile?: string;
@@ -90,8 +93,10 @@ export function resolveOptions(
   const real = settings.target !== undefined && settings.target !== DEFAULTS.target;
   const merged = {
     ...DEFAULTS,
-    ...(real ? REAL_DEFAULTS : {}),
-    ...(isRunning(settings.target) || isOnKubernetes(settings.target) ? PEACE : {}),
+    // Real servers have their memory at full size, so that a scale model shows nothing there.
+    ...(real ? { preset: 'hot' as const } : {}),
+    // Nothing goes wrong with those of others unless it is asked for.
+    ...(isRunning(settings.target) || isOnKubernetes(settings.target) ? { nemeses: [] } : {}),
     ...settings,
   };
   if (real) demandSimulated(settings);
@@ -107,7 +112,12 @@ export function resolveOptions(
   }
   const ours = nemeses.filter((name) => !isCodeFile(name));
   for (const name of ours) oneNamed('nemesis', name, NEMESIS_NAMES);
-  demandMembersOfPd(nemeses, merged.pd);
+  for (const name of ours) {
+    // A nemesis without a target would make a run that tests less than it says.
+    const least = findNemesis(name)?.leastPd ?? 1;
+    if (merged.pd >= least) continue;
+    throw new UsageError(`nemesis ${name} needs ${least} PD members, got ${merged.pd}`);
+  }
   for (const name of bugs) oneNamed('defect', name, Object.keys(BUGS));
   const { runTimeUs, nemesisMode, preset, tidb, tikv, pd, profile } = merged;
   const commit = setAmong(COMMIT_SETTINGS, settings);
@@ -116,7 +126,7 @@ export function resolveOptions(
     seed: settings.seed ?? drawSeed(),
     ...{ runTimeUs, nemeses, nemesisMode, preset, tidb, tikv, pd, profile, bugs },
     scaleDenominator: settings.scaleDenominator ?? PRESET_SCALES[preset],
-    caseOverrides: overridesOf(caseName, settings),
+    caseOverrides: setAmong(settingsOfCase(caseName), settings),
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(real ? setAmong(['target', 'passwordFile'], settings) : {}),
@@ -138,32 +148,12 @@ export function topologyFor(options: RunOptions): Topology {
   return isOnKubernetes(target) ? ANY_SIZE : topologyOf({ tidb, tikv, pd });
 }
 
-/** The nemeses of a run; names were checked when the options were resolved. */
-export function nemesesFor(options: RunOptions) {
-  return options.nemeses.map(findNemesis).filter((nemesis) => nemesis !== undefined);
-}
-
 /** Names of the options that a case takes. Throws a `UsageError` for a case that does not exist. */
-function optionsOfCase(name: string): readonly string[] {
+function settingsOfCase(name: string): (keyof CaseOverrides)[] {
   const takes = isForeign(name) ? OPTIONS_OF_DEFINED : kindNamed(name)?.takes;
   if (takes === undefined) throw unknownName('case', name, Object.keys(CASES));
-  return takes;
+  return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
 }
-
-/** A nemesis without a target would make a run that tests less than it says. */
-function demandMembersOfPd(nemeses: readonly string[], members: number): void {
-  for (const name of nemeses) {
-    const least = findNemesis(name)?.leastPd ?? 1;
-    if (members >= least) continue;
-    throw new UsageError(`nemesis ${name} needs ${least} PD members, got ${members}`);
-  }
-}
-
-/** Real servers have their memory at full size, so that a scale model shows nothing there. */
-const REAL_DEFAULTS = { preset: 'hot' } as const satisfies Settings;
-
-/** Nothing goes wrong unless it is asked for. */
-const PEACE = { nemeses: [] } as const satisfies Settings;
 
 /** Whether a target is servers that run already. */
 function isRunning(target: string | undefined): boolean {
@@ -192,7 +182,7 @@ export function demandOwnSettings(
   given: Settings,
   locate = (name: SettingName, message: string) => `--${SETTINGS[name].flag}: ${message}`,
 ): void {
-  const takes = optionsOfCase(caseName);
+  const takes = settingsOfCase(caseName);
   const odd = CASE_SETTINGS.find((name) => given[name] !== undefined && !takes.includes(name));
   if (odd === undefined) return;
   throw new UsageError(locate(odd, `the case ${caseName} does not have this option`));
@@ -214,10 +204,33 @@ function demandSimulated(settings: Settings): void {
   );
 }
 
-function overridesOf(caseName: string, settings: Settings): CaseOverrides {
-  const takes = optionsOfCase(caseName);
-  return setAmong(
-    CASE_SETTINGS.filter((name) => takes.includes(name)),
-    settings,
-  );
+/** The system variable of each; `tmp-storage-quota` is none, but stands in TiDB's own file. */
+export const VARIABLES = {
+  memQuotaBytes: 'tidb_mem_quota_query',
+  oomAction: 'tidb_mem_oom_action',
+  rateLimitAction: 'tidb_enable_rate_limit_action',
+  executorConcurrency: 'tidb_executor_concurrency',
+  tmpStorage: 'tidb_enable_tmp_storage_on_oom',
+  serverMemoryLimit: 'tidb_server_memory_limit',
+  asyncCommit: 'tidb_enable_async_commit',
+  onePhaseCommit: 'tidb_enable_1pc',
+} as const satisfies Partial<Record<SettingName, string>>;
+
+/** Those that came with v6.1 or later. */
+const LATER = ['oomAction', 'tmpStorage', 'serverMemoryLimit'] as const;
+
+/** Throws a `UsageError` for a setting of memory that the version does not have. */
+function memoryOverridesOf(settings: Settings, profile: ProfileName): MemoryOverrides {
+  const hasAll = PROFILES[profile].memory.serverLimit !== 'none';
+  for (const name of LATER) {
+    if (hasAll || settings[name] === undefined) continue;
+    throw new UsageError(`--${SETTINGS[name].flag}: ${profile} has no ${VARIABLES[name]}`);
+  }
+  return setAmong(MEMORY_SETTINGS, settings);
+}
+
+export function systemVariables(settings: Settings): [name: string, value: string][] {
+  const names = Object.keys(VARIABLES) as (keyof typeof VARIABLES)[];
+  const set = names.filter((name) => settings[name] !== undefined);
+  return set.map((name) => [VARIABLES[name], String(settings[name])]);
 }

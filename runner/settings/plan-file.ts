@@ -59,13 +59,12 @@ const FILE = z.strictObject({
 
 /** A plan as YAML that {@link readPlan} reads back to the same plan. */
 export function writePlan(plan: Plan): string {
-  const faults = plan.faults.map(
-    ({ after, atUs, untilUs, nemesis, fault, target, parameters }) => ({
-      ...(after === undefined ? {} : { after }),
-      ...{ at: formatDuration(atUs), until: formatDuration(untilUs), nemesis, fault, target },
-      ...(Object.keys(parameters).length > 0 ? { parameters } : {}),
-    }),
-  );
+  const faults = plan.faults.map((planned) => {
+    const { after, nemesis, fault, target } = planned;
+    const [at, until] = [planned.atUs, planned.untilUs].map(formatDuration);
+    const parameters = Object.keys(planned.parameters).length > 0 ? planned.parameters : undefined;
+    return { after, at, until, nemesis, fault, target, parameters };
+  });
   return HEADING + stringify({ faults }, { aliasDuplicateObjects: false });
 }
 
@@ -109,12 +108,9 @@ export function readPlan(file: string, text: string, topology: Topology, lengthU
 }
 
 function missingTimes(fault: WrittenFault, index: number): PlanProblem[] {
-  const fields = (['at', 'until'] as const).filter(
-    (field) => (fault[field] ?? fault[`${field}Us`]) === undefined,
-  );
-  return fields.map((field) => ({
-    ...{ index, field, message: `expected ${DURATION_EXPECTED}, got nothing` },
-  }));
+  return (['at', 'until'] as const)
+    .filter((field) => (fault[field] ?? fault[`${field}Us`]) === undefined)
+    .map((field) => ({ index, field, message: `expected ${DURATION_EXPECTED}, got nothing` }));
 }
 
 /** How often a fault begins before the run time is over. */
@@ -124,7 +120,7 @@ function timesOf({ at, atUs = 0, every }: WrittenFault, lengthUs: number): numbe
 
 /** One fault for each target and each time; none if its times are missing. */
 function faultsOf(written: WrittenFault, lengthUs: number): PlannedFault[] {
-  const { fault, nemesis = 'by_hand', parameters, every } = written;
+  const { fault, nemesis = 'by_hand', every = 0 } = written;
   // Whether there is such an event is judged with the rest of the fault.
   const { event, nth = 1 } = written.after ?? {};
   const after = event === undefined ? undefined : ({ event, nth } as AwaitedEvent);
@@ -134,22 +130,11 @@ function faultsOf(written: WrittenFault, lengthUs: number): PlannedFault[] {
   const kind: FaultKind | undefined = isFaultName(fault) ? FAULT_KINDS[fault] : undefined;
   const names = splitList(written.target);
   const targets = kind?.target.asOne === true ? [names.join(',')] : names;
-  const faults: PlannedFault[] = [];
-  for (let time = 0; time < timesOf(written, lengthUs); time++) {
-    const laterUs = time * (every ?? 0);
-    for (const target of targets) {
-      const times = { atUs: atUs + laterUs, untilUs: untilUs + laterUs };
-      faults.push({
-        ...(after && { after }),
-        ...times,
-        nemesis,
-        fault,
-        target,
-        parameters: valuesOf(parameters ?? {}),
-      });
-    }
-  }
-  return faults;
+  const parameters = valuesOf(written.parameters ?? {});
+  return Array.from({ length: timesOf(written, lengthUs) }, (_, i) => {
+    const when = { ...(after && { after }), atUs: atUs + i * every, untilUs: untilUs + i * every };
+    return targets.map((target) => ({ ...when, nemesis, fault, target, parameters }));
+  }).flat();
 }
 
 /** Numbers as numbers; times may be written as durations. */

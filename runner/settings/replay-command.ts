@@ -5,7 +5,7 @@ import { DEFAULTS } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, SIMULATION_SETTINGS } from './options.ts';
 import { formatScale } from './scalar.ts';
-import { SETTING_LIST, type SettingName } from './settings.ts';
+import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
 
 /**
  * The shell line that runs the same run again, from nothing but the package and in any folder: the
@@ -29,41 +29,21 @@ function inAnyFolder(name: SettingName, value: string): string {
   return file === undefined ? value : `processes:${resolve(file)}`;
 }
 
-interface Shown {
-  readonly name: SettingName;
-  readonly flag: string;
-  readonly value: string;
-}
-
 /** The seed of a run, and every setting that is not at its default. */
-export function changedSettings(options: RunOptions): Shown[] {
+export function changedSettings(options: RunOptions) {
+  const defaults: Settings = { ...DEFAULTS, scaleDenominator: PRESET_SCALES[options.preset] };
   return shownSettings(options).filter(
-    ({ name, value }) => name === 'seed' || value !== printed(name, defaultOf(name, options)),
+    ({ name, value }) => value !== printed(name, defaults[name]),
   );
 }
 
 /** Every setting that decides a run, as flags would say it, in the order of the help text. */
-export function shownSettings(options: RunOptions): Shown[] {
-  const { caseOverrides, memory, commit, ...own } = options;
-  const values: Partial<Record<SettingName, unknown>> = {
-    ...own,
-    ...caseOverrides,
-    ...memory,
-    ...commit,
-  };
+export function shownSettings(options: RunOptions) {
+  const { caseOverrides, memory, commit } = options;
+  const values: Settings = { ...options, ...caseOverrides, ...memory, ...commit };
   const hidden: readonly string[] = options.target === undefined ? [] : SIMULATION_SETTINGS;
-  return SETTING_LIST.flatMap(([name, { flag }]) => {
-    const value = values[name];
-    return value === undefined || hidden.includes(name)
-      ? []
-      : [{ name, flag, value: printed(name, value) }];
-  });
-}
-
-function defaultOf(name: SettingName, { preset }: RunOptions): unknown {
-  if (name === 'scaleDenominator') return PRESET_SCALES[preset];
-  const defaults: Partial<Record<SettingName, unknown>> = DEFAULTS;
-  return defaults[name];
+  const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));
+  return set.map(([name, { flag }]) => ({ name, flag, value: printed(name, values[name]) }));
 }
 
 /** A value of a setting as a flag gives it. */

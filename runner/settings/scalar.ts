@@ -78,16 +78,13 @@ export function oneOf<const T extends string>(words: readonly T[]): Scalar<T> {
   };
 }
 
-const SWITCHES: ReadonlyMap<string, 'on' | 'off'> = new Map([
-  ...(['on', 'true', 'yes', '1'] as const).map((word) => [word, 'on'] as const),
-  ...(['off', 'false', 'no', '0'] as const).map((word) => [word, 'off'] as const),
-]);
+const SWITCHES = { on: ['on', 'true', 'yes', '1'], off: ['off', 'false', 'no', '0'] };
 
 /** On or off, however a person or a YAML file says it. */
 export const SWITCH: Scalar<'on' | 'off'> = {
   expected: 'on or off',
   placeholder: '<on|off>',
-  parse: (text) => SWITCHES.get(text.toLowerCase()),
+  parse: (text) => (['on', 'off'] as const).find((is) => SWITCHES[is].includes(text.toLowerCase())),
 };
 
 /** Any text but the empty one; `expected` names its kind. */

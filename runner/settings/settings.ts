@@ -260,6 +260,12 @@ export type Settings = { readonly [K in SettingName]?: ValueOf<Table[K]> };
 
 export const SETTING_LIST = Object.entries(SETTINGS) as [SettingName, Setting<unknown>][];
 
+/** The settings for which `read` has a value. It goes by their own scalars, hence their types. */
+export function settingsFrom(read: (setting: Setting<unknown>) => unknown): Settings {
+  const all = SETTING_LIST.map(([name, setting]) => [name, read(setting)] as const);
+  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
+}
+
 export function setAmong<Name extends SettingName>(
   names: readonly Name[],
   settings: Settings,

@@ -3,8 +3,5 @@
  * they are, without a stack, and ends with exit code 2.
  */
 export class UsageError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'UsageError';
-  }
+  override readonly name: string = 'UsageError';
 }

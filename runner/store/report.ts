@@ -1,12 +1,9 @@
 import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import type { DurationSummary } from '../../cluster/shared/durations.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { MemoryLevel, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type { TargetKind } from '../../nemesis/targets.ts';
-
-export type { DurationSummary };
 
 /**
  * The run report: one JSON value that every rendering starts from (HTML, JUnit, terminal,

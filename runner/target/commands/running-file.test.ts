@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { pages } from '../../../manual/pages.ts';
+import { pages } from '../../../manual/tables.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { demandCommands, fillAll, readRunningFile, runningServers } from './running-file.ts';
 
