@@ -14,20 +14,19 @@ export function breachIncident(breach: Breach, node: string): Incident {
   const ending = endingOf(breach);
   const subject = connection === '' ? 'a statement' : `connection ${connection}`;
   const isKnown = crash?.text('text')?.includes('indexMergeTableScanWorker') === true;
-  return {
-    ...{ time: first.time, node, digest, ending },
-    title: `${subject} ${titleOf(breach, ending)}`,
-    story: [
-      ...line('statement', sql.replace(/\s+/g, ' ').trim()),
-      ...line('asked by', client(breach)),
-      ...line('by then', effort(breach)),
-      ...memory(breach),
-      ...course(breach),
-      ...(isKnown ? KNOWN_CRASH : []),
-      ['end', end(breach, ending)],
-      ...advice(breach, ending).map((text): Line => ['try', text]),
-    ],
-  };
+  const lines: Line[] = [
+    ['statement', sql.replace(/\s+/g, ' ').trim()],
+    ['asked by', client(breach)],
+    ['by then', effort(breach)],
+    ...memory(breach),
+    ...course(breach),
+    ...(isKnown ? KNOWN_CRASH : []),
+    ['end', end(breach, ending)],
+    ...advice(breach, ending).map((text): Line => ['try', text]),
+  ];
+  const title = `${subject} ${titleOf(breach, ending)}`;
+  const story = lines.filter(([, text]) => text !== '');
+  return { time: first.time, node, digest, ending, title, story };
 }
 
 /** A defect of one version that is known by its trace. */
@@ -35,10 +34,6 @@ const KNOWN_CRASH: readonly Line[] = [
   ['known', 'a breach of the quota in an index merge ends v6.5.0 (tidb#40877)'],
   ['try', 'upgrade to v6.5.1 or later; until then NO_INDEX_MERGE() in the statement'],
 ];
-
-function line(label: string, text: string): Line[] {
-  return text === '' ? [] : [[label, text]];
-}
 
 export function endingOf({ crash, choice, refusal, failure, outcome, steps }: Breach): Ending {
   if (crash !== undefined) return 'crashed';
@@ -119,7 +114,7 @@ function memory({ choice, risk, most, isSmallVictim }: Breach): Line[] {
   const but = 'that is a small part: other statements, or caches, held the rest';
   return [
     ['memory', `${all}this statement ${bytes(victim)}, the most of all`],
-    ...line('but', isSmallVictim ? but : ''),
+    ['but', isSmallVictim ? but : ''],
   ];
 }
 
@@ -138,10 +133,10 @@ const STEPS: Readonly<Partial<Record<Sign, string | ((breach: Breach) => string)
 /** Throttle, spill and panic, each with its time after the first action. */
 function course(breach: Breach): Line[] {
   const steps = [...breach.steps].sort(([, a], [, b]) => a - b);
-  return steps.flatMap(([sign, ms]) => {
+  return steps.map(([sign, ms]) => {
     const text = STEPS[sign] ?? '';
     const after = `+${((ms - breach.fromMs) / 1000).toFixed(1)} s`;
-    return line(after, typeof text === 'string' ? text : text(breach));
+    return [after, typeof text === 'string' ? text : text(breach)];
   });
 }
 

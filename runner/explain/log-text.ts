@@ -1,4 +1,5 @@
 import { UsageError } from '../settings/usage-error.ts';
+import type { LogExtent } from './incident.ts';
 import { LogEntry, timeAt } from './log-entry.ts';
 
 /** A line of a log as its server wrote it, after what terminals, editors and tables did to it. */
@@ -140,15 +141,9 @@ const SECOND = 20;
 /** An entry or a trace with more lines has lost its end. */
 const MOST_LINES = 10_000;
 
-export interface ReadLog {
+export interface ReadLog extends Omit<LogExtent, 'file'> {
   /** Why it is none of TiDB; empty if it is. */
   readonly problem: string;
-  /** First and last moment. */
-  readonly from: string;
-  readonly to: string;
-  /** Number of lines that could not be read, and the first of them. */
-  readonly unread: number;
-  readonly firstUnread: string;
 }
 
 /** Reads the lines of a log, once the JSON around them is gone. */
@@ -338,7 +333,8 @@ export class LogText {
   }
 
   private endRun(): void {
-    const { text, node, most, count } = this.run ?? { text: '', node: '', most: 0, count: 0 };
+    if (this.run === undefined) return;
+    const { text, node, most, count } = this.run;
     this.run = undefined;
     const all = `${text} [lines=${count}] [most=${most}]`;
     if (count > 0) this.order.add(new LogEntry(all, node, ''));

@@ -11,75 +11,55 @@ export interface ServerEvent {
   readonly sinceShortMs: number | undefined;
 }
 
-type Told = Pick<Incident, 'ending' | 'title' | 'story'>;
-
 /** The story of a server in words: alarms, restarts and its end. */
-export function eventIncident(event: ServerEvent, node: string): Incident {
-  const { ending, title, story } = TELL[event.kind](event);
-  const known = story.filter(([, text]) => text !== '');
-  return { time: event.entry.time, node, digest: '', ending, title, story: known };
+export function eventIncident({ kind, entry, sinceShortMs }: ServerEvent, node: string): Incident {
+  const told = (ending: Incident['ending'], title: string, lines: Record<string, string>) => {
+    const story = Object.entries(lines).filter(([, line]) => line !== '');
+    return { time: entry.time, node, digest: '', ending, title, story };
+  };
+  const text = entry.text('text') ?? '';
+  switch (kind) {
+    case 'alarm': {
+      const path = entry.text('record path');
+      return told('alarm', `the server gave an alarm: ${whyAlarmed(entry)}`, {
+        memory: memory(entry),
+        'look at': path === undefined ? '' : `running_sql in the newest folder below ${path}`,
+      });
+    }
+    case 'no victim': {
+      const least = entry.number('tidb_server_memory_limit_sess_min_size');
+      const but = 'no statement was large enough to end';
+      return told('alarm', `the server was over its memory limit, and ${but}`, {
+        memory: least === undefined ? '' : `none held ${bytes(least)}`,
+        'look at': 'many small statements at once, and caches',
+      });
+    }
+    case 'started': {
+      const title =
+        sinceShortMs === undefined
+          ? 'the server started anew, and no shutdown is in the log before it'
+          : `the server started anew ${span(sinceShortMs * 1000)} after it was short of memory: it was probably killed for its memory`;
+      return told('restarted', title, {
+        version: entry.text('Release Version') ?? '',
+        'look at':
+          'the log of the system, for "Out of memory: Killed process"; on Kubernetes, for OOMKilled',
+      });
+    }
+    case 'crashed': {
+      const [cause = ''] = text.replace(/^panic: /, '').split('\n');
+      const isFull = /out of memory|cannot allocate/.test(cause);
+      const why = isFull ? 'because the system had no memory left' : 'by a panic';
+      return told('crashed', `the server ended ${why}`, { cause });
+    }
+    case 'killed by the system': {
+      const [, held] = /anon-rss:(\d+)kB/.exec(text) ?? [];
+      return told('crashed', 'the system killed the server for its memory', {
+        memory: held === undefined ? '' : `${bytes(Number(held) * 1024)} held`,
+        cause: text.trim(),
+      });
+    }
+  }
 }
-
-const TELL: Readonly<Record<ServerEvent['kind'], (event: ServerEvent) => Told>> = {
-  alarm: ({ entry }) => {
-    const path = entry.text('record path');
-    const records = path === undefined ? '' : `running_sql in the newest folder below ${path}`;
-    return {
-      ending: 'alarm',
-      title: `the server gave an alarm: ${whyAlarmed(entry)}`,
-      story: [
-        ['memory', memory(entry)],
-        ['look at', records],
-      ],
-    };
-  },
-  'no victim': ({ entry }) => {
-    const least = entry.number('tidb_server_memory_limit_sess_min_size');
-    return {
-      ending: 'alarm',
-      title: 'the server was over its memory limit, and no statement was large enough to end',
-      story: [
-        ['memory', least === undefined ? '' : `none held ${bytes(least)}`],
-        ['look at', 'many small statements at once, and caches'],
-      ],
-    };
-  },
-  started: ({ sinceShortMs, entry }) => ({
-    ending: 'restarted',
-    title:
-      sinceShortMs === undefined
-        ? 'the server started anew, and no shutdown is in the log before it'
-        : `the server started anew ${span(sinceShortMs * 1000)} after it was short of memory: it was probably killed for its memory`,
-    story: [
-      ['version', entry.text('Release Version') ?? ''],
-      [
-        'look at',
-        'the log of the system, for "Out of memory: Killed process"; on Kubernetes, for OOMKilled',
-      ],
-    ],
-  }),
-  crashed: ({ entry }) => {
-    const [cause = ''] = (entry.text('text') ?? '').split('\n');
-    const isFull = /out of memory|cannot allocate/.test(cause);
-    return {
-      ending: 'crashed',
-      title: `the server ended ${isFull ? 'because the system had no memory left' : 'by a panic'}`,
-      story: [['cause', cause.replace(/^panic: /, '')]],
-    };
-  },
-  'killed by the system': ({ entry }) => {
-    const text = entry.text('text') ?? '';
-    const [, held] = /anon-rss:(\d+)kB/.exec(text) ?? [];
-    return {
-      ending: 'crashed',
-      title: 'the system killed the server for its memory',
-      story: [
-        ['memory', held === undefined ? '' : `${bytes(Number(held) * 1024)} held`],
-        ['cause', text.trim()],
-      ],
-    };
-  },
-};
 
 function whyAlarmed(entry: LogEntry): string {
   if (/grows\s*too\s*fast/.test(entry.message)) return 'its memory grows fast';

@@ -1,9 +1,14 @@
+import { READ_QUERIES, type ReadKind } from '../../cases/ledger/memory-mix.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import type { Op } from '../../checker/history.ts';
+import { LEDGER_F, type ReadingValue } from '../../checker/ledger/ledger-ops.ts';
 import { type MemoryUsage, SERVER_KILL } from '../../cluster/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
+import { counted } from '../../reports/wording.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
-import type { MemoryAct, MemoryReport, TrackedBytes, WorstStatement } from '../store/report.ts';
+import type { MemoryReport, TrackedBytes, WorstStatement } from '../store/report.ts';
 
 /** Actions shown at most: of the worst statement, and of the whole run. */
 const ACTIONS = 2_000;
@@ -24,30 +29,24 @@ export function composeMemory(
   culprit: StatementEvent | undefined,
   answers?: WorstStatement['answers'],
 ): MemoryReport | undefined {
-  const { quota } = usage;
+  const { quota, levels } = usage;
   const guilty = leftBehind(usage) ?? culprit;
   const worst = guilty ?? usage.worst;
   const isLeft = usage.leaks.length > 0;
-  const actions = [...usage.actions, ...killsOf(usage)].sort((a, b) => a.atUs - b.atUs);
   if ((guilty === undefined && usage.peakTracked === 0) || quota === 0) return undefined;
-  return {
-    quota,
-    levelUs: LEVEL_US,
-    levels: usage.levels,
-    actions: thin(actions).map(({ atUs, node, action, consumed }) => ({
-      ...{ atUs, node, action, consumed },
-    })),
-    actionsMeasured: actions.length,
-    ...(worst === undefined
-      ? {}
-      : {
-          worst: {
-            ...worstOf(worst, usage, logs),
-            ...{ isCulprit: guilty !== undefined, isLeft },
-            ...(answers === undefined ? {} : { answers }),
-          },
-        }),
-  };
+  // A kill by the limit of a server is an action like any other in the report.
+  const kills = usage.picks.map((pick) => ({ ...pick, action: SERVER_KILL }));
+  const all = [...usage.actions, ...kills].sort((a, b) => a.atUs - b.atUs);
+  const actions = thin(all).map(({ atUs, node, action, consumed }) => ({
+    atUs,
+    node,
+    action,
+    consumed,
+  }));
+  const report = { quota, levelUs: LEVEL_US, levels, actions, actionsMeasured: all.length };
+  if (worst === undefined) return report;
+  const blame = { isCulprit: guilty !== undefined, isLeft, ...(answers && { answers }) };
+  return { ...report, worst: { ...worstOf(worst, usage, logs), ...blame } };
 }
 
 type Told = Omit<
@@ -64,28 +63,21 @@ function leftBehind({ leaks: [leak] }: MemoryUsage): Told | undefined {
   return { ...statement, ...bytes, endedUs: atUs, errorCode: undefined, errorText: undefined };
 }
 
-/** Whom the limits of servers had ended: in the report an action like any other. */
-function killsOf({ picks }: MemoryUsage): MemoryAct[] {
-  return picks.map(({ atUs, node, consumed }) => ({ atUs, node, consumed, action: SERVER_KILL }));
-}
-
 /** Keeps every n-th action: the actions left out are like those kept. */
 function thin<T>(all: readonly T[]): readonly T[] {
   const step = Math.ceil(all.length / ACTIONS);
   return step <= 1 ? all : all.filter((_, i) => i % step === 0);
 }
 
-function worstOf(
-  event: Told,
-  { actions }: MemoryUsage,
-  logs: LogStore,
-): Omit<WorstStatement, 'isCulprit' | 'isLeft'> {
+function worstOf(event: Told, { actions }: MemoryUsage, logs: LogStore) {
   const { node, connection, beganUs, endedUs, operators, peak, ...rest } = event;
   const own = actions.filter(
     (one) => one.node === node && one.connection === connection && one.beganUs === beganUs,
   );
   const { sql, maxConsumed, maxDisk, quota, errorCode, errorText } = rest;
-  const first = own[0];
+  const fromUs = own[0] && Math.max(0, own[0].atUs - LOG_AROUND_US);
+  const untilUs = endedUs + LOG_AROUND_US;
+  const lines = fromUs === undefined ? [] : logs.window(fromUs, untilUs, LOG_READ).logs;
   return {
     ...{ node, connection, beganUs, endedUs, sql, maxConsumed, maxDisk, quota },
     ...(errorCode === undefined ? {} : { errorCode }),
@@ -95,29 +87,60 @@ function worstOf(
       ...(tokensLeft === undefined ? {} : { tokensLeft }),
     })),
     ...(peak === undefined ? {} : { peak: named(peak, new Map(operators)) }),
-    logs: first === undefined ? [] : logsOf(node, first.atUs, endedUs, logs),
+    logs: lines.filter((line) => line.node === node).slice(-LOG_LINES),
   };
-}
-
-function logsOf(
-  node: string,
-  fromUs: number,
-  untilUs: number,
-  logs: LogStore,
-): WorstStatement['logs'] {
-  const from = Math.max(0, fromUs - LOG_AROUND_US);
-  const found = logs.window(from, untilUs + LOG_AROUND_US, LOG_READ);
-  return found.logs.filter((line) => line.node === node).slice(-LOG_LINES);
 }
 
 /** The tree with names for labels, the largest first; without those that hold nothing. */
 function named(snapshot: TrackerSnapshot, operators: ReadonlyMap<number, string>): TrackedBytes {
   const { label, consumed, children } = snapshot;
   const name = operators.get(label) ?? TRACKER_NAMES[label] ?? `operator ${label}`;
-  const below = children.filter((child) => child.consumed > 0);
-  return {
-    name,
-    consumed,
-    children: below.map((child) => named(child, operators)).sort((a, b) => b.consumed - a.consumed),
-  };
+  const below = children.filter((one) => one.consumed > 0).map((one) => named(one, operators));
+  return { name, consumed, children: below.sort((a, b) => b.consumed - a.consumed) };
+}
+
+/** Findings about a statement's memory begin with the node and the connection of the statement. */
+const WHOSE = /^(\S+), connection (\d+)/;
+
+/**
+ * The SQL statement that a failed check is about; undefined if it is about none.
+ *
+ * @param ops the operations that the check points at
+ */
+export function findCulprit(
+  { statements }: MemoryUsage,
+  { cause, atUs = Number.POSITIVE_INFINITY }: CheckResult,
+  ops: readonly Op[],
+): StatementEvent | undefined {
+  const [, node, connection] = WHOSE.exec(cause) ?? [];
+  if (node !== undefined) {
+    const own = statements.filter(
+      (statement) => statement.node === node && statement.connection === Number(connection),
+    );
+    return own.find(({ beganUs, endedUs }) => beganUs <= atUs && atUs <= endedUs) ?? own[0];
+  }
+  const reading = ops.find(({ f }) => f === LEDGER_F.reading);
+  if (reading === undefined) return undefined;
+  const { quota, kind } = reading.value as ReadingValue;
+  const sql = READ_QUERIES[kind as ReadKind];
+  const alike = statements.filter(
+    (statement) =>
+      statement.sql === sql &&
+      statement.beganUs >= reading.invokedAtUs &&
+      statement.endedUs <= reading.completedAtUs &&
+      (quota === null || statement.quota === quota),
+  );
+  // Another reader may have asked the same meanwhile.
+  return alike.length === 1 ? alike[0] : undefined;
+}
+
+/** Both answers to the reading among these operations, in short. */
+export function answersOf(ops: readonly Op[]): WorstStatement['answers'] {
+  const reading = ops.find(({ f }) => f === LEDGER_F.reading);
+  const { answer, unlimited } = (reading?.value ?? {}) as Partial<ReadingValue>;
+  if (answer === undefined || unlimited === undefined) return undefined;
+  // Of a long answer, a hash follows the number of rows.
+  const inShort = (text: string): string =>
+    text.replace(/^(\d+) rows, .*/, (_, rows) => counted(Number(rows), 'row'));
+  return [inShort(answer), inShort(unlimited)];
 }

@@ -1,7 +1,6 @@
 import { type Case, kindNamed } from '../../cases/index.ts';
-import { compose } from '../../checker/checker.ts';
+import { type CheckResult, compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import type { MemoryUsage } from '../../cluster/memory-record.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { counted } from '../../reports/wording.ts';
@@ -14,19 +13,9 @@ import { quoted, replayCommand, shownSettings } from '../settings/replay-command
 import { formatScale } from '../settings/scalar.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
-import type {
-  KeyOperation,
-  MemorySummary,
-  NextCommand,
-  RunReport,
-  RunSummary,
-  SeededDefect,
-  Setting,
-  Violation,
-} from '../store/report.ts';
+import type { KeyOperation, RunReport, RunSummary, Violation } from '../store/report.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
-import { composeMemory } from './compose-memory.ts';
-import { answersOf, findCulprit } from './find-culprit.ts';
+import { answersOf, composeMemory, findCulprit } from './compose-memory.ts';
 import { suspectTransfers } from './suspect-transfers.ts';
 
 /** A plan, or a case or nemesis of one's own, by its whole path. */
@@ -37,29 +26,17 @@ const NAMES_A_FILE = /(?:[ =,]|processes:)'?\//;
  *
  * @param replay runs the run from its options, without its folder
  */
-function nextCommands(
-  { target }: RunOptions,
-  folder: string,
-  replay: string,
-  hasFailure: boolean,
-): NextCommand[] {
+function nextCommands({ options, paths }: ReportInput, replay: string, hasFailure: boolean) {
   const where = NAMES_A_FILE.test(replay) ? 'in any folder' : 'on any machine';
   const again = { purpose: `Run it ${where}`, command: replay };
-  if (target !== undefined) return [again];
-  const sql = `npx wavetank serve --at ${quoted(`${folder}@failure`)}`;
-  return [
-    { purpose: 'Run it again', command: `npx wavetank replay ${quoted(folder)}` },
-    ...(hasFailure
-      ? [
-          { purpose: 'Open a SQL prompt at the failure', command: sql },
-          {
-            purpose: 'Find a smaller run that fails',
-            command: `npx wavetank shrink ${quoted(folder)}`,
-          },
-        ]
-      : []),
-    again,
+  if (options.target !== undefined) return [again];
+  const step = (purpose: string, words: string) => ({ purpose, command: `npx wavetank ${words}` });
+  const folder = quoted(paths.folder);
+  const closer = [
+    step('Open a SQL prompt at the failure', `serve --at ${quoted(`${paths.folder}@failure`)}`),
+    step('Find a smaller run that fails', `shrink ${folder}`),
   ];
+  return [step('Run it again', `replay ${folder}`), ...(hasFailure ? closer : []), again];
 }
 
 /** Log lines shown before and after the first violation; virtual µs. */
@@ -105,11 +82,11 @@ export interface ReportInput {
 /** Makes the one value that every rendering starts from. */
 export async function composeReport(input: ReportInput): Promise<RunReport> {
   const { options, result, versions, paths } = input;
-  const operations = await keyOperations(result, input.find);
-  const violation = firstViolation(result, input.logs, operations);
-  const headline = composeHeadline(result.checks);
   const { check } = compose(result.checks);
   const deciding = result.checks.find(({ name }) => name === check);
+  const operations = await keyOperations(input, deciding);
+  const violation = firstViolation(input, operations);
+  const headline = composeHeadline(result.checks);
   const suspects = await input.find(deciding?.ops ?? []);
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding, suspects);
   const answers = culprit && answersOf(suspects);
@@ -143,7 +120,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     ],
     replayCommand: replay,
     ...(canRunInPage(input) ? { options } : {}),
-    commands: nextCommands(options, paths.folder, replay, violation !== undefined),
+    commands: nextCommands(input, replay, violation !== undefined),
   };
 }
 
@@ -158,6 +135,9 @@ function canRunInPage({ result, options, plan }: ReportInput): boolean {
 function summarize(input: ReportInput): RunSummary {
   const { options, result, paths } = input;
   const { verdict, cause } = compose(result.checks);
+  const seededDefects = options.bugs.map((name) => ({ name, effect: BUGS[name as BugName] }));
+  const used = result.memory;
+  const memory = used && { quota: used.quota, peakTracked: used.peakTracked, actions: used.counts };
   return {
     schema: 'wavetank.run/1',
     verdict,
@@ -168,7 +148,7 @@ function summarize(input: ReportInput): RunSummary {
     scale: formatScale(options.scaleDenominator),
     preset: options.preset,
     seed: options.seed,
-    ...(options.bugs.length === 0 ? {} : { seededDefects: options.bugs.map(seededDefect) }),
+    ...(options.bugs.length === 0 ? {} : { seededDefects }),
     hash: result.hash,
     simulatedSeconds: result.simulatedUs / SECOND_US,
     wallSeconds: input.wallSeconds,
@@ -182,37 +162,25 @@ function summarize(input: ReportInput): RunSummary {
       until: untilUs / SECOND_US,
     })),
     ...(result.counters === undefined ? {} : { cluster: result.counters }),
-    ...(result.memory === undefined ? {} : { memory: summarizeMemory(result.memory) }),
+    ...(memory === undefined ? {} : { memory }),
     checks: result.checks.map(({ name, verdict, cause }) => ({ name, verdict, cause })),
     runDir: paths.folder,
     report: paths.html,
   };
 }
 
-function seededDefect(name: string): SeededDefect {
-  return { name, effect: BUGS[name as BugName] };
-}
-
-function summarizeMemory({ quota, peakTracked, counts }: MemoryUsage): MemorySummary {
-  return { quota, peakTracked, actions: counts };
-}
-
 function whatHeld(result: SimulationResult): string {
   const { tally, faults, outages, checks, simulatedUs, events } = result;
   const { ok } = tally.operations;
-  const { verifications } = tally;
+  const { ok: passed, failed } = tally.verifications;
   const length = formatDuration(Math.floor(simulatedUs / SECOND_US) * SECOND_US);
-  const verified = isNone(verifications) ? '' : `, ${counted(verifications.ok, 'verification')}`;
+  const verified = passed + failed === 0 ? '' : `, ${counted(passed, 'verification')}`;
   const over = `${counted(ok, 'operation')}${verified} and ${counted(faults.length, 'fault')}`;
   const seen = outages === undefined ? '' : `; ${outagesInWords(outages)}`;
   return `all ${checks.length} checks held over ${over} in ${length}${events > 0 ? ' of virtual time' : ''}${seen}`;
 }
 
-function isNone({ ok, failed }: RunSummary['verifications']): boolean {
-  return ok + failed === 0;
-}
-
-function configuration({ options, case: workload }: ReportInput): Setting[] {
+function configuration({ options, case: workload }: ReportInput): RunReport['configuration'] {
   const own = shownSettings(options).map(({ flag, value }) => ({ name: flag, value }));
   const ofCase = workload.settings.map(([name, value]) => ({ name, value }));
   const names = new Set(ofCase.map(({ name }) => name));
@@ -223,45 +191,37 @@ function configuration({ options, case: workload }: ReportInput): Setting[] {
 const SCENES: readonly string[] = ['cluster.invariants', 'truth.rows'];
 
 /** The earliest time at which a check saw something wrong, and the logs around it. */
-function firstViolation(
-  { checks, scene }: SimulationResult,
-  logs: LogStore,
-  operations: readonly KeyOperation[],
-): Violation | undefined {
-  let first: { check: string; atUs: number } | undefined;
-  for (const { name, verdict, atUs } of checks) {
-    if (verdict !== 'invalid' || atUs === undefined) continue;
-    if (first === undefined || atUs < first.atUs) first = { check: name, atUs };
-  }
+function firstViolation(input: ReportInput, operations: KeyOperation[]): Violation | undefined {
+  const { checks, scene } = input.result;
+  const [first] = checks
+    .flatMap(({ name, verdict, atUs }) =>
+      verdict === 'invalid' && atUs !== undefined ? { check: name, atUs } : [],
+    )
+    .sort((a, b) => a.atUs - b.atUs);
   if (first === undefined) return undefined;
-  const fromUs = Math.max(0, first.atUs - LOG_BEFORE_US);
-  const untilUs = first.atUs + LOG_AFTER_US;
-  // The scene of a violation does not explain an earlier finding of another check.
-  const own = SCENES.includes(first.check) ? scene : undefined;
   const { check, atUs } = first;
+  const fromUs = Math.max(0, atUs - LOG_BEFORE_US);
+  const untilUs = atUs + LOG_AFTER_US;
   const about = operations.find(({ why, op }) => why === check && op.completedAtUs === atUs);
-  return {
-    ...(about === undefined ? {} : { beganUs: about.op.invokedAtUs }),
-    ...{ ...first, fromUs, untilUs, ...logs.window(fromUs, untilUs, LOG_LINES) },
-    ...(own === undefined ? {} : { scene: own }),
-  };
+  const began = about && { beganUs: about.op.invokedAtUs };
+  const logs = input.logs.window(fromUs, untilUs, LOG_LINES);
+  const violation = { ...began, check, atUs, fromUs, untilUs, ...logs };
+  // The scene of a violation does not explain an earlier finding of another check.
+  return scene !== undefined && SCENES.includes(check) ? { ...violation, scene } : violation;
 }
 
-async function keyOperations(
-  { checks, truth }: SimulationResult,
-  find: ReportInput['find'],
-): Promise<KeyOperation[]> {
+async function keyOperations({ result, find }: ReportInput, deciding: CheckResult | undefined) {
+  const { checks, truth } = result;
   const why = new Map<number, string>();
   for (const { name, verdict, ops } of checks) {
     if (verdict === 'valid') continue;
     for (const index of ops) if (!why.has(index) && why.size < KEY_OPERATIONS) why.set(index, name);
   }
-  const { check } = compose(checks);
-  const deciding = checks.find(({ name }) => name === check);
-  const transfers = deciding === undefined ? [] : await suspectTransfers(deciding, find);
-  for (const { index } of transfers) why.set(index, check);
+  if (deciding !== undefined) {
+    for (const { index } of await suspectTransfers(deciding, find)) why.set(index, deciding.name);
+  }
   const found = await find([...why.keys()]);
-  return found.map((op) => {
+  return found.map((op): KeyOperation => {
     const commitTs = op.startTs === undefined ? undefined : truth?.commitTsOf(op.startTs);
     return { op, why: why.get(op.index) ?? '', ...(commitTs === undefined ? {} : { commitTs }) };
   });

@@ -17,19 +17,13 @@ export function regionOf({ message }: Violation): number {
  * The leaders until an invariant about a region or PD was violated; undefined for any other, such
  * as those about transactions, which are told step by step.
  */
-export function composeScene(
-  violation: Violation,
-  { leaders, borders, leases, issues }: Leadership,
-): Scene | undefined {
+export function composeScene(violation: Violation, leadership: Leadership): Scene | undefined {
+  const { leaders, borders, leases, issues } = leadership;
   const { atUs, rule } = violation;
   if (rule.startsWith('txn.')) return undefined;
   if (/^(pd|tso)\./.test(rule)) {
     const reigns = leases.map((lease) => reignOf(lease, atUs, LEADS));
-    return {
-      title: 'Who led PD',
-      reigns,
-      steps: latest([...turns(reigns, 'PD'), ...issues.map(issued)]),
-    };
+    return sceneOf('PD', reigns, issues.map(issued));
   }
   if (leaders.length === 0) return undefined;
   const subject = `region ${regionOf(violation)}`;
@@ -38,29 +32,23 @@ export function composeScene(
     text: `${subject} has ${change.text}`,
   }));
   const reigns = leaders.map((reign) => reignOf(reign, atUs, `term ${reign.term}`));
-  return {
-    title: `Who led ${subject}`,
-    reigns,
-    steps: latest([...turns(reigns, subject), ...changes]),
-  };
+  return sceneOf(subject, reigns, changes);
+}
+
+function sceneOf(subject: string, reigns: SceneReign[], others: SceneStep[]): Scene {
+  const turns = reigns.map(({ node, fromUs: atUs, label }) => {
+    const term = label === LEADS ? '' : ` in ${label}`;
+    return { node, atUs, text: `became leader of ${subject}${term}` };
+  });
+  const steps = [...turns, ...others].sort((a, b) => a.atUs - b.atUs).slice(-STEPS);
+  return { title: `Who led ${subject}`, reigns, steps };
 }
 
 function reignOf({ node, fromUs, untilUs }: Reign, endUs: number, label: string): SceneReign {
   return { node, fromUs, untilUs: Math.min(untilUs, endUs), label };
 }
 
-function turns(reigns: readonly SceneReign[], subject: string): SceneStep[] {
-  return reigns.map(({ node, fromUs, label }) => ({
-    ...{ node, atUs: fromUs },
-    text: `became leader of ${subject}${label === LEADS ? '' : ` in ${label}`}`,
-  }));
-}
-
 function issued({ node, fromUs, firstUs, lastUs }: Issue): SceneStep {
   const times = firstUs === lastUs ? clockMs(firstUs) : `${clockMs(firstUs)} to ${clockMs(lastUs)}`;
   return { node, atUs: fromUs, text: `issued timestamps of ${times}` };
-}
-
-function latest(steps: readonly SceneStep[]): SceneStep[] {
-  return steps.toSorted((a, b) => a.atUs - b.atUs).slice(-STEPS);
 }

@@ -1,8 +1,7 @@
 import type { Op } from '../../checker/history.ts';
 import { nameOfKey } from '../../cluster/invariant-words.ts';
-import type { Datum } from '../../cluster/shared/datum.ts';
 import type { Key } from '../../cluster/shared/key.ts';
-import type { QueryResult } from '../../cluster/shared/session.ts';
+import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { MAX_TS, virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Served } from '../../cluster/surface.ts';
 import { textOf } from '../../cluster/tidb/language.ts';
@@ -10,7 +9,6 @@ import type { Truth } from '../../cluster/truth.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import type { Retraced, RetracedRequest, RetracedRow } from '../store/report.ts';
-import type { HeardStatement } from './retrace.ts';
 
 /** Characters of the rows of an answer that are shown at most. */
 const ANSWER_CHARS = 160;
@@ -40,20 +38,15 @@ interface Work {
 /** Puts statements, requests and rows of the operations in order. */
 export function composeSteps(heard: Heard): Retraced {
   const works = heard.ops.map((op) => workOf(op, heard));
-  const keys = new Map<string, Key>();
-  for (const { served } of works) {
-    for (const { request } of served) {
-      for (const key of keysOf(request.body)) {
-        if (key.space.indexId === 0 && keys.size < ROWS) keys.set(key.encoded, key);
-      }
-    }
-  }
-  const commits = commitsByRow(heard);
+  const touched = works.flatMap(({ served }) => served).flatMap((one) => keysOf(one.request.body));
+  const rows = touched.filter(({ space }) => space.indexId === 0);
+  const keys = [...new Map(rows.map((key) => [key.encoded, key])).values()].slice(0, ROWS);
+  const courses = keys.map((key) => courseOfRow(key, works, heard));
   const steps = works.flatMap((work) => work.statements.map((statement) => ({ work, statement })));
   steps.sort((a, b) => a.statement.atUs - b.statement.atUs);
   return {
     ops: heard.ops.map(({ index }) => index),
-    rows: [...keys.values()].map(nameOfKey),
+    rows: keys.map(nameOfKey),
     steps: steps.slice(-STEPS).map(({ work, statement }) => {
       const { atUs, untilUs, sql, end, server } = statement;
       const next = work.statements[work.statements.indexOf(statement) + 1]?.atUs ?? Infinity;
@@ -63,9 +56,7 @@ export function composeSteps(heard: Heard): Retraced {
         ...{ atUs, untilUs, sql: withoutComments(sql) },
         ...{ answer: answerText(end), failed: end instanceof Error },
         requests: requestsOf(requests, heard.truth),
-        data: [...keys.values()].map((key) =>
-          rowAfter(key, untilUs, commits.get(key.encoded) ?? [], { works, truth: heard.truth }),
-        ),
+        data: courses.map((rowAt) => rowAt(untilUs)),
       };
     }),
   };
@@ -92,9 +83,7 @@ function workOf(op: Op, { statements, served }: Heard): Work {
   const ofSession = during.filter((one) => one.session === session && one.untilUs > one.atUs);
   const own = index < 0 ? transactionIn(ofSession, startTs) : ofSession;
   const times = new Set(startTs === undefined ? own.map(({ snapshot }) => snapshot) : [startTs]);
-  for (const {
-    request: { body },
-  } of served) {
+  for (const body of served.map(({ request }) => request.body)) {
     if ('forUpdateTs' in body && times.has(body.startTs)) times.add(body.forUpdateTs);
   }
   if (index >= 0) times.add(replicaReadTs(own, served));
@@ -113,15 +102,10 @@ function workOf(op: Op, { statements, served }: Heard): Work {
  * The timestamp at which these statements read replicas. A session does not tell it; undefined if
  * others did the same meanwhile.
  */
-function replicaReadTs(
-  statements: readonly HeardStatement[],
-  served: readonly Served[],
-): number | undefined {
-  const reads = served.filter(({ atUs, request }) => {
-    return (
-      isReplicaRead(request) && statements.some((one) => one.atUs <= atUs && atUs <= one.untilUs)
-    );
-  });
+function replicaReadTs(own: Work['statements'], served: Work['served']): number | undefined {
+  const reads = served
+    .filter(({ request }) => isReplicaRead(request))
+    .filter(({ atUs }) => own.some((one) => one.atUs <= atUs && atUs <= one.untilUs));
   const times = new Set(reads.map(({ request: { body } }) => ('readTs' in body ? body.readTs : 0)));
   return times.size === 1 ? [...times][0] : undefined;
 }
@@ -133,10 +117,7 @@ function isReplicaRead({ replicaRead, staleRead }: Served['request']): boolean {
 type Body = Served['request']['body'];
 
 /** The statements of one transaction among those of its session. */
-function transactionIn(
-  statements: readonly HeardStatement[],
-  startTs: number | undefined,
-): readonly HeardStatement[] {
+function transactionIn(statements: HeardStatement[], startTs?: number): HeardStatement[] {
   const known = statements.findIndex(({ transaction }) => transaction === startTs);
   const from = statements.slice(0, known + 1).findLastIndex(({ sql }) => /^\s*BEGIN/i.test(sql));
   const end = statements.findIndex(({ sql }, i) => i > known && /^\s*(COMMIT|ROLLBACK)/i.test(sql));
@@ -227,7 +208,7 @@ function answerText(end: QueryResult | Error): string {
   const texts: string[] = [];
   let chars = 0;
   for (const row of rows) {
-    const text = `(${row.map(datumText).join(', ')})`;
+    const text = `(${row.map((datum) => (datum === null ? 'NULL' : textOf(datum))).join(', ')})`;
     chars += text.length;
     if (texts.length > 0 && chars > ANSWER_CHARS) break;
     texts.push(text);
@@ -236,50 +217,26 @@ function answerText(end: QueryResult | Error): string {
   return `${columns.join(', ')}: ${texts.join(' ')}${left === 0 ? '' : ` and ${counted(left, 'more row')}`}`;
 }
 
-function datumText(datum: Datum): string {
-  return datum === null ? 'NULL' : textOf(datum);
-}
-
-/** A row at one moment of the run, and the lock on it. */
-function rowAfter(
-  key: Key,
-  atUs: number,
-  commits: readonly CommitOfRow[],
-  { works, truth }: { readonly works: readonly Work[]; readonly truth: Truth },
-): RetracedRow {
-  const later = commits.filter((commit) => commit.atUs > atUs);
-  const readTs = Math.min(MAX_TS, ...later.map(({ commitTs }) => commitTs - 1));
-  const [first, ...others] = truth.rowAt(key, readTs);
-  const differs = others.filter(({ row }) => row !== first?.row).map(({ store }) => store);
-  const holder = works.find((work) => isLocked(key, atUs, work, truth));
-  return {
-    row: first?.row ?? '',
-    ...(differs.length === 0 ? {} : { differs }),
-    ...(holder === undefined ? {} : { lockedBy: holder.who }),
+/** A row at any moment of the run, and the lock on it. */
+function courseOfRow(key: Key, works: readonly Work[], { served, truth }: Heard) {
+  /** When it was committed at each timestamp: an async commit's second phase decides nothing. */
+  const commits = new Map<number, number>();
+  for (const one of served.filter((each) => isAbout(each, key))) {
+    const commitTs = commitTsOf(one, truth);
+    if (commitTs !== undefined && !commits.has(commitTs)) commits.set(commitTs, one.atUs);
+  }
+  return (atUs: number): RetracedRow => {
+    const later = [...commits].filter(([, commitUs]) => commitUs > atUs);
+    const [first, ...others] = truth.rowAt(key, Math.min(MAX_TS, ...later.map(([ts]) => ts - 1)));
+    const differs = others.filter(({ row }) => row !== first?.row).map(({ store }) => store);
+    const holder = works.find((work) => isLocked(key, atUs, work, truth));
+    const lock = holder && { lockedBy: holder.who };
+    return { row: first?.row ?? '', ...(differs.length === 0 ? {} : { differs }), ...lock };
   };
 }
 
-/** When a store committed a row, and at which timestamp. */
-interface CommitOfRow {
-  readonly atUs: number;
-  readonly commitTs: number;
-}
-
-/** The commits that were heard of, by row. */
-function commitsByRow({ served, truth }: Heard): Map<string, CommitOfRow[]> {
-  const byRow = new Map<string, CommitOfRow[]>();
-  for (const one of served) {
-    const { request, atUs } = one;
-    const commitTs = commitTsOf(one, truth);
-    if (commitTs === undefined) continue;
-    for (const { encoded } of keysOf(request.body)) {
-      const commits = byRow.get(encoded) ?? [];
-      byRow.set(encoded, commits);
-      // The second phase of an async commit decides nothing any more.
-      if (!commits.some((other) => other.commitTs === commitTs)) commits.push({ atUs, commitTs });
-    }
-  }
-  return byRow;
+function isAbout({ request }: Served, key: Key): boolean {
+  return keysOf(request.body).some(({ encoded }) => encoded === key.encoded);
 }
 
 /** When a request has committed its rows, if it has; an async commit is decided by its prewrite. */
@@ -294,14 +251,23 @@ function commitTsOf({ request: { body }, reply }: Served, truth: Truth): number 
 
 /** Whether the last request of a transaction for a row has left a lock on it. */
 function isLocked(key: Key, atUs: number, { served }: Work, truth: Truth): boolean {
-  const changes = served.filter(
-    ({ atUs: servedUs, request: { body }, reply }) =>
-      servedUs <= atUs &&
-      !('readTs' in body) &&
-      refusalIn(reply) === '' &&
-      keysOf(body).some(({ encoded }) => encoded === key.encoded),
-  );
-  const last = changes.at(-1);
+  const last = served
+    .filter(({ request, reply }) => !('readTs' in request.body) && refusalIn(reply) === '')
+    .findLast((one) => one.atUs <= atUs && isAbout(one, key));
   if (last === undefined || commitTsOf(last, truth) !== undefined) return false;
   return ['pessimistic-lock', 'prewrite'].includes(last.request.body.kind);
+}
+
+export interface HeardStatement {
+  readonly session: Session;
+  readonly server: number;
+  readonly atUs: number;
+  readonly untilUs: number;
+  readonly sql: string;
+  /** An error, if it has no `rows`. */
+  readonly end: QueryResult | Error;
+  /** Start timestamp of its transaction, if that had anything to commit by then. */
+  readonly transaction: number | undefined;
+  /** Timestamp that its transaction reads at, where that is known. */
+  readonly snapshot: number | undefined;
 }

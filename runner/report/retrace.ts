@@ -2,7 +2,6 @@ import type { CaseKind } from '../../cases/index.ts';
 import { WrappedSession } from '../../cases/wrapped-session.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import type { Parameter } from '../../cluster/shared/datum.ts';
 import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Served, SimulatedCluster } from '../../cluster/surface.ts';
@@ -12,28 +11,13 @@ import { UNWATCHED } from '../run/simulation.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { Retraced, RunReport, WorstStatement } from '../store/report.ts';
-import { composeSteps } from './compose-steps.ts';
+import { composeSteps, type HeardStatement } from './compose-steps.ts';
 
 /** A client is told of a commit before all stores are; µs. */
 const AFTER_US = 200_000;
 /** Time that a plan is waited for, and between two looks whether it is there; µs. */
 const PATIENCE_US = SECOND_US;
 const STEP_US = 10_000;
-
-export interface HeardStatement {
-  readonly session: Session;
-  readonly server: number;
-  readonly atUs: number;
-  readonly untilUs: number;
-  readonly sql: string;
-  readonly params: readonly Parameter[];
-  /** An error, if it has no `rows`. */
-  readonly end: QueryResult | Error;
-  /** Start timestamp of its transaction, if that had anything to commit by then. */
-  readonly transaction: number | undefined;
-  /** Timestamp that its transaction reads at, where that is known. */
-  readonly snapshot: number | undefined;
-}
 
 /** Operations looked at closely, at most. */
 const SUSPECTS = 4;
@@ -88,8 +72,7 @@ export async function retrace(
   const served: Served[] = [];
   cluster.onServed(fromUs, (one) => served.push(one));
   const statements: HeardStatement[] = [];
-  const nowUs = (): number => cluster.nowUs();
-  const source = new HeardSource(cluster.source, nowUs, (one) => {
+  const source = overheard(cluster, (one) => {
     if (one.atUs >= fromUs) statements.push(one);
   });
   await simulate({ ...input, cluster, source, haltUs: untilUs + AFTER_US }).catch((error) => {
@@ -106,19 +89,14 @@ export async function retrace(
 }
 
 /** EXPLAIN of a statement on the cluster as the failure left it; undefined if it has no answer. */
-async function explain(
-  cluster: SimulatedCluster,
-  server: number,
-  sql: string,
-): Promise<Retraced['plan']> {
+async function explain(cluster: SimulatedCluster, server: number, sql: string) {
   let plan: Retraced['plan'];
-  const asked = cluster.source.connect(server).then((session) => session.execute(`EXPLAIN ${sql}`));
-  asked.then(
-    ({ columns, rows }) => {
-      plan = { columns, rows: rows.map((row) => row.map(String)) };
-    },
-    () => {},
-  );
+  const ask = async (session: Session): Promise<void> => {
+    const { columns, rows } = await session.execute(`EXPLAIN ${sql}`);
+    plan = { columns, rows: rows.map((row) => row.map(String)) };
+  };
+  const asked = cluster.source.connect(server).then(ask);
+  asked.catch(() => {});
   const untilUs = cluster.nowUs() + PATIENCE_US;
   while (plan === undefined && cluster.nowUs() < untilUs) {
     // Later violations of a wrecked cluster are no findings.
@@ -127,45 +105,26 @@ async function explain(
   return plan;
 }
 
-/** Sessions whose statements are told when they have ended. */
-class HeardSource implements SessionSource {
-  constructor(
-    private readonly source: SessionSource,
-    private readonly nowUs: () => number,
-    private readonly tell: (statement: HeardStatement) => void,
-  ) {}
-
-  get nodeCount(): number {
-    return this.source.nodeCount;
-  }
-
-  connect(node = 0): Promise<Session> {
-    const { nowUs, tell } = this;
-    return this.source
-      .connect(node)
-      .then((session) => new HeardSession(session, node, nowUs, tell));
-  }
-}
-
-class HeardSession extends WrappedSession {
-  constructor(
-    session: Session,
-    private readonly server: number,
-    private readonly nowUs: () => number,
-    private readonly tell: (statement: HeardStatement) => void,
-  ) {
-    super(session);
-  }
-
-  override execute(sql: string, params: readonly Parameter[] = []): Promise<QueryResult> {
-    const atUs = this.nowUs();
-    const ended = (end: QueryResult | Error): void => {
-      const { server, transaction, snapshot } = this;
-      const untilUs = this.nowUs();
-      this.tell({ session: this, server, atUs, untilUs, sql, params, end, transaction, snapshot });
+/** The cluster's sessions, whose statements are told when they have ended. */
+function overheard(cluster: SimulatedCluster, tell: (one: HeardStatement) => void): SessionSource {
+  const listenTo = (session: Session, server: number): Session => {
+    const heard = new WrappedSession(session);
+    heard.execute = (sql, params = []) => {
+      const atUs = cluster.nowUs();
+      const ended = (end: QueryResult | Error): void => {
+        const { transaction, snapshot } = session;
+        tell({ session, server, atUs, untilUs: cluster.nowUs(), sql, end, transaction, snapshot });
+      };
+      const answer = session.execute(sql, params);
+      answer.then(ended, ended);
+      return answer;
     };
-    const answer = super.execute(sql, params);
-    answer.then(ended, ended);
-    return answer;
-  }
+    return heard;
+  };
+  return {
+    get nodeCount() {
+      return cluster.source.nodeCount;
+    },
+    connect: (node = 0) => cluster.source.connect(node).then((session) => listenTo(session, node)),
+  };
 }

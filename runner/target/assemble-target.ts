@@ -4,7 +4,9 @@ import { caseFor } from '../run/assemble.ts';
 import type { Observer, SimulationInput } from '../run/simulation.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { caseWithin, demandAbilities } from './demands.ts';
+import { SETTINGS, type Settings } from '../settings/settings.ts';
+import { UsageError } from '../settings/usage-error.ts';
+import { OTHERS, type ServerVersion, TIDB_ONLY } from './demands.ts';
 import { openWorld } from './open-world.ts';
 
 /**
@@ -18,26 +20,43 @@ export async function assembleTarget(
   isUnattended = false,
 ): Promise<SimulationInput> {
   let workload = caseFor(options, kind);
-  const { target = '', passwordFile } = options;
+  const { target = '', passwordFile, runTimeUs } = options;
   const plan = decidePlan(options);
   const world = await openWorld({
     ...{ target, passwordFile },
     ...{ plan, isUnattended },
     demand(version, room) {
-      demandAbilities(options, version);
-      workload = caseWithin(room, options, kind, isUnattended || undefined);
+      demandAbilities(options.caseOverrides, version);
+      const { concurrency } = options.caseOverrides;
+      const wanted = Number(workload.settings.find(([name]) => name === 'concurrency')?.[1]);
+      if (wanted <= room) return;
+      // There are fewer clients than usual, unless their number was asked for by hand.
+      if (room < FEWEST || (concurrency !== undefined && !isUnattended)) throw noRoom(room, wanted);
+      const caseOverrides = { ...options.caseOverrides, concurrency: room };
+      workload = caseFor({ ...options, caseOverrides }, kind);
     },
     say: (text) => observer.say(text),
     stopping: () => observer.stopping(),
   });
-  return {
-    cluster: world,
-    faults: world,
-    version: world.version.name,
-    case: workload,
-    plan,
-    runTimeUs: options.runTimeUs,
-    random: (label) => new Rng(options.seed, label),
-    observer,
-  };
+  const random = (label: string) => new Rng(options.seed, label);
+  const place = { cluster: world, faults: world, version: world.version.name };
+  return { ...place, case: workload, plan, runTimeUs, random, observer };
+}
+
+/** A single client meets nobody. */
+const FEWEST = 2;
+
+function noRoom(room: number, wanted: number): UsageError {
+  const advice = room >= FEWEST ? `add --concurrency=${room}, or ` : '';
+  return new UsageError(
+    `the server has ${room + OTHERS} connections left and the run needs ${wanted + OTHERS}: ` +
+      `${advice}raise its max_connections`,
+  );
+}
+
+/** Throws a `UsageError` if the options ask for more than the product can do. */
+function demandAbilities(overrides: Settings, { product, name }: ServerVersion): void {
+  const odd = TIDB_ONLY.find((setting) => overrides[setting] !== undefined);
+  if (product === 'TiDB' || odd === undefined) return;
+  throw new UsageError(`--${SETTINGS[odd].flag} needs TiDB, but the server is ${name}`);
 }

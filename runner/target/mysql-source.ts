@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
-import type { Session, SessionSource } from '../../cluster/shared/session.ts';
+import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
 import { readText } from '../settings/read-text.ts';
 import { MysqlSession, type Way } from './mysql-session.ts';
@@ -38,13 +38,12 @@ export class MysqlSource implements SessionSource {
   constructor(address: Address, password: string) {
     const { user, servers, tls } = address;
     const verified = tls === 'verify';
-    const ssl =
-      tls === 'off'
-        ? {}
-        : { ssl: { rejectUnauthorized: verified, verifyIdentity: verified, ...ca(address) } };
+    const ca =
+      tls === 'off' || address.ca === undefined ? {} : { ca: readText('--target', address.ca) };
+    const ssl = { rejectUnauthorized: verified, verifyIdentity: verified, ...ca };
     this.wayTo = (server) => ({
       ...(verified && isIP(server.host) > 0 ? { stream: () => named(server) } : {}),
-      ...{ ...server, user, password, ...ssl },
+      ...{ ...server, user, password, ...(tls === 'off' ? {} : { ssl }) },
       ...{ connectTimeout: CONNECT_LIMIT_MS, statementTimeout: STATEMENT_LIMIT_MS },
     });
     this.ways = servers.map(this.wayTo);
@@ -55,27 +54,22 @@ export class MysqlSource implements SessionSource {
     const way = this.ways[node % this.nodeCount];
     if (way === undefined) throw new Error('no server to connect to');
     const { database } = this;
-    const session = await this.open(database === undefined ? way : { ...way, database });
-    this.sessions.add(session);
-    if (database !== undefined) {
-      const execute = session.execute.bind(session);
-      session.execute = async (sql) => {
-        try {
-          return await execute(withMarks(sql, database));
-        } catch (error) {
-          // After a failover its name leads to another server.
-          if (error instanceof SqlError && READ_ONLY.has(error.code)) session.close();
-          throw error;
-        }
-      };
-    }
-    const close = session.close.bind(session);
-    session.close = () => {
-      this.sessions.delete(session);
-      close();
+    const opened = await this.open(database === undefined ? way : { ...way, database });
+    this.sessions.add(opened);
+    const close = (): void => {
+      this.sessions.delete(opened);
+      opened.close();
     };
-    if (this.opening !== undefined) await session.execute(this.opening);
-    return session;
+    const execute = async (sql: string): Promise<QueryResult> => {
+      if (database === undefined) return opened.execute(sql);
+      return opened.execute(withMarks(sql, database)).catch((error: unknown) => {
+        // After a failover its name leads to another server.
+        if (error instanceof SqlError && READ_ONLY.has(error.code)) close();
+        throw error;
+      });
+    };
+    if (this.opening !== undefined) await execute(this.opening);
+    return { id: opened.id, execute, close };
   }
 
   /** Asks a server again and again whether it answers; `database` is known by then. */
@@ -108,15 +102,12 @@ export class MysqlSource implements SessionSource {
   }
 
   closeAll(): void {
-    for (const session of [...this.sessions]) session.close();
+    for (const session of this.sessions) session.close();
+    this.sessions.clear();
   }
 }
 
 /** Node looks for `_host` in the certificate; unless told, it takes an address for localhost. */
 function named({ host, port }: ServerAddress): Socket {
   return Object.assign(connect({ host, port, noDelay: true }), { _host: host });
-}
-
-function ca({ ca: file }: Address): { ca?: string } {
-  return file === undefined ? {} : { ca: readText('--target', file) };
 }

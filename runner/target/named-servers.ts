@@ -4,9 +4,9 @@ import {
   demandCommands,
   type RunningFile,
   readRunningFile,
-  runningServers,
+  runningNodes,
 } from './commands/running-file.ts';
-import { type ClusterFile, fileOf, readClusterFile, topologyOf } from './processes/cluster-file.ts';
+import { type ClusterFile, readClusterFile, topologyOf } from './processes/cluster-file.ts';
 import { demandFeasible } from './processes/faults.ts';
 
 /** The servers that a file behind `--target` names. */
@@ -19,21 +19,14 @@ export interface NamedServers {
 
 /** Undefined where no file says which there are. */
 export function serversNamed(target: string): NamedServers | undefined {
-  const path = fileOf(target);
+  const path = /^processes:(.+)$/.exec(target)?.[1];
   if (path === undefined) return undefined;
   const running = readRunningFile(path);
   if (running === undefined) {
     const toStart = readClusterFile(path);
-    return {
-      file: { toStart },
-      topology: { nodes: topologyOf(toStart) },
-      demandPossible: (plan) => demandFeasible(plan, toStart),
-    };
+    const demandPossible = (plan: Plan): void => demandFeasible(plan, toStart);
+    return { file: { toStart }, topology: { nodes: topologyOf(toStart) }, demandPossible };
   }
-  const nodes = runningServers(running).map(({ name, kind }) => ({ name, kind }));
-  return {
-    file: { running },
-    topology: { nodes },
-    demandPossible: (plan) => demandCommands(plan, running),
-  };
+  const demandPossible = (plan: Plan): void => demandCommands(plan, running);
+  return { file: { running }, topology: { nodes: runningNodes(running) }, demandPossible };
 }

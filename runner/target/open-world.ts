@@ -53,18 +53,15 @@ export async function openWorld(request: WorldRequest): Promise<RealWorld> {
   try {
     // A way through an API server takes a moment to open.
     const mayTakeLong = undone > 0 || isUnattended || isOnKubernetes(target);
-    const patienceMs = mayTakeLong ? RECOVERY_MS : 0;
-    return await onServers(request, servers, patienceMs);
+    return await onServers(request, servers, mayTakeLong ? RECOVERY_MS : 0);
   } catch (error) {
     await servers.stop();
     throw error;
   }
 }
 
-async function open(
-  { target, plan = { faults: [] }, say, stopping }: WorldRequest,
-  named: NamedServers | undefined,
-): Promise<Servers> {
+async function open(request: WorldRequest, named: NamedServers | undefined): Promise<Servers> {
+  const { target, plan = { faults: [] }, say, stopping } = request;
   if (isOnKubernetes(target)) {
     const { OperatedServers } = await import('./kubernetes/operated-servers.ts');
     return OperatedServers.open(parseClusterAddress(target), plan, say, stopping);
@@ -76,13 +73,10 @@ async function open(
 }
 
 /** The world, once its servers are there. */
-async function onServers(
-  request: WorldRequest,
-  servers: Servers,
-  patienceMs: number,
-): Promise<RealWorld> {
+async function onServers(request: WorldRequest, servers: Servers, patienceMs: number) {
   const { address } = servers;
   const source = new MysqlSource(address, readPassword(request.passwordFile));
+  let own: OwnDatabase | undefined;
   let world: RealWorld | undefined;
   try {
     const [first, ...others] = await reachAll(source, address, patienceMs);
@@ -91,52 +85,35 @@ async function onServers(
     source.room = await roomFor(first, version);
     request.demand(version, source.room);
     const database = address.database ?? DEFAULT_DATABASE;
-    const own = await OwnDatabase.take(source, first, database, request.isUnattended);
-    await sharedBy(others, address, own);
+    own = await OwnDatabase.take(source, first, database, request.isUnattended);
+    for (const [i, session] of others.entries()) {
+      await own.demandShared(session, nameOf(address.servers[i + 1] as ServerAddress));
+      session.close();
+    }
     source.database = database;
     source.dialect = version.product === 'TiDB' ? 'tidb' : 'mysql';
     world = new RealWorld(version, source, own, servers);
     await world.demandAnswers(Math.max(patienceMs, ANSWER_MS));
     return world;
   } catch (error) {
-    if (world === undefined) source.closeAll();
-    else await world.stop();
+    await (world === undefined ? own?.release() : world.stop());
+    source.closeAll();
     throw error;
   }
 }
 
-async function sharedBy(
-  others: readonly Session[],
-  { servers }: Address,
-  own: OwnDatabase,
-): Promise<void> {
-  try {
-    for (const [i, session] of others.entries()) {
-      const { host, port } = servers[i + 1] as ServerAddress;
-      await own.demandShared(session, `${host}:${port}`);
-      session.close();
-    }
-  } catch (error) {
-    await own.release();
-    throw error;
-  }
-}
+const nameOf = ({ host, port }: ServerAddress): string => `${host}:${port}`;
 
 /** A session on each server, once all have let us in. */
-async function reachAll(
-  source: MysqlSource,
-  { servers }: Address,
-  patienceMs: number,
-): Promise<readonly [Session, ...Session[]]> {
+async function reachAll(source: MysqlSource, { servers }: Address, patienceMs: number) {
   const untilMs = Date.now() + patienceMs;
-  const reach = async ({ host, port }: ServerAddress, at: number): Promise<Session> => {
+  const reach = async (server: ServerAddress, at: number): Promise<Session> => {
     for (;;) {
       try {
         return await source.connect(at);
       } catch (error) {
-        const why = (error as Error).message;
         if (error instanceof SqlError || Date.now() > untilMs) {
-          throw new UsageError(`--target: ${host}:${port}: ${why}`);
+          throw new UsageError(`--target: ${nameOf(server)}: ${(error as Error).message}`);
         }
         await sleep(LOOK_MS);
       }
@@ -147,14 +124,10 @@ async function reachAll(
 
 /** Servers that run already and are not in our hands: nothing can be done to them but ask. */
 function runningServers(address: Address): Servers {
-  const { servers } = address;
   return {
     address,
-    nodes: () => servers.map(({ host, port }) => ({ name: `${host}:${port}`, kind: 'server' })),
-    watch: (source) =>
-      servers.map((server) => source.pulseOf(server, `${server.host}:${server.port}`)),
-    drainLogs() {},
-    findings: () => [],
+    nodes: address.servers.map((server) => ({ name: nameOf(server), kind: 'server' })),
+    watch: (source) => address.servers.map((server) => source.pulseOf(server, nameOf(server))),
     isGone: (source) => source.isDead(),
     arm({ fault }) {
       throw new UsageError(`Wavetank cannot ${fault} a server that it did not start`);

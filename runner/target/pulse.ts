@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect as connectSocket } from 'node:net';
-import { performance } from 'node:perf_hooks';
 import { SqlError } from '../../cluster/shared/errors.ts';
+import type { HostAndPort } from '../settings/address.ts';
 import { MysqlSession, type Way } from './mysql-session.ts';
 
 const BEAT_MS = 200;
@@ -128,7 +128,7 @@ export function bySql(way: Way, sql: string): Question {
 }
 
 /** Asks whether a port is open. */
-export function byPort(host: string, port: number): Question {
+export function byPort({ host, port }: HostAndPort): Question {
   return {
     async ask() {
       const socket = connectSocket({ host, port });
@@ -146,10 +146,6 @@ export function localWay(port: number, user: string): Way {
   return { host: '127.0.0.1', port, user, ...limits };
 }
 
-export function openSession(
-  port: number,
-  user: string,
-  more: Partial<Way> = {},
-): Promise<MysqlSession> {
+export function openSession(port: number, user: string, more: Partial<Way> = {}) {
   return MysqlSession.open({ ...localWay(port, user), ...more });
 }

@@ -1,7 +1,6 @@
-import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { type CheckResult, valid } from '../../checker/checker.ts';
-import type { Incident } from '../explain/incident.ts';
+import type { Target } from '../../nemesis/targets.ts';
 import { incidentsIn } from '../explain/incidents.ts';
 import type { FaultSite } from '../faults/index.ts';
 import { kindOf } from '../reproduce/memory-lines.ts';
@@ -28,23 +27,22 @@ class QuotaWatch {
     const kind = kindOf(line);
     // Slow reads are many, and say nothing of an end.
     if (kind === undefined || kind === 'cop-process') return;
-    const known = this.lines.get(node);
-    if (known === undefined) this.lines.set(node, [line]);
-    else known.push(line);
+    if (!this.lines.has(node)) this.lines.set(node, []);
+    this.lines.get(node)?.push(line);
   }
 
   /** A quota may end a statement by an error, not by a panic. Nothing where no log was at hand. */
   conclude(): readonly CheckResult[] {
     if (!this.sawLog) return [];
     const all = [...this.lines].flatMap(([node, lines]) =>
-      incidentsIn(lines).map((incident): [string, Incident] => [node, incident]),
+      incidentsIn(lines).map((incident) => ({ ...incident, node })),
     );
-    const bad = all.find(([, { ending }]) => ending === 'panicked' || ending === 'crashed');
+    const bad = all.find(({ ending }) => ending === 'panicked' || ending === 'crashed');
     if (bad === undefined) {
       const often = all.length === 0 ? 'no statement' : `${all.length} statements`;
       return [{ ...valid(CHECK), note: `by the logs, ${often} went over a quota` }];
     }
-    const [node, { time, title }] = bad;
+    const { node, time, title } = bad;
     return [{ name: CHECK, verdict: 'invalid', cause: `${node} at ${time}: ${title}`, ops: [] }];
   }
 }
@@ -55,11 +53,11 @@ const LOOK_MS = 20;
 export interface Servers {
   /** Where clients reach them. */
   readonly address: Address;
-  nodes(): ReturnType<World['nodes']>;
+  readonly nodes: readonly Target[];
   /** Begins to ask each server, by its name among the nodes, whether it answers. */
   watch(source: MysqlSource): readonly Pulse[];
-  drainLogs: World['drainLogs'];
-  findings(): readonly CheckResult[];
+  drainLogs?: World['drainLogs'];
+  findings?(): readonly CheckResult[];
   /** Whether no server is left, as far as that is known here or to the source of sessions. */
   isGone(source: MysqlSource): boolean;
   arm: FaultSite['arm'];
@@ -68,6 +66,12 @@ export interface Servers {
   /** Whether their data ends with them. */
   readonly isTemporary?: boolean;
   stop(): Promise<void>;
+}
+
+/** A server that ends by itself is a finding, even if no data is lost. */
+export function stayedUp(cause: string | undefined): CheckResult[] {
+  const name = 'servers.stayed-up';
+  return [cause === undefined ? valid(name) : { name, verdict: 'invalid', cause, ops: [] }];
 }
 
 /** A run on real servers: time passes as on the wall, and only the outside can be seen. */
@@ -88,12 +92,12 @@ export class RealWorld extends WallClock implements World, FaultSite {
     this.quota = version.product === 'TiDB' ? new QuotaWatch() : undefined;
   }
 
-  nodes(): ReturnType<World['nodes']> {
-    return this.servers.nodes();
+  nodes(): readonly Target[] {
+    return this.servers.nodes;
   }
 
   drainLogs(sink: (node: string, line: string) => void): void {
-    this.servers.drainLogs((node, line) => {
+    this.servers.drainLogs?.((node, line) => {
       this.quota?.observe(node, line);
       sink(node, line);
     });
@@ -118,7 +122,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   }
 
   findings(): readonly CheckResult[] {
-    return [...this.servers.findings(), ...(this.quota?.conclude() ?? [])];
+    return [...(this.servers.findings?.() ?? []), ...(this.quota?.conclude() ?? [])];
   }
 
   isGone(): boolean {

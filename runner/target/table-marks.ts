@@ -21,26 +21,19 @@ export function withMarks(sql: string, database: string): string {
   let marked = '';
   let done = 0;
   tokens.forEach(({ tokenType }, at) => {
-    if (tokenType !== keyword.CREATE || !startsStatement(tokens[at - 1])) return;
+    const isFirst = at === 0 || tokens[at - 1]?.tokenType === symbol.semicolon;
+    if (tokenType !== keyword.CREATE || !isFirst) return;
     const name = nameBehind(tokens, at);
     const last = name === undefined ? undefined : endOfOptions(tokens, name + 1);
     if (name === undefined || last === undefined) return;
     const { stopOffset } = tokens[last] as SqlToken;
-    const [home, dot, { image }] = tokens.slice(name - 2, name + 1) as [
-      SqlToken,
-      SqlToken,
-      SqlToken,
-    ];
-    const place = dot.tokenType === symbol.dot ? home.image : database;
-    const mark = markOf(place, image).replaceAll("'", "''");
+    const [home = '', , table = ''] = tokens.slice(name - 2, name + 1).map(({ image }) => image);
+    const place = tokens[name - 1]?.tokenType === symbol.dot ? home : database;
+    const mark = markOf(place, table).replaceAll("'", "''");
     marked += `${sql.slice(done, stopOffset)} COMMENT='${mark}'`;
     done = stopOffset;
   });
   return marked + sql.slice(done);
-}
-
-function startsStatement(before: SqlToken | undefined): boolean {
-  return before === undefined || before.tokenType === symbol.semicolon;
 }
 
 /** Place of the name in `CREATE TABLE IF NOT EXISTS name`; undefined for other statements. */

@@ -1,5 +1,3 @@
-import { performance } from 'node:perf_hooks';
-
 /** Longest delay that a timer of Node takes, ms. */
 const TIMER_MAX_MS = 2 ** 31 - 1;
 
@@ -20,12 +18,23 @@ export class WallClock {
 
   /** Never resolves once the clock has stopped. */
   sleep(us: number): Promise<void> {
-    return new Promise((resolve) => this.later(this.nowUs() + us, resolve));
+    return new Promise((resolve) => this.at(this.nowUs() + us, resolve));
   }
 
   /** Runs an action at a time; `advanceTo` throws its errors. */
   at(timeUs: number, action: () => void): void {
-    this.later(timeUs, () => this.attempt(action));
+    const leftMs = Math.max(0, (timeUs - this.nowUs()) / 1000);
+    const ring = (): void => {
+      this.timers.delete(timer);
+      try {
+        if (leftMs > TIMER_MAX_MS) this.at(timeUs, action);
+        else action();
+      } catch (error) {
+        this.failure ??= { error };
+      }
+    };
+    const timer = setTimeout(ring, Math.min(leftMs, TIMER_MAX_MS));
+    this.timers.add(timer);
   }
 
   async advanceTo(untilUs: number): Promise<void> {
@@ -37,26 +46,5 @@ export class WallClock {
   stop(): void {
     for (const timer of this.timers) clearTimeout(timer);
     this.timers.clear();
-  }
-
-  private later(timeUs: number, action: () => void): void {
-    const leftMs = Math.max(0, (timeUs - this.nowUs()) / 1000);
-    const timer = setTimeout(
-      () => {
-        this.timers.delete(timer);
-        if (leftMs > TIMER_MAX_MS) this.later(timeUs, action);
-        else action();
-      },
-      Math.min(leftMs, TIMER_MAX_MS),
-    );
-    this.timers.add(timer);
-  }
-
-  private attempt(action: () => void): void {
-    try {
-      action();
-    } catch (error) {
-      this.failure ??= { error };
-    }
   }
 }

@@ -1,4 +1,3 @@
-import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ArmedFault, NotNow } from '../../faults/index.ts';
 import type { Pulse } from '../pulse.ts';
@@ -53,7 +52,7 @@ export class CommandFault implements ArmedFault {
     if (undo !== undefined) owed.add(undo);
     this.begunMs = performance.now();
     this.stage = 'failed';
-    this.doNext(async () => {
+    this.work = this.doNext(async () => {
       if (await this.run(this.planned.do)) this.stage = 'done';
     });
     return undefined;
@@ -68,7 +67,7 @@ export class CommandFault implements ArmedFault {
   }
 
   heal(): void {
-    if (this.work === undefined && this.stage !== 'undone') this.doNext(() => this.undo());
+    if (!this.isUndone) this.work ??= this.doNext(() => this.undo());
   }
 
   inForce(): boolean {
@@ -112,15 +111,13 @@ export class CommandFault implements ArmedFault {
     return true;
   }
 
-  private doNext(work: () => Promise<unknown>): void {
-    const note = (error: Error): void => {
-      this.failure = error.message;
-    };
-    this.work = work()
-      .catch(note)
-      .finally(() => {
-        this.work = undefined;
-      });
+  private async doNext(work: () => Promise<unknown>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      this.failure = (error as Error).message;
+    }
+    this.work = undefined;
   }
 
   private async run(command: Command): Promise<boolean> {

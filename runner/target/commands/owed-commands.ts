@@ -29,21 +29,17 @@ export class OwedCommands {
 
   add(owed: Owed): void {
     this.all.add(owed);
-    this.save();
+    write(this.folder, [...this.all]);
   }
 
   paid(owed: Owed): void {
-    if (this.all.delete(owed)) this.save();
+    if (this.all.delete(owed)) write(this.folder, [...this.all]);
   }
 
   /** Leaves to the next start what could not be done. */
   close(): void {
     process.off('exit', this.payAtExit);
     if (this.all.size === 0) rmSync(this.folder, { recursive: true, force: true });
-  }
-
-  private save(): void {
-    write(this.folder, [...this.all]);
   }
 
   private readonly payAtExit = (): void => {

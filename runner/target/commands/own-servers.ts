@@ -10,7 +10,13 @@ import type { Servers } from '../real-world.ts';
 import { CommandFault } from './command-fault.ts';
 import { type Owed, OwedCommands } from './owed-commands.ts';
 import { type Command, runCommand } from './run-command.ts';
-import { fillAll, type RunningFile, type RunningServer, runningServers } from './running-file.ts';
+import {
+  fillAll,
+  type RunningFile,
+  type RunningServer,
+  runningNodes,
+  runningServers,
+} from './running-file.ts';
 
 /** A command says whether a server is up: so often, and in this time. */
 const ALIVE_EVERY_MS = 1000;
@@ -24,6 +30,7 @@ const DELETE =
 /** Servers that run already, to which faults are done by the commands in their file. */
 export class OwnServers implements Servers {
   readonly address: Address;
+  readonly nodes: Servers['nodes'];
   private readonly owed = new OwedCommands();
   private readonly servers: readonly RunningServer[];
   private readonly pulses = new Map<string, Pulse>();
@@ -37,12 +44,9 @@ export class OwnServers implements Servers {
     private readonly say: (text: string) => void,
   ) {
     this.address = parseAddress(file.address);
+    this.nodes = runningNodes(file);
     this.servers = runningServers(file);
     this.pd = file['pd-api'] === undefined ? undefined : new PdApi(file['pd-api']);
-  }
-
-  nodes(): ReturnType<Servers['nodes']> {
-    return this.servers.map(({ name, kind }) => ({ name, kind }));
   }
 
   watch(source: MysqlSource): readonly Pulse[] {
@@ -55,10 +59,6 @@ export class OwnServers implements Servers {
     for (const [node, line] of this.lines.splice(0)) sink(node, line);
   }
 
-  findings(): [] {
-    return [];
-  }
-
   /** A server that a fault had down for long is given time to come back. */
   isGone(source: MysqlSource): boolean {
     return source.isDead() && this.begun.every(({ isLongOver }) => isLongOver);
@@ -67,15 +67,11 @@ export class OwnServers implements Servers {
   arm(planned: PlannedFault): ArmedFault | NotNow {
     const { fault, target } = planned;
     const askPd = PD_FAULTS[fault];
-    if (askPd !== undefined && this.pd !== undefined) {
-      return this.owing(askPd(this.pd, planned), planned);
-    }
+    if (askPd && this.pd) return this.owing(askPd(this.pd, planned), planned);
     const server = this.servers.find(({ name }) => name === target);
     const pulse = this.pulses.get(target);
     const commands = server?.faults[fault];
-    if (server === undefined || pulse === undefined || commands === undefined) {
-      return `there is no ${fault} for ${target}`;
-    }
+    if (!server || !pulse || !commands) return `there is no ${fault} for ${target}`;
     const command = (words: readonly string[]): Command => ({
       words: fillAll(words, server, planned),
       ...{ limitMs: commands.limit / 1000, cwd: process.cwd() },
@@ -136,9 +132,7 @@ export class OwnServers implements Servers {
   private pulseOf(server: RunningServer, source: MysqlSource): Pulse {
     const { name, place, alive } = server;
     if (place !== null && alive === undefined) return source.pulseOf(place, name);
-    if (place !== null && alive?.[0] === 'port') {
-      return new Pulse(name, byPort(place.host, place.port));
-    }
+    if (place !== null && alive?.[0] === 'port') return new Pulse(name, byPort(place));
     const words = fillAll(alive ?? [], server, { parameters: {} });
     const command = { words, limitMs: ALIVE_LIMIT_MS, cwd: process.cwd() };
     const ask = async (): Promise<void> => {

@@ -1,8 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { closeSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Lines of output that a message quotes. */
 const LINES_QUOTED = 3;
@@ -35,20 +35,14 @@ export async function runCommand(command: Command, folder: string): Promise<Comm
   const stdio = ['ignore', log, log] as const;
   const child = spawn(file, rest, { cwd, env: ENVIRONMENT, detached: true, stdio: [...stdio] });
   closeSync(log);
-  const ended = new Promise<string>((resolve) => {
-    child.on('error', ({ code, message }: NodeJS.ErrnoException) =>
-      resolve(code === 'ENOENT' ? 'there is no such program' : message),
-    );
-    child.on('exit', (code, signal) => resolve(code === 0 ? '' : (signal ?? `exit code ${code}`)));
-  });
-  const over = new AbortController();
-  const late = sleep(limitMs, 'late', { signal: over.signal }).catch(() => '');
-  let why = await Promise.race([ended, late]);
-  over.abort();
-  if (why === 'late') {
-    why = `it took longer than ${limitMs / 1000} s`;
-    child.kill('SIGKILL');
-  }
+  const why = await once(child, 'exit', { signal: AbortSignal.timeout(Math.ceil(limitMs)) }).then(
+    ([code, signal]): string => (code === 0 ? '' : (signal ?? `exit code ${code}`)),
+    ({ code, message }: NodeJS.ErrnoException) => {
+      if (code !== 'ABORT_ERR') return code === 'ENOENT' ? 'there is no such program' : message;
+      child.kill('SIGKILL');
+      return `it took longer than ${limitMs / 1000} s`;
+    },
+  );
   const lines = readFileSync(output, 'utf8')
     .split('\n')
     .filter((line) => line.trim() !== '');

@@ -10,8 +10,7 @@ import { readText } from '../../settings/read-text.ts';
 import { durationOf, wholeNumber } from '../../settings/scalar.ts';
 import { UsageError } from '../../settings/usage-error.ts';
 import { isByPd, PD_FAULTS } from '../pd/pd-faults.ts';
-import { TEXT, targetKindOf, WORD, wordsOf } from '../processes/cluster-file.ts';
-import { fillIn } from '../processes/placeholders.ts';
+import { fillIn, TEXT, targetKindOf, WORD, wordsOf } from '../processes/cluster-file.ts';
 
 /**
  * The file behind `--target=processes:<file>` whose servers run already: where clients reach them,
@@ -48,6 +47,10 @@ const FAULTS = Object.keys(FAULT_KINDS).filter(
   (fault) => PD_FAULTS[fault] === undefined && fault !== 'scale_out',
 );
 
+const FAULT_NAME = z
+  .string()
+  .refine((name) => FAULTS.includes(name), `expected one of ${FAULTS.join(', ')}`);
+
 const FAULT = z.strictObject({
   do: COMMAND,
   /** Absent for what ends by itself, such as a restart. */
@@ -61,12 +64,7 @@ const KIND = z.strictObject({
   running: z.record(NAME, PLACE.nullable()),
   /** Command that ends well while a server is up; `port`: its port is open. Absent: by SQL. */
   alive: COMMAND.optional(),
-  faults: z
-    .record(
-      z.string().refine((name) => FAULTS.includes(name), `expected one of ${FAULTS.join(', ')}`),
-      FAULT,
-    )
-    .default({}),
+  faults: z.record(FAULT_NAME, FAULT).default({}),
 });
 
 const RUNNING = z.strictObject({
@@ -83,7 +81,6 @@ const RUNNING = z.strictObject({
 });
 
 export type RunningFile = z.output<typeof RUNNING>;
-export type FaultCommands = z.output<typeof FAULT>;
 
 /** A server that runs already, with what its file says of its kind. */
 export interface RunningServer extends Target, Pick<z.output<typeof KIND>, 'alive' | 'faults'> {
@@ -112,6 +109,10 @@ export function runningServers({ servers }: RunningFile): readonly RunningServer
       ...settings,
     })),
   );
+}
+
+export function runningNodes(file: RunningFile): Target[] {
+  return runningServers(file).map(({ name, kind }) => ({ name, kind }));
 }
 
 /** Throws a `UsageError` for the first fault of a plan that these commands cannot do. */
@@ -147,18 +148,12 @@ export function fillAll(
   { name, place }: RunningServer,
   { parameters }: Pick<PlannedFault, 'parameters'>,
 ): string[] {
-  const values = new Map([
-    ['name', name],
-    ...(place === null
-      ? []
-      : Object.entries(place).map(([key, value]) => [key, `${value}`] as const)),
-    ...Object.entries(parameters).map(([key, value]) => {
-      const isTime = key.endsWith('Us') && typeof value === 'number';
-      const sign = isTime && value < 0 ? '-' : '';
-      const text = isTime ? `${sign}${formatDuration(Math.abs(value))}` : String(value);
-      return [wordFor(key), text] as const;
-    }),
-  ]);
+  const values = new Map<string, string>();
+  for (const [key, value] of Object.entries({ name, ...place, ...parameters })) {
+    const isTime = key.endsWith('Us') && typeof value === 'number';
+    const text = isTime ? `${value < 0 ? '-' : ''}${formatDuration(Math.abs(value))}` : value;
+    values.set(wordFor(key), String(text));
+  }
   return words.map((word) => fillIn(word, values));
 }
 

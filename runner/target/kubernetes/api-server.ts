@@ -27,13 +27,12 @@ export interface Thing extends KubernetesObject {
 /** One namespace, as the account of the usual kubeconfig may see and change it. */
 export class ApiServer {
   private readonly config = usualConfig();
-  private readonly objects: KubernetesObjectApi;
+  private readonly objects = KubernetesObjectApi.makeApiClient(this.config);
   private readonly over = new AbortController();
 
   constructor(readonly namespace: string) {
     // A tunnel and a log for each pod.
     setMaxListeners(0, this.over.signal);
-    this.objects = KubernetesObjectApi.makeApiClient(this.config);
   }
 
   /** @param labels a selector, such as `app=web,tier in (a, b)` */
@@ -45,9 +44,8 @@ export class ApiServer {
   }
 
   /** Undefined if there is none. */
-  read<T extends Thing>({ apiVersion, kind, metadata: { name } }: T): Promise<T | undefined> {
-    const { namespace } = this;
-    return ifThere(this.objects.read<T>({ apiVersion, kind, metadata: { name, namespace } }));
+  read<T extends Thing>(thing: T): Promise<T | undefined> {
+    return ifThere(this.objects.read<T>(this.here(thing)));
   }
 
   create<T extends Thing>(thing: T, how?: 'dry run'): Promise<T> {
@@ -60,19 +58,11 @@ export class ApiServer {
 
   /** Asks for the end of an object; some take a while to follow. */
   async delete(thing: Thing, graceSeconds?: number): Promise<void> {
-    const { apiVersion, kind, metadata } = thing;
-    const { name } = metadata;
-    const { namespace } = this;
-    const named = { apiVersion, kind, metadata: { name, namespace } };
-    await ifThere(this.objects.delete(named, undefined, undefined, graceSeconds));
+    await ifThere(this.objects.delete(this.here(thing), undefined, undefined, graceSeconds));
   }
 
   /** Hands on the lines of a container's log until it ends, or the connection does. */
-  async follow(
-    pod: string,
-    filter: Readonly<Record<string, string>>,
-    line: (text: string) => void,
-  ): Promise<void> {
+  async follow(pod: string, filter: Record<string, string>, line: (text: string) => void) {
     const options: RequestOptions = { signal: this.over.signal };
     await this.config.applyToHTTPSOptions(options);
     const server = this.config.getCurrentCluster()?.server ?? '';
@@ -162,7 +152,6 @@ export function reasonOf(error: unknown): string {
 
 /** The same error, but with the remedy in our hands if it is the API server that refuses. */
 export function refusalIn(error: unknown): unknown {
-  return error instanceof ApiException
-    ? new UsageError(`--target: Kubernetes: ${reasonOf(error)}`)
-    : error;
+  if (!(error instanceof ApiException)) return error;
+  return new UsageError(`--target: Kubernetes: ${reasonOf(error)}`);
 }

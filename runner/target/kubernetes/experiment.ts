@@ -34,7 +34,7 @@ export function experimentFor(planned: PlannedFault, where: OperatedCluster): Ex
   if (target.startsWith('pd-') && !/^pd-\d/.test(target)) {
     return `it does not know who is ${target}: name a member, such as pd-0`;
   }
-  const whom = { mode: 'all', selector: selectorOf(target.split(','), where) };
+  const whom = { mode: 'all', selector: selectorOf(target, where) };
   // The first container of a TiDB pod is the one that prints its slow log.
   const container = { containerNames: [target.replace(/-\d.*$/, '')] };
   const network = (action: string, detail: Spec): Experiment => ({
@@ -62,8 +62,10 @@ export function experimentFor(planned: PlannedFault, where: OperatedCluster): Ex
       return { kind: 'TimeChaos', spec: { ...whom, ...container, timeOffset } };
     }
     case 'stall_disk': {
-      const spec = { action: 'latency', ...whom, ...container, ...stalled(planned) };
-      return { kind: 'IOChaos', spec };
+      // Every call waits until the fault is over.
+      const delay = span(planned.untilUs - planned.atUs);
+      const stalled = { volumePath: VOLUMES[target.replace(/-\d+$/, '')], delay, percent: 100 };
+      return { kind: 'IOChaos', spec: { action: 'latency', ...whom, ...container, ...stalled } };
     }
     default:
       return REASONS[fault] ?? 'it has nothing of the kind';
@@ -74,35 +76,21 @@ export function experimentFor(planned: PlannedFault, where: OperatedCluster): Ex
 function otherSide({ target, parameters }: PlannedFault, where: OperatedCluster): Spec {
   const { direction, from } = parameters;
   const others =
-    from === undefined
-      ? selectorOf(target.split(','), where, 'NotIn')
-      : selectorOf(String(from).split(','), where);
+    from === undefined ? selectorOf(target, where, 'NotIn') : selectorOf(String(from), where);
   const ways: Readonly<Record<string, string>> = { in: 'from', out: 'to', both: 'both' };
-  return {
-    direction: ways[String(direction)],
-    target: { mode: 'all', selector: others },
-  };
-}
-
-/** Every call waits until the fault is over. */
-function stalled({ target, atUs, untilUs }: PlannedFault): Spec {
-  const volumePath = VOLUMES[target.replace(/-\d+$/, '')];
-  return { volumePath, delay: span(untilUs - atUs), percent: 100 };
+  return { direction: ways[String(direction)], target: { mode: 'all', selector: others } };
 }
 
 /** Nodes of the cluster: those named, or all others. */
-function selectorOf(
-  nodes: readonly string[],
-  { namespace, cluster, labels, memberOf }: OperatedCluster,
-  operator: 'In' | 'NotIn' = 'In',
-): Spec {
+function selectorOf(nodes: string, where: OperatedCluster, operator: 'In' | 'NotIn' = 'In'): Spec {
+  const { namespace, cluster, labels, memberOf } = where;
   return {
     namespaces: [namespace],
     labelSelectors: { [labels.cluster]: cluster },
     expressionSelectors: [
       // Pods without a label are not in any list of its values.
       { key: labels.component, operator: 'In', values: Object.keys(COMPONENTS) },
-      { key: labels.member, operator, values: nodes.map(memberOf) },
+      { key: labels.member, operator, values: nodes.split(',').map(memberOf) },
     ],
   };
 }

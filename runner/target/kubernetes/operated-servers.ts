@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type CheckResult, valid } from '../../../checker/checker.ts';
+import type { CheckResult } from '../../../checker/checker.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
 import { isRole } from '../../../nemesis/targets.ts';
@@ -12,13 +12,12 @@ import type { MysqlSource } from '../mysql-source.ts';
 import { PdApi } from '../pd/pd-api.ts';
 import { isByPd, PD_FAULTS } from '../pd/pd-faults.ts';
 import { Pulse } from '../pulse.ts';
-import type { Servers } from '../real-world.ts';
+import { type Servers, stayedUp } from '../real-world.ts';
 import { ApiServer, reasonOf, refusalIn } from './api-server.ts';
 import { Claim } from './claim.ts';
 import { experimentFor } from './experiment.ts';
-import { ChaosFault, DeletedPod, leftoversOf, objectFor, type PodFault } from './pod-faults.ts';
-import { PodStates } from './pod-states.ts';
-import { type FoundCluster, findCluster, type Member } from './pods.ts';
+import { chaosFault, deletedPod, leftoversOf, objectFor, type PodFault } from './pod-faults.ts';
+import { type FoundCluster, findCluster, type Member, PodStates } from './pods.ts';
 
 const LOOK_MS = 1000;
 /** Time that leftovers of an earlier run may take to go, and servers to come back. */
@@ -27,6 +26,7 @@ const RECOVERY_MS = 300_000;
 /** The pods of a cluster that TiDB Operator runs on Kubernetes, reached through the API server. */
 export class OperatedServers implements Servers {
   readonly address: Address;
+  readonly nodes: readonly Member[];
   private readonly states: PodStates;
   private readonly lines: [node: string, line: string][] = [];
   private readonly faults = new Set<PodFault>();
@@ -52,6 +52,7 @@ export class OperatedServers implements Servers {
         stream: () => connect(this.tunnels.get(pod) ?? 0, '127.0.0.1'),
       }));
     this.address = { ...access, servers };
+    this.nodes = cluster.members;
     this.states = new PodStates(cluster);
     this.timer = setInterval(() => void this.look(), LOOK_MS);
   }
@@ -79,13 +80,9 @@ export class OperatedServers implements Servers {
     return servers;
   }
 
-  nodes(): ReturnType<Servers['nodes']> {
-    return this.cluster.members;
-  }
-
   /** TiDB is asked by SQL, the others by their pods. */
   watch(source: MysqlSource): readonly Pulse[] {
-    return this.cluster.members.map((member) => {
+    return this.nodes.map((member) => {
       const { name } = member;
       const sql = this.address.servers.find(({ host }) => host === member.host);
       if (sql !== undefined) return source.pulseOf(sql, name);
@@ -101,14 +98,11 @@ export class OperatedServers implements Servers {
   }
 
   findings(): readonly CheckResult[] {
-    const name = 'servers.stayed-up';
-    const [cause] = this.states.crashes;
-    return [cause === undefined ? valid(name) : { name, verdict: 'invalid', cause, ops: [] }];
+    return stayedUp(this.states.crashes[0]);
   }
 
   isGone(source: MysqlSource): boolean {
-    const { members } = this.cluster;
-    const isUp = members.some((member) => member.kind === 'tidb' && this.states.isUp(member));
+    const isUp = this.nodes.some((node) => node.kind === 'tidb' && this.states.isUp(node));
     return !isUp && this.faults.size === 0 && source.isDead();
   }
 
@@ -118,12 +112,12 @@ export class OperatedServers implements Servers {
     const target = isRole(asked.target) ? this.withRole(asked) : asked.target;
     if (target === undefined) return 'PD has not said yet who leads it';
     const hit = target.split(',');
-    const members = this.cluster.members.filter(({ name }) => hit.includes(name));
+    const members = this.nodes.filter(({ name }) => hit.includes(name));
     const away = members.find((member) => !this.states.isUp(member));
     if (away !== undefined) return `${away.name} is not up`;
     const fault = this.faultOn({ ...asked, target }, members);
     this.faults.add(fault);
-    return fault;
+    return { ...fault, hit: target };
   }
 
   async mend(): Promise<void> {
@@ -138,20 +132,16 @@ export class OperatedServers implements Servers {
   }
 
   private async reach(): Promise<void> {
-    for (const { pod, port } of this.cluster.members) {
+    for (const { pod, port } of this.nodes) {
       if (port !== undefined) this.tunnels.set(pod, await this.api.openTunnel(pod, port));
     }
-    const pd = this.cluster.members.filter(({ kind }) => kind === 'pd');
+    const pd = this.nodes.filter(({ kind }) => kind === 'pd');
     this.pd = new PdApi(pd.map(({ pod }) => `127.0.0.1:${this.tunnels.get(pod)}`).join());
   }
 
   /** Makes sure that the plan can be done, by us alone, and heals what an earlier run has left. */
-  private async takeOver(
-    plan: Plan,
-    say: (text: string) => void,
-    stopping: () => boolean,
-  ): Promise<void> {
-    const { api, cluster, pd } = this;
+  private async takeOver(plan: Plan, say: (text: string) => void, stopping: () => boolean) {
+    const { api, cluster } = this;
     const name = cluster.cluster;
     const isPeaceful = plan.faults.length === 0;
     const leftovers = await leftoversOf(api, name).catch((error: unknown) => {
@@ -159,7 +149,7 @@ export class OperatedServers implements Servers {
       throw error;
     });
     this.hasChaosMesh = leftovers !== undefined;
-    await demandFeasible(plan, api, cluster, { pd, hasChaosMesh: this.hasChaosMesh });
+    await this.demandFeasible(plan);
     if (isPeaceful && !leftovers?.length) return;
     this.claim = await Claim.take(api, name);
     if (leftovers?.length) {
@@ -209,14 +199,14 @@ export class OperatedServers implements Servers {
 
   private faultOn(planned: PlannedFault, members: readonly Member[]): PodFault {
     const { api, cluster } = this;
-    const { target, fault } = planned;
+    const { fault } = planned;
     const areUp = (): boolean => members.every((member) => this.states.isUp(member));
     const [{ pod = '' } = {}] = members;
-    if (!this.hasChaosMesh) return new DeletedPod(api, pod, target, areUp);
+    if (!this.hasChaosMesh) return deletedPod(api, pod, areUp);
     const experiment = experimentFor(planned, cluster);
     if (typeof experiment === 'string') throw new Error(`no ${fault}: ${experiment}`);
     const isBack = fault === 'kill' ? areUp : () => true;
-    return new ChaosFault(api, objectFor(experiment, planned, cluster.cluster), target, isBack);
+    return chaosFault(api, objectFor(experiment, planned, cluster.cluster), isBack);
   }
 
   /** The member of PD that has a role now; undefined while PD is being asked. */
@@ -230,64 +220,51 @@ export class OperatedServers implements Servers {
       this.pd.leader().then(hear, () => undefined);
       return undefined;
     }
-    const all = this.cluster.members.filter(({ kind }) => kind === 'pd');
+    const all = this.nodes.filter(({ kind }) => kind === 'pd');
     const leads = all.find(({ name, pod, mark }) => [name, pod, mark].includes(leader));
     if (target === 'pd-leader') return leads?.name;
     const others = all.filter((member) => member !== leads);
     const { pick = 0 } = parameters;
     return others[Number(pick) % others.length]?.name;
   }
-}
 
-/**
- * Throws a `UsageError` for the first fault of a plan that cannot be done to this cluster. The API
- * server, and Chaos Mesh behind it, are asked about one fault of each kind by a dry run.
- */
-async function demandFeasible(
-  { faults }: Plan,
-  api: ApiServer,
-  cluster: FoundCluster,
-  { pd, hasChaosMesh }: { readonly pd: PdApi; readonly hasChaosMesh: boolean },
-): Promise<void> {
-  const known = cluster.members.map(({ name }) => name);
-  const tried = new Set<string>();
-  for (const planned of faults) {
-    const { fault, target } = planned;
-    const refuse = (why: string): never => {
-      throw new UsageError(`cannot inject ${fault} into ${target} of ${cluster.cluster}: ${why}`);
-    };
-    const byPd = isByPd(planned, true, refuse);
-    const stranger = target.split(',').find((node) => !known.includes(node));
-    if (!byPd && stranger !== undefined && !isRole(target)) refuse(`expected one of ${known}`);
-    const experiment = experimentFor(withMember(planned), cluster);
-    if (!byPd && typeof experiment === 'string') refuse(`Chaos Mesh does not: ${experiment}`);
-    if (!byPd && !hasChaosMesh && fault !== 'kill') {
-      refuse('Chaos Mesh is not installed there, and without it pods can only be killed');
+  /**
+   * Throws a `UsageError` for the first fault of a plan that cannot be done to this cluster. The
+   * API server, and Chaos Mesh behind it, are asked about one fault of each kind by a dry run.
+   */
+  private async demandFeasible({ faults }: Plan): Promise<void> {
+    const { api, cluster, pd, hasChaosMesh } = this;
+    const known = cluster.members.map(({ name }) => name);
+    const tried = new Set<string>();
+    for (const planned of faults) {
+      const { fault, target } = planned;
+      const refuse = (why: string): never => {
+        throw new UsageError(`cannot inject ${fault} into ${target} of ${cluster.cluster}: ${why}`);
+      };
+      const byPd = isByPd(planned, true, refuse);
+      const stranger = target.split(',').find((node) => !known.includes(node));
+      if (!byPd && stranger !== undefined && !isRole(target)) refuse(`expected one of ${known}`);
+      // Any member stands for the one that will have the role.
+      const aimed = isRole(target) ? { ...planned, target: 'pd-0' } : planned;
+      const experiment = experimentFor(aimed, cluster);
+      if (!byPd && typeof experiment === 'string') refuse(`Chaos Mesh does not: ${experiment}`);
+      if (!byPd && !hasChaosMesh && fault !== 'kill') {
+        refuse('Chaos Mesh is not installed there, and without it pods can only be killed');
+      }
+      if (tried.has(fault)) continue;
+      tried.add(fault);
+      if (byPd || isRole(target)) {
+        await pd.leader().catch((error: Error) => refuse(`PD is out of reach: ${error.message}`));
+      }
+      if (typeof experiment === 'string' || !hasChaosMesh) continue;
+      const object = objectFor(experiment, planned, cluster.cluster);
+      await api.create(object, 'dry run').catch((error: unknown) => refuse(reasonOf(error)));
     }
-    if (tried.has(fault)) continue;
-    tried.add(fault);
-    if (byPd || isRole(target)) {
-      await pd.leader().catch((error: Error) => refuse(`PD is out of reach: ${error.message}`));
-    }
-    if (typeof experiment === 'string' || !hasChaosMesh) continue;
-    const object = objectFor(experiment, planned, cluster.cluster);
-    await api.create(object, 'dry run').catch((error: unknown) => refuse(reasonOf(error)));
   }
 }
 
-/** Any member stands for the one that will have the role. */
-function withMember(planned: PlannedFault): PlannedFault {
-  return isRole(planned.target) ? { ...planned, target: 'pd-0' } : planned;
-}
-
-const AGAIN_MS = 1000;
-
 /** Follows the log of a server, over its restarts, until the run is over. */
-export async function followLog(
-  api: ApiServer,
-  { pod, kind }: Member,
-  sink: (line: string) => void,
-): Promise<void> {
+async function followLog(api: ApiServer, { pod, kind }: Member, sink: (line: string) => void) {
   const startedMs = Date.now();
   let latest = '';
   while (!api.isClosed) {
@@ -301,6 +278,6 @@ export async function followLog(
       latest = time;
       sink(text);
     });
-    await sleep(AGAIN_MS, undefined, { ref: false });
+    await sleep(LOOK_MS, undefined, { ref: false });
   }
 }

@@ -5,7 +5,7 @@ import { type ApiServer, ifThere, reasonOf, type Thing } from './api-server.ts';
 import { type Experiment, span } from './experiment.ts';
 
 /** A fault that asks the API server how it does. */
-export interface PodFault extends ArmedFault {
+export interface PodFault extends Omit<ArmedFault, 'hit'> {
   /** Looks again; called once a second. */
   look(): Promise<void>;
   /** Takes the fault back for good. */
@@ -50,102 +50,62 @@ export interface Chaos extends Thing {
 }
 
 /** A fault by Chaos Mesh: the object is gone once all that it did is taken back. */
-export class ChaosFault implements PodFault {
-  private readonly seenByMs = Date.now() + SIGHT_MS;
-  private created: Promise<unknown> = Promise.resolve();
-  private injected = false;
-  private missing = false;
-  private gone = false;
-  private why = '';
-
-  constructor(
-    private readonly api: ApiServer,
-    private readonly object: Chaos,
-    readonly hit: string,
-    private readonly isBack: () => boolean,
-  ) {}
-
-  inject(): undefined {
-    this.created = this.api.create(this.object).catch((error: unknown) => {
-      this.why = reasonOf(error);
-    });
-  }
-
-  heal(): void {
-    // Whether it worked is seen by the next looks; the injector asks again.
-    if (this.injected || Date.now() > this.seenByMs) this.restore().catch(() => undefined);
-  }
-
-  async restore(): Promise<void> {
-    await this.created;
-    await this.api.delete(this.object);
-  }
-
-  async look(): Promise<void> {
-    await this.created;
-    const found = await this.api.read(this.object);
-    // The pods are looked at after this: their states are known by the next time.
-    this.gone = this.missing;
-    this.missing = found === undefined;
-    if (found === undefined) return;
-    const { conditions = [], experiment } = found.status ?? {};
-    this.injected = conditions.some(
-      ({ type, status }) => type === 'AllInjected' && status === 'True',
-    );
-    const events = experiment?.containerRecords?.flatMap((record) => record.events ?? []) ?? [];
-    const failure = events.findLast(({ type }) => type === 'Failed');
-    this.why = this.injected ? '' : (failure?.message ?? '');
-  }
-
-  inForce(): boolean {
-    return this.injected;
-  }
-
-  isOver(): boolean {
-    return this.gone && this.isBack();
-  }
-
-  trouble(): string {
-    return this.why;
-  }
+export function chaosFault(api: ApiServer, object: Chaos, isBack: () => boolean): PodFault {
+  const seenByMs = Date.now() + SIGHT_MS;
+  let created: Promise<unknown> | undefined;
+  let isInjected = false;
+  let looksInVain = 0;
+  let why = '';
+  const restore = async (): Promise<void> => {
+    await created;
+    await api.delete(object);
+  };
+  return {
+    restore,
+    inject(): undefined {
+      created = api.create(object).catch((error: unknown) => {
+        why = reasonOf(error);
+      });
+    },
+    heal() {
+      // Whether it worked is seen by the next looks; the injector asks again.
+      if (isInjected || Date.now() > seenByMs) restore().catch(() => undefined);
+    },
+    async look() {
+      await created;
+      const found = await api.read(object);
+      looksInVain = found === undefined ? looksInVain + 1 : 0;
+      if (found === undefined) return;
+      const { conditions = [], experiment } = found.status ?? {};
+      isInjected = conditions.some((one) => one.type === 'AllInjected' && one.status === 'True');
+      const events = experiment?.containerRecords?.flatMap((record) => record.events ?? []) ?? [];
+      why = isInjected ? '' : (events.findLast(({ type }) => type === 'Failed')?.message ?? '');
+    },
+    inForce: () => isInjected,
+    // The pods are looked at after the object: their states are known by its second look.
+    isOver: () => looksInVain > 1 && isBack(),
+    trouble: () => why,
+  };
 }
 
 /** A kill without Chaos Mesh: the pod is deleted, and again whenever it comes back. */
-export class DeletedPod implements PodFault {
-  private readonly seenByMs = Date.now() + SIGHT_MS;
-  private ended = false;
-
-  constructor(
-    private readonly api: ApiServer,
-    private readonly pod: string,
-    readonly hit: string,
-    private readonly isBack: () => boolean,
-  ) {}
-
-  inject(): undefined {
-    this.look().catch(() => undefined);
-  }
-
-  heal(): void {
-    this.ended ||= this.inForce() || Date.now() > this.seenByMs;
-  }
-
-  async restore(): Promise<void> {
-    this.ended = true;
-  }
-
-  async look(): Promise<void> {
-    if (this.ended) return;
-    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: this.pod } };
+export function deletedPod(api: ApiServer, name: string, isBack: () => boolean): PodFault {
+  const seenByMs = Date.now() + SIGHT_MS;
+  let hasEnded = false;
+  const look = async (): Promise<void> => {
     // Without any grace, a second pod could begin beside the first.
-    await this.api.delete(pod, 1);
-  }
-
-  inForce(): boolean {
-    return !this.isBack();
-  }
-
-  isOver(): boolean {
-    return this.ended && this.isBack();
-  }
+    if (!hasEnded) await api.delete({ apiVersion: 'v1', kind: 'Pod', metadata: { name } }, 1);
+  };
+  return {
+    look,
+    inject: () => void look().catch(() => undefined),
+    heal() {
+      hasEnded ||= !isBack() || Date.now() > seenByMs;
+    },
+    async restore() {
+      hasEnded = true;
+    },
+    inForce: () => !isBack(),
+    isOver: () => hasEnded && isBack(),
+  };
 }

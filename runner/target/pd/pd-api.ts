@@ -9,22 +9,19 @@ export const PD_ROOT = '/pd/api/v1';
 
 /** PD's HTTP API for faults. Any member will do: one that does not lead hands requests on. */
 export class PdApi {
-  private readonly members: readonly string[];
   private readonly added = new Set<string>();
 
   /** @param addresses `host:port` of each member, with commas between them */
-  constructor(addresses: string) {
-    this.members = addresses.split(',');
-  }
+  constructor(private readonly addresses: string) {}
 
   async leader(): Promise<string> {
-    const { leader } = (await this.ask('GET', '/members')) as { leader?: { name: string } };
+    const { leader } = await this.ask<{ leader?: { name: string } }>('GET', '/members');
     if (leader === undefined) throw new Error('PD has no leader');
     return leader.name;
   }
 
   async schedulers(): Promise<readonly string[]> {
-    return (await this.ask('GET', '/schedulers')) as string[];
+    return this.ask('GET', '/schedulers');
   }
 
   async addScheduler(name: string): Promise<void> {
@@ -44,20 +41,17 @@ export class PdApi {
   }
 
   async regionOf(key: string): Promise<PdRegion> {
-    return (await this.ask('GET', `/region/key/${encodeURIComponent(key)}`)) as PdRegion;
+    return this.ask('GET', `/region/key/${encodeURIComponent(key)}`);
   }
 
   async siblings({ id }: PdRegion): Promise<readonly PdRegion[]> {
-    const { regions } = (await this.ask('GET', `/regions/sibling/${id}`)) as {
-      readonly regions: readonly PdRegion[] | null;
-    };
-    return regions ?? [];
+    const found = await this.ask<{ regions: PdRegion[] | null }>('GET', `/regions/sibling/${id}`);
+    return found.regions ?? [];
   }
 
   async storesUp(): Promise<readonly number[]> {
-    const { stores } = (await this.ask('GET', '/stores')) as {
-      readonly stores: readonly { readonly store: { id: number; state_name: string } }[];
-    };
+    type Store = { readonly store: { id: number; state_name: string } };
+    const { stores } = await this.ask<{ stores: Store[] }>('GET', '/stores');
     return stores.filter(({ store }) => store.state_name === 'Up').map(({ store }) => store.id);
   }
 
@@ -66,26 +60,20 @@ export class PdApi {
     await this.ask('POST', '/operators', operator);
   }
 
-  private async ask(method: string, path: string, body?: object): Promise<unknown> {
-    let trouble = new Error('PD has no members');
-    for (const member of this.members) {
+  private async ask<Answer>(method: string, path: string, json?: object): Promise<Answer> {
+    const body = json === undefined ? null : JSON.stringify(json);
+    let trouble: unknown;
+    for (const member of this.addresses.split(',')) {
       try {
-        return await answerOf(`http://${member}${PD_ROOT}${path}`, {
-          method,
-          signal: AbortSignal.timeout(ANSWER_LIMIT_MS),
-          ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-        });
+        const signal = AbortSignal.timeout(ANSWER_LIMIT_MS);
+        const answer = await fetch(`http://${member}${PD_ROOT}${path}`, { method, signal, body });
+        const text = await answer.text();
+        if (answer.ok) return JSON.parse(text || 'null');
+        trouble = new Error(`PD answers ${answer.status}: ${text.trim()}`);
       } catch (error) {
-        trouble = error as Error;
+        trouble = error;
       }
     }
     throw trouble;
   }
-}
-
-async function answerOf(url: string, request: RequestInit): Promise<unknown> {
-  const answer = await fetch(url, request);
-  const text = await answer.text();
-  if (!answer.ok) throw new Error(`PD answers ${answer.status}: ${text.trim()}`);
-  return text === '' ? undefined : JSON.parse(text);
 }

@@ -56,25 +56,19 @@ const KEY = '0';
 function regionOperation(pd: PdApi, planned: PlannedFault): ArmedFault {
   const operation = wordOf(planned, 'operation');
   let effect = '';
-  const ask = async (): Promise<void> => {
-    if (Object.hasOwn(planned.parameters, 'region'))
-      throw new Error('only the first region is known');
-    const request = await requestFor(pd, operation, KEY, wholeOf(planned, 'pick'));
-    if (request === undefined) {
-      effect = `${operation} refused: no place for it`;
-      return;
-    }
+  const ask = async (): Promise<string> => {
+    if ('region' in planned.parameters) throw new Error('only the first region is known');
+    const request = await requestFor(pd, operation, wholeOf(planned, 'pick'));
+    if (!request) throw new Error('no place for it');
     await pd.operate(request);
-    effect = `${request.name} of region ${request.region_id ?? request.source_region_id}`;
+    return `${request.name} of region ${request.region_id ?? request.source_region_id}`;
+  };
+  const start = async (): Promise<void> => {
+    effect = await ask().catch(({ message }: Error) => `${operation} refused: ${message}`);
   };
   return {
     hit: planned.target,
-    inject() {
-      ask().catch((error: Error) => {
-        effect = `${operation} refused: ${error.message}`;
-      });
-      return undefined;
-    },
+    inject: () => void start(),
     heal: () => {},
     inForce: () => effect !== '',
     isOver: () => true,
@@ -82,70 +76,37 @@ function regionOperation(pd: PdApi, planned: PlannedFault): ArmedFault {
   };
 }
 
-/** Body of a request to PD's API for an operation on regions. */
-interface RegionRequest {
-  readonly name: string;
-  readonly region_id?: number;
-  readonly source_region_id?: number;
-  readonly target_region_id?: number;
-  readonly from_store_id?: number;
-  readonly to_store_id?: number;
-  readonly policy?: 'approximate';
-}
-
 /**
- * An operation on the region of a key as a request, with a place drawn by `pick` from those that
- * would do; undefined if there is none.
+ * An operation on the first region as the body of a request, with a place drawn by `pick` from
+ * those that would do; undefined if there is none.
  */
-async function requestFor(
-  pd: PdApi,
-  operation: string,
-  key: string,
-  pick: number,
-): Promise<RegionRequest | undefined> {
-  const region = await pd.regionOf(key);
+async function requestFor(pd: PdApi, operation: string, pick: number) {
+  const region = await pd.regionOf(KEY);
+  const { id, leader } = region;
   const drawn = <T>(places: readonly T[]): T | undefined => places[pick % places.length];
-  switch (operation) {
-    case 'transfer-leader': {
-      const to = drawn(storesOf(region).filter((store) => store !== region.leader.store_id));
-      return to === undefined
-        ? undefined
-        : { name: 'transfer-leader', region_id: region.id, to_store_id: to };
-    }
-    case 'move-region': {
-      const home = storesOf(region);
-      const to = drawn((await pd.storesUp()).filter((store) => !home.includes(store)));
-      return move(region, drawn(home), to);
-    }
-    case 'move-neighbour-in': {
-      for (const sibling of await pd.siblings(region)) {
-        const home = storesOf(sibling);
-        const to = storesOf(region).find((store) => !home.includes(store));
-        const request = move(sibling, drawn(home), to);
-        if (request !== undefined) return request;
-      }
-      return undefined;
-    }
-    case 'merge-with-sibling': {
-      const target = drawn(await pd.siblings(region));
-      return target === undefined
-        ? undefined
-        : { name: 'merge-region', source_region_id: region.id, target_region_id: target.id };
-    }
-    default:
-      return { name: 'split-region', region_id: region.id, policy: 'approximate' };
+  if (operation === 'transfer-leader') {
+    const to = drawn(storesOf(region).filter((store) => store !== leader.store_id));
+    return to === undefined ? undefined : { name: operation, region_id: id, to_store_id: to };
   }
+  if (operation === 'merge-with-sibling') {
+    const target = drawn(await pd.siblings(region));
+    return target && { name: 'merge-region', source_region_id: id, target_region_id: target.id };
+  }
+  if (operation !== 'move-region' && operation !== 'move-neighbour-in') {
+    return { name: 'split-region', region_id: id, policy: 'approximate' };
+  }
+  for (const moved of operation === 'move-region' ? [region] : await pd.siblings(region)) {
+    const home = storesOf(moved);
+    const isNew = (store: number): boolean => !home.includes(store);
+    const from = drawn(home);
+    const to =
+      moved === region ? drawn((await pd.storesUp()).filter(isNew)) : storesOf(region).find(isNew);
+    if (from === undefined || to === undefined) continue;
+    return { name: 'transfer-peer', region_id: moved.id, from_store_id: from, to_store_id: to };
+  }
+  return undefined;
 }
 
 function storesOf({ peers }: PdRegion): number[] {
   return peers.map(({ store_id: store }) => store);
-}
-
-function move(
-  { id }: PdRegion,
-  from: number | undefined,
-  to: number | undefined,
-): RegionRequest | undefined {
-  if (from === undefined || to === undefined) return undefined;
-  return { name: 'transfer-peer', region_id: id, from_store_id: from, to_store_id: to };
 }

@@ -3,6 +3,7 @@ import type { Target, TargetKind } from '../../../nemesis/targets.ts';
 import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
 import { readText } from '../../settings/read-text.ts';
 import { wholeNumber } from '../../settings/scalar.ts';
+import { UsageError } from '../../settings/usage-error.ts';
 
 /**
  * The file behind `--target=processes:<file>`: which servers to start, and how. In commands, files
@@ -68,22 +69,15 @@ export type ServerKind = z.output<typeof SERVER>;
 
 export type ClusterFile = z.output<typeof CLUSTER>;
 
-/** The file that a target names; undefined if it names none. */
-export function fileOf(target: string): string | undefined {
-  return /^processes:(.+)$/.exec(target)?.[1];
-}
-
 /** Reads the file. Throws a `UsageError` with one line for each thing that is wrong. */
 export function readClusterFile(path: string): ClusterFile {
   return readCheckedYaml(path, readText('--target', path), CLUSTER).value;
 }
 
-/** The names of all servers, in the order in which they start. */
-export function serversIn({
-  servers,
-}: ClusterFile): { readonly name: string; readonly kind: string }[] {
-  return Object.entries(servers).flatMap(([kind, { count }]) =>
-    Array.from({ length: count }, (_, i) => ({ name: `${kind}-${i}`, kind })),
+/** All servers, in the order in which they start, each with the settings of its kind. */
+export function serversIn({ servers }: ClusterFile) {
+  return Object.entries(servers).flatMap(([kind, settings]) =>
+    Array.from({ length: settings.count }, (_, i) => ({ name: `${kind}-${i}`, kind, settings })),
   );
 }
 
@@ -91,12 +85,19 @@ const TIDB_KINDS = ['tidb', 'tikv', 'pd'] as const;
 
 /** The servers of a file as targets: kinds that TiDB has keep their name. */
 export function topologyOf(file: ClusterFile): readonly Target[] {
-  return serversIn(file).map(({ name, kind }) => ({
-    name,
-    kind: targetKindOf(kind),
-  }));
+  return serversIn(file).map(({ name, kind }) => ({ name, kind: targetKindOf(kind) }));
 }
 
 export function targetKindOf(kind: string): TargetKind {
   return TIDB_KINDS.find((known) => known === kind) ?? 'server';
+}
+
+/** Fills `{name}` in. Throws a `UsageError` for a name that stands for nothing. */
+export function fillIn(text: string, values: ReadonlyMap<string, string>): string {
+  return text.replace(/\{([a-z][a-z\d.-]*)\}/g, (_, name: string) => {
+    const value = values.get(name);
+    if (value !== undefined) return value;
+    const known = [...values.keys()].map((each) => `{${each}}`).join(', ');
+    throw new UsageError(`--target: unknown placeholder {${name}}, expected one of ${known}`);
+  });
 }

@@ -1,32 +1,25 @@
 import { execaSync } from 'execa';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
-import type { ArmedFault, NotNow } from '../../faults/index.ts';
+import type { ArmedFault } from '../../faults/index.ts';
 import { UsageError } from '../../settings/usage-error.ts';
 import { isByPd } from '../pd/pd-faults.ts';
 import { ON_TIME } from './client-link.ts';
 import { type ClusterFile, serversIn } from './cluster-file.ts';
 import type { ServerProcess } from './server-process.ts';
 
-/** Requests that a fault may make about the other servers. */
-export interface Neighbours {
-  /** Whether one more server may be away. */
-  canSpare(): boolean;
-  restart(): void;
-}
-
 /** Starts in a row that end by themselves before a server is given up. */
 const FAILED_STARTS = 30;
 
 type Fault = (
   server: ServerProcess,
-  neighbours: Neighbours,
+  restart: () => void,
   planned: PlannedFault,
 ) => Omit<ArmedFault, 'hit'>;
 
 /** Faults that can hit any server. All others are refused before the run begins. */
 export const PROCESS_FAULTS: Readonly<Record<string, Fault>> = {
-  kill: (server, { restart }) => ({
+  kill: (server, restart) => ({
     state: `process of ${server.name}`,
     inject: () => void server.kill(),
     heal: restart,
@@ -60,9 +53,8 @@ export const PROCESS_FAULTS: Readonly<Record<string, Fault>> = {
     const jitterMs = Number(jitterUs) / 1000;
     return {
       state: `latency of clients of ${name}`,
-      inject() {
+      inject(): undefined {
         link.lateness = { latencyMs, jitterMs, correlation: Number(correlation) / 100 };
-        return undefined;
       },
       heal: () => {
         link.lateness = ON_TIME;
@@ -105,19 +97,6 @@ export function demandFeasible({ faults }: Plan, file: ClusterFile): void {
       refuse('it can be cut off from all others in both directions only');
     }
   }
-}
-
-/** A planned fault, ready to strike a server. */
-export function faultOn(
-  server: ServerProcess,
-  planned: PlannedFault,
-  neighbours: Neighbours,
-): ArmedFault | NotNow {
-  const { fault } = planned;
-  const make = PROCESS_FAULTS[fault];
-  if (make === undefined) throw new Error(`no ${fault} on real processes`);
-  if (!neighbours.canSpare()) return 'no other server could be spared';
-  return { ...make(server, neighbours, planned), hit: server.name };
 }
 
 /** The state of a process as `ps` prints it: `T` is stopped; empty when there is none. */

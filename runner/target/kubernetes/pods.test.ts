@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { PodStates } from './pod-states.ts';
 import type { FoundCluster, Member, Pod } from './pods.ts';
+import { PodStates } from './pods.ts';
 
 const TIDB: Member = { name: 'tidb-0', kind: 'tidb', pod: 'basic-tidb-0', mark: '', host: '' };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LastWords } from './server-process.ts';
+import { LastWords } from './log-tail.ts';
 
 function wordsOf(...lines: readonly string[]): string {
   const words = new LastWords();
