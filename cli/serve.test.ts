@@ -40,6 +40,8 @@ describe('wavetank serve', () => {
     expect([second.exitCode, second.stderr, second.stdout]).toEqual([
       ...[2, `wavetank: --port: cannot listen on 127.0.0.1:${port}: the port is in use`, ''],
     ]);
+    const third = await wavetank('serve', '--port', '0', '--pd-port', port, '--out', out);
+    expect([third.exitCode, third.stderr]).toEqual([2, expect.stringMatching(/--pd-port: cannot/)]);
     await expect(connection.query('SELECT nothing')).rejects.toThrow();
     server.kill('SIGINT');
     connection.on('error', () => {});

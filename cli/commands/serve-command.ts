@@ -7,7 +7,7 @@ import { progressOn } from '../../runner/run/progress.ts';
 import { DataFolder } from '../../runner/serve/data-folder.ts';
 import { HURRY_US } from '../../runner/serve/hurry.ts';
 import { readMoment } from '../../runner/serve/moment.ts';
-import { servePd } from '../../runner/serve/pd-server.ts';
+import { type PdServer, servePd } from '../../runner/serve/pd-server.ts';
 import type { ServedWorld } from '../../runner/serve/serve.ts';
 import { readTidbToml } from '../../runner/serve/tidb-toml.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -41,6 +41,7 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
   const { host, user, password } = flags;
   const plugin = parseFlag('auth', oneOf(AUTH_PLUGINS), flags.auth) ?? SERVE_DEFAULTS.plugin;
   const port = parseFlag('port', PORT, flags.port) ?? SERVE_DEFAULTS.port;
+  const pdPort = parseFlag('pd-port', PORT, flags.pdPort);
   const hurryUs = parseFlag('hurry', durationOf(1), flags.hurry) ?? HURRY_US;
   const subject = flags.at === undefined ? await live(flags) : await past(flags, flags.at);
   const { serve } = await import('../../runner/serve/serve.ts');
@@ -63,18 +64,19 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
     record: (...file) => data.record(...file),
     say: (message) => process.stdout.write(`${message}\n`),
   });
-  const pdPort = parseFlag('pd-port', PORT, flags.pdPort);
-  const pd =
-    pdPort === undefined ? undefined : await servePd(serving.cluster, { host, port: pdPort });
-  const { profile, tidb, tikv, pd: members, seed } = subject.options;
-  const cluster = `${profile} with ${tidb} TiDB, ${tikv} TiKV, ${members} PD, seed ${seed}${subject.when}`;
-  const command = `mysql -h ${host} -P ${serving.port} -u ${user}${password && ' -p'} test`;
-  const welcome = `serving ${cluster} on ${host}:${serving.port} (Ctrl-C stops it): ${command}`;
-  const lines = [welcome, ...subject.opened(serving.cluster)];
-  if (pd !== undefined) lines.push(`PD answers on http://${flags.host}:${pd.port}/pd/api/v1`);
-  if (data.path !== undefined) lines.push(`the nodes write tidb.log below ${data.path}/`);
-  process.stdout.write(`${lines.join('\n')}\n`);
+  let pd: PdServer | undefined;
   try {
+    if (pdPort !== undefined) pd = await servePd(serving.cluster, { host, port: pdPort });
+
+    const { profile, tidb, tikv, pd: members, seed } = subject.options;
+    const cluster = `${profile} with ${tidb} TiDB, ${tikv} TiKV, ${members} PD, seed ${seed}${subject.when}`;
+    const command = `mysql -h ${host} -P ${serving.port} -u ${user}${password && ' -p'} test`;
+    const welcome = `serving ${cluster} on ${host}:${serving.port} (Ctrl-C stops it): ${command}`;
+    const lines = [welcome, ...subject.opened(serving.cluster)];
+    if (pd !== undefined) lines.push(`PD answers on http://${flags.host}:${pd.port}/pd/api/v1`);
+    if (data.path !== undefined) lines.push(`the nodes write tidb.log below ${data.path}/`);
+    process.stdout.write(`${lines.join('\n')}\n`);
+
     await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM'), serving.ended]);
   } finally {
     pd?.stop();
