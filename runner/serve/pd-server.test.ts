@@ -47,6 +47,10 @@ describe('PD’s HTTP API of a served cluster', () => {
     expect(regions).toMatchObject({ regions: expect.arrayContaining([region]) });
   });
 
+  test('takes a key whose bytes are not UTF-8', async () => {
+    expect(await ask('/region/key/t%80%')).toMatchObject([200, { id: expect.any(Number) }]);
+  });
+
   test('refuses the requests that PD refuses, and names those not simulated', async () => {
     const body = JSON.stringify({ name: 'transfer-leader', region_id: 999_999, to_store_id: 1 });
     expect(await ask('/operators', { method: 'POST', body })).toEqual([500, 'no region 999999']);

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { unescape as percentDecoded } from 'node:querystring';
 import type { AdminRequest } from '../../cluster/pd/admin.ts';
 import type { PdControl, PdView, SimulatedCluster } from '../../cluster/surface.ts';
 import type { HostAndPort } from '../settings/address.ts';
@@ -71,7 +72,7 @@ export type PdAnswer = readonly [status: number, body: unknown];
 function answerPd(cluster: SimulatedCluster, question: string, body: Body): PdAnswer {
   for (const [pattern, route] of Object.entries(routesOf(cluster, body))) {
     const match = new RegExp(`^${pattern}$`).exec(question);
-    if (match !== null) return route(decodeURIComponent(match[1] ?? ''));
+    if (match !== null) return route(percentDecoded(match[1] ?? ''));
   }
   return [404, `Wavetank does not simulate ${question} of PD`];
 }
