@@ -4,7 +4,7 @@ import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { RUN_CHECKS } from '../../runner/run/run-checks.ts';
-import { unknownName } from '../../runner/settings/suggest.ts';
+import { oneNamed } from '../../runner/settings/suggest.ts';
 
 type Row = readonly [name: string, summary: string];
 
@@ -22,9 +22,7 @@ const LISTS: Readonly<Record<string, () => readonly Row[]>> = {
 
 /** `wavetank list`: names and one line about each. */
 export async function listCommand(kind: string): Promise<number> {
-  const list = LISTS[kind];
-  if (list === undefined) throw unknownName('list', kind, Object.keys(LISTS));
-  const rows = list();
+  const rows = LISTS[oneNamed('list', kind, Object.keys(LISTS))]?.() ?? [];
   const width = Math.max(...rows.map(([name]) => name.length));
   process.stdout.write(rows.map(([name, text]) => `${name.padEnd(width)}  ${text}\n`).join(''));
   return 0;
