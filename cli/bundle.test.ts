@@ -9,6 +9,7 @@ import { drain } from '../runner/run/run.ts';
 import { simulate } from '../runner/run/simulate.ts';
 import { UNWATCHED } from '../runner/run/simulation.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
+import { wavetankIn } from '../testing/command-line.ts';
 import { PROGRAM } from '../testing/program.ts';
 
 const SETTINGS = {
@@ -44,11 +45,11 @@ describe('the program as few files', () => {
   });
 
   test('has shells complete its commands and flags', async () => {
-    const { stdout: script } = await wavetank('completion', 'bash');
+    const { stdout: script } = await wavetankIn(folder, 'completion', 'bash');
     const ask = 'COMP_WORDS=(wavetank run --mem-); COMP_CWORD=2; _wavetank; echo $COMPREPLY';
     const { stdout } = await execa('bash', ['-c', `${script}\n${ask}`]);
     expect(stdout).toBe('--mem-quota');
-    const unknown = await wavetank('completion', 'tcsh');
+    const unknown = await wavetankIn(folder, 'completion', 'tcsh');
     expect(unknown).toMatchObject({ exitCode: 2 });
   });
 

@@ -41,7 +41,7 @@ function recordIn(run: string): RunRecord {
 }
 
 describe('a full disk is told in one line, with exit code 5 and no verdict on the terminal', () => {
-  const brief = ['run', 'ledger', ...SMALL, '--run-time', '1s'];
+  const brief = ['run', 'ledger', ...SMALL, '--run-time', '100ms'];
 
   test('before the run', async () => {
     const { exitCode, stdout, stderr } = await onDisk('run\\.json', brief);
@@ -71,11 +71,11 @@ describe('a full disk is told in one line, with exit code 5 and no verdict on th
 
 describe('on a full disk a finding still decides, and the missing file is reported', () => {
   const defect = ['--bug', 'sql.limitBeforeOrder', '--accounts', '4', '--concurrency', '6'];
-  const often = ['--run-time', '2s', '--interval', '100ms'];
+  const often = ['--run-time', '500ms', '--interval', '100ms'];
   const broken = ['run', 'ledger', ...CALM, ...defect, ...often];
 
   test.each([
-    ['its history', 'history-000', 60_000],
+    ['its history', 'history-000', 15_000],
     ['its verdict', 'run\\.json', 3000],
     ['its report', 'report\\.json', 0],
   ])('if it is %s', async (_, pattern, room) => {

@@ -129,7 +129,14 @@ describe('a case in the project of a user', () => {
     const odd = 'if (++draws % 7 === 3) await session.execute("SELECT 1"); console.log(draws);';
     const { stdout } = await wavetank(...changed('variable.mjs', odd, 'let draws = 0;'));
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'valid' });
-    const short = ['--run-time=1s', '--nemesis=none', '--jobs=1', '--check-determinism', '--json'];
+    const short = [
+      '--run-time=1s',
+      '--nemesis=none',
+      '--concurrency=5',
+      '--jobs=1',
+      '--check-determinism',
+      '--json',
+    ];
     const soak = await wavetank('soak', './variable.mjs', '--seeds=1..2', ...short);
     expect(JSON.parse(soak.stdout)).toMatchObject({ determinism: { compared: 2, mismatches: 0 } });
   });

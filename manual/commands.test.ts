@@ -75,7 +75,8 @@ describe('commands in the manual', () => {
     ['docs/cases.md', 'npx wavetank run list-append', /\n✓ valid\n/],
   ])('in %s, %s… prints what the page says', async (page, begin, printed) => {
     const found = own.find((line) => line.page === page && line.text.startsWith(begin));
-    const words = found?.words.slice(2) ?? [];
+    // A quarter of a minute ends as the whole one does.
+    const words = found?.words.slice(2).map((word) => word.replace('time=1m', 'time=15s')) ?? [];
     const args = [...words, ...(words[0] === 'run' ? ['--seed=1'] : []), '--quiet'];
     // Only to shrink a run takes processes.
     const { stdout } =

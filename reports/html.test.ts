@@ -61,7 +61,7 @@ async function open(page: Page, report: RunReport): Promise<Noise> {
 const INK_OF_FIRST_CHART = `(() => {
   const canvas = document.querySelector('canvas');
   const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
-  return data.filter((value, i) => i % 4 === 3 && value > 0).length;
+  return new Uint32Array(data.buffer).filter((pixel) => pixel !== 0).length;
 })()`;
 
 function shownRange(page: Page): Promise<string | null> {
@@ -128,6 +128,7 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await open(page, sampleReport({ verdict: 'invalid' }));
       expect(await page.getByText('first violation 0:37:12.123').isVisible()).toBe(true);
+      expect(await page.getByText('Log around').count()).toBe(1);
       const mark = page.locator('.log .here').first();
       expect(await mark.textContent()).toBe(
         `0:37:12.123 ${sampleReport({ verdict: 'invalid' }).summary.cause}`,
@@ -152,14 +153,6 @@ describe('the report page', () => {
       expect(held).toEqual([
         ...['statement', 'HashAgg_23', 'TableReader_25', 'HashJoin_24', 'build side'],
       ]);
-    });
-  });
-
-  it('says nothing of memory where no statement had a quota', async () => {
-    const { memory: _, ...rest } = sampleReport({ verdict: 'valid' });
-    await withPage(async (page) => {
-      await open(page, rest);
-      expect(await page.locator('#memory').count()).toBe(0);
     });
   });
 
@@ -206,13 +199,12 @@ describe('the report page', () => {
     });
   });
 
-  it('has no section of logs if no node wrote any', async () => {
-    const report = sampleReport({ verdict: 'invalid' });
+  it('has no section of memory without a quota, and none of logs without a line', async () => {
+    const { memory: _, ...report } = sampleReport({ verdict: 'invalid' });
     const firstViolation = report.firstViolation && { ...report.firstViolation, logs: [] };
     await withPage(async (page) => {
-      await open(page, report);
-      expect(await page.getByText('Log around').count()).toBe(1);
       await open(page, { ...report, ...(firstViolation && { firstViolation }) });
+      expect(await page.locator('#memory').count()).toBe(0);
       expect(await page.getByText('Log around').count()).toBe(0);
     });
   });

@@ -2,6 +2,7 @@ import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampleReport } from '../testing/samples/sample-report.ts';
+import { ANY_TEXT } from '../testing/xml.ts';
 import { bucketNumbers, type PageSeries, ROW_LIMIT, toPageData } from './page-data.ts';
 import { pack } from './template.ts';
 
@@ -48,7 +49,7 @@ describe('the data of the page', () => {
   it('survives packing with any strings in it, and cannot end its script element', () => {
     const nasty = fc.oneof(
       fc.string({ unit: 'grapheme' }),
-      fc.string({ unit: 'binary' }),
+      ANY_TEXT,
       fc.constantFrom('</script>', '<!--', ']]>', '"\'`', '$&$1', '\u2028\u0000', '😀'),
     );
     fc.assert(

@@ -20,7 +20,7 @@ const PLAN = { faults: [{ ...KILL, atUs: SECOND_US / 5, untilUs: SECOND_US / 2 }
 const OPTIONS: RunOptions = {
   ...resolveOptions(
     'ledger',
-    { preset: 'hot', accounts: 3, concurrency: 2, runTimeUs: SECOND_US },
+    { preset: 'hot', accounts: 3, concurrency: 2, transfersPerSecond: 10, runTimeUs: SECOND_US },
     () => '7',
   ),
   plan: PLAN,

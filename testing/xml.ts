@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { expect } from 'vitest';
 
 /** The text of an XML document's entities and numbers, decoded. */
@@ -34,3 +35,12 @@ function holds(code: number): boolean {
   if (code < 0x20) return code === 9 || code === 10 || code === 13;
   return !(code >= 0xd800 && code <= 0xdfff) && code !== 0xfffe && code !== 0xffff;
 }
+
+const CODE_POINT = fc.oneof(
+  fc.nat(0x7f),
+  fc.nat(0xd7ff),
+  fc.integer({ min: 0xe000, max: 0x10ffff }),
+);
+
+/** Texts of any characters. The library's own unit `binary` takes a second to set up. */
+export const ANY_TEXT = fc.array(CODE_POINT).map((codes) => String.fromCodePoint(...codes));

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../checker/checker.ts';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
-import { assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
+import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
 import { renderJunit } from './junit.ts';
 
 describe('JUnit XML', () => {
@@ -31,10 +31,11 @@ describe('JUnit XML', () => {
   });
 
   it('is well-formed and tells the same text, for any cause', () => {
+    const report = sampleReport({ verdict: 'invalid' });
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), (cause) => {
+      fc.property(ANY_TEXT, (cause) => {
         const check: CheckResult = { name: 'x', verdict: 'invalid', cause, ops: [] };
-        const xml = renderJunit({ ...sampleReport({ verdict: 'invalid' }), checks: [check] });
+        const xml = renderJunit({ ...report, checks: [check] });
         assertWellFormed(xml);
         const message = /<failure type="invalid" message="([^"]*)"/.exec(xml)?.[1] ?? '';
         expect(decodeXml(message)).toBe(legible(cause));

@@ -6,7 +6,7 @@ import {
   sampleResult,
   sampleSoakReport,
 } from '../../testing/samples/sample-soak.ts';
-import { assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
+import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
 import { renderSoakJunit } from './junit.ts';
 
 describe('JUnit XML of a soak', () => {
@@ -33,7 +33,7 @@ describe('JUnit XML of a soak', () => {
 
   it('is well-formed and tells the same text, for any cause', () => {
     fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), (cause) => {
+      fc.property(ANY_TEXT, (cause) => {
         const results = [sampleResult('7', { outcome: 'invalid', check: 'x', cause })];
         const xml = renderSoakJunit(sampleSoakReport(results), results);
         assertWellFormed(xml);

@@ -11,6 +11,9 @@ import { readPlan, writePlan } from './plan-file.ts';
 const SECOND_US = 1_000_000;
 const topology = topologyOf({ tidb: 1, tikv: 3, pd: 1 });
 
+/** Seconds in which a nemesis draws the same parameters again; a storm is thick with faults. */
+const LENGTHS: Readonly<Record<string, number>> = { loss: 20_000, storm: 100 };
+
 function textOf(fault: PlannedFault): string {
   return JSON.stringify(Object.entries(fault).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
@@ -56,7 +59,7 @@ describe('a plan file', () => {
   test('of every nemesis stays one when faults are deleted, moved and copied', () => {
     const whole = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
     for (const nemesis of NEMESES) {
-      const lengthUs = (nemesis.name === 'loss' ? 20_000 : 1000) * SECOND_US;
+      const lengthUs = (LENGTHS[nemesis.name] ?? 1000) * SECOND_US;
       const stream = (label: string): Rng => new Rng('7', label);
       const request = { mode: 'round-robin', topology: whole, lengthUs, stream } as const;
       const { faults } = makePlan({ ...request, nemeses: [nemesis] });

@@ -126,9 +126,11 @@ function sampleSeries(
   perSecond: number,
 ): OperationSeries {
   const buckets = Math.ceil(endUs / (bucketSeconds * SECOND_US));
+  const ahead = faults.filter(({ tookEffect }) => tookEffect);
   const rows = Array.from({ length: buckets }, (_, i) => {
     const atUs = (i + 0.5) * bucketSeconds * SECOND_US;
-    const disturbed = faults.some((x) => x.tookEffect && x.atUs <= atUs && atUs <= x.untilUs);
+    while (ahead[0] !== undefined && ahead[0].untilUs < atUs) ahead.shift();
+    const disturbed = ahead[0] !== undefined && ahead[0].atUs <= atUs;
     const wave = 1 + ((i * 7919) % 101) / 500;
     const due = perSecond * bucketSeconds * wave;
     const ok = due >= 1 ? Math.round(disturbed ? due * 0.7 : due) : Number(i % 5 === 0);
