@@ -27,7 +27,13 @@ test('MariaDB keeps the contract of the ledger through kills and a pause', async
   - { at: 8s, until: 9s, fault: kill, target: mariadb-0 }\n`,
   );
   const where = [`--target=processes:${EXAMPLE}`, '--no-config', '--out', folder, '--plan', plan];
-  const size = ['--run-time=11s', '--concurrency=10', '--json', '--quiet'];
+  const size = [
+    '--run-time=11s',
+    '--concurrency=10',
+    '--transfers-per-second=200',
+    '--json',
+    '--quiet',
+  ];
   const run = [PROGRAM, 'run', 'ledger', ...where, ...size];
   const { exitCode } = await execa(process.execPath, run, { cwd: folder, reject: false });
   const [name = ''] = readdirSync(join(folder, 'ledger'));

@@ -98,7 +98,9 @@ test('Connector/J', { timeout: TIME_LIMIT_MS }, async ({ skip }) => {
   const fetch = 'mvn dependency:get -Dartifact=com.mysql:mysql-connector-j:9.1.0';
   if (driver === undefined || !works('java', '-version')) skip(`Connector/J is missing: ${fetch}`);
   const program = join(PROGRAMS, 'Shop.java');
-  expect(await lines('java', '-cp', driver ?? '', program, String(serving.port))).toEqual([
+  // It ends before an optimising compiler pays.
+  const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', driver ?? ''];
+  expect(await lines('java', ...flags, program, String(serving.port))).toEqual([
     ...[VERSION, 'generated 1', 'generated 2', 'found 2'],
     ...['north 2022-02-01 10:00:00.125 1.50 true', 'south 2022-02-01 10:00:00.125 1.50 true'],
     ...['table j_shop', 'id BIGINT', 'name VARCHAR', 'opened DATETIME', 'sales DECIMAL'],

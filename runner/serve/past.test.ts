@@ -146,7 +146,7 @@ describe('the past of a run', () => {
   });
 
   test('is refused after the end of the run', async () => {
-    const short = { ...optionsOf({ runTimeUs: SECOND_US }), plan: { faults: [] } };
+    const short = { ...optionsOf({ runTimeUs: SECOND_US / 10 }), plan: { faults: [] } };
     const late = pastOf(short, 3600 * SECOND_US, SILENT);
     await expect(late).rejects.toThrow(/^--at: the run ends at .*, before 1h$/);
   });

@@ -56,7 +56,12 @@ async function sql(...texts: readonly string[]): Promise<void> {
   session.close();
 }
 
-const CASE = { ...LEDGER_PRESETS.hot(1), concurrency: 5, livenessBoundUs: 1_000_000 };
+const CASE = {
+  ...LEDGER_PRESETS.hot(1),
+  concurrency: 5,
+  transfersPerSecond: 50,
+  livenessBoundUs: 1_000_000,
+};
 
 /** Checks that a short run at an address does not pass. */
 async function runAt(target: string, more: Partial<Observer> = {}) {

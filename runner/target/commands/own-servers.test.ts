@@ -46,7 +46,11 @@ test('faults by commands strike and heal; a kill by others is seen apart', async
     setTimeout(() => servers.do('start'), 500);
   };
   const input = await assembleTarget({ ...options, plan: { faults } }, { ...UNWATCHED, step });
-  const workload = new LedgerCase({ ...LEDGER_PRESETS.hot(1), concurrency: 5 });
+  const workload = new LedgerCase({
+    ...LEDGER_PRESETS.hot(1),
+    concurrency: 5,
+    transfersPerSecond: 50,
+  });
   const result = await simulate({ ...input, case: workload });
   expect(result.checks.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
   const ends = result.faults.map(({ tookEffect, healed }) => tookEffect && healed);

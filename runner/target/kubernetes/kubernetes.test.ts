@@ -55,7 +55,7 @@ async function runOn(cluster: string, runTimeS: number, ...faults: PlannedFault[
   const options = resolveOptions('ledger', { target, runTimeUs: runTimeS * SECOND }, () => '1');
   const observer = { ...UNWATCHED, say: (text: string) => void said.push(text) };
   const input = await assembleTarget({ ...options, plan: { faults } }, observer);
-  const few = new LedgerCase({ ...LEDGER_PRESETS.hot(1), concurrency: 5 });
+  const few = new LedgerCase({ ...LEDGER_PRESETS.hot(1), concurrency: 5, transfersPerSecond: 50 });
   const result = await simulate({ ...input, case: few });
   const bad = result.checks.filter(({ verdict }) => verdict !== 'valid');
   return { ...result, bad, said };
