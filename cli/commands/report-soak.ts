@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { githubNoteOfSoak } from '../../reports/ci/github.ts';
-import { renderSoakJunit } from '../../reports/ci/junit.ts';
+import { renderSoakJunit } from '../../reports/ci/soak-junit.ts';
 import { renderSoakText } from '../../reports/text/soak-text.ts';
 import { mergeSoaks } from '../../runner/soak/merge-soaks.ts';
 import type { SoakEnd } from '../../runner/soak/soak.ts';

@@ -1,6 +1,4 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { SeedResult } from '../../runner/soak/soak-ledger.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import type { RunReport } from '../../runner/store/report.ts';
 import { escapeHtml } from '../template.ts';
 import { clockMs } from '../virtual-time.ts';
@@ -51,7 +49,7 @@ export interface TestCase {
 type Attributes = Readonly<Record<string, string | number>>;
 
 /** A suite as JUnit XML, for CI systems. */
-function renderSuite(
+export function renderSuite(
   name: string,
   cases: readonly TestCase[],
   facts: Attributes,
@@ -95,16 +93,4 @@ const NOT_XML =
 function escapeXml(text: string): string {
   const escaped = escapeHtml(text.replace(NOT_XML, '\ufffd'));
   return escaped.replace(/[\t\n\r]/g, (character) => `&#${character.charCodeAt(0)};`);
-}
-
-/** A soak as JUnit XML: one test case a seed. */
-export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {
-  return renderSuite(
-    `wavetank.soak.${report.case}`,
-    results.map(({ seed, verdict, outcome, check, cause, command, runDir, wallSeconds: time }) => ({
-      ...{ name: `seed ${seed}`, verdict, type: outcome, message: `${check}: ${cause}`, time },
-      details: [`run it again: ${command}`, `kept: ${runDir}`],
-    })),
-    { time: report.wallSeconds, timestamp: report.startedAt },
-  );
 }

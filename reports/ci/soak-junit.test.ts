@@ -7,7 +7,7 @@ import {
   sampleSoakReport,
 } from '../../testing/samples/sample-soak.ts';
 import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
-import { renderSoakJunit } from './junit.ts';
+import { renderSoakJunit } from './soak-junit.ts';
 
 describe('JUnit XML of a soak', () => {
   it('has one test case a seed', () => {

@@ -145,10 +145,11 @@ function soakArticle(soak: IndexedSoak): JSX.Element {
 
 function failureOfSoak(failure: IndexedFailure): JSX.Element {
   const { outcome, verdict, what, seed, link, command, seededDefects } = failure;
+  const times = signed(verdict, `${outcome} ×${count(failure.count)}`);
   return (
     <div class="failure">
-      <b class={verdict}>{signed(verdict, `${outcome} ×${count(failure.count)}`)}</b> {short(what)}{' '}
-      (smallest: <a href={link}>seed {seed}</a>){seeded(seededDefects?.join(', '))}
+      <b class={verdict}>{times}</b> {short(what)} (smallest: <a href={link}>seed {seed}</a>)
+      {seeded(seededDefects?.join(', '))}
       <CopyableCommand command={command} />
     </div>
   );

@@ -91,7 +91,7 @@ function parseServer(text: string): HostAndPort {
   throw refusal(`expected a host and its port, such as 127.0.0.1:4000, got ${text}`);
 }
 
-/** Reads `db-1:4000` and `[::1]:4000`; undefined for anything else. `usual` is the port if absent. */
+/** Reads `db-1:4000` and `[::1]:4000`; else undefined. `usual` is the port if absent. */
 export function hostAndPort(text: string, usual = 0): HostAndPort | undefined {
   const [, bracketed, plain, digits = usual] =
     /^(?:\[([\da-f:]+)\]|([\p{L}\p{N}_.-]+))(?::(\d+))?$/iu.exec(text) ?? [];

@@ -1,0 +1,15 @@
+import type { SeedResult } from '../../runner/soak/soak-ledger.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { renderSuite } from './junit.ts';
+
+/** A soak as JUnit XML: one test case a seed. */
+export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {
+  return renderSuite(
+    `wavetank.soak.${report.case}`,
+    results.map(({ seed, verdict, outcome, check, cause, command, runDir, wallSeconds: time }) => ({
+      ...{ name: `seed ${seed}`, verdict, type: outcome, message: `${check}: ${cause}`, time },
+      details: [`run it again: ${command}`, `kept: ${runDir}`],
+    })),
+    { time: report.wallSeconds, timestamp: report.startedAt },
+  );
+}
