@@ -10,7 +10,6 @@ import { SqlSession } from './session/session.ts';
 import { type Configuration, configurationOf } from './settings/configuration.ts';
 import { GlobalVariables } from './settings/global-variables.ts';
 import { parseDuration } from './settings/go-duration.ts';
-import { TableStatistics } from './statement/analyze-table.ts';
 import { type GcSettings, GcState, GcWorker, TxnClient, TxnStorage } from './txn/index.ts';
 
 export type { TidbShared } from './node.ts';
@@ -32,7 +31,7 @@ export function tidbShared(
     ddlTurn: new DdlTurn(),
     globals: new GlobalVariables(profile, costs),
     gc: new GcState(),
-    statistics: new TableStatistics(),
+    statistics: new Map(),
     instances: new Map(),
     lockWaits: new Map(),
   };

@@ -2,7 +2,7 @@ import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { Id } from '../schema/auto-ids.ts';
-import type { TableInfo } from '../schema/catalog.ts';
+import { databaseOf, type TableInfo } from '../schema/catalog.ts';
 import { idCacheOf, type TableContext } from '../schema/catalog-build.ts';
 import { sameColumns } from '../schema/catalog-columns.ts';
 import { checkComment } from '../schema/check-name.ts';
@@ -17,7 +17,7 @@ import { checkColumnChanged } from './foreign-key-checks.ts';
 import { addForeignKey, redirect, withoutForeignKey } from './foreign-keys.ts';
 import { addIndex, indexed, withoutIndex } from './indexes.ts';
 import { renameTables } from './rename-tables.ts';
-import { contextOf, databaseOf, existing, warnOfCheck } from './table-context.ts';
+import { contextOf, existing, warnOfCheck } from './table-context.ts';
 
 /**
  * ALTER TABLE: all changes, or none where one fails. Each is checked against the table as it was.

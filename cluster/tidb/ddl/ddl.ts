@@ -1,7 +1,7 @@
 import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
-import { checkChangeable } from '../schema/catalog.ts';
+import { checkChangeable, databaseOf } from '../schema/catalog.ts';
 import { buildTable, tableWithId } from '../schema/catalog-build.ts';
 import { checkName } from '../schema/check-name.ts';
 import { orderOfTexts, textOptions } from '../schema/text-order.ts';
@@ -18,7 +18,7 @@ import { alterTable } from './alter-table.ts';
 import { checkDropped, checkForeignKeys, checkTruncated } from './foreign-key-checks.ts';
 import { addIndex, indexed, withOldMessage, withoutIndex } from './indexes.ts';
 import { renameTables, tableExists } from './rename-tables.ts';
-import { contextOf, databaseOf, existing, giveRegions, warnOfCheck } from './table-context.ts';
+import { contextOf, existing, giveRegions, warnOfCheck } from './table-context.ts';
 
 /** Changes the schema; in effect on all nodes at once. Throws 1050, 1051, 1091, 1146, 1235, … */
 export function* runDdl(session: StatementSession, statement: SchemaStatement): Wait<void> {

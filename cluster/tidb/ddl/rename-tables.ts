@@ -1,10 +1,10 @@
 import { SqlError } from '../../shared/errors.ts';
-import type { TableInfo } from '../schema/catalog.ts';
+import { databaseOf, type TableInfo } from '../schema/catalog.ts';
 import { tableWithId } from '../schema/catalog-build.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { RenameTables, TableName } from '../sql/index.ts';
 import { redirect } from './foreign-keys.ts';
-import { databaseOf, existing } from './table-context.ts';
+import { existing } from './table-context.ts';
 
 /** Gives tables other names: all of them, or none where one fails. Throws 1050, 1146. */
 export function renameTables(

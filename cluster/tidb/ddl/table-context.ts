@@ -7,7 +7,7 @@ import { lacksMonthOrDay, partialDate } from '../executor/expression/dates/parse
 import { ZERO_MOMENT } from '../executor/expression/dates/temporal.ts';
 import { heldMoment } from '../executor/expression/dates/zoned.ts';
 import { storedDatum, textOf } from '../executor/expression/stored-datum.ts';
-import type { ColumnDefault, TableInfo } from '../schema/catalog.ts';
+import { type ColumnDefault, databaseOf, type TableInfo } from '../schema/catalog.ts';
 import type { TableContext } from '../schema/catalog-build.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
@@ -49,13 +49,6 @@ export function* giveRegions({ node }: StatementSession, table: TableInfo): Wait
     ({ prefix }) => prefix,
   );
   yield* node.parts.storage.splitRegions([tablePrefix(table.id), ...prefixes]);
-}
-
-/** The database that a name means. Throws 1046. */
-export function databaseOf(session: StatementSession, name: TableName): string {
-  const database = name.schema ?? session.database;
-  if (database === '') throw new SqlError(1046, 'No database selected');
-  return database;
 }
 
 /** The table that a name means. Throws 1046, 1146. */

@@ -20,7 +20,7 @@ export const STATISTICS: SchemaTable = {
         columns.map((column, at) => [
           ...[CATALOG, table.database, table.name, unique ? '0' : '1', table.database, name],
           ...[at + 1, column.name, 'A'],
-          node.parts.shared.statistics.distinct(table.id, column.offset) ?? 0,
+          node.parts.shared.statistics.get(table.id)?.distinct[column.offset] ?? 0,
           ...[prefixes[at] ?? null, null, column.nullable ? 'YES' : ''],
           ...['BTREE', '', comment, 'YES', null],
         ]),

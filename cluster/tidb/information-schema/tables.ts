@@ -39,7 +39,7 @@ export const PARTITIONS: SchemaTable = {
   `),
   rows: (node) =>
     forTables(node, ({ id, database, name }) => {
-      const rows = node.parts.shared.statistics.rows(id) ?? 0;
+      const rows = node.parts.shared.statistics.get(id)?.rows ?? 0;
       const size = rows === 0 ? 0 : null;
       const [unnamed, unknown] = [new Array(9).fill(null), new Array(10).fill(null)];
       return [[CATALOG, database, name, ...unnamed, rows, size, size, null, size, ...unknown]];
@@ -57,7 +57,7 @@ function rowOf(table: TableInfo, { parts, ids }: TidbNode): Value[] {
   return tableRow({
     ...table,
     kind: 'BASE TABLE',
-    rows: parts.shared.statistics.rows(table.id) ?? 0,
+    rows: parts.shared.statistics.get(table.id)?.rows ?? 0,
     nextId: table.autoColumn === undefined ? null : Number(ids.last(table.countsAs)) + 1,
     sharding: `NOT_SHARDED${hasIntegerKey(table) ? '(PK_IS_HANDLE)' : ''}`,
   });

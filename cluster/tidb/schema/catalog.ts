@@ -20,7 +20,7 @@
  */
 import { SqlError } from '../../shared/errors.ts';
 import type { KeySpace, Stored } from '../../shared/key.ts';
-import type { ReferenceAction } from '../sql/ast/ast.ts';
+import type { ReferenceAction, TableName } from '../sql/ast/ast.ts';
 import { IdCounters } from './auto-ids.ts';
 import type { SqlType } from './catalog-type.ts';
 import { checkName } from './check-name.ts';
@@ -128,6 +128,30 @@ export function columnNamed({ columns }: TableInfo, name: string): ColumnInfo | 
 
 export function typeAt(table: TableInfo, offset: number): SqlType {
   return (table.columns[offset] as ColumnInfo).type;
+}
+
+export function columnsAt(table: Pick<TableInfo, 'columns'>, at: readonly number[]): ColumnInfo[] {
+  return at.map((offset) => table.columns[offset] as ColumnInfo);
+}
+
+export function typesAt(table: Pick<TableInfo, 'columns'>, at: readonly number[]): SqlType[] {
+  return columnsAt(table, at).map(({ type }) => type);
+}
+
+export function indexNamed({ indexes }: TableInfo, name: string): IndexInfo | undefined {
+  return indexes.find((index) => index.name.toLowerCase() === name.toLowerCase());
+}
+
+/** Records are known by one number: a column of the table, or a row id. */
+export function isNumbered({ columns, handle }: Pick<TableInfo, 'columns' | 'handle'>): boolean {
+  return handle.length === 1 && columns[handle[0] as number]?.type.kind === 'int';
+}
+
+/** The database that a name means. Throws 1046. */
+export function databaseOf(session: { readonly database: string }, name: TableName): string {
+  const database = name.schema ?? session.database;
+  if (database === '') throw new SqlError(1046, 'No database selected');
+  return database;
 }
 
 /** A table's columns that people see. */

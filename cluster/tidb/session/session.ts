@@ -16,6 +16,7 @@ import { setHinted } from '../settings/hinted-variables.ts';
 import type { VariableValue } from '../settings/own-values.ts';
 import { SessionVariables } from '../settings/session-variables.ts';
 import type { StatementSettings } from '../settings/statement-settings.ts';
+import { itemNode, limitNode, selectNode } from '../sql/ast/nodes.ts';
 import type {
   Begin,
   CachedText,
@@ -27,8 +28,8 @@ import type {
   VariableScope,
 } from '../sql/index.ts';
 import type { Plannable, Planned } from '../sql/planner/index.ts';
-import { BARE } from '../sql/planner/rewrite.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
+import { isQuery } from '../sql/planner/walk.ts';
 import type { BoundStatement } from '../statement/bound-statement.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
 import { isPlannable, PreparedTexts, prepareText } from '../statement/prepared-texts.ts';
@@ -374,11 +375,7 @@ export class SqlSession implements ServerSession, StatementSession {
   }
 
   *evaluate(expression: Expression, bound: BoundStatement): Wait<Datum> {
-    const statement = {
-      ...BARE,
-      from: undefined,
-      items: [{ ...VALUE, expression }],
-    } satisfies Select;
+    const statement = selectNode({ items: [itemNode(expression)] });
     const run = this.runInTransaction(statement, this.execution(statement, bound));
     return (yield* run).result.rows[0]?.[0] ?? null;
   }
@@ -394,21 +391,13 @@ export class SqlSession implements ServerSession, StatementSession {
   }
 }
 
-const VALUE = { kind: 'expression', alias: undefined, text: 'value' } as const;
-function isQuery(statement: Plannable): boolean {
-  return statement.kind === 'select' || statement.kind === 'set-operation';
-}
-
 /**
  * A query that `sql_select_limit` cuts short, as if it ended in LIMIT. One that has a LIMIT of its
  * own, and a query inside of another statement, it does not concern.
  */
 function cutShort(statement: Plannable, rows: bigint | undefined): Plannable {
-  const reads = statement.kind === 'select' || statement.kind === 'set-operation';
-  if (rows === undefined || !reads || statement.limit !== undefined) return statement;
-  const value = Number(rows);
-  const count: Expression = { kind: 'literal', type: 'int', value, ordinal: undefined };
-  return { ...statement, limit: { count, offset: undefined } };
+  if (rows === undefined || !isQuery(statement) || statement.limit !== undefined) return statement;
+  return { ...statement, limit: limitNode(Number(rows)) };
 }
 
 /** Whether a statement has ended because of its quota, in versions whose error says so. */

@@ -4,8 +4,8 @@ import { notSimulated } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { StatementSession } from '../session/statement-session.ts';
+import { selectNode } from '../sql/ast/nodes.ts';
 import type { Select, Show, ShowSubject } from '../sql/index.ts';
-import { BARE } from '../sql/planner/rewrite.ts';
 import { statsMeta } from '../statement/analyze-table.ts';
 import type { BoundStatement } from '../statement/bound-statement.ts';
 import { answerOf, type Listing, listing, whereLike } from './listing.ts';
@@ -77,11 +77,11 @@ export function* showRows(
 
 function queryOf({ where }: Show): Select {
   const table = { schema: undefined, name: '' };
-  return {
-    ...{ ...BARE, where },
+  return selectNode({
+    where,
     items: [{ kind: 'wildcard', schema: undefined, table: undefined }],
     from: { kind: 'table', table, alias: undefined, indexHints: [], asOf: undefined },
-  };
+  });
 }
 
 function empty(...names: readonly string[]): Lister {

@@ -1,6 +1,6 @@
 import { notSimulated } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/profiles.ts';
-import { databaseOf, existing } from '../ddl/table-context.ts';
+import { existing } from '../ddl/table-context.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { collationOfType, PRIVILEGES } from '../information-schema/columns.ts';
 import {
@@ -11,7 +11,7 @@ import {
   shownType,
 } from '../information-schema/described-table.ts';
 import { systemTable, systemTableNames } from '../information-schema/index.ts';
-import type { TableInfo } from '../schema/catalog.ts';
+import { databaseOf, type TableInfo } from '../schema/catalog.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { Show } from '../sql/index.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
@@ -103,7 +103,7 @@ export function indexes(session: StatementSession, show: Show): Listing {
   const rows = keysOf(table).flatMap((key) =>
     key.columns.map(({ name, offset, nullable }, at) => [
       ...[table.name, key.unique ? 0 : 1, key.name, at + 1, name, 'A'],
-      ...[shared.statistics.distinct(table.id, offset) ?? 0, key.prefixes[at] ?? null],
+      ...[shared.statistics.get(table.id)?.distinct[offset] ?? 0, key.prefixes[at] ?? null],
       ...[null, nullable ? 'YES' : ''],
       ...[
         'BTREE',

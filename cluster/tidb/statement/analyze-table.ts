@@ -9,7 +9,7 @@ import { TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import { type Listing, listing } from '../show/listing.ts';
 import type { AnalyzeTable } from '../sql/index.ts';
-import type { TableFacts } from '../sql/planner/scope.ts';
+import type { Analyzed } from '../sql/planner/reading/estimate.ts';
 
 /** ANALYZE TABLE: counts the rows of tables at one timestamp. Throws 1046, 1146. */
 export function* analyzeTables(
@@ -20,7 +20,7 @@ export function* analyzeTables(
   const tables = names.map((name) => existing(session, name));
   for (const table of tables) {
     const counted = yield* countRows(session, table, allColumns);
-    statistics.record(table.id, { ...counted, atUs: session.node.parts.process.wallUs() });
+    statistics.set(table.id, { ...counted, atUs: session.node.parts.process.wallUs() });
   }
   schema.statisticsChanged();
 }
@@ -76,7 +76,7 @@ export function statsMeta({ node }: StatementSession): Listing {
     .databaseNames()
     .flatMap((database) => schema.tablesOf(database))
     .flatMap(({ id, database, name }) => {
-      const found = statistics.of(id);
+      const found = statistics.get(id);
       if (found === undefined) return [];
       const time = formatDatetime(VIRTUAL_EPOCH_US + found.atUs, 0);
       return [[database, name, '', time, 0, found.rows, time]];
@@ -94,41 +94,4 @@ export function statsMeta({ node }: StatementSession): Listing {
     ],
     rows,
   );
-}
-
-interface Analyzed {
-  readonly rows: number;
-  /** Different values of each column, by offset, where they were counted. */
-  readonly distinct: readonly (number | undefined)[];
-  /** Wall clock, µs since the world began. */
-  readonly atUs: number;
-}
-
-/**
- * Numbers of rows that ANALYZE TABLE has counted. TiDB keeps histograms and sketches in system
- * tables; the planner here asks only how large a table is.
- */
-export class TableStatistics implements TableFacts {
-  private readonly analyzed = new Map<number, Analyzed>();
-
-  record(tableId: number, analyzed: Analyzed): void {
-    this.analyzed.set(tableId, analyzed);
-  }
-
-  /** Statistics of a table; undefined until it has been analyzed. */
-  of(tableId: number): Analyzed | undefined {
-    return this.analyzed.get(tableId);
-  }
-
-  rows(tableId: number): number | undefined {
-    return this.analyzed.get(tableId)?.rows;
-  }
-
-  distinct(tableId: number, offset: number): number | undefined {
-    return this.analyzed.get(tableId)?.distinct[offset];
-  }
-
-  analyzedAt(tableId: number): number | undefined {
-    return this.analyzed.get(tableId)?.atUs;
-  }
 }

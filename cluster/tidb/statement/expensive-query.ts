@@ -119,7 +119,7 @@ function tableFields({ node, database, tree }: ExpensiveStatement, field: string
   if (field === 'table_ids') return [[field, `[${tables.map(({ id }) => id).join()}]`]];
   const versions = new Map(
     tables.map(({ id, name }) => {
-      const analyzed = statistics.of(id);
+      const analyzed = statistics.get(id);
       return [name, analyzed === undefined ? 'pseudo' : statsVersion(analyzed.atUs)];
     }),
   );

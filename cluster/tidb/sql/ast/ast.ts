@@ -16,7 +16,6 @@ import type { SessionStatement } from './ast-session.ts';
 
 export type * from './ast-ddl.ts';
 export type * from './ast-expression.ts';
-export type * from './ast-expression.ts';
 export type * from './ast-query.ts';
 export type * from './ast-session.ts';
 

@@ -7,16 +7,19 @@ import { notSimulated, SqlError } from '../../../shared/errors.ts';
 import type {
   ColumnReference,
   Expression,
-  Literal,
+  LiteralValue,
+  OrderItem,
+  Query,
   Select,
   SelectExpression,
   SelectItem,
   Wildcard,
 } from '../ast/ast.ts';
+import { columnNode, itemNode } from '../ast/nodes.ts';
 import { ambiguousColumn, inClause, unknownColumn } from './clause.ts';
 import { type PlanEnvironment, type Scope, type ScopeColumn, soleColumn } from './scope.ts';
 import type { Source } from './source.ts';
-import { aggregatesIn, windowsIn } from './walk.ts';
+import { aggregatesIn, columnsIn, isQuery, rebuilt, windowsIn } from './walk.ts';
 
 type Items = readonly SelectExpression[];
 
@@ -25,24 +28,16 @@ type Items = readonly SelectExpression[];
  * is no column, or else the one column. Throws 1052 if there are two.
  */
 export function itemNamed(
-  reference: ColumnReference,
-  items: Items,
-  clause?: string,
-): Expression | undefined {
-  return theItem(reference, items, (item) => item.alias ?? ownName(item), clause);
-}
-
-function theItem(
   { table, name }: ColumnReference,
   items: Items,
-  nameOf: (item: SelectExpression) => string | undefined,
   clause?: string,
 ): Expression | undefined {
-  const wanted = table === undefined ? name.toLowerCase() : undefined;
+  if (table !== undefined) return undefined;
+  const wanted = name.toLowerCase();
   let found: ColumnReference | undefined;
   for (const item of items) {
-    const { expression } = item;
-    if (wanted === undefined || nameOf(item)?.toLowerCase() !== wanted) continue;
+    const { alias = ownName(item), expression } = item;
+    if (alias?.toLowerCase() !== wanted) continue;
     if (expression.kind !== 'column') return expression;
     if (found !== undefined && !isSame(found, expression)) throw ambiguousColumn(wanted, clause);
     found ??= expression;
@@ -68,25 +63,16 @@ function withMeanings(
   expression: Expression,
   meaningOf: (reference: ColumnReference, inAggregate: boolean) => Expression,
 ): Expression {
-  const replace = (node: unknown, inAggregate: boolean): unknown => {
-    if (Array.isArray(node)) return node.map((each) => replace(each, inAggregate));
-    if (typeof node !== 'object' || node === null) return node;
-    const kind = 'kind' in node ? node.kind : undefined;
-    if (kind === 'select' || kind === 'set-operation') return node;
-    if (kind === 'column') return meaningOf(node as ColumnReference, inAggregate);
-    const within = inAggregate || kind === 'aggregate' || kind === 'window';
-    return Object.fromEntries(
-      Object.entries(node).map(([name, value]) => [name, replace(value, within)]),
-    );
-  };
-  return replace(expression, false) as Expression;
+  const outside = columnsIn(expression, ({ kind }) => kind !== 'aggregate' && kind !== 'window');
+  return rebuilt(expression, (node) => {
+    if (node.kind === 'column') return meaningOf(node, !outside.includes(node));
+    return isQuery(node) ? node : undefined;
+  });
 }
 
 /** Keys of GROUP BY: positions and aliases replaced by what they stand for. Throws 1056, 1247. */
 export function groupKeys({ groupBy }: Select, items: Items, scope: Scope): Expression[] {
-  return inClause('group statement', () =>
-    groupBy.map(({ expression }) => groupKey(withoutSign(expression), items, scope)),
-  );
+  return groupBy.map(({ expression }) => groupKey(withoutSign(expression), items, scope));
 }
 
 function groupKey(key: Expression, items: Items, scope: Scope): Expression {
@@ -119,7 +105,7 @@ function groupFunctionIn(expression: Expression): 'group' | 'window' | undefined
 }
 
 /** Meanings that names in HAVING and ORDER BY may have. */
-interface Meanings {
+export interface Meanings {
   readonly items: Items;
   /** Those of GROUP BY. */
   readonly keys: readonly Expression[];
@@ -135,10 +121,7 @@ export function spelledOut(select: Select, meanings: Meanings): Select {
       ? undefined
       : withMeanings(select.having, (name, inAggregate) => inHaving(name, inAggregate, meanings)),
   );
-  const orderBy = select.orderBy.map(({ expression, descending }) => ({
-    expression: orderKey(expression, items, scope),
-    descending,
-  }));
+  const orderBy = orderKeys(select, items, scope);
   const groupBy = keys.map((expression) => ({ expression, descending: false }));
   return { ...select, groupBy, having, orderBy };
 }
@@ -155,11 +138,10 @@ function inHaving(
   const column = soleColumn(scope, reference);
   const isKey = keys.some((key) => key.kind === 'column' && isSame(key, reference));
   if (column !== undefined && (inAggregate || isKey)) return reference;
-  const item = itemNamed(reference, items) ?? theItem(reference, items, ownName);
+  const withoutAliases = items.map((item) => ({ ...item, alias: undefined }));
+  const item = itemNamed(reference, items) ?? itemNamed(reference, withoutAliases);
   if (item !== undefined) return withoutWindow(item, reference);
-  const isSelected = items.some(
-    ({ expression }) => expression.kind === 'column' && soleColumn(scope, expression) === column,
-  );
+  const isSelected = items.some(({ expression }) => soleColumn(scope, expression) === column);
   if (column !== undefined && isSelected) return reference;
   if (env.outer?.label(reference) !== undefined) return reference;
   throw unknownColumn(reference);
@@ -174,10 +156,14 @@ function withoutWindow(item: Expression, { name }: ColumnReference): Expression 
 }
 
 /**
- * A key of ORDER BY: a position, an alias before a column, or any expression, in which a column
+ * Keys of ORDER BY: a position, an alias before a column, or any expression, in which a column
  * comes before an alias.
  */
-export function orderKey(key: Expression, items: Items, scope: Scope): Expression {
+export function orderKeys({ orderBy }: Query, items: Items, scope: Scope): OrderItem[] {
+  return orderBy.map((key) => ({ ...key, expression: orderKey(key.expression, items, scope) }));
+}
+
+function orderKey(key: Expression, items: Items, scope: Scope): Expression {
   refuseParameter(key);
   if (key.kind === 'literal' && key.type === 'int') {
     return itemAt(key.value, items, 'order').expression;
@@ -206,12 +192,7 @@ function expand(wildcard: Wildcard, { scope, wildcard: all }: Source): SelectExp
       ? new SqlError(1096, 'No tables used')
       : new SqlError(1051, `Unknown table '${wildcard.table}'`);
   }
-  return columns.map(({ table: from, name, shown = name }) => ({
-    kind: 'expression',
-    expression: { kind: 'column', schema: undefined, table: from, name: shown },
-    alias: undefined,
-    text: shown,
-  }));
+  return columns.map(({ table, name, shown = name }) => itemNode(columnNode(shown, table), shown));
 }
 
 /** Blanks and other characters without a shape at the beginning of a text. */
@@ -237,11 +218,7 @@ function withoutSign(expression: Expression): Expression {
 }
 
 /** The item a bare integer stands for in GROUP BY and ORDER BY. Throws 1054. */
-function itemAt(
-  position: Literal['value'],
-  items: readonly SelectExpression[],
-  clause: 'group' | 'order',
-): SelectExpression {
+function itemAt(position: LiteralValue, items: Items, clause: 'group' | 'order'): SelectExpression {
   const item = items[Number(position) - 1];
   if (item !== undefined) return item;
   if (clause === 'order')

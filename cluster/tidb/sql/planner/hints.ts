@@ -1,49 +1,36 @@
-import type { Warning } from '../../../shared/session.ts';
+import type { Select } from '../ast/ast.ts';
 import { UNREADABLE } from '../parser/tokenizer.ts';
-
-/** Demands of hints on the statement as a whole. */
-export interface StatementDemands {
-  /** MEMORY_QUOTA: bytes, instead of the session's quota. */
-  readonly memoryQuota: number | undefined;
-  readonly maxExecutionMs: number | undefined;
-}
-
-export const NO_DEMANDS: StatementDemands = { memoryQuota: undefined, maxExecutionMs: undefined };
+import { type PlanEnvironment, type PlanState, warnOfNoop } from './scope.ts';
+import { aliasesIn, hasSubquery } from './walk.ts';
 
 /** Joins that can be asked for by the table they are to join. */
-export type JoinHint = 'HASH_JOIN' | 'MERGE_JOIN' | 'INL_JOIN' | 'INL_HASH_JOIN' | 'INL_MERGE_JOIN';
+const JOINS = ['HASH_JOIN', 'MERGE_JOIN', 'INL_JOIN', 'INL_HASH_JOIN', 'INL_MERGE_JOIN'] as const;
+
+export interface JoinHint {
+  readonly hint: (typeof JOINS)[number];
+  /** In lower case. */
+  readonly tables: readonly string[];
+}
 
 /** USE_INDEX and its relatives. */
-export interface IndexChoice {
+interface IndexChoice {
   readonly action: 'use' | 'ignore';
   readonly table: string;
   /** Lower case; empty: none is to be used. */
   readonly indexes: readonly string[];
-  /** Of a hint for this query block: its own name, and the table as written. */
-  readonly hint?: readonly [name: string, table: string];
 }
 
-export interface Hints {
-  readonly aggregation: 'HASH_AGG' | 'STREAM_AGG' | undefined;
-  /** Tables, in lower case, by the join they want. */
-  readonly joins: readonly { readonly hint: JoinHint; readonly tables: readonly string[] }[];
+export class Hints {
+  aggregation: 'HASH_AGG' | 'STREAM_AGG' | undefined = undefined;
+  readonly joins: JoinHint[] = [];
   /** Tables that must not be joined by hashing: NO_HASH_JOIN. */
-  readonly unhashed: readonly string[];
-  readonly indexes: readonly IndexChoice[];
+  readonly unhashed: string[] = [];
+  readonly indexes: IndexChoice[] = [];
   /** STRAIGHT_JOIN: tables are joined as they are written. */
-  readonly keepsOrder: boolean;
+  keepsOrder = false;
   /** LEADING: these are joined first, in this order. */
-  readonly leading: readonly string[];
+  leading: readonly string[] = [];
 }
-
-export const NO_HINTS: Hints = {
-  aggregation: undefined,
-  joins: [],
-  unhashed: [],
-  indexes: [],
-  keepsOrder: false,
-  leading: [],
-};
 
 /** Older names of the same hints. */
 const SYNONYMS: Readonly<Record<string, string>> = {
@@ -52,7 +39,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
 };
 
 /** Former names of join hints; messages name both. */
-const FORMER: Readonly<Partial<Record<JoinHint, string>>> = {
+const FORMER: Readonly<Partial<Record<JoinHint['hint'], string>>> = {
   HASH_JOIN: 'TIDB_HJ',
   MERGE_JOIN: 'TIDB_SMJ',
   INL_JOIN: 'TIDB_INLJ',
@@ -67,109 +54,70 @@ const IDLE: ReadonlySet<string> = new Set([
   ...['NO_ORDER_INDEX', 'MERGE', 'NO_DECORRELATE', 'SEMI_JOIN_REWRITE'],
 ]);
 
-export interface ParsedHints {
-  readonly hints: Hints;
-  readonly demands: StatementDemands;
-  readonly warnings: readonly Warning[];
-}
-
 /** Reads hints as the parser leaves them: `HASH_JOIN(t1, t2)`. Unknown ones only earn a warning. */
-export function parseHints(texts: readonly string[]): ParsedHints {
-  const reader = new HintReader();
-  for (const text of texts) reader.read(text);
-  return reader;
-}
-
-class HintReader implements ParsedHints {
-  hints: Hints = NO_HINTS;
-  demands: StatementDemands = NO_DEMANDS;
-  readonly warnings: Warning[] = [];
-
-  read(text: string): void {
-    if (text.startsWith(UNREADABLE)) {
-      this.warn(1064, text);
-      return;
-    }
+export function readHints(select: Select, env: PlanEnvironment): Hints {
+  const { state } = env;
+  const hints = new Hints();
+  const known = aliasesIn(select.from);
+  const misplaced: string[] = [];
+  for (const text of select.hints) {
     const [, word = '', inside = ''] = /^(\w+)\s*(?:\(([\s\S]*)\))?$/.exec(text.trim()) ?? [];
-    const spelled = word.toUpperCase();
-    const name = SYNONYMS[spelled] ?? spelled;
+    const name = SYNONYMS[word.toUpperCase()] ?? word.toUpperCase();
     const names = namesIn(inside);
-    switch (name) {
-      case 'HASH_AGG':
-      case 'STREAM_AGG':
-        this.hints = { ...this.hints, aggregation: name };
-        return;
-      case 'HASH_JOIN':
-      case 'MERGE_JOIN':
-      case 'INL_JOIN':
-      case 'INL_HASH_JOIN':
-      case 'INL_MERGE_JOIN':
-        this.hints = {
-          ...this.hints,
-          joins: [...this.hints.joins, { hint: name, tables: names }],
-        };
-        return;
-      case 'USE_INDEX':
-      case 'IGNORE_INDEX':
-        this.indexes(name === 'USE_INDEX' ? 'use' : 'ignore', names, [spelled, inside]);
-        return;
-      case 'STRAIGHT_JOIN':
-        this.hints = { ...this.hints, keepsOrder: true };
-        return;
-      case 'NO_HASH_JOIN':
-        this.hints = { ...this.hints, unhashed: [...this.hints.unhashed, ...names] };
-        return;
-      case 'LEADING':
-        this.hints = { ...this.hints, leading: names };
-        return;
-      case 'MEMORY_QUOTA':
-      case 'MAX_EXECUTION_TIME':
-        this.demand(name, inside);
-        return;
-      default:
-        if (!IDLE.has(name)) this.warn(8061, notSupported(spelled));
+    const join = JOINS.find((each) => each === name);
+    if (text.startsWith(UNREADABLE)) state.warn(1064, text);
+    else if (join !== undefined) hints.joins.push({ hint: join, tables: names });
+    else if (name === 'HASH_AGG' || name === 'STREAM_AGG') hints.aggregation = name;
+    else if (name === 'STRAIGHT_JOIN') hints.keepsOrder = true;
+    else if (name === 'NO_HASH_JOIN') hints.unhashed.push(...names);
+    else if (name === 'LEADING') hints.leading = names;
+    else if (name === 'USE_INDEX' || name === 'IGNORE_INDEX') {
+      const [table = '', ...indexes] = names;
+      hints.indexes.push({ action: name === 'USE_INDEX' ? 'use' : 'ignore', table, indexes });
+      const isOwn = !inside.includes('@');
+      if (isOwn && !known.includes(table)) misplaced.push(withoutTable(word, inside, env.database));
+    } else if (!IDLE.has(name) && !demand(name, inside, state)) {
+      state.warn(8061, `Optimizer hint ${name} is not supported by TiDB and is ignored`);
     }
   }
-
-  private indexes(
-    action: IndexChoice['action'],
-    [table = '', ...indexes]: string[],
-    [name, inside]: readonly [name: string, inside: string],
-  ): void {
-    const choice = { action, table, indexes };
-    const [written = ''] = inside
-      .trim()
-      .replaceAll('`', '')
-      .toLowerCase()
-      .split(/[\s,]+/);
-    const hinted = { ...choice, hint: [name.toLowerCase(), written] as const };
-    const own = !inside.includes('@');
-    this.hints = { ...this.hints, indexes: [...this.hints.indexes, own ? hinted : choice] };
+  const counts = select.hints.some((hint) => hint.toUpperCase() === 'SQL_CALC_FOUND_ROWS');
+  if (counts) warnOfNoop('SQL_CALC_FOUND_ROWS', env);
+  if (select.groupBy.some((key) => key.descending)) warnOfNoop('GROUP BY expr ASC|DESC', env);
+  for (const message of misplaced) state.warn(1815, message);
+  // Where nothing is joined, a hint for joins matches no table.
+  const joins = select.from?.kind === 'join' || hasSubquery([select.items, select.where]);
+  for (const hint of hints.joins) {
+    const missing = hint.tables.filter((table) => !joins || !known.includes(table));
+    if (missing.length === 0) continue;
+    const message = `There are no matching table names for (${missing.join(', ')}) in optimizer hint ${spelled(hint)}. Maybe you can use the table alias name`;
+    state.warn(1815, message);
   }
-
-  private demand(name: 'MEMORY_QUOTA' | 'MAX_EXECUTION_TIME', inside: string): void {
-    const [, digits, unit = ''] = /^\s*(?:@\w+\s+)?(\d+)\s*(MB|GB)?\s*$/i.exec(inside) ?? [];
-    if (digits === undefined || (name === 'MAX_EXECUTION_TIME' && unit !== '')) {
-      this.warn(8061, notSupported(name));
-      return;
-    }
-    const value = Number(digits);
-    if (name === 'MAX_EXECUTION_TIME') {
-      this.demands = { ...this.demands, maxExecutionMs: value };
-      return;
-    }
-    const bytes = value * (unit.toUpperCase() === 'GB' ? 2 ** 30 : 2 ** 20);
-    if (bytes === 0) this.warn(1815, 'Setting the MEMORY_QUOTA to 0 means no memory limit');
-    this.demands = { ...this.demands, memoryQuota: bytes };
-  }
-
-  private warn(code: number, message: string): void {
-    this.warnings.push({ level: 'Warning', code, message });
-  }
+  return hints;
 }
 
-function notSupported(name: string): string {
-  return `Optimizer hint ${name} is not supported by TiDB and is ignored`;
+/** Notes a demand on the statement as a whole; false if the hint is none. */
+function demand(name: string, inside: string, state: PlanState): boolean {
+  const [, digits, unit = ''] = /^\s*(?:@\w+\s+)?(\d+)\s*(MB|GB)?\s*$/i.exec(inside) ?? [];
+  if (digits === undefined) return false;
+  const value = Number(digits);
+  if (name === 'MAX_EXECUTION_TIME' && unit === '') state.demands.maxExecutionMs = value;
+  else if (name === 'MEMORY_QUOTA') {
+    state.demands.memoryQuota = value * (unit.toUpperCase() === 'GB' ? 2 ** 30 : 2 ** 20);
+    if (value === 0) state.warn(1815, 'Setting the MEMORY_QUOTA to 0 means no memory limit');
+  } else return false;
+  return true;
+}
+
+/** Warning of an index hint that names a table the query has not. */
+function withoutTable(word: string, inside: string, database: string): string {
+  const [written = ''] = inside
+    .trim()
+    .replaceAll('`', '')
+    .toLowerCase()
+    .split(/[\s,]+/);
+  const table = written.includes('.') ? written : `${database}.${written}`;
+  const all = [table, ...namesIn(inside).slice(1)].join(', ');
+  return `${word.toLowerCase()}(${all}) is inapplicable, check whether the table(${table}) exists`;
 }
 
 /** Names between commas or blanks, without their query block, in lower case. */
@@ -180,7 +128,7 @@ function namesIn(inside: string): string[] {
     .map((name) => name.replace(/@.*$/, '').replaceAll('`', '').replace(/^.*\./, '').toLowerCase());
 }
 
-function spelled(hint: JoinHint, tables: readonly string[]): string {
+function spelled({ hint, tables }: JoinHint): string {
   const names = [hint, FORMER[hint]].filter((name) => name !== undefined);
   return names.map((name) => `/*+ ${name}(${tables.join(', ')}) */`).join(' or ');
 }
@@ -190,28 +138,7 @@ function spelled(hint: JoinHint, tables: readonly string[]): string {
  *
  * @param equal whether the join has columns that must be equal
  */
-export function inapplicable(hint: JoinHint, tables: readonly string[], equal: boolean): Warning {
-  const why = equal || hint === 'MERGE_JOIN' ? '' : ' without column equal ON condition';
-  const message = `Optimizer Hint ${spelled(hint, tables)} is inapplicable${why}`;
-  return { level: 'Warning', code: 1815, message };
-}
-
-/** An index hint that names a table the query has not. */
-export function misplaced({ hint, indexes }: IndexChoice, database: string): Warning[] {
-  if (hint === undefined) return [];
-  const [name, written] = hint;
-  const table = written.includes('.') ? written : `${database}.${written}`;
-  const all = [table, ...indexes].join(', ');
-  const message = `${name}(${all}) is inapplicable, check whether the table(${table}) exists`;
-  return [{ level: 'Warning', code: 1815, message }];
-}
-
-/** A join hint that names a table the query has not. */
-export function unmatched(
-  hint: JoinHint,
-  tables: readonly string[],
-  missing: readonly string[],
-): Warning {
-  const message = `There are no matching table names for (${missing.join(', ')}) in optimizer hint ${spelled(hint, tables)}. Maybe you can use the table alias name`;
-  return { level: 'Warning', code: 1815, message };
+export function inapplicable(wish: JoinHint, equal: boolean): string {
+  const why = equal || wish.hint === 'MERGE_JOIN' ? '' : ' without column equal ON condition';
+  return `Optimizer Hint ${spelled(wish)} is inapplicable${why}`;
 }

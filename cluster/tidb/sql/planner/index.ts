@@ -7,7 +7,7 @@
  *
  * - `scope.ts`: which names lead to which columns; `source.ts`: rows and names of a part of FROM.
  * - `from.ts`: tables, derived tables, joins; conditions move down to where they can be checked
- *   first. `outer-join.ts` makes more of them, `join-group.ts` orders inner joins, `join-plan.ts`
+ *   first. `rewrite.ts` makes more of them, `join-group.ts` orders inner joins, `join-plan.ts`
  *   picks one of hashing, merging and looking up.
  * - `table-leaf.ts`: one table, and the work above it that its stores can do: conditions,
  *   partial aggregates, the first rows of an order. `access-path.ts`: by which key or index;
@@ -17,7 +17,7 @@
  * - `window.ts`, `window-specification.ts`: window functions, one operator for each window.
  * - `common-table.ts`: WITH; `set-operation.ts`: UNION; `dml.ts`: INSERT, UPDATE, DELETE.
  * - `hints.ts`: demands of the statement on all this.
- * - `texts.ts`: how EXPLAIN spells it.
+ * - `texts.ts`: how EXPLAIN spells it; `walk.ts`: the one visitor and transformer of trees.
  *
  * Choices rest on `estimate.ts`, rows and different values as ANALYZE counted them, or TiDB's
  * pseudo numbers, and on TiDB's costs, which stand beside the choices that they decide.
@@ -31,25 +31,22 @@
  * (`Apply`), and the rest once before the statement. Absent: index merge.
  */
 
-import { SqlError } from '../../../shared/errors.ts';
 import type { Plan } from '../../executor/plan.ts';
 import type { Change } from '../../executor/write/insert.ts';
-import type { CommonTableExpression, Delete, Insert, Query, Update } from '../ast/ast.ts';
-import { defines, mentions, RecursiveTable, SharedTable } from './common-table.ts';
+import type { Delete, Insert, Query, Update } from '../ast/ast.ts';
+import { withCommonTables } from './common-table.ts';
 import { planDelete, planInsert, planUpdate } from './dml.ts';
-import { NO_HINTS } from './hints.ts';
-import { renamed } from './join/from.ts';
+import { Hints } from './hints.ts';
 import {
-  type CommonTable,
-  newPlanState,
   type PlanEnvironment,
   type PlannedQuery,
   type PlanRequest,
-  type PlanState,
+  PlanState,
   type WantedColumns,
 } from './scope.ts';
 import { planSelect } from './select.ts';
 import { planSetOperation } from './set-operation.ts';
+import { isQuery } from './walk.ts';
 
 /** A statement the planner can plan. */
 export type Plannable = Query | Insert | Update | Delete;
@@ -71,13 +68,13 @@ export interface Planned
 
 /** Plans a statement. Throws the errors of name resolution, and 1235 for unsupported forms. */
 export function planStatement(statement: Plannable, request: PlanRequest): Planned {
-  const state = newPlanState();
+  const state = new PlanState();
   const env: PlanEnvironment = {
     ...request,
     state,
     tables: new Map(),
     outer: undefined,
-    hints: NO_HINTS,
+    hints: new Hints(),
     readsNewest: false,
     planQuery,
   };
@@ -92,23 +89,12 @@ export function planStatement(statement: Plannable, request: PlanRequest): Plann
   return { subqueries, body, reads, locksFirst, ...facts };
 }
 
-function planBody(statement: Plannable, env: PlanEnvironment): Planned['body'] {
-  switch (statement.kind) {
-    case 'insert':
-      return { kind: 'change', change: planInsert(statement, env) };
-    case 'update':
-      return {
-        kind: 'change',
-        change: planUpdate(statement, withCommonTables(statement, env)),
-      };
-    case 'delete':
-      return {
-        kind: 'change',
-        change: planDelete(statement, withCommonTables(statement, env)),
-      };
-    default:
-      return { kind: 'query', ...planQuery(statement, env) };
-  }
+function planBody(statement: Plannable, outer: PlanEnvironment): Planned['body'] {
+  if (isQuery(statement)) return { kind: 'query', ...planQuery(statement, outer) };
+  if (statement.kind === 'insert') return { kind: 'change', change: planInsert(statement, outer) };
+  const env = withCommonTables(statement, outer);
+  if (statement.kind === 'update') return { kind: 'change', change: planUpdate(statement, env) };
+  return { kind: 'change', change: planDelete(statement, env) };
 }
 
 function planQuery(query: Query, outer: PlanEnvironment, wanted?: WantedColumns): PlannedQuery {
@@ -132,46 +118,4 @@ function number({ subqueries, commonTables }: PlanState, body: Planned['body']):
   else body.change.assignIds(next);
   for (const { plan } of subqueries) plan.assignIds(next);
   for (const table of commonTables) table.assignIds(next);
-}
-
-/**
- * Tables that a statement behind WITH sees: each is defined by those before it, a recursive one by
- * itself as well. Throws the error of a wrong recursive one once it is mentioned.
- */
-function withCommonTables(
-  statement: Query | Update | Delete,
-  env: PlanEnvironment,
-): PlanEnvironment {
-  const { with: clause } = statement;
-  if (clause === undefined) return env;
-  const tables = new Map(env.tables);
-  const names = new Set(clause.tables.map(({ name }) => name.toLowerCase()));
-  // TiDB leaves its own format in the message.
-  if (names.size < clause.tables.length)
-    throw new SqlError(1066, "Not unique table/alias: '%-.192s'");
-  for (const definition of clause.tables) {
-    const inSight = { ...env, tables: new Map(tables) };
-    const { name, query } = definition;
-    const recursive = clause.recursive && !defines(query, name) && mentions(query, name) > 0;
-    const inlined = env.profile.planner.inlinesCommonTables && mentions(statement, name) === 1;
-    const table = recursive
-      ? new RecursiveTable(definition, withCommonTables(query, inSight))
-      : new (inlined ? InlinedTable : SharedTable)(definition, inSight);
-    tables.set(name.toLowerCase(), table);
-  }
-  return { ...env, tables };
-}
-
-/** A common table expression that is planned where it is mentioned, which is one place. */
-class InlinedTable implements CommonTable {
-  constructor(
-    private readonly definition: CommonTableExpression,
-    private readonly env: PlanEnvironment,
-  ) {}
-
-  reference(...[, narrow]: Parameters<CommonTable['reference']>): PlannedQuery {
-    const { query, columns } = this.definition;
-    const own = narrow?.(query, columns) ?? query;
-    return renamed(this.env.planQuery(own, this.env), columns);
-  }
 }

@@ -1,8 +1,27 @@
 import { SqlError } from '../../../shared/errors.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
-import type { ColumnReference, DerivedTable, Expression, Query, Select } from '../ast/ast.ts';
-import { newPlanState, type PlanEnvironment } from './scope.ts';
-import { aggregatesIn, columnsIn, conjuncts, hasSubquery, rebuilt, windowsIn } from './walk.ts';
+import type { DerivedTable, Expression, Join, Query, Select } from '../ast/ast.ts';
+import {
+  allOf,
+  binaryNode,
+  columnNode,
+  innerJoin,
+  isNotNull,
+  itemNode,
+  limitNode,
+  selectNode,
+} from '../ast/nodes.ts';
+import { type PlanEnvironment, PlanState } from './scope.ts';
+import type { Pool } from './source.ts';
+import {
+  aggregatesIn,
+  aliasesIn,
+  columnsIn,
+  conjuncts,
+  hasSubquery,
+  rebuilt,
+  windowsIn,
+} from './walk.ts';
 
 /** Names that no statement can spell: their columns are no part of `*`. */
 export const HIDDEN = '#';
@@ -17,13 +36,6 @@ export function rewritten(select: Select, env: PlanEnvironment): Select {
   const form = known.get(select) ?? firstOfOrder(withJoinedSubqueries(select, env), env);
   known.set(select, form);
   return form;
-}
-
-export function allOf(conditions: readonly Expression[]): Expression | undefined {
-  const [first, ...rest] = conditions;
-  return rest.reduce((left, right) => {
-    return { kind: 'binary', operator: 'AND', left: left as Expression, right };
-  }, first);
 }
 
 /**
@@ -41,19 +53,8 @@ function withJoinedSubqueries(select: Select, env: PlanEnvironment): Select {
       continue;
     }
     const alias = `${HIDDEN}in${rest.length}`;
-    const right: DerivedTable = {
-      ...{ kind: 'derived', query: differentRows(condition.query), alias, columns: [HIDDEN] },
-    };
-    const key: ColumnReference = { kind: 'column', schema: undefined, table: alias, name: HIDDEN };
-    const on = { kind: 'binary', operator: '=', left: condition.operand, right: key } as const;
-    const join = {
-      kind: 'join',
-      type: 'inner',
-      using: [],
-      natural: false,
-      straight: false,
-    } as const;
-    from = { ...join, left: from, right, on };
+    const on = binaryNode('=', condition.operand, columnNode(HIDDEN, alias));
+    from = innerJoin(from, hiddenTable(differentRows(condition.query), alias), on);
   }
   return from === select.from ? select : { ...select, from, where: allOf(rest) };
 }
@@ -72,7 +73,7 @@ export function typesAlone(query: Query, env: PlanEnvironment): readonly SqlType
 }
 
 function learnTypes(query: Query, env: PlanEnvironment): readonly SqlType[] | undefined {
-  const state = newPlanState(env.state.learnt);
+  const state = new PlanState(env.state.learnt);
   try {
     const alone = { ...env, outer: undefined, texts: undefined, state };
     const { types } = env.planQuery(query, alone).plan;
@@ -85,20 +86,14 @@ function learnTypes(query: Query, env: PlanEnvironment): readonly SqlType[] | un
 
 function differentRows(query: Query): Query {
   if (query.kind === 'select' && isPlain(query)) return { ...query, distinct: true };
-  const from: DerivedTable = { kind: 'derived', query, alias: HIDDEN, columns: [HIDDEN] };
-  const expression = { kind: 'column', schema: undefined, table: HIDDEN, name: HIDDEN } as const;
-  return {
-    ...{ ...BARE, distinct: true, from },
-    items: [{ kind: 'expression', expression, alias: undefined, text: HIDDEN }],
-  };
+  const items = [itemNode(columnNode(HIDDEN, HIDDEN))];
+  return selectNode({ distinct: true, items, from: hiddenTable(query) });
 }
 
-/** A query without any clause but those to be added. */
-export const BARE: Omit<Select, 'items' | 'from'> = {
-  kind: 'select',
-  ...{ with: undefined, hints: [], distinct: false, where: undefined, groupBy: [], windows: [] },
-  ...{ having: undefined, orderBy: [], limit: undefined, lock: undefined },
-};
+/** A query of one column, to stand in FROM. */
+function hiddenTable(query: Query, alias = HIDDEN): DerivedTable {
+  return { kind: 'derived', query, alias, columns: [HIDDEN] };
+}
 
 /** Whether every row that FROM and WHERE let pass is one of the answer, by itself. */
 export function isPlain(select: Select): boolean {
@@ -119,23 +114,51 @@ function firstOfOrder(select: Select, env: PlanEnvironment): Select {
   if (!extreme || column?.kind !== 'column' || more.length > 0 || groupBy.length > 0) return select;
   const others = columnsIn([items, orderBy]).length > 1 || hasSubquery([items, orderBy, where]);
   if (others || having !== undefined || lock !== undefined) return select;
-  const filled = { kind: 'is', operand: column, truth: 'NULL', negated: true } as const;
-  const first: Select = {
-    ...{ ...BARE, from, where: allOf([...conjuncts(where), filled]) },
-    items: [{ kind: 'expression', expression: column, alias: undefined, text: HIDDEN }],
+  const first = selectNode({
+    items: [itemNode(column)],
+    from,
+    where: allOf([...conjuncts(where), isNotNull(column)]),
     orderBy: [{ expression: column, descending: call?.name === 'MAX' }],
-    limit: { count: ONE, offset: undefined },
-  };
+    limit: limitNode(1),
+  });
   // An ENUM is sorted by the places of its members, but the largest is that of the largest text.
   if (typesAlone(first, env)?.[0]?.members !== undefined) return select;
-  const value: Expression = { kind: 'column', schema: undefined, table: HIDDEN, name: HIDDEN };
-  return {
-    ...{ ...select, where: undefined },
-    from: { kind: 'derived', query: first, alias: HIDDEN, columns: [HIDDEN] },
-    items: items.map((item) =>
-      rebuilt(item, ({ kind }) => (kind === 'column' ? value : undefined)),
-    ),
-  };
+  const value = columnNode(HIDDEN, HIDDEN);
+  const ofValue = rebuilt(items, ({ kind }) => (kind === 'column' ? value : undefined));
+  return { ...select, items: ofValue, from: hiddenTable(first), where: undefined };
 }
 
-const ONE = { kind: 'literal', type: 'int', value: 1, ordinal: undefined } as const;
+/**
+ * An outer join is an inner one where a condition of WHERE can hold for no row whose optional side
+ * is missing. Source: TiDB `rule_outer_to_inner_join.go`.
+ */
+export function innerIfFilled(join: Join, pool: Pool): Join {
+  if (join.type === 'inner' || join.natural || join.using.length > 0) return join;
+  const optional = new Set(aliasesIn(join.type === 'left' ? join.right : join.left));
+  const filled = [...pool].some((condition) => rejectsNull(condition, optional));
+  return filled ? { ...join, type: 'inner' } : join;
+}
+
+const COMPARISONS: readonly string[] = ['=', '!=', '<', '<=', '>', '>='];
+
+/** Whether a condition compares a column of these tables with a constant. */
+function rejectsNull(condition: Expression, tables: ReadonlySet<string>): boolean {
+  const isTheirs = (operand: Expression): boolean =>
+    operand.kind === 'column' && tables.has(operand.table?.toLowerCase() ?? '');
+  switch (condition.kind) {
+    case 'binary': {
+      const { operator, left, right } = condition;
+      if (!COMPARISONS.includes(operator)) return false;
+      const [column, other] = isTheirs(left) ? [left, right] : [right, left];
+      return isTheirs(column) && other.kind === 'literal';
+    }
+    case 'in-list':
+    case 'between':
+    case 'like':
+      return isTheirs(condition.operand);
+    case 'is':
+      return condition.truth === 'NULL' && condition.negated && isTheirs(condition.operand);
+    default:
+      return false;
+  }
+}

@@ -10,19 +10,20 @@ import { castTo } from '../../executor/expression/expression-cast.ts';
 import { columnAt } from '../../executor/expression/expression-constant.ts';
 import type { Plan } from '../../executor/plan.ts';
 import { Coercibility, type SqlType, storageKind } from '../../schema/catalog-type.ts';
-import type { SelectExpression, SetOperation } from '../ast/ast.ts';
-import { orderKey } from './clause-names.ts';
+import type { SetOperation } from '../ast/ast.ts';
+import { itemNode } from '../ast/nodes.ts';
+import { orderKeys } from './clause-names.ts';
 import { sortAndLimit } from './order-by.ts';
 import { distinctOf } from './reading/estimate.ts';
 import { HIDDEN } from './rewrite.ts';
 import {
+  newLabel,
   type PlanEnvironment,
   type PlannedColumn,
   type PlannedQuery,
-  PlanResolver,
   type ScopeColumn,
 } from './scope.ts';
-import { referenceTo } from './source.ts';
+import { PlanResolver, referenceTo } from './source.ts';
 import { castText } from './texts.ts';
 
 /**
@@ -45,18 +46,11 @@ export function planSetOperation(query: SetOperation, env: PlanEnvironment): Pla
   const columns = labels.map((label) => ({ label, distinct: distinctOf(plan.estimate) }));
   const scope = names.map((name, i): ScopeColumn => {
     const place = { database: '', table: `${HIDDEN}${i}`, name: name.toLowerCase() };
-    const column = { ...(columns[i] as PlannedColumn), type: plan.types[i] as SqlType };
-    return { ...place, ...column, hidden: false, shadowed: false };
+    return { ...place, ...(columns[i] as PlannedColumn), type: plan.types[i] as SqlType };
   });
-  const items = scope.map((column, i): SelectExpression => {
-    const text = names[i] as string;
-    return { kind: 'expression', expression: referenceTo(column), alias: undefined, text };
-  });
-  const resolver = new PlanResolver(env, scope, plan);
-  const orderBy = query.orderBy.map(({ expression, descending }) => ({
-    expression: orderKey(expression, items, scope),
-    descending,
-  }));
+  const items = scope.map((column) => itemNode(referenceTo(column)));
+  const resolver = new PlanResolver(env, { scope, plan });
+  const orderBy = orderKeys(query, items, scope);
   return { plan: sortAndLimit({ orderBy, limit: query.limit }, resolver), names, columns };
 }
 
@@ -77,9 +71,7 @@ function union(
     return unitedType(commonType(both), both, env.session);
   });
   const members = membersOf(query, left.plan, types);
-  const labels = left.columns.map(({ label }) =>
-    members === undefined ? (env.texts?.newColumn() ?? '') : label,
-  );
+  const labels = left.columns.map(({ label }) => (members === undefined ? newLabel(env) : label));
   const sides = [...(members ?? [side(left, types, labels, env)]), side(right, types, labels, env)];
   const plan = new UnionAll(sides, types);
   if (query.all) return { plan, labels };

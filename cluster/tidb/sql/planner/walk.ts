@@ -1,10 +1,17 @@
+/** Questions about syntax trees. `walk` is the one visitor, `rebuilt` the one transformer. */
 import type {
   AggregateCall,
   ColumnReference,
   Expression,
-  FunctionCall,
+  Query,
+  SelectItem,
+  Statement,
+  TableReference,
   WindowCall,
 } from '../ast/ast.ts';
+
+type Node = Statement | TableReference | SelectItem | Expression;
+type Test = (node: Node) => boolean;
 
 /** Splits a condition at its ANDs; equal rows are equal members. */
 export function conjuncts(condition: Expression | undefined): Expression[] {
@@ -19,25 +26,25 @@ export function conjuncts(condition: Expression | undefined): Expression[] {
   );
 }
 
+/** The two sides of `a = b`. */
+export function equalSides(condition: Expression): [Expression, Expression] | [] {
+  const isEqual = condition.kind === 'binary' && condition.operator === '=';
+  return isEqual ? [condition.left, condition.right] : [];
+}
+
 /** Calls `visit` with every node of a tree; `visit` answers whether to go below it. */
-export function walk(node: unknown, visit: (node: { kind: string }) => boolean): void {
-  if (Array.isArray(node)) {
-    for (const member of node) walk(member, visit);
-    return;
-  }
-  if (typeof node !== 'object' || node === null) return;
-  if ('kind' in node && typeof node.kind === 'string') {
-    if (!visit(node as { kind: string })) return;
-  }
-  for (const member of Object.values(node)) walk(member, visit);
+export function walk(tree: unknown, visit: Test): void {
+  if (typeof tree !== 'object' || tree === null) return;
+  if ('kind' in tree && !visit(tree as Node)) return;
+  for (const member of Array.isArray(tree) ? tree : Object.values(tree)) walk(member, visit);
 }
 
 /** A copy of a tree in which nodes have given way to those that `change` has for them. */
-export function rebuilt<T>(tree: T, change: (node: { kind: string }) => unknown): T {
+export function rebuilt<T>(tree: T, change: (node: Node) => unknown): T {
   const copy = (node: unknown): unknown => {
     if (Array.isArray(node)) return node.map(copy);
     if (typeof node !== 'object' || node === null) return node;
-    const other = 'kind' in node ? change(node as { kind: string }) : undefined;
+    const other = 'kind' in node ? change(node as Node) : undefined;
     if (other !== undefined) return other;
     return Object.fromEntries(Object.entries(node).map(([name, each]) => [name, copy(each)]));
   };
@@ -52,81 +59,60 @@ export function shapeOf(tree: unknown): string {
   });
 }
 
-/** All nodes of a kind, those in subqueries included. */
-function all<Node extends { kind: string }>(tree: unknown, kind: Node['kind']): Node[] {
+/** The nodes of a tree, each before those below it, as far as `enters` allows. */
+export function nodesIn(tree: unknown, enters: Test = () => true): Node[] {
   const found: Node[] = [];
-  walk(tree, (each) => {
-    if (each.kind === kind) found.push(each as Node);
-    return true;
+  walk(tree, (node) => {
+    found.push(node);
+    return enters(node);
   });
   return found;
 }
 
-export function columnsIn(tree: unknown): ColumnReference[] {
-  return all(tree, 'column');
+/**
+ * The same, down to subqueries and aggregates. SUM(x) OVER () is no aggregate, while x may hold
+ * one.
+ */
+export function aboveGroups(tree: unknown, enters: Test = () => true): Node[] {
+  const isOpen: Test = (node) =>
+    !isQuery(node) && node.kind !== 'aggregate' && node.kind !== 'window' && enters(node);
+  return nodesIn(tree, isOpen).flatMap((node) =>
+    node.kind === 'window' ? aboveGroups([node.call.args, node.over], enters) : node,
+  );
 }
 
-export function functionsIn(tree: unknown): FunctionCall[] {
-  return all(tree, 'function');
+export function isQuery(node: Node): node is Query {
+  return node.kind === 'select' || node.kind === 'set-operation';
 }
 
-const BOUNDS: ReadonlySet<string> = new Set([
-  ...['aggregate', 'window', 'inserted-value', 'select', 'set-operation'],
-]);
+export function columnsIn(tree: unknown, enters?: Test): ColumnReference[] {
+  return nodesIn(tree, enters).filter((node) => node.kind === 'column');
+}
 
 /** References to columns outside of aggregates, ANY_VALUE, VALUES(column) and subqueries. */
-export function looseColumns(node: unknown): ColumnReference[] {
-  const found: ColumnReference[] = [];
-  walk(node, (each) => {
-    if (each.kind === 'function' && (each as FunctionCall).name === 'ANY_VALUE') return false;
-    if (each.kind === 'column') found.push(each as ColumnReference);
-    if (each.kind === 'window') found.push(...looseColumns(windowParts(each as WindowCall)));
-    return !BOUNDS.has(each.kind);
-  });
-  return found;
+export function looseColumns(tree: unknown): ColumnReference[] {
+  const enters: Test = (node) =>
+    node.kind === 'function' ? node.name !== 'ANY_VALUE' : node.kind !== 'inserted-value';
+  return aboveGroups(tree, enters).filter((node) => node.kind === 'column');
 }
 
 /** Aggregates of this query, not of its subqueries. */
-export function aggregatesIn(node: unknown): AggregateCall[] {
-  const found: AggregateCall[] = [];
-  walk(node, (each) => {
-    if (each.kind === 'select' || each.kind === 'set-operation') return false;
-    if (each.kind === 'aggregate') found.push(each as AggregateCall);
-    // SUM(x) OVER () is none, while x may hold one.
-    if (each.kind === 'window') found.push(...aggregatesIn(windowParts(each as WindowCall)));
-    return each.kind !== 'aggregate' && each.kind !== 'window';
-  });
-  return found;
-}
-
-/** Inputs of a window function: its arguments and its window. */
-export function windowParts({ call, over }: WindowCall): readonly unknown[] {
-  return [call.args, over];
+export function aggregatesIn(tree: unknown): AggregateCall[] {
+  return aboveGroups(tree).filter((node) => node.kind === 'aggregate');
 }
 
 /** Window functions of this query, not of its subqueries. */
-export function windowsIn(node: unknown): WindowCall[] {
-  const found: WindowCall[] = [];
-  walk(node, (each) => {
-    if (each.kind === 'select' || each.kind === 'set-operation') return false;
-    if (each.kind === 'window') found.push(each as WindowCall);
-    return each.kind !== 'window';
-  });
-  return found;
+export function windowsIn(tree: unknown): WindowCall[] {
+  const nodes = nodesIn(tree, (node) => !isQuery(node) && node.kind !== 'window');
+  return nodes.filter((node) => node.kind === 'window');
 }
 
-/** Whether an expression holds a query. */
-export function hasSubquery(node: unknown): boolean {
-  return holds(node, 'select', 'set-operation');
+export function hasSubquery(tree: unknown): boolean {
+  return nodesIn(tree).some(isQuery);
 }
 
-export function holds(node: unknown, ...kinds: readonly string[]): boolean {
-  let found = false;
-  walk(node, ({ kind }) => {
-    found ||= kinds.includes(kind);
-    return !found;
-  });
-  return found;
+export function holds(tree: unknown, ...kinds: readonly Node['kind'][]): boolean {
+  return nodesIn(tree).some(({ kind }) => kinds.includes(kind));
 }
 
 /** Functions that must run in TiDB: they ask the session, or answer differently every time. */
@@ -137,15 +123,11 @@ const SESSION_FUNCTIONS: ReadonlySet<string> = new Set([
 
 /** Whether a second look at an expression may find another value, or have another effect. */
 export function changes(expression: Expression): boolean {
-  let found = holds(expression, 'user-variable', 'variable-assignment');
-  walk(expression, (node) => {
-    found ||= node.kind === 'function' && CHANGING.has((node as FunctionCall).name);
-    return !found;
-  });
-  return found;
+  const draws: Test = (node) => node.kind === 'function' && /^(?:RAND|UUID|SLEEP)$/.test(node.name);
+  return (
+    holds(expression, 'user-variable', 'variable-assignment') || nodesIn(expression).some(draws)
+  );
 }
-
-const CHANGING: ReadonlySet<string> = new Set(['RAND', 'UUID', 'SLEEP']);
 
 const IMPURE: ReadonlySet<string> = new Set([
   ...['user-variable', 'variable-assignment', 'system-variable', 'subquery', 'exists'],
@@ -154,12 +136,21 @@ const IMPURE: ReadonlySet<string> = new Set([
 
 /** Whether a store can compute an expression: it depends on nothing but the row and constants. */
 export function isPure(expression: Expression): boolean {
-  let pure = true;
-  walk(expression, (node) => {
-    const asks =
-      node.kind === 'function' && SESSION_FUNCTIONS.has((node as { name?: string }).name ?? '');
-    pure &&= !asks && !IMPURE.has(node.kind);
-    return pure;
-  });
-  return pure;
+  return !nodesIn(expression).some((node) =>
+    node.kind === 'function' ? SESSION_FUNCTIONS.has(node.name) : IMPURE.has(node.kind),
+  );
+}
+
+/** The tables and joins of FROM, from left to right; not those within derived tables. */
+export function partsOfFrom(from: TableReference | undefined): TableReference[] {
+  if (from?.kind === 'join') return [from, ...partsOfFrom(from.left), ...partsOfFrom(from.right)];
+  return from === undefined ? [] : [from];
+}
+
+/** Names that a statement gives to the tables of FROM, in lower case. */
+export function aliasesIn(from: TableReference | undefined): string[] {
+  return partsOfFrom(from)
+    .filter((part) => part.kind !== 'join')
+    .map((part) => (part.kind === 'table' ? (part.alias ?? part.table.name) : part.alias))
+    .map((name) => name.toLowerCase());
 }

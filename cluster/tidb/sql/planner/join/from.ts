@@ -1,7 +1,13 @@
 import { SqlError } from '../../../../shared/errors.ts';
 import { Projection, TableDual } from '../../../executor/basic/projection.ts';
 import { columnAt } from '../../../executor/expression/expression-constant.ts';
-import type { ColumnInfo, TableInfo } from '../../../schema/catalog.ts';
+import {
+  type ColumnInfo,
+  databaseOf,
+  indexNamed,
+  type TableInfo,
+  typesAt,
+} from '../../../schema/catalog.ts';
 import type {
   ColumnReference,
   DerivedTable,
@@ -12,33 +18,28 @@ import type {
   TableReference,
   TableSource,
 } from '../../ast/ast.ts';
+import { allOf, columnNode } from '../../ast/nodes.ts';
 import { inClause, subqueryInOn, unknownColumn } from '../clause.ts';
+import type { Hints } from '../hints.ts';
 import { MIRRORED } from '../reading/bounding.ts';
 import { TableEstimate } from '../reading/estimate.ts';
 import { TableLeaf } from '../reading/table-leaf.ts';
-import { allOf, HIDDEN, isPlain } from '../rewrite.ts';
+import { HIDDEN, innerIfFilled, isPlain } from '../rewrite.ts';
 import {
+  columnOf,
   findColumn,
   type PlanEnvironment,
   type PlannedQuery,
-  PlanResolver,
   type Scope,
   type ScopeColumn,
+  ScopeResolver,
   type WantedColumns,
 } from '../scope.ts';
-import {
-  type EqualPair,
-  onlyUses,
-  type Pool,
-  qualified,
-  type Source,
-  type Usage,
-} from '../source.ts';
+import { filtered, type Pool, qualified, type Source, takeOwn, type Usage } from '../source.ts';
 import { planSystemTable } from '../system-table.ts';
-import { columnsIn, conjuncts, hasSubquery, holds, isPure, rebuilt, walk } from '../walk.ts';
-import { checkAliases, JoinGroup } from './join-group.ts';
-import { joined } from './join-plan.ts';
-import { innerIfFilled } from './outer-join.ts';
+import { columnsIn, conjuncts, holds, isPure, isQuery, rebuilt } from '../walk.ts';
+import { type JoinGroup, joinAll } from './join-group.ts';
+import { type EqualPair, joined } from './join-plan.ts';
 
 /** Plans FROM, with as many conditions of the pool as it can use. */
 export function planFrom(
@@ -50,63 +51,51 @@ export function planFrom(
   if (reference === undefined)
     return { plan: new TableDual(1), scope: [], wildcard: [], locks: [] };
   const alone = reference.kind !== 'join' && usage.alone !== false;
-  return planGroup(reference, pool, { ...usage, alone }, env).source(env);
+  return joinAll(planGroup(reference, pool, { ...usage, alone }, env), env);
 }
 
 /** Inner joins are gathered, so that the order of their members can be chosen. */
 function planGroup(
-  reference: TableReference,
+  from: TableReference,
   pool: Pool,
   usage: Usage,
   env: PlanEnvironment,
 ): JoinGroup {
-  switch (reference.kind) {
-    case 'table':
-      return new JoinGroup([planTable(reference, pool, usage, env)], []);
-    case 'derived':
-      return new JoinGroup([planDerived(reference, pool, usage, env)], []);
-    case 'join': {
-      const join = innerIfFilled(reference, pool);
-      return isFree(join)
-        ? planFreeJoin(join, pool, usage, env)
-        : new JoinGroup([planJoin(join, pool, usage, env)], []);
-    }
-  }
-}
-
-/** Whether the sides of a join may change places and neighbours. */
-function isFree({ type, using, natural, straight }: Join): boolean {
-  return type === 'inner' && using.length === 0 && !natural && !straight;
-}
-
-function planFreeJoin(join: Join, pool: Pool, usage: Usage, env: PlanEnvironment): JoinGroup {
-  for (const condition of conjuncts(join.on)) pool.add(condition);
-  const beside = { ...usage, alone: false };
-  const left = planGroup(join.left, pool, beside, env);
-  const right = planGroup(join.right, pool, beside, env);
-  checkAliases(left.scope, right.scope);
-  const scope = [...left.scope, ...right.scope];
-  checkOn(join.on, scope, env);
-  const own = [...pool].filter((each) => onlyUses(each, scope));
-  for (const condition of own) pool.delete(condition);
-  return left.with(right, own);
+  const single = (source: Source): JoinGroup => ({ members: [source], conditions: [] });
+  if (from.kind === 'table') return single(planTable(from, pool, usage, env));
+  if (from.kind === 'derived') return single(planDerived(from, pool, usage, env));
+  const join = innerIfFilled(from, pool);
+  const { type, using, natural, straight } = join;
+  if (type === 'inner') for (const condition of conjuncts(join.on)) pool.add(condition);
+  const staysInPlace = type !== 'inner' || using.length > 0 || natural || straight;
+  if (staysInPlace) return single(planJoin(join, pool, usage, env));
+  const left = planGroup(join.left, pool, usage, env);
+  const right = planGroup(join.right, pool, usage, env);
+  const scopeOf = ({ members }: JoinGroup): Scope => members.flatMap(({ scope }) => scope);
+  const scope = joinedScope(join, scopeOf(left), scopeOf(right), env);
+  const own = takeOwn(pool, scope).map((condition) => qualified(condition, scope));
+  return {
+    members: [...left.members, ...right.members],
+    conditions: [...left.conditions, ...right.conditions, ...own],
+  };
 }
 
 /**
- * ON speaks of the joined tables only, though it may be tested later. Throws 1054, and 1105 for a
- * set of rows in it.
+ * The columns of both sides. ON speaks of these only, though it may be tested later. Throws 1054,
+ * 1066 for two tables of one name, and 1105 for a set of rows in ON.
  */
-function checkOn(on: Expression | undefined, scope: Scope, env: PlanEnvironment): void {
+function joinedScope({ on }: Join, left: Scope, right: Scope, env: PlanEnvironment): Scope {
+  const names = new Set(left.map(({ database, table }) => `${database}.${table}`));
+  const twice = right.find(({ database, table }) => names.has(`${database}.${table}`));
+  if (twice !== undefined) throw new SqlError(1066, `Not unique table/alias: '${twice.table}'`);
   if (holds(on, 'in-subquery', 'quantified')) throw subqueryInOn();
-  walk(on, (node) => {
-    if (node.kind !== 'column') return node.kind !== 'select' && node.kind !== 'set-operation';
-    const reference = node as ColumnReference;
-    const known = inClause('on clause', () => findColumn(scope, reference) !== undefined);
-    if (known || env.outer?.label(reference) !== undefined) return true;
-    return inClause('on clause', () => {
-      throw unknownColumn(reference);
-    });
+  const resolver = new ScopeResolver(env, [...left, ...right]);
+  inClause('on clause', () => {
+    for (const name of columnsIn(on, (node) => !isQuery(node))) {
+      if (resolver.label(name) === undefined) throw unknownColumn(name);
+    }
   });
+  return resolver.scope;
 }
 
 function planTable(source: TableSource, pool: Pool, usage: Usage, env: PlanEnvironment): Source {
@@ -115,16 +104,10 @@ function planTable(source: TableSource, pool: Pool, usage: Usage, env: PlanEnvir
   if (common !== undefined) {
     const { alias = name } = source;
     const object = alias === name ? name : `${name} AS ${alias}`;
-    return withoutPicking(
-      named(
-        common.reference(object, (query, columns) =>
-          narrowed({ query, alias, columns }, pool, usage),
-        ),
-        alias,
-      ),
-    );
+    const planned = common(object, (table) => narrowed({ ...table, alias }, pool, usage));
+    return withoutPicking(named(planned, alias));
   }
-  const database = schema ?? databaseOf(env);
+  const database = databaseOf(env, source.table);
   const system = env.systemTableOf(database, name);
   if (system !== undefined) {
     return named(planSystemTable(system), source.alias ?? name, database.toLowerCase(), []);
@@ -132,28 +115,21 @@ function planTable(source: TableSource, pool: Pool, usage: Usage, env: PlanEnvir
   const table = env.schema.table(database, name);
   const wanted = wantedColumns(table, usage);
   const alias = (source.alias ?? name).toLowerCase();
-  const estimate = new TableEstimate(table, env.statistics);
-  const scope = leafScope(table, wanted, alias, estimate);
+  const scope = tableScope(table, alias, env).filter((_, offset) => wanted.includes(offset));
   env.texts?.addTable(table.columns.length, scope);
-  const own = [...pool].filter((condition) => onlyUses(condition, scope));
-  for (const condition of own) pool.delete(condition);
+  const wildcard = [...scope.keys()].filter((at) => !scope[at]?.hidden);
+  const locksBy = (handle: number[]) => (usage.handles ? [{ table, alias, handle }] : []);
+  const own = takeOwn(pool, scope);
   if (own.some(comparesNull)) {
-    const types = scope.map(({ type }) => type);
-    const dual = { plan: new TableDual(0, types), wildcard: visibleOf(scope) };
-    return { ...dual, scope, locks: usage.handles ? [{ table, alias, handle: [] }] : [] };
+    return { plan: new TableDual(0, typesAt(table, wanted)), scope, wildcard, locks: locksBy([]) };
   }
-  const pushed = own.filter((condition) => isPure(condition) && !isGiven(condition, scope));
-  checkIndexes(source, table);
-  const indexHints = withIndexHints(source, alias, env);
-  const request = { table, alias, scope, wanted, conditions: pushed, locks: usage.handles };
-  const leaf = new TableLeaf(request, indexHints);
-  const handle = table.handle.map((offset) => wanted.indexOf(offset));
-  const locks = usage.handles ? [{ table, alias, handle }] : [];
-  const wildcard = visibleOf(scope);
+  const conditions = own.filter((condition) => isPure(condition) && !isGiven(condition, scope));
+  const request = { table, alias, scope, wanted, conditions, locks: usage.handles };
+  const leaf = new TableLeaf(request, { ...env, hints: withIndexHints(source, table, env.hints) });
+  const locks = locksBy(table.handle.map((offset) => wanted.indexOf(offset)));
+  const read = { plan: leaf.reader(), scope, wildcard, locks };
   const rest = own.filter((condition) => !isPure(condition));
-  const plan = leaf.reader();
-  if (rest.length === 0) return { plan, scope, wildcard, locks, leaf };
-  return { plan: new PlanResolver(env, scope, plan).filter(rest), scope, wildcard, locks };
+  return rest.length === 0 ? { ...read, leaf } : filtered(read, rest, env);
 }
 
 /** A comparison with NULL holds for no row. */
@@ -166,43 +142,21 @@ function comparesNull(condition: Expression): boolean {
 /** `column IS NOT NULL` of a column that is NOT NULL. */
 function isGiven(condition: Expression, scope: Scope): boolean {
   if (condition.kind !== 'is' || condition.truth !== 'NULL' || !condition.negated) return false;
-  const { operand } = condition;
-  return operand.kind === 'column' && scope[findColumn(scope, operand) ?? -1]?.filled === true;
+  return columnOf(scope, condition.operand)?.filled === true;
 }
 
-/** Throws 1176 where USE INDEX names none. */
-function checkIndexes({ indexHints, table: { name } }: TableSource, table: TableInfo): void {
-  const known = new Set(table.indexes.map((index) => index.name.toLowerCase())).add('primary');
-  const missing = indexHints
-    .flatMap(({ indexes }) => indexes)
-    .find((each) => !known.has(each.toLowerCase()));
-  if (missing !== undefined) {
-    throw new SqlError(1176, `Key '${missing}' doesn't exist in table '${name}'`);
-  }
-}
-
-/** USE INDEX behind a table has the effect of the hint of that name. */
-function withIndexHints(
-  { indexHints }: TableSource,
-  alias: string,
-  env: PlanEnvironment,
-): PlanEnvironment {
-  if (indexHints.length === 0) return env;
-  const choices = indexHints.map(({ action, indexes }) => ({
+/** USE INDEX behind a table has the effect of the hint of that name. Throws 1176. */
+function withIndexHints(source: TableSource, table: TableInfo, hints: Hints): Hints {
+  const known = (name: string): string => {
+    if (name.toLowerCase() === 'primary' || indexNamed(table, name)) return name.toLowerCase();
+    throw new SqlError(1176, `Key '${name}' doesn't exist in table '${source.table.name}'`);
+  };
+  const choices = source.indexHints.map(({ action, indexes }) => ({
     action: action === 'IGNORE' ? ('ignore' as const) : ('use' as const),
-    table: alias,
-    indexes: indexes.map((name) => name.toLowerCase()),
+    table: (source.alias ?? source.table.name).toLowerCase(),
+    indexes: indexes.map(known),
   }));
-  return { ...env, hints: { ...env.hints, indexes: [...env.hints.indexes, ...choices] } };
-}
-
-function visibleOf(scope: Scope): number[] {
-  return [...scope.keys()].filter((at) => !(scope[at] as ScopeColumn).hidden);
-}
-
-function databaseOf(env: PlanEnvironment): string {
-  if (env.database === '') throw new SqlError(1046, 'No database selected');
-  return env.database;
+  return { ...hints, indexes: [...hints.indexes, ...choices] };
 }
 
 function wantedColumns(table: TableInfo, { all, names, handles }: Usage): number[] {
@@ -270,46 +224,47 @@ function named(
     const type = plan.types[i] as ScopeColumn['type'];
     const { label, distinct, filled = false } = columns[i] as (typeof columns)[number];
     const place = { database, table, name: lower, shown: name };
-    return { ...place, type, keys, hidden, shadowed: false, label, distinct, filled };
+    return { ...place, type, keys, hidden, label, distinct, filled };
   });
   return { plan, scope, wildcard: hidden ? [] : [...scope.keys()], locks: [] };
 }
 
 /** A join whose sides stay where they are: outer, with USING, NATURAL or STRAIGHT_JOIN. */
 function planJoin(join: Join, pool: Pool, usage: Usage, env: PlanEnvironment): Source {
-  const inner = join.type === 'inner';
-  const on = conjuncts(join.on);
-  if (inner) for (const condition of on) pool.add(condition);
+  const { type } = join;
   // Conditions of ON on the optional side alone decide which of its rows there are.
-  const own: Pool = new Set(on);
-  const beside = { ...usage, alone: false };
-  const left = planFrom(join.left, join.type === 'right' ? own : pool, beside, env);
-  const right = planFrom(join.right, join.type === 'left' ? own : pool, beside, env);
-  const scope = [...left.scope, ...right.scope];
-  checkAliases(left.scope, right.scope);
-  checkOn(join.on, scope, env);
-  const pairs = usingPairs(join, left.scope, right.scope);
-  const merged = shadow(join, scope, left.scope.length);
-  const taken = inner ? [...pool].filter((each) => onlyUses(each, merged)) : [...own];
-  for (const condition of taken) pool.delete(condition);
-  // Below the join, a column that USING names is there twice.
-  const conditions = merged === scope ? taken : taken.map((each) => qualified(each, merged));
-  const source = joined({ type: join.type, left, right, conditions, pairs }, env);
-  return { ...source, scope: merged, wildcard: starOf(join, left, right) };
+  const own: Pool = new Set(conjuncts(join.on));
+  const left = planFrom(join.left, type === 'right' ? own : pool, usage, env);
+  const right = planFrom(join.right, type === 'left' ? own : pool, usage, env);
+  const both = joinedScope(join, left.scope, right.scope, env);
+  const names = sharedNames(join, left.scope, right.scope);
+  const equal = names.map((name) => usingPair(name, left.scope, right.scope));
+  const isShared = (at: number) => names.some((name) => name.toLowerCase() === both[at]?.name);
+  // A column named by USING appears once: the second is found only by its table's name.
+  const shift = left.scope.length;
+  const scope = both.map((column, at) => {
+    const isSecond = type === 'right' ? at < shift : at >= shift;
+    return isSecond && isShared(at) ? { ...column, shadowed: true } : column;
+  });
+  const taken = type === 'inner' ? takeOwn(pool, scope) : [...own];
+  // Below the join, it is there twice.
+  const conditions = names.length === 0 ? taken : taken.map((each) => qualified(each, scope));
+  // `*` has the columns of USING first, then the rest of either side.
+  const sides = [left.wildcard, right.wildcard.map((at) => at + shift)];
+  if (type === 'right' && (join.natural || names.length > 0)) sides.reverse();
+  const [first = []] = sides;
+  const wildcard = [...first.filter(isShared), ...sides.flat().filter((at) => !isShared(at))];
+  return { ...joined({ type, left, right, conditions, equal }, env), scope, wildcard };
 }
 
-/** USING and NATURAL: pairs of columns of one name. */
-function usingPairs(join: Join, left: Scope, right: Scope): EqualPair[] {
-  return sharedNames(join, left, right).map((name) => {
-    const reference = { kind: 'column', schema: undefined, table: undefined, name } as const;
-    const at = findColumn(left, reference, 'from clause');
-    const other = findColumn(right, reference, 'from clause');
-    if (at === undefined || other === undefined) {
-      throw new SqlError(1054, `Unknown column '${name}' in 'from clause'`);
-    }
-    const [a, b] = [left[at] as ScopeColumn, right[other] as ScopeColumn];
-    return { left: columnAt(at, a.type, a.label), right: columnAt(other, b.type, b.label) };
+/** USING and NATURAL: the columns of one name. Throws 1052, 1054. */
+function usingPair(name: string, ...sides: [Scope, Scope]): EqualPair {
+  const [left, right] = sides.map((scope) => {
+    const at = findColumn(scope, columnNode(name), 'from clause') ?? -1;
+    return scope[at] && columnAt(at, scope[at].type, scope[at].label);
   });
+  if (left !== undefined && right !== undefined) return { left, right };
+  throw new SqlError(1054, `Unknown column '${name}' in 'from clause'`);
 }
 
 function sharedNames(join: Join, left: Scope, right: Scope): readonly string[] {
@@ -321,59 +276,23 @@ function sharedNames(join: Join, left: Scope, right: Scope): readonly string[] {
     .filter((name) => names.has(name));
 }
 
-/** A column named by USING appears once: the second is found only by its table's name. */
-function shadow(join: Join, scope: Scope, shift: number): Scope {
-  const shared = sharedNames(join, scope.slice(0, shift), scope.slice(shift));
-  if (shared.length === 0) return scope;
-  const lower = new Set(shared.map((name) => name.toLowerCase()));
-  const first = join.type === 'right' ? 0 : shift;
-  const last = join.type === 'right' ? shift : scope.length;
-  return scope.map((column, at) =>
-    at >= first && at < last && lower.has(column.name) ? { ...column, shadowed: true } : column,
-  );
-}
-
-/** `*` of a join: the columns of USING first, then the rest of either side. */
-function starOf(join: Join, left: Source, right: Source): number[] {
-  const shift = left.scope.length;
-  const ours = left.wildcard.map((at) => ({ at, name: left.scope[at]?.name }));
-  const theirs = right.wildcard.map((at) => ({ at: at + shift, name: right.scope[at]?.name }));
-  const names = sharedNames(join, left.scope, right.scope).map((name) => name.toLowerCase());
-  const merges = join.natural || join.using.length > 0;
-  const [first, second] = merges && join.type === 'right' ? [theirs, ours] : [ours, theirs];
-  const shared = first.filter(({ name }) => name !== undefined && names.includes(name));
-  const rest = [...first, ...second].filter(
-    ({ name }) => name === undefined || !names.includes(name),
-  );
-  return [...shared, ...rest].map(({ at }) => at);
-}
-
-function leafScope(
-  table: TableInfo,
-  wanted: readonly number[],
-  alias: string,
-  estimate: TableEstimate,
-): ScopeColumn[] {
+function tableScope(table: TableInfo, alias: string, { statistics }: PlanEnvironment): Scope {
   const database = table.database.toLowerCase();
   const keys = keysOf(table);
-  return wanted.map((offset) => {
-    const info = table.columns[offset] as ColumnInfo;
-    const { name, lowerName, type, hidden, nullable } = info;
-    return {
-      database,
-      table: alias,
-      name: lowerName,
-      shown: name,
-      type,
-      info,
-      hidden,
-      keys,
-      shadowed: false,
-      label: `${database}.${table.name.toLowerCase()}.${lowerName}`,
-      distinct: estimate.distinct(offset),
-      filled: !nullable,
-    };
-  });
+  const estimate = new TableEstimate(table, statistics.get(table.id));
+  return table.columns.map((info) => ({
+    database,
+    table: alias,
+    name: info.lowerName,
+    shown: info.name,
+    type: info.type,
+    info,
+    hidden: info.hidden,
+    keys,
+    label: `${database}.${table.name.toLowerCase()}.${info.lowerName}`,
+    distinct: estimate.distinct(info.offset),
+    filled: !info.nullable,
+  }));
 }
 
 /** Names of the columns of each key that is unique and never NULL. */
@@ -385,66 +304,39 @@ function keysOf({ clustered, handle, indexes, columns }: TableInfo): string[][] 
     .map((key) => key.map(({ lowerName }) => lowerName));
 }
 
-/** A query that stands in FROM under a name. */
-interface NamedQuery {
-  readonly query: Query;
-  readonly alias: string;
-  /** The names that a list gives its columns, if there is one. */
-  readonly columns: readonly string[];
-}
-
 /**
  * A query of FROM with the conditions that concern it alone, which leave the pool: it gives no rows
  * that are dropped at once. Source: TiDB `LogicalProjection.PredicatePushDown`.
  */
-function narrowed({ query, alias, columns }: NamedQuery, pool: Pool, usage: Usage): Query {
+function narrowed(derived: Omit<DerivedTable, 'kind'>, pool: Pool, { alone }: Usage): Query {
+  const { query, alias, columns } = derived;
   if (query.kind !== 'select' || query.from === undefined || !isPlain(query)) return query;
   // A variable that counts the rows sees all of them.
   if (holds(query.items, 'variable-assignment')) return query;
-  const taken: Expression[] = [];
-  for (const condition of pool) {
-    const inner = translated(condition, { query, alias, columns }, usage.alone === true);
-    if (inner === undefined) continue;
-    taken.push(inner);
-    pool.delete(condition);
-  }
+  const meaningOf = ({ schema, table, name }: ColumnReference): Expression | undefined => {
+    const own = table === undefined ? alone : table.toLowerCase() === alias.toLowerCase();
+    return own && schema === undefined ? itemOf(name, query, columns) : undefined;
+  };
+  const taken = [...pool].filter((condition) => {
+    const names = columnsIn(condition);
+    return names.length > 0 && isPure(condition) && names.every(meaningOf);
+  });
   if (taken.length === 0) return query;
-  return { ...query, where: allOf([...conjuncts(query.where), ...taken]) };
-}
-
-/** The condition in the query's own words; undefined where it speaks of anything else. */
-function translated(
-  condition: Expression,
-  named: NamedQuery & { readonly query: Select },
-  alone: boolean,
-): Expression | undefined {
-  const references = columnsIn(condition);
-  if (references.length === 0 || hasSubquery(condition) || !isPure(condition)) return undefined;
-  const meant = new Map<unknown, Expression>();
-  for (const reference of references) {
-    const { schema, table } = reference;
-    const own = table === undefined ? alone : table.toLowerCase() === named.alias.toLowerCase();
-    const expression = own && schema === undefined ? itemOf(reference, named) : undefined;
-    if (expression === undefined) return undefined;
-    meant.set(reference, expression);
-  }
-  return rebuilt(condition, (node) => meant.get(node));
+  for (const condition of taken) pool.delete(condition);
+  const inner = rebuilt(taken, (node) => (node.kind === 'column' ? meaningOf(node) : undefined));
+  return { ...query, where: allOf([...conjuncts(query.where), ...inner]) };
 }
 
 /** Column of the select list that a name stands for. */
-function itemOf(
-  { name }: ColumnReference,
-  { query: { items }, columns }: NamedQuery & { readonly query: Select },
-): Expression | undefined {
+function itemOf(name: string, { items }: Select, list: readonly string[]): Expression | undefined {
   if (holds(items, 'wildcard')) {
-    const plain = items.length === 1 && columns.length === 0;
-    return plain ? { kind: 'column', schema: undefined, table: undefined, name } : undefined;
+    return items.length === 1 && list.length === 0 ? columnNode(name) : undefined;
   }
   const found = items.filter((item, i) => {
     if (item.kind !== 'expression') return false;
     const { alias, expression } = item;
     const own = alias ?? (expression.kind === 'column' ? expression.name : item.text);
-    return (columns[i] ?? own).toLowerCase() === name.toLowerCase();
+    return (list[i] ?? own).toLowerCase() === name.toLowerCase();
   });
   const [only] = found;
   if (found.length !== 1 || only?.kind !== 'expression') return undefined;

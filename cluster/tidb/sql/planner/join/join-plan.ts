@@ -6,115 +6,77 @@ import { HashJoin } from '../../../executor/join/hash-join.ts';
 import { IndexJoin } from '../../../executor/join/index-join.ts';
 import { MergeJoin } from '../../../executor/join/merge-join.ts';
 import type { Plan } from '../../../executor/plan.ts';
-import type { SortKey } from '../../../executor/sort/order.ts';
 import { Sort } from '../../../executor/sort/sort.ts';
 import { isWrapped } from '../../../schema/catalog-type.ts';
 import type { Expression } from '../../ast/ast.ts';
+import { isNotNull } from '../../ast/nodes.ts';
 import { inapplicable, type JoinHint } from '../hints.ts';
-import { joinEstimate, rowWidth } from '../reading/estimate.ts';
-import {
-  costSettings,
-  type PlanEnvironment,
-  PlanResolver,
-  type Scope,
-  type ScopeColumn,
-  ScopeResolver,
-} from '../scope.ts';
-import { type EqualPair, onlyUses, referenceTo, type Source } from '../source.ts';
+import { ascending } from '../order-by.ts';
+import { rowWidth } from '../reading/estimate.ts';
+import { costSettings, type PlanEnvironment, type Scope, ScopeResolver } from '../scope.ts';
+import { filtered, onlyUses, referenceTo, type Source, takeOwn } from '../source.ts';
 import { sortedTexts } from '../texts.ts';
 import { columnsIn } from '../walk.ts';
 
-interface JoinRequest {
-  readonly type: 'inner' | 'left' | 'right';
-  readonly left: Source;
-  readonly right: Source;
-  /** All conditions, except those in `pairs`. */
+type Side = 'left' | 'right';
+
+/** `a = b` with one side on each input of a join. */
+export type EqualPair = Readonly<Record<Side, Compiled>>;
+
+interface JoinRequest extends Readonly<Record<Side, Source>> {
+  readonly type: 'inner' | Side;
+  /** Known to be equal, as by USING and NATURAL. */
+  readonly equal: readonly EqualPair[];
+  /** All other conditions. */
   readonly conditions: readonly Expression[];
-  /** Those of USING and NATURAL. */
-  readonly pairs: readonly EqualPair[];
 }
 
 /** Joins two sources, columns of the left before those of the right. */
 export function joined(request: JoinRequest, env: PlanEnvironment): Source {
   const { type } = request;
-  const scope = joinedScope(request);
-  const equal: EqualPair[] = [...request.pairs];
-  const rest: Expression[] = [];
+  const equal = [...request.equal];
+  const conditions: Expression[] = [];
   for (const condition of request.conditions) {
-    const pair = equalPair(condition, request.left.scope, request.right.scope, env);
-    if (pair === undefined) rest.push(condition);
+    const pair = equalPair(condition, request, env);
+    if (pair === undefined) conditions.push(condition);
     else equal.push(pair);
   }
-  const sides = equal.map((pair) => [pair.left, pair.right] as const);
-  const keys = (side: 0 | 1): EqualPair['left'][] => sides.map((pair) => pair[side]);
-  const left = type === 'left' ? request.left : withFilledKeys(request.left, keys(0), env);
-  const right = type === 'right' ? request.right : withFilledKeys(request.right, keys(1), env);
-  const resolver = new ScopeResolver(env, scope);
-  const other: Compiled[] = rest.map((condition) => compile(condition, resolver));
-  const estimate = joinRows(type, left, right, equal);
-  const parts: JoinParts = { type, left, right, equal, other, rest, scope, estimate };
-  const plan = otherJoin(parts, env) ?? hashJoin(parts, env);
-  const shift = left.scope.length;
-  const shifted = right.locks.map(({ table, alias, handle }) => ({
-    table,
-    alias,
-    handle: handle.map((at) => at + shift),
-  }));
-  const wildcard = [...left.wildcard, ...right.wildcard.map((at) => at + shift)];
+  const input = (side: Side): Source =>
+    type === side ? request[side] : withFilledKeys(request[side], keysOf(equal, side), env);
+  const [left, right] = [input('left'), input('right')];
+  // Columns of the optional side may be NULL from now on.
+  const columns = ({ scope }: Source, optional: boolean): Scope =>
+    optional ? scope.map((column) => ({ ...column, filled: false })) : scope;
+  const scope = [...columns(left, type === 'right'), ...columns(right, type === 'left')];
+  const plan = new JoinPlanner({ type, left, right, equal, conditions }, scope, env).plan();
+  const shift = (at: number): number => at + left.scope.length;
+  const shifted = right.locks.map((lock) => ({ ...lock, handle: lock.handle.map(shift) }));
+  const wildcard = [...left.wildcard, ...right.wildcard.map(shift)];
   return { plan, scope, wildcard, locks: [...left.locks, ...shifted] };
 }
 
-/** The columns of both sides; those of the optional one may be NULL from now on. */
-function joinedScope({ type, left, right }: JoinRequest): Scope {
-  const optional = (scope: Scope): Scope => scope.map((column) => ({ ...column, filled: false }));
-  if (type === 'left') return [...left.scope, ...optional(right.scope)];
-  return [...(type === 'right' ? optional(left.scope) : left.scope), ...right.scope];
+function keysOf(equal: readonly EqualPair[], side: Side): Compiled[] {
+  return equal.map((pair) => pair[side]);
 }
 
-function hashJoin(parts: JoinParts, env: PlanEnvironment): Plan {
-  const { type, left, right, equal, other, estimate } = parts;
-  const info = conditionTexts(parts, env);
-  const options = { type, left: left.plan, right: right.plan, equal, other, info };
-  const cost = hashJoinCost(left.plan, right.plan, equal.length);
-  return new HashJoin(options).expecting(estimate).costing(cost);
+function keysText(equal: readonly EqualPair[], side: Side): string {
+  return equal.map((pair) => pair[side].text).join(', ');
 }
 
-export function joinRows(
-  type: JoinRequest['type'],
-  left: Source,
-  right: Source,
-  equal: readonly EqualPair[],
-): number {
-  const distinct = equal.map(
-    (pair) => [distinctIn(left, pair.left), distinctIn(right, pair.right)] as const,
-  );
-  const rows = joinEstimate([left.plan.estimate, right.plan.estimate], distinct);
-  if (type === 'inner') return rows;
-  return Math.max(rows, type === 'left' ? left.plan.estimate : right.plan.estimate);
-}
-
-function distinctIn({ scope, plan }: Source, { column }: Compiled): number {
-  const known = column === undefined ? undefined : (scope[column] as ScopeColumn).distinct;
-  return Math.min(known ?? plan.estimate, Math.max(1, plan.estimate));
-}
-
-/** The conditions that are `a = b` with one side on each input. */
-export function equalPairs(
-  conditions: readonly Expression[],
-  left: Source,
-  right: Source,
-  env: PlanEnvironment,
-): EqualPair[] {
-  return conditions.flatMap(
-    (condition) => equalPair(condition, left.scope, right.scope, env) ?? [],
-  );
+/** Without equal values every row meets every row. Of several keys that with most values counts. */
+export function joinRows(join: Omit<JoinRequest, 'conditions'>): number {
+  const { type, left, right, equal } = join;
+  const distinct = ({ scope, plan }: Source, { column = -1 }: Compiled): number =>
+    Math.min(scope[column]?.distinct ?? plan.estimate, Math.max(1, plan.estimate));
+  const values = equal.flatMap((pair) => [distinct(left, pair.left), distinct(right, pair.right)]);
+  const rows = (left.plan.estimate * right.plan.estimate) / Math.max(1, ...values);
+  return type === 'inner' ? rows : Math.max(rows, join[type].plan.estimate);
 }
 
 /** `a = b` with one side on each input, of types that words can compare. */
-function equalPair(
+export function equalPair(
   condition: Expression,
-  left: Scope,
-  right: Scope,
+  { left: { scope: left }, right: { scope: right } }: Pick<JoinRequest, Side>,
   env: PlanEnvironment,
 ): EqualPair | undefined {
   if (condition.kind !== 'binary' || condition.operator !== '=') return undefined;
@@ -149,255 +111,149 @@ function comparableByWords({ left, right }: EqualPair): boolean {
  *
  * @param keys the columns that the other side's must equal
  */
-function withFilledKeys(
-  source: Source,
-  keys: readonly EqualPair['left'][],
-  env: PlanEnvironment,
-): Source {
-  const conditions = [...new Set(keys.map(({ column }) => column))].flatMap((at): Expression[] => {
-    const column = at === undefined ? undefined : (source.scope[at] as ScopeColumn);
-    if (column === undefined || column.filled === true) return [];
-    return [{ kind: 'is', operand: referenceTo(column), truth: 'NULL', negated: true }];
-  });
-  if (conditions.length === 0) return source;
-  const { leaf } = source;
-  if (leaf !== undefined) {
-    const filtered = leaf.with(conditions);
-    return { ...source, leaf: filtered, plan: filtered.reader() };
-  }
-  return {
-    ...source,
-    plan: new PlanResolver(env, source.scope, source.plan).filter(conditions),
-  };
-}
-
-/** A join of which all but the algorithm is decided. */
-interface JoinParts {
-  readonly type: 'inner' | 'left' | 'right';
-  readonly left: Source;
-  readonly right: Source;
-  readonly equal: readonly EqualPair[];
-  /** Other conditions, compiled for the joined row, and as they were written. */
-  readonly other: readonly Compiled[];
-  readonly rest: readonly Expression[];
-  readonly scope: Scope;
-  readonly estimate: number;
+function withFilledKeys(source: Source, keys: readonly Compiled[], env: PlanEnvironment): Source {
+  const columns = new Set(keys.flatMap(({ column = -1 }) => source.scope[column] ?? []));
+  const nullable = [...columns].filter(({ filled }) => !filled);
+  return filtered(source, nullable.map(referenceTo).map(isNotNull), env);
 }
 
 /** In the older cost model an index join has to look up so much less than there is. */
 const LOOKUP_ADVANTAGE = 3;
 
 /**
- * A join by merging or by looking up, where a hint wants one or it is plainly cheaper; undefined
- * leaves it to hashing. Source: TiDB `planner/core/exhaust_physical_plans.go`.
+ * Picks the algorithm of a join: merging or looking up, where a hint wants it or it is plainly
+ * cheaper, and otherwise hashing. Source: TiDB `planner/core/exhaust_physical_plans.go`.
  */
-function otherJoin(parts: JoinParts, env: PlanEnvironment): Plan | undefined {
-  const wish = wishFor(parts, env);
-  switch (wish?.hint) {
-    case 'HASH_JOIN':
-      return undefined;
-    case 'MERGE_JOIN':
-      return parts.equal.length > 0 ? sortedMerge(parts, env) : refused(wish, parts, env);
-    case 'INL_JOIN':
-    case 'INL_HASH_JOIN':
-      return wishedLookUp(parts, wish, env) ?? refused(wish, parts, env);
-    case 'INL_MERGE_JOIN':
-      if (env.profile.planner.mergesLookUps) throw notSimulated('the hint INL_MERGE_JOIN');
-      return undefined;
-    default:
-      return costSettings(env).model === 2 ? cheapest(parts, env) : cheapLookUp(parts, env);
+class JoinPlanner {
+  /** Conditions beside the keys, compiled for the joined row, and as EXPLAIN shows them. */
+  private readonly other: readonly Compiled[];
+  private readonly otherTexts: string[] = [];
+  private readonly estimate: number;
+
+  constructor(
+    private readonly join: JoinRequest,
+    scope: Scope,
+    private readonly env: PlanEnvironment,
+  ) {
+    const resolver = new ScopeResolver(env, scope);
+    this.other = join.conditions.map((condition) => compile(condition, resolver));
+    this.estimate = joinRows(join);
+    // An outer join tests those on one side only by themselves.
+    const rest = new Set(join.conditions);
+    const [left, right] = [takeOwn(rest, join.left.scope), takeOwn(rest, join.right.scope)];
+    if (left.length > 0) this.otherTexts.push(`left cond:[${resolver.describe(left)}]`);
+    if (right.length > 0) this.otherTexts.push(`right cond:${resolver.describe(right)}`);
+    if (rest.size > 0) this.otherTexts.push(`other cond:${resolver.describe([...rest])}`);
+  }
+
+  plan(): Plan {
+    const { env } = this;
+    const wish = env.hints.joins.find(({ tables }) => this.sidesNamed(tables).length > 0);
+    if (wish === undefined) return costSettings(env).model === 2 ? this.cheapest() : this.byRows();
+    const plan = this.wished(wish);
+    if (plan === undefined) env.state.warn(1815, inapplicable(wish, this.join.equal.length > 0));
+    return plan ?? this.hash();
+  }
+
+  private sidesNamed(tables: readonly string[]): Side[] {
+    return RIGHT_FIRST.filter((side) => tables.includes(aliasOf(this.join[side]) ?? ''));
+  }
+
+  private wished({ hint, tables }: JoinHint): Plan | undefined {
+    const { equal } = this.join;
+    if (hint === 'MERGE_JOIN') return equal.length > 0 ? this.merge(equal, true) : undefined;
+    if (hint === 'INL_JOIN' || hint === 'INL_HASH_JOIN') {
+      const joins = this.sidesNamed(tables).map((side) => this.lookUp(side, hint !== 'INL_JOIN'));
+      return joins[0] ?? joins[1];
+    }
+    if (hint === 'HASH_JOIN' || !this.env.profile.planner.mergesLookUps) return this.hash();
+    throw notSimulated('the hint INL_MERGE_JOIN');
+  }
+
+  private cheapest(): Plan {
+    const { left, right, equal } = this.join;
+    let best = this.hash();
+    if (equal.length === 0) return best;
+    const unhashed = this.sidesNamed(this.env.hints.unhashed).length > 0;
+    let cost = unhashed ? Infinity : planCost(left.plan) + planCost(right.plan) + best.cost;
+    // Merging is considered where both tables have the order of all pairs by themselves.
+    const key = left.leaf?.keyOrder.slice(0, equal.length) ?? [];
+    const sorted = key.flatMap((at) => equal.find((pair) => pair.left.column === at) ?? []);
+    const merge = sorted.length === equal.length ? this.merge(sorted, false) : undefined;
+    if (merge !== undefined && planCost(merge) <= cost) [best, cost] = [merge, planCost(merge)];
+    for (const join of RIGHT_FIRST.flatMap((side) => this.lookUp(side) ?? [])) {
+      if (planCost(join) < cost) [best, cost] = [join, planCost(join)];
+    }
+    return best;
+  }
+
+  private byRows(): Plan {
+    const { join, estimate } = this;
+    const inner = RIGHT_FIRST.find(
+      (side) => estimate * LOOKUP_ADVANTAGE < join[side].plan.estimate,
+    );
+    return (inner && this.lookUp(inner)) ?? this.hash();
+  }
+
+  private hash(): Plan {
+    const { left, right, equal } = this.join;
+    const pairs = equal.map((pair) => `eq(${pair.left.text}, ${pair.right.text})`).join(' ');
+    const join = new HashJoin(this.options(pairs === '' ? [] : [`equal:[${pairs}]`]));
+    return join.expecting(this.estimate).costing(hashJoinCost(left.plan, right.plan, equal.length));
+  }
+
+  /** @param sorts a side that is not in order is sorted */
+  private merge(equal: readonly EqualPair[], sorts: boolean): Plan | undefined {
+    const inOrder = (side: Side): Plan | undefined => {
+      const { leaf, plan } = this.join[side];
+      const keys = keysOf(equal, side).map(ascending);
+      return leaf?.ordered(keys) ?? (sorts ? new Sort(plan, keys) : undefined);
+    };
+    const [left, right] = [inOrder('left'), inOrder('right')];
+    if (left === undefined || right === undefined) return undefined;
+    const texts = [`left key:${keysText(equal, 'left')}`, `right key:${keysText(equal, 'right')}`];
+    return new MergeJoin({ ...this.options(texts), left, right, equal }).expecting(this.estimate);
+  }
+
+  /** The inner side's rows by the keys of the outer side's; undefined without an index for it. */
+  private lookUp(inner: Side, hashes?: boolean): Plan | undefined {
+    const { join, estimate } = this;
+    const { type, equal } = join;
+    if (type === inner) return undefined;
+    const outer = inner === 'left' ? 'right' : 'left';
+    const { plan } = join[outer];
+    const matches = estimate / Math.max(1, plan.estimate);
+    const found = join[inner].leaf?.lookedUp(keysOf(equal, inner), keysOf(equal, outer), matches);
+    if (found === undefined) return undefined;
+    const used = found.ranges.used.map((at) => equal[at] as EqualPair);
+    const pairs = equal.map((pair) => `eq(${pair[outer].text}, ${pair[inner].text})`);
+    const options = this.options([
+      `outer key:${keysText(used, outer)}`,
+      `inner key:${keysText(used, inner)}`,
+      `equal cond:${sortedTexts(pairs).join(', ')}`,
+    ]);
+    options[inner] = found.plan;
+    const { cost, hashesOuter } = lookUpJoinCost(plan, found.plan, equal.length);
+    const way = { innerLeft: inner === 'left', hashesOuter: hashes ?? hashesOuter };
+    return new IndexJoin({ ...options, ...way, ranges: found.ranges })
+      .expecting(estimate)
+      .costing(cost - planCost(plan) - planCost(found.plan));
+  }
+
+  private options(texts: readonly string[]) {
+    const { type, left, right, equal } = this.join;
+    const info = [...texts, ...this.otherTexts].join(', ');
+    return { type, left: left.plan, right: right.plan, equal, other: this.other, info };
   }
 }
 
-interface Wish {
-  readonly hint: JoinHint;
-  readonly tables: readonly string[];
-}
-
-function wishFor({ left, right }: JoinParts, { hints }: PlanEnvironment): Wish | undefined {
-  const aliases = [aliasOf(left), aliasOf(right)];
-  return hints.joins.find(({ tables }) => tables.some((table) => aliases.includes(table)));
-}
+const RIGHT_FIRST: readonly Side[] = ['right', 'left'];
 
 /** Name of a source in the statement, if it is one table. */
 function aliasOf({ scope }: Source): string | undefined {
   const [first] = scope;
   if (first === undefined || scope.some(({ table }) => table !== first.table)) return undefined;
   return first.table;
-}
-
-function refused(
-  { hint, tables }: Wish,
-  { equal }: JoinParts,
-  { state }: PlanEnvironment,
-): undefined {
-  state.warnings.push(inapplicable(hint, tables, equal.length > 0));
-  return undefined;
-}
-
-/** Both tables have the order of all pairs by themselves. */
-function freeMerge(parts: JoinParts, env: PlanEnvironment): Plan | undefined {
-  const { left, right, equal } = parts;
-  const order = left.leaf?.keyOrder ?? [];
-  const first = order.slice(0, equal.length);
-  const sorted = first.flatMap((at) => equal.find((pair) => pair.left.column === at) ?? []);
-  if (equal.length === 0 || sorted.length !== equal.length) return undefined;
-  const leftPlan = inOrder(
-    left,
-    sorted.map((pair) => pair.left),
-  );
-  const rightPlan = inOrder(
-    right,
-    sorted.map((pair) => pair.right),
-  );
-  if (leftPlan === undefined || rightPlan === undefined) return undefined;
-  return mergeJoin({ ...parts, equal: sorted }, leftPlan, rightPlan, env);
-}
-
-/** Sorts each side that is not in order, then merges. */
-function sortedMerge(parts: JoinParts, env: PlanEnvironment): Plan {
-  const { left, right, equal } = parts;
-  const side = (source: Source, keys: readonly Compiled[]): Plan =>
-    inOrder(source, keys) ?? new Sort(source.plan, keys.map(ascending));
-  const leftPlan = side(
-    left,
-    equal.map((pair) => pair.left),
-  );
-  const rightPlan = side(
-    right,
-    equal.map((pair) => pair.right),
-  );
-  return mergeJoin(parts, leftPlan, rightPlan, env);
-}
-
-function inOrder({ leaf }: Source, keys: readonly Compiled[]): Plan | undefined {
-  const columns = keys.map(({ column }) => column);
-  if (leaf === undefined || columns.includes(undefined)) return undefined;
-  return leaf.ordered({ columns: columns as number[], descending: false });
-}
-
-export function ascending(compiled: Compiled): SortKey {
-  return { compiled, descending: false };
-}
-
-function mergeJoin(parts: JoinParts, left: Plan, right: Plan, env: PlanEnvironment): Plan {
-  const { type, equal, other, estimate } = parts;
-  const info = mergeTexts(parts, env);
-  return new MergeJoin({ type, left, right, equal, other, info }).expecting(estimate);
-}
-
-function wishedLookUp(
-  parts: JoinParts,
-  { hint, tables }: Wish,
-  env: PlanEnvironment,
-): Plan | undefined {
-  const named = (source: Source): boolean => tables.includes(aliasOf(source) ?? '');
-  const hashes = hint === 'INL_HASH_JOIN';
-  const right =
-    parts.type !== 'right' && named(parts.right) ? lookUp(parts, false, env, hashes) : undefined;
-  if (right !== undefined) return right;
-  return parts.type !== 'left' && named(parts.left) ? lookUp(parts, true, env, hashes) : undefined;
-}
-
-/** The join that costs least; undefined if that is hashing. */
-function cheapest(parts: JoinParts, env: PlanEnvironment): Plan | undefined {
-  const { type, left, right, equal } = parts;
-  if (equal.length === 0) return undefined;
-  let cost = planCost(left.plan) + planCost(right.plan);
-  cost += hashJoinCost(left.plan, right.plan, equal.length);
-  const unhashed = [left, right].some((side) => env.hints.unhashed.includes(aliasOf(side) ?? ''));
-  if (unhashed) cost = Number.POSITIVE_INFINITY;
-  let best = freeMerge(parts, env);
-  if (best !== undefined && planCost(best) > cost) best = undefined;
-  if (best !== undefined) cost = planCost(best);
-  for (const innerLeft of [false, true]) {
-    if (type === (innerLeft ? 'left' : 'right')) continue;
-    const join = lookUp(parts, innerLeft, env);
-    if (join === undefined || planCost(join) >= cost) continue;
-    cost = planCost(join);
-    best = join;
-  }
-  return best;
-}
-
-function cheapLookUp(parts: JoinParts, env: PlanEnvironment): Plan | undefined {
-  const { type, left, right, estimate } = parts;
-  const few = (inner: Source): boolean => estimate * LOOKUP_ADVANTAGE < inner.plan.estimate;
-  if (type !== 'right' && few(right)) return lookUp(parts, false, env);
-  return type !== 'left' && few(left) ? lookUp(parts, true, env) : undefined;
-}
-
-/** The inner side's rows by the keys of the outer side's; undefined without an index for it. */
-function lookUp(
-  parts: JoinParts,
-  innerLeft: boolean,
-  env: PlanEnvironment,
-  hashes?: boolean,
-): Plan | undefined {
-  const { type, left, right, equal, other, estimate } = parts;
-  const { leaf } = innerLeft ? left : right;
-  const keys = equal.map((pair) => (innerLeft ? pair.left : pair.right).column);
-  const texts = equal.map((pair) => {
-    const [inside, outside] = innerLeft ? [pair.left, pair.right] : [pair.right, pair.left];
-    return [outside.text ?? '', `eq(${inside.text}, ${outside.text})`] as const;
-  });
-  const outer = innerLeft ? right.plan : left.plan;
-  const matches = estimate / Math.max(1, outer.estimate);
-  const found = leaf?.lookedUp(keys, texts, matches);
-  if (found === undefined) return undefined;
-  const options = {
-    ...{ type, equal, other, info: lookUpTexts(parts, innerLeft, found.ranges.used, env) },
-    left: innerLeft ? found.plan : left.plan,
-    right: innerLeft ? right.plan : found.plan,
-  };
-  const { ranges } = found;
-  const { cost, hashesOuter } = lookUpJoinCost(outer, found.plan, equal.length);
-  const own = cost - planCost(outer) - planCost(found.plan);
-  const join = new IndexJoin({ ...options, innerLeft, hashesOuter: hashes ?? hashesOuter, ranges });
-  return join.expecting(estimate).costing(own);
-}
-
-/** `equal:[eq(test.a.x, test.b.y)], other cond:gt(…)`, as a hash join says it. */
-function conditionTexts(parts: JoinParts, env: PlanEnvironment): string {
-  const pairs = parts.equal.map(({ left, right }) => `eq(${left.text}, ${right.text})`).join(' ');
-  return [...(pairs === '' ? [] : [`equal:[${pairs}]`]), ...otherText(parts, env)].join(', ');
-}
-
-function mergeTexts(parts: JoinParts, env: PlanEnvironment): string {
-  const left = parts.equal.map((pair) => pair.left.text).join(', ');
-  const right = parts.equal.map((pair) => pair.right.text).join(', ');
-  return [`left key:${left}`, `right key:${right}`, ...otherText(parts, env)].join(', ');
-}
-
-function lookUpTexts(
-  parts: JoinParts,
-  innerLeft: boolean,
-  used: readonly number[],
-  env: PlanEnvironment,
-): string {
-  const [inner, outer] = innerLeft ? (['left', 'right'] as const) : (['right', 'left'] as const);
-  const keys = (side: 'left' | 'right'): string =>
-    used.map((at) => parts.equal[at]?.[side].text).join(', ');
-  const pairs = parts.equal.map((pair) => `eq(${pair[outer].text}, ${pair[inner].text})`);
-  return [
-    `outer key:${keys(outer)}`,
-    `inner key:${keys(inner)}`,
-    `equal cond:${sortedTexts(pairs).join(', ')}`,
-    ...otherText(parts, env),
-  ].join(', ');
-}
-
-/** Conditions beside the keys: an outer join tests those on one side only by themselves. */
-function otherText({ rest, scope, left, right }: JoinParts, env: PlanEnvironment): string[] {
-  const resolver = new ScopeResolver(env, scope);
-  const onLeft = rest.filter((condition) => onlyUses(condition, left.scope));
-  const onRight = rest.filter((each) => !onLeft.includes(each) && onlyUses(each, right.scope));
-  const others = rest.filter((each) => !onLeft.includes(each) && !onRight.includes(each));
-  return [
-    ...(onLeft.length === 0 ? [] : [`left cond:[${resolver.describe(onLeft)}]`]),
-    ...(onRight.length === 0 ? [] : [`right cond:${resolver.describe(onRight)}`]),
-    ...(others.length === 0 ? [] : [`other cond:${resolver.describe(others)}`]),
-  ];
 }
 
 /**
@@ -436,14 +292,12 @@ function tableCost(rows: number, { types }: Plan, keys: number): number {
   return rows * (CPU_FACTOR * (keys + 1) + MEMORY_FACTOR * bytes);
 }
 
-/** An index join with all below it, and of which side's rows it makes its hash table. */
-interface LookUpCost {
-  readonly cost: number;
-  readonly hashesOuter: boolean;
-}
-
-/** @param inner reads the rows that one outer row leads to */
-function lookUpJoinCost(outer: Plan, inner: Plan, keys: number): LookUpCost {
+/**
+ * An index join with all below it, and of which side's rows it makes its hash table.
+ *
+ * @param inner reads the rows that one outer row leads to
+ */
+function lookUpJoinCost(outer: Plan, inner: Plan, keys: number) {
   const { estimate: rows } = outer;
   const ofOuter = tableCost(rows, outer, keys);
   const ofInner = tableCost(rows * inner.estimate, inner, keys);

@@ -2,11 +2,10 @@ import type { Compiled } from '../../../executor/context.ts';
 import { SemiJoin } from '../../../executor/join/semi-join.ts';
 import { isWrapped, type SqlType } from '../../../schema/catalog-type.ts';
 import type { Expression, Query, Select } from '../../ast/ast.ts';
-import { allOf, isPlain, typesAlone } from '../rewrite.ts';
-import type { PlanResolver } from '../scope.ts';
-import type { Pool } from '../source.ts';
-import { columnsIn, conjuncts, hasSubquery } from '../walk.ts';
-import { aliasesIn } from './outer-join.ts';
+import { allOf, itemNode } from '../../ast/nodes.ts';
+import { isPlain, typesAlone } from '../rewrite.ts';
+import type { PlanResolver, Pool } from '../source.ts';
+import { aliasesIn, columnsIn, conjuncts, equalSides, hasSubquery } from '../walk.ts';
 
 /**
  * Keys that rows must, or must not, find in the rows of a query that speaks of nothing around it.
@@ -74,20 +73,17 @@ function decorrelated(query: Query, anti: boolean): Membership | undefined {
   const own: Expression[] = [];
   const rest: Expression[] = [];
   for (const condition of conjuncts(query.where)) {
-    const equal = condition.kind === 'binary' && condition.operator === '=';
-    const [left, right] = equal ? [condition.left, condition.right] : [condition, condition];
+    const sides: Expression[] = equalSides(condition);
+    const [outer, inner] = [sides.find(isForeign), sides.find(isOwn)];
     if (isOwn(condition)) rest.push(condition);
+    else if (outer === undefined || inner === undefined) return undefined;
     else {
-      const [outer, inner] = isForeign(left) ? [left, right] : [right, left];
-      if (!equal || !isForeign(outer) || !isOwn(inner)) return undefined;
       keys.push(outer);
       own.push(inner);
     }
   }
   if (keys.length === 0 || hasSubquery(keys)) return undefined;
-  const items = own.map((expression, i) => {
-    return { kind: 'expression', expression, alias: `#${i}`, text: '' } as const;
-  });
+  const items = own.map((expression) => itemNode(expression));
   const inner: Select = { ...query, items, where: allOf(rest), orderBy: [] };
   return { keys, query: inner, anti, knowsNull: false };
 }

@@ -1,12 +1,18 @@
 import { logarithm2 } from '../../../executor/expression/functions/exponential.ts';
 import { type ColumnCondition, type Limit, RangeBuilder } from '../../../executor/read/ranges.ts';
-import { type IndexInfo, type TableInfo, typeAt } from '../../../schema/catalog.ts';
+import {
+  type IndexInfo,
+  indexNamed,
+  isNumbered,
+  type TableInfo,
+  typeAt,
+  typesAt,
+} from '../../../schema/catalog.ts';
 import { isWholeInKey } from '../../../schema/catalog-keys.ts';
 import { isWrapped, type SqlType, storageKind } from '../../../schema/catalog-type.ts';
 import type { Expression } from '../../ast/ast.ts';
-import type { IndexChoice } from '../hints.ts';
 import { costSettings, type PlanEnvironment } from '../scope.ts';
-import { type BoundedTable, type Bounding, boundings, rangeText } from './bounding.ts';
+import { type AccessRequest, type Bounding, boundings, rangeText } from './bounding.ts';
 import { rowWidth, type TableEstimate } from './estimate.ts';
 
 /** Reading the records or an index, between the limits that conditions set. */
@@ -36,144 +42,73 @@ export interface AccessPath {
   readonly text: string;
 }
 
-/** Columns and rows that are asked of a table. */
-export interface AccessRequest extends BoundedTable {
-  readonly alias: string;
-  /** Its rows are read to be locked. */
-  readonly locks: boolean;
-  /** Conditions that hold for every row wanted, and that stores may check. */
-  readonly conditions: readonly Expression[];
-}
-
 /** All ways to reach a table's rows, the records first; hints leave some out. */
 export function accessPaths(
   request: AccessRequest,
   estimate: TableEstimate,
   env: PlanEnvironment,
 ): AccessPath[] {
-  const { table } = request;
-  const bounds = boundings(request, request.conditions, env);
+  const { table, wanted } = request;
+  const bounds = boundings(request, env);
   const { model } = costSettings(env);
-  const records = pathOf(request, undefined, table.clustered ? bounds : [], estimate, model);
-  const choices = env.hints.indexes
-    .filter((choice) => choice.table === request.alias)
-    .flatMap((choice) => knownIndexes(choice, table, env));
-  const allowed = allowedIndexes(table, choices);
+  const pathOf = (index: IndexInfo | undefined): AccessPath => {
+    const columns = index?.columns ?? table.handle;
+    const types = typesAt(table, columns);
+    const usable = index !== undefined || table.clustered ? bounds : [];
+    const { used, fixed, fulfilled, score, part } = keyBounds(table, columns, usable, estimate);
+    const conditions = used.map(({ condition }) => condition);
+    const sorted = types.findIndex((type) => !sortsAsKey(type));
+    const covers = wanted.every((offset) => isHeld(table, index, offset));
+    const rows = Math.max(part * estimate.rows, score === 0 ? 0 : 1);
+    const isWhole = index?.unique !== false && used.length === columns.length;
+    const read = { index, covers, rows };
+    return {
+      ...read,
+      ranges: new RangeBuilder(index?.space ?? table.records, types, conditions),
+      order: sorted < 0 ? columns : columns.slice(0, sorted),
+      fixed,
+      fulfilled,
+      rowCost: model === 2 ? readingCost(table, read) : olderCost(request, read, !estimate.pseudo),
+      narrows: covers || score >= 1 || fulfilled.size * 2 > request.conditions.length,
+      score,
+      points: isWhole ? pointsOf(conditions) : undefined,
+      firstPoints: used[0]?.points?.join(' ') ?? '',
+      text: rangeText(used),
+    };
+  };
+  const { use, ignore } = hintedIndexes(request, env);
+  const allowed = table.indexes.filter(({ name }) => {
+    return use?.includes(name.toLowerCase()) !== false && !ignore?.includes(name.toLowerCase());
+  });
   const { snapshot = Number.POSITIVE_INFINITY } = env.session;
   const filled = allowed.filter(({ filledTs }) => filledTs <= snapshot);
   const { state } = env;
   state.volatile ||= filled.length < allowed.length;
   state.filledTs = Math.max(state.filledTs, ...[table, ...filled].map(({ filledTs }) => filledTs));
-  const indexes = filled.map((index) => pathOf(request, index, bounds, estimate, model));
-  const used = choices
-    .filter(({ action }) => action === 'use')
-    .flatMap(({ indexes: names }) => names);
-  if (used.length > 0 && indexes.length > 0 && !used.includes('primary')) return indexes;
-  return [records, ...indexes];
+  const withoutRecords = filled.length > 0 && use?.includes('primary') === false;
+  return (withoutRecords ? filled : [undefined, ...filled]).map(pathOf);
 }
 
-/** A choice without the indexes that are not there; nothing, if it named no other. */
-function knownIndexes(
-  choice: IndexChoice,
-  { name, indexes }: TableInfo,
-  { state }: PlanEnvironment,
-): IndexChoice[] {
-  const there = new Set(['primary', ...indexes.map((index) => index.name.toLowerCase())]);
-  const missing = choice.indexes.filter((index) => !there.has(index));
-  for (const index of missing) {
-    const message = `Key '${index}' doesn't exist in table '${name}'`;
-    const known = state.warnings.some((warning) => warning.message === message);
-    if (!known) state.warnings.push({ level: 'Warning', code: 1176, message });
+/** Names of the indexes to use and to ignore. A hint that names only unknown ones is none. */
+function hintedIndexes({ table, alias }: AccessRequest, { hints, state }: PlanEnvironment) {
+  const named: { use?: string[]; ignore?: string[] } = {};
+  for (const { action, indexes } of hints.indexes.filter((choice) => choice.table === alias)) {
+    const missing = indexes.filter((name) => name !== 'primary' && !indexNamed(table, name));
+    for (const name of missing) {
+      const message = `Key '${name}' doesn't exist in table '${table.name}'`;
+      if (!state.warnings.some((warning) => warning.message === message)) state.warn(1176, message);
+    }
+    if (missing.length > 0 && missing.length === indexes.length) continue;
+    named[action] = [...(named[action] ?? []), ...indexes];
   }
-  if (missing.length === 0) return [choice];
-  if (missing.length === choice.indexes.length) return [];
-  return [{ ...choice, indexes: choice.indexes.filter((index) => there.has(index)) }];
-}
-
-function allowedIndexes(table: TableInfo, choices: readonly IndexChoice[]): readonly IndexInfo[] {
-  const named = (action: IndexChoice['action']): readonly string[] | undefined => {
-    const own = choices.filter((choice) => choice.action === action);
-    return own.length === 0 ? undefined : own.flatMap(({ indexes }) => indexes);
-  };
-  const used = named('use');
-  const ignored = named('ignore') ?? [];
-  return table.indexes.filter(({ name }) => {
-    const lower = name.toLowerCase();
-    return (used === undefined || used.includes(lower)) && !ignored.includes(lower);
-  });
-}
-
-function pathOf(
-  request: AccessRequest,
-  index: IndexInfo | undefined,
-  bounds: readonly Bounding[],
-  estimate: TableEstimate,
-  model: 1 | 2,
-): AccessPath {
-  const { table, wanted } = request;
-  const columns = index?.columns ?? table.handle;
-  const chosen = new PathBounds(table, columns, bounds, estimate);
-  const types = columns.map((offset) => typeAt(table, offset));
-  const space = index?.space ?? table.records;
-  const sorted = columns.findIndex((offset) => !sortsAsKey(typeAt(table, offset)));
-  const covers = index === undefined || wanted.every((offset) => isHeld(table, index, offset));
-  const rows = Math.max(chosen.part * estimate.rows, chosen.score === 0 ? 0 : 1);
-  return {
-    index,
-    ranges: new RangeBuilder(space, types, chosen.conditions),
-    order: sorted < 0 ? columns : columns.slice(0, sorted),
-    fixed: chosen.fixed,
-    fulfilled: chosen.fulfilled,
-    covers,
-    rowCost:
-      model === 2
-        ? readingCost(widthOf(table, index), covers)
-        : olderCost(request, index, covers, estimate, rows),
-    narrows: covers || chosen.score >= 1 || chosen.fulfilled.size * 2 > request.conditions.length,
-    score: chosen.score,
-    rows,
-    points: pointsOf(index, columns, chosen),
-    firstPoints: chosen.firstPoints,
-    text: chosen.text,
-  };
-}
-
-function widthOf(table: TableInfo, index: IndexInfo | undefined): number {
-  const held =
-    index === undefined ? [...table.columns.keys()] : [...index.columns, ...table.handle];
-  return rowWidth(held.map((offset) => typeAt(table, offset)));
-}
-
-/** Cost of a row in the cost model before v6.5. */
-function olderCost(
-  { table, wanted }: AccessRequest,
-  index: IndexInfo | undefined,
-  covers: boolean,
-  { pseudo }: TableEstimate,
-  rows: number,
-): number {
-  const typed = (offsets: readonly number[]): SqlType[] => offsets.map((at) => typeAt(table, at));
-  if (index === undefined) {
-    const numbered = table.clustered && typed(table.handle).every(({ kind }) => kind === 'int');
-    const key = numbered && table.handle.length === 1 ? table.handle : [];
-    return recordCost(typed([...table.columns.keys()].filter((at) => !key.includes(at))), !pseudo);
-  }
-  if (!covers) return lookUpCost(typed([...index.columns, ...table.handle]), !pseudo, rows);
-  const handle = table.handle.filter((at) => wanted.includes(at));
-  return entryCost(typed([...index.columns, ...handle]), !pseudo);
+  return named;
 }
 
 /** More keys than this are not got one by one. */
 const MAX_POINTS = 1024;
 
-/** How many keys a path can lead to, where all of a unique key is bounded by points. */
-function pointsOf(
-  index: IndexInfo | undefined,
-  columns: readonly number[],
-  { conditions }: PathBounds,
-): number | undefined {
-  if (index?.unique === false || columns.length === 0) return undefined;
-  if (conditions.length < columns.length) return undefined;
+/** How many keys there are, where all columns are bounded by points. */
+function pointsOf(conditions: readonly ColumnCondition[]): number | undefined {
   let points = 1;
   for (const condition of conditions) {
     if (condition.kind !== 'points' || condition.orNull) return undefined;
@@ -182,72 +117,43 @@ function pointsOf(
   return points <= MAX_POINTS ? points : undefined;
 }
 
-/** The bounds that a key's leading columns can use. */
-class PathBounds {
-  readonly conditions: ColumnCondition[] = [];
-  readonly fixed = new Set<number>();
-  readonly fulfilled = new Set<Expression>();
-  score = 0;
-  part = 1;
-  private readonly used: (readonly Bounding[])[] = [];
-
-  constructor(
-    table: TableInfo,
-    columns: readonly number[],
-    bounds: readonly Bounding[],
-    estimate: TableEstimate,
-  ) {
-    const pointed: number[] = [];
-    for (const offset of columns) {
-      const own = bounds.filter((bound) => bound.offset === offset);
-      const points = own.find(({ condition }) => condition.kind === 'points');
-      if (points?.condition.kind === 'points') {
-        const { values, orNull } = points.condition;
-        const count = values.length + (orNull ? 1 : 0);
-        this.take([points], points.condition, 1);
-        if (count === 1) this.fixed.add(offset);
-        pointed.push(offset);
-        this.part *= estimate.equalPart(offset, count);
-        if (estimate.isUnique(pointed) && count === 1) {
-          this.part = Math.min(this.part, 1 / Math.max(1, estimate.rows));
-        }
-        continue;
-      }
-      const interval = ordersAsText(typeAt(table, offset)) ? undefined : mergeIntervals(own);
-      if (interval === undefined) break;
-      this.take(own, interval, 0.5);
-      this.part *= estimate.rangePart(interval.low.length > 0, interval.high.length > 0);
-      break;
-    }
+/** The bounds that a key's leading columns can use, one each, and the part of the rows within. */
+function keyBounds(
+  table: TableInfo,
+  columns: readonly number[],
+  bounds: readonly Bounding[],
+  estimate: TableEstimate,
+) {
+  const used: Bounding[] = [];
+  const fixed = new Set<number>();
+  const fulfilled = new Set<Expression>();
+  let score = 0;
+  let part = 1;
+  for (const offset of columns) {
+    const own = bounds.filter((bound) => bound.offset === offset);
+    const equal = own.find(({ condition }) => condition.kind === 'points');
+    const bound = equal ?? (ordersAsText(typeAt(table, offset)) ? undefined : intersection(own));
+    if (bound === undefined) break;
+    const { condition } = bound;
+    used.push(bound);
+    for (const { source } of equal ? [equal] : own) fulfilled.add(source);
+    score += equal ? 1 : 0.5;
+    part *= estimate.part(offset, condition);
+    if (condition.kind === 'interval') break;
+    if (condition.values.length + Number(condition.orNull) > 1) continue;
+    fixed.add(offset);
+    const isOneRow = estimate.isUnique(columns.slice(0, used.length));
+    if (isOneRow) part = Math.min(part, 1 / Math.max(1, estimate.rows));
   }
-
-  get firstPoints(): string {
-    return (this.used[0]?.[0]?.texts.points ?? []).join(' ');
-  }
-
-  get text(): string {
-    return rangeText(this.used.map((bounds) => bounds.map(({ texts }) => texts)));
-  }
-
-  private take(bounds: readonly Bounding[], condition: ColumnCondition, score: number): void {
-    this.conditions.push(condition);
-    this.used.push(bounds);
-    this.score += score;
-    for (const { source } of bounds) this.fulfilled.add(source);
-  }
+  return { used, fixed, fulfilled, score, part };
 }
 
-function mergeIntervals(
-  bounds: readonly Bounding[],
-): Extract<ColumnCondition, { kind: 'interval' }> | undefined {
-  const low: Limit[] = [];
-  const high: Limit[] = [];
-  for (const { condition } of bounds) {
-    if (condition.kind !== 'interval') continue;
-    low.push(...condition.low);
-    high.push(...condition.high);
-  }
-  return low.length + high.length === 0 ? undefined : { kind: 'interval', low, high };
+/** The intervals of one column as one. */
+function intersection(bounds: readonly Bounding[]): Bounding | undefined {
+  const limits = (end: 'low' | 'high'): Limit[] =>
+    bounds.flatMap(({ condition }) => (condition.kind === 'interval' ? condition[end] : []));
+  const condition = { kind: 'interval', low: limits('low'), high: limits('high') } as const;
+  return bounds[0] && { ...bounds[0], condition };
 }
 
 /** Decimals of many digits are kept as text, which does not sort as they do. */
@@ -261,15 +167,11 @@ function sortsAsKey(type: SqlType): boolean {
 }
 
 /** Keys hold strings as they compare, without blanks at their end: only records have those. */
-function isHeld(table: TableInfo, index: IndexInfo, offset: number): boolean {
+export function isHeld(table: TableInfo, index: IndexInfo | undefined, offset: number): boolean {
+  if (index === undefined) return true;
   const type = typeAt(table, offset);
   if (table.handle.includes(offset)) return isWholeInKey(type);
   return index.columns.includes(offset) && type.kind !== 'string';
-}
-
-/** Whether a path gives a column's values without a look at the records. */
-export function holds(table: TableInfo, { index }: AccessPath, offset: number): boolean {
-  return index === undefined || isHeld(table, index, offset);
 }
 
 /** Where a column lies among key values followed by stored values. */
@@ -291,13 +193,12 @@ export function pathCost({ rows, rowCost }: Pick<AccessPath, 'rows' | 'rowCost'>
  * `skylinePruning`.
  */
 export function bestPath(paths: readonly AccessPath[], estimate: TableEstimate): AccessPath {
-  const [first, ...rest] = paths as [AccessPath, ...AccessPath[]];
-  return rest.reduce((best, path) => {
+  return paths.reduce((best, path) => {
     if (!estimate.pseudo || path.score === best.score) {
       return pathCost(path) < pathCost(best) ? path : best;
     }
     return path.score > best.score && path.narrows ? path : best;
-  }, first);
+  });
 }
 
 /** Nanoseconds of a store for one row, times the logarithm of its width. */
@@ -310,14 +211,13 @@ const STORES = 15;
  */
 const LOOK_UP = (32 / 20_000) * 6_000_000 * (1 / 5);
 
-/**
- * Cost of reading one row of a table or an index from v6.5 on. Source: TiDB `plan_cost_ver2.go`.
- *
- * @param width bytes of a scanned row
- * @param covers nothing has to be looked up in the records
- */
-function readingCost(width: number, covers: boolean): number {
-  const scan = (SCAN_FACTOR * logarithm2(Math.max(2, width))) / STORES;
+/** The way to some rows, as far as it decides their cost. */
+type Read = Pick<AccessPath, 'index' | 'covers' | 'rows'>;
+
+/** Cost of reading one row from v6.5 on. Source: TiDB `plan_cost_ver2.go`. */
+function readingCost(table: TableInfo, { index, covers }: Read): number {
+  const held = index ? [...index.columns, ...table.handle] : [...table.columns.keys()];
+  const scan = (SCAN_FACTOR * logarithm2(Math.max(2, rowWidth(typesAt(table, held))))) / STORES;
   return covers ? scan : scan + LOOK_UP;
 }
 
@@ -341,34 +241,20 @@ const FULL = 8;
 const SMALL_NUMBER = 2;
 const SHORT_TEXT = 9;
 
-/** Reading a record. @param columns those that are not its key */
-function recordCost(columns: readonly SqlType[], analyzed: boolean): number {
-  const widths = columns.map((type) => (analyzed ? valueWidth(type) : FULL) + FLAG);
-  return (BYTE_FACTOR * (sum(widths) + KEY)) / STORES;
-}
-
-function entryCost(columns: readonly SqlType[], analyzed: boolean): number {
-  return (BYTE_FACTOR * (keysWidth(columns, analyzed) + KEY)) / STORES;
-}
-
-/** Getting the record of each of `rows` entries, which are sent to TiDB before. */
-function lookUpCost(columns: readonly SqlType[], analyzed: boolean, rows: number): number {
-  const sent = keysWidth(columns, analyzed);
+function olderCost({ table, wanted }: AccessRequest, read: Read, analyzed: boolean): number {
+  const { index, covers, rows } = read;
+  const key = table.clustered && isNumbered(table) ? table.handle : [];
+  const held = index
+    ? [...index.columns, ...table.handle.filter((at) => !covers || wanted.includes(at))]
+    : [...table.columns.keys()].filter((at) => !key.includes(at));
+  const width = ({ kind, length }: SqlType): number => {
+    if (analyzed && kind === 'string') return Math.min(length + 1, SHORT_TEXT);
+    return analyzed && kind === 'int' && index === undefined ? SMALL_NUMBER : FULL;
+  };
+  const bytes = typesAt(table, held).reduce((sum, type) => sum + width(type) + FLAG, 0);
+  const scan = (BYTE_FACTOR * (bytes + KEY)) / STORES;
+  if (covers) return scan;
+  // Entries are sent to TiDB before their records are looked up.
   const sorting = (CPU_FACTOR * logarithm2(Math.min(BATCH, Math.max(2, rows)))) / WORKERS;
-  return entryCost(columns, analyzed) + sent / STORES + CPU_FACTOR + sorting;
-}
-
-function keysWidth(columns: readonly SqlType[], analyzed: boolean): number {
-  const width = (type: SqlType): number =>
-    analyzed && type.kind === 'string' ? valueWidth(type) : FULL;
-  return sum(columns.map((type) => width(type) + FLAG));
-}
-
-function valueWidth({ kind, length }: SqlType): number {
-  if (kind === 'int') return SMALL_NUMBER;
-  return kind === 'string' ? Math.min(length + 1, SHORT_TEXT) : FULL;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, each) => total + each, 0);
+  return scan + bytes / STORES + CPU_FACTOR + sorting;
 }

@@ -16,7 +16,6 @@ import type {
   Expression,
   FrameBound,
   NamedWindow,
-  OrderItem,
   WindowCall,
   WindowFrame,
   WindowSpecification,
@@ -25,12 +24,9 @@ import { type PlanEnvironment, ScopeResolver } from '../scope.ts';
 import { windowsIn } from '../walk.ts';
 
 /** A window with all that it inherits. */
-export interface ResolvedWindow {
+export interface ResolvedWindow extends Omit<WindowSpecification, 'base'> {
   /** For errors: `<unnamed window>` if it has none. */
   readonly name: string;
-  readonly partitionBy: readonly Expression[];
-  readonly orderBy: readonly OrderItem[];
-  readonly frame: WindowFrame | undefined;
 }
 
 const UNNAMED = '<unnamed window>';
@@ -45,7 +41,6 @@ const CURRENT_ROW: FrameBound = { side: 'current-row', distance: undefined };
 /** The windows of one SELECT, by name and as they stand behind OVER. */
 export class Windows {
   private readonly named = new Map<string, NamedWindow>();
-  private readonly resolved = new Map<string, ResolvedWindow>();
 
   /** Throws 3591, and the errors of `resolve` also for unused windows. */
   constructor(windows: readonly NamedWindow[]) {
@@ -71,16 +66,12 @@ export class Windows {
 
   private byName(name: string, path: readonly string[]): ResolvedWindow {
     const key = name.toLowerCase();
-    const known = this.resolved.get(key);
-    if (known !== undefined) return known;
     if (path.includes(key)) {
       throw new SqlError(3580, 'There is a circularity in the window dependency graph.');
     }
     const window = this.named.get(key);
     if (window === undefined) throw new SqlError(3579, `Window name '${name}' is not defined.`);
-    const merged = this.merged(window.name, window.specification, [...path, key]);
-    this.resolved.set(key, merged);
-    return merged;
+    return this.merged(window.name, window.specification, [...path, key]);
   }
 
   private merged(

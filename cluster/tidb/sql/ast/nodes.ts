@@ -1,0 +1,61 @@
+import type { Binary, BinaryOperator, ColumnReference, Expression } from './ast-expression.ts';
+import type { Join, Limit, Select, SelectExpression, TableReference } from './ast-query.ts';
+
+/** Nodes of the syntax tree that no text spells: the planner and the session make them up. */
+
+export function columnNode(name: string, table?: string, schema?: string): ColumnReference {
+  return { kind: 'column', schema, table, name };
+}
+
+export function binaryNode(operator: BinaryOperator, left: Expression, right: Expression): Binary {
+  return { kind: 'binary', operator, left, right };
+}
+
+export function isNotNull(operand: Expression): Expression {
+  return { kind: 'is', operand, truth: 'NULL', negated: true };
+}
+
+export function allOf([first, ...rest]: readonly Expression[]): Expression | undefined {
+  return first && rest.reduce((left, right) => binaryNode('AND', left, right), first);
+}
+
+export function itemNode(expression: Expression, text = ''): SelectExpression {
+  return { kind: 'expression', expression, alias: undefined, text };
+}
+
+export function limitNode(value: number): Limit {
+  return { count: { kind: 'literal', type: 'int', value, ordinal: undefined }, offset: undefined };
+}
+
+export function innerJoin(left: TableReference, right: TableReference, on?: Expression): Join {
+  return {
+    kind: 'join',
+    type: 'inner',
+    natural: false,
+    straight: false,
+    left,
+    right,
+    on,
+    using: [],
+  };
+}
+
+/** A query without any clause but these. */
+export function selectNode(clauses: Partial<Select>): Select {
+  return {
+    kind: 'select',
+    with: undefined,
+    hints: [],
+    distinct: false,
+    items: [],
+    from: undefined,
+    where: undefined,
+    groupBy: [],
+    having: undefined,
+    windows: [],
+    orderBy: [],
+    limit: undefined,
+    lock: undefined,
+    ...clauses,
+  };
+}
