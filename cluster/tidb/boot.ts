@@ -6,7 +6,6 @@ import { RecordFiles, type RecordSink } from './memory/index.ts';
 import { type NodeParts, TidbNode, type TidbShared } from './node.ts';
 import { SchemaStore } from './schema/catalog.ts';
 import { Server } from './server.ts';
-import { SqlSession } from './session/session.ts';
 import { type Configuration, configurationOf } from './settings/configuration.ts';
 import { GlobalVariables } from './settings/global-variables.ts';
 import { parseDuration } from './settings/go-duration.ts';
@@ -44,7 +43,7 @@ export function bootTidb(context: BootContext): void {
   const node = new TidbNode({ ...context, storage }, systemTable);
   client.onDeadlock = (waits) => node.deadlocks.add(waits);
   shared.instances.set(process.node, node);
-  new Server(process, (...opened) => new SqlSession(node, ...opened), shared.onBroken);
+  process.handle(new Server(node));
   process.spawn(new GcWorker(client, () => gcSettings(shared.globals)).run());
 }
 
@@ -80,11 +79,8 @@ export class ClusterFiles {
   constructor(private readonly options: FilesOptions) {}
 
   of(node: string): NodeFiles {
-    let found = this.byNode.get(node);
-    if (found === undefined) {
-      found = this.make(node);
-      this.byNode.set(node, found);
-    }
+    const found = this.byNode.get(node) ?? this.make(node);
+    this.byNode.set(node, found);
     return found;
   }
 

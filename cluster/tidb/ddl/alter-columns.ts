@@ -6,10 +6,22 @@ import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import { zeroOf } from '../executor/write/assign.ts';
 import { addRow } from '../executor/write/write-row.ts';
 import { collationOfType } from '../information-schema/columns.ts';
-import { type ColumnInfo, columnNamed, type TableInfo } from '../schema/catalog.ts';
-import { buildColumn, type TableContext } from '../schema/catalog-build.ts';
-import { type NextColumn, sameColumns, withColumns } from '../schema/catalog-columns.ts';
+import {
+  type ColumnInfo,
+  columnNamed,
+  columnsAt,
+  isNumbered,
+  primaryKey,
+  type TableInfo,
+} from '../schema/catalog.ts';
+import {
+  buildColumn,
+  checkColumns,
+  type TableContext,
+  withKeySpaces,
+} from '../schema/catalog-build.ts';
 import { storageKind } from '../schema/catalog-type.ts';
+import { checkKeyLength } from '../schema/key-parts.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { ColumnPosition, TableChange } from '../sql/index.ts';
 import { giveRegions } from './table-context.ts';
@@ -50,31 +62,18 @@ export function* alterColumns(
   shared.schema.retire(table);
   yield* sleep(process, LEASE_US);
   try {
-    yield* copyRows(session, table, made, next);
+    const txn = yield* storage.begin(false);
+    const nowUs = VIRTUAL_EPOCH_US + process.wallUs();
+    for (const row of yield* rowsOfTable(txn, table)) {
+      const values = next.map((column) => valueIn(row, column, nowUs));
+      addRow(txn, made, values);
+    }
+    yield* txn.commit();
   } catch (error) {
     shared.schema.retired.delete(table.id);
     throw error;
   }
   shared.schema.put({ ...made, filledTs: yield* storage.currentTs() });
-}
-
-function* copyRows(
-  { node }: StatementSession,
-  table: TableInfo,
-  made: TableInfo,
-  columns: readonly NextColumn[],
-): Wait<void> {
-  const { storage, process } = node.parts;
-  const txn = yield* storage.begin(false);
-  const nowUs = VIRTUAL_EPOCH_US + process.wallUs();
-  for (const row of yield* rowsOfTable(txn, table)) {
-    addRow(
-      txn,
-      made,
-      columns.map((column) => valueIn(row, column, nowUs)),
-    );
-  }
-  yield* txn.commit();
 }
 
 function valueIn(row: readonly Stored[], { info, from }: NextColumn, nowUs: number): Stored {
@@ -111,9 +110,8 @@ export function changedColumns(
   }
   const { column } = change;
   checkConstraints(table, change);
-  const key =
-    change.change === 'modify-column' ? primaryNames(table, change.from, column.name) : [];
-  const info = buildColumn(column, 0, key, context);
+  const was = change.change === 'modify-column' ? columnNamed(table, change.from) : undefined;
+  const info = buildColumn(column, 0, primaryKey(table).includes(was?.offset ?? -1), context);
   const at = change.change === 'add-column' ? -1 : find(change.from);
   const namesake = find(column.name);
   if (namesake >= 0 && namesake !== at) {
@@ -139,15 +137,6 @@ export function changedColumns(
   const before = (name: string): number =>
     rest.findIndex((column) => column.info.lowerName === name.toLowerCase());
   return rest.toSpliced(placeOf(change.position, rest, before, table), 0, next);
-}
-
-/** A column of the primary key, which stays one: the name that it gets. */
-function primaryNames(table: TableInfo, from: string, to: string): string[] {
-  const key = table.clustered
-    ? table.handle
-    : table.indexes.find(({ primary }) => primary)?.columns;
-  const offset = columnNamed(table, from)?.offset;
-  return offset !== undefined && key?.includes(offset) === true ? [to.toLowerCase()] : [];
 }
 
 /** Throws 8200 for keys and numbers, which TiDB gives to new tables only. */
@@ -212,4 +201,43 @@ function checkWiderType({ type: from }: ColumnInfo, { name, type: to }: ColumnIn
       : to.length >= from.length && (to.kind !== 'real' || sameDigits);
   if (alike && wider && keepsMembers === true) return;
   throw notSimulated(`a change of '${name}' to a type that may not hold its values`);
+}
+
+/** A column of a table to be, and where its values come from: an offset in the table that is. */
+interface NextColumn {
+  readonly info: ColumnInfo;
+  readonly from: number | undefined;
+}
+
+/** The table's columns as they are, the hidden one included. */
+export function sameColumns({ columns }: TableInfo): NextColumn[] {
+  return columns.map((info) => ({ info, from: info.offset }));
+}
+
+/** The table with other columns, under another id; indexes of lost columns go. Throws 8200. */
+function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]): TableInfo {
+  const columns = next.map(({ info }, offset) => ({ ...info, offset }));
+  const moved = (offsets: readonly number[]): number[] =>
+    offsets.map((offset) => next.findIndex(({ from }) => from === offset));
+  const handle = moved(table.handle);
+  if (handle.includes(-1)) {
+    const alone = table.clustered && isNumbered(table);
+    const subject = alone ? 'integer primary key' : 'primary key column';
+    throw new SqlError(8200, `Unsupported drop ${subject}`);
+  }
+  const indexes = table.indexes
+    .map((index) => ({ ...index, columns: moved(index.columns) }))
+    .filter((index) => !(index.columns.length === 1 && index.columns[0] === -1));
+  const broken = indexes.find((index) => index.columns.includes(-1));
+  if (broken !== undefined) {
+    const lost = table.columns.find(({ offset }) => !next.some(({ from }) => from === offset));
+    const text = `can't drop column ${lost?.name} with composite index covered or Primary Key covered now`;
+    throw new SqlError(8200, text);
+  }
+  checkColumns(columns);
+  for (const index of indexes)
+    checkKeyLength(columnsAt({ columns }, index.columns), index.prefixes);
+  const autoColumn = columns.find(({ autoIncrement }) => autoIncrement)?.offset;
+  const foreignKeys = table.foreignKeys.map((key) => ({ ...key, columns: moved(key.columns) }));
+  return withKeySpaces({ ...table, id, columns, handle, indexes, foreignKeys, autoColumn });
 }

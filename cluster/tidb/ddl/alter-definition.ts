@@ -1,6 +1,6 @@
 import { notSimulated, SqlError } from '../../shared/errors.ts';
-import type { ColumnInfo, IndexInfo, TableInfo } from '../schema/catalog.ts';
-import { type TableContext, tableWithId } from '../schema/catalog-build.ts';
+import { type ColumnInfo, columnNamed, indexNamed, type TableInfo } from '../schema/catalog.ts';
+import { type TableContext, withKeySpaces } from '../schema/catalog-build.ts';
 import type { TableChange } from '../sql/index.ts';
 
 /** Changes of ALTER TABLE that leave all rows as they are. */
@@ -23,7 +23,7 @@ export function redefined(
     case 'rename-column': {
       const { from, to } = change;
       const found = columnOf(table, from);
-      const taken = table.columns.some((column) => isCalled(column, to) && column !== found);
+      const taken = (columnNamed(table, to) ?? found) !== found;
       if (taken) throw new SqlError(1060, `Duplicate column name '${to}'`);
       return withColumn(table, { ...found, name: to, lowerName: to.toLowerCase() });
     }
@@ -45,14 +45,10 @@ export function redefined(
   }
 }
 
-function isCalled({ lowerName }: ColumnInfo, name: string): boolean {
-  return lowerName === name.toLowerCase();
-}
-
-function columnOf({ columns, name }: TableInfo, wanted: string): ColumnInfo {
-  const found = columns.find((column) => isCalled(column, wanted) && !column.hidden);
-  if (found !== undefined) return found;
-  throw new SqlError(1054, `Unknown column '${wanted}' in '${name}'`);
+function columnOf(table: TableInfo, name: string): ColumnInfo {
+  const found = columnNamed(table, name);
+  if (found?.hidden === false) return found;
+  throw new SqlError(1054, `Unknown column '${name}' in '${table.name}'`);
 }
 
 function withColumn(table: TableInfo, column: ColumnInfo): TableInfo {
@@ -60,17 +56,14 @@ function withColumn(table: TableInfo, column: ColumnInfo): TableInfo {
 }
 
 function withRenamedIndex(table: TableInfo, from: string, to: string): TableInfo {
-  const find = (name: string): IndexInfo | undefined =>
-    table.indexes.find((index) => index.name.toLowerCase() === name.toLowerCase());
-  const found = find(from);
+  const found = indexNamed(table, from);
   if (found === undefined) {
     throw new SqlError(1176, `Key '${from}' doesn't exist in table '${table.name}'`);
   }
-  const namesake = find(to);
+  const namesake = indexNamed(table, to);
   if (namesake !== undefined && namesake !== found) {
     throw new SqlError(1061, `Duplicate key name '${namesake.name}'`);
   }
   const indexes = table.indexes.map((index) => (index === found ? { ...index, name: to } : index));
-  const { id, database, name, countsAs } = table;
-  return { ...tableWithId({ ...table, indexes }, id, database, name), countsAs };
+  return withKeySpaces({ ...table, indexes });
 }

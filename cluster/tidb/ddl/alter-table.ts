@@ -4,13 +4,12 @@ import type { Wait } from '../../sim/index.ts';
 import type { Id } from '../schema/auto-ids.ts';
 import { databaseOf, type TableInfo } from '../schema/catalog.ts';
 import { idCacheOf, type TableContext } from '../schema/catalog-build.ts';
-import { sameColumns } from '../schema/catalog-columns.ts';
 import { checkComment } from '../schema/check-name.ts';
 import { withForeignKey } from '../schema/foreign-keys.ts';
 import { orderOfTexts, textOptions } from '../schema/text-order.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { AlterTable, DefinitionOption, TableChange, TableName } from '../sql/index.ts';
-import { alterColumns, changedColumns, isColumnChange } from './alter-columns.ts';
+import { alterColumns, changedColumns, isColumnChange, sameColumns } from './alter-columns.ts';
 import { isDefinitionChange, redefined } from './alter-definition.ts';
 import { checkTogether } from './alter-together.ts';
 import { checkColumnChanged } from './foreign-key-checks.ts';
@@ -33,7 +32,7 @@ export function* alterTable(session: StatementSession, statement: AlterTable): W
   // The change itself warns again.
   session.warnings.length = warned;
   if (changes.length > 1) checkTogether(table, changes);
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   try {
     yield* changeAll(session, name, changes, context);
   } catch (error) {
@@ -91,7 +90,7 @@ function* changeAll(
   changes: readonly TableChange[],
   context: TableContext,
 ): Wait<void> {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   for (const change of changes) {
     if (change.change !== 'rename-column') yield* changeTable(session, name, change, context);
   }
@@ -100,14 +99,10 @@ function* changeAll(
     yield* alterColumns(session, existing(session, name), columnChanges, context);
   }
   for (const change of changes) {
-    if (change.change === 'modify-column') {
-      const table = existing(session, name);
-      redirect(schema, table, table, [change.from, change.column.name]);
-    } else if (change.change === 'rename-column') {
-      const table = existing(session, name);
-      schema.put(redefined(table, change, context));
-      redirect(schema, table, table, [change.from, change.to]);
-    }
+    if (change.change !== 'modify-column' && change.change !== 'rename-column') continue;
+    const table = existing(session, name);
+    if (change.change === 'rename-column') schema.put(redefined(table, change, context));
+    redirect(schema, table, table, [change.from, 'to' in change ? change.to : change.column.name]);
   }
 }
 
@@ -118,7 +113,7 @@ function* changeTable(
   change: TableChange,
   context: TableContext,
 ): Wait<void> {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   const table = existing(session, name);
   switch (change.change) {
     case 'add-index':
@@ -128,7 +123,7 @@ function* changeTable(
     case 'drop-primary-key':
       return schema.put(withoutIndex(session, table, 'PRIMARY'));
     case 'add-foreign-key':
-      return yield* addForeignKey(session, name, change.key, context);
+      return yield* addForeignKey(session, name, change.key);
     case 'drop-foreign-key':
       return schema.put(withoutForeignKey(table, change.name));
     case 'rename-index':
@@ -141,7 +136,7 @@ function* changeTable(
       return;
     case 'rename-table':
       if (schema.find(databaseOf(session, change.to), change.to.name) === table) return;
-      return renameTables(session, { tables: [{ from: name, to: change.to }] });
+      return renameTables(session, [{ from: name, to: change.to }]);
     case 'add-check':
     case 'drop-check':
       return warnOfCheck(session);
@@ -162,7 +157,7 @@ function* setTableOption(
   option: DefinitionOption,
   all: readonly DefinitionOption[],
 ): Wait<void> {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   if (option.name === 'COMMENT') {
     checkComment('table', table.name, option.value);
     schema.put({ ...table, comment: option.value });
@@ -177,14 +172,14 @@ function* setTableOption(
     yield* countAnew(session, { ...table, idCache }, schema.ids.of(table.countsAs).last);
   } else {
     const order = textOptions(all);
-    const collation = orderOfTexts(order, table.collation, session.node.parts.profile.name);
+    const collation = orderOfTexts(order, table.collation, session.profile.name);
     schema.put({ ...table, collation });
   }
 }
 
 /** Numbers go on from `wanted`, or from where nodes have taken none yet. */
 function* continueAt(session: StatementSession, table: TableInfo, wanted: bigint): Wait<void> {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   const next = BigInt(schema.ids.of(table.countsAs).last) + 1n;
   if (wanted < next) {
     const instead = `without FORCE option, using ${next} instead`;

@@ -2,7 +2,7 @@ import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import { checkChangeable, databaseOf } from '../schema/catalog.ts';
-import { buildTable, tableWithId } from '../schema/catalog-build.ts';
+import { buildTable, withKeySpaces } from '../schema/catalog-build.ts';
 import { checkName } from '../schema/check-name.ts';
 import { orderOfTexts, textOptions } from '../schema/text-order.ts';
 import type { StatementSession } from '../session/statement-session.ts';
@@ -27,7 +27,7 @@ export function* runDdl(session: StatementSession, statement: SchemaStatement): 
 }
 
 function* change(session: StatementSession, statement: SchemaStatement): Wait<void> {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   switch (statement.kind) {
     case 'create-table':
       return yield* createTable(session, statement);
@@ -45,7 +45,7 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
     case 'alter-table':
       return yield* alterTable(session, statement);
     case 'rename-tables':
-      return renameTables(session, statement);
+      return renameTables(session, statement.tables);
     case 'create-database':
       return createDatabase(session, statement);
     case 'drop-database':
@@ -75,7 +75,7 @@ function unless(session: StatementSession, forgiving: boolean, change: () => voi
 const IS_OR_IS_NOT: ReadonlySet<number> = new Set([1007, 1008, 1050, 1051, 1061, 1091]);
 
 function* createTable(session: StatementSession, statement: CreateTable): Wait<void> {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   const database = databaseOf(session, statement.table);
   const { name } = statement.table;
   checkChangeable('CREATE', database, name);
@@ -91,12 +91,12 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   }
   const id = yield* session.node.parts.storage.allocateIds(1);
   const { process } = session.node.parts;
-  const table =
-    statement.like === undefined
-      ? withOldMessage(session, 'duplicate key name', () =>
-          buildTable(id, statement, contextOf(session, database)),
-        )
-      : { ...tableWithId(existing(session, statement.like), id, database, name), foreignKeys: [] };
+  const like = statement.like && existing(session, statement.like);
+  const table = like
+    ? withKeySpaces({ ...like, id, countsAs: id, database, name, foreignKeys: [] })
+    : withOldMessage(session, 'duplicate key name', () =>
+        buildTable(id, statement, contextOf(session, database)),
+      );
   checkForeignKeys(session, table);
   for (const _ of statement.checks) warnOfCheck(session);
   for (const { check } of statement.columns) if (check !== undefined) warnOfCheck(session);
@@ -117,12 +117,9 @@ function createDatabase(
 }
 
 function dropTables(session: StatementSession, statement: DropTable): void {
-  const { schema } = session.node.parts.shared;
-  const found = statement.tables.map((name) => schema.find(databaseOf(session, name), name.name));
-  checkDropped(
-    session,
-    found.filter((table) => table !== undefined),
-  );
+  const { schema } = session;
+  const find = (name: TableName) => schema.find(databaseOf(session, name), name.name) ?? [];
+  checkDropped(session, statement.tables.flatMap(find));
   const missing: string[] = [];
   for (const name of statement.tables) {
     const database = databaseOf(session, name);
@@ -145,7 +142,7 @@ function* truncate(session: StatementSession, name: TableName): Wait<void> {
   const id = yield* session.node.parts.storage.allocateIds(1);
   const { process, shared } = session.node.parts;
   shared.schema.retire(table);
-  const fresh = tableWithId(table, id, table.database, table.name);
+  const fresh = withKeySpaces({ ...table, id, countsAs: id });
   yield* giveRegions(session, fresh);
   shared.schema.ids.begin(id, 0, process.world.nowUs, table.idCache);
   shared.schema.put(fresh);

@@ -123,7 +123,7 @@ function referencesOfOthers(
   among: readonly TableInfo[],
 ): Reference[] {
   if (!checks(session)) return [];
-  const found = referencesTo(session.node.parts.shared.schema, table);
+  const found = referencesTo(session.schema, table);
   return found.filter(({ child }) => !among.includes(child));
 }
 

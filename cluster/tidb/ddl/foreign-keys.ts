@@ -1,7 +1,7 @@
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { ForeignKey, SchemaStore, TableInfo } from '../schema/catalog.ts';
-import { indexWanted, type TableContext } from '../schema/catalog-build.ts';
+import { indexWanted } from '../schema/catalog-build.ts';
 import { findKey, leadsTo, referencesTo, withForeignKey } from '../schema/foreign-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { ForeignKeyDefinition, TableName } from '../sql/index.ts';
@@ -14,8 +14,8 @@ export function* addForeignKey(
   session: StatementSession,
   name: TableName,
   definition: ForeignKeyDefinition,
-  { profile: { sql } }: TableContext,
 ): Wait<void> {
+  const { sql } = session.profile;
   const before = existing(session, name);
   const table = withForeignKey(before, definition, sql.numbersForeignKeys);
   const key = table.foreignKeys.at(-1) as ForeignKey;
@@ -24,7 +24,7 @@ export function* addForeignKey(
   const index = sql.checksForeignKeys ? indexWanted(table, key) : undefined;
   if (index !== undefined) yield* addIndex(session, name, index);
   const { foreignKeys, foreignKeyCount } = table;
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   schema.put({ ...existing(session, name), foreignKeys, foreignKeyCount });
 }
 

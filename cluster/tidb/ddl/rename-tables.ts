@@ -1,17 +1,14 @@
 import { SqlError } from '../../shared/errors.ts';
 import { databaseOf, type TableInfo } from '../schema/catalog.ts';
-import { tableWithId } from '../schema/catalog-build.ts';
+import { withKeySpaces } from '../schema/catalog-build.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { RenameTables, TableName } from '../sql/index.ts';
 import { redirect } from './foreign-keys.ts';
 import { existing } from './table-context.ts';
 
 /** Gives tables other names: all of them, or none where one fails. Throws 1050, 1146. */
-export function renameTables(
-  session: StatementSession,
-  { tables }: Pick<RenameTables, 'tables'>,
-): void {
-  const { schema } = session.node.parts.shared;
+export function renameTables(session: StatementSession, tables: RenameTables['tables']): void {
+  const { schema } = session;
   const renamed: (readonly [before: TableInfo, after: TableInfo])[] = [];
   try {
     for (const { from, to } of tables) {
@@ -33,7 +30,7 @@ export function renameTables(
 }
 
 function renamedTable(session: StatementSession, table: TableInfo, to: TableName): TableInfo {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   const database = databaseOf(session, to);
   if (!schema.hasDatabase(database)) {
     const names = `'${table.database}.${table.name}' to '${database}.${to.name}'`;
@@ -43,7 +40,7 @@ function renamedTable(session: StatementSession, table: TableInfo, to: TableName
   if (schema.find(database, to.name) !== undefined) {
     throw tableExists(database, to.name);
   }
-  return { ...tableWithId(table, table.id, database, to.name), countsAs: table.countsAs };
+  return withKeySpaces({ ...table, database, name: to.name });
 }
 
 export function tableExists(database: string, name: string): SqlError {

@@ -3,11 +3,16 @@ import { encodeTuple, type KeySpace, type Stored } from '../../shared/key.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
 import { storedDatum } from '../executor/expression/stored-datum.ts';
-import type { ColumnInfo, TableInfo } from '../schema/catalog.ts';
-import { keyValue } from '../schema/catalog-keys.ts';
-import type { StatementSession } from '../session/statement-session.ts';
+import {
+  type ColumnInfo,
+  columnsAt,
+  indexNamed,
+  isNumbered,
+  type TableInfo,
+} from '../schema/catalog.ts';
+import { keyValue, type Row } from '../schema/catalog-keys.ts';
+import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import type { Expression, SplitTable } from '../sql/index.ts';
-import type { BoundStatement } from '../statement/bound-statement.ts';
 import { okResult } from '../statement/run-statement.ts';
 
 /** Least number of integer handles in a region made by BETWEEN. */
@@ -35,9 +40,7 @@ export function* splitTable(
 ): Wait<QueryResult> {
   const { split } = statement;
   const target = splitSpace(session, statement);
-  const keyOf = function* (values: readonly Expression[]): Wait<Stored[]> {
-    return yield* keyValues(session, values, target, bound);
-  };
+  const keyOf = (values: readonly Expression[]) => keyValues(session, values, target, bound);
   const keys: string[] = [];
   if (split.by === 'points') {
     for (const point of split.points) keys.push(encodeTuple(target.space, yield* keyOf(point)));
@@ -52,19 +55,16 @@ export function* splitTable(
 }
 
 function splitSpace(session: StatementSession, { table: name, index }: SplitTable): SplitSpace {
-  const { schema } = session.node.parts.shared;
+  const { schema } = session;
   const table = schema.table(name.schema ?? session.database, name.name);
-  const columnsAt = (offsets: readonly number[]) =>
-    offsets.map((offset) => table.columns[offset] as ColumnInfo);
   if (index === undefined) {
-    return { table, space: table.records, columns: columnsAt(table.handle), index };
+    return { table, space: table.records, columns: columnsAt(table, table.handle), index };
   }
-  const lower = index.toLowerCase();
-  const found = table.indexes.find((each) => each.name.toLowerCase() === lower);
+  const found = indexNamed(table, index);
   if (found === undefined) {
     throw new SqlError(1176, `Key '${index}' doesn't exist in table '${table.name}'`);
   }
-  return { table, space: found.space, columns: columnsAt(found.columns), index };
+  return { table, space: found.space, columns: columnsAt(table, found.columns), index };
 }
 
 /** Throws 1105 for an end of BETWEEN with too few or too many values. */
@@ -105,13 +105,8 @@ function refused(reason: string): SqlError {
 }
 
 /** The borders between `regions` regions of one width. */
-function between(
-  target: SplitSpace,
-  low: readonly Stored[],
-  high: readonly Stored[],
-  regions: number,
-): string[] {
-  const { space, columns, index, table } = target;
+function between(target: SplitSpace, low: Row, high: Row, regions: number): string[] {
+  const { space, index, table } = target;
   const kind = index === undefined ? 'table' : 'index';
   if (regions < 1) throw new SqlError(1105, `Split ${kind} region num should more than 0`);
   if (regions > MOST_REGIONS) {
@@ -121,7 +116,7 @@ function between(
   const to = encodeTuple(space, high);
   const subject = index === undefined ? `table \`${table.name}\`` : `index \`${index}\``;
   const whole = [low[0], high[0]].every((value) => value !== null && typeof value !== 'string');
-  const handle = index === undefined && columns.length === 1 && columns[0]?.type.kind === 'int';
+  const handle = index === undefined && isNumbered(table);
   if (from >= to) {
     const [lower, upper] = [low, high].map((values) => (handle ? values[0] : `(${values.join()})`));
     const place = handle ? '' : `Split ${subject} region `;
@@ -130,12 +125,7 @@ function between(
   return handle && whole ? evenHandles(target, low, high, regions) : evenKeys(from, to, regions);
 }
 
-function evenHandles(
-  { space }: SplitSpace,
-  low: readonly Stored[],
-  high: readonly Stored[],
-  regions: number,
-): string[] {
+function evenHandles({ space }: SplitSpace, low: Row, high: Row, regions: number): string[] {
   const from = BigInt(low[0] as number);
   const step = (BigInt(high[0] as number) - from) / BigInt(regions);
   if (step < LEAST_STEP) {

@@ -53,7 +53,7 @@ export function* giveRegions({ node }: StatementSession, table: TableInfo): Wait
 
 /** The table that a name means. Throws 1046, 1146. */
 export function existing(session: StatementSession, name: TableName): TableInfo {
-  return session.node.parts.shared.schema.table(databaseOf(session, name), name.name);
+  return session.schema.table(databaseOf(session, name), name.name);
 }
 
 const NOW = /^(?:NOW|CURRENT_TIMESTAMP|LOCALTIME|LOCALTIMESTAMP)$/;

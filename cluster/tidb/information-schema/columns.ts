@@ -1,12 +1,13 @@
 import { charsetName, charsetOf } from '../../shared/charsets.ts';
 import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
+import type { TidbNode } from '../node.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { STANDARD_ORDER } from '../schema/text-order.ts';
 import { zoneOf } from '../settings/time-zone.ts';
-import { defined } from './definition.ts';
-import { columnsOfTable, type DescribedColumn, shownType } from './described-table.ts';
-import { CATALOG, forTables, type SchemaTable } from './schema-table.ts';
+import type { DescribedColumn } from '../sql/planner/system-table.ts';
+import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
+import { columnsOfTable, shownType } from './described-table.ts';
 
 /** Privileges of the one user on any column. */
 export const PRIVILEGES = 'select,insert,update,references';
@@ -25,15 +26,19 @@ export const COLUMNS: SchemaTable = {
   `),
   rows: (node) =>
     forTables(node, (table) =>
-      columnsOfTable(table, zoneOf('UTC')).map((column, at) => [
-        ...[CATALOG, table.database, table.name],
-        ...rowOf(column, at + 1, node.parts.profile.name),
-      ]),
+      columnRows(node, [table.database, table.name], columnsOfTable(table, zoneOf('UTC'))),
     ),
 };
 
-/** A column's row behind the name of the table. */
-export function rowOf(column: DescribedColumn, position: number, version: ProfileName): Value[] {
+export function columnRows(
+  { parts }: TidbNode,
+  table: [database: string, name: string],
+  columns: readonly DescribedColumn[],
+): Value[][] {
+  return columns.map((each, at) => [CATALOG, ...table, ...rowOf(each, at + 1, parts.profile.name)]);
+}
+
+function rowOf(column: DescribedColumn, position: number, version: ProfileName): Value[] {
   const { name, type, nullable, key, standard, extra, comment } = column;
   const collation = collationOfType(type);
   return [

@@ -1,21 +1,16 @@
 import { PROFILES, type ProfileName } from '../../shared/profiles.ts';
 import { shownMoment } from '../executor/expression/dates/zoned.ts';
 import { fromStored, valueText } from '../executor/expression/value.ts';
-import { type ColumnInfo, type TableInfo, visibleColumns } from '../schema/catalog.ts';
+import {
+  type ColumnInfo,
+  columnsAt,
+  primaryKey,
+  type TableInfo,
+  visibleColumns,
+} from '../schema/catalog.ts';
 import { type SqlType, typeText } from '../schema/catalog-type.ts';
 import type { Zone } from '../settings/time-zone.ts';
-import type { SystemTable } from '../sql/planner/system-table.ts';
-
-/** A column as SHOW COLUMNS and INFORMATION_SCHEMA.COLUMNS describe it. */
-export interface DescribedColumn {
-  readonly name: string;
-  readonly type: SqlType;
-  readonly nullable: boolean;
-  readonly key: 'PRI' | 'UNI' | 'MUL' | '';
-  readonly standard: string | null;
-  readonly extra: string;
-  readonly comment: string;
-}
+import type { DescribedColumn } from '../sql/planner/system-table.ts';
 
 export interface DescribedKey {
   readonly name: string;
@@ -37,23 +32,13 @@ export function columnsOfTable(table: TableInfo, zone: Zone): DescribedColumn[] 
   }));
 }
 
-export function columnsOfSystem({ columns }: SystemTable): DescribedColumn[] {
-  return columns.map(([name, type, standard, mark]) => ({
-    ...{ name, type, nullable: standard === undefined || mark === 'nullable' },
-    ...{ key: mark === 'key' ? 'PRI' : '', standard: standard ?? null },
-    ...{ extra: '', comment: '' },
-  }));
-}
-
 export function keysOf(table: TableInfo): DescribedKey[] {
-  const columnsAt = (offsets: readonly number[]): ColumnInfo[] =>
-    offsets.map((offset) => table.columns[offset] as ColumnInfo);
   const keys = table.indexes.map(({ name, unique, primary, columns, prefixes, comment }) => ({
     ...{ name: primary ? 'PRIMARY' : name, unique, clustered: false, prefixes, comment },
-    columns: columnsAt(columns),
+    columns: columnsAt(table, columns),
   }));
   if (!table.clustered) return keys;
-  const columns = columnsAt(table.handle);
+  const columns = columnsAt(table, table.handle);
   const unnamed = { name: 'PRIMARY', unique: true, clustered: true, prefixes: [], comment: '' };
   const primary = { ...unnamed, columns };
   const at = table.indexes.filter(({ id }) => id < table.primaryBefore).length;
@@ -88,10 +73,7 @@ function extraOf({ autoIncrement, onUpdateNow, type }: ColumnInfo): string {
 }
 
 function keyMark(table: TableInfo, offset: number): DescribedColumn['key'] {
-  const primary = table.clustered
-    ? table.handle
-    : (table.indexes.find((index) => index.primary)?.columns ?? []);
-  if (primary.includes(offset)) return 'PRI';
+  if (primaryKey(table).includes(offset)) return 'PRI';
   const first = table.indexes.filter(({ columns }) => columns[0] === offset);
   if (first.some(({ unique, columns }) => unique && columns.length === 1)) return 'UNI';
   return first.length > 0 ? 'MUL' : '';

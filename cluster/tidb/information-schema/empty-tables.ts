@@ -1,5 +1,4 @@
-import { defined } from './definition.ts';
-import type { SchemaTable } from './schema-table.ts';
+import { defined, type SchemaTable } from './definition.ts';
 
 /** Tables about features that do not exist here: clients ask for them and find no row. */
 export const EMPTY_TABLES: readonly SchemaTable[] = [

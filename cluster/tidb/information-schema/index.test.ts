@@ -41,7 +41,7 @@ function node(otherIsUp: boolean): TidbNode {
 function row(of: TidbNode, name: string): Record<string, Value | undefined> {
   const table = systemTable(of, 'Information_Schema', name);
   const [first = []] = table?.rows() ?? [];
-  return Object.fromEntries(table?.columns.map(([column], at) => [column, first[at]]) ?? []);
+  return Object.fromEntries(table?.columns.map(({ name }, at) => [name, first[at]]) ?? []);
 }
 
 test('a node tells of its memory in bytes, and when it last did something about it', () => {

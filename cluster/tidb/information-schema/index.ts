@@ -9,10 +9,9 @@
 import { PROFILE_NAMES } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import type { SystemColumn, SystemTable } from '../sql/planner/system-table.ts';
-import { COLUMNS, rowOf as columnRow } from './columns.ts';
-import { defined } from './definition.ts';
-import { columnsOfSystem } from './described-table.ts';
+import type { DescribedColumn, SystemTable } from '../sql/planner/system-table.ts';
+import { COLUMNS, columnRows } from './columns.ts';
+import { defined, type SchemaTable } from './definition.ts';
 import { EMPTY_TABLES } from './empty-tables.ts';
 import {
   KEY_COLUMN_USAGE,
@@ -21,9 +20,7 @@ import {
   TABLE_CONSTRAINTS,
 } from './keys.ts';
 import { MEMORY_USAGE, MEMORY_USAGE_OPS_HISTORY } from './memory-usage.ts';
-import type { NodeTable } from './node-table.ts';
 import { PROCESSLIST } from './processlist-table.ts';
-import { CATALOG, type SchemaTable } from './schema-table.ts';
 import { CHARACTER_SETS, CLUSTER_CONFIG, COLLATIONS, ENGINES, SCHEMATA } from './schemata.ts';
 import { SLOW_QUERY } from './slow-query.ts';
 import { STATEMENTS_SUMMARY, STATEMENTS_SUMMARY_HISTORY } from './statements-summary.ts';
@@ -34,7 +31,7 @@ import { VARIABLES_INFO } from './variables-info.ts';
 /** The port that names a node in `INSTANCE`. */
 const STATUS_PORT = 10_080;
 
-const NODE_TABLES: readonly NodeTable[] = [
+const NODE_TABLES: readonly SchemaTable[] = [
   ...[MEMORY_USAGE, MEMORY_USAGE_OPS_HISTORY, PROCESSLIST, SLOW_QUERY, STATEMENTS_SUMMARY],
   ...[STATEMENTS_SUMMARY_HISTORY, TIDB_TRX, DEADLOCKS],
 ];
@@ -44,28 +41,34 @@ const SCHEMA_TABLES: readonly SchemaTable[] = [
   ...[CHARACTER_SETS, COLLATIONS, ENGINES, CLUSTER_CONFIG, PARTITIONS, REFERENTIAL_CONSTRAINTS],
   DATA_LOCK_WAITS,
   ...EMPTY_TABLES,
+  ...NODE_TABLES,
+  ...NODE_TABLES.map(ofCluster),
 ];
 
-const CLUSTER = 'CLUSTER_';
 const INFORMATION_SCHEMA = 'INFORMATION_SCHEMA';
-const INSTANCE = defined('INSTANCE varchar(64)');
 
 /** The names of all tables of a database that is the system's; sorted. */
 export function systemTableNames(node: TidbNode, database: string): string[] {
-  const { serverLimit } = node.parts.profile.memory;
-  const own = NODE_TABLES.filter(({ withLimit }) => !withLimit || serverLimit !== 'none');
-  const names = [...schemaTables(node), ...own].map(({ name }) => name);
-  const all = [...names, ...own.map(({ name }) => CLUSTER + name)];
-  return isSystemDatabase(database) ? all.sort((a, b) => (a < b ? -1 : 1)) : [];
+  const names = tablesIn(node, database).map(({ name }) => name);
+  return names.sort((a, b) => (a < b ? -1 : 1));
 }
 
-function schemaTables({ parts }: TidbNode): readonly SchemaTable[] {
-  if (parts.profile.shown.allSystemTables) return SCHEMA_TABLES;
-  return SCHEMA_TABLES.filter(({ later }) => later !== true);
+function tablesIn({ parts }: TidbNode, database: string): SchemaTable[] {
+  if (database.toUpperCase() !== INFORMATION_SCHEMA) return [];
+  return SCHEMA_TABLES.filter(({ isIn }) => isIn?.(parts.profile) ?? true);
 }
 
-function isSystemDatabase(name: string): boolean {
-  return name.toUpperCase() === INFORMATION_SCHEMA;
+function ofCluster(table: SchemaTable): SchemaTable {
+  const rowsOf = (node: TidbNode): Value[][] => {
+    const { alive, name } = node.parts.process;
+    return alive ? table.rows(node).map((row) => [`${name}:${STATUS_PORT}`, ...row]) : [];
+  };
+  return {
+    ...table,
+    name: `CLUSTER_${table.name}`,
+    columns: [...defined('INSTANCE varchar(64)'), ...table.columns],
+    rows: ({ parts }) => [...parts.shared.instances.values()].flatMap(rowsOf),
+  };
 }
 
 /** The table of that name, as one node answers for it; undefined if there is none. */
@@ -73,40 +76,15 @@ export function systemTable(
   node: TidbNode,
   database: string,
   name: string,
-): SystemTable | undefined {
-  if (!isSystemDatabase(database)) return undefined;
-  const upper = name.toUpperCase();
-  const common = schemaTables(node).find((each) => each.name === upper);
-  if (common !== undefined) {
-    const { recent = 0, columns: all } = common;
-    const there = node.parts.profile.shown.newColumns ? all.length : all.length - recent;
-    return {
-      name: upper,
-      columns: all.slice(0, there),
-      rows: () => [...ownRows(node, upper), ...common.rows(node)],
-    };
-  }
-  const ofCluster = upper.startsWith(CLUSTER);
-  const own = ofCluster ? upper.slice(CLUSTER.length) : upper;
-  const table = NODE_TABLES.find((each) => each.name === own);
-  const { serverLimit } = node.parts.profile.memory;
-  if (table === undefined || (table.withLimit && serverLimit === 'none')) return undefined;
-  const kept = keptColumns(node, table);
-  const columns = kept.map((at) => table.columns[at] as SystemColumn);
-  if (!ofCluster) return { name: upper, columns, rows: () => rowsOf(node, table, kept) };
-  return {
-    name: upper,
-    columns: [...INSTANCE, ...columns],
-    rows: () => {
-      const { instances } = node.parts.shared;
-      return [...instances.values()].flatMap((each) => {
-        const { process } = each.parts;
-        if (!process.alive) return [];
-        const instance = `${process.name}:${STATUS_PORT}`;
-        return rowsOf(each, table, kept).map((row) => [instance, ...row]);
-      });
-    },
-  };
+): SystemTable<DescribedColumn> | undefined {
+  const table = tablesIn(node, database).find((each) => each.name === name.toUpperCase());
+  if (table === undefined) return undefined;
+  const later = PROFILE_NAMES.slice(PROFILE_NAMES.indexOf(node.parts.profile.name) + 1);
+  const missing = later.flatMap((version) => table.since?.[version] ?? []);
+  const isThere = table.columns.map((column) => !missing.includes(column.name));
+  const kept = <T>(cells: readonly T[]): T[] => cells.filter((_, at) => isThere[at]);
+  const rows = () => [...ownRows(node, table.name), ...table.rows(node)].map(kept);
+  return { name: table.name, columns: kept(table.columns), rows };
 }
 
 /** Rows of TABLES and COLUMNS for the tables here. */
@@ -114,22 +92,7 @@ function ownRows(node: TidbNode, of: string): Value[][] {
   if (of !== 'TABLES' && of !== 'COLUMNS') return [];
   return systemTableNames(node, INFORMATION_SCHEMA).flatMap((name) => {
     if (of === 'TABLES') return [systemRow(name)];
-    const table = systemTable(node, INFORMATION_SCHEMA, name) as SystemTable;
-    const place = [CATALOG, INFORMATION_SCHEMA, name];
-    return columnsOfSystem(table).map((column, at) => [
-      ...place,
-      ...columnRow(column, at + 1, node.parts.profile.name),
-    ]);
+    const columns = systemTable(node, INFORMATION_SCHEMA, name)?.columns ?? [];
+    return columnRows(node, [INFORMATION_SCHEMA, name], columns);
   });
-}
-
-/** Places of the columns that the node's version has. */
-function keptColumns({ parts }: TidbNode, { columns, since = {} }: NodeTable): number[] {
-  const later = PROFILE_NAMES.slice(PROFILE_NAMES.indexOf(parts.profile.name) + 1);
-  const missing = later.flatMap((version) => since[version] ?? []);
-  return [...columns.keys()].filter((at) => !missing.includes(columns[at]?.[0] ?? ''));
-}
-
-function rowsOf(node: TidbNode, table: NodeTable, kept: readonly number[]): Value[][] {
-  return table.rows(node).map((row) => kept.map((at) => row[at] ?? null));
 }

@@ -1,7 +1,6 @@
 import type { TableInfo } from '../schema/catalog.ts';
-import { defined } from './definition.ts';
+import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
 import { keysOf } from './described-table.ts';
-import { CATALOG, forTables, type SchemaTable } from './schema-table.ts';
 
 /** The columns of every index. */
 export const STATISTICS: SchemaTable = {

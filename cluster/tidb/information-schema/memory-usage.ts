@@ -1,10 +1,9 @@
-import { defined } from './definition.ts';
-import { dateOf, type NodeTable } from './node-table.ts';
+import { dateOf, defined, type SchemaTable } from './definition.ts';
 
 /** The sessions that a node has ended for its limit. */
-export const MEMORY_USAGE_OPS_HISTORY: NodeTable = {
+export const MEMORY_USAGE_OPS_HISTORY: SchemaTable = {
   name: 'MEMORY_USAGE_OPS_HISTORY',
-  withLimit: true,
+  isIn: ({ memory }) => memory.serverLimit !== 'none',
   columns: defined(`
     TIME datetime, OPS varchar(20), MEMORY_LIMIT bigint(21), MEMORY_CURRENT bigint(21),
     PROCESSID bigint(21) unsigned, MEM bigint(21) unsigned, DISK bigint(21) unsigned,
@@ -21,9 +20,9 @@ export const MEMORY_USAGE_OPS_HISTORY: NodeTable = {
 };
 
 /** Memory that a node uses, and the actions of its limit. */
-export const MEMORY_USAGE: NodeTable = {
+export const MEMORY_USAGE: SchemaTable = {
   name: 'MEMORY_USAGE',
-  withLimit: true,
+  isIn: ({ memory }) => memory.serverLimit !== 'none',
   columns: defined(`
     MEMORY_TOTAL bigint(21) not null, MEMORY_LIMIT bigint(21) not null,
     MEMORY_CURRENT bigint(21) not null, MEMORY_MAX_USED bigint(21) not null,

@@ -1,12 +1,11 @@
 import { formatTime } from '../../shared/log.ts';
 import { LOGICAL_PER_MS, TSO_START_MS } from '../../shared/timestamp.ts';
-import { type SessionActivity, stateOf } from '../session/open-sessions.ts';
+import { type SessionActivity, stateOf } from '../session/session-activity.ts';
 import { sqlDigest } from '../statement/sql-digest.ts';
-import { defined } from './definition.ts';
-import type { NodeTable } from './node-table.ts';
+import { defined, type SchemaTable } from './definition.ts';
 
 /** Present activity of a node's sessions. */
-export const PROCESSLIST: NodeTable = {
+export const PROCESSLIST: SchemaTable = {
   name: 'PROCESSLIST',
   columns: defined(`
     ID bigint(21) unsigned not null default '0', USER varchar(16) not null default '',
@@ -22,7 +21,7 @@ export const PROCESSLIST: NodeTable = {
   },
   rows({ sessions, parts }) {
     const { nowUs } = parts.process.world;
-    const sorted = [...sessions.all()].sort((a, b) => a.connectionId - b.connectionId);
+    const sorted = [...sessions.values()].sort((a, b) => a.connectionId - b.connectionId);
     return sorted.map((session) => [
       ...[session.connectionId, session.peer.user, session.peer.address],
       ...[session.database === '' ? null : session.database],

@@ -2,8 +2,7 @@ import { CHARSETS, charsetName, collationsOf } from '../../shared/charsets.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import { configurationItems } from '../settings/configuration.ts';
-import { defined } from './definition.ts';
-import { CATALOG, type SchemaTable } from './schema-table.ts';
+import { CATALOG, defined, type SchemaTable } from './definition.ts';
 
 const PORT = 4000;
 
@@ -30,7 +29,10 @@ export const CHARACTER_SETS: SchemaTable = {
   `),
   rows: () =>
     CHARSETS.map(({ name, collation, description, width }) => [
-      ...[name, collation, description, width],
+      name,
+      collation,
+      description,
+      width,
     ]),
 };
 
@@ -41,7 +43,7 @@ export const COLLATIONS: SchemaTable = {
     IS_DEFAULT varchar(3), IS_COMPILED varchar(3), SORTLEN bigint(3),
     PAD_ATTRIBUTE varchar(9)
   `),
-  recent: 1,
+  since: { 'v8.5.0': ['PAD_ATTRIBUTE'] },
   rows: ({ parts }) =>
     collationsOf(parts.profile.name).map(({ name, charset, id, standard, sortLength, pads }) => [
       ...[name, charset, id, standard ? 'Yes' : '', 'Yes', sortLength],

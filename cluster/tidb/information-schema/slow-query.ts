@@ -3,9 +3,7 @@ import type { Value } from '../executor/expression/value.ts';
 import type { ExecDetails } from '../memory/exec-details.ts';
 import { sqlDigest } from '../statement/sql-digest.ts';
 import type { EndedStatement } from '../statement/statement-history.ts';
-import { defined } from './definition.ts';
-import { namedRow } from './named-row.ts';
-import type { NodeTable } from './node-table.ts';
+import { defined, namedRow, type SchemaTable } from './definition.ts';
 
 const COLUMNS = defined(`
     Time timestamp(6) not null primary key, Txn_start_ts bigint(20) unsigned, User varchar(64),
@@ -37,7 +35,7 @@ const COLUMNS = defined(`
   `);
 
 /** Statements that took as long as `tidb_slow_log_threshold`, or longer. */
-export const SLOW_QUERY: NodeTable = {
+export const SLOW_QUERY: SchemaTable = {
   name: 'SLOW_QUERY',
   columns: COLUMNS,
   since: {

@@ -5,9 +5,7 @@ import type { Statement } from '../sql/index.ts';
 import { namedTables } from '../statement/expensive-query.ts';
 import { normalizedSql, sqlDigest } from '../statement/sql-digest.ts';
 import type { Measure, StatementSummary, SummaryWindow } from '../statement/statement-history.ts';
-import { defined } from './definition.ts';
-import { namedRow } from './named-row.ts';
-import type { NodeTable } from './node-table.ts';
+import { dateOf, defined, namedRow, type SchemaTable } from './definition.ts';
 
 const COLUMNS = defined(`
     SUMMARY_BEGIN_TIME timestamp not null, SUMMARY_END_TIME timestamp not null,
@@ -77,7 +75,7 @@ const COLUMNS = defined(`
 const NS_PER_US = 1000;
 
 /** Statements of the last half hour, those that differ only in their values as one. */
-export const STATEMENTS_SUMMARY: NodeTable = {
+export const STATEMENTS_SUMMARY: SchemaTable = {
   name: 'STATEMENTS_SUMMARY',
   columns: COLUMNS,
   since: {
@@ -93,7 +91,7 @@ export const STATEMENTS_SUMMARY: NodeTable = {
 };
 
 /** The same of each half hour of the last twelve hours. */
-export const STATEMENTS_SUMMARY_HISTORY: NodeTable = {
+export const STATEMENTS_SUMMARY_HISTORY: SchemaTable = {
   ...STATEMENTS_SUMMARY,
   name: 'STATEMENTS_SUMMARY_HISTORY',
   rows: (node) => node.history.windows.flatMap((window) => rowsOf(window, node)),
@@ -116,8 +114,8 @@ function rowsOf({ fromUs, untilUs, summaries }: SummaryWindow, { parts }: TidbNo
       TABLE_NAMES: [...new Set(tables)].join(),
       SAMPLE_USER: sample.peer.user,
       QUERY_SAMPLE_TEXT: sample.sql,
-      FIRST_SEEN: secondOf(sample.endedUs),
-      LAST_SEEN: secondOf(summary.lastUs),
+      FIRST_SEEN: dateOf(sample.endedUs),
+      LAST_SEEN: dateOf(summary.lastUs),
       RESOURCE_GROUP: 'default',
       ...countsOf(summary),
     });
@@ -160,8 +158,4 @@ const LABELS: Partial<Record<Statement['kind'], string>> = {
 function labelOf({ kind }: Statement): string {
   const capital = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
   return LABELS[kind] ?? kind.split('-').map(capital).join('');
-}
-
-function secondOf(wallUs: number): number {
-  return VIRTUAL_EPOCH_US + Math.floor(wallUs / 1_000_000) * 1_000_000;
 }

@@ -1,9 +1,8 @@
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import type { TableInfo } from '../schema/catalog.ts';
+import { isNumbered, type TableInfo } from '../schema/catalog.ts';
 import { STANDARD_ORDER } from '../schema/text-order.ts';
-import { defined } from './definition.ts';
-import { CATALOG, forTables, type SchemaTable } from './schema-table.ts';
+import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
 
 /** The tables that people have made. */
 export const TABLES: SchemaTable = {
@@ -59,7 +58,7 @@ function rowOf(table: TableInfo, { parts, ids }: TidbNode): Value[] {
     kind: 'BASE TABLE',
     rows: parts.shared.statistics.get(table.id)?.rows ?? 0,
     nextId: table.autoColumn === undefined ? null : Number(ids.last(table.countsAs)) + 1,
-    sharding: `NOT_SHARDED${hasIntegerKey(table) ? '(PK_IS_HANDLE)' : ''}`,
+    sharding: `NOT_SHARDED${table.clustered && isNumbered(table) ? '(PK_IS_HANDLE)' : ''}`,
   });
 }
 
@@ -82,8 +81,4 @@ function tableRow(table: TableFacts): Value[] {
     ...[nextId, null, null, null, table.collation, null, '', comment, id, sharding],
     ...[clustered ? 'CLUSTERED' : 'NONCLUSTERED', null],
   ];
-}
-
-function hasIntegerKey({ clustered, handle, columns }: TableInfo): boolean {
-  return clustered && handle.length === 1 && columns[handle[0] ?? 0]?.type.kind === 'int';
 }

@@ -9,15 +9,13 @@ import { keyTexts } from '../ddl/duplicate-entry.ts';
 import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import type { SessionActivity } from '../session/open-sessions.ts';
+import type { SessionActivity } from '../session/session-activity.ts';
 import { runningIn } from '../statement/deadlock-history.ts';
 import { normalizedSql, sqlDigest } from '../statement/sql-digest.ts';
-import { defined } from './definition.ts';
-import type { NodeTable } from './node-table.ts';
-import type { SchemaTable } from './schema-table.ts';
+import { defined, type SchemaTable } from './definition.ts';
 
 /** Transactions of a node's sessions, also those of a single change of rows. */
-export const TIDB_TRX: NodeTable = {
+export const TIDB_TRX: SchemaTable = {
   name: 'TIDB_TRX',
   columns: defined(`
     ID bigint(21) unsigned not null primary key, START_TIME timestamp(6),
@@ -31,7 +29,7 @@ export const TIDB_TRX: NodeTable = {
   rows(node) {
     const { nowUs } = node.parts.process.world;
     const rows: Value[][] = [];
-    for (const session of node.sessions.all()) {
+    for (const session of node.sessions.values()) {
       const { peer, database, connectionId } = session;
       const { current: txn, texts } = session.txn;
       if (txn === undefined) continue;
@@ -82,7 +80,7 @@ export const DATA_LOCK_WAITS: SchemaTable = {
 };
 
 /** The last deadlocks that statements of a node have ended in, wait by wait. */
-export const DEADLOCKS: NodeTable = {
+export const DEADLOCKS: SchemaTable = {
   name: 'DEADLOCKS',
   columns: defined(`
     DEADLOCK_ID bigint(21) not null, OCCUR_TIME timestamp(6), RETRYABLE tinyint(1) not null,
@@ -109,27 +107,19 @@ function statementOf({ parts }: TidbNode, sql: string | undefined): [Value, Valu
 /** Which row or entry of an index a key is. */
 function keyInfo({ parts }: TidbNode, key: Key): string {
   const { tableId, indexId } = key.space;
-  const { schema } = parts.shared;
-  for (const database of schema.databaseNames()) {
-    const table = schema.tablesOf(database).find(({ records }) => records.tableId === tableId);
-    if (table === undefined) continue;
-    const values = keyTexts(key);
-    const place = { db_name: database, table_name: table.name, table_id: tableId };
-    if (indexId > 0) {
-      const { name } = table.indexes.find(({ space }) => space.indexId === indexId) ?? {};
-      return JSON.stringify({
-        ...place,
-        index_id: indexId,
-        index_name: name,
-        index_values: values,
-      });
-    }
-    const isNumber = values.length === 1 && key.space.keyKinds[0] === 'int';
-    const value = isNumber ? values[0] : `{${values.join(', ')}}`;
-    const handle = { handle_type: isNumber ? 'int' : 'common', handle_value: value };
-    return JSON.stringify({ ...place, ...handle });
+  const table = parts.shared.schema.allTables().find(({ id }) => id === tableId);
+  if (table === undefined) return JSON.stringify({ table_id: tableId });
+  const values = keyTexts(key);
+  const database = parts.shared.schema.nameOf(table.database.toLowerCase());
+  const place = { db_name: database, table_name: table.name, table_id: tableId };
+  if (indexId > 0) {
+    const { name } = table.indexes.find(({ id }) => id === indexId) ?? {};
+    return JSON.stringify({ ...place, index_id: indexId, index_name: name, index_values: values });
   }
-  return JSON.stringify({ table_id: tableId });
+  const isNumber = values.length === 1 && key.space.keyKinds[0] === 'int';
+  const value = isNumber ? values[0] : `{${values.join(', ')}}`;
+  const handle = { handle_type: isNumber ? 'int' : 'common', handle_value: value };
+  return JSON.stringify({ ...place, ...handle });
 }
 
 /** A key as stores have it, in hexadecimal digits. */

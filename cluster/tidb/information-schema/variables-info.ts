@@ -1,8 +1,7 @@
 import { toInt } from '../../shared/datum.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { Scope } from '../settings/catalog.ts';
-import { defined } from './definition.ts';
-import type { SchemaTable } from './schema-table.ts';
+import { defined, type SchemaTable } from './definition.ts';
 
 const SCOPES: Readonly<Record<Scope, string>> = {
   none: 'NONE',
@@ -40,7 +39,7 @@ const FIRST_IN_V6_5: Readonly<Record<string, string>> = {
 /** The system variables, with their allowed values. */
 export const VARIABLES_INFO: SchemaTable = {
   name: 'VARIABLES_INFO',
-  later: true,
+  isIn: ({ shown }) => shown.allSystemTables,
   columns: defined(`
     VARIABLE_NAME varchar(64) not null, VARIABLE_SCOPE varchar(64) not null,
     DEFAULT_VALUE varchar(64) not null, CURRENT_VALUE varchar(64) not null,

@@ -1,5 +1,5 @@
 import { notSimulated, SqlError } from '../../shared/errors.ts';
-import { type KeySpace, keySpace, type StorageKind } from '../../shared/key.ts';
+import { type KeySpace, keySpace } from '../../shared/key.ts';
 import type { Profile } from '../../shared/profiles.ts';
 import type {
   ColumnDefinition,
@@ -11,17 +11,21 @@ import type {
 import {
   type ColumnDefault,
   type ColumnInfo,
+  columnsAt,
   type ForeignKey,
   type IndexInfo,
+  indexNamed,
+  isNumbered,
   ROW_ID,
   type TableInfo,
+  typesAt,
 } from './catalog.ts';
 import { isWholeInKey } from './catalog-keys.ts';
 import { BIGINT, type SqlType, storageKind, typeOf } from './catalog-type.ts';
 import { checkColumn } from './check-column.ts';
 import { checkComment, checkName } from './check-name.ts';
 import { isIndexed, withForeignKey } from './foreign-keys.ts';
-import { checkKeyLength, prefixOf } from './key-parts.ts';
+import { prefixesOf } from './key-parts.ts';
 import { inOrder, orderOfTexts, textOptions } from './text-order.ts';
 
 /** Facts from outside that building a table needs. */
@@ -54,22 +58,28 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   const keys = keysOf(statement);
   const primary = keys.find(({ type }) => type === 'primary');
   const parts = primary?.parts.map((part) => part.column.toLowerCase()) ?? [];
+  const inTable = { ...context, collation };
   const columns = statement.columns.map((definition, offset) =>
-    buildColumn(definition, offset, parts, { ...context, collation }),
+    buildColumn(definition, offset, parts.includes(definition.name.toLowerCase()), inTable),
   );
   checkColumns(columns);
   const key = primary === undefined ? [] : offsetsOf(columns, primary);
-  const clustered = primary !== undefined && isClustered(primary, columns, key, context);
-  if (clustered) checkClustered(primary, columns, key);
+  const numbered = isNumbered({ columns, handle: key });
+  const byDefault = { ON: true, OFF: false, INT_ONLY: numbered }[context.clusteredIndex];
+  const clustered = primary !== undefined && (primary.clustered ?? byDefault);
+  // The records themselves are ordered by whole values.
+  if (clustered && prefixesOf(columnsAt({ columns }, key), primary).some(Boolean)) {
+    throw notSimulated('clustered keys on prefixes');
+  }
   if (!clustered) columns.push(rowIdColumn(columns.length));
   const handle = clustered ? key : [columns.length - 1];
   const auto = columns.filter((column) => column.autoIncrement);
   if (auto.length > 1) throw autoIncrementError();
   const { database } = context;
   const keyNames = profile.shown.keysWithTable ? ('with-table' as const) : ('alone' as const);
-  const unlaid = { id, name, columns, handle, keyNames };
+  const shape = { id, name, columns, handle, keyNames };
   const empty: TableInfo = {
-    ...unlaid,
+    ...shape,
     database,
     clustered,
     indexes: [],
@@ -77,14 +87,13 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
     foreignKeyCount: 0,
     filledTs: 0,
     nextIndexId: 1,
-    primaryBefore:
-      primary === undefined || isOneInteger(columns, key) ? 1 : keys.indexOf(primary) + 1,
+    primaryBefore: primary === undefined || numbered ? 1 : keys.indexOf(primary) + 1,
     comment,
     collation,
     countsAs: id,
     idCache: idCacheOf(statement.options),
     autoColumn: auto[0]?.offset,
-    ...layout(unlaid),
+    ...layout(shape),
   };
   const wanted = clustered ? keys.filter((index) => index !== primary) : keys;
   const indexed = wanted.reduce((built, index) => withIndex(built, index), empty);
@@ -116,26 +125,19 @@ function withForeignKeys(
 }
 
 /** The index that the columns of a foreign key still need. */
-export function indexWanted(
-  table: TableInfo,
-  { name, columns }: ForeignKey,
-): IndexDefinition | undefined {
-  if (isIndexed(table, columns)) return undefined;
-  const parts = columns.map((at) => {
-    const column = (table.columns[at] as ColumnInfo).name;
-    return { column, length: undefined, descending: false };
-  });
-  return { type: 'index', name, parts, clustered: undefined, comment: undefined };
+export function indexWanted(table: TableInfo, key: ForeignKey): IndexDefinition | undefined {
+  if (isIndexed(table, key.columns)) return undefined;
+  return { ...indexOn(columnsAt(table, key.columns)), name: key.name };
 }
 
-/** The same definition under another id, as TRUNCATE and CREATE TABLE … LIKE make it. */
-export function tableWithId(
-  table: TableInfo,
-  id: number,
-  database: string,
-  name: string,
-): TableInfo {
-  const moved = { ...table, id, countsAs: id, database, name, ...layout({ ...table, id, name }) };
+function indexOn(columns: readonly { readonly name: string }[]): IndexDefinition {
+  const parts = columns.map(({ name }) => ({ column: name, length: undefined, descending: false }));
+  return { type: 'index', name: undefined, parts, clustered: undefined, comment: undefined };
+}
+
+/** A table with the key spaces that its id, its names and its columns now call for. */
+export function withKeySpaces(table: TableInfo): TableInfo {
+  const moved = { ...table, ...layout(table) };
   const indexes = table.indexes.map((index) => ({ ...index, space: indexSpace(moved, index) }));
   return { ...moved, indexes };
 }
@@ -152,17 +154,11 @@ export function withIndex(table: TableInfo, definition: IndexDefinition): TableI
     throw new SqlError(8200, text);
   }
   const unique = primary || definition.type === 'unique';
-  const prefixes = definition.parts.map((part, i) =>
-    prefixOf(table.columns[columns[i] as number] as ColumnInfo, part),
-  );
-  checkKeyLength(table.columns, columns, prefixes);
-  if (unique && prefixes.some((length) => length !== undefined)) {
-    throw notSimulated('unique indexes on prefixes');
-  }
+  const key = columnsAt(table, columns);
+  const prefixes = prefixesOf(key, definition);
+  if (unique && prefixes.some(Boolean)) throw notSimulated('unique indexes on prefixes');
   const name = primary ? 'PRIMARY' : indexName(table, definition);
-  if (table.indexes.some((index) => index.name.toLowerCase() === name.toLowerCase())) {
-    throw new SqlError(1061, `Duplicate key name '${name}'`);
-  }
+  if (indexNamed(table, name)) throw new SqlError(1061, `Duplicate key name '${name}'`);
   if (!primary && name.toLowerCase() === 'primary') {
     throw new SqlError(1280, `Incorrect index name '${name}'`);
   }
@@ -171,42 +167,24 @@ export function withIndex(table: TableInfo, definition: IndexDefinition): TableI
   if (table.indexes.length === MOST_INDEXES) {
     throw new SqlError(1069, `Too many keys specified; max ${MOST_INDEXES} keys allowed`);
   }
-  const nullable =
-    !primary && columns.some((offset) => (table.columns[offset] as ColumnInfo).nullable);
+  const nullable = !primary && key.some((column) => column.nullable);
   const shape = { id: table.nextIndexId, name, unique, primary, columns, prefixes, filledTs: 0 };
   const handleInKey = !unique || nullable;
   const { comment = '' } = definition;
   const unplaced = { ...shape, handleInKey, comment };
   const index: IndexInfo = { ...unplaced, space: indexSpace(table, unplaced) };
-  const all = primary ? filled(table.columns, columns) : table.columns;
+  // Columns of a primary key are never NULL.
+  const all = table.columns.map((column) =>
+    primary && key.includes(column) ? { ...column, nullable: false } : column,
+  );
   const indexes = [...table.indexes, index];
   return { ...table, columns: all, indexes, nextIndexId: index.id + 1 };
 }
 
-/** Columns of a primary key are never NULL. */
-function filled(columns: readonly ColumnInfo[], key: readonly number[]): readonly ColumnInfo[] {
-  return columns.map((column) =>
-    key.includes(column.offset) ? { ...column, nullable: false } : column,
-  );
-}
-
-/** The records themselves are ordered by whole values. */
-function checkClustered(
-  { parts }: IndexDefinition,
-  columns: readonly ColumnInfo[],
-  key: readonly number[],
-): void {
-  const prefixes = parts.map((part, i) => prefixOf(columns[key[i] as number] as ColumnInfo, part));
-  checkKeyLength(columns, key, prefixes);
-  if (prefixes.some((length) => length !== undefined)) {
-    throw notSimulated('clustered keys on prefixes');
-  }
-}
-
-type Unlaid = Pick<TableInfo, 'id' | 'name' | 'columns' | 'handle' | 'keyNames'>;
+type TableShape = Pick<TableInfo, 'id' | 'name' | 'columns' | 'handle' | 'keyNames'>;
 
 /** Record space and where each column lies in it: texts that keys fold are stored as well. */
-function layout(table: Unlaid): Pick<TableInfo, 'handle' | 'stored' | 'position' | 'records'> {
+function layout(table: TableShape): Pick<TableInfo, 'handle' | 'stored' | 'position' | 'records'> {
   const { id, name, columns, handle } = table;
   const stored = columns
     .filter(({ offset, type }) => !handle.includes(offset) || !isWholeInKey(type))
@@ -218,25 +196,21 @@ function layout(table: Unlaid): Pick<TableInfo, 'handle' | 'stored' | 'position'
     indexId: 0,
     name,
     told: toldOf(table, 'PRIMARY', handle),
-    keyKinds: kindsOf(columns, handle),
-    valueKinds: kindsOf(columns, stored),
+    keyKinds: typesAt(table, handle).map(storageKind),
+    valueKinds: typesAt(table, stored).map(storageKind),
   });
   return { handle, stored, position, records };
 }
 
 /** How clients are told of an entry of a key. */
-function toldOf(
-  { name, columns, keyNames }: Unlaid,
-  key: string,
-  offsets: readonly number[],
-): NonNullable<KeySpace['told']> {
-  const types = offsets.map((offset) => (columns[offset] as ColumnInfo).type);
-  return { name: keyNames === 'with-table' ? `${name}.${key}` : key, types };
+function toldOf(table: TableShape, key: string, offsets: readonly number[]) {
+  const name = table.keyNames === 'with-table' ? `${table.name}.${key}` : key;
+  return { name, types: typesAt(table, offsets) };
 }
 
-function indexSpace(table: Unlaid, index: Omit<IndexInfo, 'space'>): KeySpace {
-  const handle = kindsOf(table.columns, table.handle);
-  const indexed = kindsOf(table.columns, index.columns);
+function indexSpace(table: TableShape, index: Omit<IndexInfo, 'space'>): KeySpace {
+  const handle = typesAt(table, table.handle).map(storageKind);
+  const indexed = typesAt(table, index.columns).map(storageKind);
   return keySpace({
     tableId: table.id,
     indexId: index.id,
@@ -247,15 +221,11 @@ function indexSpace(table: Unlaid, index: Omit<IndexInfo, 'space'>): KeySpace {
   });
 }
 
-function kindsOf(columns: readonly ColumnInfo[], offsets: readonly number[]): StorageKind[] {
-  return offsets.map((offset) => storageKind((columns[offset] as ColumnInfo).type));
-}
-
-/** A column by its definition; `primary` lists the lower-case names of the primary key. */
+/** A column by its definition; `isKey` if it is part of the primary key. */
 export function buildColumn(
   definition: ColumnDefinition,
   offset: number,
-  primary: readonly string[],
+  isKey: boolean,
   context: TableContext,
 ): ColumnInfo {
   const { name, defaultValue, autoIncrement, comment = '' } = definition;
@@ -269,7 +239,6 @@ export function buildColumn(
   if (autoIncrement && type.kind !== 'int') {
     throw new SqlError(1105, `Incorrect column specifier for column '${name}'`);
   }
-  const isKey = primary.includes(lowerName);
   if (isKey && definition.nullable === true) throw nullInPrimary();
   const nullable = definition.nullable ?? !(isKey || autoIncrement);
   const given: ColumnDefault =
@@ -315,31 +284,14 @@ function rowIdColumn(offset: number): ColumnInfo {
 /** The keys of a definition: those with lines of their own first, then those of columns. */
 function keysOf(statement: CreateTable): IndexDefinition[] {
   const keys = [...statement.indexes];
-  for (const { name: column, primaryKey, unique, clustered } of statement.columns) {
-    const parts = [{ column, length: undefined, descending: false }];
-    const bare = { name: undefined, parts, comment: undefined };
-    if (primaryKey) keys.push({ ...bare, type: 'primary', clustered });
-    if (unique) keys.push({ ...bare, type: 'unique', clustered: undefined });
+  for (const { name, primaryKey, unique, clustered } of statement.columns) {
+    if (primaryKey) keys.push({ ...indexOn([{ name }]), type: 'primary', clustered });
+    if (unique) keys.push({ ...indexOn([{ name }]), type: 'unique' });
   }
   if (keys.filter(({ type }) => type === 'primary').length > 1) {
     throw new SqlError(1068, 'Multiple primary key defined');
   }
   return keys;
-}
-
-function isClustered(
-  primary: IndexDefinition,
-  columns: readonly ColumnInfo[],
-  key: readonly number[],
-  context: TableContext,
-): boolean {
-  if (primary.clustered !== undefined) return primary.clustered;
-  if (context.clusteredIndex !== 'INT_ONLY') return context.clusteredIndex === 'ON';
-  return isOneInteger(columns, key);
-}
-
-function isOneInteger(columns: readonly ColumnInfo[], key: readonly number[]): boolean {
-  return key.length === 1 && columns[key[0] as number]?.type.kind === 'int';
 }
 
 function offsetsOf(columns: readonly ColumnInfo[], definition: IndexDefinition): number[] {

@@ -147,6 +147,11 @@ export function isNumbered({ columns, handle }: Pick<TableInfo, 'columns' | 'han
   return handle.length === 1 && columns[handle[0] as number]?.type.kind === 'int';
 }
 
+/** Offsets of the primary key's columns; none without one. */
+export function primaryKey({ clustered, handle, indexes }: TableInfo): readonly number[] {
+  return clustered ? handle : (indexes.find(({ primary }) => primary)?.columns ?? []);
+}
+
 /** The database that a name means. Throws 1046. */
 export function databaseOf(session: { readonly database: string }, name: TableName): string {
   const database = name.schema ?? session.database;
@@ -239,6 +244,10 @@ export class SchemaStore {
     if (database.toUpperCase() === INFORMATION_SCHEMA) return [];
     const tables = [...this.tables(database).values()];
     return tables.sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  allTables(): TableInfo[] {
+    return this.databaseNames().flatMap((database) => this.tablesOf(database));
   }
 
   /** The table if it exists; a database that does not exist has none. */

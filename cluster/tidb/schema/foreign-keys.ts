@@ -74,26 +74,15 @@ export function referencesFrom(schema: SchemaStore, child: TableInfo): Reference
 /** The foreign keys of all tables that lead to this one. */
 export function referencesTo(schema: SchemaStore, parent: TableInfo): Reference[] {
   return schema
-    .databaseNames()
-    .flatMap((database) =>
-      schema
-        .tablesOf(database)
-        .flatMap((child) =>
-          child.foreignKeys
-            .filter((key) => leadsTo(key, parent))
-            .map((key) => ({ child, key, parent })),
-        ),
-    );
+    .allTables()
+    .flatMap((child) => child.foreignKeys.map((key) => ({ child, key, parent })))
+    .filter(({ key }) => leadsTo(key, parent));
 }
 
 /** Whether a foreign key names this table. */
-export function leadsTo(
-  { database, table }: ForeignKey,
-  { database: owner, name }: TableInfo,
-): boolean {
-  return (
-    table.toLowerCase() === name.toLowerCase() && database.toLowerCase() === owner.toLowerCase()
-  );
+export function leadsTo(key: ForeignKey, { database, name }: TableInfo): boolean {
+  const inDatabase = key.database.toLowerCase() === database.toLowerCase();
+  return inDatabase && key.table.toLowerCase() === name.toLowerCase();
 }
 
 /** `CONSTRAINT … FOREIGN KEY … REFERENCES …`, as errors and SHOW CREATE TABLE spell it. */

@@ -1,6 +1,6 @@
 import { SqlError } from '../../shared/errors.ts';
-import type { IndexPart } from '../sql/ast/ast.ts';
-import type { ColumnInfo } from './catalog.ts';
+import type { IndexDefinition, IndexPart } from '../sql/ast/ast.ts';
+import type { ColumnInfo, IndexInfo } from './catalog.ts';
 
 /** Most bytes of a key. */
 const LONGEST_KEY = 3072;
@@ -15,7 +15,7 @@ const BYTES_OF: Readonly<Record<string, number>> = {
  * How many characters of a column are named, if not all. Throws 1071, 1089, 1167, 1170, 1391 where
  * a key cannot hold them.
  */
-export function prefixOf(column: ColumnInfo, { length }: IndexPart): number | undefined {
+function prefixOf(column: ColumnInfo, { length }: IndexPart): number | undefined {
   const { name, type } = column;
   const isLong = /TEXT|BLOB/.test(type.name);
   const isText = isLong || (type.kind === 'string' && type.members === undefined);
@@ -41,15 +41,20 @@ export function prefixOf(column: ColumnInfo, { length }: IndexPart): number | un
   return length === type.length && !isLong ? undefined : length;
 }
 
+/** The same of all columns of a key. */
+export function prefixesOf(key: readonly ColumnInfo[], { parts }: IndexDefinition): Prefixes {
+  const prefixes = key.map((column, i) => prefixOf(column, parts[i] as IndexPart));
+  checkKeyLength(key, prefixes);
+  return prefixes;
+}
+
+type Prefixes = IndexInfo['prefixes'];
+
 /** Throws 1071 where the parts of a key are too long together. */
-export function checkKeyLength(
-  columns: readonly ColumnInfo[],
-  offsets: readonly number[],
-  prefixes: readonly (number | undefined)[],
-): void {
+export function checkKeyLength(key: readonly ColumnInfo[], prefixes: Prefixes): void {
   let sum = 0;
-  for (const [i, offset] of offsets.entries()) {
-    sum += bytesOf(columns[offset] as ColumnInfo, prefixes[i]);
+  for (const [i, column] of key.entries()) {
+    sum += bytesOf(column, prefixes[i]);
     if (sum > LONGEST_KEY) throw tooLong(sum);
   }
 }

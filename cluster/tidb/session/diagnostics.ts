@@ -26,20 +26,9 @@ export class Diagnostics {
   }
 }
 
-/** How errors read now, and how they read before v8.5. */
-const REWORDED: readonly (readonly [code: number, now: RegExp, before: string])[] = [
-  [
-    1426,
-    /^Too-big precision (\d+) specified for '(.*)'\./,
-    "Too big precision $1 specified for column '$2'.",
-  ],
-];
-
-/** An error in the words of a version. */
+/** An error in the words of a version: one of them read otherwise before v8.5. */
 export function asWorded(error: unknown, { shown }: Profile): unknown {
-  if (!(error instanceof SqlError) || shown.newWords) return error;
-  const found = REWORDED.find(([code, now]) => code === error.code && now.test(error.message));
-  if (found === undefined) return error;
-  const [code, now, before] = found;
-  return new SqlError(code, error.message.replace(now, before));
+  if (!(error instanceof SqlError) || error.code !== 1426 || shown.newWords) return error;
+  const now = /^Too-big (precision \d+ specified for) '/;
+  return new SqlError(error.code, error.message.replace(now, "Too big $1 column '"));
 }

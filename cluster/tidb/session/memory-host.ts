@@ -3,8 +3,8 @@ import { parseMemoryLimit } from '../memory/memory-limit.ts';
 import type { RunningStatement } from '../memory/server/alarm.ts';
 import type { MemoryHost } from '../memory/server/node-memory.ts';
 import type { TidbNode } from '../node.ts';
-import { expensiveFields, expensiveStatement } from '../statement/expensive-query.ts';
-import type { SessionActivity } from './open-sessions.ts';
+import { expensiveFields, type Field } from '../statement/expensive-query.ts';
+import type { SessionActivity } from './session-activity.ts';
 
 /** Tells the controller of a node's memory its variables, sessions and running statements. */
 export class TidbMemoryHost implements MemoryHost {
@@ -24,7 +24,14 @@ export class TidbMemoryHost implements MemoryHost {
   }
 
   running(): RunningStatement[] {
-    return runningStatements(this.node);
+    const { node } = this;
+    const sessions = [...node.sessions.values()].filter(({ running }) => running !== undefined);
+    return sessions.map((session) => {
+      const { memory, sinceUs } = session;
+      const fields = [...expensiveFields(node, session), ...settingsOf(node, session)];
+      const lines = fields.map(([key, value]) => `${key}: ${value}`);
+      return { memory: memory.consumed, sinceUs, lines, tree: `${memory.current?.tracker ?? ''}` };
+    });
   }
 }
 
@@ -47,26 +54,8 @@ function limitSettings({ parts }: TidbNode): LimitSettings {
   };
 }
 
-function runningStatements(node: TidbNode): RunningStatement[] {
-  return [...node.sessions.all()].flatMap((session) => {
-    if (session.running === undefined) return [];
-    const fields = expensiveFields(expensiveStatement(node, session));
-    return [
-      {
-        memory: session.memory.consumed,
-        sinceUs: session.sinceUs,
-        lines: [...fields, ...settingsOf(node, session)].map(([key, value]) => `${key}: ${value}`),
-        tree: session.memory.current?.tracker.toString() ?? '',
-      },
-    ];
-  });
-}
-
 /** Fields that later versions record beside a statement: its memory settings and its plan. */
-function settingsOf(
-  { parts }: TidbNode,
-  session: SessionActivity,
-): [name: string, value: string | number][] {
+function settingsOf({ parts }: TidbNode, session: SessionActivity): Field[] {
   if (parts.profile.memory.serverLimit === 'none') return [];
   const { globals } = parts.shared;
   const { columns, rows } = session.explainLast({ format: 'row' });

@@ -1,5 +1,5 @@
 import type { MemorySettings } from '../memory/live-statement.ts';
-import { expensiveStatement, logExpensiveQuery } from '../statement/expensive-query.ts';
+import { logExpensiveQuery } from '../statement/expensive-query.ts';
 import type { StatementSession } from './statement-session.ts';
 
 /** Settings for the memory of a session's statements, from the session and its variables. */
@@ -36,9 +36,8 @@ export class SessionMemorySettings implements MemorySettings {
   }
 
   exceeded(): void {
-    const { node } = this.session;
-    const { exceedMessage } = node.parts.profile.memory;
-    logExpensiveQuery(expensiveStatement(node, this.session), exceedMessage);
+    const { node, profile } = this.session;
+    logExpensiveQuery(node, this.session, profile.memory.exceedMessage);
   }
 
   /** Empty where the version has no such variable. */

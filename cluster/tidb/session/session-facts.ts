@@ -11,9 +11,9 @@ export function sessionFact(session: SqlSession, name: string): string | undefin
     case 'tidb_current_ts':
       return String(session.snapshot ?? 0);
     case 'collation_database':
-      return session.node.parts.shared.schema.collationOf(session.database);
+      return session.schema.collationOf(session.database);
     case 'character_set_database':
-      return charsetName(session.node.parts.shared.schema.collationOf(session.database));
+      return charsetName(session.schema.collationOf(session.database));
     case 'pseudo_thread_id':
       return String(session.connectionId);
     case 'warning_count':

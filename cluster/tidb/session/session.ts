@@ -1,7 +1,13 @@
 import type { Datum, Parameter } from '../../shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
-import type { Peer, PreparedText, QueryResult, Warning } from '../../shared/session.ts';
+import type {
+  Peer,
+  PreparedText,
+  QueryResult,
+  SessionState,
+  Warning,
+} from '../../shared/session.ts';
 import { Rng, type Wait } from '../../sim/index.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { Value } from '../executor/expression/value.ts';
@@ -10,10 +16,11 @@ import { errorOf, recoverPanic } from '../memory/panic.ts';
 import { EXEC_STATEMENT, RECORD_SET_NEXT } from '../memory/recover-sites.ts';
 import type { TidbNode } from '../node.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
+import type { SchemaStore } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
-import type { ServerSession } from '../server.ts';
+import { knownByName } from '../settings/checks.ts';
+import type { VariableValue } from '../settings/global-variables.ts';
 import { setHinted } from '../settings/hinted-variables.ts';
-import type { VariableValue } from '../settings/own-values.ts';
 import { SessionVariables } from '../settings/session-variables.ts';
 import type { StatementSettings } from '../settings/statement-settings.ts';
 import { itemNode, limitNode, selectNode } from '../sql/ast/nodes.ts';
@@ -22,7 +29,6 @@ import type {
   CachedText,
   ExplainConnection,
   Expression,
-  LiteralValue,
   Select,
   Statement,
   VariableScope,
@@ -30,9 +36,8 @@ import type {
 import type { Plannable, Planned } from '../sql/planner/index.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
 import { isQuery } from '../sql/planner/walk.ts';
-import type { BoundStatement } from '../statement/bound-statement.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
-import { isPlannable, PreparedTexts, prepareText } from '../statement/prepared-texts.ts';
+import { isPlannable, PreparedTexts } from '../statement/prepared-texts.ts';
 import {
   type Execution,
   type Outcome,
@@ -46,8 +51,8 @@ import { asWorded, Diagnostics } from './diagnostics.ts';
 import { SessionMemorySettings } from './memory-settings.ts';
 import { sessionFact } from './session-facts.ts';
 import { SessionTransaction } from './session-transaction.ts';
-import { checkReadOnly, pastTs, staleReadTs } from './stale-read.ts';
-import type { StatementSession } from './statement-session.ts';
+import { pastTs, staleReadTs } from './stale-read.ts';
+import type { BoundStatement, StatementSession } from './statement-session.ts';
 import { withinMs } from './time-limit.ts';
 
 const MULTI_STATEMENT_DISABLED =
@@ -61,7 +66,7 @@ const WITH_ROWS: ReadonlySet<Statement['kind']> = new Set(['select', 'set-operat
  * `measured` to `runPlannable`, or to `runUnplanned` for statements without a plan. Source: TiDB
  * `session/session.go`, `server/conn.go`.
  */
-export class SqlSession implements ServerSession, StatementSession {
+export class SqlSession implements SessionState, StatementSession {
   readonly variables: SessionVariables;
   readonly memory: SessionMemory;
   readonly txn: SessionTransaction;
@@ -81,7 +86,7 @@ export class SqlSession implements ServerSession, StatementSession {
   private doomed = false;
   private readonly runner: StatementRunner;
   private readonly userVariables = new Map<string, { value: Value; type: SqlType }>();
-  readonly prepared = new PreparedTexts(this);
+  readonly prepared: PreparedTexts;
 
   /** @param hangUp closes the connection */
   constructor(
@@ -98,8 +103,9 @@ export class SqlSession implements ServerSession, StatementSession {
       ...{ variables: this.variables, interruption: this.interruption },
     });
     this.memory = new SessionMemory(node.memory, connectionId, new SessionMemorySettings(this));
+    this.prepared = new PreparedTexts(node, this);
     this.runner = new StatementRunner(node, this);
-    node.sessions.add(this);
+    node.sessions.set(connectionId, this);
     this.watchIdle();
   }
 
@@ -144,6 +150,10 @@ export class SqlSession implements ServerSession, StatementSession {
     return this.node.ids;
   }
 
+  get schema(): SchemaStore {
+    return this.node.parts.shared.schema;
+  }
+
   get random(): Rng {
     const { world, node, incarnation } = this.node.parts.process;
     this.stream ??= new Rng(world.seed, `sql/${node}/${incarnation}/${this.connectionId}`);
@@ -162,7 +172,12 @@ export class SqlSession implements ServerSession, StatementSession {
     return this.variables.read(name, scope);
   }
 
-  /** Runs a text of one or more statements; the answer is that of the last. */
+  /**
+   * Begins to run a text of one or more statements; the answer is that of the last. `ended` must
+   * follow, also if this throws.
+   *
+   * @param single several statements in the text are error 8130
+   */
   execute(sql: string, params: readonly Parameter[], single: boolean): Wait<QueryResult> {
     this.tellActivity(sql);
     this.txn.heard(sql);
@@ -170,10 +185,10 @@ export class SqlSession implements ServerSession, StatementSession {
     return this.executeText(sql, params, single);
   }
 
+  /** The text has run, or ended with this error; the error to be told, if any. */
   ended(error: unknown): unknown {
     if (error instanceof SqlError) {
-      const { leftOut } = this.node.parts.shared.schema;
-      leftOut.remember(this.running ?? '', this.database, error);
+      this.schema.leftOut.remember(this.running ?? '', this.database, error);
       logCommandFailed(this, error);
     }
     this.tellActivity(undefined);
@@ -209,23 +224,22 @@ export class SqlSession implements ServerSession, StatementSession {
 
   close(): void {
     this.closed = true;
-    this.node.sessions.remove(this);
+    this.node.sessions.delete(this.connectionId);
     this.txn.rollback();
     this.memory.close();
   }
 
   prepare(sql: string): Wait<PreparedText> {
-    return prepareText(this.node, this, sql);
+    return this.prepared.describe(sql);
   }
 
   executeText(sql: string, params: readonly Parameter[], single = false): Wait<QueryResult> {
-    const { statements, literals, parameterCount: marks } = this.parsed(sql);
+    const text = this.parsed(sql);
+    const { statements, literals, parameterCount: marks } = text;
     if (marks !== params.length) throw new SqlError(8112, 'Wrong parameter count');
     if (single && statements.length > 1) throw new SqlError(8130, MULTI_STATEMENT_DISABLED);
     const [statement] = statements;
-    if (statement === undefined || statements.length > 1) {
-      return this.executeAll(statements, literals, params);
-    }
+    if (statement === undefined || statements.length > 1) return this.executeAll(text, params);
     return this.measured({ statement, literals, params });
   }
 
@@ -239,13 +253,10 @@ export class SqlSession implements ServerSession, StatementSession {
     }
   }
 
-  private *executeAll(
-    statements: readonly Statement[],
-    literals: readonly LiteralValue[],
-    params: readonly Parameter[],
-  ): Wait<QueryResult> {
+  private *executeAll(text: CachedText, params: readonly Parameter[]): Wait<QueryResult> {
     const results: QueryResult[] = [];
     try {
+      const { statements, literals } = text;
       for (const statement of statements) {
         results.push(yield* this.measured({ statement, literals, params }));
       }
@@ -313,7 +324,11 @@ export class SqlSession implements ServerSession, StatementSession {
   }
 
   private *begin({ mode, asOf, readOnly }: Begin, bound: BoundStatement): Wait<QueryResult> {
-    checkReadOnly(this, { asOf, readOnly });
+    // READ ONLY has an effect only where it reads the past.
+    if (readOnly && asOf === undefined) {
+      const warning = knownByName('READ ONLY', this.variables.text('tidb_enable_noop_functions'));
+      if (warning !== undefined) this.warnings.push(warning);
+    }
     yield* this.txn.commit();
     if (asOf === undefined) yield* this.txn.begin(mode);
     else this.txn.beginPast(yield* staleReadTs(this, asOf, bound));

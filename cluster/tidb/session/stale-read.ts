@@ -5,11 +5,10 @@ import type { Wait } from '../../sim/index.ts';
 import { parseDatetime } from '../executor/expression/dates/parse-moment.ts';
 import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { TidbNode } from '../node.ts';
-import { knownByName } from '../settings/checked.ts';
-import type { Begin, Expression, TableSource } from '../sql/index.ts';
+import type { Expression } from '../sql/index.ts';
 import type { Plannable } from '../sql/planner/index.ts';
-import type { BoundStatement } from '../statement/bound-statement.ts';
-import type { StatementSession } from './statement-session.ts';
+import { nodesIn } from '../sql/planner/walk.ts';
+import type { BoundStatement, StatementSession } from './statement-session.ts';
 
 /** AS OF clauses of the statements examined so far; most have none. */
 const CLAUSES = new WeakMap<Plannable, readonly Expression[]>();
@@ -49,7 +48,7 @@ function* tsSecondsAgo(node: TidbNode, seconds: number): Wait<number> {
 function asOfClause(statement: Plannable): Expression | undefined {
   let clauses = CLAUSES.get(statement);
   if (clauses === undefined) {
-    clauses = clausesIn(statement);
+    clauses = nodesIn(statement).flatMap((node) => (node.kind === 'table' && node.asOf) || []);
     CLAUSES.set(statement, clauses);
   }
   const [first] = clauses;
@@ -57,14 +56,6 @@ function asOfClause(statement: Plannable): Expression | undefined {
     throw notSimulated('AS OF TIMESTAMP in more than one place');
   }
   return first;
-}
-
-/** Every such clause anywhere in a syntax tree. */
-function clausesIn(node: unknown): Expression[] {
-  if (typeof node !== 'object' || node === null) return [];
-  const found = Object.values(node).flatMap(clausesIn);
-  const own = (node as Partial<TableSource>).asOf;
-  return own === undefined ? found : [own, ...found];
 }
 
 /**
@@ -94,13 +85,4 @@ function oracleMs(value: Datum): number | undefined {
 
 function invalid(why: string): SqlError {
   return new SqlError(8135, `invalid as of timestamp: ${why}`);
-}
-
-type ReadOnly = Pick<Begin, 'readOnly' | 'asOf'>;
-
-/** START TRANSACTION READ ONLY. Throws 1235: it has an effect only where it reads the past. */
-export function checkReadOnly(session: StatementSession, { readOnly, asOf }: ReadOnly): void {
-  if (!readOnly || asOf !== undefined) return;
-  const warning = knownByName('READ ONLY', session.variables.text('tidb_enable_noop_functions'));
-  if (warning !== undefined) session.warnings.push(warning);
 }

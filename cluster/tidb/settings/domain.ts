@@ -1,7 +1,22 @@
-import { type Check, deprecated } from './checked.ts';
+import { charsetOf, collationOf } from '../../shared/charsets.ts';
+import { notSimulated, SqlError } from '../../shared/errors.ts';
+import type { Warning } from '../../shared/session.ts';
+import {
+  type Check,
+  clamped,
+  deprecated,
+  durationFrom,
+  floatWithin,
+  integerWithin,
+  knownByName,
+  oneOf,
+  onOrOff,
+  timeOfDay,
+  wrongValue,
+} from './checks.ts';
 import { parseDuration } from './go-duration.ts';
-import { namedDomain } from './named-domains.ts';
-import { durationFrom, floatWithin, integerWithin, oneOf, onOrOff, timeOfDay } from './ranges.ts';
+import { checkSqlMode } from './sql-mode.ts';
+import { zoneOf } from './time-zone.ts';
 
 /** Allowed values of a variable. */
 export interface Domain {
@@ -49,6 +64,118 @@ function plainDomain(spelled: string, negativeIsOn: boolean): Domain {
     case 'text':
       return { kind, check: (_, value) => ({ text: value }) };
     default:
-      return namedDomain(kind);
+      if (!(kind in NAMED)) throw new Error(`no domain is called ${kind}`);
+      return NAMED[kind] as Domain;
   }
 }
+
+const charset: Check = (name, value) => {
+  if (value === '') throw wrongValue(name, 'NULL');
+  return { text: charsetOf(value).name };
+};
+
+const collation: Check = (_, value, { tidbVersion }) => {
+  return { text: collationOf(value, tidbVersion).name };
+};
+
+const LEVELS = ['READ-UNCOMMITTED', 'READ-COMMITTED', 'REPEATABLE-READ', 'SERIALIZABLE'];
+
+/** TiDB has no more than two of the levels; it can be told to keep quiet about that. */
+const isolation: Check = (name, value, place) => {
+  const text = LEVELS[Number(value)] ?? value.toUpperCase();
+  if (!LEVELS.includes(text)) throw wrongValue(name, value);
+  if (text === 'READ-COMMITTED' || text === 'REPEATABLE-READ') return { text };
+  const message =
+    `The isolation level '${text}' is not supported. ` +
+    'Set tidb_skip_isolation_level_check=1 to skip this error';
+  if (place.get('tidb_skip_isolation_level_check') !== 'ON') throw new SqlError(8048, message);
+  return { text, warning: { level: 'Warning', code: 8048, message } };
+};
+
+/** Switch without an effect in TiDB: ON needs `tidb_enable_noop_functions`. */
+function onlyKnown(feature: string): Check {
+  return (name, value, place) => {
+    const upper = value.toUpperCase();
+    const text = upper === '1' ? 'ON' : upper === '0' ? 'OFF' : upper;
+    if (text === 'OFF') return { text };
+    if (text !== 'ON') throw wrongValue(name, value);
+    const warning = knownByName(feature, place.get('tidb_enable_noop_functions'));
+    return warning === undefined ? { text } : { text, warning };
+  };
+}
+
+/** Engines to read from. TiKV must be among them: there is no other that has the rows. */
+const engines: Check = (name, value) => {
+  const asked = value.split(',').map((engine) => engine.trim().toLowerCase());
+  const unknown = asked.find((engine) => !['tikv', 'tiflash', 'tidb'].includes(engine));
+  if (unknown !== undefined) throw wrongValue(name, value);
+  if (!asked.includes('tikv')) throw notSimulated(`${name} without tikv`);
+  return { text: asked.join() };
+};
+
+const PACKET_UNIT = 1024;
+const PACKET_SIZE = integerWithin('uint', 1024n, 1_073_741_824n);
+
+/** Whole KiB; the session's own was settled when it began. */
+const packet: Check = (name, value, place) => {
+  if (!place.global) {
+    throw new SqlError(
+      1621,
+      `SESSION variable '${name}' is read-only. Use SET GLOBAL to assign the value`,
+    );
+  }
+  const { text, warning } = PACKET_SIZE(name, value, place);
+  const rest = Number(text) % PACKET_UNIT;
+  if (rest === 0) return warning === undefined ? { text } : { text, warning };
+  return clamped(name, value, String(Number(text) - rest));
+};
+
+/** Go's GC percentage: any is taken, and any is said to be too much. */
+const goGc: Check = (name, value) => ({ ...clamped(name, value, value), text: value });
+
+/** Seconds ago, as a number that is not positive: v5.5 looks at nothing but its sign. */
+const past: Check = (name, value) => {
+  if (Number(value) <= 0) return { text: value };
+  throw new SqlError(1105, `${name}'s value should be less than 0`);
+};
+
+const SWITCH = oneOf(['OFF', 'ON', 'AUTO']);
+
+/** A switch that stays on, whatever it is set to, with a warning for OFF. */
+function staysOn(warning: (name: string) => Warning): Check {
+  return (name, value, place) => {
+    const { text } = SWITCH(name, value, place);
+    return text === 'OFF' ? { text: 'ON', warning: warning(name) } : { text: 'ON' };
+  };
+}
+
+const alwaysOn = staysOn((name) => {
+  const fate = 'This variable has been deprecated and will be removed in the future releases';
+  return { level: 'Warning', code: 1105, message: `${name} is always turned on. ${fate}` };
+});
+
+const CLUSTERING = oneOf(['OFF', 'ON', 'INT_ONLY']);
+
+const clustering: Check = (name, value, place) => {
+  const { text } = CLUSTERING(name, value, place);
+  return text === 'INT_ONLY' ? { text, warning: deprecated(text, "'ON' or 'OFF'") } : { text };
+};
+
+/** Domains that have a rule of their own. */
+const NAMED: Readonly<Record<string, Domain>> = {
+  'always-on': { kind: 'bool', check: alwaysOn },
+  'auto-is-null': { kind: 'bool', check: onlyKnown('sql_auto_is_null') },
+  charset: { kind: 'text', check: charset },
+  clustering: { kind: 'enum', check: clustering, members: ['OFF', 'ON', 'INT_ONLY'] },
+  collation: { kind: 'text', check: collation },
+  engines: { kind: 'text', check: engines },
+  'go-gc': { kind: 'int', check: goGc, bounds: ['10', '0'] },
+  isolation: { kind: 'enum', check: isolation, members: LEVELS },
+  offline: { kind: 'bool', check: onlyKnown('OFFLINE MODE') },
+  'on-instead': { kind: 'bool', check: staysOn(() => deprecated('OFF', 'ON')) },
+  packet: { kind: 'uint', check: packet, bounds: ['1024', '1073741824'] },
+  past: { kind: 'text', check: past },
+  'read-only': { kind: 'bool', check: onlyKnown('READ ONLY') },
+  'sql-mode': { kind: 'text', check: checkSqlMode },
+  'time-zone': { kind: 'text', check: (_, value) => ({ text: zoneOf(value).name }) },
+};

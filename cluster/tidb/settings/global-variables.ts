@@ -2,12 +2,12 @@ import type { Costs } from '../../shared/costs.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { PROFILES, type Profile, type ProfileName, serverVersion } from '../../shared/profiles.ts';
 import type { Warning } from '../../shared/session.ts';
-import { namesOf } from './aliases.ts';
+import type { SqlType } from '../schema/catalog-type.ts';
 import { catalogOf, type Variable } from './catalog.ts';
-import type { Checked, Place } from './checked.ts';
+import type { Checked, Place } from './checks.ts';
 import { memoryVariables } from './memory-variables.ts';
-import { type OwnValues, ownValues } from './own-values.ts';
 import { whyRemoved } from './removed-variables.ts';
+import type { StatementSettings } from './statement-settings.ts';
 
 /** Those that v5.5 leaves out of SHOW VARIABLES, though it knows them. */
 const HIDDEN: ReadonlySet<string> = new Set([
@@ -108,14 +108,44 @@ export function accepted(variable: Variable, value: string, place: Place): Check
 }
 
 /** Variables by which a server describes itself. */
-function serverVariables({
-  name,
-  mysqlVersion,
-}: Profile): ReadonlyMap<string, { readonly value: string }> {
+function serverVariables({ name, mysqlVersion }: Profile) {
   const compatible = mysqlVersion.slice(0, 3);
   const comment = `TiDB Server ${name}, simulated by Wavetank, MySQL ${compatible} compatible`;
   return new Map([
     ['version', { value: serverVersion(name) }],
     ['version_comment', { value: comment }],
   ]);
+}
+
+/** A variable's value as expressions see it. */
+export interface VariableValue {
+  readonly value: string | number | bigint;
+  readonly type: SqlType;
+}
+
+/** Variables that a session has set, shared by all with the same ones: most never set any. */
+export interface OwnValues {
+  readonly texts: ReadonlyMap<string, string>;
+  /** Values that have been read already, for `knownVersion` of the globals. */
+  readonly known: Map<string, VariableValue>;
+  knownVersion: number;
+  /** Made when the first statement asks. */
+  settings: StatementSettings | undefined;
+}
+
+/** Values of which none has been read yet. */
+export function ownValues(texts: ReadonlyMap<string, string>): OwnValues {
+  return { texts, known: new Map(), knownVersion: 0, settings: undefined };
+}
+
+/** Variables of two names have one value. */
+const PAIRS: readonly (readonly [string, string])[] = [
+  ['transaction_isolation', 'tx_isolation'],
+  ['transaction_read_only', 'tx_read_only'],
+  ['tidb_prepared_plan_cache_size', 'tidb_session_plan_cache_size'],
+];
+
+/** All names that a variable is set by. */
+export function namesOf(name: string): readonly string[] {
+  return PAIRS.find((pair) => pair.includes(name)) ?? [name];
 }

@@ -1,11 +1,10 @@
 import { notSimulated, refusedClause, SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import type { Profile } from '../../shared/profiles.ts';
-import type { Warning } from '../../shared/session.ts';
+import type { StatementSession } from '../session/statement-session.ts';
 import type { Statement } from '../sql/index.ts';
 import type { Variable } from './catalog.ts';
-import type { GlobalVariables } from './global-variables.ts';
-import { globalOnly, type SessionVariables } from './session-variables.ts';
+import { globalOnly } from './session-variables.ts';
 
 const SET_VAR = /^(SET_VAR)\s*\(\s*(\w+)\s*=\s*(?:'([^']*)'|"([^"]*)"|([^\s'"]+))\s*\)$/i;
 
@@ -34,22 +33,12 @@ const HINTABLE_SINCE: ReadonlySet<string> = namesIn(`
   tidb_stats_load_sync_wait tiflash_fastscan tiflash_fine_grained_shuffle_batch_size
   tiflash_fine_grained_shuffle_stream_count`);
 
-/** The session that is set and warned. */
-interface HintedSession {
-  readonly profile: Profile;
-  readonly variables: SessionVariables;
-  readonly warnings: Warning[];
-  readonly node: {
-    readonly parts: { readonly shared: { readonly globals: Pick<GlobalVariables, 'variables'> } };
-  };
-}
-
 /**
  * Sets variables by the hints `SET_VAR(name = value)` of a statement; returns a function that
  * undoes it. A hint that TiDB does not follow earns a warning. Throws 1235 for a value that is not
  * simulated, and for a hint that cannot be read.
  */
-export function setHinted(session: HintedSession, statement: Statement): () => void {
+export function setHinted(session: StatementSession, statement: Statement): () => void {
   const hinted = hintsOf(statement).filter((hint) => /^SET_VAR\b/i.test(hint));
   if (hinted.length === 0) return () => {};
   const undo = session.variables.mark();
@@ -63,7 +52,7 @@ export function setHinted(session: HintedSession, statement: Statement): () => v
   return undo;
 }
 
-function setOne(session: HintedSession, hint: string, done: Set<string>): void {
+function setOne(session: StatementSession, hint: string, done: Set<string>): void {
   const [, word, spelled, quoted, other, bare] = SET_VAR.exec(hint) ?? [];
   if (spelled === undefined) throw notSimulated(hint);
   const warn = (code: number, message: string): void => {

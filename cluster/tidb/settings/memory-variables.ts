@@ -3,7 +3,7 @@ import { SqlError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/profiles.ts';
 import { parseByteSize, parseMemoryLimit } from '../memory/memory-limit.ts';
 import type { Variable } from './catalog.ts';
-import { type Check, clamped, truncated, wrongValue } from './checked.ts';
+import { type Check, clamped, truncated, wrongValue } from './checks.ts';
 import { type Domain, parseDomain } from './domain.ts';
 
 /** Fields in which a variable differs from the catalog. */

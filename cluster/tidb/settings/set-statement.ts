@@ -4,9 +4,9 @@ import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import { formatDecimal } from '../executor/expression/decimal.ts';
 import type { Value } from '../executor/expression/value.ts';
-import { BIGINT, DOUBLE, decimalType, type SqlType, TEXT } from '../schema/catalog-type.ts';
+import { BIGINT, DOUBLE, decimalType, TEXT, UNSIGNED_BIGINT } from '../schema/catalog-type.ts';
 import { wrongCharset } from '../schema/text-order.ts';
-import type { StatementSession } from '../session/statement-session.ts';
+import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import type {
   Expression,
   SetNames,
@@ -15,10 +15,7 @@ import type {
   VariableScope,
   VariableSetting,
 } from '../sql/index.ts';
-import type { BoundStatement } from '../statement/bound-statement.ts';
 import { whyRemoved } from './removed-variables.ts';
-
-const UNSIGNED: SqlType = { ...BIGINT, unsigned: true };
 
 type SystemSetting = Extract<VariableSetting, { readonly target: 'system' }>;
 
@@ -114,7 +111,7 @@ function setUser(session: StatementSession, name: string, value: Datum): void {
     const { collation } = session.settings;
     session.setUserVariable(name, value, { ...TEXT, collation });
   } else if (typeof value !== 'object') {
-    session.setUserVariable(name, value as Value, value > MAX_SIGNED ? UNSIGNED : BIGINT);
+    session.setUserVariable(name, value as Value, value > MAX_SIGNED ? UNSIGNED_BIGINT : BIGINT);
   } else if (value.kind === 'real') session.setUserVariable(name, value.value, DOUBLE);
   else session.setUserVariable(name, value, decimalType(40, value.scale));
 }

@@ -1,5 +1,6 @@
 import { notSimulated, SqlError } from '../../shared/errors.ts';
-import type { Checked } from './checked.ts';
+import { namesIn } from '../../shared/names-in.ts';
+import type { Checked } from './checks.ts';
 
 /** Modes of `sql_mode` that values depend on. */
 export interface SqlModes {
@@ -24,52 +25,29 @@ export function sqlModesOf(text: string): SqlModes {
   };
 }
 
-const MODES: ReadonlySet<string> = new Set([
-  ...['REAL_AS_FLOAT', 'PIPES_AS_CONCAT', 'ANSI_QUOTES', 'IGNORE_SPACE', 'NOT_USED'],
-  ...['ONLY_FULL_GROUP_BY', 'NO_UNSIGNED_SUBTRACTION', 'NO_DIR_IN_CREATE', 'NO_KEY_OPTIONS'],
-  ...['NO_TABLE_OPTIONS', 'NO_FIELD_OPTIONS', 'NO_AUTO_VALUE_ON_ZERO', 'NO_BACKSLASH_ESCAPES'],
-  ...['STRICT_TRANS_TABLES', 'STRICT_ALL_TABLES', 'NO_ZERO_IN_DATE', 'NO_ZERO_DATE'],
-  ...['INVALID_DATES', 'ERROR_FOR_DIVISION_BY_ZERO', 'NO_AUTO_CREATE_USER'],
-  ...['HIGH_NOT_PRECEDENCE', 'NO_ENGINE_SUBSTITUTION', 'PAD_CHAR_TO_FULL_LENGTH'],
-  'ALLOW_INVALID_DATES',
-]);
-
-const OF_OTHERS = 'PIPES_AS_CONCAT,ANSI_QUOTES,IGNORE_SPACE,NO_KEY_OPTIONS,NO_TABLE_OPTIONS,';
+const MODES = namesIn(`
+  IGNORE_SPACE NOT_USED ONLY_FULL_GROUP_BY NO_DIR_IN_CREATE NO_KEY_OPTIONS NO_TABLE_OPTIONS
+  NO_FIELD_OPTIONS NO_AUTO_VALUE_ON_ZERO INVALID_DATES TRADITIONAL`);
 
 /** Modes that change how texts are read or numbers are taken. */
-const UNHEEDED: ReadonlySet<string> = new Set([
-  ...['PIPES_AS_CONCAT', 'ANSI_QUOTES', 'NO_BACKSLASH_ESCAPES', 'HIGH_NOT_PRECEDENCE', 'ANSI'],
-  ...['REAL_AS_FLOAT', 'NO_UNSIGNED_SUBTRACTION', 'PAD_CHAR_TO_FULL_LENGTH'],
-  ...['ALLOW_INVALID_DATES', 'DB2', 'MAXDB', 'MSSQL', 'MYSQL323', 'MYSQL40', 'ORACLE'],
-  'POSTGRESQL',
-]);
+const UNHEEDED = namesIn(`
+  PIPES_AS_CONCAT ANSI_QUOTES NO_BACKSLASH_ESCAPES HIGH_NOT_PRECEDENCE ANSI REAL_AS_FLOAT
+  NO_UNSIGNED_SUBTRACTION PAD_CHAR_TO_FULL_LENGTH ALLOW_INVALID_DATES DB2 MAXDB MSSQL MYSQL323
+  MYSQL40 ORACLE POSTGRESQL`);
 
-/** Modes that stand for several. */
-const COMBINED: ReadonlyMap<string, string> = new Map([
-  ['ANSI', 'REAL_AS_FLOAT,PIPES_AS_CONCAT,ANSI_QUOTES,IGNORE_SPACE,ONLY_FULL_GROUP_BY'],
-  ['DB2', `${OF_OTHERS}NO_FIELD_OPTIONS`],
-  ['MAXDB', `${OF_OTHERS}NO_FIELD_OPTIONS,NO_AUTO_CREATE_USER`],
-  ['MSSQL', `${OF_OTHERS}NO_FIELD_OPTIONS`],
-  ['MYSQL323', 'HIGH_NOT_PRECEDENCE'],
-  ['MYSQL40', 'HIGH_NOT_PRECEDENCE'],
-  ['ORACLE', `${OF_OTHERS}NO_FIELD_OPTIONS,NO_AUTO_CREATE_USER`],
-  ['POSTGRESQL', `${OF_OTHERS}NO_FIELD_OPTIONS`],
-  [
-    'TRADITIONAL',
-    'STRICT_TRANS_TABLES,STRICT_ALL_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,' +
-      'ERROR_FOR_DIVISION_BY_ZERO,NO_AUTO_CREATE_USER,NO_ENGINE_SUBSTITUTION',
-  ],
-]);
+/** Further modes, which TRADITIONAL stands for. */
+const TRADITIONAL = namesIn(`
+  STRICT_TRANS_TABLES STRICT_ALL_TABLES NO_ZERO_IN_DATE NO_ZERO_DATE ERROR_FOR_DIVISION_BY_ZERO
+  NO_AUTO_CREATE_USER NO_ENGINE_SUBSTITUTION`);
 
 /** `sql_mode`: names behind one another, in capitals, each once. */
 export function checkSqlMode(_: string, value: string): Checked {
   const modes = new Set<string>();
   for (const mode of value.trimEnd().toUpperCase().split(',')) {
     if (mode === '') continue;
-    const parts = COMBINED.get(mode);
-    if (parts === undefined && !MODES.has(mode)) throw unknownMode(mode);
     if (UNHEEDED.has(mode)) throw notSimulated(`sql_mode = ${mode}`);
-    for (const part of parts?.split(',') ?? []) modes.add(part);
+    if (!MODES.has(mode) && !TRADITIONAL.has(mode)) throw unknownMode(mode);
+    if (mode === 'TRADITIONAL') for (const part of TRADITIONAL) modes.add(part);
     modes.add(mode);
   }
   return { text: [...modes].join() };

@@ -4,8 +4,8 @@ export interface Zone {
   /** As `time_zone` is read back. */
   readonly name: string;
   readonly isUtc: boolean;
-  /** µs by which its clocks are ahead of UTC at a moment, µs since 1970 in UTC. */
-  aheadUs(utcUs: number): number;
+  /** µs by which its clocks are ahead of UTC. */
+  readonly aheadUs: number;
 }
 
 const MINUTE_US = 60_000_000;
@@ -26,8 +26,7 @@ export function zoneOf(name: string): Zone {
 }
 
 function fixed(name: string, minutes: number): Zone {
-  const ahead = minutes * MINUTE_US;
-  return { name, isUtc: minutes === 0, aheadUs: () => ahead };
+  return { name, isUtc: minutes === 0, aheadUs: minutes * MINUTE_US };
 }
 
 const REGION =
@@ -45,11 +44,10 @@ function unknownZone(name: string): SqlError {
 }
 
 export function toLocal(utcUs: number, zone: Zone): number {
-  return utcUs + zone.aheadUs(utcUs);
+  return utcUs + zone.aheadUs;
 }
 
 /** The moment of UTC at which a zone's clocks show this. */
 export function toUtc(localUs: number, zone: Zone): number {
-  const near = localUs - zone.aheadUs(localUs);
-  return localUs - zone.aheadUs(near);
+  return localUs - zone.aheadUs;
 }

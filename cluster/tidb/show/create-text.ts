@@ -1,5 +1,5 @@
 import { charsetName, charsetOf } from '../../shared/charsets.ts';
-import { PROFILES, type ProfileName } from '../../shared/profiles.ts';
+import type { Profile } from '../../shared/profiles.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { collationOfType } from '../information-schema/columns.ts';
 import {
@@ -9,7 +9,6 @@ import {
   nowText,
   shownType,
 } from '../information-schema/described-table.ts';
-import type { IdCounters } from '../schema/auto-ids.ts';
 import {
   type ColumnInfo,
   type ForeignKey,
@@ -18,22 +17,18 @@ import {
 } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { constraintText } from '../schema/foreign-keys.ts';
+import type { StatementSession } from '../session/statement-session.ts';
 import type { Zone } from '../settings/time-zone.ts';
 
 /** The statement that makes a table, as SHOW CREATE TABLE spells it. Source: TiDB `show.go`. */
-export function createTableText(
-  table: TableInfo,
-  version: ProfileName,
-  ids: IdCounters,
-  zone: Zone,
-): string {
-  const columns = visibleColumns(table).map((column) => columnText(column, table, version, zone));
-  const foreign = table.foreignKeys.map((key) => foreignKeyText(table, key, version));
+export function createTableText(table: TableInfo, session: StatementSession): string {
+  const columns = visibleColumns(table).map((column) => columnText(column, table, session));
+  const foreign = table.foreignKeys.map((key) => foreignKeyText(table, key, session.profile));
   const lines = [...columns, ...keysOf(table).map(keyText), ...foreign].map((line) => `  ${line}`);
   const head = `CREATE TABLE ${quoted(table.name)} (\n`;
   const { collation } = table;
   const tail = `) ENGINE=InnoDB DEFAULT CHARSET=${charsetName(collation)} COLLATE=${collation}`;
-  const { last } = ids.of(table.countsAs);
+  const { last } = session.schema.ids.of(table.countsAs);
   const counted = table.autoColumn !== undefined && last > 0;
   const next = counted ? ` AUTO_INCREMENT=${BigInt(last) + 1n}` : '';
   const { idCache, comment } = table;
@@ -42,8 +37,8 @@ export function createTableText(
 }
 
 /** A mark comes with the name of the database. */
-function foreignKeyText(table: TableInfo, key: ForeignKey, version: ProfileName): string {
-  const marked = PROFILES[version].sql.marksForeignKeys;
+function foreignKeyText(table: TableInfo, key: ForeignKey, { sql }: Profile): string {
+  const marked = sql.marksForeignKeys;
   const text = constraintText(table, key, { separator: ',', qualified: marked });
   return marked ? `${text} /* FOREIGN KEY INVALID */` : text;
 }
@@ -66,16 +61,11 @@ function escaped(text: string): string {
   return plain.replaceAll('\n', '\\n').replaceAll('\r', '\\r');
 }
 
-function columnText(
-  column: ColumnInfo,
-  table: TableInfo,
-  version: ProfileName,
-  zone: Zone,
-): string {
-  const parts = [quoted(column.name), shownType(column.type, version)];
+function columnText(column: ColumnInfo, table: TableInfo, session: StatementSession): string {
+  const parts = [quoted(column.name), shownType(column.type, session.version)];
   parts.push(...orderText(column.type, table));
   if (!column.nullable) parts.push('NOT NULL');
-  const value = defaultClause(column, zone);
+  const value = defaultClause(column, session.settings.zone);
   if (column.nullable && column.type.name === 'TIMESTAMP' && value === 'NULL') parts.push('NULL');
   if (value !== undefined) parts.push(`DEFAULT ${value}`);
   if (column.autoIncrement) parts.push('AUTO_INCREMENT');

@@ -3,24 +3,12 @@
 import { notSimulated } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
-import type { StatementSession } from '../session/statement-session.ts';
+import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { selectNode } from '../sql/ast/nodes.ts';
 import type { Select, Show, ShowSubject } from '../sql/index.ts';
 import { statsMeta } from '../statement/analyze-table.ts';
-import type { BoundStatement } from '../statement/bound-statement.ts';
-import { answerOf, type Listing, listing, whereLike } from './listing.ts';
-import {
-  charsets,
-  collations,
-  config,
-  engines,
-  grants,
-  processlist,
-  status,
-  variables,
-  warningCount,
-  warnings,
-} from './server.ts';
+import { answerOf, type Listing, listing, selected, whereLike } from './listing.ts';
+import { grants, processlist, status, variables, warningCount, warnings } from './server.ts';
 import {
   columns,
   createDatabase,
@@ -34,12 +22,23 @@ import {
 type Lister = (session: StatementSession, show: Show) => Listing;
 
 const LISTERS: Partial<Record<ShowSubject, Lister>> = {
-  ...{ variables, status, warnings, errors: warnings, tables, databases, grants, engines },
-  ...{ columns, index: indexes, 'table-status': tableStatus, processlist, config },
+  ...{ variables, status, warnings, errors: warnings, tables, databases, grants },
+  ...{ columns, index: indexes, 'table-status': tableStatus, processlist },
   ...{ 'create-table': createTable, 'create-database': createDatabase },
   'create-missing-database': createDatabase,
   ...{ 'warning-count': warningCount, 'error-count': warningCount },
-  ...{ charset: charsets, collation: collations, 'stats-meta': statsMeta },
+  'stats-meta': statsMeta,
+  config: from('CLUSTER_CONFIG', 'Type, Instance, KEY AS Name, Value'),
+  engines: from('ENGINES', 'Engine, Support, Comment, Transactions, XA, Savepoints'),
+  charset: from(
+    'CHARACTER_SETS',
+    'CHARACTER_SET_NAME AS Charset, Description, DEFAULT_COLLATE_NAME AS Default collation, Maxlen',
+  ),
+  collation: from(
+    'COLLATIONS',
+    `COLLATION_NAME AS Collation, CHARACTER_SET_NAME AS Charset, Id, IS_DEFAULT AS Default,
+    IS_COMPILED AS Compiled, Sortlen, Pad_attribute`,
+  ),
   plugins: empty('Name', 'Status', 'Type', 'Library', 'License', 'Version'),
   'open-tables': empty('Database', 'Table', '#In_use', '#Name_locked'),
   triggers: empty(
@@ -86,4 +85,8 @@ function queryOf({ where }: Show): Select {
 
 function empty(...names: readonly string[]): Lister {
   return () => listing(names, []);
+}
+
+function from(table: string, list: string): Lister {
+  return (session) => selected(session, table, list);
 }

@@ -1,6 +1,8 @@
 import type { QueryResult } from '../../shared/session.ts';
 import { toDatum, type Value } from '../executor/expression/value.ts';
+import { systemTable } from '../information-schema/index.ts';
 import { BIGINT, type SqlType, TEXT } from '../schema/catalog-type.ts';
+import type { StatementSession } from '../session/statement-session.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
 
 /** Rows of a SHOW, before LIKE and WHERE: a table without a name. */
@@ -10,23 +12,31 @@ const VARCHAR: SqlType = { ...TEXT, length: 256 };
 
 /** A listing of texts, and of integers where a column is called `#name`. */
 export function listing(columns: readonly string[], rows: readonly (readonly Value[])[]): Listing {
-  const typed = columns.map((name): [string, SqlType] =>
-    name.startsWith('#') ? [name.slice(1), BIGINT] : [name, VARCHAR],
+  const typed = columns.map((name) =>
+    name.startsWith('#') ? { name: name.slice(1), type: BIGINT } : { name, type: VARCHAR },
   );
   return { name: '', columns: typed, rows: () => rows };
 }
 
-/** Some columns of a table under other names: `[name, column]`. */
+/**
+ * Columns of a table of INFORMATION_SCHEMA, as far as the version has them.
+ *
+ * @param list as behind SELECT: `Engine, TABLE_ROWS AS Rows`
+ */
 export function selected(
-  { columns, rows }: SystemTable,
-  names: readonly (readonly [name: string, column: string])[],
+  { node }: StatementSession,
+  table: string,
+  list: string,
+  where = (_row: readonly Value[]): boolean => true,
 ): Listing {
-  const places = names.map(([, column]) => columns.findIndex(([name]) => name === column));
-  return {
-    name: '',
-    columns: places.map((at, i) => [names[i]?.[0] ?? '', columns[at]?.[1] ?? VARCHAR]),
-    rows: () => rows().map((row) => places.map((at) => row[at] ?? null)),
-  };
+  const all = systemTable(node, 'information_schema', table) as SystemTable;
+  const columns = list.split(/,\s+/).flatMap((item) => {
+    const [own = '', name = own] = item.split(' AS ');
+    const at = all.columns.findIndex((column) => column.name === own.toUpperCase());
+    return all.columns[at] ? { name, type: all.columns[at].type, at } : [];
+  });
+  const pick = (row: readonly Value[]) => columns.map(({ at }) => row[at] ?? null);
+  return { name: '', columns, rows: () => all.rows().filter(where).map(pick) };
 }
 
 /** The rows whose first column is like a pattern, in upper or lower case. */
@@ -38,9 +48,9 @@ export function whereLike({ name, columns, rows }: Listing, like: string): Listi
 /** The answer that a client gets. */
 export function answerOf({ columns, rows }: Listing): QueryResult {
   return {
-    columns: columns.map(([name]) => name),
-    types: columns.map(([, type]) => type),
-    rows: rows().map((row) => row.map((value, at) => toDatum(value, columns[at]?.[1] ?? VARCHAR))),
+    columns: columns.map(({ name }) => name),
+    types: columns.map(({ type }) => type),
+    rows: rows().map((row) => row.map((value, at) => toDatum(value, columns[at]?.type ?? VARCHAR))),
     ...{ affectedRows: 0, lastInsertId: 0, warnings: 0 },
   };
 }

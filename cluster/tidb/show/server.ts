@@ -1,8 +1,6 @@
 import type { Value } from '../executor/expression/value.ts';
-import { systemTable } from '../information-schema/index.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { Show } from '../sql/index.ts';
-import type { SystemTable } from '../sql/planner/system-table.ts';
 import { type Listing, listing, selected } from './listing.ts';
 
 /** Without FULL, SHOW PROCESSLIST shows so much of a text, in this column. */
@@ -26,63 +24,13 @@ export function warningCount({ warnings: all }: StatementSession, { subject }: S
 }
 
 export function processlist(session: StatementSession, { full }: Show): Listing {
-  const { name, columns, rows } = fromSystem(session, 'PROCESSLIST', [
-    ['Id', 'ID'],
-    ['User', 'USER'],
-    ['Host', 'HOST'],
-    ['db', 'DB'],
-    ['Command', 'COMMAND'],
-    ['Time', 'TIME'],
-    ['State', 'STATE'],
-    ['Info', 'INFO'],
-  ]);
+  const list = 'Id, User, Host, db, Command, Time, State, Info';
+  const { name, columns, rows } = selected(session, 'PROCESSLIST', list);
   const shortened = (row: readonly Value[]): Value[] =>
     row.map((value, at) =>
       at === INFO_AT ? (value?.toString().slice(0, INFO_LENGTH) ?? null) : value,
     );
   return { name, columns, rows: () => (full ? rows() : rows().map(shortened)) };
-}
-
-export function config(session: StatementSession): Listing {
-  return fromSystem(session, 'CLUSTER_CONFIG', [
-    ['Type', 'TYPE'],
-    ['Instance', 'INSTANCE'],
-    ['Name', 'KEY'],
-    ['Value', 'VALUE'],
-  ]);
-}
-
-export function engines(session: StatementSession): Listing {
-  return fromSystem(session, 'ENGINES', [
-    ['Engine', 'ENGINE'],
-    ['Support', 'SUPPORT'],
-    ['Comment', 'COMMENT'],
-    ['Transactions', 'TRANSACTIONS'],
-    ['XA', 'XA'],
-    ['Savepoints', 'SAVEPOINTS'],
-  ]);
-}
-
-export function charsets(session: StatementSession): Listing {
-  return fromSystem(session, 'CHARACTER_SETS', [
-    ['Charset', 'CHARACTER_SET_NAME'],
-    ['Description', 'DESCRIPTION'],
-    ['Default collation', 'DEFAULT_COLLATE_NAME'],
-    ['Maxlen', 'MAXLEN'],
-  ]);
-}
-
-export function collations(session: StatementSession): Listing {
-  const newest = session.profile.shown.newColumns;
-  return fromSystem(session, 'COLLATIONS', [
-    ['Collation', 'COLLATION_NAME'],
-    ['Charset', 'CHARACTER_SET_NAME'],
-    ['Id', 'ID'],
-    ['Default', 'IS_DEFAULT'],
-    ['Compiled', 'IS_COMPILED'],
-    ['Sortlen', 'SORTLEN'],
-    ...(newest ? ([['Pad_attribute', 'PAD_ATTRIBUTE']] as const) : []),
-  ]);
 }
 
 /** SHOW STATUS of a server without TLS and without compression. */
@@ -105,12 +53,4 @@ export function status({ node }: StatementSession): Listing {
 export function grants(): Listing {
   const all = "GRANT ALL PRIVILEGES ON *.* TO 'root'@'%' WITH GRANT OPTION";
   return listing(['Grants for User'], [[all]]);
-}
-
-function fromSystem(
-  { node }: StatementSession,
-  name: string,
-  columns: readonly (readonly [name: string, column: string])[],
-): Listing {
-  return selected(systemTable(node, 'information_schema', name) as SystemTable, columns);
 }

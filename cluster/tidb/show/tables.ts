@@ -3,18 +3,11 @@ import type { Profile } from '../../shared/profiles.ts';
 import { existing } from '../ddl/table-context.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { collationOfType, PRIVILEGES } from '../information-schema/columns.ts';
-import {
-  columnsOfSystem,
-  columnsOfTable,
-  type DescribedColumn,
-  keysOf,
-  shownType,
-} from '../information-schema/described-table.ts';
+import { columnsOfTable, keysOf, shownType } from '../information-schema/described-table.ts';
 import { systemTable, systemTableNames } from '../information-schema/index.ts';
 import { databaseOf, type TableInfo } from '../schema/catalog.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { Show } from '../sql/index.ts';
-import type { SystemTable } from '../sql/planner/system-table.ts';
 import { createDatabaseText, createTableText } from './create-text.ts';
 import { type Listing, listing, selected } from './listing.ts';
 
@@ -32,11 +25,8 @@ export function tables(session: StatementSession, show: Show): Listing {
   const own = node.parts.shared.schema.tablesOf(database);
   const rows: Value[][] = own.map(({ name }) => [name, 'BASE TABLE']);
   for (const name of systemTableNames(node, database)) rows.push([name, 'SYSTEM VIEW']);
-  if (show.full) return listing([head, 'Table_type'], rows);
-  return listing(
-    [head],
-    rows.map(([name = null]) => [name]),
-  );
+  const names = rows.map((row) => row.slice(0, 1));
+  return show.full ? listing([head, 'Table_type'], rows) : listing([head], names);
 }
 
 function headed(name: string, like: string | undefined, { shown }: Profile): string {
@@ -45,39 +35,21 @@ function headed(name: string, like: string | undefined, { shown }: Profile): str
 
 /** SHOW TABLE STATUS. Throws 1046, 1049. */
 export function tableStatus(session: StatementSession, show: Show): Listing {
-  const { node } = session;
-  const database = databaseOf(session, { schema: show.database, name: '' });
-  node.parts.shared.schema.tablesOf(database);
-  const all = systemTable(node, 'information_schema', 'TABLES') as SystemTable;
-  const schemaAt = all.columns.findIndex(([name]) => name === 'TABLE_SCHEMA');
-  const rows = () =>
-    all.rows().filter((row) => String(row[schemaAt]).toLowerCase() === database.toLowerCase());
-  return selected({ ...all, rows }, [
-    ['Name', 'TABLE_NAME'],
-    ['Engine', 'ENGINE'],
-    ['Version', 'VERSION'],
-    ['Row_format', 'ROW_FORMAT'],
-    ['Rows', 'TABLE_ROWS'],
-    ['Avg_row_length', 'AVG_ROW_LENGTH'],
-    ['Data_length', 'DATA_LENGTH'],
-    ['Max_data_length', 'MAX_DATA_LENGTH'],
-    ['Index_length', 'INDEX_LENGTH'],
-    ['Data_free', 'DATA_FREE'],
-    ['Auto_increment', 'AUTO_INCREMENT'],
-    ['Create_time', 'CREATE_TIME'],
-    ['Update_time', 'UPDATE_TIME'],
-    ['Check_time', 'CHECK_TIME'],
-    ['Collation', 'TABLE_COLLATION'],
-    ['Checksum', 'CHECKSUM'],
-    ['Create_options', 'CREATE_OPTIONS'],
-    ['Comment', 'TABLE_COMMENT'],
-  ]);
+  const database = session.schema.nameOf(databaseOf(session, { schema: show.database, name: '' }));
+  const list = `TABLE_NAME AS Name, Engine, Version, Row_format, TABLE_ROWS AS Rows, Avg_row_length,
+    Data_length, Max_data_length, Index_length, Data_free, Auto_increment, Create_time, Update_time,
+    Check_time, TABLE_COLLATION AS Collation, Checksum, Create_options, TABLE_COMMENT AS Comment`;
+  const lower = database.toLowerCase();
+  return selected(session, 'TABLES', list, ([, schema]) => String(schema).toLowerCase() === lower);
 }
 
 /** SHOW [FULL] COLUMNS, DESC. Throws 1146. */
 export function columns(session: StatementSession, show: Show): Listing {
-  const { name: version } = session.node.parts.profile;
-  const described = describedColumns(session, show);
+  const { name: version } = session.profile;
+  const { schema = session.database, name: table = '' } = show.table ?? {};
+  const described =
+    systemTable(session.node, schema, table)?.columns ??
+    columnsOfTable(tableOf(session, show), session.settings.zone);
   const rows = described.map(({ name, type, nullable, key, standard, extra, comment }) => {
     const [shown, collation] = [shownType(type, version), show.full ? [collationOfType(type)] : []];
     const rest = show.full ? [PRIVILEGES, comment] : [];
@@ -85,14 +57,6 @@ export function columns(session: StatementSession, show: Show): Listing {
   });
   const [collation, rest] = show.full ? [['Collation'], ['Privileges', 'Comment']] : [[], []];
   return listing(['Field', 'Type', ...collation, 'Null', 'Key', 'Default', 'Extra', ...rest], rows);
-}
-
-function describedColumns(session: StatementSession, show: Show): DescribedColumn[] {
-  const database = show.table?.schema ?? session.database;
-  const system = systemTable(session.node, database, show.table?.name ?? '');
-  return system === undefined
-    ? columnsOfTable(tableOf(session, show), session.settings.zone)
-    : columnsOfSystem(system);
 }
 
 /** SHOW INDEX. Throws 1146. */
@@ -129,17 +93,12 @@ export function indexes(session: StatementSession, show: Show): Listing {
 /** SHOW CREATE TABLE. Throws 1146. */
 export function createTable(session: StatementSession, show: Show): Listing {
   const table = tableOf(session, show);
-  const { profile, shared } = session.node.parts;
-  const text = createTableText(table, profile.name, shared.schema.ids, session.settings.zone);
-  return listing(['Table', 'Create Table'], [[table.name, text]]);
+  return listing(['Table', 'Create Table'], [[table.name, createTableText(table, session)]]);
 }
 
 /** SHOW CREATE DATABASE. Throws 1049. */
-export function createDatabase(
-  { node }: StatementSession,
-  { subject, database = '' }: Show,
-): Listing {
-  const { schema } = node.parts.shared;
+export function createDatabase({ schema }: StatementSession, show: Show): Listing {
+  const { subject, database = '' } = show;
   const name = schema.nameOf(database);
   const ifMissing = subject === 'create-missing-database';
   const text = createDatabaseText(name, schema.collationOf(name), ifMissing);

@@ -19,7 +19,7 @@
  */
 import { MAX_SIGNED } from '../../shared/datum.ts';
 import type { LiteralValue, Statement } from './ast/ast.ts';
-import { Code, isDigit, LiteralScanner, type ScannedType } from './parser/literal-scanner.ts';
+import { isDigit, isQuote, LiteralScanner, type ScannedType } from './parser/literal-scanner.ts';
 import { parse } from './parser/parser.ts';
 
 /** How many shapes a cache keeps unless told otherwise. */
@@ -49,53 +49,33 @@ interface Entry {
 
 /** A bounded cache of parsed texts; the least recently used shape makes room. */
 export class StatementCache {
-  readonly #capacity: number;
   readonly #scanner = new LiteralScanner();
   /** Entries by hash of their first characters, the one last hit in front. */
   readonly #buckets = new Map<number, Entry[]>();
-  #size = 0;
   #clock = 0;
-  #hits = 0;
-  #misses = 0;
+  /** Shapes held now. */
+  size = 0;
+  /** Lookups answered without parsing, and those that ran the parser. */
+  hits = 0;
+  misses = 0;
 
   /** @param capacity number of shapes kept; at least 1 */
-  constructor(capacity = DEFAULT_CAPACITY) {
-    this.#capacity = capacity;
-  }
-
-  /** Shapes held now. */
-  get size(): number {
-    return this.#size;
-  }
-
-  /** Lookups answered without parsing. */
-  get hits(): number {
-    return this.#hits;
-  }
-
-  /** Lookups that ran the parser. */
-  get misses(): number {
-    return this.#misses;
-  }
+  constructor(private readonly capacity = DEFAULT_CAPACITY) {}
 
   /** The trees of `text` and its literals. Throws ParseError; errors are not cached. */
   lookup(text: string): CachedText {
     const key = bucketOf(text);
-    const bucket = this.#buckets.get(key);
-    if (bucket !== undefined) {
-      for (let i = 0; i < bucket.length; i++) {
-        const entry = bucket[i] as Entry;
-        const literals = this.#match(entry, text);
-        if (literals !== undefined) {
-          if (i > 0) moveToFront(bucket, i);
-          entry.usedAt = ++this.#clock;
-          this.#hits++;
-          const { statements, parameterCount } = entry;
-          return { statements, literals, parameterCount };
-        }
-      }
+    const bucket = this.#buckets.get(key) ?? [];
+    for (let i = 0; i < bucket.length; i++) {
+      const entry = bucket[i] as Entry;
+      const literals = this.#match(entry, text);
+      if (literals === undefined) continue;
+      if (i > 0) moveToFront(bucket, i);
+      entry.usedAt = ++this.#clock;
+      this.hits++;
+      return { statements: entry.statements, literals, parameterCount: entry.parameterCount };
     }
-    this.#misses++;
+    this.misses++;
     return this.#parse(text, key);
   }
 
@@ -132,17 +112,11 @@ export class StatementCache {
       at = token.stopOffset;
     }
     pieces.push(text.slice(at));
-    const usedAt = ++this.#clock;
-    this.#add({ statements, parameterCount, pieces, types, bucket: key, usedAt });
+    if (this.size >= this.capacity) this.#evict();
+    const entry = { statements, parameterCount, pieces, types, bucket: key, usedAt: ++this.#clock };
+    this.#buckets.set(key, [entry, ...(this.#buckets.get(key) ?? [])]);
+    this.size++;
     return { statements, literals: freeLiterals.map((token) => token.payload), parameterCount };
-  }
-
-  #add(entry: Entry): void {
-    if (this.#size >= this.#capacity) this.#evict();
-    const bucket = this.#buckets.get(entry.bucket);
-    if (bucket === undefined) this.#buckets.set(entry.bucket, [entry]);
-    else bucket.unshift(entry);
-    this.#size++;
   }
 
   /** Linear in the capacity, which is little beside the parse that made it necessary. */
@@ -157,7 +131,7 @@ export class StatementCache {
     const bucket = this.#buckets.get(oldest.bucket) ?? [];
     bucket.splice(bucket.indexOf(oldest), 1);
     if (bucket.length === 0) this.#buckets.delete(oldest.bucket);
-    this.#size--;
+    this.size--;
   }
 }
 
@@ -176,7 +150,7 @@ function bucketOf(text: string): number {
   let hash = 0;
   for (let at = 0; at < end; at++) {
     const code = text.charCodeAt(at);
-    if (isDigit(code) || code === Code.singleQuote || code === Code.doubleQuote) break;
+    if (isDigit(code) || isQuote(code)) break;
     hash = (Math.imul(hash, 31) + code) | 0;
   }
   return hash;

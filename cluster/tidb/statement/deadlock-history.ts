@@ -33,7 +33,7 @@ export function runningIn(
   startTs: number,
 ): string | undefined {
   for (const { sessions } of instances.values()) {
-    for (const { txn, running } of sessions.all()) {
+    for (const { txn, running } of sessions.values()) {
       if (txn.current?.startTs === startTs) return running;
     }
   }

@@ -2,41 +2,13 @@ import { composeTs, TSO_START_MS } from '../../shared/timestamp.ts';
 import { utf8Bytes } from '../memory/chunk-bytes.ts';
 import type { ExecDetails } from '../memory/exec-details.ts';
 import { formatBytes } from '../memory/format-bytes.ts';
-import type { LiveStatement } from '../memory/live-statement.ts';
 import { sourceOf } from '../memory/stack.ts';
-import type { TidbNode } from '../node.ts';
-import type { SessionActivity } from '../session/open-sessions.ts';
+import type { TidbNode, TidbShared } from '../node.ts';
+import type { SessionActivity } from '../session/session-activity.ts';
 import type { TableName } from '../sql/index.ts';
-import { walk } from '../sql/planner/walk.ts';
+import { nodesIn } from '../sql/planner/walk.ts';
 
-/** The statement that a line is written about. */
-interface ExpensiveStatement {
-  readonly node: TidbNode;
-  readonly connectionId: number;
-  readonly user: string;
-  readonly database: string;
-  readonly sql: string;
-  /** Its syntax tree; undefined while it is parsed. */
-  readonly tree: unknown;
-  readonly sinceUs: number;
-  readonly memory: LiveStatement | undefined;
-  /** 0 outside of a transaction. */
-  readonly txnStartTs: number;
-  readonly affectedRows: number;
-}
-
-export function expensiveStatement(node: TidbNode, session: SessionActivity): ExpensiveStatement {
-  const { connectionId, peer, database, running, sinceUs } = session;
-  const { user } = peer;
-  const memory = session.memory.current;
-  const { tree, txnStartTs = 0, affectedRows = 0 } = memory ?? { tree: undefined };
-  const sql = running ?? '';
-  return {
-    ...{ node, connectionId, user, database, sql, tree, sinceUs, memory, txnStartTs, affectedRows },
-  };
-}
-
-type Field = readonly [string, string | number];
+export type Field = readonly [string, string | number];
 
 /** Bytes of a statement's text that are shown. */
 const SQL_LENGTH = 8192;
@@ -45,27 +17,33 @@ const SQL_LENGTH = 8192;
  * The line about a statement that takes long or holds much: fields that are zero or empty are left
  * out. Source: TiDB `util/expensivequery`.
  */
-export function logExpensiveQuery(statement: ExpensiveStatement, message: string): void {
-  const { log, profile } = statement.node.parts;
+export function logExpensiveQuery(node: TidbNode, session: SessionActivity, message: string): void {
+  const { log, profile } = node.parts;
   const source = sourceOf(profile, 'expensivequery.go', 179);
-  log('WARN', source, message, expensiveFields(statement));
+  log('WARN', source, message, expensiveFields(node, session));
 }
 
 /** The fields of that line, in order; the alarm's record of running statements shows them too. */
-export function expensiveFields(statement: ExpensiveStatement): Field[] {
-  const { node, connectionId, user, database, memory, txnStartTs } = statement;
-  const { profile, process } = node.parts;
-  const fields: Field[] = [['cost_time', seconds(process.world.nowUs - statement.sinceUs)]];
+export function expensiveFields(node: TidbNode, session: SessionActivity): Field[] {
+  const { connectionId, peer, database } = session;
+  const memory = session.memory.current;
+  const { profile, process, shared } = node.parts;
+  const tables = namedTables(memory?.tree).flatMap(
+    ({ schema = database, name }) => shared.schema.find(schema, name) ?? [],
+  );
+  const stats = new Map(tables.map(({ id, name }) => [name, statsVersion(shared, id)]));
+  const fields: Field[] = [['cost_time', seconds(process.world.nowUs - session.sinceUs)]];
   if (memory !== undefined) fields.push(...detailFields(memory.details));
-  fields.push(...tableFields(statement, 'stats'));
-  fields.push([profile.memory.connectionField, connectionId], ['user', user]);
+  if (tables.length > 0) fields.push(['stats', [...stats].map((pair) => pair.join(':')).join()]);
+  fields.push([profile.memory.connectionField, connectionId], ['user', peer.user]);
   if (database !== '') fields.push(['database', database]);
-  fields.push(...tableFields(statement, 'table_ids'), ['txn_start_ts', txnStartTs]);
+  if (tables.length > 0) fields.push(['table_ids', `[${tables.map(({ id }) => id).join()}]`]);
+  fields.push(['txn_start_ts', memory?.txnStartTs ?? 0]);
   const peak = memory?.peakConsumed ?? 0;
   if (peak > 0) fields.push(['mem_max', `${peak} Bytes (${formatBytes(peak)})`]);
-  fields.push(['sql', shortened(statement.sql)]);
+  fields.push(['sql', shortened(session.running ?? '')]);
   if (profile.memory.expensiveQueries === 'repeated') {
-    fields.push(['session_alias', ''], ['affected rows', statement.affectedRows]);
+    fields.push(['session_alias', ''], ['affected rows', memory?.affectedRows ?? 0]);
   }
   return fields;
 }
@@ -100,35 +78,14 @@ function detailFields(details: ExecDetails): Field[] {
 
 /** The tables that a statement names, in order, each as often as it does. */
 export function namedTables(tree: unknown): TableName[] {
-  const names: TableName[] = [];
-  walk(tree, (each) => {
-    const namesOne = each.kind === 'table' || each.kind === 'insert';
-    if (namesOne) names.push((each as unknown as { table: TableName }).table);
-    return true;
-  });
-  return names;
-}
-
-function tableFields({ node, database, tree }: ExpensiveStatement, field: string): Field[] {
-  const { schema, statistics } = node.parts.shared;
-  const tables = namedTables(tree).flatMap(({ schema: of, name }) => {
-    const table = schema.find(of ?? database, name);
-    return table === undefined ? [] : [table];
-  });
-  if (tables.length === 0) return [];
-  if (field === 'table_ids') return [[field, `[${tables.map(({ id }) => id).join()}]`]];
-  const versions = new Map(
-    tables.map(({ id, name }) => {
-      const analyzed = statistics.get(id);
-      return [name, analyzed === undefined ? 'pseudo' : statsVersion(analyzed.atUs)];
-    }),
-  );
-  return [[field, [...versions].map((pair) => pair.join(':')).join()]];
+  const nodes = nodesIn(tree).filter((node) => node.kind === 'table' || node.kind === 'insert');
+  return nodes.map(({ table }) => table);
 }
 
 /** Statistics are versioned by the timestamp at which they were made. */
-function statsVersion(atUs: number): number {
-  return composeTs(TSO_START_MS + Math.floor(atUs / 1000), 0);
+function statsVersion({ statistics }: TidbShared, tableId: number): number | string {
+  const atUs = statistics.get(tableId)?.atUs;
+  return atUs === undefined ? 'pseudo' : composeTs(TSO_START_MS + Math.floor(atUs / 1000), 0);
 }
 
 /** Seconds as the shortest decimal. */
@@ -180,7 +137,7 @@ export class ExpensiveWatch {
     const before = this.told;
     this.told = new Map();
     let next = Infinity;
-    for (const session of this.node.sessions.all()) {
+    for (const session of this.node.sessions.values()) {
       if (session.running === undefined) continue;
       const { sinceUs } = session;
       const known = before.get(session);
@@ -188,7 +145,7 @@ export class ExpensiveWatch {
       const first = last.atUs === sinceUs;
       let told = last;
       if (last.atUs + this.thresholdUs() <= now && (first || repeats)) {
-        logExpensiveQuery(expensiveStatement(this.node, session), 'expensive_query');
+        logExpensiveQuery(this.node, session, 'expensive_query');
         told = { sinceUs, atUs: now };
       }
       this.told.set(session, told);

@@ -4,17 +4,13 @@ import type { Wait } from '../../sim/index.ts';
 import { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { ExplainNode } from '../executor/plan.ts';
 import { formatBytes } from '../memory/format-bytes.ts';
-import type { StatementSession } from '../session/statement-session.ts';
+import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { showRows } from '../show/index.ts';
 import type { Explain } from '../sql/index.ts';
 import type { Plannable, Planned } from '../sql/planner/index.ts';
 import { ExplainTexts } from '../sql/planner/texts.ts';
-import type { MemBuffer } from '../transaction.ts';
-import type { BoundStatement } from './bound-statement.ts';
 import { isPlannable } from './prepared-texts.ts';
 import { okResult } from './run-statement.ts';
-
-type Column = ExplainColumn | 'actRows' | 'execution info' | 'memory' | 'disk';
 
 /** EXPLAIN and EXPLAIN ANALYZE. Throws 1105 for a format that TiDB has not, 1235. */
 export function* explainStatement(
@@ -28,40 +24,23 @@ export function* explainStatement(
     throw notSimulated(`EXPLAIN of ${statement.kind}`);
   }
   const format = formatOf(explain);
-  const planned = plannedTexts(session, statement, bound, yield* session.txn.buffer());
-  if (!analyze) {
-    session.warnings.push(...planned.warnings);
-    return answer(columnsOf(format, false), explainLines(rootsOf(planned), format));
-  }
-  const runtime = new RuntimeStats();
-  yield* session.runExplained(planned, { ...bound, statement }, runtime);
-  const lines = explainLines(rootsOf(planned), format);
-  return answer(
-    columnsOf(format, true),
-    lines.map((line) => ({ ...line, cells: measuredCells(session, runtime, line) })),
-  );
+  const texts = new ExplainTexts(bound.literals, bound.params, yield* session.txn.buffer());
+  const planned = session.node.planAnew(statement, session, bound.params, { texts });
+  const runtime = analyze ? new RuntimeStats() : undefined;
+  if (runtime === undefined) session.warnings.push(...planned.warnings);
+  else yield* session.runExplained(planned, { ...bound, statement }, runtime);
+  return answer(planned, columnsOf(session, format, runtime));
 }
 
 /** EXPLAIN FOR CONNECTION: the plan of a statement that this session has run, or runs. */
 export function explainPlan(
   session: StatementSession,
   explain: Pick<Explain, 'format'>,
-  bound: BoundStatement,
+  { statement, literals, params }: BoundStatement,
 ): QueryResult {
-  const format = formatOf(explain);
-  const planned = plannedTexts(session, bound.statement as Plannable, bound);
-  return answer(columnsOf(format, false), explainLines(rootsOf(planned), format));
-}
-
-/** The plan, with the texts of its lines. */
-function plannedTexts(
-  session: StatementSession,
-  statement: Plannable,
-  bound: BoundStatement,
-  buffer?: MemBuffer,
-): Planned {
-  const texts = new ExplainTexts(bound.literals, bound.params, buffer);
-  return session.node.planAnew(statement, session, bound.params, { texts });
+  const columns = columnsOf(session, formatOf(explain));
+  const texts = new ExplainTexts(literals, params);
+  return answer(session.node.planAnew(statement as Plannable, session, params, { texts }), columns);
 }
 
 /** Formats that TiDB has beside ours. */
@@ -93,93 +72,61 @@ function rootsOf({ body }: Planned): ExplainNode[] {
   return roots;
 }
 
-function columnsOf(format: ExplainFormat, analyzed: boolean): Column[] {
-  return [
-    'id',
-    'estRows',
-    ...(format === 'verbose' ? (['estCost'] as const) : []),
-    ...(analyzed ? (['actRows'] as const) : []),
-    'task',
-    'access object',
-    ...(analyzed ? (['execution info'] as const) : []),
-    'operator info',
-    ...(analyzed ? (['memory', 'disk'] as const) : []),
+/** A column of the answer, and its cell for an operator at the end of a branch of the tree. */
+type Column = [name: string, cell: (node: ExplainNode, branch: string) => string];
+
+/** @param runtime measurements of EXPLAIN ANALYZE */
+function columnsOf(
+  { memory }: StatementSession,
+  format: ExplainFormat,
+  runtime?: RuntimeStats,
+): Column[] {
+  const brief = format === 'brief';
+  const nameOf = ({ name, id, numbered, role }: ExplainNode): string =>
+    `${name}${numbered !== false && !brief ? `_${id}` : ''}${role ? `(${role})` : ''}`;
+  const stats = ({ task, id }: ExplainNode) =>
+    task === 'root' ? runtime?.find(id) : runtime?.findStores(id);
+  const held = ({ task, id }: ExplainNode, where: 'memory' | 'disk'): string => {
+    const bytes = task === 'root' ? memory.statement.maxConsumed(id)[where] : undefined;
+    return bytes === undefined ? 'N/A' : formatBytes(bytes);
+  };
+  const cost = (node: ExplainNode) => (node.rows === undefined ? 'N/A' : weight(node).toFixed(2));
+  const columns: (Column | undefined)[] = [
+    ['id', (node, branch) => branch + nameOf(node)],
+    ['estRows', ({ rows }) => rows?.toFixed(2) ?? 'N/A'],
+    format === 'verbose' ? ['estCost', cost] : undefined,
+    runtime && ['actRows', (node) => String(stats(node)?.rows ?? 0)],
+    ['task', ({ task }) => task],
+    ['access object', ({ access }) => access],
+    runtime && ['execution info', (node) => String(stats(node) ?? '')],
+    ['operator info', ({ info }) => (brief ? unnumbered(info) : info)],
+    runtime && ['memory', (node) => held(node, 'memory')],
+    runtime && ['disk', (node) => held(node, 'disk')],
   ];
+  return columns.filter((column) => column !== undefined);
 }
 
-function answer(
-  columns: readonly Column[],
-  lines: readonly { readonly cells: ReadonlyMap<Column, string> }[],
-): QueryResult {
-  const rows = lines.map(({ cells }) => columns.map((column) => cells.get(column) ?? ''));
-  return { ...okResult(), columns, rows };
-}
-
-function measuredCells(
-  session: StatementSession,
-  runtime: RuntimeStats,
-  { node, cells }: ExplainLine,
-): ReadonlyMap<Column, string> {
-  const stats = node.task === 'root' ? runtime.find(node.id) : runtime.findStores(node.id);
-  const { memory, disk } =
-    node.task === 'root' ? session.memory.statement.maxConsumed(node.id) : {};
-  return new Map<Column, string>([
-    ...cells,
-    ['actRows', String(stats?.rows ?? 0)],
-    ['execution info', stats === undefined ? '' : String(stats)],
-    ['memory', memory === undefined ? 'N/A' : formatBytes(memory)],
-    ['disk', disk === undefined ? 'N/A' : formatBytes(disk)],
-  ]);
+/**
+ * The lines of plans one below the other, each drawn as a tree with its root on top. Source: TiDB
+ * `explainPlanInRowFormat`.
+ */
+function answer(planned: Planned, columns: readonly Column[]): QueryResult {
+  const rows: string[][] = [];
+  const visit = (node: ExplainNode, first: string, rest: string): void => {
+    rows.push(columns.map(([, cell]) => cell(node, first)));
+    for (const [i, child] of node.children.entries()) {
+      const last = i === node.children.length - 1;
+      visit(child, `${rest}${last ? '└─' : '├─'}`, `${rest}${last ? '  ' : '│ '}`);
+    }
+  };
+  for (const root of rootsOf(planned)) visit(root, '', '');
+  return { ...okResult(), columns: columns.map(([name]) => name), rows };
 }
 
 /** Formats of EXPLAIN: with operator numbers, without them, or with estimated costs as well. */
 const EXPLAIN_FORMATS = ['row', 'brief', 'verbose'] as const;
 
 type ExplainFormat = (typeof EXPLAIN_FORMATS)[number];
-
-/** A line of EXPLAIN: an operator, and its cells by column. */
-interface ExplainLine {
-  readonly node: ExplainNode;
-  readonly cells: ReadonlyMap<ExplainColumn, string>;
-}
-
-/** The columns that a plan alone fills. */
-type ExplainColumn = 'id' | 'estRows' | 'estCost' | 'task' | 'access object' | 'operator info';
-
-/**
- * The lines of plans one below the other, each drawn as a tree with its root on top. Source: TiDB
- * `explainPlanInRowFormat`.
- */
-function explainLines(roots: readonly ExplainNode[], format: ExplainFormat): ExplainLine[] {
-  const lines: ExplainLine[] = [];
-  const visit = (node: ExplainNode, first: string, rest: string): void => {
-    lines.push({ node, cells: cellsOf(node, first, format) });
-    for (const [i, child] of node.children.entries()) {
-      const last = i === node.children.length - 1;
-      visit(child, `${rest}${last ? '└─' : '├─'}`, `${rest}${last ? '  ' : '│ '}`);
-    }
-  };
-  for (const root of roots) visit(root, '', '');
-  return lines;
-}
-
-function cellsOf(
-  node: ExplainNode,
-  branch: string,
-  format: ExplainFormat,
-): ReadonlyMap<ExplainColumn, string> {
-  const { id, name, numbered, role, rows, task, access, info } = node;
-  const number = format === 'brief' || numbered === false ? '' : `_${id}`;
-  const suffix = role === undefined ? '' : `(${role})`;
-  return new Map<ExplainColumn, string>([
-    ['id', `${branch}${name}${number}${suffix}`],
-    ['estRows', rows === undefined ? 'N/A' : rows.toFixed(2)],
-    ['estCost', rows === undefined ? 'N/A' : weight(node).toFixed(2)],
-    ['task', task],
-    ['access object', access],
-    ['operator info', format === 'brief' ? unnumbered(info) : info],
-  ]);
-}
 
 /** `data:TableFullScan_4`: the executor that a reader's stores run; `brief` omits its number. */
 const READER_INFO = /^((?:data|index):(?!CTE_)\w+)_\d+$/;

@@ -7,7 +7,8 @@ import type { StatementContext } from '../executor/context.ts';
 import { shownMoment } from '../executor/expression/dates/zoned.ts';
 import { fromStored, toDatum } from '../executor/expression/value.ts';
 import { type LinkedRow, takeBack } from '../executor/write/write-row.ts';
-import { type ColumnInfo, columnNamed, typeAt } from '../schema/catalog.ts';
+import { type ColumnInfo, columnNamed, columnsAt } from '../schema/catalog.ts';
+import type { Row } from '../schema/catalog-keys.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { brokenReference, type Reference } from '../schema/foreign-keys.ts';
 
@@ -66,11 +67,10 @@ function conditionsOf(ctx: StatementContext, row: LinkedRow): Condition[] {
     conditions.push({ code, reference, values, kind, text });
   };
   for (const reference of links.from) {
-    const { key, child } = reference;
-    if (after === undefined || isSame(before, after, key.columns)) continue;
-    const types = key.columns.map((at) => typeAt(child, at));
-    const values = valuesAt(ctx, after, key.columns, types);
-    if (values !== undefined) ask(1452, reference, values);
+    const columns = columnsAt(reference.child, reference.key.columns);
+    if (after === undefined || isSame(before, after, columns)) continue;
+    const values = valuesAt(ctx, after, columns);
+    if (!values.includes(null)) ask(1452, reference, values);
   }
   for (const reference of links.to) {
     const lost = lostBy(ctx, row, reference);
@@ -132,8 +132,7 @@ function* cascade(ctx: StatementContext, rows: readonly LinkedRow[], run: RunPar
       const names = ownNames(reference);
       const table = named(reference.child);
       if (action === 'CASCADE' && row.after !== undefined) {
-        const { offsets, types } = referencedBy(reference);
-        const next = valuesOrNull(ctx, row.after, offsets, types);
+        const next = valuesAt(ctx, row.after, referencedBy(reference));
         const changes = names.map((name) => `${quoted(name)} = ?`).join(', ');
         const sql = `UPDATE ${table} SET ${changes} WHERE ${among(names, 1)}`;
         yield* run(sql, [...next, ...lost]);
@@ -160,16 +159,11 @@ function batchesOf<T>(all: readonly T[]): T[][] {
 }
 
 /** The key that others may know a row by, if it has it no longer. */
-function lostBy(
-  ctx: StatementContext,
-  { before, after }: LinkedRow,
-  reference: Reference,
-): KeyValues | undefined {
-  const { offsets, types } = referencedBy(reference);
-  if (before === undefined || (after !== undefined && isSame(before, after, offsets))) {
-    return undefined;
-  }
-  return valuesAt(ctx, before, offsets, types);
+function lostBy(ctx: StatementContext, row: LinkedRow, by: Reference): KeyValues | undefined {
+  const columns = referencedBy(by);
+  if (row.before === undefined || isSame(row.after, row.before, columns)) return undefined;
+  const values = valuesAt(ctx, row.before, columns);
+  return values.includes(null) ? undefined : values;
 }
 
 function actionOf({ after }: LinkedRow, { key }: Reference): string | undefined {
@@ -180,44 +174,21 @@ function isPassedOn(action: string | undefined): boolean {
   return action === 'CASCADE' || action === 'SET NULL';
 }
 
-function referencedBy({ key, parent }: Reference): {
-  readonly offsets: readonly number[];
-  readonly types: readonly SqlType[];
-} {
-  const columns = key.referenced.map((name) => columnNamed(parent, name) as ColumnInfo);
-  return { offsets: columns.map(({ offset }) => offset), types: columns.map(({ type }) => type) };
+function referencedBy({ key, parent }: Reference): ColumnInfo[] {
+  return key.referenced.map((name) => columnNamed(parent, name) as ColumnInfo);
 }
 
 function ownNames({ key, child }: Reference): string[] {
-  return key.columns.map((at) => (child.columns[at] as ColumnInfo).name);
+  return columnsAt(child, key.columns).map(({ name }) => name);
 }
 
-function isSame(
-  before: readonly Stored[] | undefined,
-  after: readonly Stored[],
-  offsets: readonly number[],
-): boolean {
-  return before !== undefined && offsets.every((at) => before[at] === after[at]);
+function isSame(a: Row | undefined, b: Row, columns: readonly ColumnInfo[]): boolean {
+  return a !== undefined && columns.every(({ offset }) => a[offset] === b[offset]);
 }
 
-/** Values at some columns of a row; undefined if one is NULL, which refers to nothing. */
-function valuesAt(
-  ctx: StatementContext,
-  row: readonly Stored[],
-  offsets: readonly number[],
-  types: readonly SqlType[],
-): KeyValues | undefined {
-  const values = valuesOrNull(ctx, row, offsets, types);
-  return values.includes(null) ? undefined : values;
-}
-
-function valuesOrNull(
-  ctx: StatementContext,
-  row: readonly Stored[],
-  offsets: readonly number[],
-  types: readonly SqlType[],
-): KeyValues {
-  return offsets.map((at, i) => parameter(ctx, row[at] ?? null, types[i] as SqlType));
+/** Values at some columns of a row; with a NULL among them they refer to nothing. */
+function valuesAt(ctx: StatementContext, row: Row, columns: readonly ColumnInfo[]): KeyValues {
+  return columns.map(({ offset, type }) => parameter(ctx, row[offset] ?? null, type));
 }
 
 function parameter({ session }: StatementContext, stored: Stored, type: SqlType): Parameter {

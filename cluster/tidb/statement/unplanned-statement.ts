@@ -1,16 +1,15 @@
-import { notSimulated } from '../../shared/errors.ts';
+import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
 import { checkTables } from '../ddl/admin-check.ts';
 import { runDdl } from '../ddl/ddl.ts';
 import { splitTable } from '../ddl/split-table.ts';
-import type { StatementSession } from '../session/statement-session.ts';
+import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { configRefusal } from '../settings/configuration.ts';
 import { applySettings } from '../settings/set-statement.ts';
 import { showRows } from '../show/index.ts';
-import type { ExplainConnection, SchemaStatement } from '../sql/index.ts';
+import type { SchemaStatement } from '../sql/index.ts';
 import { analyzeTables } from './analyze-table.ts';
-import type { BoundStatement } from './bound-statement.ts';
 import { okResult } from './run-statement.ts';
 
 const LOCKS_ARE_OFF =
@@ -41,17 +40,17 @@ export function* runUnplanned(session: StatementSession, bound: BoundStatement):
     case 'show':
       return yield* showRows(session, statement, bound);
     case 'use':
-      session.node.parts.shared.schema.nameOf(statement.database);
+      session.schema.nameOf(statement.database);
       session.database = statement.database;
       return okResult();
     case 'admin-check-table':
       yield* checkTables(session, statement.tables);
       return okResult();
     case 'prepare':
-      session.prepared.prepare(statement, session.node);
+      session.prepared.prepare(statement);
       return okResult();
     case 'execute': {
-      const { text, params } = session.prepared.bind(statement, session.node);
+      const { text, params } = session.prepared.bind(statement);
       return yield* session.executeText(text, params);
     }
     case 'deallocate':
@@ -64,11 +63,15 @@ export function* runUnplanned(session: StatementSession, bound: BoundStatement):
       return okResult();
     case 'kill': {
       const id = yield* session.evaluate(statement.connection, bound);
-      session.node.sessions.kill(Number(id), statement.target);
+      session.node.sessions.get(Number(id))?.kill(statement.target);
       return okResult();
     }
-    case 'explain-connection':
-      return yield* explainOther(session, statement, bound);
+    case 'explain-connection': {
+      const id = Number(yield* session.evaluate(statement.connection, bound));
+      const other = session.node.sessions.get(id);
+      if (other === undefined) throw new SqlError(1094, `Unknown thread id: ${id}`);
+      return other.explainLast(statement);
+    }
     case 'set-config':
       throw configRefusal(statement);
     case 'lock-tables': {
@@ -84,13 +87,4 @@ export function* runUnplanned(session: StatementSession, bound: BoundStatement):
       yield* runDdl(session, statement as SchemaStatement);
       return { ...okResult(), warnings: session.warnings.length };
   }
-}
-
-function* explainOther(
-  session: StatementSession,
-  explain: ExplainConnection,
-  bound: BoundStatement,
-): Wait<QueryResult> {
-  const id = yield* session.evaluate(explain.connection, bound);
-  return session.node.sessions.find(Number(id)).explainLast(explain);
 }

@@ -3,7 +3,7 @@ import { memoryNode, QUIET_HOST } from '../../../../testing/memory-node.ts';
 import { costsAtScale } from '../../../shared/costs.ts';
 import type { ProfileName } from '../../../shared/profiles.ts';
 import { World } from '../../../sim/index.ts';
-import type { SessionActivity } from '../../session/open-sessions.ts';
+import type { SessionActivity } from '../../session/session-activity.ts';
 import { okResult } from '../../statement/run-statement.ts';
 import type { LimitSettings } from '../limit-settings.ts';
 import type { MemoryObserver, PickEvent, UnattendedEvent } from '../observer.ts';

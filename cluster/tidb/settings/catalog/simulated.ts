@@ -32,7 +32,7 @@ tidb_enable_1pc                              | both              | bool         
 tidb_enable_async_commit                     | both              | bool                       | ON | session/session-transaction.ts
 tidb_enable_clustered_index (5.5)            | both              | enum OFF,ON,INT_ONLY       | INT_ONLY | ddl/table-context.ts
 tidb_enable_clustered_index (6.5-8.5)        | both              | clustering                 | ON | ddl/table-context.ts
-tidb_enable_noop_functions                   | both              | enum OFF,ON,WARN           | OFF | settings/named-domains.ts
+tidb_enable_noop_functions                   | both              | enum OFF,ON,WARN           | OFF | settings/domain.ts
 tidb_enable_paging (5.5)                     | both              | bool                       | OFF | executor/read/scan-executor.ts
 tidb_enable_paging (6.5-8.5)                 | both              | bool                       | ON | executor/read/scan-executor.ts
 tidb_enable_rate_limit_action (5.5)          | both              | bool                       | ON | executor/read/scan-executor.ts
@@ -61,7 +61,7 @@ tidb_retry_limit                             | both              | int -1..92233
 tidb_server_memory_limit (6.5-8.5)           | global            | text                       | 80% | session/memory-host.ts
 tidb_server_memory_limit_gc_trigger (6.5-8.5) | global            | text                       | 0.7 | session/memory-host.ts
 tidb_server_memory_limit_sess_min_size (6.5-8.5) | global            | text                       | 134217728 | session/memory-host.ts
-tidb_skip_isolation_level_check              | both              | bool                       | OFF | settings/named-domains.ts
+tidb_skip_isolation_level_check              | both              | bool                       | OFF | settings/domain.ts
 tidb_slow_log_threshold (5.5)                | session            | int -1..9223372036854775807 | 300 | statement/statement-history.ts
 tidb_slow_log_threshold (6.5-8.5)            | instance           | int -1..9223372036854775807 | 300 | statement/statement-history.ts
 tidb_txn_entry_size_limit (8.5)              | both              | uint 0..125829120          | 0 | session/session-transaction.ts
@@ -70,7 +70,7 @@ tidb_window_concurrency                      | both              | int 1..256 or
 time_zone                                    | both              | time-zone                  | SYSTEM | settings/statement-settings.ts
 timestamp                                    | session           | float 0..2147483647        | 0 | settings/statement-settings.ts
 transaction_isolation                        | both              | isolation                  | REPEATABLE-READ | settings/set-statement.ts
-tx_isolation                                 | both              | isolation                  | REPEATABLE-READ | settings/aliases.ts
+tx_isolation                                 | both              | isolation                  | REPEATABLE-READ | settings/global-variables.ts
 tx_isolation_one_shot                        | session           | isolation or empty         |  | session/session-transaction.ts
 version                                      | none              | text                       |  | executor/expression/expression-function.ts
 wait_timeout                                 | both              | uint 0..31536000           | 28800 | session/session.ts

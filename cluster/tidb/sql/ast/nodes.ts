@@ -1,3 +1,4 @@
+/** Makes nodes of the syntax tree, also those that no text spells, and takes FROM apart. */
 import type { Binary, BinaryOperator, ColumnReference, Expression } from './ast-expression.ts';
 import type { Join, Limit, Select, SelectExpression, TableReference } from './ast-query.ts';
 
@@ -58,4 +59,10 @@ export function selectNode(clauses: Partial<Select>): Select {
     lock: undefined,
     ...clauses,
   };
+}
+
+/** The tables and joins of FROM, from left to right; not those within derived tables. */
+export function partsOfFrom(from: TableReference | undefined): TableReference[] {
+  if (from?.kind === 'join') return [from, ...partsOfFrom(from.left), ...partsOfFrom(from.right)];
+  return from === undefined ? [] : [from];
 }

@@ -6,6 +6,7 @@ import type { Plan } from '../../executor/plan.ts';
 import { PointGet } from '../../executor/read/point-get.ts';
 import { type LockedTable, SelectLock } from '../../executor/write/select-lock.ts';
 import type { ColumnReference, Expression, Select, SelectExpression } from '../ast/ast.ts';
+import { partsOfFrom } from '../ast/nodes.ts';
 import { AggregationPlanner, type GroupKey } from './aggregation/aggregation.ts';
 import { checkFullGroups, groupsInFull } from './aggregation/full-groups.ts';
 import { group } from './aggregation/group.ts';
@@ -26,7 +27,7 @@ import {
   warnOfNoop,
 } from './scope.ts';
 import { PlanResolver, type Pool, type Source, type Usage } from './source.ts';
-import { changes, columnsIn, conjuncts, holds, partsOfFrom, shapeOf } from './walk.ts';
+import { changes, columnsIn, conjuncts, holds, shapeOf } from './walk.ts';
 import { planWindows } from './window/window.ts';
 
 /** Plans one SELECT: from, where, group, having, order, lock, projection, in the order they run. */

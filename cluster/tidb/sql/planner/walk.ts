@@ -9,6 +9,7 @@ import type {
   TableReference,
   WindowCall,
 } from '../ast/ast.ts';
+import { partsOfFrom } from '../ast/nodes.ts';
 
 type Node = Statement | TableReference | SelectItem | Expression;
 type Test = (node: Node) => boolean;
@@ -139,12 +140,6 @@ export function isPure(expression: Expression): boolean {
   return !nodesIn(expression).some((node) =>
     node.kind === 'function' ? SESSION_FUNCTIONS.has(node.name) : IMPURE.has(node.kind),
   );
-}
-
-/** The tables and joins of FROM, from left to right; not those within derived tables. */
-export function partsOfFrom(from: TableReference | undefined): TableReference[] {
-  if (from?.kind === 'join') return [from, ...partsOfFrom(from.left), ...partsOfFrom(from.right)];
-  return from === undefined ? [] : [from];
 }
 
 /** Names that a statement gives to the tables of FROM, in lower case. */
