@@ -45,14 +45,14 @@ export function rewritten(select: Select, env: PlanEnvironment): Select {
 function withJoinedSubqueries(select: Select, env: PlanEnvironment): Select {
   const rest: Expression[] = [];
   let { from } = select;
-  for (const condition of conjuncts(select.where)) {
+  for (const [i, condition] of conjuncts(select.where).entries()) {
     const isIn = condition.kind === 'in-subquery' && !condition.negated;
     const plain = isIn && condition.operand.kind !== 'row' && !hasSubquery(condition.operand);
     if (!plain || from === undefined || !givesIntegers(condition.query, env)) {
       rest.push(condition);
       continue;
     }
-    const alias = `${HIDDEN}in${rest.length}`;
+    const alias = `${HIDDEN}in${i}`;
     const on = binaryNode('=', condition.operand, columnNode(HIDDEN, alias));
     from = innerJoin(from, hiddenTable(differentRows(condition.query), alias), on);
   }
