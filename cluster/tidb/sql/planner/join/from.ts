@@ -85,7 +85,9 @@ function planGroup(
  * 1066 for two tables of one name, and 1105 for a set of rows in ON.
  */
 function joinedScope({ on }: Join, left: Scope, right: Scope, env: PlanEnvironment): Scope {
-  const names = new Set(left.map(({ database, table }) => `${database}.${table}`));
+  // Columns that a derived table reads and does not give belong to no table.
+  const given = left.filter(({ name }) => name !== '');
+  const names = new Set(given.map(({ database, table }) => `${database}.${table}`));
   const twice = right.find(({ database, table }) => names.has(`${database}.${table}`));
   if (twice !== undefined) throw new SqlError(1066, `Not unique table/alias: '${twice.table}'`);
   if (holds(on, 'in-subquery', 'quantified')) throw subqueryInOn();
