@@ -19,6 +19,7 @@ import { sortAndLimit } from './order-by.ts';
 import { distinctOf } from './reading/estimate.ts';
 import { isPlain, rewritten } from './rewrite.ts';
 import {
+  columnOf,
   newLabel,
   type PlanEnvironment,
   type PlannedColumn,
@@ -64,7 +65,7 @@ export function planSelect(
   resolver.itemNamed = inSight;
   const names = items.map(nameOf);
   const head = { names, keys: source.scope[source.wildcard[0] ?? 0]?.keys };
-  if (select.distinct && !areDifferent(select, outputs, source)) {
+  if (select.distinct && !areDifferent(select, items, source)) {
     return { ...head, ...planDistinct(select, { items, outputs, resolver }) };
   }
   const sorted = sortAndLimit(select, resolver);
@@ -105,13 +106,12 @@ function computeOnce(
 /** Whether rows are different by themselves: they hold a unique key of their table. */
 function areDifferent(
   { orderBy }: Select,
-  outputs: readonly Compiled[],
+  items: readonly SelectExpression[],
   { leaf, scope }: Source,
 ): boolean {
   if (leaf === undefined || orderBy.length > 0) return false;
-  const filled = outputs.flatMap(({ column = -1 }) =>
-    scope[column]?.filled === true ? [leaf.request.wanted[column] as number] : [],
-  );
+  const columns = items.map(({ expression }) => columnOf(scope, expression)?.info);
+  const filled = columns.flatMap((info) => (info?.nullable === false ? info.offset : []));
   return leaf.estimate.isUnique(filled);
 }
 
