@@ -214,7 +214,7 @@ export function sameColumns({ columns }: TableInfo): NextColumn[] {
   return columns.map((info) => ({ info, from: info.offset }));
 }
 
-/** The table with other columns, under another id; indexes of lost columns go. Throws 8200. */
+/** The table with other columns, under another id; keys of lost columns go. Throws 8200. */
 function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]): TableInfo {
   const columns = next.map(({ info }, offset) => ({ ...info, offset }));
   const moved = (offsets: readonly number[]): number[] =>
@@ -238,6 +238,8 @@ function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]):
   for (const index of indexes)
     checkKeyLength(columnsAt({ columns }, index.columns), index.prefixes);
   const autoColumn = columns.find(({ autoIncrement }) => autoIncrement)?.offset;
-  const foreignKeys = table.foreignKeys.map((key) => ({ ...key, columns: moved(key.columns) }));
+  const foreignKeys = table.foreignKeys
+    .map((key) => ({ ...key, columns: moved(key.columns) }))
+    .filter((key) => !key.columns.includes(-1));
   return withKeySpaces({ ...table, id, columns, handle, indexes, foreignKeys, autoColumn });
 }
