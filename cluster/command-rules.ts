@@ -214,6 +214,8 @@ export class CommandRules {
 
   private committed(startTs: number, { body, executed, reader }: Decision): void {
     const { modifies } = executed;
+    /** The primary key, once it is known to be among those of this command. */
+    let among = '';
     for (const [at, modify] of modifies.entries()) {
       if (modify.kind !== 'put-write') continue;
       const { key, write } = modify;
@@ -226,9 +228,9 @@ export class CommandRules {
         this.blame(`transaction ${startTs} was committed without a prewrite, on`, key);
       }
       if (lock.secondaries !== undefined || lock.primary.encoded === key.encoded) continue;
-      const names = 'keys' in body ? (body.keys ?? []) : [];
-      if (names.some(({ encoded }) => encoded === lock.primary.encoded)) continue;
-      if (this.known.commitTsOf(startTs) === write.commitTs) continue;
+      if (this.known.commitTsOf(startTs) === write.commitTs || lock.primary.encoded === among) continue;
+      among = lock.primary.encoded;
+      if ('keys' in body && body.keys?.some(({ encoded }) => encoded === among)) continue;
       this.blame(`transaction ${startTs} was committed before its primary key was, on`, key);
     }
   }
