@@ -19,6 +19,7 @@ test('an address names an account, servers, a database and how the connection is
 test.each([
   ['mysql://127.0.0.1:4000', /expected mysql:\/\/user@host:port/],
   ['mysql://root:secret@h', /other users can see a password/],
+  ['mysql://a%@h', /write it as %25/],
   ['mysql://root@h:70000', /expected a host and its port, such as 127\.0\.0\.1:4000, got h:70000/],
   ['mysql://root@h/a`b', /"a`b" is not a valid database name/],
   ['mysql://root@h/a?ssl=1', /unknown parameter "ssl", expected tls or ca/],

@@ -81,8 +81,16 @@ function accountOf(login: string, database: string, query: string): Omit<Address
   if (tls !== 'off' && tls !== 'on' && tls !== 'verify') {
     throw refusal(`expected tls=off, tls=on or tls=verify, got tls=${tls}`);
   }
-  const user = decodeURIComponent(login);
+  const user = parseUser(login);
   return { user, ...(database === '' ? {} : { database }), tls, ...(ca === null ? {} : { ca }) };
+}
+
+function parseUser(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw refusal('a % in the name of the user begins no escape; write it as %25');
+  }
 }
 
 function parseServer(text: string): HostAndPort {
