@@ -65,7 +65,8 @@ export type ReproduceFlags = OutputFlags &
   OutFlags &
   Texts<'seed' | 'scale' | 'runTime' | 'nemesis' | 'jobs' | 'timeout' | 'target' | 'passwordFile'>;
 
-export const REPRODUCE_DEFAULTS = { seed: '1', jobs: 2, timeoutMs: 60 * 60 * 1000 } as const;
+/** At full size a run takes hours. */
+export const REPRODUCE_DEFAULTS = { seed: '1', jobs: 2, timeoutMs: 12 * 60 * 60 * 1000 } as const;
 
 export function withReproduceOptions(command: Command): Command {
   withOut(command)
