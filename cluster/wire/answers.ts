@@ -1,5 +1,5 @@
 import type { SqlError } from '../shared/errors.ts';
-import type { ColumnType, QueryResult } from '../shared/session.ts';
+import type { QueryResult } from '../shared/session.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { guessedType, type WireType, wireType } from './column-type.ts';
 
@@ -26,11 +26,14 @@ export function writeOk(out: ByteWriter, fields: OkFields, status: number, atEnd
   out.lenencText(`${all}: ${rows}  ${part}: ${some}  Warnings: ${fields.warnings}`);
 }
 
-/** Writes the EOF packet of clients without CLIENT_DEPRECATE_EOF. */
-export function writeEof(out: ByteWriter, warnings: number, status: number): void {
-  out.u8(EOF);
-  out.u16(Math.min(warnings, 0xffff));
-  out.u16(status);
+/** Ends rows or definitions: by OK for clients with CLIENT_DEPRECATE_EOF, else by EOF. */
+export function writeEnd(out: ByteWriter, fields: OkFields, status: number, byOk: boolean): void {
+  if (byOk) writeOk(out, fields, status, true);
+  else {
+    out.u8(EOF);
+    out.u16(Math.min(fields.warnings, 0xffff));
+    out.u16(status);
+  }
 }
 
 export function writeError(out: ByteWriter, { code, sqlState, message }: SqlError): void {
@@ -42,43 +45,25 @@ export function writeError(out: ByteWriter, { code, sqlState, message }: SqlErro
 /** A column of a result, as its definition tells it. */
 export interface WireColumn {
   readonly name: string;
-  readonly table: string;
   readonly type: WireType;
 }
 
 /** The columns of a result. Types that no plan gave are taken from the values. */
 export function columnsOf(result: Pick<QueryResult, 'columns' | 'types' | 'rows'>): WireColumn[] {
   const { columns, types, rows } = result;
-  return columns.map((name, i) => ({
-    name,
-    table: '',
-    type: wireType(types?.[i] ?? guessedType(rows, i)),
-  }));
+  return columns.map((name, i) => ({ name, type: wireType(types?.[i] ?? guessedType(rows, i)) }));
 }
 
 /** The definition of a parameter: its type is the client's to say. */
 export const PARAMETER: WireColumn = {
   name: '?',
-  table: '',
   type: wireType({ kind: 'string', name: 'VARCHAR', unsigned: false, length: 0, scale: 0 }),
 };
 
-/** The columns that a prepared statement's result will have. */
-export function preparedColumns(
-  names: readonly string[],
-  types: readonly ColumnType[],
-): WireColumn[] {
-  return columnsOf({ columns: names, types, rows: [] });
-}
-
 /** Writes `ColumnDefinition41`. */
-export function writeColumn(out: ByteWriter, { name, table, type }: WireColumn): void {
-  out.lenencText('def');
-  out.lenencText('');
-  out.lenencText(table);
-  out.lenencText(table);
-  out.lenencText(name);
-  out.lenencText(name);
+export function writeColumn(out: ByteWriter, { name, type }: WireColumn): void {
+  // Catalogue, database, the table's alias and name, the column's alias and name.
+  for (const text of ['def', '', '', '', name, name]) out.lenencText(text);
   out.u8(FIXED_FIELDS);
   out.u16(type.collation);
   out.u32(type.length);

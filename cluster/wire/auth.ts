@@ -1,3 +1,5 @@
+import { concatBytes } from './byte-writer.ts';
+
 /**
  * Passwords. The server sends a nonce; the client proves that it knows the password without sending
  * it, and each plugin has its own way:
@@ -48,10 +50,10 @@ export function scramble(
   const secret = new TextEncoder().encode(password);
   if (plugin === 'mysql_native_password') {
     const once = digests.sha1(secret);
-    return xor(once, digests.sha1(concat(nonce, digests.sha1(once))));
+    return xor(once, digests.sha1(concatBytes(nonce, digests.sha1(once))));
   }
   const once = digests.sha256(secret);
-  return xor(once, digests.sha256(concat(digests.sha256(once), nonce)));
+  return xor(once, digests.sha256(concatBytes(digests.sha256(once), nonce)));
 }
 
 /** Whether a client's answer is the expected one. An empty password may come as one zero byte. */
@@ -62,13 +64,6 @@ export function isSameProof(expected: Uint8Array, answer: Uint8Array): boolean {
   let difference = 0;
   for (const [i, byte] of expected.entries()) difference |= byte ^ (answer[i] as number);
   return difference === 0;
-}
-
-function concat(first: Uint8Array, second: Uint8Array): Uint8Array {
-  const both = new Uint8Array(first.length + second.length);
-  both.set(first);
-  both.set(second, first.length);
-  return both;
 }
 
 function xor(first: Uint8Array, second: Uint8Array): Uint8Array {

@@ -4,17 +4,19 @@ import type { PreparedText, QueryResult, SessionState } from '../shared/session.
 
 /** Outcome of a request to the database. */
 export type Reply =
-  | {
-      readonly kind: 'results';
-      /** One for each statement that succeeded, in order. */
-      readonly results: readonly QueryResult[];
-      /** The error of the statement after them. */
-      readonly failure: SqlError | undefined;
-      readonly state: SessionState;
-    }
+  | Results
   | { readonly kind: 'prepared'; readonly prepared: PreparedText; readonly state: SessionState }
   /** No answer will come: the session is gone, and the connection with it. */
   | { readonly kind: 'lost' };
+
+export interface Results {
+  readonly kind: 'results';
+  /** One for each statement that succeeded, in order. */
+  readonly results: readonly QueryResult[];
+  /** The error of the statement after them. */
+  readonly failure: SqlError | undefined;
+  readonly state: SessionState;
+}
 
 /** Called once with the outcome of a request; not from inside the request. */
 export type Done = (reply: Reply) => void;

@@ -5,6 +5,16 @@ const BYTES_PER_UNIT = 3;
 /** Stands for NULL where a length is expected, in rows of text. */
 const LENENC_NULL = 0xfb;
 
+export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
+  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) {
+    all.set(part, at);
+    at += part.length;
+  }
+  return all;
+}
+
 /**
  * Bytes in the making, in the protocol's spelling: little-endian integers, length-encoded integers
  * (1, 3, 4 or 9 bytes) and strings led by one. Grows as needed.
@@ -89,19 +99,16 @@ export class ByteWriter {
 
   /** A length-encoded integer. */
   lenenc(value: number | bigint): void {
-    if (value < 0) {
+    if (value < 0 || value > 0xff_ffff) {
       this.u8(0xfe);
       this.u64(value);
     } else if (value < LENENC_NULL) this.u8(Number(value));
     else if (value <= 0xffff) {
       this.u8(0xfc);
       this.u16(Number(value));
-    } else if (value <= 0xff_ffff) {
+    } else {
       this.u8(0xfd);
       this.u24(Number(value));
-    } else {
-      this.u8(0xfe);
-      this.u64(value);
     }
   }
 
@@ -139,15 +146,9 @@ export class ByteWriter {
     this.u8(LENENC_NULL);
   }
 
-  /** Writes three bytes where room was left. */
-  patchU24(at: number, value: number): void {
-    this.view.setUint16(at, value & 0xffff, true);
-    this.bytes[at + 2] = value >>> 16;
-  }
-
-  /** Writes one byte where room was left. */
-  patchU8(at: number, value: number): void {
-    this.bytes[at] = value;
+  /** Writes four bytes where room was left. */
+  patchU32(at: number, value: number): void {
+    this.view.setUint32(at, value, true);
   }
 
   /** Sets bits of a byte written before. */

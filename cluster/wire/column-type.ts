@@ -104,11 +104,13 @@ function lengthOf({ kind, length, scale }: ColumnType): number {
   return kind === 'decimal' ? length + 1 + (scale > 0 ? 1 : 0) : length;
 }
 
-const BIGINT: ColumnType = {
-  ...{ kind: 'int', name: 'BIGINT', unsigned: false, length: 20, scale: 0 },
-};
+const BIGINT: ColumnType = { kind: 'int', name: 'BIGINT', unsigned: false, length: 20, scale: 0 };
 const TEXT: ColumnType = {
-  ...{ kind: 'string', name: 'VARCHAR', unsigned: false, length: 256, scale: 0 },
+  kind: 'string',
+  name: 'VARCHAR',
+  unsigned: false,
+  length: 256,
+  scale: 0,
 };
 
 /**

@@ -1,6 +1,6 @@
 import type { SqlError } from '../shared/errors.ts';
 import type { QueryResult } from '../shared/session.ts';
-import { columnsOf, writeColumn, writeEof, writeError, writeOk } from './answers.ts';
+import { columnsOf, writeColumn, writeEnd, writeError, writeOk } from './answers.ts';
 import { STATUS } from './capabilities.ts';
 import type { PacketWriter } from './packet-writer.ts';
 import type { WriteRow } from './rows.ts';
@@ -29,22 +29,16 @@ export function* resultPackets(
   failure: SqlError | undefined,
   telling: Telling,
 ): Generator<void, void, void> {
-  const { bytes } = packets;
   for (const [i, result] of results.entries()) {
     const more = failure !== undefined || i < results.length - 1;
     const status = telling.status | (more ? STATUS.moreResults : 0);
     if (result.columns.length > 0) yield* resultSet(packets, result, { ...telling, status });
     else {
-      packets.begin();
-      const affectedRows = telling.found ? result.foundRows : undefined;
-      writeOk(bytes, affectedRows === undefined ? result : { ...result, affectedRows }, status);
-      packets.end();
+      const affectedRows = (telling.found ? result.foundRows : undefined) ?? result.affectedRows;
+      packets.packet((out) => writeOk(out, { ...result, affectedRows }, status));
     }
   }
-  if (failure === undefined) return;
-  packets.begin();
-  writeError(bytes, failure);
-  packets.end();
+  if (failure !== undefined) packets.packet((out) => writeError(out, failure));
 }
 
 function* resultSet(
@@ -54,20 +48,9 @@ function* resultSet(
 ): Generator<void, void, void> {
   const { bytes } = packets;
   const columns = columnsOf(result);
-  packets.begin();
-  bytes.lenenc(columns.length);
-  packets.end();
-  for (const column of columns) {
-    packets.begin();
-    writeColumn(bytes, column);
-    packets.end();
-  }
-  const end = (): void => {
-    packets.begin();
-    if (withoutEof) writeOk(bytes, result, status, true);
-    else writeEof(bytes, result.warnings, status);
-    packets.end();
-  };
+  packets.packet((out) => out.lenenc(columns.length));
+  for (const column of columns) packets.packet((out) => writeColumn(out, column));
+  const end = (): void => packets.packet((out) => writeEnd(out, result, status, withoutEof));
   if (!withoutEof) end();
   const types = columns.map(({ type }) => type);
   for (const row of result.rows) {

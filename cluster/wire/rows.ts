@@ -32,7 +32,8 @@ export const writeBinaryRow: WriteRow = (out, row, types) => {
   const nulls = out.skip((types.length + NULL_BITMAP_OFFSET + 7) >> 3);
   for (let i = 0; i < types.length; i++) {
     const value = row[i] ?? null;
-    if (value !== null) writeBinary(out, value, types[i] as WireType);
+    const type = types[i] as WireType;
+    if (value !== null) (BINARY[type.field] ?? writeText)(out, value, type);
     else {
       const bit = i + NULL_BITMAP_OFFSET;
       out.setBits(nulls + (bit >> 3), 1 << (bit & 7));
@@ -46,40 +47,23 @@ function writeText(out: ByteWriter, value: Exclude<Datum, null>, type: WireType)
   if (!bytes || !out.lenencBinary(text)) out.lenencText(text);
 }
 
-function writeBinary(out: ByteWriter, value: Exclude<Datum, null>, type: WireType): void {
-  switch (type.field) {
-    case FIELD.tiny:
-      out.u8(Number(value));
-      return;
-    case FIELD.short:
-    case FIELD.year:
-      out.u16(Number(value));
-      return;
-    case FIELD.int24:
-    case FIELD.long:
-      out.u32(Number(value));
-      return;
-    case FIELD.longLong:
-      out.u64(integerOf(value));
-      return;
-    case FIELD.float:
-      out.f32(realOf(value));
-      return;
-    case FIELD.double:
-      out.f64(realOf(value));
-      return;
-    case FIELD.date:
-    case FIELD.datetime:
-    case FIELD.timestamp:
-      writeDatetime(out, datumText(value));
-      return;
-    case FIELD.time:
-      writeTime(out, datumText(value));
-      return;
-    default:
-      writeText(out, value, type);
-  }
-}
+type WriteValue = (out: ByteWriter, value: Exclude<Datum, null>, type: WireType) => void;
+
+/** The types that are not written as text in a binary row. */
+const BINARY: Readonly<Record<number, WriteValue>> = {
+  [FIELD.tiny]: (out, value) => out.u8(Number(value)),
+  [FIELD.short]: (out, value) => out.u16(Number(value)),
+  [FIELD.year]: (out, value) => out.u16(Number(value)),
+  [FIELD.int24]: (out, value) => out.u32(Number(value)),
+  [FIELD.long]: (out, value) => out.u32(Number(value)),
+  [FIELD.longLong]: (out, value) => out.u64(integerOf(value)),
+  [FIELD.float]: (out, value) => out.f32(realOf(value)),
+  [FIELD.double]: (out, value) => out.f64(realOf(value)),
+  [FIELD.date]: (out, value) => writeDatetime(out, datumText(value)),
+  [FIELD.datetime]: (out, value) => writeDatetime(out, datumText(value)),
+  [FIELD.timestamp]: (out, value) => writeDatetime(out, datumText(value)),
+  [FIELD.time]: (out, value) => writeTime(out, datumText(value)),
+};
 
 function integerOf(value: Exclude<Datum, null>): number | bigint {
   return typeof value === 'number' || typeof value === 'bigint' ? value : BigInt(datumText(value));
