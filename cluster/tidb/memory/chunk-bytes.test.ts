@@ -3,8 +3,9 @@ import { type Column, newColumn } from '../../shared/columns/column.ts';
 import { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { Stored } from '../../shared/key.ts';
 import type { Chunk } from '../chunk.ts';
+import { view } from '../executor/rows/columns.ts';
 import { BIGINT, decimalType, type SqlType, storageKind, TEXT } from '../schema/catalog-type.ts';
-import { capacityOf, chunkBytes, columnBytes, encodedChunkBytes, rowBytes } from './chunk-bytes.ts';
+import { chunkBytes, columnBytes, encodedChunkBytes, rowBytes } from './chunk-bytes.ts';
 
 const dictionary = new Dictionary();
 
@@ -45,7 +46,7 @@ test('a bitmap travels only where something is NULL, and NULL takes no cell on d
   const types = [BIGINT, TEXT];
   expect(encodedChunkBytes(rows, types)).toBe(8 + 1 + 16 + (8 + 1 + 8 * 3 + 9));
   expect(rowBytes(rows, types)).toBe(2 * 16 + 8 + 9);
-  expect(rowBytes(rows, types, 1, 2)).toBe(16 + 9);
+  expect(rowBytes(view(rows, 1, 1), types)).toBe(16 + 9);
 });
 
 test('a column of variable size begins with eight bytes a cell and grows as Go does', () => {
@@ -54,10 +55,4 @@ test('a column of variable size begins with eight bytes a cell and grows as Go d
   expect(columnBytes(TEXT, 32, 257)).toBe(empty + 512);
   expect(columnBytes(TEXT, 32, 1025)).toBe(empty + 1280);
   expect(columnBytes(decimalType(30, 2), 32, 0)).toBe(104 + 4 + 32 * 40 + 40);
-});
-
-test('chunks of a reader double until they are full size', () => {
-  expect([0, 1, 4, 5, 6].map((chunks) => capacityOf(chunks, 1024))).toEqual([
-    32, 64, 512, 1024, 1024,
-  ]);
 });

@@ -1,7 +1,5 @@
 /** Cost of one consumed answer of the coprocessor. */
 export interface CopTaskDetails {
-  /** How long the reader waited for it. */
-  readonly copUs: number;
   /** Times that the store reports: its own work, and the request's wait for it. */
   readonly processUs: number;
   readonly waitUs: number;
@@ -40,11 +38,11 @@ export class ExecDetails {
     return this.tasks.length;
   }
 
-  /** An answer was taken in. */
-  add(task: CopTaskDetails): void {
+  /** An answer was taken in, for which the reader had waited `copUs`. */
+  add(task: CopTaskDetails, copUs: number): void {
     this.tasks.push(task);
     this.requestCount++;
-    this.copUs += task.copUs;
+    this.copUs += copUs;
     this.processUs += task.processUs;
     this.waitUs += task.waitUs;
     this.backoffUs += task.backoffUs;
@@ -54,25 +52,22 @@ export class ExecDetails {
 
   /** How the stores' work was spread over the tasks; there must be one. */
   processTimes(): TimesSummary {
-    return summary(this.tasks, ({ processUs }) => processUs);
+    return summary(this.tasks, 'processUs');
   }
 
   waitTimes(): TimesSummary {
-    return summary(this.tasks, ({ waitUs }) => waitUs);
+    return summary(this.tasks, 'waitUs');
   }
 }
 
-function summary(
-  tasks: readonly CopTaskDetails[],
-  timeOf: (task: CopTaskDetails) => number,
-): TimesSummary {
-  const sorted = [...tasks].sort((a, b) => timeOf(a) - timeOf(b));
+function summary(tasks: readonly CopTaskDetails[], time: 'processUs' | 'waitUs'): TimesSummary {
+  const sorted = [...tasks].sort((a, b) => a[time] - b[time]);
   const n = sorted.length;
   const last = sorted[n - 1] as CopTaskDetails;
   return {
-    avgUs: sorted.reduce((sum, task) => sum + timeOf(task), 0) / n,
-    p90Us: timeOf(sorted[Math.floor((n * 9) / 10)] as CopTaskDetails),
-    maxUs: timeOf(last),
+    avgUs: sorted.reduce((sum, task) => sum + task[time], 0) / n,
+    p90Us: (sorted[Math.floor((n * 9) / 10)] as CopTaskDetails)[time],
+    maxUs: last[time],
     maxAddress: last.address,
   };
 }

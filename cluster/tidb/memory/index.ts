@@ -26,7 +26,7 @@
  * spill (`spill-disk-action.ts`), log or panic. The first is asked, and passes on to its fallback
  * if it has nothing left to do. At 0.8 of the quota a list of its own begins: HashAgg's spilling.
  *
- * **The end** (`panic-on-exceed.ts`, `panic.ts`). A quota throws a `QuotaPanic` at the consumer. It
+ * **The end** (`last-action.ts`, `panic.ts`). A quota throws a `QuotaPanic` at the consumer. It
  * flies up to a recover site (`recover-sites.ts`), which logs it with the stack of the walked
  * actions and goes on with an ordinary error. Differences between versions are in a table,
  * `MEMORY` in `cluster/shared/profiles.ts`.

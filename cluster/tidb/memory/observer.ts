@@ -1,12 +1,15 @@
 import type { ActionName, Untried } from './actions/action.ts';
 import type { Tracker } from './tracker.ts';
 
-export interface ActionEvent {
+export interface DuringStatement {
   readonly atUs: number;
   readonly node: string;
   readonly connection: number;
   /** When its statement began: names the statement among those of its connection. */
   readonly beganUs: number;
+}
+
+export interface ActionEvent extends DuringStatement {
   readonly action: ActionName;
   /** Bytes of the tracker whose limit was exceeded, and that limit. */
   readonly consumed: number;
@@ -25,11 +28,7 @@ export interface ActionEvent {
 }
 
 /** A worker of a statement ended by a quota's panic, which was recovered. */
-export interface PanicEvent {
-  readonly atUs: number;
-  readonly node: string;
-  readonly connection: number;
-  readonly beganUs: number;
+export interface PanicEvent extends DuringStatement {
   /** Message of its log line, which names the kind of worker. */
   readonly message: string;
   readonly errorCode: number;
@@ -37,11 +36,7 @@ export interface PanicEvent {
 }
 
 /** The server's limit has picked a session to be ended. */
-export interface PickEvent {
-  readonly atUs: number;
-  readonly node: string;
-  readonly connection: number;
-  readonly beganUs: number;
+export interface PickEvent extends DuringStatement {
   /** Bytes that the node held, and its limit. */
   readonly heap: number;
   readonly limit: number;
@@ -102,11 +97,8 @@ export interface TrackerSnapshot {
 }
 
 /** A statement that held memory has ended. */
-export interface StatementEvent {
-  readonly node: string;
-  readonly connection: number;
+export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly sql: string;
-  readonly beganUs: number;
   readonly endedUs: number;
   /** Most bytes in memory and on disk. */
   readonly maxConsumed: number;

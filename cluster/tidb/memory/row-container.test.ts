@@ -202,7 +202,7 @@ test('a file that another statement is writing is not counted as left by this on
 test('a file that is not removed is left by the statement that made it', () => {
   const left: number[] = [];
   const at = new ContainerWorld(2 * CHUNK, -1, ({ left: { files } }) => left.push(files));
-  at.session.statement.storage.create('forgotten');
+  at.session.statement.storage.create(1);
   at.start(at.container.add(chunk(0)));
   at.end();
   expect(left).toEqual([1]);

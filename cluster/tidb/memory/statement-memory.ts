@@ -1,11 +1,8 @@
-import type { Bugs } from '../../shared/bugs.ts';
-import type { SqlError } from '../../shared/errors.ts';
-import type { Log } from '../../shared/log.ts';
-import type { Profile } from '../../shared/profiles.ts';
 import type { Process, Wait } from '../../sim/index.ts';
 import type { ActionName, LimitKind, MemoryAction } from './actions/action.ts';
 import type { ExecDetails } from './exec-details.ts';
-import type { FileSource } from './tmp-storage.ts';
+import type { RecoverContext } from './panic.ts';
+import type { StatementFiles } from './tmp-storage.ts';
 import type { Tracker } from './tracker.ts';
 
 /** How far a statement has come. */
@@ -24,7 +21,7 @@ export interface NamedOperator {
  * The memory of one statement, as its operators see it. A statement that charges nothing makes
  * none of these trackers.
  */
-export interface StatementMemory {
+export interface StatementMemory extends RecoverContext {
   /** All that the statement holds, label -1. */
   readonly tracker: Tracker;
   readonly disk: Tracker;
@@ -44,16 +41,11 @@ export interface StatementMemory {
   readonly quota: number;
   /** MEMORY_QUOTA of a hint: bytes instead of the session's, told before anything is charged. */
   demandQuota(bytes: number): void;
-  readonly storage: FileSource;
+  readonly storage: StatementFiles;
   /** Where spilling and workers run. */
   readonly process: Process;
-  readonly profile: Profile;
-  readonly bugs: Bugs;
-  /** The node's log. */
-  readonly log: Log;
   /** Cost of its reads so far; readers add to it. */
   readonly details: ExecDetails;
-  readonly sql: string;
   /** The connection, as error texts and log lines name it. */
   readonly connectionId: number;
   /** The statement's transaction has buffered so much; from v6.4 that is charged. */
@@ -76,8 +68,6 @@ export interface StatementMemory {
   amiss(kind: 'uncharged' | 'unasked', amount: number): void;
   /** An answer of `bytes` has come. */
   answered(bytes: number): void;
-  /** Tells the observers that one of its workers ended by a panic, and which error that was. */
-  panicked(message: string, error: SqlError): void;
   /** Tells the observers, and counts spills for `QUERY_FORCE_DISK`, that an action acted. */
   acted(action: ActionName, tracker: Tracker, tokensLeft?: number): void;
 }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Process, sleep, type Wait, World } from '../../sim/index.ts';
-import { type LimitKind, MemoryAction } from './actions/action.ts';
-import type { ActionSetting } from './actions/action-setting.ts';
+import { type ActionSetting, type LimitKind, MemoryAction } from './actions/action.ts';
 import { Tracker } from './tracker.ts';
 
 const FRAME = { package: 'test', method: 'Action', file: 'test.go', line: 1 };

@@ -1,5 +1,4 @@
-import type { Wait } from '../../../sim/index.ts';
-import type { Chunk } from '../../chunk.ts';
+import { cached } from '../cached.ts';
 import type { StatementContext } from '../context.ts';
 import type { Executor } from '../plan.ts';
 import { formatRounded } from './explain-duration.ts';
@@ -9,6 +8,8 @@ export interface RuntimeDetail {
   /** The text, without the comma before it; empty says nothing. */
   toString(): string;
 }
+
+type StoreDetail = RuntimeDetail & { readonly rows: number };
 
 /** Statistics of an operator's run, or of all its runs if it was opened several times. */
 export class OperatorStats {
@@ -21,12 +22,7 @@ export class OperatorStats {
 
   /** The detail of a name, made when it is first asked for. */
   detail<T extends RuntimeDetail>(name: string, make: () => T): T {
-    let found = this.details.get(name);
-    if (found === undefined) {
-      found = make();
-      this.details.set(name, found);
-    }
-    return found as T;
+    return cached<string, RuntimeDetail>(this.details, name, make) as T;
   }
 
   /** The column `execution info`. Source: TiDB `util/execdetails`. */
@@ -43,16 +39,11 @@ export class OperatorStats {
  */
 export class RuntimeStats {
   private readonly operators = new Map<number, OperatorStats>();
-  private readonly stores = new Map<number, RuntimeDetail & { readonly rows: number }>();
+  private readonly stores = new Map<number, StoreDetail>();
 
   /** Statistics of an operator; made when first asked for. */
   of(planId: number): OperatorStats {
-    let stats = this.operators.get(planId);
-    if (stats === undefined) {
-      stats = new OperatorStats();
-      this.operators.set(planId, stats);
-    }
-    return stats;
+    return cached(this.operators, planId, () => new OperatorStats());
   }
 
   find(planId: number): OperatorStats | undefined {
@@ -60,17 +51,12 @@ export class RuntimeStats {
   }
 
   /** Statistics of an operator that stores run; made when first asked for. */
-  ofStores<T extends RuntimeDetail & { readonly rows: number }>(planId: number, make: () => T): T {
-    let stats = this.stores.get(planId);
-    if (stats === undefined) {
-      stats = make();
-      this.stores.set(planId, stats);
-    }
-    return stats as T;
+  ofStores<T extends StoreDetail>(planId: number, make: () => T): T {
+    return cached<number, StoreDetail>(this.stores, planId, make) as T;
   }
 
   /** Statistics of an operator that stores run, if any did. */
-  findStores(planId: number): (RuntimeDetail & { readonly rows: number }) | undefined {
+  findStores(planId: number): StoreDetail | undefined {
     return this.stores.get(planId);
   }
 }
@@ -78,30 +64,19 @@ export class RuntimeStats {
 /** Has an executor counted and timed under a plan id, where statistics are collected. */
 export function measured(executor: Executor, planId: number, ctx: StatementContext): Executor {
   const stats = ctx.runtime?.of(planId);
-  return stats === undefined ? executor : new MeasuredExecutor(executor, stats, ctx);
-}
-
-class MeasuredExecutor implements Executor {
-  constructor(
-    private readonly executor: Executor,
-    private readonly stats: OperatorStats,
-    private readonly ctx: StatementContext,
-  ) {}
-
-  *next(): Wait<Chunk | undefined> {
-    const { world } = this.ctx.memory.process;
-    const startUs = world.nowUs;
-    this.stats.loops++;
-    try {
-      const chunk = yield* this.executor.next();
-      this.stats.rows += chunk?.length ?? 0;
-      return chunk;
-    } finally {
-      this.stats.timeUs += world.nowUs - startUs;
-    }
-  }
-
-  close(): void {
-    this.executor.close();
-  }
+  if (stats === undefined) return executor;
+  return {
+    *next() {
+      const startUs = ctx.clockUs;
+      stats.loops++;
+      try {
+        const chunk = yield* executor.next();
+        stats.rows += chunk?.length ?? 0;
+        return chunk;
+      } finally {
+        stats.timeUs += ctx.clockUs - startUs;
+      }
+    },
+    close: () => executor.close(),
+  };
 }

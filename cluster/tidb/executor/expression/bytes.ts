@@ -1,7 +1,6 @@
 /** Binary strings: every character is one byte. */
 import { MAX_UNSIGNED } from '../../../shared/datum.ts';
 import { utf8 } from '../../../shared/utf8.ts';
-import type { SqlType } from '../../schema/catalog-type.ts';
 
 /** The UTF-8 bytes of a text. */
 export function encodeBytes(text: string): string {
@@ -11,8 +10,16 @@ export function encodeBytes(text: string): string {
   return text;
 }
 
-function toChar(byte: number): string {
-  return String.fromCharCode(byte);
+const toChar = (byte: number): string => String.fromCharCode(byte);
+
+/** The bytes that pairs of hexadecimal digits spell. */
+export function fromHex(digits: string): string {
+  return digits.replace(/..?/g, (pair) => toChar(Number.parseInt(pair, 16)));
+}
+
+export function toHex(bytes: string): string {
+  const pair = (byte: string): string => byte.charCodeAt(0).toString(16).padStart(2, '0');
+  return Array.from(bytes, pair).join('').toUpperCase();
 }
 
 /** The text that bytes are in UTF-8; undefined if they are none. */
@@ -40,15 +47,6 @@ export function readUtf8(bytes: string): { readonly text: string; readonly whole
     text += String.fromCodePoint(point);
   }
   return { text, whole: true };
-}
-
-export function bytesOf(value: string, { bytes }: SqlType): string {
-  return bytes === true ? value : encodeBytes(value);
-}
-
-/** A text or binary string as characters; bytes that are no text stay as they are. */
-export function charactersOf(value: string, { bytes }: SqlType): string {
-  return bytes === true ? (decodeBytes(value) ?? value) : value;
 }
 
 /** The number that the bytes of a literal such as 0x41 are, or the largest of 64 bits. */

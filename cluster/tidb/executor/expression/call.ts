@@ -1,5 +1,5 @@
 import { BYTES, type SqlType } from '../../schema/catalog-type.ts';
-import type { Compiled, Evaluate, SessionView, StatementContext } from '../context.ts';
+import type { Compiled, SessionView, StatementContext } from '../context.ts';
 import {
   type NotNull,
   toBytes,
@@ -10,6 +10,7 @@ import {
   toText,
   toTime,
 } from './coerce.ts';
+import { computed } from './expression-constant.ts';
 import type { Value } from './value.ts';
 
 /** Makes a call of a function; the number of its arguments has been checked. */
@@ -19,6 +20,11 @@ export type Build = (args: readonly Compiled[], session: SessionView) => Compile
 export type FunctionTable = Readonly<
   Record<string, readonly [least: number, most: number, build: Build]>
 >;
+
+/** The entry of a function of one argument. */
+export function unary(build: (arg: Compiled) => Compiled): FunctionTable[string] {
+  return [1, 1, ([arg]) => build(arg as Compiled)];
+}
 
 /** Forms in which a function may want an argument. */
 interface Wanted {
@@ -67,19 +73,21 @@ export function of<const K extends readonly (keyof Wanted)[]>(
       const kind = kindAt(wanted, i);
       return READ[binary && kind === 'text' ? 'bytes' : kind];
     });
-    const evaluate: Evaluate = (ctx, chunk, row) => {
-      const operands: Value[] = [];
-      for (let i = 0; i < args.length; i++) {
-        const { evaluate: read, type } = args[i] as Compiled;
-        const value = read(ctx, chunk, row);
-        const operand = value === null ? null : (reads[i] as Read)(value, type, ctx);
-        if (operand === null) return null;
-        operands.push(operand);
-      }
-      return operation(...(operands as unknown as Operands<K>));
-    };
-    const type = binary && result.kind === 'string' ? BYTES : result;
-    return { type, evaluate, column: undefined, constant: args.every((arg) => arg.constant) };
+    return computed(
+      binary && result.kind === 'string' ? BYTES : result,
+      args,
+      (ctx, chunk, row) => {
+        const operands: Value[] = [];
+        for (let i = 0; i < args.length; i++) {
+          const { evaluate: read, type } = args[i] as Compiled;
+          const value = read(ctx, chunk, row);
+          const operand = value === null ? null : (reads[i] as Read)(value, type, ctx);
+          if (operand === null) return null;
+          operands.push(operand);
+        }
+        return operation(...(operands as unknown as Operands<K>));
+      },
+    );
   };
 }
 

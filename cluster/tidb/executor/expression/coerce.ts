@@ -11,7 +11,7 @@ import {
 } from '../../schema/catalog-type.ts';
 import { toLocal, toUtc, zoneOf } from '../../settings/time-zone.ts';
 import type { StatementContext } from '../context.ts';
-import { bytesNumber, bytesOf, charactersOf } from './bytes.ts';
+import { bytesNumber, decodeBytes, encodeBytes } from './bytes.ts';
 import {
   lacksMonthOrDay,
   momentDigits,
@@ -22,6 +22,8 @@ import {
 import {
   datetimeNumber,
   formatDatetime,
+  type Moment,
+  midnightOf,
   momentOf,
   momentUs,
   monthLength,
@@ -32,7 +34,7 @@ import {
   ZERO_MOMENT,
 } from './dates/temporal.ts';
 import { heldMoment, localType, shownMoment } from './dates/zoned.ts';
-import { decimal, decimalToBigInt, decimalToNumber, parseDecimal, rescale } from './decimal.ts';
+import { decimal, decimalToBigInt, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { castReal, type Value, valueText } from './value.ts';
 
 export type NotNull = Exclude<Value, null>;
@@ -46,7 +48,7 @@ const MIN_SIGNED = -0x8000_0000_0000_0000n;
  * The number at the beginning of a text, 0 without one; warning 1292 if the text goes on, but none
  * for an empty one.
  */
-export function textToReal(text: string, ctx: StatementContext): number {
+function textToReal(text: string, ctx: StatementContext): number {
   const match = NUMBER_PREFIX.exec(text)?.[0] ?? '';
   if (match.length < text.trimEnd().length) warnTruncated(ctx, 'DOUBLE', text);
   const value = match === '' ? 0 : Number(match);
@@ -55,11 +57,7 @@ export function textToReal(text: string, ctx: StatementContext): number {
 
 /** Warning 1292, an error where rows are about to be changed. */
 export function warnTruncated(ctx: StatementContext, type: string, text: string): void {
-  warnValue(ctx, `Truncated incorrect ${type} value: '${text}'`);
-}
-
-function warnValue(ctx: StatementContext, message: string): void {
-  complain(ctx, 1292, message);
+  complain(ctx, 1292, `Truncated incorrect ${type} value: '${text}'`);
 }
 
 /** A warning, or the error where rows are about to be changed. */
@@ -82,7 +80,7 @@ export function toReal(value: NotNull, type: SqlType, ctx: StatementContext): nu
     if (number !== undefined) return number;
     return type.digits === true ? Number(bytesNumber(value)) : textToReal(value, ctx);
   }
-  if (typeof value === 'object') return decimalToNumber(value);
+  if (typeof value === 'object') return Number(formatDecimal(value));
   if (type.kind === 'date') return Math.floor(datetimeNumber(value) / 1_000_000);
   if (type.kind === 'datetime') return datetimeNumber(value) + fractionOf(momentOf(value).us);
   if (type.kind === 'time') return timeNumber(Number(value)) + fractionOf(Number(value));
@@ -90,7 +88,7 @@ export function toReal(value: NotNull, type: SqlType, ctx: StatementContext): nu
 }
 
 /** The number of an ENUM's member, from 1; 0 for any other text. */
-export function placeOf(member: string, { members = [] }: SqlType): number {
+function placeOf(member: string, { members = [] }: SqlType): number {
   return members.indexOf(member) + 1;
 }
 
@@ -140,14 +138,15 @@ export function realToInteger(value: number): number | bigint {
   return Number.isSafeInteger(rounded) ? rounded + 0 : toInt(BigInt(rounded));
 }
 
-/** As text; of a binary string the characters that its bytes are. */
+/** As text; of a binary string the characters that its bytes are, or else those bytes. */
 export function toText(value: NotNull, type: SqlType): string {
-  if (typeof value === 'string') return charactersOf(value, type);
+  if (typeof value === 'string') return type.bytes === true ? (decodeBytes(value) ?? value) : value;
   return type.kind === 'real' ? castReal(Number(value), type) : valueText(value, type);
 }
 
 export function toBytes(value: NotNull, type: SqlType): string {
-  return typeof value === 'string' ? bytesOf(value, type) : toText(value, type);
+  if (typeof value !== 'string') return toText(value, type);
+  return type.bytes === true ? value : encodeBytes(value);
 }
 
 /** A moment of another zone's clocks, such as `2024-01-01T10:11:12Z`. */
@@ -168,12 +167,8 @@ function onOwnClocks(text: string, ctx: StatementContext): number | bigint | und
 }
 
 /** As a moment; null with a warning when it is none. */
-export function toDatetime(
-  value: NotNull,
-  type: SqlType,
-  ctx: StatementContext,
-): number | bigint | null {
-  if (type.kind === 'datetime' || type.kind === 'date') return value as number | bigint;
+export function toDatetime(value: NotNull, type: SqlType, ctx: StatementContext): Moment | null {
+  if (isDated(type)) return value as number | bigint;
   if (type.kind === 'time') {
     return momentUs(momentOf(ctx.nowUs).days, Number(value));
   }
@@ -187,19 +182,15 @@ export function toDatetime(
   if (!modes.noZeroInDate && lacksMonthOrDay(text)) {
     throw partialDate();
   }
-  warnValue(ctx, `Incorrect datetime value: '${spelledDate(text)}'`);
+  complain(ctx, 1292, `Incorrect datetime value: '${spelledDate(text)}'`);
   return null;
 }
 
 /** As a moment of a day that there is: null with a warning for 0000-00-00, too. */
-export function toRealDay(
-  value: NotNull,
-  type: SqlType,
-  ctx: StatementContext,
-): number | bigint | null {
+export function toRealDay(value: NotNull, type: SqlType, ctx: StatementContext): Moment | null {
   const moment = toDatetime(value, type, ctx);
   if (moment === null || momentOf(moment).days !== ZERO_DAYS) return moment;
-  warnValue(ctx, `Incorrect datetime value: '${formatDatetime(moment, type.scale)}'`);
+  complain(ctx, 1292, `Incorrect datetime value: '${formatDatetime(moment, type.scale)}'`);
   return null;
 }
 
@@ -217,11 +208,11 @@ export function spelledDate(text: string): string {
  */
 export function toTime(value: NotNull, type: SqlType, ctx: StatementContext): number | null {
   if (type.kind === 'time') return Number(value);
-  if (type.kind === 'datetime' || type.kind === 'date') return momentOf(value as number).us;
+  if (isDated(type)) return momentOf(value as number).us;
   const text = toText(value, type);
   const isMoment = typeof value !== 'string' && Number(text) >= 1e10;
   const { us = null, whole } = parseTime(isMoment ? momentDigits(text) : text);
-  if (!whole) warnValue(ctx, `Truncated incorrect time value: '${text}'`);
+  if (!whole) complain(ctx, 1292, `Truncated incorrect time value: '${text}'`);
   return whole || typeof value === 'string' ? us : null;
 }
 
@@ -314,7 +305,7 @@ function clipDecimal(value: Decimal, target: SqlType, ctx: StatementContext): De
 const castDatetime: Cast = (value, from, target, ctx) => {
   const moment = toDatetime(value, from, ctx);
   if (moment === null) return null;
-  if (target.kind === 'date') return momentUs(momentOf(moment).days, 0);
+  if (target.kind === 'date') return midnightOf(moment);
   return roundTime(moment, target.scale);
 };
 
@@ -330,11 +321,11 @@ export function comparisonType(a: SqlType, b: SqlType): SqlType {
   return DOUBLE;
 }
 
-function isDated({ kind }: SqlType): boolean {
+export function isDated({ kind }: SqlType): boolean {
   return kind === 'datetime' || kind === 'date';
 }
 
-function isTemporal(type: SqlType): boolean {
+export function isTemporal(type: SqlType): boolean {
   return isDated(type) || type.kind === 'time';
 }
 

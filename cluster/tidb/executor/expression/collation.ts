@@ -7,7 +7,7 @@ import { SqlError } from '../../../shared/errors.ts';
 import { BYTES, Coercibility, type SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, SessionView } from '../context.ts';
 import { encodeBytes } from './bytes.ts';
-import { computed } from './expression-constant.ts';
+import { ofOne } from './expression-constant.ts';
 
 /** A collation and what it counts; that of bytes, numbers and times is `binary`. */
 interface Claim {
@@ -75,10 +75,8 @@ export function withClaim(type: SqlType, { collation, coercibility }: Claim): Sq
 /** Expressions that are compared in one collation, whatever each has itself. */
 export function inOneCollation(parts: readonly Compiled[], operation: string): readonly Compiled[] {
   if (!parts.some(({ type }) => type.kind === 'string')) return parts;
-  const collation = comparedBy(
-    parts.map(({ type }) => type),
-    operation,
-  );
+  const types = parts.map(({ type }) => type);
+  const collation = comparedBy(types, operation);
   if (collation === 'binary') {
     return parts.some(({ type }) => type.bytes === true) ? parts.map(asBytes) : parts;
   }
@@ -87,12 +85,8 @@ export function inOneCollation(parts: readonly Compiled[], operation: string): r
 }
 
 function asBytes(part: Compiled): Compiled {
-  const { type, evaluate } = part;
-  if (type.kind !== 'string' || type.bytes === true) return part;
-  return computed(BYTES, [part], (ctx, chunk, row) => {
-    const text = evaluate(ctx, chunk, row);
-    return text === null ? null : encodeBytes(text as string);
-  });
+  if (part.type.kind !== 'string' || part.type.bytes === true) return part;
+  return ofOne(BYTES, part, (text) => encodeBytes(text as string));
 }
 
 function together(types: readonly SqlType[], operation: string): Claim {

@@ -13,12 +13,10 @@ export type Compare = (a: NotNull, b: NotNull) => number;
 /** Order of texts in a collation; undefined: by their codes, under PAD SPACE. */
 export function compareText(a: string, b: string, collation?: string): number {
   if (a === b) return 0;
-  const left = sortKey(a, collation);
-  const right = sortKey(b, collation);
-  return left < right ? -1 : left > right ? 1 : 0;
+  return comparePlain(sortKey(a, collation), sortKey(b, collation));
 }
 
-function comparePlain(a: NotNull, b: NotNull): number {
+export function comparePlain(a: NotNull, b: NotNull): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
@@ -60,18 +58,11 @@ function beginOf(year: number): Value {
 /** Brings values of `from` to `kind`; undefined when they are there already. */
 export function bringTo(from: SqlType, kind: TypeKind): Bring | undefined {
   if (from.kind === kind || from.kind === 'null') return undefined;
-  switch (kind) {
-    case 'decimal':
-      return (value, ctx) => toDecimal(value, from, ctx);
-    case 'real':
-      return (value, ctx) => toReal(value, from, ctx);
-    case 'datetime':
-    case 'date':
-      if (from.name === 'YEAR') return (year) => beginOf(Number(year));
-      return (value, ctx) => toDatetime(value, from, ctx);
-    case 'time':
-      return (value, ctx) => toTime(value, from, ctx);
-    default:
-      return (value) => toText(value, from);
-  }
+  const isDay = kind === 'datetime' || kind === 'date';
+  if (isDay && from.name === 'YEAR') return (year) => beginOf(Number(year));
+  if (isDay) return (value, ctx) => toDatetime(value, from, ctx);
+  if (kind === 'decimal') return (value, ctx) => toDecimal(value, from, ctx);
+  if (kind === 'real') return (value, ctx) => toReal(value, from, ctx);
+  if (kind === 'time') return (value, ctx) => toTime(value, from, ctx);
+  return (value) => toText(value, from);
 }

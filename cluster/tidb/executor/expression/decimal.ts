@@ -106,18 +106,11 @@ export function parseDecimal(text: string): Decimal {
   const [mantissa = '', exponentText] = text.trim().toLowerCase().split('e');
   const [whole = '', fraction = ''] = mantissa.split('.');
   const exponent = Math.max(-MOST_EXPONENT, Math.min(MOST_EXPONENT, Number(exponentText ?? 0)));
-  const unscaled = BigInt(
-    `${whole === '-' || whole === '+' ? `${whole}0` : whole || '0'}${fraction}`,
-  );
+  const unscaled = BigInt(`${/\d/.test(whole) ? whole : `${whole}0`}${fraction}`);
   const scale = fraction.length - exponent;
   if (scale < 0) return decimal(unscaled * powerOfTen(-scale), 0);
   const value = decimal(unscaled, scale);
   return scale > 30 ? rescale(value, 30) : value;
-}
-
-/** The nearest double. */
-export function decimalToNumber(value: Decimal): number {
-  return Number(formatDecimal(value));
 }
 
 /** The nearest integer. */

@@ -9,13 +9,11 @@ import {
   type SqlType,
   UNSIGNED_BIGINT,
 } from '../../schema/catalog-type.ts';
-import type { BinaryOperator } from '../../sql/ast/ast.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { type NotNull, toDecimal, toInteger, toReal } from './coerce.ts';
 import {
   addDecimals,
   decimal,
-  decimalToBigInt,
   divideDecimals,
   formatDecimal,
   moduloDecimals,
@@ -23,18 +21,18 @@ import {
   powerOfTen,
   subtractDecimals,
 } from './decimal.ts';
-import { computed } from './expression-constant.ts';
+import { computed, type OfTwo, ofOne } from './expression-constant.ts';
 import { formatReal, type Value } from './value.ts';
 
-export type ArithmeticOperator = Extract<BinaryOperator, '+' | '-' | '*' | '/' | 'DIV' | 'MOD'>;
+type Operator = '+' | '-' | '*' | '/' | 'MOD';
+type IntegerOperator = Exclude<Operator, '/'>;
+type Integer = number | bigint;
 
 /** Nine words of nine digits. */
 const MOST_DIGITS = 81;
 
-type Operation = (a: NotNull, b: NotNull, ctx: StatementContext) => Value;
-
-/** Both operands and, unless one is NULL, the operation. */
-function onBoth(left: Compiled, right: Compiled, type: SqlType, operation: Operation): Compiled {
+/** As `ofTwo`, but the right operand is not computed if the left is NULL. */
+function onBoth(left: Compiled, right: Compiled, type: SqlType, operation: OfTwo): Compiled {
   const a = left.evaluate;
   const b = right.evaluate;
   return computed(type, [left, right], (ctx, chunk, row) => {
@@ -52,118 +50,66 @@ function numericKind(type: SqlType): 'int' | 'decimal' | 'real' {
   return type.kind === 'decimal' || (type.kind !== 'int' && type.scale > 0) ? 'decimal' : 'int';
 }
 
-export function arithmetic(
-  operator: ArithmeticOperator,
-  left: Compiled,
-  right: Compiled,
-): Compiled {
+export function arithmetic(operator: Operator | 'DIV', left: Compiled, right: Compiled): Compiled {
   const a = numericKind(left.type);
   const b = numericKind(right.type);
   if (operator === 'DIV') return integerDivision(left, right);
   if (a === 'real' || b === 'real') return realArithmetic(operator, left, right);
-  if (operator === '/') {
-    return decimalArithmetic('/', left, right);
-  }
-  if (a === 'decimal' || b === 'decimal') return decimalArithmetic(operator, left, right);
+  const hasFraction = operator === '/' || a === 'decimal' || b === 'decimal';
+  if (hasFraction) return decimalArithmetic(operator, left, right);
   return integerArithmetic(operator, left, right);
 }
 
-type Exact = (a: number | bigint, b: number | bigint, unsigned: boolean) => number | bigint | null;
-
-const INTEGER: Readonly<Record<'+' | '-' | '*' | 'MOD', Exact>> = {
-  '+': (a, b, unsigned) => {
-    if (typeof a === 'number' && typeof b === 'number') {
-      const sum = a + b;
-      if (Number.isSafeInteger(sum) && (sum >= 0 || !unsigned)) return sum;
-    }
-    return inRange(BigInt(a) + BigInt(b), a, '+', b, unsigned);
-  },
-  '-': (a, b, unsigned) => {
-    if (typeof a === 'number' && typeof b === 'number') {
-      const difference = a - b;
-      if (Number.isSafeInteger(difference) && (difference >= 0 || !unsigned)) return difference;
-    }
-    return inRange(BigInt(a) - BigInt(b), a, '-', b, unsigned);
-  },
-  '*': (a, b, unsigned) => {
-    if (typeof a === 'number' && typeof b === 'number') {
-      const product = a * b + 0;
-      if (Number.isSafeInteger(product) && (product >= 0 || !unsigned)) return product;
-    }
-    return inRange(BigInt(a) * BigInt(b), a, '*', b, unsigned);
-  },
-  MOD: (a, b) => {
-    if (b === 0) return null;
-    if (typeof a === 'number' && typeof b === 'number') return (a % b) + 0;
-    return toInt(BigInt(a) % BigInt(b));
-  },
-};
-
-/** The exact result if 64 bits hold it; a value beyond 2^63 - 1 makes the operation unsigned. */
-function inRange(
-  exact: bigint,
-  a: NotNull,
-  operator: string,
-  b: NotNull,
-  unsignedType: boolean,
-): number | bigint {
-  const unsigned = unsignedType || isWide(a) || isWide(b);
-  const fits = unsigned
-    ? exact >= 0n && exact <= MAX_UNSIGNED
-    : exact >= -MAX_SIGNED - 1n && exact <= MAX_SIGNED;
-  if (fits) return toInt(exact);
-  const name = unsigned ? 'BIGINT UNSIGNED' : 'BIGINT';
-  const text = `(${spelled(a)} ${operator} ${spelled(b)})`;
-  throw new SqlError(1690, `${name} value is out of range in '${text}'`);
+function onDoubles(operator: Operator, a: number, b: number): number {
+  if (operator === '+') return a + b;
+  if (operator === '-') return a - b;
+  if (operator === '*') return a * b;
+  return operator === '/' ? a / b : a % b;
 }
 
-function isWide(value: NotNull): boolean {
-  return typeof value === 'bigint' && value > MAX_SIGNED;
+/**
+ * The exact result if 64 bits hold it; an operand beyond 2^63 - 1 makes the operation unsigned.
+ *
+ * @param text the operation as error 1690 tells it
+ */
+function inRange(exact: bigint, operands: NotNull[], unsigned: boolean, text: () => string) {
+  const wide = unsigned || operands.some((each) => typeof each === 'bigint' && each > MAX_SIGNED);
+  if (exact === (wide ? BigInt.asUintN(64, exact) : BigInt.asIntN(64, exact))) return toInt(exact);
+  const name = wide ? 'BIGINT UNSIGNED' : 'BIGINT';
+  throw new SqlError(1690, `${name} value is out of range in '(${text()})'`);
 }
 
 function spelled(value: NotNull): string {
   return typeof value === 'object' ? formatDecimal(value) : String(value);
 }
 
-function integerArithmetic(
-  operator: '+' | '-' | '*' | 'MOD',
-  left: Compiled,
-  right: Compiled,
-): Compiled {
-  const operation = INTEGER[operator];
+function integerArithmetic(operator: IntegerOperator, left: Compiled, right: Compiled): Compiled {
   // Bits are as large as 64 of them, and yet may be less than what is taken from them.
   const counts = ({ type }: Compiled) => type.unsigned && !(type.digits && operator === '-');
   const unsigned = counts(left) || (counts(right) && operator !== 'MOD');
-  const type = unsigned ? UNSIGNED_BIGINT : BIGINT;
   const plain = left.type.kind === 'int' && right.type.kind === 'int';
-  return onBoth(left, right, type, (x, y, ctx) => {
-    const a = plain ? (x as number) : toInteger(x, left.type, ctx);
-    const b = plain ? (y as number) : toInteger(y, right.type, ctx);
+  const exactly = (a: Integer, b: Integer, ctx: StatementContext): Value => {
+    const [x, y] = [BigInt(a), BigInt(b)];
+    if (operator === 'MOD') return y === 0n ? divisionByZero(ctx) : toInt(x % y);
+    const exact = operator === '+' ? x + y : operator === '-' ? x - y : x * y;
+    const text = () => `${named(left, a, ctx)} ${operator} ${named(right, b, ctx)}`;
+    return inRange(exact, [a, b], unsigned, text);
+  };
+  return onBoth(left, right, unsigned ? UNSIGNED_BIGINT : BIGINT, (x, y, ctx) => {
+    const a = plain ? (x as Integer) : toInteger(x, left.type, ctx);
+    let b = plain ? (y as Integer) : toInteger(y, right.type, ctx);
     const isCutOff = ctx.bugs.has('sql.operandCutOff') && (operator === '+' || operator === '-');
-    try {
-      const result = operation(a, isCutOff ? Number(b) & 63 : b, unsigned);
-      if (result === null) divisionByZero(ctx);
-      return result;
-    } catch (error) {
-      throw withNames(error, operator, [left, right], [a, b], ctx);
-    }
+    if (isCutOff) b = Number(b) & 63;
+    if (typeof a !== 'number' || typeof b !== 'number') return exactly(a, b, ctx);
+    const result = onDoubles(operator, a, b) + 0;
+    return Number.isSafeInteger(result) && (result >= 0 || !unsigned) ? result : exactly(a, b, ctx);
   });
 }
 
 /** An overflow tells columns by their names; a change of rows leaves out whose they are. */
-function withNames(
-  error: unknown,
-  operator: string,
-  operands: readonly [Compiled, Compiled],
-  values: readonly [NotNull, NotNull],
-  { changes }: StatementContext,
-): unknown {
-  if (!(error instanceof SqlError) || error.code !== 1690) return error;
-  const texts = operands.map(({ name }, i) => {
-    if (name === undefined || name === '') return spelled(values[i] as NotNull);
-    return changes ? name.slice(name.lastIndexOf('.') + 1) : name;
-  });
-  return new SqlError(1690, error.message.replace(/'.*'/, `'(${texts.join(` ${operator} `)})'`));
+function named({ name = '' }: Compiled, value: Integer, { changes }: StatementContext): string {
+  if (name === '') return String(value);
+  return changes ? name.slice(name.lastIndexOf('.') + 1) : name;
 }
 
 /** NULL with a warning; an error where a row is about to be changed. */
@@ -173,27 +119,15 @@ function divisionByZero(ctx: StatementContext): null {
   return null;
 }
 
-function decimalArithmetic(
-  operator: Exclude<ArithmeticOperator, 'DIV'>,
-  left: Compiled,
-  right: Compiled,
-): Compiled {
-  const type = decimalResult(operator, digitsOf(left.type), digitsOf(right.type));
+function decimalArithmetic(operator: Operator, left: Compiled, right: Compiled): Compiled {
+  const type = decimalResult(operator, left.type, right.type);
   return onBoth(left, right, type, (x, y, ctx) => {
     const a = toDecimal(x, left.type, ctx);
     const b = toDecimal(y, right.type, ctx);
-    switch (operator) {
-      case '+':
-        return addDecimals(a, b);
-      case '-':
-        return subtractDecimals(a, b);
-      case '*':
-        return kept(multiplyDecimals(a, b), x, y);
-      case '/':
-        return divideDecimals(a, b) ?? divisionByZero(ctx);
-      default:
-        return moduloDecimals(a, b) ?? divisionByZero(ctx);
-    }
+    if (operator === '+') return addDecimals(a, b);
+    if (operator === '-') return subtractDecimals(a, b);
+    if (operator === '*') return kept(multiplyDecimals(a, b), x, y);
+    return (operator === '/' ? divideDecimals(a, b) : moduloDecimals(a, b)) ?? divisionByZero(ctx);
   });
 }
 
@@ -210,62 +144,36 @@ function digitsOf(type: SqlType): readonly [whole: number, scale: number] {
   return [20, type.kind === 'int' ? 0 : type.scale];
 }
 
-function decimalResult(
-  operator: Exclude<ArithmeticOperator, 'DIV'>,
-  [whole, scale]: readonly [number, number],
-  [otherWhole, otherScale]: readonly [number, number],
-): SqlType {
+function decimalResult(operator: Operator, left: SqlType, right: SqlType): SqlType {
+  const [whole, scale] = digitsOf(left);
+  const [otherWhole, otherScale] = digitsOf(right);
+  const both = scale + otherScale;
+  if (operator === '*') return decimalType(whole + otherWhole + both, both);
+  if (operator === '/') return decimalType(whole + both + 4, scale + 4);
   const wider = Math.max(scale, otherScale);
-  switch (operator) {
-    case '*':
-      return decimalType(whole + otherWhole + scale + otherScale, scale + otherScale);
-    case '/':
-      return decimalType(whole + otherScale + scale + 4, scale + 4);
-    default:
-      return decimalType(Math.max(whole, otherWhole) + 1 + wider, wider);
-  }
+  return decimalType(Math.max(whole, otherWhole) + 1 + wider, wider);
 }
 
-function realArithmetic(
-  operator: Exclude<ArithmeticOperator, 'DIV'>,
-  left: Compiled,
-  right: Compiled,
-): Compiled {
+function realArithmetic(operator: Operator, left: Compiled, right: Compiled): Compiled {
   return onBoth(left, right, DOUBLE, (x, y, ctx) => {
     const a = toReal(x, left.type, ctx);
     const b = toReal(y, right.type, ctx);
     if (b === 0 && (operator === '/' || operator === 'MOD')) return divisionByZero(ctx);
-    const result = realOperation(operator, a, b);
+    const result = onDoubles(operator, a, b);
     if (Number.isFinite(result)) return result + 0;
     const text = `(${formatReal(a)} ${operator} ${formatReal(b)})`.replaceAll(/e(?=\d)/g, 'e+');
     throw new SqlError(1690, `DOUBLE value is out of range in '${text}'`);
   });
 }
 
-function realOperation(operator: Exclude<ArithmeticOperator, 'DIV'>, a: number, b: number): number {
-  switch (operator) {
-    case '+':
-      return a + b;
-    case '-':
-      return a - b;
-    case '*':
-      return a * b;
-    case '/':
-      return a / b;
-    default:
-      return a % b;
-  }
-}
-
 function integerDivision(left: Compiled, right: Compiled): Compiled {
   const unsigned = left.type.unsigned || right.type.unsigned;
-  const whole = left.type.kind === 'int' && right.type.kind === 'int';
   return onBoth(left, right, unsigned ? UNSIGNED_BIGINT : BIGINT, (x, y, ctx) => {
-    const a = whole ? decimal(BigInt(x as number), 0) : toDecimal(x, left.type, ctx);
-    const b = whole ? decimal(BigInt(y as number), 0) : toDecimal(y, right.type, ctx);
+    const a = toDecimal(x, left.type, ctx);
+    const b = toDecimal(y, right.type, ctx);
     if (b.unscaled === 0n) return divisionByZero(ctx);
-    const numerator = a.unscaled * powerOfTen(b.scale);
-    return inRange(numerator / (b.unscaled * powerOfTen(a.scale)), x, 'DIV', y, unsigned);
+    const quotient = (a.unscaled * powerOfTen(b.scale)) / (b.unscaled * powerOfTen(a.scale));
+    return inRange(quotient, [x, y], unsigned, () => `${spelled(x)} DIV ${spelled(y)}`);
   });
 }
 
@@ -275,13 +183,11 @@ function decimalOf(type: SqlType): SqlType {
 }
 
 export function negate(operand: Compiled): Compiled {
-  const { evaluate, type, literal } = operand;
+  const { type, literal } = operand;
   const large = literal !== undefined && (literal > MAX_SIGNED + 1n || literal < -MAX_SIGNED);
   const kind = large ? 'decimal' : type.digits === true ? 'real' : numericKind(type);
   const result = kind === 'real' ? DOUBLE : kind === 'decimal' ? decimalOf(type) : BIGINT;
-  const negated = computed(result, [operand], (ctx, chunk, row) => {
-    const value = evaluate(ctx, chunk, row);
-    if (value === null) return null;
+  const negated = ofOne(result, operand, (value, ctx) => {
     if (kind === 'real') return 0 - toReal(value, type, ctx);
     if (kind === 'decimal') {
       const { unscaled, scale } = toDecimal(value, type, ctx);
@@ -295,41 +201,18 @@ export function negate(operand: Compiled): Compiled {
   return literal === undefined || large ? negated : { ...negated, literal: -literal };
 }
 
-export function bitwise(
-  operator: '|' | '&' | '^' | '<<' | '>>',
-  left: Compiled,
-  right: Compiled,
-): Compiled {
-  return onBoth(left, right, UNSIGNED_BIGINT, (x, y, ctx) => {
-    const a = bits(x, left.type, ctx);
-    const b = bits(y, right.type, ctx);
-    switch (operator) {
-      case '|':
-        return toInt(a | b);
-      case '&':
-        return toInt(a & b);
-      case '^':
-        return toInt(a ^ b);
-      case '<<':
-        return b > 63n ? 0 : toInt(BigInt.asUintN(64, a << b));
-      default:
-        return b > 63n ? 0 : toInt(a >> b);
-    }
-  });
+/** An operator on 64 bits. */
+export function bitwise(operation: (a: bigint, b: bigint) => bigint) {
+  return (left: Compiled, right: Compiled): Compiled =>
+    onBoth(left, right, UNSIGNED_BIGINT, (x, y, ctx) =>
+      toInt(BigInt.asUintN(64, operation(bits(x, left, ctx), bits(y, right, ctx)))),
+    );
 }
 
 export function complement(operand: Compiled): Compiled {
-  const { evaluate, type } = operand;
-  return computed(UNSIGNED_BIGINT, [operand], (ctx, chunk, row) => {
-    const value = evaluate(ctx, chunk, row);
-    return value === null ? null : toInt(bits(value, type, ctx) ^ MAX_UNSIGNED);
-  });
+  return ofOne(UNSIGNED_BIGINT, operand, (x, ctx) => toInt(bits(x, operand, ctx) ^ MAX_UNSIGNED));
 }
 
-function bits(value: NotNull, type: SqlType, ctx: StatementContext): bigint {
-  const whole =
-    type.kind === 'decimal'
-      ? decimalToBigInt(toDecimal(value, type, ctx))
-      : BigInt(toInteger(value, type, ctx));
-  return BigInt.asUintN(64, whole);
+function bits(value: NotNull, { type }: Compiled, ctx: StatementContext): bigint {
+  return BigInt.asUintN(64, BigInt(toInteger(value, type, ctx)));
 }

@@ -11,18 +11,16 @@ import {
   TEXT,
 } from '../../schema/catalog-type.ts';
 import type { Case, Expression } from '../../sql/ast/ast.ts';
-import type { Compiled, Evaluate, SessionView } from '../context.ts';
-import { cast, toDecimal, truth } from './coerce.ts';
+import type { Compiled, SessionView } from '../context.ts';
+import { cast, isTemporal, toDecimal, truth } from './coerce.ts';
 import { madeOf } from './collation.ts';
 import { rescale } from './decimal.ts';
-import { computed, constant } from './expression-constant.ts';
+import { computed, constant, ofOne } from './expression-constant.ts';
 import { comparison } from './predicates.ts';
 
 /** The type that values of all these types can be turned into. Source: MySQL "Control Flow". */
 export function commonType(types: readonly SqlType[]): SqlType {
-  let common = NULL_TYPE;
-  for (const type of types) common = pairType(common, type);
-  return common;
+  return types.reduce(pairType, NULL_TYPE);
 }
 
 function pairType(a: SqlType, b: SqlType): SqlType {
@@ -36,10 +34,8 @@ function pairType(a: SqlType, b: SqlType): SqlType {
   }
   if (a.kind === 'int' && b.kind === 'int') return integerPair(a, b);
   if (a.kind === b.kind && a.kind !== 'decimal') return a.scale >= b.scale ? a : b;
-  const moment = (type: SqlType): boolean => type.kind === 'datetime' || type.kind === 'date';
-  const timed = [a, b].every((type) => moment(type) || type.kind === 'time');
-  if (timed) return { ...DATETIME, scale: Math.max(a.scale, b.scale) };
-  if (moment(a) || moment(b) || a.kind === 'time' || b.kind === 'time') return TEXT;
+  if (isTemporal(a) && isTemporal(b)) return { ...DATETIME, scale: Math.max(a.scale, b.scale) };
+  if (isTemporal(a) || isTemporal(b)) return TEXT;
   if (a.kind === 'real' || b.kind === 'real') return DOUBLE;
   const scale = Math.max(a.scale, b.scale);
   const whole = (type: SqlType): number =>
@@ -70,18 +66,13 @@ export function converted(compiled: Compiled, type: SqlType): Compiled {
   if (exact) return exactly(compiled, type);
   const same = from.kind === type.kind && (from.kind !== 'decimal' || from.scale === type.scale);
   if (same || from.kind === 'null') return compiled;
-  const { evaluate } = compiled;
-  return computed(type, [compiled], (ctx, chunk, row) =>
-    cast(evaluate(ctx, chunk, row), from, type, ctx),
-  );
+  return ofOne(type, compiled, (value, ctx) => cast(value, from, type, ctx));
 }
 
 /** The same number as a decimal with the digits of its own type: a quotient is kept with more. */
 function exactly(compiled: Compiled, type: SqlType): Compiled {
-  const { evaluate, type: from } = compiled;
-  return computed(type, [compiled], (ctx, chunk, row) => {
-    const value = evaluate(ctx, chunk, row);
-    if (value === null) return null;
+  const from = compiled.type;
+  return ofOne(type, compiled, (value, ctx) => {
     const number = toDecimal(value, from, ctx);
     const longer = number.scale > from.scale && from.ownDigits !== true;
     return longer ? rescale(number, from.scale) : number;
@@ -132,7 +123,7 @@ export function choose(
   const type = withNumbers(chosen, types);
   const outcomes = results.map((result) => converted(result, type));
   const last = converted(otherwise, type);
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return computed(type, [...conditions, ...results, otherwise], (ctx, chunk, row) => {
     for (let i = 0; i < conditions.length; i++) {
       const condition = conditions[i] as Compiled;
       if (truth(condition.evaluate(ctx, chunk, row), condition.type, ctx) === true) {
@@ -140,7 +131,5 @@ export function choose(
       }
     }
     return last.evaluate(ctx, chunk, row);
-  };
-  const all = [...conditions, ...results, otherwise];
-  return { type, evaluate, column: undefined, constant: all.every((part) => part.constant) };
+  });
 }

@@ -11,15 +11,21 @@ import type { Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, Evaluate, SessionView } from '../context.ts';
 import { cast, spelledDate } from './coerce.ts';
 import { claimOf, literalIn, withClaim } from './collation.ts';
-import { computed } from './expression-constant.ts';
+import { ofOne } from './expression-constant.ts';
 import { decoded, LONGEST, tooLong } from './functions/text-functions.ts';
 import { textOf } from './stored-datum.ts';
 
 type Cast = Extract<Expression, { kind: 'cast' }>;
 
-/** CAST(operand AS type), or a literal such as DATE '2026-11-21'. */
-export function castCall(node: Cast, operand: Compiled): Compiled {
-  return (node.literal === true ? literalMoment : castTo)(operand, castTarget(node));
+/**
+ * CAST(operand AS type), or a literal such as DATE '2026-11-21'. A text has the collation that the
+ * connection's texts have, or its character set.
+ */
+export function castCall(node: Cast, operand: Compiled, { settings }: SessionView): Compiled {
+  const made = (node.literal === true ? literalMoment : castTo)(operand, castTarget(node));
+  const { collation = 'utf8mb4_bin' } = node.type.charset === undefined ? settings : {};
+  const claim = { collation, coercibility: Coercibility.implicit };
+  return { ...made, type: withClaim(made.type, claim) };
 }
 
 function castTarget({ type, operand }: Cast): SqlType {
@@ -37,11 +43,9 @@ function castTarget({ type, operand }: Cast): SqlType {
 }
 
 export function castTo(operand: Compiled, type: SqlType): Compiled {
-  const { evaluate } = operand;
   const isHuge = type.name === 'BINARY' && type.length > LONGEST;
-  return computed(type, [operand], (ctx, chunk, row) => {
-    const value = evaluate(ctx, chunk, row);
-    if (isHuge && value !== null) return tooLong(type.length, 'cast_as_binary', ctx);
+  return ofOne(type, operand, (value, ctx) => {
+    if (isHuge) return tooLong(type.length, 'cast_as_binary', ctx);
     return cast(value, operand.type, type, ctx);
   });
 }
@@ -79,13 +83,6 @@ export function ofConnection(given: Compiled, session: SessionView): Compiled {
   const isText = type.kind === 'string' && type.bytes !== true;
   if (!isText || session.settings.collation === undefined) return given;
   return { ...given, type: literalIn(type, session) };
-}
-
-/** A CAST: a text has the collation that the connection's texts have, or its character set. */
-export function castIn(made: Compiled, { type }: Cast, { settings }: SessionView): Compiled {
-  const { collation = 'utf8mb4_bin' } = type.charset === undefined ? settings : {};
-  const claim = { collation, coercibility: Coercibility.implicit };
-  return { ...made, type: withClaim(made.type, claim) };
 }
 
 /** `text COLLATE name`. Throws 1235, 1253, 1273. */

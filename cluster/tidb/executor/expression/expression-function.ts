@@ -18,28 +18,19 @@ import {
 import type { Trim } from '../../sql/ast/ast.ts';
 import { missingFunction } from '../../sql/not-simulated.ts';
 import type { Compiled, Evaluate, SessionView, StatementContext } from '../context.ts';
-import { type FunctionTable, of } from './call.ts';
+import { type FunctionTable, of, unary } from './call.ts';
 import { toDatetime, toInteger, toText, truth } from './coerce.ts';
 import { claimOf, inOneCollation, literalIn, madeOf } from './collation.ts';
 import { DATE_FUNCTIONS } from './dates/date-functions.ts';
 import { ITS_OWN_SCALE } from './dates/temporal.ts';
 import { choose, chosenType, commonType, converted } from './expression-case.ts';
-import { computed, constant } from './expression-constant.ts';
+import { computed, constant, ofOne, varying } from './expression-constant.ts';
 import { NUMBER_FUNCTIONS } from './functions/number-functions.ts';
 import { sleepCall } from './functions/sleep.ts';
-import {
-  edge,
-  hex,
-  padText,
-  regexpLike,
-  substring,
-  TEXT_FUNCTIONS,
-  trimText,
-} from './functions/text-functions.ts';
-import { alike, comparer, comparison, predicate } from './predicates.ts';
+import { TEXT_FUNCTIONS, trimText } from './functions/text-functions.ts';
+import { alike, comparer, comparison, isTest } from './predicates.ts';
 import { type Value, valueText } from './value.ts';
 
-type Args1 = readonly [Compiled];
 type Args2 = readonly [Compiled, Compiled];
 type Args3 = readonly [Compiled, Compiled, Compiled];
 
@@ -49,24 +40,23 @@ function account({ session }: StatementContext): string {
   return `${user}@${address.replace(/:\d+$/, '')}`;
 }
 
-function claimIn(arg: Compiled | undefined): ReturnType<typeof claimOf> {
-  return claimOf((arg as Compiled).type);
-}
-
-function told(text: string): Compiled {
+function fixedText(text: Value): Compiled {
   return constant(TEXT, () => text);
 }
 
-const OWN_FUNCTIONS: FunctionTable = {
+const FUNCTIONS: FunctionTable = {
+  ...TEXT_FUNCTIONS,
+  ...NUMBER_FUNCTIONS,
+  ...DATE_FUNCTIONS,
   CRC32: [1, 1, of(['bytes'], BIGINT, crc32)],
   MD5: [1, 1, of(['bytes'], TEXT, (a) => digest(md5, a))],
   SHA: [1, 1, of(['bytes'], TEXT, (a) => digest(sha1, a))],
   SHA1: [1, 1, of(['bytes'], TEXT, (a) => digest(sha1, a))],
   SHA2: [2, 2, of(['bytes', 'count'], TEXT, sha2)],
-  ANY_VALUE: [1, 1, ([value]) => value as Compiled],
-  CHARSET: [1, 1, ([arg]) => told(charsetName(claimIn(arg).collation))],
-  COERCIBILITY: [1, 1, ([arg]) => constant(BIGINT, () => claimIn(arg).coercibility)],
-  COLLATION: [1, 1, ([arg]) => told(claimIn(arg).collation)],
+  ANY_VALUE: unary((value) => value),
+  CHARSET: unary(({ type }) => fixedText(charsetName(claimOf(type).collation))),
+  COERCIBILITY: unary(({ type }) => constant(BIGINT, () => claimOf(type).coercibility)),
+  COLLATION: unary(({ type }) => fixedText(claimOf(type).collation)),
   COALESCE: [1, 255, (args) => firstFilled(args)],
   CONCAT_WS: [2, 255, concatWithSeparator],
   CONNECTION_ID: [0, 0, () => constant(BIGINT, (ctx) => ctx.session.connectionId)],
@@ -75,57 +65,38 @@ const OWN_FUNCTIONS: FunctionTable = {
   FIELD: [2, 255, field],
   FOUND_ROWS: [0, 0, () => constant(BIGINT, (ctx) => ctx.session.foundRows)],
   GREATEST: [2, 255, (args) => extreme(args, 1)],
-  HEX: [1, 1, hex],
   IF: [3, 3, ifCall],
   IFNULL: [2, 2, (args, { profile }) => firstFilled(args, profile)],
-  ISNULL: [1, 1, isNull],
+  ISNULL: unary((arg) => isTest(arg, 'NULL', false)),
   LAST_INSERT_ID: [0, 1, lastInsertId],
   LEAST: [2, 255, (args) => extreme(args, -1)],
-  LEFT: [2, 2, edge(false)],
-  LPAD: [3, 3, (args) => padText(args, true)],
-  LTRIM: [1, 1, of(['text'], TEXT, (a) => trimText(a, ' ', 'LEADING'))],
   NULLIF: [2, 2, nullIf],
-  REGEXP_LIKE: [2, 3, regexpLike],
-  RIGHT: [2, 2, edge(true)],
   ROW_COUNT: [0, 0, () => constant(BIGINT, (ctx) => ctx.session.rowCount)],
-  RPAD: [3, 3, (args) => padText(args, false)],
-  RTRIM: [1, 1, of(['text'], TEXT, (a) => trimText(a, ' ', 'TRAILING'))],
   SCHEMA: [0, 0, () => constant(TEXT, (ctx) => ctx.session.database || null)],
   SESSION_USER: [0, 0, () => constant(TEXT, account)],
-  SLEEP: [1, 1, (args) => sleepCall((args as Args1)[0])],
-  SUBSTRING: [2, 3, substring],
+  SLEEP: unary(sleepCall),
   SYSTEM_USER: [0, 0, () => constant(TEXT, account)],
   USER: [0, 0, () => constant(TEXT, account)],
-  UUID: [0, 0, () => ({ ...constant(TEXT, uuid), constant: false })],
-  VERSION: [0, 0, version],
+  UUID: [0, 0, () => varying(TEXT, uuid)],
+  VERSION: [0, 0, (_, session) => fixedText(session.systemVariable('version').value)],
 };
 
-const FUNCTIONS: ReadonlyMap<string, FunctionTable[string]> = new Map(
-  [OWN_FUNCTIONS, TEXT_FUNCTIONS, NUMBER_FUNCTIONS, DATE_FUNCTIONS].flatMap((table) =>
-    Object.entries(table),
-  ),
-);
-
-/** Throws 1305 for a function that is unknown, and 1235 for one that is left out. */
-export function checkFunction(name: string, { database, version }: SessionView): void {
-  if (!FUNCTIONS.has(name)) throw missingFunction(name, database, version);
-}
-
-/** Compiles a call. Throws 1305 for unknown functions and 1582 for a wrong number of arguments. */
-export function callFunction(
-  name: string,
-  args: readonly Compiled[],
-  session: SessionView,
-): Compiled {
-  const definition = FUNCTIONS.get(name);
+/**
+ * Compiles calls of a function. Throws 1305 for one that is unknown and 1235 for one that is left
+ * out; a call throws 1582 for a wrong number of arguments.
+ */
+export function functionNamed(name: string, session: SessionView) {
+  const definition = FUNCTIONS[name];
   if (definition === undefined) throw missingFunction(name, session.database, session.version);
   const [least, most, build] = definition;
-  if (args.length >= least && args.length <= most) {
-    const made = build(args, session);
-    return { ...made, type: textType(name, made.type, args, session) };
-  }
-  const text = `Incorrect parameter count in the call to native function '${name.toLowerCase()}'`;
-  throw new SqlError(1582, text, '42000');
+  return (args: readonly Compiled[]): Compiled => {
+    if (args.length >= least && args.length <= most) {
+      const made = build(args, session);
+      return { ...made, type: textType(name, made.type, args, session) };
+    }
+    const text = `Incorrect parameter count in the call to native function '${name.toLowerCase()}'`;
+    throw new SqlError(1582, text, '42000');
+  };
 }
 
 export function trimCall(
@@ -146,10 +117,8 @@ function ifCall(args: readonly Compiled[], session: SessionView): Compiled {
 }
 
 function firstFilled(args: readonly Compiled[], profile?: Profile): Compiled {
-  const type = chosenType(
-    args.map((arg) => arg.type),
-    profile,
-  );
+  const types = args.map((arg) => arg.type);
+  const type = chosenType(types, profile);
   const parts = args.map((arg) => converted(arg, type));
   return computed(type, args, (ctx, chunk, row) => {
     for (const part of parts) {
@@ -164,11 +133,6 @@ function nullIf(args: readonly Compiled[], session: SessionView): Compiled {
   const [left, right] = args as Args2;
   const isEqual = comparison('=', left, right);
   return choose([isEqual], [constant(NULL_TYPE, () => null)], left, session, 'if');
-}
-
-function isNull(args: readonly Compiled[]): Compiled {
-  const [arg] = args as Args1;
-  return predicate((ctx, chunk, row) => (arg.evaluate(ctx, chunk, row) === null ? 1 : 0), arg);
 }
 
 function extreme(args: readonly Compiled[], wanted: 1 | -1): Compiled {
@@ -198,15 +162,12 @@ function extreme(args: readonly Compiled[], wanted: 1 | -1): Compiled {
 }
 
 /** A date as its type spells it, and any other text as it is. */
-function spelledMoment({ type: from, evaluate, constant }: Compiled, type: SqlType): Compiled {
-  const spelled: Evaluate = (ctx, chunk, row) => {
-    const value = evaluate(ctx, chunk, row);
-    if (value === null) return null;
-    const text = toText(value, from);
+function spelledMoment(arg: Compiled, type: SqlType): Compiled {
+  return ofOne(TEXT, arg, (value, ctx) => {
+    const text = toText(value, arg.type);
     const moment = toDatetime(text, TEXT, ctx);
     return moment === null ? text : valueText(moment, { ...type, scale: ITS_OWN_SCALE });
-  };
-  return { type: TEXT, evaluate: spelled, column: undefined, constant };
+  });
 }
 
 function concatWithSeparator(args: readonly Compiled[]): Compiled {
@@ -228,24 +189,18 @@ function field(args: readonly Compiled[]): Compiled {
   const tests = rest.map((candidate) => comparison('=', needle, candidate));
   const evaluate: Evaluate = (ctx, chunk, row) =>
     tests.findIndex((test) => truth(test.evaluate(ctx, chunk, row), BIGINT, ctx) === true) + 1;
-  return { type: BIGINT, evaluate, column: undefined, constant: false };
+  return varying(BIGINT, evaluate);
 }
 
 /** LAST_INSERT_ID(x) is x, and so is LAST_INSERT_ID() from then on. */
 function lastInsertId([arg]: readonly Compiled[]): Compiled {
   if (arg === undefined) return constant(BIGINT, (ctx) => ctx.session.lastInsertId);
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return varying(BIGINT, (ctx, chunk, row) => {
     const value = arg.evaluate(ctx, chunk, row);
     if (value === null) return null;
     ctx.generatedId = toInteger(value, arg.type, ctx);
     return ctx.generatedId;
-  };
-  return { type: BIGINT, evaluate, column: undefined, constant: false };
-}
-
-function version(_: readonly Compiled[], session: SessionView): Compiled {
-  const { value } = session.systemVariable('version');
-  return constant(TEXT, () => value);
+  });
 }
 
 /** 100 ns from the Gregorian calendar's first day to 1970. */

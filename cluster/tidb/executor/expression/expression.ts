@@ -28,24 +28,17 @@ import type {
   Parameter,
   Query,
   Unary,
-  WindowCall,
 } from '../../sql/ast/ast.ts';
-import type { Compiled, Evaluate, SessionView } from '../context.ts';
+import type { Compiled, SessionView } from '../context.ts';
+import { fromHex } from './bytes.ts';
 import { literalIn } from './collation.ts';
 import { addInterval, unitCall } from './dates/interval.ts';
 import { formatDecimal } from './decimal.ts';
 import { arithmetic, bitwise, complement, negate } from './expression-arithmetic.ts';
 import { caseWhen } from './expression-case.ts';
-import {
-  castCall,
-  castIn,
-  castTo,
-  collate,
-  convertUsing,
-  ofConnection,
-} from './expression-cast.ts';
-import { constant } from './expression-constant.ts';
-import { callFunction, checkFunction, trimCall } from './expression-function.ts';
+import { castCall, castTo, collate, convertUsing, ofConnection } from './expression-cast.ts';
+import { constant, varying } from './expression-constant.ts';
+import { functionNamed, trimCall } from './expression-function.ts';
 import { regexpTest } from './functions/text-functions.ts';
 import {
   amongMany,
@@ -108,14 +101,15 @@ const BY_KIND: {
   binary: binaryNode,
   'in-list': membership,
   between: ({ operand, low, high, negated }, sub) =>
-    between(sub(operand), sub(low), sub(high), negated),
+    negatedIf(negated, between(sub(operand), sub(low), sub(high))),
   like: ({ operand, pattern, escape: sign = '\\', negated }, sub) =>
-    like(sub(operand), sub(pattern), sign, negated),
-  regexp: ({ operand, pattern, negated }, sub) => regexpTest(sub(operand), sub(pattern), negated),
+    negatedIf(negated, like(sub(operand), sub(pattern), sign)),
+  regexp: ({ operand, pattern, negated }, sub) =>
+    negatedIf(negated, regexpTest('regexp', sub(operand), sub(pattern))),
   is: ({ operand, truth, negated }, sub) => isTest(sub(operand), truth, negated),
   case: (node, sub, { session }) => caseWhen(node, sub, session),
   function: scalarFunction,
-  cast: (node, sub, { session }) => castIn(castCall(node, sub(node.operand)), node, session),
+  cast: (node, sub, { session }) => castCall(node, sub(node.operand), session),
   'convert-using': ({ operand, charset }, sub) => {
     checkCharset(charset);
     return convertUsing(sub(operand), /^binary$/i.test(charset));
@@ -131,7 +125,7 @@ const BY_KIND: {
   exists: ({ query }, _, resolver) => resolver.subquery(query, exists),
   'in-subquery': ({ operand, query, negated }, sub, resolver) => {
     const members = operands(operand, sub);
-    return resolver.subquery(query, (rows) => inSubquery(members, rows, negated));
+    return resolver.subquery(query, (rows) => negatedIf(negated, inSubquery(members, rows)));
   },
   quantified: ({ operator, quantifier, left, query }, sub, resolver) => {
     const isIn = operator === (quantifier === 'ANY' ? '=' : '!=');
@@ -152,8 +146,10 @@ const BY_KIND: {
   aggregate: () => {
     throw new SqlError(1111, 'Invalid use of group function');
   },
-  window: (node) => {
-    throw windowMisplaced(node);
+  window: ({ call }) => {
+    // The quote at the end is MySQL's own.
+    const name = call.name.toLowerCase();
+    throw new SqlError(3593, `You cannot use the window function '${name}' in this context.'`);
   },
   interval: misplaced,
   'time-unit': misplaced,
@@ -163,10 +159,8 @@ function misplaced({ kind }: Expression): never {
   throw notSimulated(`'${kind}' in an expression`);
 }
 
-/** Error 3593; the quote at its end is MySQL's own. */
-function windowMisplaced({ call }: WindowCall): SqlError {
-  const name = call.name.toLowerCase();
-  return new SqlError(3593, `You cannot use the window function '${name}' in this context.'`);
+function negatedIf(negated: boolean, test: Compiled): Compiled {
+  return negated ? negation(test) : test;
 }
 
 function membership({ operand, list, negated }: InList, sub: Sub): Compiled {
@@ -176,8 +170,7 @@ function membership({ operand, list, negated }: InList, sub: Sub): Compiled {
   const oneByOne = isRow
     ? items.map((item) => compareRows('=', left, item)).reduce((a, b) => disjunction(a, b))
     : inList(left[0] as Compiled, items.flat());
-  const found = list.every(isSteady) ? amongMany(oneByOne, left, items) : oneByOne;
-  return negated ? negation(found) : found;
+  return negatedIf(negated, list.every(isSteady) ? amongMany(oneByOne, left, items) : oneByOne);
 }
 
 /** Whether it has one value as long as a statement runs, by its form alone. */
@@ -235,58 +228,33 @@ function compareRows(
   return disjunction(binary(strict, a, b), conjunction(binary('=', a, b), rest));
 }
 
-function binary(
-  operator: Extract<Expression, { kind: 'binary' }>['operator'],
-  left: Compiled,
-  right: Compiled,
-): Compiled {
-  switch (operator) {
-    case 'AND':
-      return conjunction(left, right);
-    case 'OR':
-      return disjunction(left, right);
-    case 'XOR':
-      return exclusive(left, right);
-    case '=':
-    case '<=>':
-    case '!=':
-    case '<':
-    case '<=':
-    case '>':
-    case '>=':
-      return comparison(operator, left, right);
-    case '+':
-    case '-':
-    case '*':
-    case '/':
-    case 'DIV':
-    case 'MOD':
-      return arithmetic(operator, left, right);
-    case '|':
-    case '&':
-    case '^':
-    case '<<':
-    case '>>':
-      return bitwise(operator, left, right);
-    default:
-      throw notSimulated(`the operator ${operator}`);
-  }
+const LOGICAL = {
+  AND: conjunction,
+  OR: disjunction,
+  XOR: exclusive,
+  '|': bitwise((a, b) => a | b),
+  '&': bitwise((a, b) => a & b),
+  '^': bitwise((a, b) => a ^ b),
+  '<<': bitwise((a, b) => (b > 63n ? 0n : a << b)),
+  '>>': bitwise((a, b) => (b > 63n ? 0n : a >> b)),
+};
+
+function isOneOf<const T extends string>(text: string, texts: readonly T[]): text is T {
+  return texts.includes(text as T);
 }
 
-function unary(expression: Unary, sub: Sub): Compiled {
-  const operand = sub(expression.operand);
-  switch (expression.operator) {
-    case '-':
-      return negate(operand);
-    case 'NOT':
-      return negation(operand);
-    case '~':
-      return complement(operand);
-    case 'BINARY':
-      return castTo(operand, BYTES);
-    default:
-      return operand;
-  }
+function binary(sign: Binary['operator'], left: Compiled, right: Compiled): Compiled {
+  if (isOneOf(sign, ['=', '<=>', '!=', '<', '<=', '>', '>='])) return comparison(sign, left, right);
+  if (isOneOf(sign, ['+', '-', '*', '/', 'DIV', 'MOD'])) return arithmetic(sign, left, right);
+  if (sign === '->' || sign === '->>') throw notSimulated(`the operator ${sign}`);
+  return LOGICAL[sign](left, right);
+}
+
+function unary({ operator, operand }: Unary, sub: Sub): Compiled {
+  if (operator === '-') return negate(sub(operand));
+  if (operator === 'NOT') return negation(sub(operand));
+  if (operator === '~') return complement(sub(operand));
+  return operator === 'BINARY' ? castTo(sub(operand), BYTES) : sub(operand);
 }
 
 const INTERVAL_CALLS: ReadonlySet<string> = new Set(['DATE_ADD', 'DATE_SUB', 'ADDDATE', 'SUBDATE']);
@@ -303,8 +271,7 @@ function scalarFunction(call: FunctionCall, sub: Sub, resolver: Resolver): Compi
       second.kind === 'interval' ? [second.value, second.unit] : [second, 'DAY'];
     return addInterval(sub(first), sub(amount), unit, /SUB/.test(name) ? -1 : 1);
   }
-  checkFunction(name, resolver.session);
-  return callFunction(name, call.args.map(sub), resolver.session);
+  return functionNamed(name, resolver.session)(call.args.map(sub));
 }
 
 function variable(
@@ -318,12 +285,11 @@ function variable(
   if (node.kind === 'variable-assignment') {
     const value = sub(node.value);
     resolver.variableTypes.set(name, value.type);
-    const evaluate: Evaluate = (ctx, chunk, row) => {
+    return varying(value.type, (ctx, chunk, row) => {
       const assigned = value.evaluate(ctx, chunk, row);
       ctx.session.setUserVariable(name, assigned, value.type);
       return assigned;
-    };
-    return { type: value.type, evaluate, column: undefined, constant: false };
+    });
   }
   if (node.kind === 'user-variable') {
     const known = resolver.variableTypes.get(name) ?? session.userVariable(name)?.type;
@@ -339,18 +305,15 @@ function literal(node: Literal): Compiled {
   const { ordinal } = node;
   const type = literalType(node);
   const bare = bareOf(node.value);
-  if (ordinal === undefined) return pinnedLiteral(type, bare);
+  if (ordinal === undefined) {
+    const fixed = constant(type, () => bare);
+    const whole = typeof bare === 'number' || typeof bare === 'bigint';
+    return whole && type.kind === 'int' ? { ...fixed, literal: bare } : fixed;
+  }
   if (type.kind === 'int' || node.type === 'string') {
     return constant(type, (ctx) => ctx.literals[ordinal] as Value);
   }
   return constant(type, (ctx) => bareOf(ctx.literals[ordinal] as Literal['value']));
-}
-
-/** A literal whose value is part of the statement's shape. */
-function pinnedLiteral(type: SqlType, value: Value): Compiled {
-  const compiled = constant(type, () => value);
-  const whole = typeof value === 'number' || typeof value === 'bigint';
-  return whole && type.kind === 'int' ? { ...compiled, literal: value } : compiled;
 }
 
 function literalType(node: Literal): SqlType {
@@ -379,13 +342,7 @@ function literalType(node: Literal): SqlType {
 /** A literal's value without its wrapping; bytes become the string of those code units. */
 function bareOf(value: Literal['value']): Value {
   if (typeof value !== 'object' || value === null) return value;
-  if ('hex' in value) {
-    let text = '';
-    for (let i = 0; i < value.hex.length; i += 2) {
-      text += String.fromCharCode(Number.parseInt(value.hex.slice(i, i + 2), 16));
-    }
-    return text;
-  }
+  if ('hex' in value) return fromHex(value.hex);
   return value.kind === 'real' ? value.value : value;
 }
 

@@ -1,15 +1,8 @@
-/** AND, OR, XOR, NOT over true, false and unknown (NULL). */
+/** Expressions that answer true, false or unknown: 1, 0 or NULL. */
 
 import { folds, weightsOf } from '../../../shared/collations/sort-key.ts';
 import { SqlError } from '../../../shared/errors.ts';
-import {
-  BIGINT,
-  Coercibility,
-  DATETIME,
-  DOUBLE,
-  type SqlType,
-  TIME,
-} from '../../schema/catalog-type.ts';
+import { BIGINT, Coercibility, DOUBLE, type SqlType, TIME } from '../../schema/catalog-type.ts';
 import type { ComparisonOperator, Is } from '../../sql/ast/ast.ts';
 import {
   type Compiled,
@@ -20,6 +13,7 @@ import {
 } from '../context.ts';
 import {
   comparisonType,
+  type NotNull,
   nearYear,
   toBytes,
   toDecimal,
@@ -30,33 +24,23 @@ import {
   warnTruncated,
 } from './coerce.ts';
 import { comparedBy, inOneCollation } from './collation.ts';
-import { bringTo, compareText, orderOf } from './compare.ts';
+import { bringTo, comparePlain, compareText, orderOf } from './compare.ts';
 import { momentDigits, parseDatetime } from './dates/parse-moment.ts';
 import { compareDecimals } from './decimal.ts';
-import { constant } from './expression-constant.ts';
+import { computed, constant, ofOne, ofTwo } from './expression-constant.ts';
 import type { Value } from './value.ts';
-
-/** An expression that answers 1, 0 or NULL. */
-export function predicate(evaluate: Evaluate, ...operands: readonly Compiled[]): Compiled {
-  const constant = operands.every((operand) => operand.constant);
-  return { type: BIGINT, evaluate, column: undefined, constant };
-}
 
 /** One truth decides, over unknown too; the right side is not looked at when the left has it. */
 function decidedBy(decisive: boolean): (left: Compiled, right: Compiled) => Compiled {
   const decided = decisive ? 1 : 0;
   return (left, right) =>
-    predicate(
-      (ctx, chunk, row) => {
-        const a = truth(left.evaluate(ctx, chunk, row), left.type, ctx);
-        if (a === decisive) return decided;
-        const b = truth(right.evaluate(ctx, chunk, row), right.type, ctx);
-        if (b === decisive) return decided;
-        return a === null || b === null ? null : 1 - decided;
-      },
-      left,
-      right,
-    );
+    computed(BIGINT, [left, right], (ctx, chunk, row) => {
+      const a = truth(left.evaluate(ctx, chunk, row), left.type, ctx);
+      if (a === decisive) return decided;
+      const b = truth(right.evaluate(ctx, chunk, row), right.type, ctx);
+      if (b === decisive) return decided;
+      return a === null || b === null ? null : 1 - decided;
+    });
 }
 
 /** AND. */
@@ -66,23 +50,16 @@ export const disjunction = decidedBy(true);
 
 /** XOR: unknown as soon as one side is. */
 export function exclusive(left: Compiled, right: Compiled): Compiled {
-  return predicate(
-    (ctx, chunk, row) => {
-      const a = truth(left.evaluate(ctx, chunk, row), left.type, ctx);
-      const b = truth(right.evaluate(ctx, chunk, row), right.type, ctx);
-      if (a === null || b === null) return null;
-      return a === b ? 0 : 1;
-    },
-    left,
-    right,
-  );
+  return computed(BIGINT, [left, right], (ctx, chunk, row) => {
+    const a = truth(left.evaluate(ctx, chunk, row), left.type, ctx);
+    const b = truth(right.evaluate(ctx, chunk, row), right.type, ctx);
+    if (a === null || b === null) return null;
+    return a === b ? 0 : 1;
+  });
 }
 
 export function negation(operand: Compiled): Compiled {
-  return predicate((ctx, chunk, row) => {
-    const value = truth(operand.evaluate(ctx, chunk, row), operand.type, ctx);
-    return value === null ? null : value ? 0 : 1;
-  }, operand);
+  return ofOne(BIGINT, operand, (value, ctx) => (truth(value, operand.type, ctx) ? 0 : 1));
 }
 
 /** Compares two values of the operands' types; null if either is NULL or cannot be compared. */
@@ -95,8 +72,8 @@ type CompareValues = (a: Value, b: Value, ctx: StatementContext) => number | nul
  * @param exactly a number equals a text only in all its digits
  */
 export function comparer(
-  left: Compiled['type'],
-  right: Compiled['type'],
+  left: SqlType,
+  right: SqlType,
   operation: string,
   exactly = false,
 ): CompareValues {
@@ -106,11 +83,8 @@ export function comparer(
   }
   const collation = kind === 'string' ? comparedBy([left, right], operation) : undefined;
   if (collation === 'binary' && (left.bytes === true || right.bytes === true)) {
-    return (a, b) => {
-      if (a === null || b === null) return null;
-      const [x, y] = [toBytes(a, left), toBytes(b, right)];
-      return x < y ? -1 : x > y ? 1 : 0;
-    };
+    return (a, b) =>
+      a === null || b === null ? null : comparePlain(toBytes(a, left), toBytes(b, right));
   }
   const order = orderOf({ kind, collation });
   const bringLeft = bringTo(left, kind);
@@ -127,11 +101,7 @@ export function comparer(
 }
 
 /** Compares a number and a text as doubles, and in all their digits where those are the same. */
-function compareDigits(
-  left: Compiled['type'],
-  right: Compiled['type'],
-  operation: string,
-): CompareValues {
+function compareDigits(left: SqlType, right: SqlType, operation: string): CompareValues {
   const asReal = comparer(left, right, operation);
   const whole = left.kind === 'int' || right.kind === 'int';
   return (a, b, ctx) => {
@@ -143,21 +113,11 @@ function compareDigits(
 }
 
 function satisfies(operator: ComparisonOperator, sign: number): boolean {
-  switch (operator) {
-    case '=':
-    case '<=>':
-      return sign === 0;
-    case '!=':
-      return sign !== 0;
-    case '<':
-      return sign < 0;
-    case '<=':
-      return sign <= 0;
-    case '>':
-      return sign > 0;
-    default:
-      return sign >= 0;
-  }
+  if (operator === '=' || operator === '<=>') return sign === 0;
+  if (operator === '!=') return sign !== 0;
+  if (operator === '<') return sign < 0;
+  if (operator === '<=') return sign <= 0;
+  return operator === '>' ? sign > 0 : sign >= 0;
 }
 
 function comparerOf(left: Compiled, right: Compiled, operation: string): CompareValues {
@@ -166,16 +126,15 @@ function comparerOf(left: Compiled, right: Compiled, operation: string): Compare
       a === null || b === null ? null : compareText(toText(a, left.type), toText(b, right.type));
   }
   const compare = comparer(left.type, right.type, operation, left.constant !== right.constant);
-  if (isMomentBesideNumber(left, right)) {
+  if (isMomentBesideNumber(left, right) || isMomentBesideNumber(right, left)) {
+    // In later versions the number is the moment that it spells, if any.
+    const moment = (value: NotNull, { type }: Compiled) =>
+      type.kind === 'datetime' ? value : parseDatetime(momentDigits(toText(value, type)));
     return (a, b, ctx) => {
-      const moment = momentOfNumber(b, right, ctx);
-      return moment === undefined ? compare(a, b, ctx) : compareMoments(a, moment);
-    };
-  }
-  if (isMomentBesideNumber(right, left)) {
-    return (a, b, ctx) => {
-      const moment = momentOfNumber(a, left, ctx);
-      return moment === undefined ? compare(a, b, ctx) : compareMoments(moment, b);
+      if (a === null || b === null) return null;
+      if (!ctx.session.profile.sql.numbersAreMoments) return compare(a, b, ctx);
+      const [x, y] = [moment(a, left), moment(b, right)];
+      return x === undefined || y === undefined ? compare(a, b, ctx) : comparePlain(x, y);
     };
   }
   if (isWholeBesideText(left, right) || isWholeBesideText(right, left)) {
@@ -199,20 +158,6 @@ function isMomentBesideNumber(moment: Compiled, { type, constant }: Compiled): b
   return moment.type.kind === 'datetime' && !moment.constant && isNumber && constant;
 }
 
-/** The moment that a number spells; undefined where it spells none, and in older versions. */
-function momentOfNumber(
-  value: Value,
-  { type }: Compiled,
-  ctx: StatementContext,
-): number | bigint | undefined {
-  if (value === null || !ctx.session.profile.sql.numbersAreMoments) return undefined;
-  return parseDatetime(momentDigits(toText(value, type)));
-}
-
-function compareMoments(a: Value, b: Value): number | null {
-  return a === null || b === null ? null : orderOf(DATETIME)(a, b);
-}
-
 function isWholeBesideText(whole: Compiled, text: Compiled): boolean {
   const { type, constant } = whole;
   const isWhole = type.kind === 'int' && type.name !== 'YEAR' && !constant;
@@ -234,19 +179,17 @@ export function comparison(
   const a = left.evaluate;
   const b = right.evaluate;
   if (operator === '<=>') {
-    const evaluate: Evaluate = (ctx, chunk, row) => {
+    return computed(BIGINT, [left, right], (ctx, chunk, row) => {
       const x = a(ctx, chunk, row);
       const y = b(ctx, chunk, row);
       if (x === null || y === null) return x === y ? 1 : 0;
       return compare(x, y, ctx) === 0 ? 1 : 0;
-    };
-    return predicate(evaluate, left, right);
+    });
   }
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return computed(BIGINT, [left, right], (ctx, chunk, row) => {
     const sign = compare(a(ctx, chunk, row), b(ctx, chunk, row), ctx);
     return sign === null ? null : satisfies(operator, sign) ? 1 : 0;
-  };
-  return predicate(evaluate, left, right);
+  });
 }
 
 /** `operand IN (list)`: unknown when nothing matched but something was NULL. */
@@ -256,7 +199,7 @@ export function inList(operand: Compiled, list: readonly Compiled[]): Compiled {
   const isText = operand.type.kind === 'string';
   const [one, ...others] = (isText ? inOneCollation(all, operation) : all) as [Compiled];
   const comparers = others.map((item) => comparerOf(one, item, operation));
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return computed(BIGINT, [operand, ...list], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);
     if (value === null) return null;
     let unknown = false;
@@ -267,8 +210,7 @@ export function inList(operand: Compiled, list: readonly Compiled[]): Compiled {
       if (sign === null) unknown = true;
     }
     return unknown ? null : 0;
-  };
-  return predicate(evaluate, operand, ...list);
+  });
 }
 
 /**
@@ -281,62 +223,41 @@ export function alike(parts: readonly Compiled[]): readonly Compiled[] {
   const isTime = numbers.length === 0 && parts[0]?.type.kind === 'time';
   if (!isTime && (numbers.length === 0 || numbers.length === known.length)) return parts;
   const read = isTime ? toTime : toReal;
-  return parts.map(({ type, evaluate, constant }) => {
-    const common: Evaluate = (ctx, chunk, row) => {
-      const value = evaluate(ctx, chunk, row);
-      return value === null ? null : read(value, type, ctx);
-    };
-    return { type: isTime ? TIME : DOUBLE, evaluate: common, column: undefined, constant };
-  });
+  const type = isTime ? TIME : DOUBLE;
+  return parts.map((part) => ofOne(type, part, (value, ctx) => read(value, part.type, ctx)));
 }
 
-export function between(
-  operand: Compiled,
-  low: Compiled,
-  high: Compiled,
-  negated: boolean,
-): Compiled {
+export function between(operand: Compiled, low: Compiled, high: Compiled): Compiled {
   const parts = inOneCollation(alike([operand, low, high]), 'BETWEEN');
   const [value, least, most] = parts as [Compiled, Compiled, Compiled];
-  const inside = conjunction(comparison('>=', value, least), comparison('<=', value, most));
-  return negated ? negation(inside) : inside;
+  return conjunction(comparison('>=', value, least), comparison('<=', value, most));
 }
 
 export function isTest(operand: Compiled, wanted: Is['truth'], negated: boolean): Compiled {
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  const test = computed(BIGINT, [operand], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);
     const holds =
       wanted === 'NULL' ? value === null : truth(value, operand.type, ctx) === (wanted === 'TRUE');
     return holds === negated ? 0 : 1;
-  };
-  const test = predicate(evaluate, operand);
+  });
   const { column } = operand;
   return wanted === 'NULL' && negated && column !== undefined ? { ...test, notNull: column } : test;
 }
 
-/** `operand [NOT] LIKE pattern ESCAPE …`. Blanks at the end count here. */
-export function like(
-  operand: Compiled,
-  pattern: Compiled,
-  escapeWith: string,
-  negated: boolean,
-): Compiled {
+/** `operand LIKE pattern ESCAPE …`. Blanks at the end count here. */
+export function like(operand: Compiled, pattern: Compiled, escapeWith: string): Compiled {
   const collation = comparedBy([operand.type, pattern.type], 'like');
-  const compiled = folds(collation) ? weighedPattern(collation) : likeToRegExp;
   let lastText: string | undefined;
   let last: LikePattern = /^/;
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const value = operand.evaluate(ctx, chunk, row);
-    const like = pattern.evaluate(ctx, chunk, row);
-    if (value === null || like === null) return null;
-    const source = toText(like, pattern.type);
+  return ofTwo(BIGINT, operand, pattern, (value, wanted) => {
+    const source = toText(wanted, pattern.type);
     if (source !== lastText) {
-      last = compiled(source, escapeWith);
+      const parts = patternParts(source, escapeWith);
+      last = folds(collation) ? weighedPattern(parts, collation) : likeToRegExp(parts);
       lastText = source;
     }
-    return last.test(toText(value, operand.type)) === negated ? 0 : 1;
-  };
-  return predicate(evaluate, operand, pattern);
+    return last.test(toText(value, operand.type)) ? 1 : 0;
+  });
 }
 
 /** `x IN (…)` over many constants: they are sorted once for a statement, and searched by halves. */
@@ -345,12 +266,6 @@ export function like(
 const MANY = 16;
 
 type Tuple = readonly Value[];
-
-interface Members {
-  readonly sorted: readonly Tuple[];
-  /** One holds a NULL: what is not found may be equal to it. */
-  readonly unknown: boolean;
-}
 
 /**
  * The same test, faster. What is not found among constants with a NULL, and all NULLs, are left to
@@ -372,22 +287,17 @@ export function amongMany(
     }
     return 0;
   };
-  const known = new WeakMap<StatementContext, Members>();
-  const membersOf = (ctx: StatementContext): Members => {
-    let members = known.get(ctx);
-    if (members === undefined) {
-      const all = list.map((item) => item.map((each) => constantValue(each, ctx)));
-      const whole = all.filter((tuple) => !tuple.includes(null));
-      const unknown = whole.length < all.length;
-      members = { sorted: whole.sort((a, b) => compare(a, b, ctx)), unknown };
-      known.set(ctx, members);
-    }
-    return members;
+  const known = new WeakMap<StatementContext, Tuple[]>();
+  const membersOf = (ctx: StatementContext): Tuple[] => {
+    const all = list.map((item) => item.map((each) => constantValue(each, ctx)));
+    const sorted = all.filter((tuple) => !tuple.includes(null)).sort((a, b) => compare(a, b, ctx));
+    known.set(ctx, sorted);
+    return sorted;
   };
   const evaluate: Evaluate = (ctx, chunk, row) => {
     const tuple = operands.map((operand) => operand.evaluate(ctx, chunk, row));
     if (tuple.includes(null)) return slow.evaluate(ctx, chunk, row);
-    const { sorted, unknown } = membersOf(ctx);
+    const sorted = known.get(ctx) ?? membersOf(ctx);
     let [low, high] = [0, sorted.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -396,7 +306,7 @@ export function amongMany(
       if (sign < 0) low = middle + 1;
       else high = middle;
     }
-    return unknown ? slow.evaluate(ctx, chunk, row) : 0;
+    return sorted.length < list.length ? slow.evaluate(ctx, chunk, row) : 0;
   };
   return { ...slow, evaluate };
 }
@@ -421,24 +331,27 @@ interface LikePattern {
 const ANY = Symbol('any text');
 const ONE = Symbol('any character');
 
+/** The characters of a pattern, with ANY for `%` and ONE for `_`. */
+function patternParts(pattern: string, escapeWith: string): (string | symbol)[] {
+  const characters = [...pattern];
+  const parts: (string | symbol)[] = [];
+  for (let i = 0; i < characters.length; i++) {
+    const own = characters[i] as string;
+    if (own === escapeWith && i + 1 < characters.length) parts.push(characters[++i] as string);
+    else parts.push(own === '%' ? ANY : own === '_' ? ONE : own);
+  }
+  return parts;
+}
+
 /**
  * For collations that ignore case or accents: characters are alike if they weigh the same. After
  * each `%` the nearest place is taken where the rest up to the next one fits.
  */
-function weighedPattern(collation: string): (pattern: string, escapeWith: string) => LikePattern {
-  return (pattern, escapeWith) => {
-    const characters = [...pattern];
-    const parts: (string | symbol)[] = [];
-    for (let i = 0; i < characters.length; i++) {
-      const character = characters[i] as string;
-      const escapes = character === escapeWith && i + 1 < characters.length;
-      if (escapes) i++;
-      if (!escapes && character === '%') parts.push(ANY);
-      else if (!escapes && character === '_') parts.push(ONE);
-      else parts.push(...placesOf(characters[i] as string, collation));
-    }
-    return { test: (text) => fits(placesOf(text, collation), parts) };
-  };
+function weighedPattern(parts: readonly (string | symbol)[], collation: string): LikePattern {
+  const weighed = parts.flatMap<string | symbol>((part) =>
+    typeof part === 'string' ? placesOf(part, collation) : part,
+  );
+  return { test: (text) => fits(placesOf(text, collation), weighed) };
 }
 
 /**
@@ -476,19 +389,11 @@ function fits(weights: readonly string[], parts: readonly (string | symbol)[]): 
  * `%` is any text, `_` any character. Text between two `%` is looked for once, from the left: an
  * expression that tries every place for each of many would take hours.
  */
-function likeToRegExp(pattern: string, escapeWith: string): RegExp {
+function likeToRegExp(pattern: readonly (string | symbol)[]): RegExp {
   const parts = [''];
-  const characters = [...pattern];
-  const add = (source: string): void => {
-    parts[parts.length - 1] += source;
-  };
-  for (let i = 0; i < characters.length; i++) {
-    let character = characters[i] as string;
-    if (character === escapeWith && i + 1 < characters.length) {
-      character = characters[++i] as string;
-      add(quoteRegExp(character));
-    } else if (character === '%') parts.push('');
-    else add(character === '_' ? '[^]' : quoteRegExp(character));
+  for (const part of pattern) {
+    if (part === ANY) parts.push('');
+    else parts[parts.length - 1] += typeof part === 'string' ? quoteRegExp(part) : '[^]';
   }
   const [first, ...rest] = parts;
   const last = rest.pop();
@@ -540,44 +445,27 @@ export function exists(query: Subquery): Compiled {
   return constant(BIGINT, (ctx) => (rowsOf(ctx, query).length > 0 ? 1 : 0));
 }
 
-export function inSubquery(
-  operands: readonly Compiled[],
-  query: Subquery,
-  negated: boolean,
-): Compiled {
+export function inSubquery(operands: readonly Compiled[], query: Subquery): Compiled {
   if (operands.length !== query.types.length) {
     throw new SqlError(1241, `Operand should contain ${operands.length} column(s)`);
   }
   const comparers = operands.map((operand, i) =>
     comparer(operand.type, query.types[i] as SqlType, '='),
   );
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return computed(BIGINT, operands, (ctx, chunk, row) => {
     const values = operands.map((operand) => operand.evaluate(ctx, chunk, row));
     let unknown = false;
     for (const candidate of rowsOf(ctx, query)) {
-      const match = sameRow(values, candidate, comparers, ctx);
-      if (match === true) return negated ? 0 : 1;
-      if (match === null) unknown = true;
+      let same: boolean | null = true;
+      for (let i = 0; i < values.length && same !== false; i++) {
+        const sign = comparers[i]?.(values[i] as Value, candidate[i] as Value, ctx);
+        if (sign !== 0) same = sign === null ? null : false;
+      }
+      if (same === true) return 1;
+      if (same === null) unknown = true;
     }
-    return unknown ? null : negated ? 1 : 0;
-  };
-  return predicate(evaluate, ...operands);
-}
-
-function sameRow(
-  values: readonly Value[],
-  candidate: readonly Value[],
-  comparers: readonly CompareValues[],
-  ctx: StatementContext,
-): boolean | null {
-  let unknown = false;
-  for (let i = 0; i < values.length; i++) {
-    const compare = comparers[i] as CompareValues;
-    const sign = compare(values[i] as Value, candidate[i] as Value, ctx);
-    if (sign === null) unknown = true;
-    else if (sign !== 0) return false;
-  }
-  return unknown ? null : true;
+    return unknown ? null : 0;
+  });
 }
 
 export function quantified(
@@ -588,7 +476,7 @@ export function quantified(
 ): Compiled {
   const compare = comparer(left.type, oneColumn(query), operator);
   const decisive = quantifier === 'ANY';
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return computed(BIGINT, [left], (ctx, chunk, row) => {
     const value = left.evaluate(ctx, chunk, row);
     let unknown = false;
     for (const [candidate] of rowsOf(ctx, query)) {
@@ -597,6 +485,5 @@ export function quantified(
       else if (satisfies(operator, sign) === decisive) return decisive ? 1 : 0;
     }
     return unknown ? null : decisive ? 0 : 1;
-  };
-  return predicate(evaluate, left);
+  });
 }

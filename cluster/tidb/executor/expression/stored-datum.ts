@@ -1,10 +1,10 @@
 import { type Datum, type Parameter, toInt } from '../../../shared/datum.ts';
 import type { Stored } from '../../../shared/key.ts';
 import { memberOf } from '../../schema/catalog-keys.ts';
-import { BYTES, integerRange, type SqlType } from '../../schema/catalog-type.ts';
-import { bytesNumber, decodeBytes, encodeBytes } from './bytes.ts';
+import { integerRange, type SqlType } from '../../schema/catalog-type.ts';
+import { bytesNumber, decodeBytes, encodeBytes, fromHex } from './bytes.ts';
 import { parseDatetime, parseTime } from './dates/parse-moment.ts';
-import { momentOf, momentUs, roundTime, yearOfDigits, ZERO_MOMENT } from './dates/temporal.ts';
+import { midnightOf, roundTime, yearOfDigits, ZERO_MOMENT } from './dates/temporal.ts';
 import { decimal, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { formatReal, toStored } from './value.ts';
 
@@ -45,8 +45,7 @@ export function storedDatum(given: Parameter, type: SqlType): Stored | undefined
 
 /** The value of 0x4142 for a column: bytes, characters, or a number. */
 function ofBytes(hex: string, { kind, bytes }: SqlType): Datum | undefined {
-  const pairs = hex.match(/../g) ?? [];
-  const text = pairs.map((pair) => String.fromCharCode(Number.parseInt(pair, 16))).join('');
+  const text = fromHex(hex);
   if (kind !== 'string') return toInt(bytesNumber(text));
   return bytes === true ? text : decodeBytes(text);
 }
@@ -61,7 +60,7 @@ function storedMoment(text: string, { kind, scale }: SqlType): Stored | undefine
   if (/^0+(?:\D0+)*$/.test(text)) return ZERO_MOMENT;
   const moment = parseDatetime(text);
   if (moment === undefined) return undefined;
-  return kind === 'date' ? momentUs(momentOf(moment).days, 0) : roundTime(moment, scale);
+  return kind === 'date' ? midnightOf(moment) : roundTime(moment, scale);
 }
 
 function storedInteger(datum: Datum, type: SqlType): Stored | undefined {
@@ -101,7 +100,7 @@ function realOf(datum: Datum): number | undefined {
 export function textOf(datum: Parameter): string {
   if (datum === null) return '';
   if (typeof datum !== 'object') return String(datum);
-  if ('hex' in datum) return String(bytesNumber(ofBytes(datum.hex, BYTES) as string));
+  if ('hex' in datum) return String(bytesNumber(fromHex(datum.hex)));
   if (datum.kind === 'real') return formatReal(datum.value);
   return formatDecimal(datum);
 }

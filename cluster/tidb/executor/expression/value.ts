@@ -40,24 +40,16 @@ export function toStored(value: Value, type: SqlType): Stored {
 /** A value as it leaves the session. */
 export function toDatum(value: Value, type: SqlType): Datum {
   if (value === null || typeof value === 'object' || typeof value === 'string') return value;
-  switch (type.kind) {
-    case 'real': {
-      const real = { kind: 'real', value: realOf(value, type) } as const;
-      return type.fixed === true ? { ...real, digits: type.scale } : real;
-    }
-    case 'datetime':
-    case 'date':
-    case 'time':
-      return formatTemporal(value, type);
-    default:
-      return value;
-  }
+  if (type.kind !== 'real') return formatTemporal(value, type) ?? value;
+  const real = { kind: 'real', value: realOf(value, type) } as const;
+  return type.fixed === true ? { ...real, digits: type.scale } : real;
 }
 
-function formatTemporal(value: number | bigint, type: SqlType): string {
-  if (type.kind === 'date') return formatDate(value);
-  if (type.kind === 'time') return formatTimeOfDay(value, type.scale);
-  return formatDatetime(value, type.scale);
+/** Undefined for a type that is no date and no time. */
+function formatTemporal(value: number | bigint, { kind, scale }: SqlType): string | undefined {
+  if (kind === 'date') return formatDate(value);
+  if (kind === 'time') return formatTimeOfDay(value, scale);
+  return kind === 'datetime' ? formatDatetime(value, scale) : undefined;
 }
 
 /** A double or a FLOAT of any size as a text without an exponent. */
@@ -70,16 +62,9 @@ export function valueText(value: Exclude<Value, null>, type: SqlType): string {
   if (typeof value === 'object') {
     return formatDecimal(type.ownDigits === true ? value : rescale(value, type.scale));
   }
-  switch (type.kind) {
-    case 'real':
-      return formatReal(realOf(value, type));
-    case 'datetime':
-    case 'date':
-    case 'time':
-      return formatTemporal(value, type);
-    default:
-      return type.name === 'YEAR' ? String(value).padStart(4, '0') : String(value);
-  }
+  if (type.kind === 'real') return formatReal(realOf(value, type));
+  if (type.name === 'YEAR') return String(value).padStart(4, '0');
+  return formatTemporal(value, type) ?? String(value);
 }
 
 /** A FLOAT as the shortest number that is rounded to it. */

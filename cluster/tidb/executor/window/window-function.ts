@@ -18,18 +18,7 @@ import { RowBuffer } from '../rows/columns.ts';
 import type { SortKey } from '../sort/order.ts';
 
 /** Functions that exist only with OVER. */
-type RankingName =
-  | 'ROW_NUMBER'
-  | 'RANK'
-  | 'DENSE_RANK'
-  | 'PERCENT_RANK'
-  | 'CUME_DIST'
-  | 'NTILE'
-  | 'LAG'
-  | 'LEAD'
-  | 'FIRST_VALUE'
-  | 'LAST_VALUE'
-  | 'NTH_VALUE';
+type RankingName = keyof typeof STATES;
 
 /** Aggregates that can be computed over a frame. */
 type FrameAggregateName = Exclude<Aggregate['name'], 'GROUP_CONCAT' | 'FIRST_ROW' | SpreadName>;
@@ -37,38 +26,18 @@ type FrameAggregateName = Exclude<Aggregate['name'], 'GROUP_CONCAT' | 'FIRST_ROW
 export type WindowName = RankingName | FrameAggregateName;
 
 /** A window function of a query, ready to run. */
-export interface WindowFunction {
-  readonly name: WindowName;
-  /** Columns of the rows that the window is over, and constants. */
-  readonly args: readonly Compiled[];
-  readonly type: SqlType;
-}
+export type WindowFunction = Call & { readonly name: WindowName };
 
 const ROW_COUNT: SqlType = { ...BIGINT, length: 21 };
 
 /** The type a window function gives. Source: TiDB `aggregation.windowFuncDesc`, `typeInfer`. */
 export function windowType(name: WindowName, args: readonly Compiled[]): SqlType {
   const of = args[0]?.type ?? BIGINT;
-  switch (name) {
-    case 'ROW_NUMBER':
-    case 'RANK':
-    case 'DENSE_RANK':
-      return ROW_COUNT;
-    case 'NTILE':
-      return { ...UNSIGNED_BIGINT, length: 21 };
-    case 'PERCENT_RANK':
-    case 'CUME_DIST':
-      return DOUBLE;
-    case 'LAG':
-    case 'LEAD':
-      return args[2] === undefined ? of : commonType([of, args[2].type]);
-    case 'FIRST_VALUE':
-    case 'LAST_VALUE':
-    case 'NTH_VALUE':
-      return of;
-    default:
-      return aggregateType(name, args);
-  }
+  if (!isRanking(name)) return aggregateType(name, args);
+  if (name === 'NTILE') return { ...UNSIGNED_BIGINT, length: 21 };
+  if (name === 'PERCENT_RANK' || name === 'CUME_DIST') return DOUBLE;
+  if (name === 'LAG' || name === 'LEAD') return args[2] ? commonType([of, args[2].type]) : of;
+  return name.endsWith('_VALUE') ? of : ROW_COUNT;
 }
 
 /** The rows of one partition, in order, as far as they have been read. */
@@ -110,26 +79,33 @@ export type WindowState = (row: number, start: number, end: number) => Value;
 
 /** A function about to go over a partition. Throws 1210 for arguments that make no sense. */
 export function newWindowState(call: WindowFunction, partition: WindowPartition): WindowState {
-  const make = STATES.get(call.name);
-  if (make !== undefined) return make(partition, call);
-  return frameAggregate(call.name as FrameAggregateName, call.args, partition);
+  const { name, args } = call;
+  return isRanking(name) ? STATES[name](partition, call) : frameAggregate(name, args, partition);
 }
 
-type Make = (partition: WindowPartition, call: WindowFunction) => WindowState;
+function isRanking(name: WindowName): name is RankingName {
+  return name in STATES;
+}
 
-const STATES: ReadonlyMap<string, Make> = new Map<RankingName, Make>([
-  ['ROW_NUMBER', () => (row) => row + 1],
-  ['RANK', (partition) => ranks(partition, false)],
-  ['DENSE_RANK', (partition) => ranks(partition, true)],
-  ['PERCENT_RANK', percentRank],
-  ['CUME_DIST', cumulated],
-  ['NTILE', tile],
-  ['LAG', neighbour],
-  ['LEAD', neighbour],
-  ['FIRST_VALUE', (partition, { args }) => valueInFrame(partition, args, 0)],
-  ['LAST_VALUE', (partition, { args }) => valueInFrame(partition, args, -1)],
-  ['NTH_VALUE', nthValue],
-]);
+interface Call {
+  /** Columns of the rows that the window is over, and constants. */
+  readonly args: readonly Compiled[];
+  readonly type: SqlType;
+}
+
+const STATES = {
+  ROW_NUMBER: () => (row) => row + 1,
+  RANK: (partition) => ranks(partition, false),
+  DENSE_RANK: (partition) => ranks(partition, true),
+  PERCENT_RANK: percentRank,
+  CUME_DIST: cumulated,
+  NTILE: tile,
+  LAG: (partition, call) => neighbour(partition, call, 'lag'),
+  LEAD: (partition, call) => neighbour(partition, call, 'lead'),
+  FIRST_VALUE: (partition, { args }) => valueInFrame(partition, args, 0),
+  LAST_VALUE: (partition, { args }) => valueInFrame(partition, args, -1),
+  NTH_VALUE: nthValue,
+} satisfies Record<string, (partition: WindowPartition, call: Call) => WindowState>;
 
 /** RANK: rows before the first peer, and one. DENSE_RANK: different rows up to here. */
 function ranks(partition: WindowPartition, dense: boolean): (row: number) => number {
@@ -159,7 +135,7 @@ function cumulated(partition: WindowPartition): WindowState {
 }
 
 /** NTILE: the number of the bucket; the first ones have a row more where they cannot be equal. */
-function tile(partition: WindowPartition, { args }: WindowFunction): WindowState {
+function tile(partition: WindowPartition, { args }: Call): WindowState {
   const tiles = positive(constantValue(args[0] as Compiled, partition.ctx), 'ntile');
   return (row) => {
     if (tiles === undefined) return null;
@@ -172,14 +148,14 @@ function tile(partition: WindowPartition, { args }: WindowFunction): WindowState
 }
 
 /** LAG and LEAD: the value of a row some distance before or behind, or a default. */
-function neighbour(partition: WindowPartition, { name, args, type }: WindowFunction): WindowState {
+function neighbour(partition: WindowPartition, { args, type }: Call, name: string): WindowState {
   const [value, distance, otherwise] = args;
   const arg = converted(value as Compiled, type);
   const substitute = otherwise === undefined ? undefined : converted(otherwise, type);
   const rows = distance === undefined ? 1 : constantValue(distance, partition.ctx);
-  const count = rows === 0 ? 0 : positive(rows, name.toLowerCase());
+  const count = rows === 0 ? 0 : positive(rows, name);
   if (count === undefined) throw wrongArguments(name);
-  const shift = name === 'LAG' ? -count : count;
+  const shift = name === 'lag' ? -count : count;
   return (row) => {
     const at = row + shift;
     if (at >= 0 && at < partition.length) return partition.value(arg, at);
@@ -187,7 +163,7 @@ function neighbour(partition: WindowPartition, { name, args, type }: WindowFunct
   };
 }
 
-function nthValue(partition: WindowPartition, { args }: WindowFunction): WindowState {
+function nthValue(partition: WindowPartition, { args }: Call): WindowState {
   const nth = positive(constantValue(args[1] as Compiled, partition.ctx), 'nth_value');
   return nth === undefined ? () => null : valueInFrame(partition, args, nth - 1);
 }
@@ -213,7 +189,7 @@ function positive(value: Value, name: string): number | undefined {
 }
 
 function wrongArguments(name: string): SqlError {
-  return new SqlError(1210, `Incorrect arguments to ${name.toLowerCase()}`);
+  return new SqlError(1210, `Incorrect arguments to ${name}`);
 }
 
 /** An aggregate over a frame. Throws nothing that its rows do not. */
@@ -223,27 +199,18 @@ function frameAggregate(
   partition: WindowPartition,
 ): WindowState {
   const [arg] = args as readonly [Compiled];
-  switch (name) {
-    case 'COUNT':
-      return sliding(countOf(partition, args));
-    case 'SUM':
-    case 'AVG': {
-      const isReal = aggregateType('SUM', args).kind === 'real';
-      return sliding((isReal ? realSumOf : sumOf)(partition, arg, name === 'AVG'));
-    }
-    case 'MIN':
-    case 'MAX':
-      return sliding(extremeOf(partition, arg, name === 'MAX' ? 1 : -1));
-    default:
-      return sliding(bitsIn(partition, arg, name), name === 'BIT_XOR');
-  }
+  if (name === 'COUNT') return sliding(countOf(partition, args));
+  if (name === 'SUM' || name === 'AVG') return sliding(sumOf(partition, arg, name === 'AVG'));
+  if (name === 'MIN') return sliding(extremeOf(partition, arg, -1));
+  if (name === 'MAX') return sliding(extremeOf(partition, arg, 1));
+  return sliding(bitsIn(partition, arg, name), name === 'BIT_XOR');
 }
 
 /** The result for rows that come and go. */
 interface Running {
   clear(): void;
-  add(row: number): void;
-  remove(row: number): void;
+  /** A row comes in (1) or leaves (-1). */
+  move(row: number, sign: 1 | -1): void;
   result(): Value;
 }
 
@@ -261,8 +228,8 @@ function sliding(running: Running, canRemove = true): WindowState {
       from = start;
       to = start;
     }
-    for (; from < start; from++) running.remove(from);
-    for (; to < last; to++) running.add(to);
+    for (; from < start; from++) running.move(from, -1);
+    for (; to < last; to++) running.move(to, 1);
     return running.result();
   };
 }
@@ -270,66 +237,40 @@ function sliding(running: Running, canRemove = true): WindowState {
 /** COUNT: of rows, or of those of which no argument is NULL. */
 function countOf(partition: WindowPartition, args: readonly Compiled[]): Running {
   let count = 0;
-  const isCounted = (row: number): boolean =>
-    args.every((arg) => partition.value(arg, row) !== null);
   return {
     clear: () => {
       count = 0;
     },
-    add: (row) => {
-      if (isCounted(row)) count++;
-    },
-    remove: (row) => {
-      if (isCounted(row)) count--;
+    move: (row, sign) => {
+      if (args.every((arg) => partition.value(arg, row) !== null)) count += sign;
     },
     result: () => count,
   };
 }
 
-/** SUM and AVG, exactly; NULL where there is no value. */
+/** SUM and AVG: of exact numbers exactly, of others as doubles; NULL where there is no value. */
 function sumOf(partition: WindowPartition, arg: Compiled, average: boolean): Running {
   const { type } = arg;
-  let count = 0;
-  let sum = 0n;
-  const move = (row: number, sign: 1 | -1): void => {
-    const value = partition.value(arg, row);
-    if (value === null) return;
-    count += sign;
-    sum += BigInt(sign) * rescale(toDecimal(value, type, partition.ctx), type.scale).unscaled;
-  };
+  const { ctx } = partition;
+  const isReal = aggregateType('SUM', [arg]).kind === 'real';
+  let [count, real, exact] = [0, 0, 0n];
   return {
     clear: () => {
-      count = 0;
-      sum = 0n;
+      [count, real, exact] = [0, 0, 0n];
     },
-    add: (row) => move(row, 1),
-    remove: (row) => move(row, -1),
+    move: (row, sign) => {
+      const value = partition.value(arg, row);
+      if (value === null) return;
+      count += sign;
+      if (isReal) real += sign * toReal(value, type, ctx);
+      else exact += BigInt(sign) * rescale(toDecimal(value, type, ctx), type.scale).unscaled;
+    },
     result: () => {
       if (count === 0) return null;
-      const exact = decimal(sum, type.scale);
-      return average ? divideDecimals(exact, decimal(BigInt(count), 0)) : exact;
+      if (isReal) return average ? real / count : real;
+      const sum = decimal(exact, type.scale);
+      return average ? divideDecimals(sum, decimal(BigInt(count), 0)) : sum;
     },
-  };
-}
-
-/** SUM and AVG of values that are no exact numbers, as doubles. */
-function realSumOf(partition: WindowPartition, arg: Compiled, average: boolean): Running {
-  let count = 0;
-  let sum = 0;
-  const move = (row: number, sign: 1 | -1): void => {
-    const value = partition.value(arg, row);
-    if (value === null) return;
-    count += sign;
-    sum += sign * toReal(value, arg.type, partition.ctx);
-  };
-  return {
-    clear: () => {
-      count = 0;
-      sum = 0;
-    },
-    add: (row) => move(row, 1),
-    remove: (row) => move(row, -1),
-    result: () => (count === 0 ? null : average ? sum / count : sum),
   };
 }
 
@@ -344,8 +285,9 @@ function extremeOf(partition: WindowPartition, arg: Compiled, sign: 1 | -1): Run
       candidates = [];
       first = 0;
     },
-    add: (row) => {
-      const value = partition.value(arg, row);
+    move: (row, comes) => {
+      if (comes < 0 && candidates[first]?.row === row) first++;
+      const value = comes < 0 ? null : partition.value(arg, row);
       if (value === null) return;
       for (let last = candidates.at(-1); last !== undefined; last = candidates.at(-1)) {
         // Of equal ones the first is the answer, as long as it is there.
@@ -354,9 +296,6 @@ function extremeOf(partition: WindowPartition, arg: Compiled, sign: 1 | -1): Run
       }
       candidates.push({ row, value });
     },
-    remove: (row) => {
-      if (candidates[first]?.row === row) first++;
-    },
     result: () => candidates[first]?.value ?? null,
   };
 }
@@ -364,7 +303,7 @@ function extremeOf(partition: WindowPartition, arg: Compiled, sign: 1 | -1): Run
 /** BIT_AND, BIT_OR, BIT_XOR, of which only the last can be undone: by doing it again. */
 function bitsIn(partition: WindowPartition, arg: Compiled, name: BitsName): Running {
   let bits = NO_BITS[name];
-  const add = (row: number): void => {
+  const move = (row: number): void => {
     const value = partition.value(arg, row);
     if (value !== null) bits = withBits(name, bits, toInteger(value, arg.type, partition.ctx));
   };
@@ -372,8 +311,7 @@ function bitsIn(partition: WindowPartition, arg: Compiled, name: BitsName): Runn
     clear: () => {
       bits = NO_BITS[name];
     },
-    add,
-    remove: add,
+    move,
     result: () => toInt(bits),
   };
 }

@@ -5,7 +5,7 @@ import type { ColumnInfo } from '../../schema/catalog.ts';
 import { type SqlType, storageKind } from '../../schema/catalog-type.ts';
 import type { Zone } from '../../settings/time-zone.ts';
 import type { Compiled, StatementContext } from '../context.ts';
-import { type NotNull, spelledDate, toText } from '../expression/coerce.ts';
+import { isTemporal, type NotNull, spelledDate, toText } from '../expression/coerce.ts';
 import { ZERO_MOMENT } from '../expression/dates/temporal.ts';
 import { nowFor, shownColumn } from '../expression/dates/zoned.ts';
 import { decimal } from '../expression/decimal.ts';
@@ -102,11 +102,11 @@ export function assign(
     const fails = ctx.strict && misfit.harmless !== true;
     const raw = speaksRaw(ctx, place, fails) && !(fails && isNamed(misfit, place, type));
     const said = raw && casts ? cast(misfit, toText(value, from), type) : misfit;
-    const { code, message } = raw ? said : told(misfit, value, from, column, place.row);
+    const { code, message } = raw ? said : withColumn(misfit, value, from, column, place.row);
     if (fails) throw new SqlError(code, message);
     ctx.warn(code, message);
   }
-  const isNone = isMoment(type) && misfits.some(({ kind }) => kind === 'incorrect');
+  const isNone = isTemporal(type) && misfits.some(({ kind }) => kind === 'incorrect');
   if (casts && isNone) return column.nullable ? null : nullFor(column, ctx);
   return toStored(fitting, type);
 }
@@ -117,16 +117,13 @@ function isNamed({ named, kind }: Misfit, { statement }: Place, type: SqlType): 
   return statement === 'UPDATE' && named === true;
 }
 
-function isMoment({ kind }: SqlType): boolean {
-  return kind === 'datetime' || kind === 'date' || kind === 'time';
-}
-
 /** Code and message of a cast to the type of the column. */
 function cast(misfit: Misfit, text: string, type: SqlType): Pick<Misfit, 'code' | 'message'> {
   if (misfit.kind !== 'incorrect' || misfit.harmless) return misfit;
   const { code } = misfit;
   if (type.kind === 'time') return { code, message: `Truncated incorrect time value: '${text}'` };
-  if (isMoment(type)) return { code, message: `Incorrect datetime value: '${spelledDate(text)}'` };
+  if (isTemporal(type))
+    return { code, message: `Incorrect datetime value: '${spelledDate(text)}'` };
   const target = { int: 'INTEGER', decimal: 'DECIMAL' }[type.kind as string] ?? 'DOUBLE';
   return { code, message: `Truncated incorrect ${target} value: '${text}'` };
 }
@@ -146,7 +143,7 @@ function nullFor(column: ColumnInfo, ctx: StatementContext): Stored {
 }
 
 /** Code and message of INSERT for a value that does not fit. */
-function told(
+function withColumn(
   { kind, code, message }: Misfit,
   value: NotNull,
   from: SqlType,
@@ -159,7 +156,7 @@ function told(
   if (kind === 'cut') return { code, message: `Data truncated ${place}` };
   if (kind === 'out-of-range') return { code: 1264, message: `Out of range value ${place}` };
   const text = `Incorrect ${type.name.toLowerCase()} value: '${toText(value, from)}' ${place}`;
-  return { code: isMoment(type) ? 1292 : 1366, message: text };
+  return { code: isTemporal(type) ? 1292 : 1366, message: text };
 }
 
 /** Value of a column that may not be NULL and was given none. */

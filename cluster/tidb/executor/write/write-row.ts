@@ -18,6 +18,7 @@ import type { Links } from '../../schema/foreign-keys.ts';
 import type { Transaction } from '../../transaction.ts';
 import type { StatementContext } from '../context.ts';
 import { drain, type Plan } from '../plan.ts';
+import { tuplesOf } from '../rows/columns.ts';
 import { lockForUpdate } from './select-lock.ts';
 
 /** A row in the order of the table's columns. */
@@ -275,11 +276,11 @@ function* currentValues(ctx: StatementContext, key: Key): Wait<readonly Stored[]
  * that one chunk at a time is charged to the operator with this number, and the changed rows to the
  * transaction's buffer.
  */
-export function* readRows(ctx: StatementContext, id: number, plan: Plan): Wait<Chunk[]> {
+export function* readRows(ctx: StatementContext, id: number, plan: Plan): Wait<Stored[][]> {
   const tracker = ctx.memory.newExecutorTracker(id);
   const pay = (chunk: Chunk): Wait<void> => tracker.replaceBytesUsed(pageBytes(chunk, plan.types));
   try {
-    return yield* drain(plan.open(ctx), pay);
+    return (yield* drain(plan.open(ctx), pay)).flatMap(tuplesOf);
   } finally {
     tracker.close();
   }

@@ -1,4 +1,4 @@
-import type { Wait } from '../../../sim/index.ts';
+import type { Process, Wait } from '../../../sim/index.ts';
 import type { Frame } from '../stack.ts';
 import type { Tracker } from '../tracker.ts';
 
@@ -106,4 +106,15 @@ export function withoutFinished(head: MemoryAction | undefined): MemoryAction | 
     while (at.fallback?.finished === true) at.fallback = at.fallback.fallback;
   }
   return first;
+}
+
+/** How a tracker runs its actions: which differs between versions. */
+export interface ActionSetting {
+  /** Where tasks wait for their turn. */
+  readonly process: Process;
+  readonly equals: EqualsOrder;
+  /** Which limit is looked at first: the soft one until v6.3, the hard one since. */
+  readonly first: LimitKind;
+  /** Actions whose owner is closed are dropped (from v6.4) instead of asked. */
+  readonly dropsFinished: boolean;
 }

@@ -91,15 +91,7 @@ function spellParts(parts: CalendarParts, format: string): string {
 }
 
 /** Numbers that STR_TO_DATE looks for. */
-interface Parts {
-  year: number;
-  month: number;
-  day: number;
-  hour: number;
-  minute: number;
-  second: number;
-  micro: number;
-}
+type Parts = Record<Exclude<keyof CalendarParts, 'days'>, number>;
 
 type Takes = readonly [part: keyof Parts, digits: number, least: number, most: number];
 

@@ -9,7 +9,7 @@ import {
   TIME,
 } from '../../../schema/catalog-type.ts';
 import { toLocal, toUtc, zoneOf } from '../../../settings/time-zone.ts';
-import { type Compiled, type Evaluate, NO_ROW } from '../../context.ts';
+import { type Compiled, NO_ROW, type StatementContext } from '../../context.ts';
 import { type Build, type FunctionTable, of } from '../call.ts';
 import {
   complain,
@@ -21,7 +21,7 @@ import {
   toTime,
 } from '../coerce.ts';
 import { decimal, rescale } from '../decimal.ts';
-import { computed, constant } from '../expression-constant.ts';
+import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
 import { DAY_NAMES, MONTH_NAMES, readMoment, spellMoment, spellTime } from './date-format.ts';
 import { moved } from './interval.ts';
@@ -34,6 +34,8 @@ import {
   daysOf,
   ITS_OWN_SCALE,
   LONGEST_TIME,
+  type Moment,
+  midnightOf,
   momentOf,
   momentUs,
   monthLength,
@@ -57,8 +59,6 @@ const EPOCH_DAYS = 719_528;
 /** TO_DAYS of a day behind the year 9999. */
 const END_DAYS = 3_652_500;
 const DAY_SECONDS = 86_400;
-
-type Moment = number | bigint;
 
 function part(read: (moment: Moment) => number): readonly [1, 1, Build] {
   return [1, 1, of(['moment'], BIGINT, read)];
@@ -93,11 +93,11 @@ function clipped(us: number): number {
 export const DATE_FUNCTIONS: FunctionTable = {
   ADDTIME: [2, 2, (args) => shifted(args, 1)],
   CONVERT_TZ: [3, 3, of(['moment', 'text', 'text'], MOMENT, convertZone)],
-  CURDATE: [0, 0, () => constant(DATE, (ctx) => momentUs(momentOf(ctx.nowUs).days, 0))],
-  CURRENT_DATE: [0, 0, () => constant(DATE, (ctx) => momentUs(momentOf(ctx.nowUs).days, 0))],
+  CURDATE: [0, 0, () => constant(DATE, (ctx) => midnightOf(ctx.nowUs))],
+  CURRENT_DATE: [0, 0, () => constant(DATE, (ctx) => midnightOf(ctx.nowUs))],
   CURRENT_TIME: [0, 1, now('CURRENT_TIME')],
   CURTIME: [0, 1, now('CURTIME')],
-  DATE: [1, 1, of(['moment'], DATE, (a) => momentUs(momentOf(a).days, 0))],
+  DATE: [1, 1, of(['moment'], DATE, midnightOf)],
   DATEDIFF: [2, 2, of(['moment', 'moment'], BIGINT, (a, b) => momentOf(a).days - momentOf(b).days)],
   DATE_FORMAT: [2, 2, of(['moment', 'text'], TEXT, spellMoment)],
   DAY: written(({ day }) => day),
@@ -136,7 +136,7 @@ export const DATE_FUNCTIONS: FunctionTable = {
     return (days + EPOCH_DAYS) * DAY_SECONDS + seconds(us);
   }),
   UNIX_TIMESTAMP: [0, 1, unixTimestamp],
-  UTC_DATE: [0, 0, () => constant(DATE, (ctx) => momentUs(momentOf(utcNow(ctx)).days, 0))],
+  UTC_DATE: [0, 0, () => constant(DATE, (ctx) => midnightOf(utcNow(ctx)))],
   UTC_TIME: [0, 1, now('UTC_TIME')],
   UTC_TIMESTAMP: [0, 1, now('UTC_TIMESTAMP')],
   WEEK: [1, 2, of(['moment', 'count'], BIGINT, week)],
@@ -158,16 +158,12 @@ function secondsToTime(args: readonly Compiled[]): Compiled {
 }
 
 /** TIME reads its argument as text, even if that is a date. */
-function clockOfText([arg]: readonly Compiled[]): Compiled {
-  const { evaluate: read, type, constant } = arg as Compiled;
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const value = read(ctx, chunk, row);
-    return value === null ? null : (toTime(toText(value, type), TEXT, ctx) ?? 0);
-  };
-  return { type: SPAN, evaluate, column: undefined, constant };
+function clockOfText(args: readonly Compiled[]): Compiled {
+  const [arg] = args as [Compiled];
+  return ofOne(SPAN, arg, (value, ctx) => toTime(toText(value, arg.type), TEXT, ctx) ?? 0);
 }
 
-function later(moment: Moment, us: number, sign: 1 | -1): Value {
+function later(moment: Moment, us: number | bigint, sign: 1 | -1): Value {
   return moved(moment, { months: 0, us: BigInt(us) }, sign);
 }
 
@@ -176,7 +172,7 @@ function fromDays(days: number): Moment {
   return days < 366 || days >= END_DAYS ? ZERO_MOMENT : momentUs(days - EPOCH_DAYS, 0);
 }
 
-function utcNow({ nowUs, session }: Parameters<Evaluate>[0]): number {
+function utcNow({ nowUs, session }: StatementContext): number {
   return toUtc(nowUs, session.settings.zone);
 }
 
@@ -211,11 +207,7 @@ function lastDay(moment: Moment): Moment {
 function makeDate(year: number, day: number): Value {
   if (day <= 0 || year < 0 || year > 9999) return null;
   const full = year < 100 ? yearOfDigits(year) : year;
-  return moved(
-    momentUs(daysOf(full, 1, 1), 0),
-    { months: 0, us: BigInt(day - 1) * BigInt(DAY_US) },
-    1,
-  );
+  return later(momentUs(daysOf(full, 1, 1), 0), BigInt(day - 1) * BigInt(DAY_US), 1);
 }
 
 function makeTime(hour: number, minute: number, second: number): Value {
@@ -235,48 +227,36 @@ function convertZone(moment: Moment, from: string, to: string): Value {
 
 /** Seconds since 1970, with their fraction if the moment has one. */
 function unixTimestamp([arg]: readonly Compiled[]): Compiled {
-  if (arg === undefined) {
-    return constant(BIGINT, (ctx) => Math.floor(utcNow(ctx) / 1_000_000));
-  }
-  const { type } = arg;
-  const whole = type.kind === 'date' || type.kind === 'int' || type.scale === 0;
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const value = arg.evaluate(ctx, chunk, row);
-    const moment = value === null ? null : toDatetime(value, type, ctx);
+  if (arg === undefined) return constant(BIGINT, (ctx) => Math.floor(utcNow(ctx) / 1_000_000));
+  const { kind, scale } = arg.type;
+  const whole = kind === 'date' || kind === 'int' || (scale === 0 && kind !== 'string');
+  return ofOne(whole ? BIGINT : { ...decimalType(18, 6), ownDigits: true }, arg, (value, ctx) => {
+    const moment = toDatetime(value, arg.type, ctx);
     if (moment === null) return null;
     const us = Math.max(0, toUtc(Number(moment), ctx.session.settings.zone));
-    if (whole && type.kind !== 'string') return Math.floor(us / 1_000_000);
-    const digits = /\.(\d{1,6})\s*$/.exec(toText(value as NotNull, type))?.[1]?.length ?? 0;
+    if (whole) return Math.floor(us / 1_000_000);
+    const digits = /\.(\d{1,6})\s*$/.exec(toText(value, arg.type))?.[1]?.length ?? 0;
     return rescale(decimal(BigInt(us), 6), digits);
-  };
-  const result: SqlType =
-    whole && type.kind !== 'string' ? BIGINT : { ...decimalType(18, 6), ownDigits: true };
-  return { type: result, evaluate, column: undefined, constant: arg.constant };
+  });
 }
 
 function fromUnixTime(args: readonly Compiled[]): Compiled {
   const [arg, format] = args as [Compiled, Compiled | undefined];
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const value = arg.evaluate(ctx, chunk, row);
-    const spelling = format?.evaluate(ctx, chunk, row);
-    if (value === null || spelling === null) return null;
+  const local = (value: NotNull, ctx: StatementContext): number | null => {
     const us = rescale(toDecimal(value, arg.type, ctx), 6).unscaled;
     if (us < 0n || us >= 32_536_771_200_000_000n) return null;
-    const moment = toLocal(Number(us), ctx.session.settings.zone);
-    if (format === undefined || spelling === undefined) return moment;
-    return spellMoment(moment, toText(spelling, format.type));
+    return toLocal(Number(us), ctx.session.settings.zone);
   };
-  const constant = args.every((each) => each.constant);
-  const type = format === undefined ? { ...DATETIME, scale: digitsOfSecond(arg) } : TEXT;
-  return { type, evaluate, column: undefined, constant };
+  if (format === undefined) return ofOne({ ...DATETIME, scale: digitsOfSecond(arg) }, arg, local);
+  return ofTwo(TEXT, arg, format, (value, spelling, ctx) => {
+    const moment = local(value, ctx);
+    return moment === null ? null : spellMoment(moment, toText(spelling, format.type));
+  });
 }
 
 function strToDate(args: readonly Compiled[]): Compiled {
   const [text, format] = args as [Compiled, Compiled];
-  return computed(TEXT, [text, format], (ctx, chunk, row) => {
-    const value = text.evaluate(ctx, chunk, row);
-    const spelling = format.evaluate(ctx, chunk, row);
-    if (value === null || spelling === null) return null;
+  return ofTwo(TEXT, text, format, (value, spelling, ctx) => {
     const given = toText(value, text.type);
     const found = readMoment(given, toText(spelling, format.type));
     if (found?.isPartial && !ctx.session.settings.modes.noZeroDate) {
@@ -299,10 +279,8 @@ function isMoment(value: Value, { kind }: SqlType): boolean {
 
 function timeDifference(args: readonly Compiled[]): Compiled {
   const [left, right] = args as [Compiled, Compiled];
-  return computed(SPAN, [left, right], (ctx, chunk, row) => {
-    const a = left.evaluate(ctx, chunk, row);
-    const b = right.evaluate(ctx, chunk, row);
-    if (a === null || b === null || isMoment(a, left.type) !== isMoment(b, right.type)) return null;
+  return ofTwo(SPAN, left, right, (a, b, ctx) => {
+    if (isMoment(a, left.type) !== isMoment(b, right.type)) return null;
     const read = isMoment(a, left.type) ? toDatetime : toTime;
     const [x, y] = [read(a, left.type, ctx), read(b, right.type, ctx)];
     return x === null || y === null ? null : clipped(Number(BigInt(x) - BigInt(y)));

@@ -1,9 +1,10 @@
 import { toInt } from '../../../../shared/datum.ts';
 import { BIGINT, DATE, DATETIME, type SqlType, TEXT, TIME } from '../../../schema/catalog-type.ts';
-import type { Compiled, Evaluate, StatementContext } from '../../context.ts';
+import type { Compiled, StatementContext } from '../../context.ts';
 import { of } from '../call.ts';
 import { complain, type NotNull, toDecimal, toRealDay, toText, warnTruncated } from '../coerce.ts';
 import { rescale, truncateDecimal } from '../decimal.ts';
+import { ofTwo } from '../expression-constant.ts';
 import { type Value, valueText } from '../value.ts';
 import {
   addMonths,
@@ -23,11 +24,7 @@ interface Span {
   readonly us: bigint;
 }
 
-const MONTHS: ReadonlyMap<string, number> = new Map([
-  ['MONTH', 1],
-  ['QUARTER', 3],
-  ['YEAR', 12],
-]);
+const MONTHS: Readonly<Record<string, number>> = { MONTH: 1, QUARTER: 3, YEAR: 12 };
 
 const SECOND_US = 1_000_000n;
 const DAY_US = 86_400n * SECOND_US;
@@ -59,7 +56,7 @@ function spanOf(value: NotNull, type: SqlType, unit: string, ctx: StatementConte
     typeof value === 'string'
       ? wholeIn(value, ctx)
       : rescale(toDecimal(value, type, ctx), 0).unscaled;
-  const months = MONTHS.get(unit);
+  const months = MONTHS[unit];
   if (months !== undefined) return { months: Number(count) * months, us: 0n };
   return { months: 0, us: count * (UNIT_US.get(unit) as bigint) };
 }
@@ -123,13 +120,14 @@ export function addInterval(
   alwaysTimed = false,
 ): Compiled {
   if (date.type.kind === 'time' && !/^(?!DAY_MICRO).*(?:DAY|WEEK|MONTH|QUARTER|YEAR)/.test(unit)) {
-    return addToTime(date, amount, unit, sign);
+    const scale = Math.max(date.type.scale, scaleOf(unit, amount.type));
+    return ofTwo({ ...TIME, scale }, date, amount, (from, count, ctx) => {
+      const { us } = spanOf(count, amount.type, unit, ctx);
+      return Number(from) + sign * Number(us);
+    });
   }
   const type = alwaysTimed ? TEXT : sumType(date.type, unit, amount.type);
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const from = date.evaluate(ctx, chunk, row);
-    const count = amount.evaluate(ctx, chunk, row);
-    if (from === null || count === null) return null;
+  return ofTwo(type, date, amount, (from, count, ctx) => {
     const moment = toRealDay(from, date.type, ctx);
     if (moment === null) return null;
     const sum = moved(moment, spanOf(count, amount.type, unit, ctx), sign);
@@ -137,22 +135,7 @@ export function addInterval(
     if (sum === null || type.kind !== 'string') return sum;
     const timed = alwaysTimed || isOfDay(unit) || /:|^\s*\d{9,}/.test(valueText(from, date.type));
     return timed ? formatDatetime(sum as number, -1) : formatDate(sum as number);
-  };
-  const constant = date.constant && amount.constant;
-  return { type, evaluate, column: undefined, constant };
-}
-
-/** TIME + INTERVAL of something shorter than a day. */
-function addToTime(time: Compiled, amount: Compiled, unit: string, sign: 1 | -1): Compiled {
-  const scale = Math.max(time.type.scale, scaleOf(unit, amount.type));
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const from = time.evaluate(ctx, chunk, row);
-    const count = amount.evaluate(ctx, chunk, row);
-    if (from === null || count === null) return null;
-    return Number(from) + sign * Number(spanOf(count, amount.type, unit, ctx).us);
-  };
-  const constant = time.constant && amount.constant;
-  return { type: { ...TIME, scale }, evaluate, column: undefined, constant };
+  });
 }
 
 function sumType(from: SqlType, unit: string, amount: SqlType): SqlType {
@@ -174,10 +157,9 @@ function scaleOf(unit: string, { kind, scale }: SqlType): number {
 /** TIMESTAMPDIFF: whole units from `a` to `b`. */
 export function unitsBetween(unit: string, a: number | bigint, b: number | bigint): Value {
   const us = BigInt(b) - BigInt(a);
-  const months = MONTHS.get(unit);
+  const months = MONTHS[unit];
   if (months === undefined) return toInt(us / (UNIT_US.get(unit) as bigint));
-  const [from, to] = (us < 0n ? [b, a] : [a, b]).map((moment) => partsOf(moment as number));
-  if (from === undefined || to === undefined) return null;
+  const [from, to] = us < 0n ? [partsOf(b), partsOf(a)] : [partsOf(a), partsOf(b)];
   const begun = (to.year - from.year) * 12 + to.month - from.month;
   const whole = Math.floor((begun - (timeInMonth(to) < timeInMonth(from) ? 1 : 0)) / months);
   return us < 0n ? 0 - whole : whole;

@@ -25,22 +25,13 @@ export function daysOf(year: number, month: number, day: number): number {
 
 /** The date of a day count since 1970. */
 function dateOf(days: number): readonly [year: number, month: number, day: number] {
-  const shifted = days + 719_468;
-  const era = Math.floor(shifted / 146_097);
-  const dayOfEra = shifted - era * 146_097;
-  const yearOfEra = Math.floor(
-    (dayOfEra -
-      Math.floor(dayOfEra / 1460) +
-      Math.floor(dayOfEra / 36_524) -
-      Math.floor(dayOfEra / 146_096)) /
-      365,
-  );
-  const dayOfYear =
-    dayOfEra - (365 * yearOfEra + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100));
-  const part = Math.floor((5 * dayOfYear + 2) / 153);
-  const month = part < 10 ? part + 3 : part - 9;
-  const year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0);
-  return [year, month, dayOfYear - Math.floor((153 * part + 2) / 5) + 1];
+  if (days === ZERO_DAYS) return [0, 0, 0];
+  // Both begin with a guess that is right or a little too low.
+  let year = 1969 + Math.floor(days / 365.2425);
+  while (daysOf(year + 1, 1, 1) <= days) year++;
+  let month = 1 + Math.floor((days - daysOf(year, 1, 1)) / 31);
+  if (month < 12 && daysOf(year, month + 1, 1) <= days) month++;
+  return [year, month, days - daysOf(year, month, 1) + 1];
 }
 
 export function monthLength(year: number, month: number): number {
@@ -48,12 +39,8 @@ export function monthLength(year: number, month: number): number {
   return month === 4 || month === 6 || month === 9 || month === 11 ? 30 : 31;
 }
 
-/** A moment taken apart. */
-interface Moment {
-  readonly days: number;
-  /** µs of the day. */
-  readonly us: number;
-}
+/** A moment as it is stored. */
+export type Moment = number | bigint;
 
 /** The year that two digits stand for, from 1970 to 2069. */
 export function yearOfDigits(digits: number): number {
@@ -63,8 +50,8 @@ export function yearOfDigits(digits: number): number {
 /** The date that is none, 0000-00-00: a day of year -1 stands for it. */
 export const ZERO_DAYS = daysOf(-1, 11, 30);
 
-/** Takes a stored moment apart. */
-export function momentOf(us: number | bigint): Moment {
+/** Takes a stored moment apart: into its day, and µs of that. */
+export function momentOf(us: number | bigint): { readonly days: number; readonly us: number } {
   const big = BigInt(us);
   const day = BigInt(DAY_US);
   let days = big / day;
@@ -76,6 +63,10 @@ export function momentOf(us: number | bigint): Moment {
 export function momentUs(days: number, us: number): number | bigint {
   const sum = days * DAY_US + us;
   return Number.isSafeInteger(sum) ? sum : toInt(BigInt(days) * BigInt(DAY_US) + BigInt(us));
+}
+
+export function midnightOf(moment: Moment): Moment {
+  return momentUs(momentOf(moment).days, 0);
 }
 
 /** 0000-00-00 00:00:00. */
@@ -108,7 +99,6 @@ export function formatTimeOfDay(us: number | bigint, scale: number): string {
 }
 
 function formatDays(days: number): string {
-  if (days < 0 && days === ZERO_DAYS) return '0000-00-00';
   const [year, month, day] = dateOf(days);
   return `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)}`;
 }
@@ -117,11 +107,10 @@ function formatDays(days: number): string {
 export const ITS_OWN_SCALE = -2;
 
 function formatClock(us: number, scale: number): string {
-  const seconds = Math.floor(us / 1_000_000);
-  const hours = pad(Math.floor(seconds / 3600), 2);
-  const text = `${hours}:${pad(Math.floor(seconds / 60) % 60, 2)}:${pad(seconds % 60, 2)}`;
-  if (scale === 0 || (scale < 0 && us % 1_000_000 === 0)) return text;
-  const digits = pad(us % 1_000_000, 6);
+  const { hour, minute, second, micro } = clockOf(us);
+  const text = `${pad(hour, 2)}:${pad(minute, 2)}:${pad(second, 2)}`;
+  if (scale === 0 || (scale < 0 && micro === 0)) return text;
+  const digits = pad(micro, 6);
   if (scale === ITS_OWN_SCALE) return `${text}.${digits.replace(/0+$/, '')}`;
   return `${text}.${digits.slice(0, scale < 0 ? 6 : scale)}`;
 }
@@ -144,39 +133,27 @@ export function fractionUs(digits: string | undefined): number {
 export function datetimeNumber(us: number | bigint): number {
   const { days, us: clock } = momentOf(us);
   const [year, month, day] = dateOf(days);
-  if (days === ZERO_DAYS) return timeNumber(clock);
   return ((year * 100 + month) * 100 + day) * 1_000_000 + timeNumber(clock);
 }
 
 /** A TIME as a number: hhmmss. */
 export function timeNumber(us: number): number {
-  const seconds = Math.floor(Math.abs(us) / 1_000_000);
-  const minutes = Math.floor(seconds / 60);
-  const number = Math.floor(minutes / 60) * 10_000 + (minutes % 60) * 100 + (seconds % 60);
+  const { hour, minute, second } = clockOf(Math.abs(us));
+  const number = hour * 10_000 + minute * 100 + second;
   return us < 0 ? 0 - number : number;
 }
 
-/** A moment as its clock and calendar show it. */
-export interface CalendarParts {
-  /** Since 1970. */
-  readonly days: number;
-  readonly year: number;
-  readonly month: number;
-  readonly day: number;
-  readonly hour: number;
-  readonly minute: number;
-  readonly second: number;
-  readonly micro: number;
-}
-
-export function partsOf(moment: number | bigint): CalendarParts {
+/** A moment as its clock and calendar show it, and its `days` since 1970. */
+export function partsOf(moment: Moment) {
   const { days, us } = momentOf(moment);
-  const [year, month, day] = days === ZERO_DAYS ? [0, 0, 0] : dateOf(days);
+  const [year, month, day] = dateOf(days);
   return { days, year, month, day, ...clockOf(us) };
 }
 
+export type CalendarParts = Readonly<ReturnType<typeof partsOf>>;
+
 /** Hours, minutes and the rest of a number of µs that is not negative. */
-export function clockOf(us: number): Pick<CalendarParts, 'hour' | 'minute' | 'second' | 'micro'> {
+export function clockOf(us: number) {
   const seconds = Math.floor(us / 1_000_000);
   const minutes = Math.floor(seconds / 60);
   return {

@@ -2,7 +2,7 @@ import type { SqlType } from '../../../schema/catalog-type.ts';
 import { toLocal, toUtc, type Zone } from '../../../settings/time-zone.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
 import { powerOfTen } from '../decimal.ts';
-import { computed } from '../expression-constant.ts';
+import { ofOne } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
 import { ZERO_MOMENT } from './temporal.ts';
 
@@ -36,9 +36,9 @@ export function nowFor(type: SqlType, { nowUs, session }: StatementContext): num
 
 /** A column as expressions see it. */
 export function shownColumn(column: Compiled, zone: Zone): Compiled {
-  const { type, evaluate } = column;
+  const { type } = column;
   if (type.utc !== true || zone.isUtc) return column;
-  return computed(localType(type), [column], (ctx, chunk, row) =>
-    shownMoment(evaluate(ctx, chunk, row), type, ctx.session.settings.zone),
+  return ofOne(localType(type), column, (us, ctx) =>
+    shownMoment(us, type, ctx.session.settings.zone),
   );
 }

@@ -8,32 +8,27 @@ import {
   MAX_INT_DIGITS,
   type SqlType,
 } from '../../../schema/catalog-type.ts';
-import { type Compiled, type Evaluate, NO_ROW, type StatementContext } from '../../context.ts';
-import { type Build, type FunctionTable, of } from '../call.ts';
+import { type Compiled, NO_ROW, type StatementContext } from '../../context.ts';
+import { type Build, type FunctionTable, of, unary } from '../call.ts';
 import { type NotNull, realToInteger, toDecimal, toInteger, toReal } from '../coerce.ts';
 import { decimal, powerOfTen, rescale, truncateDecimal } from '../decimal.ts';
 import { arithmetic } from '../expression-arithmetic.ts';
-import { computed, constant } from '../expression-constant.ts';
+import { constant, ofOne, varying } from '../expression-constant.ts';
 import { formatReal, type Value } from '../value.ts';
 import { exponential, logarithm, logarithm2, logarithm10, power } from './exponential.ts';
-
-const ofOne = (build: (arg: Compiled) => Compiled): readonly [1, 1, Build] => [
-  ...([1, 1] as const),
-  ([arg]) => build(arg as Compiled),
-];
 
 function ofPositive(operation: (a: number) => number): Build {
   return of(['real'], DOUBLE, (a) => (a > 0 ? operation(a) : null));
 }
 
 export const NUMBER_FUNCTIONS: FunctionTable = {
-  ABS: ofOne(absolute),
+  ABS: unary(absolute),
   BIT_COUNT: [1, 1, of(['whole'], BIGINT, bitCount)],
-  CEIL: ofOne((arg) => wholePart(arg, 'ceil')),
-  CEILING: ofOne((arg) => wholePart(arg, 'ceil')),
+  CEIL: unary((arg) => wholePart(arg, 'ceil')),
+  CEILING: unary((arg) => wholePart(arg, 'ceil')),
   DEGREES: [1, 1, of(['real'], DOUBLE, (a) => (a * 180) / Math.PI)],
   EXP: [1, 1, of(['real'], DOUBLE, (a) => finite(exponential(a), `exp(${formatReal(a)})`))],
-  FLOOR: ofOne((arg) => wholePart(arg, 'floor')),
+  FLOOR: unary((arg) => wholePart(arg, 'floor')),
   LN: [1, 1, ofPositive(logarithm)],
   LOG: [1, 2, of(['real', 'real'], DOUBLE, logarithmTo)],
   LOG2: [1, 1, ofPositive(logarithm2)],
@@ -44,10 +39,11 @@ export const NUMBER_FUNCTIONS: FunctionTable = {
   POWER: [2, 2, of(['real', 'real'], DOUBLE, powerOf)],
   RADIANS: [1, 1, of(['real'], DOUBLE, (a) => a * (Math.PI / 180))],
   RAND: [0, 1, random],
-  ROUND: [1, 2, (args) => roundTo(args as readonly [Compiled], 'round')],
-  SIGN: ofOne(signOf),
-  SQRT: ofOne(squareRoot),
-  TRUNCATE: [2, 2, (args) => roundTo(args as readonly [Compiled, Compiled], 'truncate')],
+  ROUND: [1, 2, (args) => roundTo(args, 'round')],
+  SIGN: [1, 1, of(['real'], BIGINT, (a) => Math.sign(a) + 0)],
+  // The square root is exact to the last bit on every engine.
+  SQRT: [1, 1, of(['real'], DOUBLE, (a) => (a < 0 ? null : Math.sqrt(a)))],
+  TRUNCATE: [2, 2, (args) => roundTo(args, 'truncate')],
 };
 
 function bitCount(value: number | bigint): number {
@@ -72,59 +68,43 @@ function logarithmTo(first: number, second?: number): Value {
 const RANDOM_LIMIT = 0x3fffffff;
 
 /** The numbers of RAND(seed). Source: TiDB `util/mathutil/rand.go`. */
-class SeededNumbers {
-  private first: number;
-  private second: number;
-
-  constructor(seed: bigint) {
-    this.first = Number(BigInt.asUintN(32, seed * 0x10001n + 55_555_555n)) % RANDOM_LIMIT;
-    this.second = Number(BigInt.asUintN(32, seed * 0x10000001n)) % RANDOM_LIMIT;
-  }
-
-  next(): number {
-    this.first = ((this.first * 3 + this.second) >>> 0) % RANDOM_LIMIT;
-    this.second = ((this.first + this.second + 33) >>> 0) % RANDOM_LIMIT;
-    return this.first / RANDOM_LIMIT;
-  }
+function seededNumbers(seed: bigint): () => number {
+  let first = Number(BigInt.asUintN(32, seed * 0x10001n + 55_555_555n)) % RANDOM_LIMIT;
+  let second = Number(BigInt.asUintN(32, seed * 0x10000001n)) % RANDOM_LIMIT;
+  return () => {
+    first = ((first * 3 + second) >>> 0) % RANDOM_LIMIT;
+    second = ((first + second + 33) >>> 0) % RANDOM_LIMIT;
+    return first / RANDOM_LIMIT;
+  };
 }
 
 /** RAND(): drawn from the session's stream, which the run's seed decides. */
 function random([seed]: readonly Compiled[]): Compiled {
   let owner: StatementContext | undefined;
-  let numbers: SeededNumbers | undefined;
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  let numbers: (() => number) | undefined;
+  return varying(DOUBLE, (ctx, chunk, row) => {
     if (seed === undefined) return ctx.session.random.nextU32() / 2 ** 32;
     if (owner !== ctx || numbers === undefined || !seed.constant) {
       owner = ctx;
       const given = seed.evaluate(ctx, chunk, row);
-      numbers = new SeededNumbers(given === null ? 0n : BigInt(toInteger(given, seed.type, ctx)));
+      numbers = seededNumbers(given === null ? 0n : BigInt(toInteger(given, seed.type, ctx)));
     }
-    return numbers.next();
-  };
-  return { type: DOUBLE, evaluate, column: undefined, constant: false };
-}
-
-type Operation = (value: NotNull, ctx: StatementContext) => Value;
-
-function ofNumber(arg: Compiled, type: SqlType, operation: Operation): Compiled {
-  return computed(type, [arg], (ctx, chunk, row) => {
-    const value = arg.evaluate(ctx, chunk, row);
-    return value === null ? null : operation(value, ctx);
+    return numbers();
   });
 }
 
 function absolute(arg: Compiled): Compiled {
   const { type } = arg;
   if (type.kind === 'decimal') {
-    return ofNumber(arg, type, (value, ctx) => {
+    return ofOne(type, arg, (value, ctx) => {
       const { unscaled, scale } = toDecimal(value, type, ctx);
       return decimal(unscaled < 0n ? -unscaled : unscaled, scale);
     });
   }
   if (type.kind !== 'int') {
-    return ofNumber(arg, DOUBLE, (value, ctx) => Math.abs(toReal(value, type, ctx)));
+    return ofOne(DOUBLE, arg, (value, ctx) => Math.abs(toReal(value, type, ctx)));
   }
-  return ofNumber(arg, type, (value) => {
+  return ofOne(type, arg, (value) => {
     if (typeof value === 'number') return Math.abs(value);
     const whole = value as bigint;
     if (whole === -(1n << 63n)) {
@@ -134,28 +114,13 @@ function absolute(arg: Compiled): Compiled {
   });
 }
 
-function signOf(arg: Compiled): Compiled {
-  return ofNumber(arg, BIGINT, (value, ctx) => {
-    const number = toReal(value, arg.type, ctx);
-    return number > 0 ? 1 : number < 0 ? -1 : 0;
-  });
-}
-
-/** SQRT; NULL below zero. The square root is exact to the last bit on every engine. */
-function squareRoot(arg: Compiled): Compiled {
-  return ofNumber(arg, DOUBLE, (value, ctx) => {
-    const number = toReal(value, arg.type, ctx);
-    return number < 0 ? null : Math.sqrt(number);
-  });
-}
-
 function wholePart(arg: Compiled, direction: 'floor' | 'ceil'): Compiled {
   const { type } = arg;
   if (type.kind === 'int') return arg;
   if (type.kind === 'decimal') {
     const digits = type.length - type.scale;
     const large = digits > MAX_INT_DIGITS;
-    return ofNumber(arg, large ? decimalType(digits + 1, 0) : BIGINT, (value, ctx) => {
+    return ofOne(large ? decimalType(digits + 1, 0) : BIGINT, arg, (value, ctx) => {
       const exact = toDecimal(value, type, ctx);
       const rest = exact.unscaled % powerOfTen(exact.scale);
       let whole = truncateDecimal(exact, 0).unscaled;
@@ -165,25 +130,24 @@ function wholePart(arg: Compiled, direction: 'floor' | 'ceil'): Compiled {
     });
   }
   const operation = direction === 'floor' ? Math.floor : Math.ceil;
-  return ofNumber(arg, DOUBLE, (value, ctx) => operation(toReal(value, type, ctx)) + 0);
+  return ofOne(DOUBLE, arg, (value, ctx) => operation(toReal(value, type, ctx)) + 0);
 }
 
 /** Zeros that the largest double ends with: no number has more to round. */
 const MOST_PLACES = 308;
 
+type Rounding = 'round' | 'truncate';
+
 /** ROUND(value[, digits]) and TRUNCATE(value, digits). */
-function roundTo(
-  args: readonly [Compiled] | readonly [Compiled, Compiled],
-  mode: 'round' | 'truncate',
-): Compiled {
-  const [arg, places] = args;
+function roundTo(args: readonly Compiled[], mode: Rounding): Compiled {
+  const [arg, places] = args as [Compiled, Compiled | undefined];
   const { type } = arg;
   if (places !== undefined && !places.constant) {
     throw notSimulated('ROUND by a column');
   }
   type Cut = (value: NotNull, digits: number, ctx: StatementContext) => Value;
   const cutBy = (result: SqlType, cut: Cut): Compiled =>
-    ofNumber(arg, result, (value, ctx) => {
+    ofOne(result, arg, (value, ctx) => {
       if (places === undefined) return cut(value, 0, ctx);
       const digits = places.evaluate(ctx, NO_ROW, 0);
       if (digits === null) return null;
@@ -215,30 +179,18 @@ function literalDigits({ literal }: Compiled): number | undefined {
   return Math.max(0, Math.min(MAX_DECIMAL_SCALE, Number.parseInt(String(literal), 10) || 0));
 }
 
-function roundInteger(
-  value: number | bigint,
-  digits: number,
-  mode: 'round' | 'truncate',
-): number | bigint {
+function roundInteger(value: number | bigint, digits: number, mode: Rounding): number | bigint {
   if (digits >= 0) return value;
   if (mode === 'round') return realToInteger(roundReal(Number(value), digits, mode));
   const unit = powerOfTen(-digits);
-  const scaled = decimal(BigInt(value), -digits);
-  return toInt(truncateDecimal(scaled, 0).unscaled * unit);
+  return toInt((BigInt(value) / unit) * unit);
 }
 
 /** Doubles round half to even, as the C library does. */
-function roundReal(value: number, digits: number, mode: 'round' | 'truncate'): number {
+function roundReal(value: number, digits: number, mode: Rounding): number {
   const unit = Number(powerOfTen(Math.abs(digits)));
   const scaled = digits >= 0 ? value * unit : value / unit;
   if (!Number.isFinite(scaled)) return value;
-  const whole = mode === 'truncate' ? Math.trunc(scaled) : halfToEven(scaled);
+  const whole = mode === 'truncate' ? Math.trunc(scaled) : Number(realToInteger(scaled));
   return (digits >= 0 ? whole / unit : whole * unit) + 0;
-}
-
-function halfToEven(value: number): number {
-  const floor = Math.floor(value);
-  const rest = value - floor;
-  if (rest !== 0.5) return Math.round(value);
-  return floor % 2 === 0 ? floor : floor + 1;
 }

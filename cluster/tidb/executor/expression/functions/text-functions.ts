@@ -4,21 +4,24 @@ import { notSimulated, SqlError } from '../../../../shared/errors.ts';
 import { BIGINT, BYTES, TEXT } from '../../../schema/catalog-type.ts';
 import type { Trim } from '../../../sql/ast/ast.ts';
 import { missingFunction } from '../../../sql/not-simulated.ts';
-import type { Compiled, Evaluate, SessionView, StatementContext } from '../../context.ts';
-import { decodeBytes, encodeBytes } from '../bytes.ts';
-import { type Build, type FunctionTable, of } from '../call.ts';
+import type { Compiled, SessionView, StatementContext } from '../../context.ts';
+import { decodeBytes, encodeBytes, fromHex, toHex } from '../bytes.ts';
+import { type Build, type FunctionTable, of, unary } from '../call.ts';
 import { complain, toBytes, toDecimal, toInteger, toText } from '../coerce.ts';
 import { comparedBy, ignoresCase } from '../collation.ts';
 import { compareText } from '../compare.ts';
 import { formatDecimal, rescale } from '../decimal.ts';
 import { withNumbers } from '../expression-case.ts';
-import { computed, constant } from '../expression-constant.ts';
-import { predicate } from '../predicates.ts';
+import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
+
+const BLANK = constant(TEXT, () => ' ');
+const firstByte = of(['bytes'], BIGINT, (a) => (a === '' ? 0 : a.charCodeAt(0)));
+const firstCharacter = of(['text'], BIGINT, ordinal);
 
 /** Functions on texts; positions and lengths count characters. */
 export const TEXT_FUNCTIONS: FunctionTable = {
-  ASCII: [1, 1, of(['bytes'], BIGINT, (a) => (a === '' ? 0 : a.charCodeAt(0)))],
+  ASCII: [1, 1, firstByte],
   BIN: [1, 1, of(['whole'], TEXT, (a) => BigInt.asUintN(64, BigInt(a)).toString(2))],
   BIT_LENGTH: [1, 1, of(['bytes'], BIGINT, (a) => a.length * 8)],
   CHAR_LENGTH: [1, 1, of(['text'], BIGINT, (a) => [...a].length)],
@@ -29,34 +32,30 @@ export const TEXT_FUNCTIONS: FunctionTable = {
   FIND_IN_SET: [2, 2, collated('find_in_set', findInSet)],
   FORMAT: [2, 3, grouped],
   FROM_BASE64: [1, 1, of(['text'], BYTES, (a) => fromBase64(a) ?? null)],
+  HEX: unary(hex),
   INSERT: [4, 4, of(['text', 'count', 'count', 'text'], TEXT, insert)],
   INSTR: [2, 2, collated('instr', instr)],
   LCASE: [1, 1, inCase((a) => a.toLowerCase())],
+  LEFT: [2, 2, of(['text', 'count'], TEXT, (a, n) => substring(a, 1, n))],
   LENGTH: [1, 1, of(['bytes'], BIGINT, (a) => a.length)],
   LOCATE: [2, 3, collated('locate', locate)],
   LOWER: [1, 1, inCase((a) => a.toLowerCase())],
+  LPAD: [3, 3, (args) => padText(args, true)],
+  LTRIM: [1, 1, of(['text'], TEXT, (a) => trimText(a, ' ', 'LEADING'))],
   OCT: [1, 1, of(['text'], TEXT, octal)],
   OCTET_LENGTH: [1, 1, of(['bytes'], BIGINT, (a) => a.length)],
-  ORD: [
-    1,
-    1,
-    ([arg]) => (arg?.type.bytes === true ? firstByte : firstCharacter)([arg as Compiled]),
-  ],
-  QUOTE: [1, 1, quote],
+  ORD: unary((arg) => (arg.type.bytes === true ? firstByte : firstCharacter)([arg])),
+  QUOTE: unary(quote),
+  REGEXP_LIKE: [2, 3, regexpLike],
   REPEAT: [2, 2, ([text, count]) => repeated('repeat', text as Compiled, count as Compiled)],
   REPLACE: [3, 3, of(['text', 'text', 'text'], TEXT, replace)],
   REVERSE: [1, 1, of(['text'], TEXT, (a) => [...a].reverse().join(''))],
-  SPACE: [
-    1,
-    1,
-    ([count]) =>
-      repeated(
-        'space',
-        constant(TEXT, () => ' '),
-        count as Compiled,
-      ),
-  ],
+  RIGHT: [2, 2, of(['text', 'count'], TEXT, (a, n) => (n > 0 ? [...a].slice(-n).join('') : ''))],
+  RPAD: [3, 3, (args) => padText(args, false)],
+  RTRIM: [1, 1, of(['text'], TEXT, (a) => trimText(a, ' ', 'TRAILING'))],
+  SPACE: unary((count) => repeated('space', BLANK, count)),
   STRCMP: [2, 2, collated('strcmp', compareText)],
+  SUBSTRING: [2, 3, of(['text', 'count', 'count'], TEXT, substring)],
   SUBSTRING_INDEX: [3, 3, of(['text', 'text', 'count'], TEXT, substringIndex)],
   TO_BASE64: [1, 1, of(['bytes'], TEXT, base64)],
   UCASE: [1, 1, inCase((a) => a.toUpperCase())],
@@ -85,18 +84,13 @@ function replace(text: string, from: string, to: string): string {
 
 /** REPEAT, and SPACE, which repeats a blank. */
 function repeated(name: string, text: Compiled, count: Compiled): Compiled {
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const value = text.evaluate(ctx, chunk, row);
-    const times = count.evaluate(ctx, chunk, row);
-    if (value === null || times === null) return null;
+  return ofTwo(text.type.bytes === true ? BYTES : TEXT, text, count, (value, times, ctx) => {
     const wanted = Math.max(0, Number(toInteger(times, count.type, ctx)));
     const part = text.type.bytes === true ? toBytes(value, text.type) : toText(value, text.type);
     const bytes = toBytes(value, text.type).length * wanted;
     if (name === 'repeat' && bytes > LONGEST) return tooLong(bytes, name, ctx);
     return mayBe(bytes, name, ctx) ? part.repeat(wanted) : null;
-  };
-  const type = text.type.bytes === true ? BYTES : TEXT;
-  return { type, evaluate, column: undefined, constant: text.constant && count.constant };
+  });
 }
 
 /** A function of two texts, and maybe a number, that heeds how they compare. */
@@ -153,9 +147,6 @@ function substringIndex(text: string, separator: string, count: number): string 
   return (count > 0 ? parts.slice(0, count) : parts.slice(count)).join(separator);
 }
 
-const firstCharacter = of(['text'], BIGINT, ordinal);
-const firstByte = of(['bytes'], BIGINT, (a) => (a === '' ? 0 : a.charCodeAt(0)));
-
 /** OCT of the whole number that a text begins with, or of the largest. */
 function octal(text: string): string {
   const whole = BigInt(/^\s*-?\d+/.exec(text)?.[0] ?? 0);
@@ -172,8 +163,7 @@ function ordinal(text: string): number {
 
 function unhex(digits: string): string | null {
   const even = digits.length % 2 === 0 ? digits : `0${digits}`;
-  if (!/^[\da-f]*$/i.test(even)) return null;
-  return even.replace(/../g, (byte) => String.fromCharCode(Number.parseInt(byte, 16)));
+  return /^[\da-f]*$/i.test(even) ? fromHex(even) : null;
 }
 
 /** CONV: digits of one base in another; a negative base means signed numbers. */
@@ -196,33 +186,28 @@ function convert(text: string, from: number, to: number): string | null {
 
 function elt(args: readonly Compiled[]): Compiled {
   const [number, ...texts] = args as [Compiled, ...Compiled[]];
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  const types = texts.map((text) => text.type);
+  return computed(withNumbers(TEXT, types), args, (ctx, chunk, row) => {
     const at = number.evaluate(ctx, chunk, row);
     const chosen = at === null ? undefined : texts[Number(toInteger(at, number.type, ctx)) - 1];
     const value = chosen?.evaluate(ctx, chunk, row) ?? null;
     return chosen === undefined || value === null ? null : toText(value, chosen.type);
-  };
-  const type = withNumbers(
-    TEXT,
-    texts.map((text) => text.type),
-  );
-  return { type, evaluate, column: undefined, constant: args.every((arg) => arg.constant) };
+  });
 }
 
-const ESCAPED: ReadonlyMap<string, string> = new Map([
-  ['\\', '\\\\'],
-  ["'", "\\'"],
-  ['\0', '\\0'],
-  ['\x1a', '\\Z'],
-]);
+const ESCAPED: Readonly<Record<string, string>> = {
+  '\\': '\\\\',
+  "'": "\\'",
+  '\0': '\\0',
+  '\x1a': '\\Z',
+};
 
 /** QUOTE; of NULL the word. */
-function quote(args: readonly Compiled[]): Compiled {
-  const { type, evaluate } = args[0] as Compiled;
-  return computed(TEXT, args, (ctx, chunk, row) => {
-    const value = evaluate(ctx, chunk, row);
+function quote(arg: Compiled): Compiled {
+  return computed(TEXT, [arg], (ctx, chunk, row) => {
+    const value = arg.evaluate(ctx, chunk, row);
     if (value === null) return 'NULL';
-    return `'${[...toText(value, type)].map((each) => ESCAPED.get(each) ?? each).join('')}'`;
+    return `'${[...toText(value, arg.type)].map((each) => ESCAPED[each] ?? each).join('')}'`;
   });
 }
 
@@ -241,51 +226,30 @@ function grouped(args: readonly Compiled[]): Compiled {
   });
 }
 
-/** Functions on text. Positions and lengths count characters, not code units. */
-
 /** The text that a binary string is in UTF-8; NULL with a warning if it is none. */
-export function decoded({ evaluate, constant }: Compiled): Compiled {
-  const decode: Evaluate = (ctx, chunk, row) => {
-    const bytes = evaluate(ctx, chunk, row) as string | null;
-    if (bytes === null) return null;
-    const text = decodeBytes(bytes);
+export function decoded(operand: Compiled): Compiled {
+  return ofOne(TEXT, operand, (bytes, ctx) => {
+    const text = decodeBytes(bytes as string);
     if (text !== undefined) return text;
-    const shown = bytes.replace(/[^ -~]/g, (byte) => {
-      return `\\x${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
-    });
+    const shown = (bytes as string).replace(/[^ -~]/g, (byte) => `\\x${toHex(byte)}`);
     ctx.warn(3854, `Cannot convert string '${shown}' from binary to utf8mb4`);
     return null;
-  };
-  return { type: TEXT, evaluate: decode, column: undefined, constant };
-}
-
-/** SUBSTRING(text, from[, count]): positions from 1, negative ones from the end. */
-export const substring = of(
-  ['text', 'count', 'count'],
-  TEXT,
-  (text, position, length = Number.POSITIVE_INFINITY) => {
-    const characters = [...text];
-    const begin = position > 0 ? position - 1 : characters.length + position;
-    if (position === 0 || begin < 0 || length <= 0) return '';
-    return characters.slice(begin, begin + length).join('');
-  },
-);
-
-/** LEFT(text, n) and RIGHT(text, n). */
-export function edge(right: boolean): Build {
-  return of(['text', 'count'], TEXT, (text, count) => {
-    const characters = [...text];
-    const length = Math.max(0, count);
-    const from = right ? Math.max(0, characters.length - length) : 0;
-    return characters.slice(from, from + length).join('');
   });
 }
 
-export function padText(args: readonly Compiled[], left: boolean): Compiled {
+/** SUBSTRING(text, from[, count]): positions from 1, negative ones from the end. */
+function substring(text: string, position: number, length = Number.POSITIVE_INFINITY): string {
+  const characters = [...text];
+  const begin = position > 0 ? position - 1 : characters.length + position;
+  if (position === 0 || begin < 0 || length <= 0) return '';
+  return characters.slice(begin, begin + length).join('');
+}
+
+function padText(args: readonly Compiled[], left: boolean): Compiled {
   const [text, length, filler] = args as [Compiled, Compiled, Compiled];
   const name = left ? 'lpad' : 'rpad';
   const isBinary = text.type.bytes === true || filler.type.bytes === true;
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return computed(isBinary ? BYTES : TEXT, args, (ctx, chunk, row) => {
     const values = [text, length, filler].map((arg) => arg.evaluate(ctx, chunk, row));
     const [value, wanted, fill] = values as [Value, Value, Value];
     if (value === null || wanted === null || fill === null) return null;
@@ -298,74 +262,49 @@ export function padText(args: readonly Compiled[], left: boolean): Compiled {
     const missing = size - characters.length;
     const added = Array.from({ length: missing }, (_, i) => padding[i % padding.length]).join('');
     return left ? added + characters.join('') : characters.join('') + added;
-  };
-  const type = isBinary ? BYTES : TEXT;
-  return { type, evaluate, column: undefined, constant: args.every((arg) => arg.constant) };
+  });
 }
 
 /** TRIM of blanks or of another text, at one or both ends. */
 export function trimText(text: string, removed: string, direction: Trim['direction']): string {
   if (removed === '') return text;
-  let start = 0;
-  let end = text.length;
-  if (direction !== 'TRAILING') {
-    while (end - start >= removed.length && text.startsWith(removed, start))
-      start += removed.length;
-  }
-  if (direction !== 'LEADING') {
-    while (end - start >= removed.length && text.startsWith(removed, end - removed.length)) {
-      end -= removed.length;
-    }
-  }
-  return text.slice(start, end);
+  let rest = text;
+  while (direction !== 'TRAILING' && rest.startsWith(removed)) rest = rest.slice(removed.length);
+  while (direction !== 'LEADING' && rest.endsWith(removed)) rest = rest.slice(0, -removed.length);
+  return rest;
 }
 
 /** HEX(value): of a number its digits, of a text its UTF-8 bytes. */
-export function hex(args: readonly Compiled[]): Compiled {
-  const [arg] = args as [Compiled];
-  return computed(TEXT, [arg], (ctx, chunk, row) => {
-    const value = arg.evaluate(ctx, chunk, row);
-    if (value === null) return null;
-    if (/^(?:int|decimal|real)$/.test(arg.type.kind)) {
-      const bits = BigInt.asUintN(64, BigInt(toInteger(value, arg.type, ctx)));
-      return bits.toString(16).toUpperCase();
-    }
-    return [...toBytes(value, arg.type)]
-      .map((byte) => byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0'))
-      .join('');
+function hex(arg: Compiled): Compiled {
+  return ofOne(TEXT, arg, (value, ctx) => {
+    if (!/^(?:int|decimal|real)$/.test(arg.type.kind)) return toHex(toBytes(value, arg.type));
+    const bits = BigInt.asUintN(64, BigInt(toInteger(value, arg.type, ctx)));
+    return bits.toString(16).toUpperCase();
   });
 }
 
-/** `operand [NOT] REGEXP pattern`, as far as JavaScript's expressions agree with the server's. */
-export function regexpTest(
-  operand: Compiled,
-  pattern: Compiled,
-  negated: boolean,
-  matchType?: Compiled,
-  name = 'regexp',
-): Compiled {
+/** `operand REGEXP pattern`, as far as JavaScript's expressions agree with the server's. */
+export function regexpTest(name: string, operand: Compiled, pattern: Compiled, flags?: Compiled) {
   const loose = ignoresCase(comparedBy([operand.type, pattern.type], name)) ? 'i' : '';
-  const evaluate: Evaluate = (ctx, chunk, row) => {
+  return computed(BIGINT, [operand, pattern], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);
     const wanted = pattern.evaluate(ctx, chunk, row);
     if (value === null || wanted === null) return null;
-    const given = matchType?.evaluate(ctx, chunk, row);
+    const given = flags?.evaluate(ctx, chunk, row);
     if (given === null) return null;
-    const flags = given === undefined ? `${loose}u` : flagsOf(String(given), loose);
-    const expression = regExpOf(toText(wanted, pattern.type), flags);
-    return expression.test(toText(value, operand.type)) === negated ? 0 : 1;
-  };
-  return { ...predicate(evaluate, operand, pattern), type: BIGINT };
+    const own = given === undefined ? `${loose}u` : flagsOf(String(given), loose);
+    return regExpOf(toText(wanted, pattern.type), own).test(toText(value, operand.type)) ? 1 : 0;
+  });
 }
 
 /** REGEXP_LIKE(text, pattern[, match type]). */
-export function regexpLike(
+function regexpLike(
   args: readonly Compiled[],
   { database, version, profile }: SessionView,
 ): Compiled {
   const [operand, pattern, matchType] = args as [Compiled, Compiled, Compiled | undefined];
   if (!profile.sql.regexpFunctions) throw missingFunction('REGEXP_LIKE', database, version);
-  return regexpTest(operand, pattern, false, matchType, 'regexp_like');
+  return regexpTest('regexp_like', operand, pattern, matchType);
 }
 
 /** Flags by a match type, in which the last word on upper and lower case counts. */
@@ -407,12 +346,8 @@ const LINE = 76;
 function base64(bytes: string): string {
   let text = '';
   for (let at = 0; at < bytes.length; at += 3) {
-    const [a, b, c] = [0, 1, 2].map((i) => bytes.charCodeAt(at + i) || 0) as [
-      number,
-      number,
-      number,
-    ];
-    const bits = (a << 16) | (b << 8) | c;
+    let bits = 0;
+    for (let i = 0; i < 3; i++) bits = (bits << 8) | (bytes.charCodeAt(at + i) || 0);
     const left = bytes.length - at;
     text += `${DIGITS[bits >> 18]}${DIGITS[(bits >> 12) & 63]}`;
     text += left > 1 ? DIGITS[(bits >> 6) & 63] : '=';
@@ -424,8 +359,7 @@ function base64(bytes: string): string {
 /** The binary string behind base 64; undefined if the text is none. */
 function fromBase64(text: string): string | undefined {
   const digits = text.replace(/\s/g, '');
-  if (digits.length % 4 !== 0 || !/^[\w+/]*={0,2}$/.test(digits) || digits.includes('_'))
-    return undefined;
+  if (digits.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(digits)) return undefined;
   let bytes = '';
   for (let at = 0; at < digits.length; at += 4) {
     let bits = 0;

@@ -1,0 +1,63 @@
+import type { Wait } from '../../../sim/index.ts';
+import { QuotaPanic } from '../panic.ts';
+import { quotaError } from '../quota-error.ts';
+import { frame } from '../stack.ts';
+import type { StatementMemory } from '../statement-memory.ts';
+import type { Tracker } from '../tracker.ts';
+import { MemoryAction, PRIORITY_LOG, PRIORITY_PANIC } from './action.ts';
+
+/** The end of a statement's chain of actions. */
+abstract class LastAction extends MemoryAction {
+  protected acted = false;
+
+  /** @param hook writes the statement's `expensive_query` line */
+  constructor(
+    protected readonly memory: StatementMemory,
+    protected readonly hook: () => void,
+  ) {
+    super();
+  }
+
+  override get atWork(): boolean {
+    return this.acted;
+  }
+}
+
+/**
+ * `oom-action=cancel`: ends the statement by a panic in the task that consumed. Until v6.2 only the
+ * first one over the quota is hit and later ones pass; since then all are. From v7.6 the session is
+ * marked as killed beforehand. Source: TiDB `util/memory/action.go`, `PanicOnExceed`.
+ */
+export class PanicOnExceed extends LastAction {
+  readonly priority = PRIORITY_PANIC;
+  readonly frame = frame('util/memory', '(*PanicOnExceed).Action', 'action.go', 129);
+
+  // biome-ignore lint/correctness/useYield: an action that never waits
+  *act(tracker: Tracker): Wait<void> {
+    const { profile, connectionId, bugs } = this.memory;
+    if (bugs.has('mem.cancelTooLate') && tracker.consumed < 3 * tracker.limit) return;
+    if (this.acted && profile.memory.panics === 'once') return;
+    if (!this.acted) this.hook();
+    this.acted = true;
+    this.memory.acted('cancel', tracker);
+    this.memory.quotaExceeded();
+    throw new QuotaPanic(quotaError(profile, connectionId), tracker.walked(this.limit));
+  }
+}
+
+/**
+ * `oom-action=log`: says once that the quota is exceeded and lets the statement go on. Source: TiDB
+ * `util/memory/action.go`, `LogOnExceed`.
+ */
+export class LogOnExceed extends LastAction {
+  readonly priority = PRIORITY_LOG;
+  readonly frame = frame('util/memory', '(*LogOnExceed).Action', 'action.go');
+
+  // biome-ignore lint/correctness/useYield: an action that never waits
+  *act(tracker: Tracker): Wait<void> {
+    if (this.acted) return;
+    this.acted = true;
+    this.hook();
+    this.memory.acted('log', tracker);
+  }
+}
