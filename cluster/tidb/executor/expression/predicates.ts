@@ -197,14 +197,15 @@ export function inList(operand: Compiled, list: readonly Compiled[]): Compiled {
   const operation = list.length === 1 ? 'IN' : 'in';
   const all = [operand, ...list];
   const isText = operand.type.kind === 'string';
-  const [one, ...others] = (isText ? inOneCollation(all, operation) : all) as [Compiled];
+  const parts = isText ? inOneCollation(all, operation) : all;
+  const [one, ...others] = parts as [Compiled, ...Compiled[]];
   const comparers = others.map((item) => comparerOf(one, item, operation));
-  return computed(BIGINT, [operand, ...list], (ctx, chunk, row) => {
-    const value = operand.evaluate(ctx, chunk, row);
+  return computed(BIGINT, all, (ctx, chunk, row) => {
+    const value = one.evaluate(ctx, chunk, row);
     if (value === null) return null;
     let unknown = false;
     for (let i = 0; i < list.length; i++) {
-      const item = (list[i] as Compiled).evaluate(ctx, chunk, row);
+      const item = (others[i] as Compiled).evaluate(ctx, chunk, row);
       const sign = (comparers[i] as CompareValues)(value, item, ctx);
       if (sign === 0) return 1;
       if (sign === null) unknown = true;
