@@ -1,7 +1,7 @@
 import { SqlError } from '../../../shared/errors.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
-import { type Executor, operator, Plan, picked, ready } from '../plan.ts';
+import { type Executor, operator, Plan, picked, type Rows, ready } from '../plan.ts';
 import { take } from '../rows/columns.ts';
 
 /** LIMIT count OFFSET offset, known when the statement runs. */
@@ -54,17 +54,19 @@ export class Limit extends Plan {
 
 /** Skips `offset` rows, then gives `count`. */
 export function limited(child: Executor, offset: number, count: number): Executor {
-  return operator(function* () {
-    let [skip, left] = [offset, count];
-    while (left > 0) {
-      const chunk = yield* child.next();
-      if (chunk === undefined) return;
-      const from = Math.min(skip, chunk.length);
-      const kept = Math.min(left, chunk.length - from);
-      skip -= from;
-      left -= kept;
-      yield kept === chunk.length ? chunk : take(chunk, undefined, from, kept);
-    }
-    child.close();
-  }, child);
+  return operator(() => limitedRows(child, offset, count), child);
+}
+
+function* limitedRows(child: Executor, offset: number, count: number): Rows {
+  let [skip, left] = [offset, count];
+  while (left > 0) {
+    const chunk = yield* child.next();
+    if (chunk === undefined) return;
+    const from = Math.min(skip, chunk.length);
+    const kept = Math.min(left, chunk.length - from);
+    skip -= from;
+    left -= kept;
+    yield kept === chunk.length ? chunk : take(chunk, undefined, from, kept);
+  }
+  child.close();
 }

@@ -43,11 +43,7 @@ export class Projection extends Plan {
       columns: items.map((item) => computeColumn(ctx, item, chunk)),
       length: chunk.length,
     });
-    // Where nothing is computed, nothing can come to a SLEEP.
-    const repeats = items.every(({ column }) => column !== undefined);
-    return mapped(this.child.open(ctx), function* (chunk) {
-      return repeats ? compute(chunk) : yield* pausing(ctx, () => compute(chunk));
-    });
+    return mapped(this.child.open(ctx), (chunk) => pausing(ctx, () => compute(chunk)));
   }
 }
 

@@ -19,10 +19,7 @@ export class UnionAll extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const children = this.inputs.map((child) => child.open(ctx));
-    function* rows(): Rows {
-      for (const child of children) yield* rowsOf(child);
-    }
-    return operator(rows, ...children);
+    return operator(() => rowsOf(...children), ...children);
   }
 }
 

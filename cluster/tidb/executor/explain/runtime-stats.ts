@@ -65,18 +65,17 @@ export class RuntimeStats {
 export function measured(executor: Executor, planId: number, ctx: StatementContext): Executor {
   const stats = ctx.runtime?.of(planId);
   if (stats === undefined) return executor;
-  return {
-    *next() {
-      const startUs = ctx.clockUs;
-      stats.loops++;
-      try {
-        const chunk = yield* executor.next();
-        stats.rows += chunk?.length ?? 0;
-        return chunk;
-      } finally {
-        stats.timeUs += ctx.clockUs - startUs;
-      }
-    },
-    close: () => executor.close(),
-  };
+  return { next: () => measuredNext(executor, stats, ctx), close: () => executor.close() };
+}
+
+function* measuredNext(executor: Executor, stats: OperatorStats, ctx: StatementContext) {
+  const startUs = ctx.clockUs;
+  stats.loops++;
+  try {
+    const chunk = yield* executor.next();
+    stats.rows += chunk?.length ?? 0;
+    return chunk;
+  } finally {
+    stats.timeUs += ctx.clockUs - startUs;
+  }
 }

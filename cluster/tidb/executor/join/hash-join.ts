@@ -67,23 +67,15 @@ export class HashJoin extends Join {
   ): Rows {
     const beganUs = ctx.clockUs;
     if (ctx.runtime !== undefined) stats.concurrency = ctx.variable('tidb_executor_concurrency');
-    let chunk: Chunk | undefined;
-    function* fetch(): Wait<void> {
-      const askedUs = ctx.clockUs;
-      chunk = yield* probe.next();
-      // An empty probe side ends the join: there is nothing left to build for.
-      build.isWanted = chunk !== undefined;
-      stats.probeFetchUs += ctx.clockUs - askedUs;
-      stats.probeUs = ctx.clockUs - beganUs;
-    }
+    const fetch = () => fetchProbe(ctx, probe, build, stats, beganUs);
     const reading = recovering(build.read(input, stats), RECOVERABLE_GOROUTINE, ctx.memory, PATH);
-    for (const outcome of yield* settleAll(ctx.memory.process, [reading, fetch()])) {
-      if (!outcome.ok) throw outcome.error;
-    }
+    const [built, first] = yield* settleAll(ctx.memory.process, [reading, fetch()]);
+    if (built?.ok === false) throw built.error;
+    if (first?.ok === false) throw first.error;
     const { table } = build;
     if (table.length === 0 && this.options.type === 'inner') return;
     const pairs = newPairs();
-    for (; chunk !== undefined; yield* fetch()) {
+    for (let chunk = first?.value; chunk !== undefined; chunk = yield* fetch()) {
       for (const part of pagesOf(chunk, PROBED_ROWS)) {
         const lookUp = table.probe(ctx, part, this.outer.keys);
         const joiner = this.joiner(ctx, part, this.wanted[0]);
@@ -100,6 +92,22 @@ export class HashJoin extends Join {
       }
     }
   }
+}
+
+function* fetchProbe(
+  ctx: StatementContext,
+  probe: Executor,
+  build: HashJoinBuild,
+  stats: HashJoinStats,
+  beganUs: number,
+): Wait<Chunk | undefined> {
+  const askedUs = ctx.clockUs;
+  const chunk = yield* probe.next();
+  // An empty probe side ends the join: there is nothing left to build for.
+  build.isWanted = chunk !== undefined;
+  stats.probeFetchUs += ctx.clockUs - askedUs;
+  stats.probeUs = ctx.clockUs - beganUs;
+  return chunk;
 }
 
 /**
@@ -129,7 +137,7 @@ class HashJoinBuild {
   }
 
   /** Reads the whole side, or until it is not wanted any more. */
-  *read(input: Executor, stats: HashJoinStats): Wait<void> {
+  *read(input: Executor, stats: HashJoinStats): Wait<undefined> {
     const { ctx, rows, bytes } = this;
     const beganUs = ctx.clockUs;
     rows.container.mayBeSpilled();

@@ -13,7 +13,7 @@ import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
 import { type SqlType, storageKind } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { toStored } from '../expression/value.ts';
-import { type Executor, operator } from '../plan.ts';
+import { type Executor, operator, type Rows } from '../plan.ts';
 
 /** An empty column that rows of `column` can be appended to. */
 export function emptyLike(column: Column, capacity = 32): Column {
@@ -157,9 +157,11 @@ export function* pagesOf(chunk: Chunk, rows = MAX_CHUNK_ROWS): Generator<Chunk, 
 
 /** Cuts the output of an operator in the same way. */
 export function paged(executor: Executor): Executor {
-  return operator(function* () {
-    for (let chunk = yield* executor.next(); chunk !== undefined; chunk = yield* executor.next()) {
-      yield* pagesOf(chunk);
-    }
-  }, executor);
+  return operator(() => pagedRows(executor), executor);
+}
+
+function* pagedRows(executor: Executor): Rows {
+  for (let chunk = yield* executor.next(); chunk !== undefined; chunk = yield* executor.next()) {
+    yield* pagesOf(chunk);
+  }
 }

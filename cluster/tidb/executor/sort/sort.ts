@@ -6,7 +6,7 @@ import { recovering } from '../../memory/panic.ts';
 import { SORT_WORKER } from '../../memory/recover-sites.ts';
 import { RowContainer } from '../../memory/row-container.ts';
 import type { StatementContext } from '../context.ts';
-import { type Executor, operator, Plan, type Rows, rowsOf } from '../plan.ts';
+import { type Executor, Operator, operator, Plan, type Rows, rowsOf } from '../plan.ts';
 import { pagesOf, take } from '../rows/columns.ts';
 import { HeldRows, SpillableRows } from '../rows/spillable-rows.ts';
 import { orderText, type SortKey, sortedNumbers } from './order.ts';
@@ -30,7 +30,7 @@ export class Sort extends Plan {
     const child = this.child.open(ctx);
     const tracker = ctx.memory.newExecutorTracker(id);
     const sorting = { ctx, child, keys, types, tracker, disk: ctx.memory.newDiskTracker(id) };
-    return ctx.tableBytes.flaggedSpill ? flaggedSort(sorting) : partitionedSort(sorting);
+    return ctx.tableBytes.flaggedSpill ? new FlaggedSort(sorting) : new PartitionedSort(sorting);
   }
 }
 
@@ -39,50 +39,57 @@ export class Sort extends Plan {
  * is sorted and written to disk, and another one begun. At the end the partitions are merged.
  * Source: TiDB `executor/sort.go`.
  */
-function partitionedSort(sorting: Sorting): Executor {
-  const { ctx, child, keys, types, tracker, disk } = sorting;
-  const partitions: SpillableRows[] = [];
-  function begin(): SpillableRows {
-    const container = new RowContainer(types, ctx.memory, tracker, disk, LABEL_SORTED_ROWS);
-    container.mayBeSpilled('sort-spill');
-    const partition = new SpillableRows(container);
-    partitions.push(partition);
-    return partition;
+class PartitionedSort extends Operator {
+  constructor(private readonly sorting: Sorting) {
+    super([sorting.child]);
   }
-  // Only numbers are sorted; the rows stay, and are spilled, in the order in which they came.
-  function inOrder(partition: SpillableRows): Executor {
-    const { inMemory } = partition;
-    if (inMemory === undefined) throw new Error('rows are sorted before they are forgotten');
-    const order = sortedNumbers(ctx, inMemory, keys);
-    return operator(function* () {
-      for (let at = 0; at < order.length; at += MAX_CHUNK_ROWS) {
-        const numbers = order.subarray(at, at + MAX_CHUNK_ROWS);
-        yield yield* partition.gather(numbers, numbers.length);
-      }
-    });
-  }
-  function* rows(): Rows {
+
+  protected *rows(): Rows {
+    const { ctx, child, tracker } = this.sorting;
     const sorted: Executor[] = [];
-    let current = begin();
+    let current = this.begin();
     for (let chunk = yield* child.next(); chunk !== undefined; chunk = yield* child.next()) {
       for (const page of pagesOf(chunk)) {
         if (yield* current.spilled()) {
-          sorted.push(inOrder(current));
+          sorted.push(this.inOrder(current));
           current.forget();
-          current = begin();
+          current = this.begin();
         }
         yield* current.add(page);
         yield* tracker.consume(ctx.tableBytes.rowPointer * page.length);
       }
     }
-    if (sorted.length > 0 && ctx.bugs.has('mem.sortPartitionLost')) partitions.pop()?.close();
-    else sorted.push(inOrder(current));
-    yield* sorted.length === 1 ? rowsOf(sorted[0] as Executor) : merged(sorting, sorted);
+    if (sorted.length > 0 && ctx.bugs.has('mem.sortPartitionLost')) current.close();
+    else sorted.push(this.inOrder(current));
+    yield* sorted.length === 1 ? rowsOf(...sorted) : merged(this.sorting, sorted);
   }
-  const close = (): void => {
-    for (const partition of partitions) partition.close();
-  };
-  return operator(rows, child, { close }, tracker);
+
+  override close(): void {
+    super.close();
+    this.sorting.tracker.close();
+  }
+
+  private begin(): SpillableRows {
+    const { ctx, types, tracker, disk } = this.sorting;
+    const container = new RowContainer(types, ctx.memory, tracker, disk, LABEL_SORTED_ROWS);
+    container.mayBeSpilled('sort-spill');
+    return this.hold(new SpillableRows(container));
+  }
+
+  /** Only numbers are sorted; the rows stay, and are spilled, in the order in which they came. */
+  private inOrder(partition: SpillableRows): Executor {
+    const { inMemory } = partition;
+    if (inMemory === undefined) throw new Error('rows are sorted before they are forgotten');
+    const order = sortedNumbers(this.sorting.ctx, inMemory, this.sorting.keys);
+    return operator(() => gathered(partition, order));
+  }
+}
+
+function* gathered(partition: SpillableRows, order: Int32Array): Rows {
+  for (let at = 0; at < order.length; at += MAX_CHUNK_ROWS) {
+    const numbers = order.subarray(at, at + MAX_CHUNK_ROWS);
+    yield yield* partition.gather(numbers, numbers.length);
+  }
 }
 
 /**
@@ -90,35 +97,48 @@ function partitionedSort(sorting: Sorting): Executor {
  * them are sorted and written, and it begins anew. It can be told so even while it gives its rows,
  * and writes those that are left. Source: TiDB `executor/sortexec/sort.go`.
  */
-function flaggedSort(sorting: Sorting): Executor {
-  const { ctx, child, keys, types, tracker } = sorting;
-  const runs = new SortedRuns(sorting);
-  let held = new HeldRows();
-  function* spill(order: Int32Array): Wait<void> {
-    if (order.length > 0) yield* runs.write(held.plain, order);
+class FlaggedSort extends Operator {
+  private inMemory = new HeldRows();
+
+  constructor(
+    private readonly sorting: Sorting,
+    private readonly runs = new SortedRuns(sorting),
+  ) {
+    super([sorting.child, runs, sorting.tracker]);
+  }
+
+  private *spill(order: Int32Array): Wait<void> {
+    const { runs } = this;
+    const { ctx, tracker } = this.sorting;
+    if (order.length > 0) yield* runs.write(this.inMemory.plain, order);
     if (runs.files.length > 1 && ctx.bugs.has('mem.sortPartitionLost')) runs.files.pop()?.close();
-    held = new HeldRows();
+    this.inMemory = new HeldRows();
     tracker.close();
   }
-  function* read(): Wait<void> {
+
+  private *read(): Wait<void> {
+    const { ctx, child, keys, types, tracker } = this.sorting;
     for (let chunk = yield* child.next(); chunk !== undefined; chunk = yield* child.next()) {
       for (const page of pagesOf(chunk)) {
-        held.add(page);
+        this.inMemory.add(page);
         yield* tracker.consume(listBytes(page, types) + ctx.tableBytes.rowPointer * page.length);
-        if (runs.action.needed) yield* spill(sortedNumbers(ctx, held.plain, keys));
+        if (this.runs.action.needed)
+          yield* this.spill(sortedNumbers(ctx, this.inMemory.plain, keys));
       }
     }
   }
-  function* rows(): Rows {
-    yield* recovering(read(), SORT_WORKER, ctx.memory, []);
-    let order = sortedNumbers(ctx, held.plain, keys);
+
+  protected *rows(): Rows {
+    const { runs } = this;
+    const { ctx, keys } = this.sorting;
+    yield* recovering(this.read(), SORT_WORKER, ctx.memory, []);
+    let order = sortedNumbers(ctx, this.inMemory.plain, keys);
     while (!runs.action.needed && runs.files.length === 0) {
       if (order.length === 0) return;
-      yield take(held.plain, order, 0, Math.min(MAX_CHUNK_ROWS, order.length));
+      yield take(this.inMemory.plain, order, 0, Math.min(MAX_CHUNK_ROWS, order.length));
       order = order.subarray(MAX_CHUNK_ROWS);
     }
-    yield* spill(order);
+    yield* this.spill(order);
     yield* rowsOf(runs.merged());
   }
-  return operator(rows, child, runs, tracker);
 }
