@@ -1,12 +1,13 @@
 /**
  * The house rules, applied to every file of the repository. Their own tests: house-rules/*.test.ts.
  */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { scriptTitle } from './golden-script.ts';
 import { orderBan, platformBan, promiseBan } from './house-rules/bans.ts';
 import { chapterEssays, missingPaths, namedThings } from './house-rules/documentation.ts';
-import { lastingState } from './house-rules/lasting-state.ts';
+import { lastingState, noNestedGenerator } from './house-rules/lasting-state.ts';
 import { fileNames } from './house-rules/names.ts';
 import {
   everyTestRuns,
@@ -22,6 +23,7 @@ const RULES = [
   ...[functionSize, fileSize, lineSize, platformBan, orderBan, promiseBan, noEscape],
   ...[lastingState, nothingUnfinished, noPrinting, everyTestRuns, chapterEssays, fileNames],
   namedThings,
+  noNestedGenerator,
 ];
 
 /** Offenders that cannot be fixed now. Numbers may only fall. */

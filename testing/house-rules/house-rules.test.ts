@@ -1,8 +1,9 @@
 /** The house rules find planted offenders, and leave their lookalikes alone. */
+
 import { describe, expect, test } from 'vitest';
 import { isCore, orderBan, platformBan, promiseBan } from './bans.ts';
 import { chapterEssays, missingPaths, namedThings } from './documentation.ts';
-import { lastingState } from './lasting-state.ts';
+import { lastingState, noNestedGenerator } from './lasting-state.ts';
 import { fileNames } from './names.ts';
 import { everyTestRuns, noEscape, noPrinting, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles } from './repository.ts';
@@ -47,6 +48,14 @@ describe('size', () => {
     expect(lines(lineSize, `// https://example.org/${long}`)).toEqual([]);
     expect(lines(lineSize, `a { b: ${long}012345 }`, 'reports/page/style.css')).toEqual([1]);
   });
+});
+
+test('a generator is a function of its module or a method of a class', () => {
+  expect(lines(noNestedGenerator, 'function* f() { yield* g(); }\nclass A { *f() {} }')).toEqual(
+    [],
+  );
+  expect(lines(noNestedGenerator, 'function f() {\nfunction* g() {} }')).toEqual([2]);
+  expect(lines(noNestedGenerator, 'const f = () =>\n({ *g() {} });')).toEqual([2]);
 });
 
 describe('state that outlives a run', () => {

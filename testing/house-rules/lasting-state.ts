@@ -41,6 +41,20 @@ export const lastingState: Rule = {
   },
 };
 
+/**
+ * V8 gives each generator function a prototype and a hidden class of its own, in the old
+ * generation. One that is made for each statement keeps all of that statement alive.
+ */
+export const noNestedGenerator: Rule = {
+  title: 'no generator of the cluster is declared inside a function',
+  applies: (path) => isCore(path) && path.startsWith('cluster/'),
+  check: (source) =>
+    nodes(source)
+      .filter((node) => ts.isFunctionLike(node) && 'asteriskToken' in node && node.asteriskToken)
+      .filter(isInFunction)
+      .map((node) => offenceAt(source, node, 'a nested generator; instead: pass it arguments')),
+};
+
 /** Variables of the module itself, but for weak maps. */
 function lastingNames({ tree }: Source): Set<string> {
   const names = new Set<string>();

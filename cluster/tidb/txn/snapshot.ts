@@ -3,7 +3,7 @@ import { KeyMap } from '../../shared/key-map.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
 import type { ReplicaRead } from '../transaction.ts';
-import { BUDGET_MS } from './backoff.ts';
+import { type Backoffer, BUDGET_MS } from './backoff.ts';
 import type { TxnClient } from './client.ts';
 import type { CachedRegion } from './region-cache.ts';
 
@@ -47,27 +47,38 @@ export function* snapshotBatchGet(
   if (client.bugs.has('txn.keysReadApart') && readTs % 2 === 0) {
     return yield* getApart(client, keys, terms);
   }
-  const { replica, weight } = terms;
   const values = new KeyMap<readonly Stored[] | undefined>();
-  const backoff = client.backoff(BUDGET_MS.read, weight);
-  let bypass: readonly number[] = [];
-  function* work(region: CachedRegion, some: readonly Key[]): Wait<boolean> {
-    for (;;) {
-      const body = { kind: 'batch-get' as const, keys: some, readTs, bypass };
-      const reply = yield* client.sender.read(region, body, backoff, replica);
-      if (reply === undefined) return false;
-      if (reply.locked.length === 0) {
-        for (const [i, key] of some.entries()) values.set(key, reply.values[i]);
-        return true;
-      }
-      const resolution = yield* client.resolver.resolve(reply.locked, readTs);
-      bypass = [...bypass, ...resolution.bypass];
-      if (resolution.blocked) yield* backoff.wait('txnLockFast');
-    }
-  }
-  yield* client.sender.onRegions(keys, work);
+  const backoff = client.backoff(BUDGET_MS.read, terms.weight);
+  const batch: BatchGet = { client, readTs, terms, backoff, values, bypass: [] };
+  yield* client.sender.onRegions(keys, (region, some) => getInRegion(batch, region, some));
   client.checkVisible(readTs);
   return keys.map((key) => values.get(key));
+}
+
+/** What the requests of one read share. */
+interface BatchGet {
+  readonly client: TxnClient;
+  readonly readTs: number;
+  readonly terms: ReadTerms;
+  readonly backoff: Backoffer;
+  readonly values: KeyMap<readonly Stored[] | undefined>;
+  bypass: readonly number[];
+}
+
+function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[]): Wait<boolean> {
+  const { client, readTs, terms, backoff, values } = batch;
+  for (;;) {
+    const body = { kind: 'batch-get' as const, keys, readTs, bypass: batch.bypass };
+    const reply = yield* client.sender.read(region, body, backoff, terms.replica);
+    if (reply === undefined) return false;
+    if (reply.locked.length === 0) {
+      for (const [i, key] of keys.entries()) values.set(key, reply.values[i]);
+      return true;
+    }
+    const resolution = yield* client.resolver.resolve(reply.locked, readTs);
+    batch.bypass = [...batch.bypass, ...resolution.bypass];
+    if (resolution.blocked) yield* backoff.wait('txnLockFast');
+  }
 }
 
 /** A seeded defect. */
