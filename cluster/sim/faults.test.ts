@@ -314,6 +314,17 @@ describe('a disk', () => {
     expect(told).toEqual(['a@3000', 'b@5300']);
   });
 
+  test('that is healed amid a slow sync ends that one in its own time, too', () => {
+    const pair = new Pair();
+    const { disk, told, write } = diskOf(pair);
+    disk.impose('slow', { kind: 'slow', factor: 1000 });
+    write('a');
+    pair.runTo(5000);
+    disk.lift('slow');
+    pair.runTo(SECOND_US);
+    expect(told).toEqual(['a@5300']);
+  });
+
   test('that stalls ends no sync until it is healed', () => {
     const pair = new Pair();
     const { disk, told, durable, write } = diskOf(pair);
