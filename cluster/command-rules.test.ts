@@ -116,7 +116,7 @@ test('a client hears of its commit what its locks say', () => {
   );
 });
 
-test('a transaction that goes on has its first lock kept alive', () => {
+test('a transaction that goes on has its first lock kept alive, until that is gone', () => {
   let ageMs = 0;
   const judge = rules(() => ageMs);
   const beat = { kind: 'txn-heart-beat', primary: A, startTs: 20, adviseTtlMs: 9000 } as const;
@@ -129,4 +129,7 @@ test('a transaction that goes on has its first lock kept alive', () => {
   expect(at(10_000, beat)).not.toThrow();
   expect(at(24_000, write(40_000))).not.toThrow();
   expect(at(30_000, write(40_000))).toThrow(/20 went on without having .* alive for 20.0 s$/);
+  const error = { kind: 'TxnNotFound', primary: A, startTs: 20 } as const;
+  decide(beat, { reply: { kind: 'txn-heart-beat', ttlMs: 0, error } }, undefined, judge)();
+  expect(at(90_000, write(100_000))).not.toThrow();
 });

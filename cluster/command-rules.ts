@@ -84,9 +84,12 @@ export class CommandRules {
         this.goesOn(body.startTs, body.isFirstLock);
         this.locked(body.startTs, body.forUpdateTs, decision);
         break;
-      case 'txn-heart-beat':
-        this.keptAliveMs.set(body.startTs, this.known.ageMs(body.startTs));
+      case 'txn-heart-beat': {
+        // A lock that is gone needs no more heartbeats.
+        const isGone = reply.kind === 'txn-heart-beat' && reply.error !== undefined;
+        this.keptAliveMs.set(body.startTs, isGone ? LONGEST_MS : this.known.ageMs(body.startTs));
         break;
+      }
       case 'resolve-lock':
         if (body.commitTs === 0) this.rolledBack(body.startTs, decision);
         else this.committed(body.startTs, decision);
@@ -127,7 +130,8 @@ export class CommandRules {
     if (ageMs < BEAT_MS || ageMs > LONGEST_MS) return;
     // One that has no lock yet has none to lose.
     const sinceMs = ageMs - (this.keptAliveMs.get(startTs) ?? ageMs);
-    if (Math.min(sinceMs, this.known.calmMs - RECOVERY_MS) > BEAT_MS) {
+    // After a fault since then, its node may have given the lock up.
+    if (sinceMs > BEAT_MS && sinceMs < this.known.calmMs - RECOVERY_MS) {
       const kept = `without having its first lock kept alive for ${duration(sinceMs * 1000)}`;
       this.fail('txn.decision', `transaction ${startTs} went on ${kept}`);
     }
@@ -228,7 +232,8 @@ export class CommandRules {
         this.blame(`transaction ${startTs} was committed without a prewrite, on`, key);
       }
       if (lock.secondaries !== undefined || lock.primary.encoded === key.encoded) continue;
-      if (this.known.commitTsOf(startTs) === write.commitTs || lock.primary.encoded === among) continue;
+      if (this.known.commitTsOf(startTs) === write.commitTs || lock.primary.encoded === among)
+        continue;
       among = lock.primary.encoded;
       if ('keys' in body && body.keys?.some(({ encoded }) => encoded === among)) continue;
       this.blame(`transaction ${startTs} was committed before its primary key was, on`, key);

@@ -67,11 +67,25 @@ test('a copy of an old message cuts off nothing that came behind it', () => {
   );
 });
 
-test('a peer sleeps once in a night', () => {
+test('a peer sleeps once in a night, unless a restart has made it forget', () => {
   const rules = rulesAt({ us: 0 });
+  let sleeper = peer({ hibernated: true });
   const goodNight = (context: number) => () =>
-    rules.stepped(peer({ hibernated: true }), BEFORE, message('heartbeat', { context }));
+    rules.stepped(sleeper, BEFORE, message('heartbeat', { context }));
   expect(goodNight(1)).not.toThrow();
   expect(goodNight(2)).not.toThrow();
   expect(goodNight(2)).toThrow(/^raft\.sleep: /);
+  sleeper = peer({ hibernated: true });
+  expect(goodNight(2)).not.toThrow();
+});
+
+test('orders of its leader bind a peer, late answers of the same node do not', () => {
+  const voter = peer({ term: 7, vote: 3, log: { isUpToDate: () => true } });
+  const voteAfter = (kind: MessageKind) => () => {
+    const rules = rulesAt({ us: 0 });
+    rules.stepped(peer(), BEFORE, message(kind, {}));
+    rules.stepped(voter, BEFORE, message('vote', { from: 3, term: 7 }));
+  };
+  expect(voteAfter('heartbeat')).toThrow(/^raft\.vote: .* had heard its leader/);
+  expect(voteAfter('append-response')).not.toThrow();
 });

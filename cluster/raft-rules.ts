@@ -20,8 +20,10 @@ export class RaftRules implements RaftWitness {
   private readonly lastOnDisk = new Map<number, number>();
   /** When each peer last answered its leader. */
   private readonly followers = new Map<number, number>();
-  /** Term and number of the last night that each peer slept in. */
-  private readonly nights = new Map<number, string>();
+  /** Term and number of the last night that each peer slept in; a restart forgets it. */
+  private readonly nights = new WeakMap<WitnessedPeer, string>();
+  /** When each peer last had an order of its leader. An answer to a message is none. */
+  private readonly ledUs = new Map<number, number>();
 
   constructor(
     private readonly nameOf: (node: number) => string,
@@ -89,9 +91,11 @@ export class RaftRules implements RaftWitness {
         if (raft.commit > before.commit) this.committed(peer);
         break;
       case 'append':
+        this.led(peer, message);
         this.appended(peer, before, message);
         break;
       case 'heartbeat':
+        this.led(peer, message);
         if (raft.hibernated && !before.hibernated) this.fellAsleep(peer, message);
         break;
       case 'pre-vote':
@@ -147,12 +151,17 @@ export class RaftRules implements RaftWitness {
     this.blame(peer, 'raft.append', `took over entries behind entry ${index}, which is another`);
   }
 
+  /** A good night may be a late copy, and so is no sign of life. */
+  private led(peer: WitnessedPeer, { term, mark }: RaftMessage<unknown>): void {
+    if (term === peer.raft.term && mark !== 'hibernate') this.ledUs.set(peer.id, this.nowUs());
+  }
+
   private fellAsleep(peer: WitnessedPeer, { term, context }: RaftMessage<unknown>): void {
     const night = `${term} ${context}`;
-    if (this.nights.get(peer.id) === night) {
+    if (this.nights.get(peer) === night) {
       this.blame(peer, 'raft.sleep', 'fell asleep again by a good night of before it was woken');
     }
-    this.nights.set(peer.id, night);
+    this.nights.set(peer, night);
   }
 
   private voted(peer: WitnessedPeer, before: RaftStanding, message: RaftMessage<unknown>): void {
@@ -165,7 +174,7 @@ export class RaftRules implements RaftWitness {
     if (!raft.log.isUpToDate(message.index, message.logTerm)) {
       this.blame(peer, 'raft.vote', 'voted for a peer that lacks entries which it has');
     }
-    const silentUs = this.nowUs() - peer.leaderHeardUs;
+    const silentUs = this.nowUs() - (this.ledUs.get(peer.id) ?? Number.NEGATIVE_INFINITY);
     if (message.mark === 'transfer' || before.leader === 0 || silentUs >= LOYAL_US) return;
     const heard = `had heard its leader ${duration(silentUs)} before`;
     this.blame(peer, 'raft.vote', `voted for another leader, though it ${heard}`);

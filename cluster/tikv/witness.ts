@@ -29,8 +29,6 @@ export interface WitnessedPeer {
   readonly raft: Raft<RaftCommand>;
   readonly lease: Lease;
   readonly isLeader: boolean;
-  /** When its leader last sent it something. */
-  readonly leaderHeardUs: number;
 }
 
 /** Promises of a peer before a message came. */
