@@ -52,3 +52,23 @@ test('an UPDATE by itself goes on when the lock is gone', async () => {
   expect(await sql.settle(waiting, 20_000_000)).toMatchObject({ affectedRows: 1 });
   expect((await sql.execute(other, 'SELECT v FROM t')).rows).toEqual([[15]]);
 });
+
+test('an UPDATE in a transaction does not commit by itself when its client leaves', async () => {
+  const { sql, holder, other } = await lockedRow();
+  const left = holder.execute('SELECT SLEEP(1); UPDATE t SET v = 2').catch(() => 'lost');
+  await sql.settle(left, 500_000);
+  holder.close();
+  await sql.settle(left, 2_000_000);
+  await sql.execute(other, 'BEGIN');
+  expect((await sql.execute(other, 'SELECT v FROM t FOR UPDATE NOWAIT')).rows).toEqual([[1]]);
+});
+
+test('a first lock that was long waited for is kept alive like any other', async () => {
+  const { sql, holder, other } = await lockedRow();
+  await sql.execute(other, 'BEGIN');
+  const waiting = other.execute('SELECT v FROM t WHERE id = 1 FOR UPDATE');
+  await sql.execute(holder, 'SELECT SLEEP(15); ROLLBACK');
+  await sql.settle(waiting, 2_000_000);
+  const late = sql.execute(holder, 'BEGIN; SELECT v FROM t WHERE id = 1 FOR UPDATE');
+  await expect(late).rejects.toMatchObject({ code: 1205 });
+});

@@ -30,9 +30,8 @@ export class SessionMemorySettings implements MemorySettings {
     return allowed === 'ON';
   }
 
-  /** A client that left ended its transaction by that: no statement has taken it away. */
   get inTransaction(): boolean {
-    return this.session.inTransaction || this.session.closed;
+    return this.session.inTransaction;
   }
 
   exceeded(): void {

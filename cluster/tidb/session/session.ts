@@ -80,9 +80,9 @@ export class SqlSession implements SessionState, StatementSession {
   /** The last statement that has, or had, a plan. */
   private planned: BoundStatement | undefined = undefined;
   sinceUs: number;
-  closed = false;
+  private closed = false;
   private stream: Rng | undefined = undefined;
-  /** KILL CONNECTION: closed as soon as the statement has ended. */
+  /** Killed, or left by its client: closed as soon as the statement has ended. */
   private doomed = false;
   private readonly runner: StatementRunner;
   private readonly userVariables = new Map<string, { value: Value; type: SqlType }>();
@@ -222,7 +222,10 @@ export class SqlSession implements SessionState, StatementSession {
     } else if (target === 'connection') this.hangUp();
   }
 
+  /** A running statement ends first, in its transaction: else it would commit by itself. */
   close(): void {
+    this.doomed = true;
+    if (this.running !== undefined) return;
     this.closed = true;
     this.node.sessions.delete(this.connectionId);
     this.txn.rollback();

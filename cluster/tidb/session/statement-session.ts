@@ -25,7 +25,6 @@ export interface StatementSession extends SessionView, SessionActivity {
   readonly diagnostics: Diagnostics;
   readonly warnings: Warning[];
   /** Its client is gone. */
-  readonly closed: boolean;
   /** Closes it when it has been idle for `wait_timeout`, unless that is 0 or the default. */
   watchIdle(): void;
   /** Runs a text as part of the one that the client has sent, if there is one. */
