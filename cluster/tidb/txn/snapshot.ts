@@ -55,7 +55,7 @@ export function* snapshotBatchGet(
   return keys.map((key) => values.get(key));
 }
 
-/** What the requests of one read share. */
+/** State that the requests of one read share. */
 interface BatchGet {
   readonly client: TxnClient;
   readonly readTs: number;
