@@ -6,7 +6,9 @@ import { KeyWords, keyColumns, mixWord, NULL_WORD } from '../rows/keys.ts';
 import { withRoom } from '../with-room.ts';
 
 /** Places of a page of the array by code. */
-const PAGE = 4096;
+const PAGE_BITS = 12;
+const PAGE = 1 << PAGE_BITS;
+const IN_PAGE = PAGE - 1;
 const NO_PAGE = new Int32Array(0);
 
 /**
@@ -92,33 +94,27 @@ export class GroupTable {
 
   private groupOfCode(code: number): number {
     const place = code + 1;
-    const page = this.byCode[Math.floor(place / PAGE)] ?? NO_PAGE;
-    return (page[place % PAGE] ?? 0) - 1;
+    const page = this.byCode[place >> PAGE_BITS] ?? NO_PAGE;
+    return (page[place & IN_PAGE] ?? 0) - 1;
   }
 
   private assignCodes(codes: Int32Array, length: number): number {
     const { groups, fresh } = this;
-    let page: Int32Array = NO_PAGE;
-    let begin = -PAGE;
     // No branch on what is read here: the processor then waits for many cache misses at once.
     for (let row = 0; row < length; row++) {
       const place = (codes[row] as number) + 1;
-      if (place < begin || place >= begin + PAGE) {
-        begin = place - (place % PAGE);
-        page = this.pageFrom(begin);
-      }
-      groups[row] = page[place - begin] as number;
+      groups[row] = this.pageOf(place)[place & IN_PAGE] as number;
     }
     let opened = 0;
     for (let row = 0; row < length; row++) {
       let group = groups[row] as number;
       if (group === 0) {
         const place = (codes[row] as number) + 1;
-        page = this.byCode[Math.floor(place / PAGE)] as Int32Array;
-        group = page[place % PAGE] as number;
+        const page = this.pageOf(place);
+        group = page[place & IN_PAGE] as number;
         if (group === 0) {
           group = ++this.count;
-          page[place % PAGE] = group;
+          page[place & IN_PAGE] = group;
           fresh[opened++] = row;
         }
       }
@@ -127,9 +123,8 @@ export class GroupTable {
     return opened;
   }
 
-  /** The page of the places from `begin` on. */
-  private pageFrom(begin: number): Int32Array {
-    const number = begin / PAGE;
+  private pageOf(place: number): Int32Array {
+    const number = place >> PAGE_BITS;
     while (this.byCode.length <= number) this.byCode.push(NO_PAGE);
     if (this.byCode[number] === NO_PAGE) this.byCode[number] = new Int32Array(PAGE);
     return this.byCode[number] as Int32Array;
