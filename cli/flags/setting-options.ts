@@ -93,6 +93,9 @@ const CASES_NAMED = 3;
  * The value of a setting that is left out, printed as a flag would give it. It is asked of the
  * preset, the version and the cases themselves: `200; other cases: 20`. Empty if there is none.
  */
+/** Made once: every start describes the flags of all commands. */
+let variables: GlobalVariables | undefined;
+
 function usualValue(name: SettingName): string {
   const { preset, profile } = DEFAULTS;
   const scaleDenominator = PRESET_SCALES[preset];
@@ -100,7 +103,7 @@ function usualValue(name: SettingName): string {
   if (fixed[name] !== undefined) return printed(name, fixed[name]);
   const variable = Object.entries(VARIABLES).find(([setting]) => setting === name)?.[1];
   if (variable === undefined) return valueByCase(name, scaleDenominator);
-  const variables = new GlobalVariables(PROFILES[profile], costsAtScale(scaleDenominator));
+  variables ??= new GlobalVariables(PROFILES[profile], costsAtScale(scaleDenominator));
   const value = SETTINGS[name].scalar.parse(variables.get(variable).toLowerCase());
   return printed(name, value);
 }

@@ -1,5 +1,5 @@
 import { parse, TomlError } from 'smol-toml';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Configuration } from '../../cluster/tidb/index.ts';
 import { readText } from '../settings/read-text.ts';
 import { UsageError } from '../settings/usage-error.ts';

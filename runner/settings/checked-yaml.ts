@@ -1,5 +1,5 @@
 import { type Document, isMap, isNode, LineCounter, type Node, parseDocument, visit } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import { readScalar, type Scalar } from './scalar.ts';
 import { UsageError } from './usage-error.ts';
 

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { CASES } from '../../cases/index.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { NEMESES } from '../../nemesis/index.ts';

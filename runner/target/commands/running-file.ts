@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { FAULT_KINDS } from '../../../nemesis/fault-kinds.ts';
 import type { Plan } from '../../../nemesis/plan.ts';

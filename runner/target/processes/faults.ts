@@ -1,4 +1,4 @@
-import { execaSync } from 'execa';
+import { spawnSync } from 'node:child_process';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
 import type { ArmedFault } from '../../faults/index.ts';
@@ -102,6 +102,6 @@ export function demandFeasible({ faults }: Plan, file: ClusterFile): void {
 /** The state of a process as `ps` prints it: `T` is stopped; empty when there is none. */
 function processState(pid: number | undefined): string {
   if (pid === undefined) return '';
-  const { stdout } = execaSync('ps', ['-o', 'state=', '-p', String(pid)], { reject: false });
-  return String(stdout).trim();
+  const { stdout } = spawnSync('ps', ['-o', 'state=', '-p', String(pid)]);
+  return String(stdout ?? '').trim();
 }
