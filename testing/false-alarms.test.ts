@@ -29,3 +29,13 @@ test.each<[title: string, settings: Settings]>([
   expect(result.memory?.counts).toHaveProperty('cancel');
   expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
 });
+
+test('a merge waits for a peer that lags behind the snapshot of a new one', async () => {
+  const settings: Settings = {
+    ...{ seed: '210114', runTimeUs: 197 * SECOND_US, preset: 'hot', scaleDenominator: 128 },
+    ...{ nemeses: ['storm', 'region-shuffle'], nemesisMode: 'overlap', tikv: 5 },
+    ...{ asyncCommit: 'off', concurrency: 7, transfersPerSecond: 3, thinkUs: 400_000 },
+  };
+  const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'monotonic');
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+});

@@ -44,6 +44,11 @@ export function proposeMerge(source: Peer, target: RegionInfo): RegionError | un
     minIndex = Math.min(minIndex, match);
   }
   if (minIndex < source.storage.log.truncatedIndex) return not('entries are compacted');
+  // Any peer may have to hand the entries behind `minIndex` to the one that lags.
+  if (minIndex < source.lastSnapshotIndex) return not('a peer lags behind the snapshot of another');
+  for (let index = minIndex + 1; index <= raft.lastIndex; index++) {
+    if (raft.log.at(index)?.payload?.kind === 'compact-log') return not('entries are compacted');
+  }
   source.withLocksProposed(() => {
     const { epoch } = source.region;
     const target = local.region;
