@@ -8,8 +8,7 @@
  * Only the exports of this file are public.
  */
 import { type CaseDefinition, problemOfCase } from '../cases/case-definition.ts';
-import { type NemesisDefinition, problemOfNemesis } from '../nemesis/definition.ts';
-import type { Nemesis } from '../nemesis/nemesis.ts';
+import { type Nemesis, type NemesisDefinition, problemOfNemesis } from '../nemesis/nemesis.ts';
 
 export { integerOf, UnexpectedAnswer } from '../cases/answers.ts';
 export type { CaseDefinition, CaseRandom, Operation } from '../cases/case-definition.ts';
@@ -18,8 +17,14 @@ export type { Breach, Rule } from '../checker/rule.ts';
 export type { Datum, Decimal, Parameter, Real } from '../cluster/shared/datum.ts';
 export { ConnectionLost, SqlError } from '../cluster/shared/errors.ts';
 export type { QueryResult, Session } from '../cluster/shared/session.ts';
-export type { NemesisDefinition } from '../nemesis/definition.ts';
-export type { FaultOfRound, Nemesis, Occasion, RandomSource, Round } from '../nemesis/nemesis.ts';
+export type {
+  FaultOfRound,
+  Nemesis,
+  NemesisDefinition,
+  Occasion,
+  RandomSource,
+  Round,
+} from '../nemesis/nemesis.ts';
 export { UsageError } from '../runner/settings/usage-error.ts';
 export { type Checked, type Kept, type RunRequest, run, type Simulated, simulate } from './run.ts';
 export type { RunFlags } from './run-flags.ts';

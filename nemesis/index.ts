@@ -1,26 +1,7 @@
-import { corrupt, delay, duplicate, farNode, loss, reorder, reset } from './bad-links.ts';
-import { SKEWS, strobeSkews } from './clocks.ts';
-import { clog, swizzle } from './clogs.ts';
-import { lostUnsynced, powerCut, slowDisk, stallDisk } from './disks.ts';
-import {
-  allKill,
-  killPdLeader5Min,
-  killPdNonleader5Min,
-  killTikv1Node5Min,
-  killTikv2Node5Min,
-  majorKill,
-  minorKill,
-  podKill,
-  randomKill,
-  shortKillPdLeader,
-  shortKillTikv1Node,
-} from './kills.ts';
+import { ADDITIONS } from './additions.ts';
 import type { Nemesis } from './nemesis.ts';
-import { bridge, partitionOne, partitionOneWay } from './partitions.ts';
-import { pause } from './pauses.ts';
-import { scaling } from './scaling.ts';
-import { leaderShuffle, regionShuffle, SCHEDULERS } from './schedulers.ts';
 import { stormOf } from './storm.ts';
+import { OF_TIPOCKET } from './tipocket.ts';
 
 /**
  * Nemeses: the faults of a run, and the plan that says when each happens.
@@ -48,42 +29,41 @@ import { stormOf } from './storm.ts';
  * A few targets are roles, as only the running cluster knows which node has them: `pd-leader` is
  * looked up when the fault begins, and the fault's record says which node that was.
  *
- * To add one: write a `Nemesis` in a file named after its effect, and add it to the list below.
+ * To add one: write an entry into the table of `additions.ts`.
  * If its fault is of a new kind, add that to `fault-kinds.ts` and tell `runner/faults/` how to do
  * it and how to see that it is done.
  */
+
+const ENTRIES = { ...OF_TIPOCKET, ...ADDITIONS };
+
+type EntryName = keyof typeof ENTRIES;
+
+export function nemesisOf(name: EntryName): Nemesis {
+  return { name, origin: name in OF_TIPOCKET ? 'tipocket' : 'wavetank', ...ENTRIES[name] };
+}
 
 /**
  * Parts of a storm, some of them more often: lost answers and leaders that change are what most
  * rules of a commit are for. Those left out leave too few nodes alive for too long.
  */
-const STORMY: readonly Nemesis[] = [
-  ...[reset, reset, reset, regionShuffle, randomKill, pause],
-  ...[
-    randomKill,
-    shortKillPdLeader,
-    shortKillPdLeader,
-    pause,
-    partitionOne,
-    partitionOneWay,
-    bridge,
-    swizzle,
-  ],
-  ...[farNode, reset, loss, duplicate, reorder, ...SKEWS.slice(-2), strobeSkews],
-  ...[slowDisk, stallDisk, lostUnsynced, powerCut, ...SCHEDULERS, leaderShuffle, regionShuffle],
+const STORMY: readonly EntryName[][] = [
+  ['reset', 'reset', 'reset', 'region-shuffle', 'random_kill', 'pause'],
+  ['random_kill', 'short_kill_pd_leader', 'short_kill_pd_leader', 'pause'],
+  ['partition_one', 'partition_one_way', 'bridge', 'swizzle'],
+  ['far_node', 'reset', 'loss', 'duplicate', 'reorder'],
+  ['big_skews', 'huge_skews', 'strobe_skews'],
+  ['slow_disk', 'stall_disk', 'lost_unsynced', 'power_cut'],
+  ['shuffle-leader-scheduler', 'shuffle-region-scheduler', 'random-merge-scheduler'],
+  ['leader-shuffle', 'region-shuffle'],
 ];
 
 /** Conditions that a cluster can live with for long, and that many rules are there for. */
-const CLIMATE: readonly Nemesis[] = [...SKEWS.slice(-1), duplicate, reorder, reset];
+const CLIMATE: readonly EntryName[] = ['huge_skews', 'duplicate', 'reorder', 'reset'];
 
 /** Every nemesis, in the order `list nemeses` shows them: tipocket's, then this project's. */
 export const NEMESES: readonly Nemesis[] = [
-  ...[randomKill, allKill, minorKill, majorKill, killTikv1Node5Min, killTikv2Node5Min],
-  ...[killPdLeader5Min, killPdNonleader5Min, shortKillTikv1Node, shortKillPdLeader, podKill],
-  ...[partitionOne, loss, delay, duplicate, corrupt, ...SKEWS, strobeSkews],
-  ...[...SCHEDULERS, leaderShuffle, scaling],
-  ...[partitionOneWay, bridge, clog, swizzle, reorder, farNode, reset],
-  ...[pause, slowDisk, stallDisk, lostUnsynced, powerCut, regionShuffle, stormOf(STORMY, CLIMATE)],
+  ...(Object.keys(ENTRIES) as EntryName[]).map(nemesisOf),
+  stormOf(STORMY.flat().map(nemesisOf), CLIMATE.map(nemesisOf)),
 ];
 
 /** The nemesis of that name, if there is one. */

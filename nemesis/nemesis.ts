@@ -51,3 +51,17 @@ export interface Nemesis {
   readonly leastPd?: number;
   generate(occasion: Occasion): Round;
 }
+
+/** An entry of a table of nemeses: its key is the name. */
+export type NemesisEntry = Omit<Nemesis, 'name' | 'origin'>;
+
+/** A nemesis as its author writes it. */
+export type NemesisDefinition = Omit<Nemesis, 'origin'>;
+
+/** Why a value is no nemesis; empty if it is one. */
+export function problemOfNemesis(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return 'it is no object';
+  const { name, generate }: Partial<Record<keyof Nemesis, unknown>> = value;
+  if (typeof name !== 'string' || name === '') return '"name" must be a text';
+  return typeof generate === 'function' ? '' : '"generate" must be a function';
+}

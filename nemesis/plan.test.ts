@@ -2,8 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../cluster/sim/rng.ts';
 import type { PlannedFault } from './fault.ts';
-import { NEMESES } from './index.ts';
-import { randomKill } from './kills.ts';
+import { NEMESES, nemesisOf } from './index.ts';
 import type { Nemesis } from './nemesis.ts';
 import { makePlan, type NemesisMode, type PlanRequest } from './plan.ts';
 import { planProblems } from './plan-problems.ts';
@@ -62,7 +61,10 @@ describe('a plan', () => {
 
   test('has a server that is alone back within seconds: without it nothing is learnt', () => {
     const alone = { nodes: [{ name: 'mariadb-0', kind: 'server' }] } as const;
-    const { faults } = makePlan({ ...request('1', 600, [randomKill]), topology: alone });
+    const { faults } = makePlan({
+      ...request('1', 600, [nemesisOf('random_kill')]),
+      topology: alone,
+    });
     expect(faults.length).toBeGreaterThan(2);
     for (const { atUs, untilUs } of faults) {
       expect((untilUs - atUs) / SECOND_US).toBeLessThanOrEqual(5);
@@ -74,8 +76,8 @@ describe('a plan', () => {
     const lengths = fc.integer({ min: 1, max: 40_000 });
     fc.assert(
       fc.property(seeds, lengths, (seed, seconds) => {
-        const { faults } = makePlan(request(seed, seconds, [randomKill]));
-        expect(makePlan(request(seed, seconds, [randomKill])).faults).toEqual(faults);
+        const { faults } = makePlan(request(seed, seconds, [nemesisOf('random_kill')]));
+        expect(makePlan(request(seed, seconds, [nemesisOf('random_kill')])).faults).toEqual(faults);
         expect(planProblems({ faults }, topology, seconds * SECOND_US)).toEqual([]);
         let endUs = Math.min(10, seconds / 10) * SECOND_US;
         for (const [i, { atUs, untilUs }] of faults.entries()) {
@@ -95,8 +97,8 @@ describe('a plan', () => {
   });
 
   test('keeps the draws of one nemesis when another joins it', () => {
-    const alone = makePlan(request('5', 3600, [randomKill]));
-    const joined = makePlan(request('5', 3600, [randomKill, fixed('other', 10)]));
+    const alone = makePlan(request('5', 3600, [nemesisOf('random_kill')]));
+    const joined = makePlan(request('5', 3600, [nemesisOf('random_kill'), fixed('other', 10)]));
     const targets = joined.faults.filter((f) => f.nemesis === 'random_kill').map((f) => f.target);
     expect(alone.faults.map((f) => f.target).slice(0, targets.length)).toEqual(targets);
   });

@@ -1,5 +1,5 @@
 import type { PlannedFault } from './fault.ts';
-import type { FaultOfRound, Nemesis, RandomSource, Round } from './nemesis.ts';
+import type { Nemesis, RandomSource, Round } from './nemesis.ts';
 import { SECOND_US } from './round.ts';
 import type { Topology } from './targets.ts';
 
@@ -50,9 +50,10 @@ export function makePlan(request: PlanRequest): Plan {
   const faults = mode === 'overlap' ? eachOnItsOwn(request) : inTurn(request);
   return {
     faults: faults
-      .map((fault) => cutAt(fault, lengthUs))
+      // Everything is healed when the safety phase ends.
+      .map((fault) => (fault.untilUs <= lengthUs ? fault : { ...fault, untilUs: lengthUs }))
       .filter((fault) => fault.atUs < lengthUs)
-      .sort(byStart),
+      .sort((a, b) => a.atUs - b.atUs || a.untilUs - b.untilUs),
   };
 }
 
@@ -104,26 +105,11 @@ function addRound(
     throw new Error(`nemesis ${name} takes no time: "untilUs" must be later than "startUs"`);
   }
   for (const { parameters = {}, ...fault } of made.faults) {
-    faults.push({ ...fault, parameters: withoutGaps(parameters), nemesis: name });
+    const given: Record<string, number | string> = {};
+    for (const [key, value] of Object.entries(parameters)) {
+      if (value !== undefined) given[key] = value;
+    }
+    faults.push({ ...fault, parameters: given, nemesis: name });
   }
   return made.untilUs;
-}
-
-function withoutGaps(
-  parameters: NonNullable<FaultOfRound['parameters']>,
-): PlannedFault['parameters'] {
-  return Object.fromEntries(
-    Object.entries(parameters).flatMap(([name, value]) =>
-      value === undefined ? [] : [[name, value] as const],
-    ),
-  );
-}
-
-/** Everything is healed when the safety phase ends, so no fault goes on after that. */
-function cutAt(fault: PlannedFault, lengthUs: number): PlannedFault {
-  return fault.untilUs <= lengthUs ? fault : { ...fault, untilUs: lengthUs };
-}
-
-function byStart(a: PlannedFault, b: PlannedFault): number {
-  return a.atUs - b.atUs || a.untilUs - b.untilUs;
 }

@@ -1,14 +1,17 @@
 import type { FaultOfRound, Occasion, RandomSource, Round } from './nemesis.ts';
+import { oneOf } from './targets.ts';
 
+export const MS_US = 1000;
 export const SECOND_US = 1_000_000;
 
-/** tipocket draws how long most of its faults last in whole seconds from [60, 180). */
-const LONG_SECONDS_MIN = 60;
-const LONG_SECONDS_SPAN = 120;
+/** Whole seconds in `[from, to)`, as µs. */
+export function secondsUs(random: RandomSource, from: number, to: number): number {
+  return between(random, from, to) * SECOND_US;
+}
 
-/** One to three minutes: how long most faults last. */
+/** How long most faults last, as tipocket draws it. */
 export function oneToThreeMinutesUs(random: RandomSource): number {
-  return (LONG_SECONDS_MIN + random.nextInt(LONG_SECONDS_SPAN)) * SECOND_US;
+  return secondsUs(random, 60, 180);
 }
 
 /** A whole number in `[from, to)`. */
@@ -17,20 +20,22 @@ export function between(random: RandomSource, from: number, to: number): number 
 }
 
 /** One fault on one target, without its times. */
-export interface FaultSpec {
-  readonly fault: string;
-  readonly target: string;
-  readonly parameters?: Readonly<Record<string, number | string>>;
-}
+export type FaultSpec = Pick<FaultOfRound, 'fault' | 'target' | 'parameters'>;
 
 /** A round in which several things go wrong at once, for so long. */
 export function roundOf(
-  { startUs }: Occasion,
-  lengthUs: number,
+  { startUs, random }: Occasion,
   specs: readonly FaultSpec[],
+  lengthUs = oneToThreeMinutesUs(random),
 ): Round {
   const untilUs = startUs + lengthUs;
   return { faults: specs.map((spec) => faultBetween(spec, startUs, untilUs)), untilUs };
+}
+
+/** A round of one fault on any node. */
+export function onOneNode(occasion: Occasion, fault: string, parameters: FaultSpec['parameters']) {
+  const target = oneOf(occasion.random, occasion.topology.nodes).name;
+  return roundOf(occasion, [{ fault, target, parameters }]);
 }
 
 /** A fault of a round, with its times. */

@@ -48,8 +48,8 @@ export function nodesOfKind(
   return topology.nodes.filter(({ kind }) => kinds.includes(kind));
 }
 
-/** One of the nodes, each as likely as the next. */
-export function oneOf(random: RandomSource, nodes: readonly Target[]): Target {
+/** One of some nodes, or of other things, each as likely as the next. */
+export function oneOf<T>(random: RandomSource, nodes: readonly T[]): T {
   const [node] = someOf(random, nodes, 1);
   if (node === undefined) throw new Error('a topology without nodes has no target');
   return node;

@@ -1,7 +1,7 @@
 import type { NodeKind } from '../../cluster/shared/node-kind.ts';
 import type { NodeInfo, RegionOperationProgress } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { isRegionOperation } from '../../nemesis/schedulers.ts';
+import { isRegionOperation } from '../../nemesis/fault-kinds.ts';
 import { type FaultHandler, type FaultHost, onNode, wholeOf, wordOf } from './handler.ts';
 
 /**

@@ -1,12 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
-import type { CaseDefinition } from '../../cases/case-definition.ts';
-import { problemOfCase } from '../../cases/case-definition.ts';
+import { type CaseDefinition, problemOfCase } from '../../cases/case-definition.ts';
 import { type CaseKind, kindNamed, kindOfDefinition } from '../../cases/index.ts';
 import { messageOf } from '../../checker/mistake.ts';
-import { problemOfNemesis } from '../../nemesis/definition.ts';
 import { findNemesis } from '../../nemesis/index.ts';
-import type { Nemesis } from '../../nemesis/nemesis.ts';
+import { type Nemesis, problemOfNemesis } from '../../nemesis/nemesis.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { planProblems } from '../../nemesis/plan-problems.ts';
 import { isOnKubernetes, parseClusterAddress } from '../settings/address.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { REGION_OPERATIONS } from '../../nemesis/schedulers.ts';
+import { REGION_OPERATIONS } from '../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../faults/index.ts';
 import { PdApi } from '../target/pd/pd-api.ts';
 import { PD_FAULTS } from '../target/pd/pd-faults.ts';

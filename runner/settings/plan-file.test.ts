@@ -2,8 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { NEMESES } from '../../nemesis/index.ts';
-import { randomKill } from '../../nemesis/kills.ts';
+import { NEMESES, nemesisOf } from '../../nemesis/index.ts';
 import { makePlan } from '../../nemesis/plan.ts';
 import { topologyOf } from '../../nemesis/targets.ts';
 import { readPlan, writePlan } from './plan-file.ts';
@@ -25,7 +24,13 @@ describe('a plan file', () => {
         const lengthUs = seconds * SECOND_US;
         const stream = (label: string): Rng => new Rng(seed, label);
         const plan = makePlan({
-          ...{ nemeses: [randomKill], mode: 'round-robin', topology, lengthUs, stream },
+          ...{
+            nemeses: [nemesisOf('random_kill')],
+            mode: 'round-robin',
+            topology,
+            lengthUs,
+            stream,
+          },
         });
         expect(readPlan('plan.yaml', writePlan(plan), topology, lengthUs)).toEqual(plan);
       }),

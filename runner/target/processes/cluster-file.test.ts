@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import { randomKill } from '../../../nemesis/kills.ts';
+import { nemesisOf } from '../../../nemesis/index.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
 import type { Target } from '../../../nemesis/targets.ts';
 import { readClusterFile, topologyOf } from './cluster-file.ts';
@@ -27,7 +27,7 @@ function read(text: string) {
 const THREE = 'servers:\n  galera: { count: 3, ports: [sql], command: "mariadbd --port={sql}" }\n';
 
 function planOf(fault: string, parameters = {}): Plan {
-  const { name: nemesis } = randomKill;
+  const { name: nemesis } = nemesisOf('random_kill');
   return { faults: [{ atUs: 1, untilUs: 2, nemesis, fault, target: 'galera-1', parameters }] };
 }
 
