@@ -44,7 +44,7 @@ export interface CheckResult {
 
 /** Judges a history that is fed to it operation by operation, live or from disk. */
 export interface HistoryJudge {
-  /** Takes the next operation; keeps the data it needs and no reference to `op`. */
+  /** Takes the next operation; keeps the data it needs. */
   observe(op: Op): void;
   /** Judges the observed operations. May be called once. Never throws. */
   conclude(): readonly CheckResult[];

@@ -24,6 +24,9 @@ export interface Op {
   readonly startTs?: number;
 }
 
+/** An operation whose name tells the type of its value; one that failed may have none. */
+export type OpWith<Value> = Op & { readonly value: Value | null | undefined };
+
 /** Something a history can be recorded into; the runner streams it to disk, tests keep it. */
 export interface HistorySink {
   record(op: Omit<Op, 'index'>): void;

@@ -1,7 +1,6 @@
-import { type CheckResult, unknown } from './checker.ts';
-import { Findings } from './findings.ts';
+import type { Findings } from './findings.ts';
+import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
-import type { Noted } from './noted.ts';
 import { formatVirtualTime } from './virtual-time.ts';
 
 /**
@@ -9,27 +8,18 @@ import { formatVirtualTime } from './virtual-time.ts';
  * the run invalid. A verifier that did not makes it unknown: its query may be denied by a memory
  * quota, as designed, on a cluster that is otherwise well.
  */
-export function checkProgress(
-  name: string,
-  progress: readonly Noted<ProgressValue>[],
-): CheckResult {
-  if (progress.length === 0) return unknown(name, 'the run ended before the liveness phase');
-  const stuck = new Findings(name);
-  let verifier: Noted<ProgressValue> | undefined;
-  for (const entry of progress) {
-    if (entry.ok) continue;
-    if (entry.value?.client === VERIFIER) verifier = entry;
-    else stuck.add(entry.completedAtUs, () => ({ text: noProgress(entry), ops: [entry.op] }));
+function checkProgress(findings: Findings, { progress }: { progress: readonly Op[] }): void {
+  if (progress.length === 0) findings.cannotTell('the run ended before the liveness phase');
+  for (const { index, outcome, value, error = '', invokedAtUs, completedAtUs } of progress) {
+    if (outcome === 'ok') continue;
+    const { client = '?', boundUs = 0, attempts = 0 }: Partial<ProgressValue> = value ?? {};
+    const text =
+      `${client} did not succeed within ${boundUs / 1_000_000} s after the last heal at ` +
+      `${formatVirtualTime(invokedAtUs)}; its latest error, in attempt ${attempts}: ${error}`;
+    if (client === VERIFIER) findings.cannotTell(text, [index]);
+    else findings.add(completedAtUs, text, [index]);
   }
-  const result = stuck.result();
-  if (result.verdict !== 'valid' || verifier === undefined) return result;
-  return unknown(name, noProgress(verifier), [verifier.op]);
 }
 
-function noProgress(entry: Noted<ProgressValue>): string {
-  const { client, boundUs, attempts } = entry.value ?? { client: '?', boundUs: 0, attempts: 0 };
-  return (
-    `${client} did not succeed within ${boundUs / 1_000_000} s after the last heal at ` +
-    `${formatVirtualTime(entry.invokedAtUs)}; its latest error, in attempt ${attempts}: ${entry.error}`
-  );
-}
+/** Every case has it. */
+export const PROGRESS_CHECK = { 'progress.after-heal': checkProgress };

@@ -1,9 +1,10 @@
-import { type CheckResult, guarded, type HistoryJudge, unknown, valid } from './checker.ts';
+import { type CheckResult, type HistoryJudge, unknown, valid } from './checker.ts';
+import { entryOf } from './entry-of.ts';
+import { runChecks } from './findings.ts';
 import type { Op } from './history.ts';
-import { LEDGER_F, type ProgressValue } from './ledger/ledger-ops.ts';
+import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { messageOf } from './mistake.ts';
-import { type Noted, noted } from './noted.ts';
-import { checkProgress } from './progress.ts';
+import { PROGRESS_CHECK } from './progress.ts';
 import type { Rule } from './rule.ts';
 import { SETUP } from './workload-judge.ts';
 
@@ -11,7 +12,7 @@ import { SETUP } from './workload-judge.ts';
 export class RuleJudge implements HistoryJudge {
   private readonly rules: readonly (readonly [name: string, rule: Rule])[];
   private readonly history: Op[] = [];
-  private readonly progress: Noted<ProgressValue>[] = [];
+  private readonly progress: Op[] = [];
 
   /** @param name of the case, which the names of its checks begin with */
   constructor(name: string, rules: Readonly<Record<string, Rule>>) {
@@ -19,7 +20,7 @@ export class RuleJudge implements HistoryJudge {
   }
 
   observe(op: Op): void {
-    if (op.f === LEDGER_F.progress) this.progress.push(noted<ProgressValue>(op));
+    if (op.f === LEDGER_F.progress) this.progress.push(op);
     else if (op.f !== SETUP) this.history.push(op);
   }
 
@@ -27,7 +28,7 @@ export class RuleJudge implements HistoryJudge {
     return [
       ...this.rules.map(([name, rule]) => this.judge(name, rule)),
       checkEachKind(this.history),
-      guarded('progress.after-heal', () => checkProgress('progress.after-heal', this.progress)),
+      ...runChecks(PROGRESS_CHECK, { progress: this.progress }),
     ];
   }
 
@@ -68,16 +69,12 @@ const FAILURES_MAX = 10;
  * nothing to judge, often because its SQL has a mistake.
  */
 export function checkEachKind(history: readonly Op[]): CheckResult {
-  const kinds = new Map<string, { succeeded: boolean; failures: number; latest?: Op }>();
-  for (const op of history) {
-    const kind = kinds.get(op.f) ?? { succeeded: false, failures: 0 };
-    if (op.outcome === 'ok') kind.succeeded = true;
-    else Object.assign(kind, { failures: kind.failures + 1, latest: op });
-    kinds.set(op.f, kind);
-  }
-  for (const [f, { succeeded, failures, latest }] of kinds) {
-    if (succeeded || latest === undefined || failures < FAILURES_MAX) continue;
-    const cause = `no "${f}" succeeded in ${failures} attempts; the latest error was: ${latest.error}`;
+  const kinds = new Map<string, Op[]>();
+  for (const op of history) entryOf(kinds, op.f, () => []).push(op);
+  for (const [f, ops] of kinds) {
+    if (ops.length < FAILURES_MAX || ops.some(({ outcome }) => outcome === 'ok')) continue;
+    const latest = ops.at(-1) as Op;
+    const cause = `no "${f}" succeeded in ${ops.length} attempts; the latest error was: ${latest.error}`;
     return unknown(NAME, cause, [latest.index]);
   }
   return valid(NAME);

@@ -1,39 +1,29 @@
-import type { CheckResult } from '../checker.ts';
-import { type Finding, Findings } from '../findings.ts';
+import type { Findings } from '../findings.ts';
+import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';
 import type { LedgerEvidence } from './ledger-evidence.ts';
-import { OK } from './ledger-log.ts';
 
 /** No account has a causality id twice: two postings would have appended to the same row. */
-export function checkCausalityUnique(name: string, evidence: LedgerEvidence): CheckResult {
-  const findings = new Findings(name);
-  const { table, order } = evidence;
+export function checkCausalityUnique(findings: Findings, evidence: LedgerEvidence): void {
+  const { table, order, postings } = evidence;
   for (let i = 1; i < order.length; i++) {
     const before = order[i - 1] as number;
     const row = order[i] as number;
     if (table.account.at(before) !== table.account.at(row)) continue;
     const cid = table.cid.at(row);
     if (table.cid.at(before) !== cid) continue;
-    findings.add(laterOf(evidence, before, row), () => writtenTwice(evidence, before, row));
-  }
-  return findings.result();
-}
-
-function writtenTwice(evidence: LedgerEvidence, before: number, row: number): Finding {
-  const { table, postings } = evidence;
-  const rows = [before, row].sort((a, b) => evidence.timeOfRow(a) - evidence.timeOfRow(b));
-  const entry = `entry ${shown(table.cid.at(row))} of account ${accountOf(evidence, row)}`;
-  const writers = rows.map((each) => evidence.postingOfRow(each));
-  const committed = writers.every((writer) => writer >= 0 && postings.outcome.at(writer) === OK);
-  const names = writers.map((writer) => evidence.nameOf(writer)).join(' and ');
-  const authors = rows.map((each) => evidence.authorOf(each)).join(' and by ');
-  return {
-    text: committed
+    const rows = [before, row].sort((a, b) => evidence.timeOfRow(a) - evidence.timeOfRow(b));
+    const entry = `entry ${shown(cid)} of account ${accountOf(evidence, row)}`;
+    const writers = rows.map((each) => evidence.postingOfRow(each));
+    const names = writers.map((writer) => evidence.nameOf(writer)).join(' and ');
+    const authors = rows.map((each) => evidence.authorOf(each)).join(' and by ');
+    const text = writers.every((writer) => writer >= 0 && postings.outcome.at(writer) === OK)
       ? `two committed transfers (${names}) both wrote ${entry}`
-      : `${entry} was written twice: by ${authors}`,
-    ops: evidence.opsOfRows(rows),
-    chain: excerptAround(evidence, rows),
-  };
+      : `${entry} was written twice: by ${authors}`;
+    const times = rows.map((each) => evidence.timeOfRow(each));
+    const atUs = times.findLast(Number.isFinite) ?? Number.POSITIVE_INFINITY;
+    findings.add(atUs, text, evidence.opsOfRows(rows), () => excerptAround(evidence, rows));
+  }
 }
 
 function accountOf({ table }: LedgerEvidence, row: number): string {
@@ -41,8 +31,7 @@ function accountOf({ table }: LedgerEvidence, row: number): string {
 }
 
 /** Every account's causality ids run from 0 without a gap. */
-export function checkCausalityContiguous(name: string, evidence: LedgerEvidence): CheckResult {
-  const findings = new Findings(name);
+export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvidence): void {
   const { table, order, starts } = evidence;
   for (let code = 1; code < table.codes; code++) {
     const begin = starts[code] as number;
@@ -52,25 +41,20 @@ export function checkCausalityContiguous(name: string, evidence: LedgerEvidence)
       const text = `account ${account} has no entry, not even the one that it was made with`;
       const missing = { entry: 0, amount: 0, balance: 0, state: 'missing' } as const;
       // Only the last read says that it is not there.
-      findings.add(evidence.log.endUs, () => ({
-        ...{ text, ops: [], chain: { account, entries: [missing] } },
-      }));
+      findings.add(evidence.log.endUs, text, [], () => ({ account, entries: [missing] }));
     }
     for (let i = begin; i < end; i++) {
       const row = order[i] as number;
       const previous = i === begin ? -1 : table.cid.at(order[i - 1] as number);
       const cid = table.cid.at(row);
       if (cid === previous + 1 || (cid === previous && i > begin)) continue;
-      findings.add(evidence.timeOfRow(row), () => ({
-        text:
-          `account ${table.accountName(code)} has no entry ${shown(previous + 1)}, ` +
-          `but entry ${shown(cid)}, written by ${evidence.authorOf(row)}`,
-        ops: evidence.opsOfRows([row]),
-        chain: excerptAround(evidence, [row]),
-      }));
+      const text =
+        `account ${table.accountName(code)} has no entry ${shown(previous + 1)}, ` +
+        `but entry ${shown(cid)}, written by ${evidence.authorOf(row)}`;
+      const ops = evidence.opsOfRows([row]);
+      findings.add(evidence.timeOfRow(row), text, ops, () => excerptAround(evidence, [row]));
     }
   }
-  return findings.result();
 }
 
 /**
@@ -78,8 +62,7 @@ export function checkCausalityContiguous(name: string, evidence: LedgerEvidence)
  * an id occurs twice either row will do as the one before; where it is missing there is nothing
  * to compare: other checks speak of that.
  */
-export function checkBalanceChain(name: string, evidence: LedgerEvidence): CheckResult {
-  const findings = new Findings(name);
+export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence): void {
   const { table, order } = evidence;
   let tiesFrom = 0;
   let tiesUntil = 0;
@@ -94,9 +77,15 @@ export function checkBalanceChain(name: string, evidence: LedgerEvidence): Check
       tiesUntil = i;
     }
     if (follows(evidence, tiesFrom, tiesUntil, row)) continue;
-    findings.add(evidence.timeOfRow(row), () => brokenLink(evidence, tiesFrom, tiesUntil, row));
+    const link = tiesFrom === tiesUntil ? undefined : order[tiesFrom];
+    const previous = link === undefined ? 0 : table.balance.at(link);
+    const text =
+      `${evidence.authorOf(row)} added ${shown(table.amount.at(row))} to account ` +
+      `${accountOf(evidence, row)}, but its balance went from ${shown(previous)} to ` +
+      `${shown(table.balance.at(row))} (entry ${shown(table.cid.at(row))})`;
+    const ops = evidence.opsOfRows(link === undefined ? [row] : [link, row]);
+    findings.add(evidence.timeOfRow(row), text, ops, () => excerptAround(evidence, [row]));
   }
-  return findings.result();
 }
 
 /** Whether a row continues one of the rows `order[from..until)`, its possible predecessors. */
@@ -110,28 +99,6 @@ function follows(evidence: LedgerEvidence, from: number, until: number, row: num
     if (table.balance.at(order[i] as number) === opening) return true;
   }
   return false;
-}
-
-function brokenLink(evidence: LedgerEvidence, from: number, until: number, row: number): Finding {
-  const { table, order } = evidence;
-  const before = from === until ? undefined : (order[from] as number);
-  const previous = before === undefined ? 0 : table.balance.at(before);
-  const rows = before === undefined ? [row] : [before, row];
-  return {
-    text:
-      `${evidence.authorOf(row)} added ${shown(table.amount.at(row))} to account ` +
-      `${accountOf(evidence, row)}, but its balance went from ${shown(previous)} to ` +
-      `${shown(table.balance.at(row))} (entry ${shown(table.cid.at(row))})`,
-    ops: evidence.opsOfRows(rows),
-    chain: excerptAround(evidence, [row]),
-  };
-}
-
-function laterOf(evidence: LedgerEvidence, a: number, b: number): number {
-  const first = evidence.timeOfRow(a);
-  const second = evidence.timeOfRow(b);
-  if (first === Number.POSITIVE_INFINITY) return second;
-  return second === Number.POSITIVE_INFINITY ? first : Math.max(first, second);
 }
 
 function shown(value: number): string {

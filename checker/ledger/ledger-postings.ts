@@ -1,32 +1,24 @@
-import type { CheckResult } from '../checker.ts';
-import { Findings } from '../findings.ts';
+import type { Findings } from '../findings.ts';
+import { FAIL, OK } from '../recorded/operations.ts';
 import { excerptAround, excerptWithout } from './chain-excerpt.ts';
 import type { LedgerEvidence } from './ledger-evidence.ts';
-import { FAIL, OK } from './ledger-log.ts';
 
 /**
  * Every posting group has exactly two rows, of two accounts, that cancel. Only a loader's row
  * stands alone, with amount 0 and causality id 0.
  */
-export function checkPostingPairs(name: string, evidence: LedgerEvidence): CheckResult {
-  const findings = new Findings(name);
+export function checkPostingPairs(findings: Findings, evidence: LedgerEvidence): void {
   const { groups, firstRow, secondRow, rowCount } = evidence;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
     const second = secondRow[group] as number;
     const count = rowCount[group] as number;
-    if (
-      count === 1 ? isLoaderRow(evidence, first) : count === 2 && cancel(evidence, first, second)
-    ) {
-      continue;
-    }
-    findings.add(evidence.timeOfRow(first), () => ({
-      text: `${unpaired(evidence.authorOf(first), count)}: ${rowTexts(evidence, first, second)}`,
-      ops: evidence.opsOfRows([first]),
-      chain: excerptAround(evidence, [first]),
-    }));
+    if (count === 1 && isLoaderRow(evidence, first)) continue;
+    if (count === 2 && cancel(evidence, first, second)) continue;
+    const text = `${unpaired(evidence.authorOf(first), count)}: ${rowTexts(evidence, first, second)}`;
+    const ops = evidence.opsOfRows([first]);
+    findings.add(evidence.timeOfRow(first), text, ops, () => excerptAround(evidence, [first]));
   }
-  return findings.result();
 }
 
 function unpaired(author: string, count: number): string {
@@ -36,8 +28,7 @@ function unpaired(author: string, count: number): string {
 }
 
 /** Every acknowledged posting is visible, with just the rows that were asked for. */
-export function checkAckedPresent(name: string, evidence: LedgerEvidence): CheckResult {
-  const findings = new Findings(name);
+export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence): void {
   const { postings } = evidence;
   for (let posting = 0; posting < postings.length; posting++) {
     if (postings.outcome.at(posting) !== OK) continue;
@@ -48,50 +39,36 @@ export function checkAckedPresent(name: string, evidence: LedgerEvidence): Check
     const seen = absent
       ? `is not in the table: ${asked}`
       : `is in the table as ${foundText(evidence, group)}, not as ${asked}`;
-    findings.add(postings.completedAtUs.at(posting), () => ({
-      text: `committed transfer ${evidence.nameOf(posting)} ${seen}`,
-      ops: [postings.op.at(posting)],
-      chain: absent
-        ? excerptWithout(evidence, posting)
-        : excerptAround(evidence, [evidence.firstRow[group] as number]),
-    }));
+    const text = `committed transfer ${evidence.nameOf(posting)} ${seen}`;
+    const first = evidence.firstRow[group] as number;
+    findings.add(postings.completedAtUs.at(posting), text, [postings.op.at(posting)], () =>
+      absent ? excerptWithout(evidence, posting) : excerptAround(evidence, [first]),
+    );
   }
-  return findings.result();
 }
 
 /** Every visible posting was asked for, as it is, by one that was not answered with a failure. */
-export function checkNoPhantom(name: string, evidence: LedgerEvidence): CheckResult {
-  const findings = new Findings(name);
+export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): void {
   const { postings, groups, firstRow, rowCount, postingOfGroup } = evidence;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
     const posting = postingOfGroup[group] as number;
+    const failed = posting >= 0 && postings.outcome.at(posting) === FAIL;
+    if (posting < 0 && rowCount[group] === 1 && isLoaderRow(evidence, first)) continue;
+    if (posting >= 0 && !failed && asAsked(evidence, posting, group)) continue;
+    const found = foundText(evidence, group);
+    const chain = () => excerptAround(evidence, [first]);
     if (posting < 0) {
-      if (rowCount[group] === 1 && isLoaderRow(evidence, first)) continue;
-      findings.add(Number.POSITIVE_INFINITY, () => ({
-        text: `the table has entries that no transfer wrote: ${foundText(evidence, group)}`,
-        ops: [],
-        chain: excerptAround(evidence, [first]),
-      }));
-    } else if (postings.outcome.at(posting) === FAIL) {
-      findings.add(postings.completedAtUs.at(posting), () => ({
-        text:
-          `transfer #${postings.op.at(posting)} was reported as failed, but is in the table: ` +
-          foundText(evidence, group),
-        ops: [postings.op.at(posting)],
-        chain: excerptAround(evidence, [first]),
-      }));
-    } else if (!asAsked(evidence, posting, group)) {
-      findings.add(postings.completedAtUs.at(posting), () => ({
-        text:
-          `transfer ${evidence.nameOf(posting)} is in the table as ` +
-          `${foundText(evidence, group)}, not as ${askedText(evidence, posting)}`,
-        ops: [postings.op.at(posting)],
-        chain: excerptAround(evidence, [first]),
-      }));
+      const text = `the table has entries that no transfer wrote: ${found}`;
+      findings.add(Number.POSITIVE_INFINITY, text, [], chain);
+    } else {
+      const [op, asked] = [postings.op.at(posting), askedText(evidence, posting)];
+      const text = failed
+        ? `transfer #${op} was reported as failed, but is in the table: ${found}`
+        : `transfer ${evidence.nameOf(posting)} is in the table as ${found}, not as ${asked}`;
+      findings.add(postings.completedAtUs.at(posting), text, [op], chain);
     }
   }
-  return findings.result();
 }
 
 function isLoaderRow(evidence: LedgerEvidence, row: number): boolean {
@@ -109,29 +86,18 @@ function cancel(evidence: LedgerEvidence, first: number, second: number): boolea
 function asAsked(evidence: LedgerEvidence, posting: number, group: number): boolean {
   const first = evidence.firstRow[group] as number;
   const second = evidence.secondRow[group] as number;
-  const firstIsA = isSideA(evidence, posting, first);
-  if (!firstIsA && !isSideB(evidence, posting, first)) return false;
-  if (second < 0) return true;
-  const paired = firstIsA ? isSideB(evidence, posting, second) : isSideA(evidence, posting, second);
-  return paired && evidence.rowCount[group] === 2;
+  const side = sideOf(evidence, posting, first);
+  if (side === 0 || second < 0) return side !== 0;
+  return sideOf(evidence, posting, second) === -side && evidence.rowCount[group] === 2;
 }
 
-function isSideA(evidence: LedgerEvidence, posting: number, row: number): boolean {
-  const { postings, table } = evidence;
-  return (
-    table.account.at(row) === postings.a.at(posting) &&
-    table.cid.at(row) === postings.cidA.at(posting) &&
-    table.amount.at(row) === postings.amount.at(posting)
-  );
-}
-
-function isSideB(evidence: LedgerEvidence, posting: number, row: number): boolean {
-  const { postings, table } = evidence;
-  return (
-    table.account.at(row) === postings.b.at(posting) &&
-    table.cid.at(row) === postings.cidB.at(posting) &&
-    table.amount.at(row) + postings.amount.at(posting) === 0
-  );
+/** 1 if the row is the one that a posting gives to, -1 if it takes from it, else 0. */
+function sideOf({ postings, table }: LedgerEvidence, posting: number, row: number): number {
+  const account = table.account.at(row);
+  const side = account === postings.a.at(posting) ? 1 : -1;
+  if (side < 0 && account !== postings.b.at(posting)) return 0;
+  if (table.cid.at(row) !== (side > 0 ? postings.cidA : postings.cidB).at(posting)) return 0;
+  return table.amount.at(row) === side * postings.amount.at(posting) ? side : 0;
 }
 
 function askedText(evidence: LedgerEvidence, posting: number): string {

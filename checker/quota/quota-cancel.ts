@@ -1,30 +1,26 @@
-import type { CheckResult } from '../checker.ts';
-import { Findings } from '../findings.ts';
+import type { Findings } from '../findings.ts';
 import {
+  amount,
   atLeast,
-  cancelOf,
-  type Episode,
-  type QuotaEvidence,
+  blame,
+  type Episodes,
+  type QuotaAction,
   type QuotaStatement,
-  whose,
+  shortSql,
 } from './quota-evidence.ts';
 
-/** The error that a client gets when its statement is cancelled. */
-interface QuotaError {
-  readonly code: number;
-  /** How the text begins; it ends with the connection. */
-  readonly text: string;
-}
-
-/** Of all limits until v7.5. */
-const OLD: QuotaError = { code: 1105, text: 'Out Of Memory Quota!' };
-const SERVER: QuotaError = {
+/**
+ * Errors of a cancelled statement; their texts go on, and end with the connection. This one is of
+ * all limits until v7.5. Source: TiDB's release notes.
+ */
+const OLD = { code: 1105, text: 'Out Of Memory Quota!' };
+const SERVER = {
   code: 8176,
   text:
     'Your query has been cancelled due to exceeding the allowed memory limit for the tidb-server ' +
     'instance and this query is currently using the most memory.',
 };
-const QUERY: QuotaError = {
+const QUERY = {
   code: 8175,
   text:
     'Your query has been cancelled due to exceeding the allowed memory limit for a single SQL ' +
@@ -49,20 +45,11 @@ export const NO_SPACE: ReadonlySet<string> = new Set([
  * A cancelled statement fails, with the error of its version, which names its connection; and the
  * transaction it ran in is as open as before, for the client to decide.
  */
-export function checkCleanCancel(
-  name: string,
-  episodes: readonly Episode[],
-  { version }: QuotaEvidence,
-): CheckResult {
-  const findings = new Findings(name);
-  for (const episode of episodes) {
-    if (cancelOf(episode) === undefined) continue;
-    const { statement } = episode;
-    const wrong = uncleanliness(statement, version);
-    if (wrong === '') continue;
-    findings.add(statement.endedUs, () => ({ text: `${whose(statement)}: ${wrong}`, ops: [] }));
+export function checkCleanCancel(findings: Findings, { statements, version }: Episodes): void {
+  for (const statement of statements) {
+    if (statement.cancel === undefined) continue;
+    blame(findings, statement, statement.endedUs, uncleanliness(statement, version));
   }
-  return findings.result();
 }
 
 /**
@@ -78,22 +65,91 @@ export function uncleanliness(statement: QuotaStatement, version: string): strin
   if (inTransaction.before && !inTransaction.after) {
     return 'cancelled, and its transaction was ended with it';
   }
-  const expected = expectedOf(statement, version);
+  const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
+  const expected = atLeast(version, [7, 6]) ? typed : [OLD];
   if (OTHERS.has(errorCode) || NO_SPACE.has(errorText)) return '';
-  if (expected.some((error) => isOf(statement, error))) return '';
   const told = `cancelled with error ${errorCode}`;
-  const codes = expected.map(({ code }) => code);
-  if (!codes.includes(errorCode)) return `${told} instead of ${codes.join(' or ')}`;
+  const text = expected.find(({ code }) => code === errorCode)?.text;
+  if (!text) return `${told} instead of ${expected.map(({ code }) => code).join(' or ')}`;
+  if (errorText.startsWith(text) && errorText.endsWith(`=${statement.connection}]`)) return '';
   return `${told}, whose text is that of another error or connection: ${errorText}`;
 }
 
-/** Source: TiDB's release notes. */
-function expectedOf({ picked }: QuotaStatement, version: string): readonly QuotaError[] {
-  if (!atLeast(version, [7, 6])) return [OLD];
-  return picked ? [SERVER, QUERY] : [QUERY];
+/** Actions of the hard limit that are tried before a statement is cancelled. */
+const GENTLE: ReadonlySet<string> = new Set(['rate-limit', 'delegate', 'spill', 'sort-spill']);
+
+/** Where the soft limit lies. */
+const SOFT_PART = 0.8;
+/** An aggregation that holds a smaller part of the quota does not spill. */
+const LEAST_AGGREGATION = 5;
+
+/**
+ * Gentler actions come before harsher ones. Readers slow down first, token by token, and give up
+ * with the last one, or when they have ended; then operators spill; only exhausted actions are
+ * passed over; and a cancelled statement is not slowed down any more. HashAgg spills at a limit of
+ * its own, at any time. As long as the quota is exceeded some action is at work.
+ */
+export function checkOrder(findings: Findings, { statements }: Episodes): void {
+  for (const statement of statements) {
+    if (statement.neglects > 0) {
+      const text = `over its quota, and no action did anything: ${shortSql(statement.sql)}`;
+      blame(findings, statement, statement.endedUs, text);
+    }
+    let cancelled = false;
+    for (const action of statement.actions) {
+      blame(findings, action, action.atUs, disorder(action, cancelled));
+      if (action.action === 'cancel') cancelled = true;
+    }
+  }
 }
 
-function isOf({ errorCode, errorText = '', connection }: QuotaStatement, error: QuotaError) {
-  const names = errorText.endsWith(`=${connection}]`);
-  return errorCode === error.code && errorText.startsWith(error.text) && names;
+function disorder(event: QuotaAction, cancelled: boolean): string {
+  const { action, tokensLeft = 0, isIdle = false, forServer, untried } = event;
+  if (cancelled && GENTLE.has(action)) return `${action} after the statement was cancelled`;
+  if (action === 'rate-limit' && isIdle) return 'a reader is slowed down that has ended';
+  if (action === 'rate-limit' && tokensLeft < 2) return 'a reader is to give up its last token';
+  if (action === 'delegate' && tokensLeft > 1) {
+    return `a reader passes on with ${tokensLeft} tokens left`;
+  }
+  if (action !== 'cancel' || forServer) return '';
+  const left = untried.filter((other) => GENTLE.has(other.action)).map((other) => other.action);
+  return left.length === 0
+    ? ''
+    : `cancelled while it could still try ${[...new Set(left)].join(', ')}`;
+}
+
+/**
+ * A statement is cancelled only if nothing milder could have brought it back under its quota: not
+ * while it is below, and not while an operator could spill enough.
+ *
+ * From v6.4 on the hard limit is asked before the soft one. So HashAgg, which spills at the soft
+ * one, gets no chance where the charge that exceeds the quota is the first after which it would
+ * have spilled: one that leaps over both limits, or that makes the aggregation large enough to be
+ * worth it. Small quotas are within the reach of a leap: a chunk of rows, a map that doubles.
+ */
+export function checkNoNeedlessCancel(findings: Findings, { statements, version }: Episodes): void {
+  const hardFirst = atLeast(version, [6, 4]);
+  for (const { cancel, sql } of statements) {
+    const needless = cancel && needlessness(cancel, hardFirst);
+    if (needless) blame(findings, cancel, cancel.atUs, `cancelled ${needless}: ${shortSql(sql)}`);
+  }
+}
+
+/** Whether HashAgg was asked to spill before the quota was exceeded, and could have. */
+function wasAsked({ crossedFrom = 0, crossedBy = 0, quota }: QuotaAction, held: number): boolean {
+  const reached = crossedFrom >= Math.trunc(SOFT_PART * quota);
+  return reached && held - crossedBy >= Math.trunc(quota / LEAST_AGGREGATION);
+}
+
+function needlessness(cancel: QuotaAction, hardFirst: boolean): string {
+  const { consumed, quota } = cancel;
+  const untried = cancel.untried.filter(
+    ({ action, bytes = 0 }) => GENTLE.has(action) || !hardFirst || wasAsked(cancel, bytes),
+  );
+  const held = `${amount(consumed)} held, quota ${amount(quota)}`;
+  if (consumed < quota) return `below its quota (${held})`;
+  const bytes = untried.reduce((sum, other) => sum + (other.bytes ?? 0), 0);
+  if (consumed - bytes >= quota) return '';
+  const by = [...new Set(untried.map(({ action }) => action))].join(', ');
+  return `though ${by} could have given back ${amount(bytes)} (${held})`;
 }

@@ -1,3 +1,6 @@
+import { entryOf } from '../entry-of.ts';
+import type { Findings } from '../findings.ts';
+
 /**
  * The memory of a run's statements, as the TiDB nodes reported it at the time; plain data here.
  * Times are virtual µs; bytes are those that trackers counted.
@@ -17,7 +20,7 @@ export interface QuotaEvidence {
 }
 
 /** Names a statement: a connection runs one at a time. */
-interface StatementName {
+export interface StatementName {
   readonly node: string;
   readonly connection: number;
   readonly beganUs: number;
@@ -113,46 +116,36 @@ export interface QuotaNeglect {
 }
 
 /** A statement, and the actions on its memory, in order. */
-export interface Episode {
-  readonly statement: QuotaStatement;
+export interface Episode extends QuotaStatement {
   readonly actions: readonly QuotaAction[];
+  /** The first that the statement's own quota asked for. */
+  readonly cancel: QuotaAction | undefined;
+}
+
+/** The input of every check. */
+export interface Episodes extends QuotaEvidence {
+  readonly statements: readonly Episode[];
 }
 
 /**
  * Statements with their actions. Those that never ended, because their node was killed, are left
  * out: their outcome is unknown.
  */
-export function episodesOf({ actions, statements }: QuotaEvidence): Episode[] {
+export function episodesOf(evidence: QuotaEvidence): Episodes {
   const byStatement = new Map<string, QuotaAction[]>();
-  for (const action of actions) {
-    const name = nameOf(action);
-    const known = byStatement.get(name);
-    if (known === undefined) byStatement.set(name, [action]);
-    else known.push(action);
-  }
-  return statements.map((statement) => ({
-    statement,
-    actions: byStatement.get(nameOf(statement)) ?? [],
-  }));
-}
-
-/** The first cancel that the statement's own quota asked for. */
-export function cancelOf({ actions }: Episode): QuotaAction | undefined {
-  return actions.find(({ action, forServer }) => action === 'cancel' && !forServer);
+  for (const one of evidence.actions) entryOf(byStatement, nameOf(one), () => []).push(one);
+  const statements = evidence.statements.map((statement) => {
+    const actions = byStatement.get(nameOf(statement)) ?? [];
+    const cancel = actions.find(({ action, forServer }) => action === 'cancel' && !forServer);
+    return { ...statement, actions, cancel };
+  });
+  return { ...evidence, statements };
 }
 
 /** Whether a version such as `v6.5.0` is another one or later. */
 export function atLeast(version: string, [major, minor]: readonly [number, number]): boolean {
   const [own = 0, ownMinor = 0] = (/\d+\.\d+/.exec(version)?.[0] ?? '').split('.').map(Number);
   return own > major || (own === major && ownMinor >= minor);
-}
-
-/** The statement that is named, if it has ended. */
-export function endedOf({
-  statements,
-}: QuotaEvidence): (name: StatementName) => QuotaStatement | undefined {
-  const byName = new Map(statements.map((statement) => [nameOf(statement), statement]));
-  return (name) => byName.get(nameOf(name));
 }
 
 /**
@@ -164,9 +157,9 @@ export function unstoppable({ inFlight }: QuotaStatement): number {
   return answers * largestAnswer + operators * largestCharge;
 }
 
-/** `tidb-0, connection 103`: how a finding begins. */
-export function whose({ node, connection }: Pick<StatementName, 'node' | 'connection'>): string {
-  return `${node}, connection ${connection}`;
+/** A finding about a statement; an empty problem is none. */
+export function blame(findings: Findings, who: StatementName, atUs: number, problem: string): void {
+  if (problem !== '') findings.add(atUs, `${who.node}, connection ${who.connection}: ${problem}`);
 }
 
 export function shortSql(sql: string): string {
@@ -183,6 +176,6 @@ export function amount(bytes: number): string {
 
 const SQL_SHOWN = 60;
 
-function nameOf({ node, connection, beganUs }: StatementName): string {
+export function nameOf({ node, connection, beganUs }: StatementName): string {
   return `${node}/${connection}/${beganUs}`;
 }

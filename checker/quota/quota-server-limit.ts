@@ -1,17 +1,14 @@
-import type { CheckResult } from '../checker.ts';
-import { Findings } from '../findings.ts';
+import type { Findings } from '../findings.ts';
 import { uncleanliness } from './quota-cancel.ts';
 import {
   amount,
   atLeast,
-  type Episode,
-  endedOf,
+  blame,
+  nameOf,
   type QuotaEvidence,
-  type QuotaNeglect,
   type QuotaPick,
   type QuotaStatement,
   unstoppable,
-  whose,
 } from './quota-evidence.ts';
 
 /** A node is looked at every 100 ms, by figures that may be 300 ms old. */
@@ -23,31 +20,30 @@ const GIVE_UP_US = 60_000_000;
  * A node that holds more than `tidb_server_memory_limit` ends sessions, one at a time, until it
  * does not: the largest that may be ended each time, which does not go on growing and is told why.
  */
-export function checkServerLimit(
-  name: string,
-  _episodes: readonly Episode[],
-  evidence: QuotaEvidence,
-): CheckResult {
-  const findings = new Findings(name);
-  const ended = endedOf(evidence);
+export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): void {
+  const { statements, picks, neglects, version } = evidence;
+  const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const previous = new Map<string, QuotaPick>();
-  for (const pick of evidence.picks) {
+  for (const pick of picks) {
+    const wrong = wrongPick(pick, version);
     const before = previous.get(pick.node);
-    const wrong = [
-      ...wrongPick(pick, evidence.version),
-      ...together(pick, before, before && ended(before), evidence.version),
-      ...wrongEnd(pick, ended(pick), evidence.version),
-    ];
     previous.set(pick.node, pick);
-    for (const text of wrong) {
-      findings.add(pick.atUs, () => ({ text: `${whose(pick)}: ${text}`, ops: [] }));
+    const isEnding = before && (ended.get(nameOf(before))?.endedUs ?? 0) > pick.atUs;
+    const gaveUp = before && pick.atUs - before.atUs >= GIVE_UP_US && atLeast(version, [8, 0]);
+    if (isEnding && !gaveUp) {
+      wrong.push(
+        `picked by the server limit while connection ${before.connection} was being ended`,
+      );
     }
+    wrong.push(...wrongEnd(pick, ended.get(nameOf(pick)), version));
+    for (const text of wrong) blame(findings, pick, pick.atUs, text);
   }
-  for (const neglect of evidence.neglects) {
-    if (neglect.untilUs - neglect.fromUs <= NEGLECT_US) continue;
-    findings.add(neglect.fromUs, () => ({ text: tellNeglect(neglect), ops: [] }));
+  for (const { node, fromUs, untilUs, limit, heap } of neglects) {
+    if (untilUs - fromUs <= NEGLECT_US) continue;
+    const held = `held up to ${amount(heap)}, its limit is ${amount(limit)}`;
+    const seconds = ((untilUs - fromUs) / 1_000_000).toFixed(1);
+    findings.add(fromUs, `${node}: ${held}, and for ${seconds} s no session was ended for it`);
   }
-  return findings.result();
 }
 
 /** Defects in the choice of a victim. */
@@ -65,19 +61,6 @@ function wrongPick({ consumed, peak, exempt, least, rival }: QuotaPick, version:
   return wrong;
 }
 
-/** A victim is picked only after the one before has ended. */
-function together(
-  pick: QuotaPick,
-  before: QuotaPick | undefined,
-  ended: QuotaStatement | undefined,
-  version: string,
-): string[] {
-  if (before === undefined || ended === undefined || ended.endedUs <= pick.atUs) return [];
-  const gaveUp = pick.atUs - before.atUs >= GIVE_UP_US;
-  if (gaveUp && atLeast(version, [8, 0])) return [];
-  return [`picked by the server limit while connection ${before.connection} was being ended`];
-}
-
 /** Defects in the end of a victim; one whose node was killed has none. */
 function wrongEnd(pick: QuotaPick, victim: QuotaStatement | undefined, version: string): string[] {
   if (victim === undefined) return [];
@@ -87,21 +70,11 @@ function wrongEnd(pick: QuotaPick, victim: QuotaStatement | undefined, version: 
     const grown = `from ${amount(pick.consumed)} to ${amount(victim.maxConsumed)}`;
     wrong.push(`went on growing ${grown} after the server limit had picked it`);
   }
-  // One that did not grow any more ends as if nothing had happened.
-  if (victim.errorCode === undefined && victim.errorText === undefined) {
-    if (victim.grewPicked && atLeast(version, [7, 6])) {
-      wrong.push('grew after the server limit had picked it, and was answered');
-    }
-    return wrong;
+  if (victim.errorCode !== undefined || victim.errorText !== undefined) {
+    wrong.push(uncleanliness(victim, version));
+  } else if (victim.grewPicked && atLeast(version, [7, 6])) {
+    // One that did not grow any more ends as if nothing had happened.
+    wrong.push('grew after the server limit had picked it, and was answered');
   }
-  const unclean = uncleanliness(victim, version);
-  return unclean === '' ? wrong : [...wrong, unclean];
-}
-
-function tellNeglect({ node, fromUs, untilUs, limit, heap }: QuotaNeglect): string {
-  const seconds = ((untilUs - fromUs) / 1_000_000).toFixed(1);
-  return (
-    `${node}: held up to ${amount(heap)}, its limit is ${amount(limit)}, ` +
-    `and for ${seconds} s no session was ended for it`
-  );
+  return wrong;
 }

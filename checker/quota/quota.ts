@@ -16,58 +16,44 @@
  * all the same, and says so in a note: each statement was measured, and none exceeded its quota.
  * Only where no statement was measured at all nothing can be said.
  */
-import { type CheckResult, guarded, unknown } from '../checker.ts';
-import { Findings } from '../findings.ts';
-import { checkCleanCancel, NO_SPACE } from './quota-cancel.ts';
+
+import type { CheckResult } from '../checker.ts';
+import { type Findings, runChecks } from '../findings.ts';
+import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, NO_SPACE } from './quota-cancel.ts';
 import {
   amount,
-  cancelOf,
-  type Episode,
+  blame,
+  type Episodes,
   episodesOf,
   type QuotaEvidence,
-  type QuotaPanicked,
   type QuotaStatement,
   shortSql,
   unstoppable,
-  whose,
 } from './quota-evidence.ts';
-import { checkNoNeedlessCancel, checkOrder } from './quota-order.ts';
 import { checkServerLimit } from './quota-server-limit.ts';
 
-type QuotaCheck = (
-  name: string,
-  episodes: readonly Episode[],
-  evidence: QuotaEvidence,
-) => CheckResult;
-
-const CHECKS: ReadonlyMap<string, QuotaCheck> = new Map<string, QuotaCheck>([
-  ['quota.no-panic', checkNoPanic],
-  ['quota.order', checkOrder],
-  ['quota.overshoot', checkOvershoot],
-  ['quota.clean-cancel', checkCleanCancel],
-  ['quota.no-leak', checkNoLeak],
-  ['quota.no-needless-cancel', checkNoNeedlessCancel],
-  ['quota.tmp-storage', checkTmpStorage],
-  ['quota.server-limit', checkServerLimit],
-]);
+const CHECKS = {
+  'quota.no-panic': checkNoPanic,
+  'quota.order': checkOrder,
+  'quota.overshoot': checkOvershoot,
+  'quota.clean-cancel': checkCleanCancel,
+  'quota.no-leak': checkNoLeak,
+  'quota.no-needless-cancel': checkNoNeedlessCancel,
+  'quota.tmp-storage': checkTmpStorage,
+  'quota.server-limit': checkServerLimit,
+};
 
 /** Judges all rules, in the order of the table above. Never throws. */
 export function judgeQuota(evidence: QuotaEvidence): CheckResult[] {
-  if (evidence.measured === 0) {
-    return [...CHECKS.keys()].map((name) => unknown(name, 'no statement held any memory'));
-  }
-  const episodes = episodesOf(evidence);
-  const note = noteOf(evidence);
-  return [...CHECKS].map(([name, check]) => {
-    const result = guarded(name, () => check(name, episodes, evidence));
-    return result.verdict === 'valid' ? { ...result, note } : result;
-  });
-}
-
-function noteOf({ measured, statements }: QuotaEvidence): string {
+  const { measured, statements } = evidence;
+  if (measured === 0) return runChecks<Episodes>(CHECKS, 'no statement held any memory');
   const over = statements.filter(({ quota, maxConsumed }) => quota > 0 && maxConsumed >= quota);
   const of = `of ${measured} statements that held memory`;
-  return over.length === 0 ? `none ${of} came over its quota` : `${over.length} ${of} came over`;
+  const note =
+    over.length === 0 ? `none ${of} came over its quota` : `${over.length} ${of} came over`;
+  return runChecks(CHECKS, episodesOf(evidence)).map((result) =>
+    result.verdict === 'valid' ? { ...result, note } : result,
+  );
 }
 
 /**
@@ -75,20 +61,15 @@ function noteOf({ measured, statements }: QuotaEvidence): string {
  * no token that would have let its readers ask for more. It charged all that it held, and wrote to
  * disk only while it was asked to. Bytes that are left end the run at once (`memory.baseline`).
  */
-export function checkNoLeak(name: string, episodes: readonly Episode[]): CheckResult {
-  const findings = new Findings(name);
-  for (const { statement } of episodes) {
+function checkNoLeak(findings: Findings, { statements }: Episodes): void {
+  for (const statement of statements) {
     const { left, endedUs, sql } = statement;
     if (Object.values(left).every((amount) => amount === 0)) continue;
-    findings.add(endedUs, () => {
-      return { text: `${whose(statement)}: ${toldOf(left)}: ${shortSql(sql)}`, ops: [] };
-    });
+    blame(findings, statement, endedUs, `${toldOf(left)}: ${shortSql(sql)}`);
   }
-  return findings.result();
 }
 
-function toldOf(left: Episode['statement']['left']): string {
-  const { requests, files, tokens, uncharged, unasked } = left;
+function toldOf({ requests, files, tokens, uncharged, unasked }: QuotaStatement['left']): string {
   const behind = [
     counted(requests, 'request'),
     counted(files, 'temporary file'),
@@ -112,18 +93,12 @@ function counted(n: number, noun: string): string {
  * `tmp-storage-quota` holds for all files of a node together: whose write comes to it is ended by
  * that. Others that are writing at the same moment are ended by their own writes.
  */
-export function checkTmpStorage(name: string, episodes: readonly Episode[]): CheckResult {
-  const findings = new Findings(name);
-  for (const { statement } of episodes) {
-    const { lateWrites, endedUs, sql } = statement;
-    if (lateWrites === 0) continue;
-    findings.add(endedUs, () => {
-      const wrote = `wrote to its files ${lateWrites} times more`;
-      const text = `${wrote} after they had come to tmp-storage-quota: ${shortSql(sql)}`;
-      return { text: `${whose(statement)}: ${text}`, ops: [] };
-    });
+function checkTmpStorage(findings: Findings, { statements }: Episodes): void {
+  for (const statement of statements.filter(({ lateWrites }) => lateWrites !== 0)) {
+    const wrote = `wrote to its files ${statement.lateWrites} times more`;
+    const text = `${wrote} after they had come to tmp-storage-quota: ${shortSql(statement.sql)}`;
+    blame(findings, statement, statement.endedUs, text);
   }
-  return findings.result();
 }
 
 /** Actions after which a statement may go on to grow. */
@@ -138,11 +113,10 @@ const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
  * nothing. A rate limit keeps the other actions back while it has tokens to destroy, however much
  * is held by then.
  */
-export function checkOvershoot(name: string, episodes: readonly Episode[]): CheckResult {
-  const findings = new Findings(name);
+function checkOvershoot(findings: Findings, { statements }: Episodes): void {
   let unbounded = 0;
-  for (const { statement, actions } of episodes) {
-    const { quota, maxConsumed, inFlight } = statement;
+  for (const statement of statements) {
+    const { quota, maxConsumed, inFlight, actions } = statement;
     const others = inFlight.workers - inFlight.operators;
     const allowed = quota + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
@@ -152,12 +126,10 @@ export function checkOvershoot(name: string, episodes: readonly Episode[]): Chec
       continue;
     }
     const atUs = actions.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
-    findings.add(atUs, () => ({ text: tell(statement, allowed), ops: [] }));
+    blame(findings, statement, atUs, tell(statement, allowed));
   }
-  const result = findings.result();
-  if (result.verdict !== 'valid' || unbounded === 0) return result;
   const why = 'a log, a rate limit or a quota below one step sets no bound';
-  return { ...result, note: `not judged: ${unbounded} statements, where ${why}` };
+  if (unbounded > 0) findings.note = `not judged: ${unbounded} statements, where ${why}`;
 }
 
 function tell(statement: QuotaStatement, allowed: number): string {
@@ -165,7 +137,7 @@ function tell(statement: QuotaStatement, allowed: number): string {
   const { answers, largestAnswer, workers, largestCharge } = inFlight;
   const part = (bytes: number): string => `${Math.floor((bytes / quota) * 100)} %`;
   return (
-    `${whose(statement)}: held ${amount(maxConsumed)}, ${part(maxConsumed)} of its quota of ` +
+    `held ${amount(maxConsumed)}, ${part(maxConsumed)} of its quota of ` +
     `${amount(quota)}; work already under way allows ${part(allowed)} ` +
     `(answers awaited: ${answers} of up to ${amount(largestAnswer)}; ` +
     `workers: ${workers}, each in one charge of up to ${amount(largestCharge)})`
@@ -181,34 +153,16 @@ const TYPED: ReadonlySet<number> = new Set([8175, 8176]);
  * the recovering code takes for a defect; TiDB's #32624 was reported as just that. From v7.6 on it
  * carries the typed error that the client gets, and is a cancel like any other.
  */
-export function checkNoPanic(
-  name: string,
-  episodes: readonly Episode[],
-  { panics }: QuotaEvidence,
-): CheckResult {
-  const findings = new Findings(name);
+function checkNoPanic(findings: Findings, { statements, panics }: Episodes): void {
   for (const panic of panics) {
-    if (isTypedCancel(panic)) continue;
-    findings.add(panic.atUs, () => ({
-      text: `${whose(panic)}: a quota ended a worker by a panic, logged as "${panic.message}"`,
-      ops: [],
-    }));
+    const { errorCode, errorText, atUs, message } = panic;
+    // A full disk is no matter of memory, and has no type in any version.
+    if (TYPED.has(errorCode) || NO_SPACE.has(errorText)) continue;
+    blame(findings, panic, atUs, `a quota ended a worker by a panic, logged as "${message}"`);
   }
-  for (const episode of episodes) {
-    const { statement } = episode;
-    const { errorCode, errorText, endedUs } = statement;
-    if (cancelOf(episode) === undefined || errorCode !== undefined || errorText === undefined) {
-      continue;
-    }
-    findings.add(endedUs, () => ({
-      text: `${whose(statement)}: a quota lost the connection: ${errorText}`,
-      ops: [],
-    }));
+  for (const statement of statements) {
+    const { cancel, errorCode, errorText, endedUs } = statement;
+    if (cancel === undefined || errorCode !== undefined || errorText === undefined) continue;
+    blame(findings, statement, endedUs, `a quota lost the connection: ${errorText}`);
   }
-  return findings.result();
-}
-
-/** A full disk is no matter of memory, and has no type in any version. */
-function isTypedCancel({ errorCode, errorText }: QuotaPanicked): boolean {
-  return TYPED.has(errorCode) || NO_SPACE.has(errorText);
 }
