@@ -1,8 +1,7 @@
 import type { Key } from '../shared/key.ts';
 import type { MvccReader } from './engine.ts';
 import type { BatchRollbackRequest, CommitRequest, ResolveLockRequest } from './request.ts';
-import { type CommandResult, SOUND } from './rules.ts';
-import { findCommitRecord, MvccTxn } from './txn.ts';
+import { type CommandResult, findCommitRecord, MvccTxn, SOUND } from './txn.ts';
 
 /**
  * Second phase: replaces this transaction's locks by write records at `commitTs`. The transaction

@@ -8,7 +8,7 @@ import type {
   PessimisticLockRequest,
   PessimisticRollbackRequest,
 } from './request.ts';
-import { type CommandResult, NONE, type Rules, SOUND } from './rules.ts';
+import { type CommandResult, NONE, type Rules, SOUND } from './txn.ts';
 
 /** Outcome of a lock request. `values` are parallel to the keys, empty if not asked for. */
 export interface AcquireResult extends CommandResult {

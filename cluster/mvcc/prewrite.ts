@@ -3,8 +3,7 @@ import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 import { conflict, existsAt, isOwnRollback } from './reader.ts';
 import { type Lock, WRITE_ROLLBACK } from './records.ts';
 import type { KeyError, Mutation, PrewriteRequest } from './request.ts';
-import { type CommandResult, NONE, type Rules, SOUND } from './rules.ts';
-import { findCommitRecord, MvccTxn } from './txn.ts';
+import { type CommandResult, findCommitRecord, MvccTxn, NONE, type Rules, SOUND } from './txn.ts';
 
 export interface PrewriteResult extends CommandResult {
   /**

@@ -9,8 +9,7 @@ import type {
   TxnHeartBeatRequest,
   TxnStatus,
 } from './request.ts';
-import { NONE, type Rules, SOUND } from './rules.ts';
-import { findCommitRecord, MvccTxn } from './txn.ts';
+import { findCommitRecord, MvccTxn, NONE, type Rules, SOUND } from './txn.ts';
 
 /** Outcome of a status check: exactly one of `status` and `error`. */
 export interface CheckTxnStatusResult {

@@ -1,4 +1,4 @@
-import type { Bugs } from '../shared/bugs.ts';
+import { type Bugs, NO_BUGS } from '../shared/bugs.ts';
 import type { Key, Stored } from '../shared/key.ts';
 import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 import {
@@ -12,7 +12,6 @@ import {
   type WriteType,
 } from './records.ts';
 import type { KeyError } from './request.ts';
-import { type CommandResult, NONE } from './rules.ts';
 
 /** Outcome of one transaction, by the write records of one key. */
 export type CommitRecord =
@@ -179,3 +178,24 @@ export class MvccTxn {
     this.modifies.push({ kind: 'delete-write', key, commitTs: previous.commitTs });
   }
 }
+
+/** Arguments of the commands beside reader and request. */
+export interface Rules {
+  /** Seeded defects; empty outside mutant runs. */
+  readonly bugs: Bugs;
+}
+
+/** Percolator without defects. */
+export const SOUND: Rules = { bugs: NO_BUGS };
+
+/**
+ * Outcome of a command that answers only with errors. With an error there are no modifies: a
+ * command is applied whole or not at all.
+ */
+export interface CommandResult {
+  readonly modifies: readonly Modify[];
+  readonly errors: readonly KeyError[];
+}
+
+/** Shared, so that no empty list is allocated. */
+export const NONE: readonly never[] = [];

@@ -14,7 +14,7 @@ import {
   transferLeaderOperator,
   unlessRefused,
 } from '../operators/create-operator.ts';
-import { type Operator, OperatorKind } from '../operators/operator.ts';
+import { Influence, type Operator, OperatorKind } from '../operators/operator.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 
 const BALANCE_LEADER = { description: 'balance-leader', kind: OperatorKind.leader };
@@ -55,7 +55,7 @@ export class RetryQuota {
  */
 export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Operator[] {
   const { cluster, operators, rng } = context;
-  const influence = operators.influence();
+  const influence = Influence.of(operators.operators());
   const found: Operator[] = [];
   const underWay = (store: StoreInfo): number => influence.on(store.id).leaderCount;
   const score = (store: StoreInfo): number => store.leaders.size + underWay(store);
@@ -108,7 +108,7 @@ export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Oper
  */
 export function balanceRegion(context: ScheduleContext, quota: RetryQuota): Operator[] {
   const { cluster, operators } = context;
-  const influence = operators.influence();
+  const influence = Influence.of(operators.operators());
   const underWay = (store: StoreInfo): number => influence.on(store.id).regionBytes;
   const score = (store: StoreInfo): number => store.regionBytes + underWay(store);
   // In regions: half a percent of those on the fullest store, but at least one.
