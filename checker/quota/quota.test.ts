@@ -197,6 +197,8 @@ describe('overshoot', () => {
   it('is not bounded while a rate limit holds the other actions back', () => {
     const statements = [statement({ maxConsumed: 99 * MIB })];
     expect(said('overshoot', { statements })).toBe('valid');
+    const result = results({ statements }).find(({ name }) => name === 'quota.overshoot');
+    expect(result?.note).toMatch(/^not judged: 1 statements/);
   });
 
   it('may not be a byte more', () => {

@@ -52,7 +52,7 @@ export function judgeQuota(evidence: QuotaEvidence): CheckResult[] {
   const note =
     over.length === 0 ? `none ${of} came over its quota` : `${over.length} ${of} came over`;
   return runChecks(CHECKS, episodesOf(evidence)).map((result) =>
-    result.verdict === 'valid' ? { ...result, note } : result,
+    result.verdict === 'valid' ? { ...result, note: result.note ?? note } : result,
   );
 }
 
