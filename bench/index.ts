@@ -9,16 +9,16 @@
  * The scenarios `verify-…` compare with other databases. `npm install --prefix bench/peers`
  * installs those that npm has; MariaDB is the system's. Missing ones are left out.
  */
+
 import { writeFileSync } from 'node:fs';
 import Table from 'cli-table3';
+import { tuneCompiler } from '../cli/compiler.ts';
 import { type EngineName, runEngine } from './analytic.ts';
 import { inOwnProcess } from './own-process.ts';
-import { SCENARIOS, type ScenarioName } from './scenarios.ts';
+import { type Figures, SCENARIOS, type ScenarioName } from './scenarios.ts';
 
 /** Measurements of each scenario. */
 const REPEATS = 3;
-
-type Figures = Readonly<Record<string, number>>;
 
 async function measure(name: string): Promise<Figures> {
   return JSON.parse(await inOwnProcess('--measure', name)) as Figures;
@@ -72,6 +72,7 @@ function show(value: number): string {
   return value.toPrecision(3);
 }
 
+tuneCompiler();
 const [flag, name, rows] = process.argv.slice(2);
 if (flag === '--measure') {
   const figures = await SCENARIOS[name as ScenarioName]();

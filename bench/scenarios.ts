@@ -2,27 +2,17 @@ import { performance } from 'node:perf_hooks';
 import type { Case } from '../cases/case.ts';
 import { ledgerOptions } from '../cases/index.ts';
 import { sleep, type Wait, World } from '../cluster/sim/index.ts';
+import { ISSUE_RUN } from '../runner/reproduce/issue-32624.ts';
 import { assemble } from '../runner/run/assemble.ts';
 import { drain } from '../runner/run/run.ts';
 import { simulate } from '../runner/run/simulate.ts';
 import { type Observer, type RunState, UNWATCHED } from '../runner/run/simulation.ts';
+import { SECOND_US } from '../runner/settings/duration.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { analytic } from './analytic.ts';
 
-/** Nemeses of the run in TiDB issue 32624. */
-const SEED_NEMESES = [
-  'random_kill',
-  'kill_tikv_1node_5min',
-  'shuffle-leader-scheduler',
-  'shuffle-region-scheduler',
-  'random-merge-scheduler',
-  'subcritical_skews',
-] as const;
-
-type Figures = Readonly<Record<string, number>>;
-
-const SECOND_US = 1_000_000;
+export type Figures = Readonly<Record<string, number>>;
 
 /** Postings without pause and without faults. */
 const POSTINGS: Settings = { runTimeUs: 3 * SECOND_US, preset: 'hot', nemeses: [] };
@@ -31,20 +21,14 @@ const SPREAD: Settings = { ...POSTINGS, accounts: 100_000 };
 /** Measurements by name. Each runs in a fresh process. */
 export const SCENARIOS = {
   'bare-loop': bareLoop,
-  'ledger-unpaced': () =>
-    ledger({
-      runTimeUs: 8 * SECOND_US,
-      preset: 'hot',
-      accounts: 100_000,
-      nemeses: [],
-    }),
+  'ledger-unpaced': () => ledger({ ...SPREAD, runTimeUs: 8 * SECOND_US }),
   'ledger-six': () =>
     ledger({
       runTimeUs: 20 * SECOND_US,
       preset: 'hot',
       accounts: 100_000,
       tikv: 4,
-      nemeses: SEED_NEMESES,
+      nemeses: ISSUE_RUN.nemeses,
       nemesisMode: 'overlap',
     }),
   // The same work of more clients, on tables of different size, in more regions and on more stores.
@@ -58,12 +42,7 @@ export const SCENARIOS = {
   'regions-1000': () => ledger(SPREAD, 1000),
   'stores-3': () => ledger({ ...SPREAD, tikv: 3 }, 100),
   'stores-12': () => ledger({ ...SPREAD, tikv: 12 }, 100),
-  'ledger-hot': () =>
-    ledger({
-      runTimeUs: 60 * SECOND_US,
-      preset: 'hot',
-      nemeses: ['random_kill'],
-    }),
+  'ledger-hot': () => ledger({ ...POSTINGS, runTimeUs: 60 * SECOND_US, nemeses: ['random_kill'] }),
   // The verification query, beside other databases; see `analytic.ts`.
   'verify-1m': () => analytic(1_000_000),
   'verify-11m': () => analytic(10_900_000),
