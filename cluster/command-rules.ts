@@ -301,7 +301,7 @@ export class CommandRules {
     this.condemned.set(lockTs, true);
   }
 
-  private blame(deed: string, key: Key, why = ''): never {
-    this.fail('txn.decision', `${deed} ${nameOfKey(key)}${why && `, ${why}`}`);
+  private blame(what: string, key: Key, why = ''): never {
+    this.fail('txn.decision', `${what} ${nameOfKey(key)}${why && `, ${why}`}`);
   }
 }

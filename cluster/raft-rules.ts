@@ -195,7 +195,7 @@ export class RaftRules implements RaftWitness {
     }
   }
 
-  private blame({ store, region }: WitnessedPeer, invariant: InvariantName, deed: string): never {
-    this.fail(invariant, `${this.nameOf(store.node)} ${deed}, in region ${region.id}`);
+  private blame({ store, region }: WitnessedPeer, invariant: InvariantName, what: string): never {
+    this.fail(invariant, `${this.nameOf(store.node)} ${what}, in region ${region.id}`);
   }
 }

@@ -105,7 +105,7 @@ export class RowRules {
     return rows?.some(({ encoded }) => encoded === key.encoded) === true;
   }
 
-  private blame(deed: string, key: Key): never {
-    this.fail('txn.lock', `${deed} ${nameOfKey(key)}`);
+  private blame(what: string, key: Key): never {
+    this.fail('txn.lock', `${what} ${nameOfKey(key)}`);
   }
 }

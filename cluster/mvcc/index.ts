@@ -51,8 +51,8 @@
  * ```
  *
  * The hazards hang together here. A read must move `max_ts` before it looks for locks, and a lock
- * must be visible before its timestamp is final (`tikv/concurrency-manager.ts`). A new leader knows
- * nothing of the reads before it (`tikv/max-ts-sync.ts`). A calculated timestamp can be another
+ * must be visible before its timestamp is final (`concurrency-manager.ts`). A new leader knows
+ * nothing of the reads before it (`max-ts-sync.ts`). A calculated timestamp can be another
  * transaction's start timestamp: if that one is rolled back on the same key, the lock remembers it
  * (`rollbackTs`), or the commit record would bury the rollback. And a transaction that is slow, or
  * whose request comes twice, must be told what its first attempt decided (`prewrite.ts`).
