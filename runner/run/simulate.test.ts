@@ -197,3 +197,14 @@ test('a reader that needs minutes for a large table is not taken for stuck', asy
   expect(longestUs).toBeGreaterThan(120 * SECOND_US);
   expect(verdict.verdict).toBe('valid');
 });
+
+test.each([
+  ['valid', 'ends soon after', 60 * SECOND_US],
+  ['invalid', 'outlives', Number.POSITIVE_INFINITY],
+])('a run is %s if a worker %s its statement', async (verdict, _, untilUs) => {
+  const world = new EmptyWorld();
+  const worker = { node: 'tidb-0', workers: 1 };
+  world.truth.stranded = () => (world.nowUs() < untilUs ? worker : undefined);
+  const { result } = await watched(world, new Clockwork(world));
+  expect(result.checks.find(({ name }) => name === 'truth.at-rest')).toMatchObject({ verdict });
+});
