@@ -25,6 +25,9 @@
  * **Actions** (`action.ts`). Each limit has a list in descending priority: rate limit (in `copr/`),
  * spill (`spill-disk-action.ts`), log or panic. The first is asked, and passes on to its fallback
  * if it has nothing left to do. At 0.8 of the quota a list of its own begins: HashAgg's spilling.
+ * On v8.5.0 that only raises a flag (`flagged-spill.ts`), which `hash-agg-parallel.ts` honours
+ * between chunks. It is cancelled all the same if it may not use the disk, holds less than a fifth
+ * of the quota, or reaches the quota itself first.
  *
  * **The end** (`last-action.ts`, `panic.ts`). A quota throws a `QuotaPanic` at the consumer. It
  * flies up to a recover site (`recover-sites.ts`), which logs it with the stack of the walked
