@@ -1,7 +1,7 @@
 #!/usr/bin/env -S node --max-semi-space-size=64
 import { commandLine } from './cli/command-line.ts';
-import { tuneCompiler } from './cli/compiler.ts';
 import { outliveStandardStreams } from './cli/standard-streams.ts';
+import { tuneCompiler } from './runner/run/compiler.ts';
 
 tuneCompiler();
 outliveStandardStreams();

@@ -12,7 +12,7 @@
 
 import { writeFileSync } from 'node:fs';
 import Table from 'cli-table3';
-import { tuneCompiler } from '../cli/compiler.ts';
+import { tuneCompiler } from '../runner/run/compiler.ts';
 import { type EngineName, runEngine } from './analytic.ts';
 import { inOwnProcess } from './own-process.ts';
 import { type Figures, SCENARIOS, type ScenarioName } from './scenarios.ts';

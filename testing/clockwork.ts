@@ -78,7 +78,7 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
     return { quota: 0, peakTracked: 0, counts: {}, measured: 1, worst: undefined, ...nothing };
   }
 
-  readonly truth = NOTHING_KNOWN;
+  readonly truth = { ...NOTHING_KNOWN };
 
   leadership() {
     return { leaders: [], borders: [], leases: [], issues: [] };

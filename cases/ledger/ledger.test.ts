@@ -234,15 +234,18 @@ describe('the ledger readers', () => {
     const { session } = seen[at] as Seen;
     const own = seen.filter((one) => one.session === session).map(({ sql }) => sql);
     const first = own.indexOf(own.find((sql) => /quota_query = \d/.test(sql)) ?? '');
-    expect(own.slice(first - 1, first + 6)).toEqual([
+    expect(own.slice(first - 1, first + 5)).toEqual([
       'BEGIN',
       expect.stringMatching(/^SET tidb_mem_quota_query = \d+$/),
       READ_QUERIES.join,
       'SET tidb_mem_quota_query = -1',
       READ_QUERIES.join,
-      'SET tidb_mem_quota_query = @@global.tidb_mem_quota_query',
       'ROLLBACK',
     ]);
+    // None goes on under the quota of the one before.
+    const quotas = own.filter((_, i) => own[i - 1] === 'BEGIN');
+    expect(quotas.filter((sql) => !sql.startsWith('SET tidb_mem_quota_query'))).toEqual([]);
+    expect(quotas).toContain('SET tidb_mem_quota_query = @@global.tidb_mem_quota_query');
     const readings = ops.filter(({ f }) => f === 'reading');
     expect(readings.length).toBeGreaterThan(10);
     expect(readings[0]).toMatchObject({ outcome: 'ok', value: { kind: 'join' } });
