@@ -10,11 +10,10 @@ import type {
   TxnStatus,
 } from './mvcc/request.ts';
 import type { Key } from './shared/key.ts';
-import { Latest, latestOfRows } from './shared/latest.ts';
+import { Latest, RowTimes } from './shared/latest.ts';
 import { MAX_TS, physicalMs } from './shared/timestamp.ts';
 import type { Decision } from './tikv/index.ts';
 
-const ROWS_KEPT = 20_000;
 const ROLLED_BACK_KEPT = 20_000;
 /** Least life of a lock, and most from when it is asked for: 20 s, and a margin. */
 const LEAST_MS = 3000;
@@ -45,11 +44,11 @@ interface Known {
  */
 export class CommandRules {
   /** Commit timestamp of the newest record that is no rollback. */
-  private readonly changed = latestOfRows<number>(ROWS_KEPT);
+  private readonly changed = new RowTimes();
   /** Transactions that their primary, or a key that was missing, has condemned. */
-  private readonly condemned = new Latest<number, true>(ROLLED_BACK_KEPT);
+  private readonly condemned = new Latest<true>(ROLLED_BACK_KEPT);
   /** Age at which a transaction last had its lock kept alive, or took the first. */
-  private readonly keptAliveMs = new Latest<number, number>(ROLLED_BACK_KEPT);
+  private readonly keptAliveMs = new Latest<number>(ROLLED_BACK_KEPT);
 
   constructor(
     private readonly known: Known,
@@ -60,8 +59,7 @@ export class CommandRules {
   applied(modifies: readonly Modify[]): void {
     for (const modify of modifies) {
       if (modify.kind !== 'put-write' || modify.write.type === WRITE_ROLLBACK) continue;
-      const { key, write } = modify;
-      if (write.commitTs > (this.changed.get(key) ?? 0)) this.changed.set(key, write.commitTs);
+      this.changed.raise(modify.key, modify.write.commitTs);
     }
   }
 
@@ -150,8 +148,8 @@ export class CommandRules {
       if (!isHeld && (pessimisticLock || body.isRetry)) {
         this.lockedAnew(startTs, key, pessimisticLock, reader);
       }
-      const changedTs = this.changed.get(key) ?? 0;
-      if (changedTs <= startTs) continue;
+      const changedTs = this.changed.since(key, startTs + 1);
+      if (changedTs === 0) continue;
       // Entries of an index follow their row, which is locked.
       const follows = forUpdateTs > 0 && !pessimisticLock && op !== 'insert';
       if (isHeld ? changedTs <= forUpdateTs : follows) continue;
@@ -197,7 +195,7 @@ export class CommandRules {
     for (const modify of executed.modifies) {
       if (modify.kind !== 'put-lock') continue;
       const { key } = modify.lock;
-      if ((this.changed.get(key) ?? 0) <= forUpdateTs) continue;
+      if (this.changed.since(key, forUpdateTs + 1) === 0) continue;
       if (reader.lock(key) !== undefined) continue;
       this.blame(
         `transaction ${startTs} was let lock`,
@@ -212,7 +210,7 @@ export class CommandRules {
     const [error] = errors;
     if (error?.kind !== 'WriteConflict' && error?.kind !== 'PessimisticLockNotFound') return;
     const commitTs = this.known.commitTsOf(startTs);
-    if (commitTs === undefined || this.changed.get(error.key) !== commitTs) return;
+    if (commitTs === undefined || this.changed.since(error.key, commitTs) !== commitTs) return;
     this.blame(`transaction ${startTs} was committed, and then refused for`, error.key);
   }
 
@@ -220,7 +218,8 @@ export class CommandRules {
     const { modifies } = executed;
     /** The primary key, once it is known to be among those of this command. */
     let among = '';
-    for (const [at, modify] of modifies.entries()) {
+    for (let at = 0; at < modifies.length; at++) {
+      const modify = modifies[at] as Modify;
       if (modify.kind !== 'put-write') continue;
       const { key, write } = modify;
       const lock = reader.lock(key);

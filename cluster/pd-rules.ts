@@ -21,7 +21,7 @@ export class PdRules implements PdWitness {
   /** By how much the clock of timestamps was behind the world's, from each on. */
   private readonly leaps: { readonly ts: number; readonly behindMs: number }[] = [];
   /** When a member last heard of another, by the numbers of both. */
-  private readonly heardUs = new Map<string, number>();
+  private readonly heardUs = new Map<number, Map<number, number>>();
 
   constructor(
     private readonly nameOf: (node: number) => string,
@@ -61,7 +61,8 @@ export class PdRules implements PdWitness {
   }
 
   heard(node: number, from: number): void {
-    this.heardUs.set(`${node} ${from}`, this.nowUs());
+    const heard = this.heardUs.get(node) ?? new Map<number, number>();
+    this.heardUs.set(node, heard.set(from, this.nowUs()));
   }
 
   leased(node: number, untilUs: number, members: number): void {
@@ -71,9 +72,7 @@ export class PdRules implements PdWitness {
     }
     const askedUs = untilUs - LEASE_US;
     let agree = 1;
-    for (const [pair, atUs] of this.heardUs) {
-      if (atUs > askedUs && pair.startsWith(`${node} `)) agree++;
-    }
+    for (const atUs of this.heardUs.get(node)?.values() ?? []) if (atUs > askedUs) agree++;
     if (agree * 2 <= members) {
       const alone = `when ${agree} of ${members} members were known to agree`;
       this.fail('pd.lease', `${this.nameOf(node)} prolonged its lease ${alone}`);

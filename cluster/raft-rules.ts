@@ -9,6 +9,7 @@ import type { RegionInfo } from './tikv/request.ts';
 const INITIAL_INDEX = 5;
 /** A peer that has heard its leader within this time refuses votes: 10 ticks, less the margin. */
 const LOYAL_US = 8_000_000;
+const NEVER = Number.NEGATIVE_INFINITY;
 
 /**
  * The promises on which consensus rests, each judged at the step that breaks it. What follows from
@@ -128,10 +129,13 @@ export class RaftRules implements RaftWitness {
   /** Whether a majority has answered its leader since then. */
   private isFollowed(peer: WitnessedPeer, sinceUs: number): boolean {
     const { voters, outgoing } = peer.raft.conf;
-    const follows = (id: number): boolean =>
-      id === peer.id || (this.followers.get(id) ?? Number.NEGATIVE_INFINITY) >= sinceUs;
     // In a joint phase nobody is elected without both halves: one that is loyal is enough.
-    return [voters, outgoing].some((half) => half.filter(follows).length * 2 > half.length);
+    return [voters, outgoing].some((half) => {
+      let count = 0;
+      for (const id of half)
+        if (id === peer.id || (this.followers.get(id) ?? NEVER) >= sinceUs) count++;
+      return count * 2 > half.length;
+    });
   }
 
   /** The entry before those of the leader is the same in both logs, or none of them is taken. */
@@ -174,7 +178,7 @@ export class RaftRules implements RaftWitness {
     if (!raft.log.isUpToDate(message.index, message.logTerm)) {
       this.blame(peer, 'raft.vote', 'voted for a peer that lacks entries which it has');
     }
-    const silentUs = this.nowUs() - (this.ledUs.get(peer.id) ?? Number.NEGATIVE_INFINITY);
+    const silentUs = this.nowUs() - (this.ledUs.get(peer.id) ?? NEVER);
     if (message.mark === 'transfer' || before.leader === 0 || silentUs >= LOYAL_US) return;
     const heard = `had heard its leader ${duration(silentUs)} before`;
     this.blame(peer, 'raft.vote', `voted for another leader, though it ${heard}`);
@@ -186,9 +190,9 @@ export class RaftRules implements RaftWitness {
     if (log.term(commit) !== term) {
       this.blame(peer, 'raft.quorum', `committed entry ${commit} of an earlier term by counting`);
     }
-    const has = (id: number): boolean => (this.lastOnDisk.get(id) ?? INITIAL_INDEX) >= commit;
     for (const half of [conf.voters, conf.outgoing]) {
-      const count = half.filter(has).length;
+      let count = 0;
+      for (const id of half) if ((this.lastOnDisk.get(id) ?? INITIAL_INDEX) >= commit) count++;
       if (half.length === 0 || count * 2 > half.length) continue;
       const on = `on ${count} of ${half.length} disks`;
       this.blame(peer, 'raft.quorum', `committed entry ${commit}, which was ${on}`);

@@ -3,10 +3,8 @@ import { nameOfKey, older } from './invariant-words.ts';
 import { MAX_TS, type Modify } from './mvcc/engine.ts';
 import { WRITE_DELETE, WRITE_PUT, type WriteRecord } from './mvcc/records.ts';
 import type { Key } from './shared/key.ts';
-import { latestOfRows } from './shared/latest.ts';
+import { RowTimes } from './shared/latest.ts';
 
-/** Rows of which a read is remembered. */
-const ROWS_KEPT = 20_000;
 /** Changes that are remembered of each region, for reads of replicas that lag. */
 const CHANGES_KEPT = 256;
 
@@ -16,8 +14,7 @@ const SETTLED_KEPT = 256;
 /** A change of a row, as entry `index` of its region's log. */
 interface Change {
   readonly index: number;
-  readonly startTs: number;
-  readonly commitTs: number;
+  readonly write: WriteRecord;
   readonly key: Key;
 }
 
@@ -57,8 +54,7 @@ export class RegionReads {
     const { changes } = this;
     for (const modify of modifies) {
       if (modify.kind !== 'put-write' || !changesRow(modify.write)) continue;
-      const { startTs, commitTs } = modify.write;
-      changes.push({ index, startTs, commitTs, key: modify.key });
+      changes.push({ index, write: modify.write, key: modify.key });
     }
     if (changes.length > 2 * CHANGES_KEPT) changes.splice(0, changes.length - CHANGES_KEPT);
   }
@@ -70,7 +66,7 @@ export class RegionReads {
  */
 export class ReadRules {
   /** The newest timestamp at which single rows were read. */
-  private readonly rowReadAt = latestOfRows<number>(ROWS_KEPT);
+  private readonly rowReadAt = new RowTimes();
 
   constructor(private readonly fail: Fail) {}
 
@@ -88,9 +84,7 @@ export class ReadRules {
 
   readRow(reads: RegionReads, applied: number, key: Key, readTs: number): void {
     this.readAt(reads, applied, key.encoded, `${key.encoded}\0`, readTs);
-    if (readTs < MAX_TS && readTs > (this.rowReadAt.get(key) ?? 0)) {
-      this.rowReadAt.set(key, readTs);
-    }
+    if (readTs < MAX_TS) this.rowReadAt.raise(key, readTs);
   }
 
   /** A leader has committed records: was any of their rows read at a later timestamp? */
@@ -98,10 +92,11 @@ export class ReadRules {
     for (const modify of modifies) {
       if (modify.kind !== 'put-write' || !changesRow(modify.write)) continue;
       const { key, write } = modify;
-      const isScanned = key.encoded >= reads.scanStart && key.encoded < reads.scanEnd;
-      if (write.commitTs <= reads.scanTs && isScanned) this.missed(reads.scanTs, write, key);
-      const readTs = this.rowReadAt.get(key) ?? 0;
-      if (write.commitTs <= readTs) this.missed(readTs, write, key);
+      const { scanTs, scanStart, scanEnd } = reads;
+      if (write.commitTs <= scanTs && key.encoded >= scanStart && key.encoded < scanEnd)
+        this.missed(scanTs, write, key);
+      const readTs = this.rowReadAt.since(key, write.commitTs);
+      if (readTs > 0) this.missed(readTs, write, key);
     }
   }
 
@@ -116,19 +111,14 @@ export class ReadRules {
     if (readTs < MAX_TS) reads.readUpTo(readTs);
     const { changes } = reads;
     for (let i = changes.length - 1; i >= 0; i--) {
-      const change = changes[i] as Change;
-      const { index, commitTs, key } = change;
+      const { index, write, key } = changes[i] as Change;
       if (index <= applied) break;
-      if (commitTs > readTs || key.encoded < start || key.encoded >= end) continue;
-      this.missed(readTs, change, key);
+      if (write.commitTs > readTs || key.encoded < start || key.encoded >= end) continue;
+      this.missed(readTs, write, key);
     }
   }
 
-  private missed(
-    readTs: number,
-    { startTs, commitTs }: Pick<Change, 'startTs' | 'commitTs'>,
-    key: Key,
-  ): never {
+  private missed(readTs: number, { startTs, commitTs }: WriteRecord, key: Key): never {
     const change = `transaction ${startTs} changed ${nameOfKey(key)}`;
     const below = `a timestamp ${older(commitTs, readTs)} that of the read`;
     this.fail('txn.snapshot', `a read missed that ${change}, committed at ${below}`);

@@ -19,12 +19,13 @@ export class RowRules {
   /** Pessimistic locks that a leader keeps in memory are not among them. */
   private readonly locks = new KeyMap<Lock>();
   /** Rows on which a transaction may never be committed, by its start timestamp. */
-  private readonly rolledBack = new Latest<number, Key[]>(ROLLBACKS_KEPT);
+  private readonly rolledBack = new Latest<Key[]>(ROLLBACKS_KEPT);
 
   constructor(private readonly fail: Fail) {}
 
   applied(modifies: readonly Modify[]): void {
-    for (const [at, modify] of modifies.entries()) {
+    for (let at = 0; at < modifies.length; at++) {
+      const modify = modifies[at] as Modify;
       switch (modify.kind) {
         case 'put-lock':
           this.locked(modify.lock);
@@ -54,14 +55,13 @@ export class RowRules {
 
   private locked(lock: Lock): void {
     const { key, startTs } = lock;
-    const standing = this.locks.get(key);
+    const standing = this.locks.set(key, lock);
     if (standing !== undefined && standing.startTs !== startTs) {
       this.blame(`transaction ${startTs} took the lock of ${standing.startTs} on`, key);
     }
     if (this.isRolledBack(key, startTs)) {
       this.blame(`transaction ${startTs} had been rolled back, and locked again`, key);
     }
-    this.locks.set(key, lock);
   }
 
   private written(key: Key, write: WriteRecord): void {
@@ -87,7 +87,7 @@ export class RowRules {
   /** The lock of a transaction that is committed becomes a record, also where no row changes. */
   private released(key: Key, at: number, modifies: readonly Modify[]): void {
     const lock = this.locks.delete(key);
-    const before = modifies[at - 1];
+    const before = at === 0 ? undefined : modifies[at - 1];
     const leaves = before?.kind === 'put-write' && before.key.encoded === key.encoded;
     if (leaves || lock === undefined || lock.type === 'pessimistic') return;
     const isCommitted = modifies.some(

@@ -14,7 +14,7 @@ const ROLLED_BACK = -1;
 /** Each transaction is decided once, for all of its rows. */
 export class TransactionRules {
   /** Commit timestamps, by start timestamp. */
-  private readonly fates = new Latest<number, number>(TRANSACTIONS_KEPT);
+  private readonly fates = new Latest<number>(TRANSACTIONS_KEPT);
 
   constructor(private readonly fail: Fail) {}
 

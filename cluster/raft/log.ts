@@ -11,6 +11,9 @@ import type { Entry } from './entry.ts';
  * ```
  */
 export class RaftLog<P> {
+  /** Of the last entry, cut off or not. Only the log sets them. */
+  lastIndex: number;
+  lastTerm: number;
   private kept: Entry<P>[] = [];
 
   /** Entries must follow one another from `truncatedIndex + 1` on. */
@@ -21,16 +24,9 @@ export class RaftLog<P> {
     public truncatedTerm = 0,
     entries: readonly Entry<P>[] = [],
   ) {
+    this.lastIndex = truncatedIndex;
+    this.lastTerm = truncatedTerm;
     for (const entry of entries) this.push(entry);
-  }
-
-  get lastIndex(): number {
-    return this.truncatedIndex + this.kept.length;
-  }
-
-  get lastTerm(): number {
-    const { kept } = this;
-    return kept.length === 0 ? this.truncatedTerm : (kept[kept.length - 1] as Entry<P>).term;
   }
 
   /** The entries that were not cut off. */
@@ -45,6 +41,7 @@ export class RaftLog<P> {
 
   /** The term at an index; undefined if it was cut off or is not there yet. */
   term(index: number): number | undefined {
+    if (index >= this.lastIndex) return index === this.lastIndex ? this.lastTerm : undefined;
     if (index === this.truncatedIndex) return this.truncatedTerm;
     return this.kept[index - this.truncatedIndex - 1]?.term;
   }
@@ -55,6 +52,8 @@ export class RaftLog<P> {
       throw new RaftInvariantError(`entry ${entry.index} cannot follow entry ${this.lastIndex}`);
     }
     this.kept.push(entry);
+    this.lastIndex = entry.index;
+    this.lastTerm = entry.term;
   }
 
   /** Writes entries over the log, from the first one's index on. */
@@ -68,7 +67,10 @@ export class RaftLog<P> {
   /** Drops the entry at `index` and all behind it. */
   truncateFrom(index: number): void {
     if (index <= this.truncatedIndex) throw new RaftInvariantError(`entry ${index} was compacted`);
-    if (index <= this.lastIndex) this.kept.length = index - this.truncatedIndex - 1;
+    if (index > this.lastIndex) return;
+    this.lastTerm = this.term(index - 1) as number;
+    this.lastIndex = index - 1;
+    this.kept.length = this.lastIndex - this.truncatedIndex;
   }
 
   /** Drops all entries up to and including `index`, which must be there. */
@@ -85,6 +87,8 @@ export class RaftLog<P> {
   /** Forgets everything; a snapshot stands for the log up to `index`. */
   reset(index: number, term: number): void {
     this.kept = [];
+    this.lastIndex = index;
+    this.lastTerm = term;
     this.truncatedIndex = index;
     this.truncatedTerm = term;
   }
@@ -96,6 +100,7 @@ export class RaftLog<P> {
   slice(from: number, to: number, maxBytes = Number.POSITIVE_INFINITY): readonly Entry<P>[] {
     const { kept } = this;
     const start = from - this.truncatedIndex - 1;
+    if (from === to) return [kept[start] as Entry<P>];
     const end = to - this.truncatedIndex;
     let bytes = 0;
     for (let i = start; i < end; i++) {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Latest } from './latest.ts';
 
 test('the latest entries are remembered, and not many more', () => {
-  const latest = new Latest<number, string>(10);
+  const latest = new Latest<string>(10);
   for (let key = 0; key < 105; key++) {
     latest.set(key, String(key));
     for (let back = 0; back < Math.min(10, key); back++) {
@@ -14,7 +14,7 @@ test('the latest entries are remembered, and not many more', () => {
 });
 
 test('a key that is set again has its new value', () => {
-  const latest = new Latest<number, string>(2);
+  const latest = new Latest<string>(2);
   for (const key of [1, 2, 3]) latest.set(key, 'old');
   latest.set(1, 'new');
   expect(latest.get(1)).toBe('new');

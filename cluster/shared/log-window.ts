@@ -14,14 +14,14 @@ export class LogWindow {
 
   /** The term of the entry at an index as it was applied first; undefined if that is forgotten. */
   termAt(index: number): number | undefined {
-    const slot = index % this.capacity;
+    const slot = index & (this.capacity - 1);
     return this.indices[slot] === index ? this.terms[slot] : undefined;
   }
 
   /** An entry was applied. */
   applied(index: number, term: number): void {
     while (this.isInTheWay(this.indices, index)) this.grow();
-    const slot = index % this.capacity;
+    const slot = index & (this.capacity - 1);
     if ((this.indices[slot] as number) >= index) return;
     this.indices[slot] = index;
     this.terms[slot] = term;
@@ -29,14 +29,14 @@ export class LogWindow {
 
   /** When a leader applied an entry first, µs; undefined if none has, or that is forgotten. */
   ledAt(index: number): number | undefined {
-    const slot = index % this.capacity;
+    const slot = index & (this.capacity - 1);
     return this.ledIndices[slot] === index ? this.ledUs[slot] : undefined;
   }
 
   /** A leader applied an entry. False: one has done so before, as far as is known. */
   led(index: number, nowUs: number): boolean {
     while (this.isInTheWay(this.ledIndices, index)) this.grow();
-    const slot = index % this.capacity;
+    const slot = index & (this.capacity - 1);
     if ((this.ledIndices[slot] as number) >= index) return false;
     this.ledIndices[slot] = index;
     this.ledUs[slot] = nowUs;
@@ -45,7 +45,7 @@ export class LogWindow {
 
   /** Whether another entry stands in the slot of an index, though there could be room for both. */
   private isInTheWay(indices: Float64Array, index: number): boolean {
-    const other = indices[index % this.capacity] as number;
+    const other = indices[index & (this.capacity - 1)] as number;
     return other !== 0 && other !== index && this.capacity < MOST;
   }
 

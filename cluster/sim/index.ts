@@ -57,4 +57,5 @@ export { type Call, isRpcError, type RpcError } from './rpc.ts';
 export { EVENT_HARNESS, type EventTarget } from './scheduler.ts';
 export { Gate, type Settled, settleAll, sleep, type Task, type Wait } from './task.ts';
 export type { Checkpoint } from './trace.ts';
+export { withItem } from './with-item.ts';
 export { World } from './world.ts';

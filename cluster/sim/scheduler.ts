@@ -17,9 +17,26 @@ export interface EventTarget {
   fire(kind: number, payload: unknown): void;
 }
 
+interface Event {
+  readonly atUs: number;
+  readonly sequence: number;
+  readonly kind: number;
+  readonly node: number;
+  readonly digest: number;
+  readonly target: EventTarget;
+  readonly payload: unknown;
+  /** The next one in the list of those that come soon. */
+  later: Event | undefined;
+}
+
+/** An event comes soon within this time, and with fewer than so many others before it. */
+const SOON_US = 2000;
+const SOON_PLACES = 12;
+
 /**
- * Virtual time and the one event heap, ordered by (time, sequence). A binary heap of slot numbers
- * over parallel arrays: no object per event, and a tie is broken by the order of scheduling.
+ * Virtual time and its events, ordered by time and then by the order of scheduling. Most are a
+ * message or a sync away, and wait in a short sorted list. The others, mostly timers of idle
+ * clients, wait in a binary heap, through which each message would else have to climb.
  */
 export class Scheduler {
   /** Virtual time in µs. */
@@ -27,45 +44,38 @@ export class Scheduler {
   readonly trace = new Trace();
   /** Set when a promise of user code was settled: the loop must let that code run. */
   userWork = false;
+  /** Events still to come. */
+  pending = 0;
 
   private sequence = 0;
-  private size = 0;
-  private heap = new Int32Array(1024);
-  private times = new Float64Array(1024);
-  private sequences = new Float64Array(1024);
-  private kinds = new Uint8Array(1024);
-  private nodes = new Int32Array(1024);
-  private digests = new Int32Array(1024);
-  private targets: (EventTarget | undefined)[] = new Array(1024).fill(undefined);
-  private payloads: unknown[] = new Array(1024).fill(undefined);
-  private free: number[] = [];
-  private slots = 0;
+  private soon: Event | undefined = undefined;
+  private readonly heap: Event[] = [];
   /** Events that came due while their node was frozen, in that order; undefined: none is. */
-  private frozen: Map<number, number[]> | undefined = undefined;
+  private frozen: Map<number, Event[]> | undefined = undefined;
 
-  /** Events still to come. */
-  get pending(): number {
-    return this.size;
-  }
-
-  /** Schedules an event; `atUs` in the past means now. */
+  /** Schedules an event; `dueUs` in the past means now. */
   schedule(
-    atUs: number,
+    dueUs: number,
     kind: number,
     node: number,
     digest: number,
     target: EventTarget,
     payload: unknown,
   ): void {
-    const slot = this.free.pop() ?? this.newSlot();
-    this.times[slot] = Math.max(atUs, this.nowUs);
-    this.sequences[slot] = this.sequence++;
-    this.kinds[slot] = kind;
-    this.nodes[slot] = node;
-    this.digests[slot] = digest;
-    this.targets[slot] = target;
-    this.payloads[slot] = payload;
-    this.push(slot);
+    const atUs = Math.max(dueUs, this.nowUs);
+    const sequence = this.sequence++;
+    const event = {
+      atUs,
+      sequence,
+      kind,
+      node,
+      digest: digest | 0,
+      target,
+      payload,
+      later: undefined,
+    };
+    this.pending++;
+    if (atUs > this.nowUs + SOON_US || !this.putSoon(event)) this.push(event);
   }
 
   /** From now on nothing happens to a node; events that come due wait for `thaw`. */
@@ -83,7 +93,8 @@ export class Scheduler {
     if (this.frozen === undefined || missed === undefined) return;
     this.frozen.delete(node);
     if (this.frozen.size === 0) this.frozen = undefined;
-    for (const slot of missed) this.push(slot);
+    this.pending += missed.length;
+    for (const event of missed) this.push(event);
   }
 
   /** Whether the node is frozen. */
@@ -96,12 +107,14 @@ export class Scheduler {
    * when time has come to `untilUs`.
    */
   runUntil(untilUs: number): boolean {
-    while (this.size > 0) {
-      const slot = this.heap[0] as number;
-      const time = this.times[slot] as number;
-      if (time > untilUs) break;
-      if (time > this.nowUs) this.nowUs = time;
-      this.fire(slot);
+    for (let event = this.take(untilUs); event !== undefined; event = this.take(untilUs)) {
+      if (event.atUs > this.nowUs) this.nowUs = event.atUs;
+      const missed = this.frozen?.get(event.node);
+      if (missed !== undefined) missed.push(event);
+      else {
+        this.trace.add(this.nowUs, event.kind, event.node, event.digest);
+        event.target.fire(event.kind, event.payload);
+      }
       if (this.userWork) {
         this.userWork = false;
         return true;
@@ -111,70 +124,56 @@ export class Scheduler {
     return false;
   }
 
-  private fire(slot: number): void {
-    this.removeFirst();
-    if (this.frozen !== undefined && this.misses(slot)) return;
-    const kind = this.kinds[slot] as number;
-    const target = this.targets[slot] as EventTarget;
-    const payload = this.payloads[slot];
-    this.targets[slot] = undefined;
-    this.payloads[slot] = undefined;
-    this.free.push(slot);
-    this.trace.add(this.nowUs, kind, this.nodes[slot] as number, this.digests[slot] as number);
-    target.fire(kind, payload);
+  /** Takes the next event out, if it is due by then. */
+  private take(untilUs: number): Event | undefined {
+    const { soon } = this;
+    const top = this.heap[0];
+    const event = soon === undefined || (top !== undefined && before(top, soon)) ? top : soon;
+    if (event === undefined || event.atUs > untilUs) return undefined;
+    this.pending--;
+    if (event === top) this.removeTop();
+    else this.soon = event.later;
+    event.later = undefined;
+    return event;
   }
 
-  /** Puts an event aside if its node is frozen. */
-  private misses(slot: number): boolean {
-    const missed = this.frozen?.get(this.nodes[slot] as number);
-    missed?.push(slot);
-    return missed !== undefined;
+  private putSoon(event: Event): boolean {
+    let earlier: Event | undefined;
+    let later = this.soon;
+    for (let place = 0; later !== undefined && later.atUs <= event.atUs; place++) {
+      if (place === SOON_PLACES) return false;
+      earlier = later;
+      later = later.later;
+    }
+    event.later = later;
+    if (earlier === undefined) this.soon = event;
+    else earlier.later = event;
+    return true;
   }
 
-  private newSlot(): number {
-    if (this.slots === this.times.length) this.grow();
-    return this.slots++;
-  }
-
-  private grow(): void {
-    const next = this.slots * 2;
-    this.heap = copyOf(new Int32Array(next), this.heap);
-    this.times = copyOf(new Float64Array(next), this.times);
-    this.sequences = copyOf(new Float64Array(next), this.sequences);
-    this.kinds = copyOf(new Uint8Array(next), this.kinds);
-    this.nodes = copyOf(new Int32Array(next), this.nodes);
-    this.digests = copyOf(new Int32Array(next), this.digests);
-  }
-
-  private before(a: number, b: number): boolean {
-    const ta = this.times[a] as number;
-    const tb = this.times[b] as number;
-    return ta < tb || (ta === tb && (this.sequences[a] as number) < (this.sequences[b] as number));
-  }
-
-  private push(slot: number): void {
-    const heap = this.heap;
-    let at = this.size++;
+  private push(event: Event): void {
+    const { heap } = this;
+    let at = heap.length;
     while (at > 0) {
       const up = (at - 1) >> 1;
-      const other = heap[up] as number;
-      if (!this.before(slot, other)) break;
+      const other = heap[up] as Event;
+      if (!before(event, other)) break;
       heap[at] = other;
       at = up;
     }
-    heap[at] = slot;
+    heap[at] = event;
   }
 
-  private removeFirst(): void {
-    const heap = this.heap;
-    const size = --this.size;
-    const last = heap[size] as number;
+  private removeTop(): void {
+    const { heap } = this;
+    const last = heap.pop() as Event;
+    const size = heap.length;
+    if (size === 0) return;
     let at = 0;
     for (let child = 1; child < size; child = 2 * at + 1) {
-      if (child + 1 < size && this.before(heap[child + 1] as number, heap[child] as number))
-        child++;
-      const other = heap[child] as number;
-      if (!this.before(other, last)) break;
+      if (child + 1 < size && before(heap[child + 1] as Event, heap[child] as Event)) child++;
+      const other = heap[child] as Event;
+      if (!before(other, last)) break;
       heap[at] = other;
       at = child;
     }
@@ -182,7 +181,6 @@ export class Scheduler {
   }
 }
 
-function copyOf<T extends Float64Array | Int32Array | Uint8Array>(to: T, from: T): T {
-  to.set(from as never);
-  return to;
+function before(a: Event, b: Event): boolean {
+  return a.atUs < b.atUs || (a.atUs === b.atUs && a.sequence < b.sequence);
 }

@@ -17,19 +17,19 @@ export type Outcome = 'done' | 'wait' | RegionError;
  * Applies one committed entry to a peer's region. Every peer comes to the same outcome, because it
  * depends on nothing but the entries before. Source: TiKV `raftstore::store::fsm::apply`.
  */
-export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released: Lock[]): Outcome {
+export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: Lock[]): Outcome {
   const { payload } = entry;
   if (payload === undefined) return 'done';
   const fits = commandFits(payload, peer.region);
-  const trusting = payload.kind === 'write' && peer.store.bugs.has('raft.applySkipsEpochCheck');
   if (entry.kind === 'conf-change') {
     return applyMembers(peer, entry, payload, fits) ? 'done' : outdated(peer);
   }
-  if (!fits && !trusting) return outdated(peer);
+  if (!fits && !(payload.kind === 'write' && peer.store.bugs.has('raft.applySkipsEpochCheck')))
+    return outdated(peer);
   switch (payload.kind) {
     case 'write':
       if (passesOver(peer, entry.index)) return 'done';
-      peer.store.engine.apply(payload.modifies, (lock) => released.push(lock));
+      peer.store.engine.apply(payload.modifies, released);
       peer.locks.applied(payload.modifies, released);
       peer.store.splitCheck.wrote(peer, payload.modifies.length);
       return 'done';
@@ -61,8 +61,7 @@ export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released: Lo
 
 /** A seeded defect. */
 function passesOver(peer: Peer, index: number): boolean {
-  if (!peer.store.bugs.has('raft.followerSkipsWrite')) return false;
-  return !peer.isLeader && index % 50 === 0;
+  return index % 50 === 0 && !peer.isLeader && peer.store.bugs.has('raft.followerSkipsWrite');
 }
 
 function outdated(peer: Peer): RegionError {

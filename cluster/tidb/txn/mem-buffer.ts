@@ -45,6 +45,7 @@ export class TxnMemBuffer implements MemBuffer {
   }
 
   range(start: string, end: string): readonly Buffered[] {
+    if (this.entries.size === 0) return [];
     this.order();
     return this.sorted.slice(placeOf(this.sorted, start), placeOf(this.sorted, end));
   }
@@ -64,7 +65,7 @@ export class TxnMemBuffer implements MemBuffer {
   }
 
   /** Every change, in no particular order. */
-  all(): IterableIterator<Buffered> {
+  all(): readonly Buffered[] {
     return this.entries.values();
   }
 
@@ -83,7 +84,7 @@ export class TxnMemBuffer implements MemBuffer {
     const { recent, sorted } = this;
     this.recent = [];
     if (recent === undefined || recent.length > sorted.length / MANY) {
-      this.sorted = [...this.entries.values()].sort(byKey);
+      this.sorted = this.entries.values().sort(byKey);
       return;
     }
     for (const entry of recent) {

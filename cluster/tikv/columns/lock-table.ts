@@ -2,6 +2,9 @@ import type { Lock } from '../../mvcc/records.ts';
 import type { Bound, Key } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 
+/** So few locks are looked through sooner than kept by their first values. */
+const FEW = 48;
+
 /**
  * The lock column family of one store, and locks that are in memory only. Where a scan has been,
  * locks that can block a reader (those that will become a put or a delete) are also kept by first
@@ -11,7 +14,7 @@ import { KeyMap } from '../../shared/key-map.ts';
 export class LockTable {
   private readonly byKey = new KeyMap<Lock>();
   /** By the id of a space that has been scanned. */
-  private readonly blocking = new Map<number, Map<Lead, Lock[]>>();
+  private blocking: Map<number, Map<Lead, Lock[]>> | undefined = undefined;
 
   /** How many locks there are. */
   get size(): number {
@@ -25,7 +28,7 @@ export class LockTable {
   /** Writes a lock in place of the key's former one. */
   put(lock: Lock): void {
     const old = this.byKey.set(lock.key, lock);
-    const byLead = this.blocking.get(lock.key.space.id);
+    const byLead = this.blocking?.get(lock.key.space.id);
     if (byLead === undefined) return;
     if (old !== undefined && blocks(old)) unblock(byLead, old);
     if (blocks(lock)) block(byLead, lock);
@@ -35,7 +38,7 @@ export class LockTable {
   delete(key: Key): Lock | undefined {
     const lock = this.byKey.delete(key);
     if (lock === undefined || !blocks(lock)) return lock;
-    const byLead = this.blocking.get(key.space.id);
+    const byLead = this.blocking?.get(key.space.id);
     if (byLead !== undefined) unblock(byLead, lock);
     return lock;
   }
@@ -51,21 +54,15 @@ export class LockTable {
     bypass: readonly number[],
   ): Lock | undefined {
     if (this.byKey.size === 0) return undefined;
-    const byLead = this.blocking.get(space) ?? this.index(space);
-    if (byLead.size === 0) return undefined;
-    const lead = leadOf(start);
     let first: Lock | undefined;
-    const look = (locks: readonly Lock[] | undefined): void => {
-      for (const lock of locks ?? []) {
-        const { encoded } = lock.key;
-        if (encoded < start.encoded || encoded >= end.encoded) continue;
-        if (lock.startTs > readTs || lock.minCommitTs > readTs) continue;
-        if (first !== undefined && first.key.encoded < encoded) continue;
-        if (!bypass.includes(lock.startTs)) first = lock;
-      }
-    };
-    if (lead !== undefined && lead === leadOf(end)) look(byLead.get(lead));
-    else for (const locks of byLead.values()) look(locks);
+    for (const lock of this.near(space, start, end)) {
+      if (lock.key.space.id !== space || !blocks(lock)) continue;
+      if (lock.startTs > readTs || lock.minCommitTs > readTs) continue;
+      const { encoded } = lock.key;
+      if (encoded < start.encoded || encoded >= end.encoded) continue;
+      if (first !== undefined && first.key.encoded < encoded) continue;
+      if (!bypass.includes(lock.startTs)) first = lock;
+    }
     return first;
   }
 
@@ -84,8 +81,21 @@ export class LockTable {
     return locks;
   }
 
+  /** At least the locks that may block a scan. */
+  private near(space: number, start: Bound, end: Bound): readonly Lock[] {
+    if (this.byKey.size <= FEW) {
+      this.blocking = undefined;
+      return this.byKey.values();
+    }
+    const byLead = this.blocking?.get(space) ?? this.index(space);
+    const lead = leadOf(start);
+    if (lead !== undefined && lead === leadOf(end)) return byLead.get(lead) ?? [];
+    return [...byLead.values()].flat();
+  }
+
   private index(space: number): Map<Lead, Lock[]> {
     const byLead = new Map<Lead, Lock[]>();
+    this.blocking ??= new Map();
     this.blocking.set(space, byLead);
     for (const lock of this.byKey.values()) {
       if (lock.key.space.id === space && blocks(lock)) block(byLead, lock);

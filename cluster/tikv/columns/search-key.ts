@@ -8,6 +8,8 @@ const TWO_32 = 4294967296;
 const NUMBERS = 3;
 const HIGH = 1;
 const LOW = 2;
+/** Eight bytes to take an integer apart in. */
+const bytes = new DataView(new ArrayBuffer(8));
 
 /**
  * Numbers by which columns are searched for a bound, made once for all searches on all replicas.
@@ -37,8 +39,9 @@ function read(values: readonly Stored[], dictionary: Dictionary): SearchKey {
       numbers[at + LOW] = 0;
     } else if (typeof value === 'bigint') {
       numbers[at] = Number(value);
-      numbers[at + HIGH] = Number(BigInt.asIntN(32, value >> 32n));
-      numbers[at + LOW] = Number(value & 0xffffffffn);
+      bytes.setBigInt64(0, value);
+      numbers[at + HIGH] = bytes.getInt32(0);
+      numbers[at + LOW] = bytes.getUint32(4);
     } else {
       const high = Math.floor((value ?? 0) / TWO_32);
       numbers[at] = value ?? Number.NEGATIVE_INFINITY;
@@ -51,7 +54,7 @@ function read(values: readonly Stored[], dictionary: Dictionary): SearchKey {
 
 /** Number by which the `i`-th value sorts, as a double; undefined if there are fewer values. */
 export function leadOf({ numbers }: SearchKey, i: number): number | undefined {
-  return numbers[NUMBERS * i];
+  return NUMBERS * i < numbers.length ? numbers[NUMBERS * i] : undefined;
 }
 
 /** Code of the `i`-th value, a string. */
@@ -76,15 +79,24 @@ export function compareAt(
   if (column.kind === 'string') {
     const code = column.codes[row] as number;
     if (code < 0) return -1;
-    return dictionary.order.label(code) - lead;
+    if (code === codeOf(searchKey, i)) return 0;
+    return dictionary.order.label(code) < lead ? -1 : 1;
   }
   if (column.bigs === undefined) {
     const own = column.floats[row] as number;
-    return Number.isNaN(own) ? -1 : own - lead;
+    return compareNumbers(own, lead);
   }
   if ((column.nulls as Uint8Array)[row] === 1) return -1;
   const { words } = column;
-  const high = (words[2 * row + 1] as number) - (searchKey.numbers[NUMBERS * i + HIGH] as number);
-  if (high !== 0) return high;
-  return ((words[2 * row] as number) >>> 0) - (searchKey.numbers[NUMBERS * i + LOW] as number);
+  const { numbers } = searchKey;
+  return (
+    compareNumbers(words[2 * row + 1] as number, numbers[NUMBERS * i + HIGH] as number) ||
+    compareNumbers((words[2 * row] as number) >>> 0, numbers[NUMBERS * i + LOW] as number)
+  );
+}
+
+/** NaN, which is NULL, comes first. A difference would be a new object on its way to the caller. */
+function compareNumbers(a: number, b: number): number {
+  if (a === b) return 0;
+  return a > b ? 1 : -1;
 }
