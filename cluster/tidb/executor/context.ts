@@ -98,8 +98,6 @@ export class StatementContext {
   inserted: readonly Value[] = [];
   /** Set while EXPLAIN ANALYZE measures the operators. */
   runtime: RuntimeStats | undefined = undefined;
-  /** Rows that this statement's readers took in. */
-  rowsRead = 0;
   /** Snapshot that readers use, unless they are under a FOR UPDATE. */
   readTs = 0;
   /** Set while something is computed again after a SLEEP. */

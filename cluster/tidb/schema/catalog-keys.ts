@@ -58,12 +58,12 @@ export function rowOf(
 }
 
 export function indexKey(table: TableInfo, index: IndexInfo, row: Row): Key {
-  const values = pick(table, row, index.columns);
-  if (index.handleInKey) {
-    const spelled = !index.unique || values.includes(null);
-    for (const offset of table.handle) {
-      values.push(spelled ? keyValue(row[offset] as Stored, typeAt(table, offset)) : null);
-    }
+  const { columns, handleInKey, unique } = index;
+  const values = pick(table, row, columns, handleInKey ? table.handle.length : 0);
+  const spelled = !unique || values.includes(null);
+  for (let i = columns.length; i < values.length; i++) {
+    const offset = table.handle[i - columns.length] as number;
+    values[i] = spelled ? keyValue(row[offset] as Stored, typeAt(table, offset)) : null;
   }
   return spelledKey(makeKey(index.space, values), row, index.columns);
 }
@@ -82,9 +82,9 @@ export function handleOfEntry(index: IndexInfo, key: Key, values: readonly Store
   return index.unique ? values : key.values.slice(index.columns.length);
 }
 
-/** Values at some offsets of a row, as keys hold them. */
-export function pick(table: TableInfo, row: Row, offsets: readonly number[]): Stored[] {
-  const values: Stored[] = new Array(offsets.length);
+/** Values at some offsets of a row, as keys hold them, with room for `more`: keys are kept. */
+export function pick(table: TableInfo, row: Row, offsets: readonly number[], more = 0): Stored[] {
+  const values: Stored[] = new Array(offsets.length + more);
   for (let i = 0; i < offsets.length; i++) {
     const offset = offsets[i] as number;
     values[i] = keyValue(row[offset] as Stored, typeAt(table, offset));

@@ -7,7 +7,7 @@ export class SessionMemorySettings implements MemorySettings {
   constructor(private readonly session: StatementSession) {}
 
   get quota(): number {
-    return this.session.variables.number('tidb_mem_quota_query');
+    return this.session.settings.quota;
   }
 
   get sql(): string {
@@ -19,13 +19,13 @@ export class SessionMemorySettings implements MemorySettings {
   }
 
   get oomAction(): 'cancel' | 'log' {
-    const action = this.global('tidb_mem_oom_action');
+    const action = this.session.settings.oomAction;
     if (action === '') return this.session.node.parts.configuration.oomAction;
     return action === 'LOG' ? 'log' : 'cancel';
   }
 
   get spillAllowed(): boolean {
-    const allowed = this.global('tidb_enable_tmp_storage_on_oom');
+    const allowed = this.session.settings.tmpStorage;
     if (allowed === '') return this.session.node.parts.configuration.oomUseTmpStorage;
     return allowed === 'ON';
   }
@@ -37,10 +37,5 @@ export class SessionMemorySettings implements MemorySettings {
   exceeded(): void {
     const { node, profile } = this.session;
     logExpensiveQuery(node, this.session, profile.memory.exceedMessage);
-  }
-
-  /** Empty where the version has no such variable. */
-  private global(name: string): string {
-    return this.session.node.parts.shared.globals.get(name);
   }
 }

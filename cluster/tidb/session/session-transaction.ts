@@ -70,7 +70,7 @@ export class SessionTransaction {
   }
 
   get autocommits(): boolean {
-    return this.around.variables.text('autocommit') === 'ON';
+    return this.around.variables.settings.autocommits;
   }
 
   /** The client has sent a text. */
@@ -79,11 +79,10 @@ export class SessionTransaction {
     if (this.texts.length < MAX_TEXTS) this.texts.push(sql);
   }
 
-  /** BEGIN; without a mode as the session says. */
+  /** BEGIN, while none is open; without a mode as the session says. */
   *begin(mode?: 'pessimistic' | 'optimistic'): Wait<Transaction> {
-    yield* this.commit();
     const pessimistic = mode === undefined ? this.isPessimistic : mode === 'pessimistic';
-    this.open = yield* this.start(pessimistic);
+    this.open = this.configured(yield* this.around.storage.begin(pessimistic));
     return this.open;
   }
 
@@ -94,7 +93,7 @@ export class SessionTransaction {
   }
 
   /** Commits the open one, if there is one, as DDL and BEGIN do. */
-  *commit(): Wait<void> {
+  *commit(): Wait<undefined> {
     const txn = this.open;
     if (txn === undefined) return;
     const { readsPast } = this;
@@ -141,7 +140,8 @@ export class SessionTransaction {
   private *runAlone<T>(reads: boolean, statement: (txn: Transaction) => Wait<T>): Wait<T> {
     const limit = this.around.variables.number('tidb_retry_limit');
     for (let attempt = 0; ; attempt++) {
-      const txn = yield* this.start(attempt > 0 && this.isPessimistic);
+      const pessimistic = attempt > 0 && this.isPessimistic;
+      const txn = this.configured(yield* this.around.storage.begin(pessimistic));
       try {
         const running = statement(txn);
         const result = yield* reads ? running : this.during(txn, running);
@@ -194,21 +194,20 @@ export class SessionTransaction {
   }
 
   private get isPessimistic(): boolean {
-    return this.around.variables.text('tidb_txn_mode') === 'pessimistic';
+    return this.around.variables.settings.pessimistic;
   }
 
   /** A new transaction, with what the session's variables say of it. */
-  private *start(pessimistic: boolean): Wait<Transaction> {
-    const txn = yield* this.around.storage.begin(pessimistic);
+  private configured(txn: Transaction): Transaction {
     const { variables } = this.around;
-    txn.replicaRead = variables.text('tidb_replica_read') as ReplicaRead;
-    const once = variables.text('tx_isolation_one_shot');
-    if (once !== '') variables.set('tx_isolation_one_shot', '');
-    txn.readCommitted = (once || variables.text('transaction_isolation')) === 'READ-COMMITTED';
-    txn.checksInPlace = variables.text('tidb_constraint_check_in_place_pessimistic') !== 'OFF';
-    txn.locksUnchanged = variables.text('tidb_lock_unchanged_keys') === 'ON';
-    txn.entryLimit = Number(variables.text('tidb_txn_entry_size_limit')) || ENTRY_LIMIT;
-    txn.backoffWeight = variables.number('tidb_backoff_weight');
+    const { settings } = variables;
+    txn.replicaRead = settings.replicaRead as ReplicaRead;
+    if (settings.nextIsolation !== '') variables.set('tx_isolation_one_shot', '');
+    txn.readCommitted = (settings.nextIsolation || settings.isolation) === 'READ-COMMITTED';
+    txn.checksInPlace = settings.checksInPlace;
+    txn.locksUnchanged = settings.locksUnchanged;
+    txn.entryLimit = settings.entryLimit || ENTRY_LIMIT;
+    txn.backoffWeight = settings.backoffWeight;
     return txn;
   }
 
@@ -216,11 +215,8 @@ export class SessionTransaction {
   private commitOnce(txn: Transaction): Wait<void> {
     const { storage, schema, bugs, variables, interruption } = this.around;
     checkSchema(txn, schema);
-    const protocols = {
-      asyncCommit: variables.text('tidb_enable_async_commit') === 'ON',
-      onePc: variables.text('tidb_enable_1pc') === 'ON',
-      interruption,
-    };
+    const { asyncCommit, onePc } = variables.settings;
+    const protocols = { asyncCommit, onePc, interruption };
     if (bugs.has('txn.blindAutoRetry')) return commitBlindly(storage, txn, protocols);
     return txn.commit(protocols);
   }
@@ -251,9 +247,9 @@ function* commitBlindly(
 
 /** Throws 8028 if a transaction has changed rows of a table that was altered since. */
 function checkSchema(txn: Transaction, { retired }: SchemaStore): void {
-  if (retired.size === 0) return;
-  const changes = txn.buffer.range('', '\uffff');
-  if (!changes.some(({ key }) => retired.has(key.space.tableId))) return;
+  let isChanged = false;
+  for (const { key } of txn.buffer.all()) isChanged ||= retired.has(key.space.tableId);
+  if (!isChanged) return;
   txn.rollback();
   throw new SqlError(
     8028,

@@ -59,6 +59,9 @@ const MULTI_STATEMENT_DISABLED =
   "client has multi-statement capability disabled. Run SET GLOBAL tidb_multi_statement_mode='ON' " +
   'after you understand the security risk';
 
+/** The end of a statement: the outcome of a plan, a result, or nothing to tell. */
+type Ending = Outcome | QueryResult | undefined;
+
 const WITH_ROWS: ReadonlySet<Statement['kind']> = new Set(['select', 'set-operation', 'explain']);
 
 /**
@@ -287,7 +290,7 @@ export class SqlSession implements SessionState, StatementSession {
     let failure: unknown;
     let result: QueryResult | undefined;
     try {
-      result = yield* this.executeOne(bound);
+      result = this.resultOf(yield* this.executeOne(bound));
       const givesRows = result.columns.length > 0;
       this.rowCount = givesRows ? -1 : result.affectedRows;
       if (givesRows) this.foundRows = result.rows.length;
@@ -304,7 +307,7 @@ export class SqlSession implements SessionState, StatementSession {
     } finally {
       node.history.ended(this, bound.statement, result);
       memory.end(failure);
-      undo();
+      undo?.();
     }
   }
 
@@ -312,49 +315,51 @@ export class SqlSession implements SessionState, StatementSession {
   private *executePart(bound: BoundStatement): Wait<QueryResult> {
     const undo = setHinted(this, bound.statement);
     try {
-      return yield* this.executeOne(bound);
+      return this.resultOf(yield* this.executeOne(bound));
     } finally {
-      undo();
+      undo?.();
     }
   }
 
-  private executeOne(bound: BoundStatement): Wait<QueryResult> {
+  private executeOne(bound: BoundStatement): Wait<Ending> {
     const { statement } = bound;
     if (isPlannable(statement)) return this.runPlannable(statement, bound);
     if (statement.kind === 'begin') return this.begin(statement, bound);
+    if (statement.kind === 'commit') return this.txn.commit();
     if (statement.kind === 'explain') return explainStatement(this, statement, bound);
     return runUnplanned(this, bound);
   }
 
-  private *begin({ mode, asOf, readOnly }: Begin, bound: BoundStatement): Wait<QueryResult> {
+  private resultOf(ending: Ending): QueryResult {
+    if (ending === undefined) return okResult();
+    if (!('result' in ending)) return ending;
+    if (ending.generatedId !== undefined) this.lastInsertId = ending.generatedId;
+    const { length: warnings } = this.warnings;
+    return warnings === 0 ? ending.result : { ...ending.result, warnings };
+  }
+
+  private *begin({ mode, asOf, readOnly }: Begin, bound: BoundStatement): Wait<undefined> {
     // READ ONLY has an effect only where it reads the past.
     if (readOnly && asOf === undefined) {
       const warning = knownByName('READ ONLY', this.variables.text('tidb_enable_noop_functions'));
       if (warning !== undefined) this.warnings.push(warning);
     }
-    yield* this.txn.commit();
+    if (this.inTransaction) yield* this.txn.commit();
     if (asOf === undefined) yield* this.txn.begin(mode);
     else this.txn.beginPast(yield* staleReadTs(this, asOf, bound));
-    return okResult();
   }
 
   explainLast(explain: Pick<ExplainConnection, 'format'>): QueryResult {
     return this.planned === undefined ? okResult() : explainPlan(this, explain, this.planned);
   }
 
-  private *runPlannable(statement: Plannable, bound: BoundStatement): Wait<QueryResult> {
+  private runPlannable(statement: Plannable, bound: BoundStatement): Wait<Outcome> {
     this.planned = bound;
     const { selectLimit } = this.settings;
     const execution = this.execution(cutShort(statement, selectLimit), bound);
     const past = pastTs(this, statement, bound);
-    const body =
-      past === undefined
-        ? this.runInTransaction(statement, execution)
-        : this.runInPast(yield* past, execution);
-    const outcome = yield* this.limited(statement, execution.planned, body);
-    if (outcome.generatedId !== undefined) this.lastInsertId = outcome.generatedId;
-    const { length: warnings } = this.warnings;
-    return warnings === 0 ? outcome.result : { ...outcome.result, warnings };
+    if (past !== undefined) return this.runInPast(statement, execution, past);
+    return this.limited(statement, execution.planned, this.runInTransaction(statement, execution));
   }
 
   private execution(statement: Plannable, bound: BoundStatement): Execution {
@@ -362,9 +367,8 @@ export class SqlSession implements SessionState, StatementSession {
   }
 
   private executionOf(planned: Planned, { literals, params }: BoundStatement): Execution {
-    const lockWaitUs = this.variables.number('innodb_lock_wait_timeout') * 1_000_000;
     const memory = this.memory.statement;
-    return { planned, literals, params, warnings: this.warnings, lockWaitUs, memory };
+    return { planned, literals, params, warnings: this.warnings, memory };
   }
 
   private runInTransaction(statement: Plannable, execution: Execution): Wait<Outcome> {
@@ -377,8 +381,9 @@ export class SqlSession implements SessionState, StatementSession {
   }
 
   /** A statement that is its own transaction, in the past. */
-  private runInPast(readTs: number, execution: Execution): Wait<Outcome> {
-    return this.runner.run(execution, this.node.parts.storage.snapshot(readTs, 'stale'));
+  private *runInPast(statement: Plannable, execution: Execution, ts: Wait<number>): Wait<Outcome> {
+    const txn = this.node.parts.storage.snapshot(yield* ts, 'stale');
+    return yield* this.limited(statement, execution.planned, this.runner.run(execution, txn));
   }
 
   /**

@@ -38,9 +38,10 @@ const HINTABLE_SINCE: ReadonlySet<string> = namesIn(`
  * undoes it. A hint that TiDB does not follow earns a warning. Throws 1235 for a value that is not
  * simulated, and for a hint that cannot be read.
  */
-export function setHinted(session: StatementSession, statement: Statement): () => void {
-  const hinted = hintsOf(statement).filter((hint) => /^SET_VAR\b/i.test(hint));
-  if (hinted.length === 0) return () => {};
+export function setHinted(session: StatementSession, statement: Statement) {
+  const hints = hintsOf(statement);
+  if (hints.length === 0) return undefined;
+  const hinted = hints.filter((hint) => /^SET_VAR\b/i.test(hint));
   const undo = session.variables.mark();
   const done = new Set<string>();
   try {

@@ -1,30 +1,46 @@
-import { type SqlModes, sqlModesOf } from './sql-mode.ts';
-import { type Zone, zoneOf } from './time-zone.ts';
+import { sqlModesOf } from './sql-mode.ts';
+import { zoneOf } from './time-zone.ts';
 
 /** Settings that every statement needs, read once from the texts of its session's variables. */
-export interface StatementSettings {
-  readonly zone: Zone;
-  /** Rows that a SELECT without LIMIT gives at most; undefined: all. */
-  readonly selectLimit: bigint | undefined;
-  /** Fixed value of NOW(), µs since 1970 in UTC; undefined: the present time. */
-  readonly timestampUs: number | undefined;
-  readonly modes: SqlModes;
-  /** `collation_connection`; undefined: utf8mb4_bin. */
-  readonly collation: string | undefined;
-}
+export type StatementSettings = Readonly<ReturnType<typeof statementSettings>>;
 
 const NO_LIMIT = '18446744073709551615';
 
 /** The settings that some texts of variables make. */
-export function statementSettings(text: (name: string) => string): StatementSettings {
+export function statementSettings(text: (name: string) => string) {
+  const isOn = (name: string): boolean => text(name) === 'ON';
   const limit = text('sql_select_limit');
   const seconds = Number(text('timestamp'));
   const collation = text('collation_connection');
   return {
     zone: zoneOf(text('time_zone')),
+    /** Rows that a SELECT without LIMIT gives at most; undefined: all. */
     selectLimit: limit === NO_LIMIT ? undefined : BigInt(limit),
+    /** Fixed value of NOW(), µs since 1970 in UTC; undefined: the present time. */
     timestampUs: seconds > 0 ? Math.round(seconds * 1_000_000) : undefined,
     modes: sqlModesOf(text('sql_mode')),
     collation: collation === 'utf8mb4_bin' ? undefined : collation,
+    autocommits: isOn('autocommit'),
+    lockWaitUs: Number(text('innodb_lock_wait_timeout')) * 1_000_000,
+    slowUs: Number(text('tidb_slow_log_threshold')) * 1000,
+    quota: Number(text('tidb_mem_quota_query')),
+    /** These two are empty where the version has no such variable. */
+    oomAction: text('tidb_mem_oom_action'),
+    tmpStorage: text('tidb_enable_tmp_storage_on_oom'),
+    scans: {
+      concurrency: Number(text('tidb_distsql_scan_concurrency')),
+      rateLimitAction: isOn('tidb_enable_rate_limit_action'),
+      paging: isOn('tidb_enable_paging'),
+    },
+    pessimistic: text('tidb_txn_mode') === 'pessimistic',
+    replicaRead: text('tidb_replica_read'),
+    isolation: text('transaction_isolation'),
+    nextIsolation: text('tx_isolation_one_shot'),
+    checksInPlace: text('tidb_constraint_check_in_place_pessimistic') !== 'OFF',
+    locksUnchanged: isOn('tidb_lock_unchanged_keys'),
+    entryLimit: Number(text('tidb_txn_entry_size_limit')),
+    backoffWeight: Number(text('tidb_backoff_weight')),
+    asyncCommit: isOn('tidb_enable_async_commit'),
+    onePc: isOn('tidb_enable_1pc'),
   };
 }

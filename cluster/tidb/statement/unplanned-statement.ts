@@ -23,9 +23,6 @@ const FLUSHED: readonly string[] = ['PRIVILEGES', 'STATUS', 'TABLES'];
 export function* runUnplanned(session: StatementSession, bound: BoundStatement): Wait<QueryResult> {
   const { statement } = bound;
   switch (statement.kind) {
-    case 'commit':
-      yield* session.txn.commit();
-      return okResult();
     case 'rollback':
       session.txn.rollback();
       return okResult();

@@ -19,6 +19,7 @@ export function windowOf(ctx: StatementContext, window: RowWindow) {
 function rowCount(ctx: StatementContext, compiled: Compiled): number {
   const value = constantValue(compiled, ctx);
   const isWhole = !ctx.session.profile.sql.limitIsNumber || compiled.type.kind === 'int';
+  if (isWhole && typeof value === 'number' && value >>> 0 === value) return value;
   const count = isWhole && /^\d+$/.test(String(value)) ? Number(value) : undefined;
   if (count === undefined) throw new SqlError(1210, 'Incorrect arguments to LIMIT');
   return Math.min(count, Number.MAX_SAFE_INTEGER);

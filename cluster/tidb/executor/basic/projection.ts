@@ -8,6 +8,8 @@ import { computeColumn } from '../rows/columns.ts';
 /** Computes columns; those that merely repeat one of the child's are passed on as they are. */
 export class Projection extends Plan {
   readonly name = 'Projection';
+  /** The plan and the columns that it merely picks, each once; undefined if it does more. */
+  readonly picks: { readonly from: Plan; readonly columns: readonly number[] } | undefined;
 
   constructor(
     private readonly child: Plan,
@@ -16,6 +18,8 @@ export class Projection extends Plan {
   ) {
     super([child]);
     this.types = items.map((item) => item.type);
+    const columns = items.flatMap(({ column }) => column ?? []);
+    this.picks = new Set(columns).size === items.length ? { from: child, columns } : undefined;
     const reads = columnsRead(items, child.types.length);
     if (reads !== undefined) child.wanting(reads);
   }
@@ -27,14 +31,6 @@ export class Projection extends Plan {
 
   override get givesWhole(): boolean {
     return this.child.givesWhole;
-  }
-
-  /** The plan and the columns that it merely picks, each once; undefined if it does more. */
-  get picks(): { readonly from: Plan; readonly columns: readonly number[] } | undefined {
-    const { child, items } = this;
-    const columns = items.flatMap(({ column }) => column ?? []);
-    const each = new Set(columns).size === items.length;
-    return each ? { from: child, columns } : undefined;
   }
 
   protected start(ctx: StatementContext): Executor {

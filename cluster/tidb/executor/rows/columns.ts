@@ -119,15 +119,6 @@ export class RowBuffer implements Chunk {
     this.length = 0;
     for (const column of this.columns) column.length = 0;
   }
-
-  /** As `append`, for a chunk without another holder: if it is the first, it is not copied. */
-  adopt(chunk: Chunk): void {
-    if (this.columns.length > 0) this.append(chunk);
-    else {
-      this.columns = [...chunk.columns];
-      this.length = chunk.length;
-    }
-  }
 }
 
 export function computeColumn(ctx: StatementContext, compiled: Compiled, chunk: Chunk): Column {

@@ -65,6 +65,9 @@ function columnOrder(column: Column, type: SqlType): Order<number> {
   return (a, b) => order(readValue(column, a, type), readValue(column, b, type));
 }
 
+/** Other keys are computed even for a single row: they may warn. */
+const isColumn = ({ compiled }: SortKey): boolean => compiled.column !== undefined;
+
 /** NaN is NULL. */
 function compareFloats(a: number, b: number): number {
   if (a < b) return -1;
@@ -75,10 +78,13 @@ function compareFloats(a: number, b: number): number {
 
 /** Rows beyond the wanted ones that are kept unsorted before they are cut down again. */
 const SLACK_ROWS = 4096;
+const NO_ROWS: Chunk = { columns: [], length: 0 };
 
 /** Keeps of all rows that it is given those that come first in an order. Ties are broken freely. */
 export class TopRows {
-  rows = new RowBuffer();
+  rows: Chunk = NO_ROWS;
+  /** The same as `rows`, once they are of more than one chunk. */
+  private gathered: RowBuffer | undefined = undefined;
 
   constructor(
     private readonly ctx: StatementContext,
@@ -88,16 +94,29 @@ export class TopRows {
 
   /** Takes rows in; the chunk is only read. */
   add(chunk: Chunk): void {
-    this.rows.adopt(this.best(chunk));
+    this.gather(this.best(chunk));
+  }
+
+  /** The same of a chunk that stays as it is: a single row need not be copied. */
+  keep(chunk: Chunk): void {
+    const isSorted = chunk.length === 1 && this.keys.every(isColumn);
+    this.gather(isSorted ? chunk : this.best(chunk));
+  }
+
+  private gather(chunk: Chunk): void {
+    if (this.gathered === undefined && this.rows.length > 0) {
+      this.gathered = new RowBuffer();
+      this.gathered.append(this.rows);
+    }
+    this.gathered?.append(chunk);
+    this.rows = this.gathered ?? chunk;
     if (this.rows.length > this.wanted + SLACK_ROWS) this.result();
   }
 
   /** Cuts them down to the first rows, in order. */
   result(): Chunk {
-    if (this.rows.length <= 1) return this.rows;
-    const best = this.best(this.rows);
-    this.rows = new RowBuffer();
-    this.rows.adopt(best);
+    if (this.rows.length > 1) this.rows = this.best(this.rows);
+    this.gathered = undefined;
     return this.rows;
   }
 

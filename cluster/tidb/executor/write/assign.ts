@@ -1,3 +1,4 @@
+import { MAX_SIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import type { Stored } from '../../../shared/key.ts';
 import type { Chunk } from '../../chunk.ts';
@@ -88,8 +89,9 @@ export function assign(
 ): Stored {
   const { type } = column;
   if (value === null) return column.nullable ? null : nullFor(column, ctx);
-  if (from.kind === 'int' && type.kind === 'int' && typeof value === 'number') {
-    if (type.name === 'BIGINT' && (value >= 0 || !type.unsigned)) return value;
+  if (from.kind === 'int' && type.name === 'BIGINT') {
+    if (typeof value === 'number' && (value >= 0 || !type.unsigned)) return value;
+    if (typeof value === 'bigint' && value > 0n && value <= MAX_SIGNED) return toInt(value);
   }
   if (typeof value === 'string' && type.name === 'VARCHAR' && value.length <= type.length) {
     if (from.bytes !== true) return value;

@@ -24,6 +24,8 @@ import { lockForUpdate } from './select-lock.ts';
 /** A row in the order of the table's columns. */
 export type TableRow = readonly Stored[];
 
+const NO_VALUES: readonly Stored[] = [];
+
 /** Whether an index lets only one row have this key: it is unique and nothing in it is NULL. */
 function isDistinct(index: IndexInfo, row: TableRow): boolean {
   return index.unique && !index.columns.some((at) => row[at] === null);
@@ -86,9 +88,8 @@ export function addedKeys(table: TableInfo, before: TableRow, after: TableRow): 
   return uniqueKeys(table, after).filter(({ encoded }) => !had.has(encoded));
 }
 
-/** Puts a row and its index entries into the transaction. Returns the keys to lock. Throws 1062. */
-export function addRow(txn: Transaction, table: TableInfo, row: TableRow): Key[] {
-  const locks: Key[] = [];
+/** Puts a row and its index entries into the transaction, and adds to `locks`. Throws 1062. */
+export function addRow(txn: Transaction, table: TableInfo, row: TableRow, locks: Key[] = []) {
   const record = recordKey(table, row);
   const values = recordValues(table, row);
   checkEntrySize(table, values, txn.entryLimit);
@@ -98,7 +99,7 @@ export function addRow(txn: Transaction, table: TableInfo, row: TableRow): Key[]
   } else txn.buffer.put(record, values, false);
   for (const index of table.indexes) {
     const key = indexKey(table, index, row);
-    const handle = index.unique ? pick(table, row, table.handle) : [];
+    const handle = index.unique ? pick(table, row, table.handle) : NO_VALUES;
     if (isDistinct(index, row)) {
       putUnique(txn, key, handle);
       locks.push(key);
@@ -146,7 +147,7 @@ export function replaceRow(
     const same = old.encoded === next.encoded;
     if (isDistinct(index, before) && (!same || txn.locksUnchanged)) locks.push(old);
     if (same && !(moved && index.unique)) continue;
-    const handle = index.unique ? pick(table, after, table.handle) : [];
+    const handle = index.unique ? pick(table, after, table.handle) : NO_VALUES;
     if (!same && !bugs.has('sql.indexEntryLeft')) txn.buffer.delete(old);
     if (!same && isDistinct(index, after)) {
       putUnique(txn, next, handle);

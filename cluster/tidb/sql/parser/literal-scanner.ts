@@ -1,6 +1,6 @@
 /**
  * Reads one literal at a given place of a text. The tokenizer and the statement cache both call
- * it, so that they cannot disagree about where a literal ends or what it is worth. Small integers
+ * it, so that they cannot disagree about where a literal ends or what it is worth. Integers
  * and strings, which load generators send, are read by their codes; all others by patterns.
  */
 import { MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
@@ -9,6 +9,7 @@ import type { LiteralType, LiteralValue } from '../ast/ast.ts';
 /** `broken`: a string without its closing quote, or a real beyond the range of DOUBLE. */
 export type ScannedType = Exclude<LiteralType, 'null' | 'bool'> | 'broken' | undefined;
 
+const MINUS = 45;
 const ZERO = 48;
 const BACKSLASH = 92;
 
@@ -58,7 +59,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
 export function skipBlank(text: string, position: number): number {
   for (let at = position; ; ) {
     const code = text.charCodeAt(at);
-    const mayOpen = code === 35 || code === 45 || code === 47; // #, -, /
+    const mayOpen = code === 35 || code === MINUS || code === 47; // #, -, /
     if (code === 32 || (code >= 9 && code <= 13)) at++;
     else if (mayOpen && matchAt(COMMENT, text, at)) at = COMMENT.lastIndex;
     else return at;
@@ -83,7 +84,11 @@ export class LiteralScanner {
     let value = 0;
     for (; isDigit(code); code = text.charCodeAt(++at)) value = value * 10 + (code - ZERO);
     const mayGoOn = code >= 65 || code === 46 || code === 36; // letters, ., $
-    if (at > start && !mayGoOn && Number.isSafeInteger(value)) return this.#found('int', value, at);
+    if (at > start && !mayGoOn && value < 1e19) {
+      const exact = Number.isSafeInteger(value) ? value : BigInt(text.slice(start, at));
+      return this.#found('int', exact, at);
+    }
+    if (code === MINUS && at === start) return undefined;
     return this.#bytes(text, start) ?? this.#number(text, start) ?? this.#introduced(text, start);
   }
 
