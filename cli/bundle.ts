@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { build } from 'esbuild';
+import { join, relative } from 'node:path';
+import { build, type Plugin } from 'esbuild';
 import { packageRoot } from '../reports/template.ts';
 
 const PACKAGE = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
@@ -31,13 +31,53 @@ function notice(folder: string): string {
 }
 
 /** CommonJS packages ask for Node's own modules by `require`, which a module has not of itself. */
-const REQUIRE = [
-  "import { createRequire as bundleRequire } from 'node:module';",
-  'const require = bundleRequire(import.meta.url);',
-].join('\n');
+const REQUIRE =
+  "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
 
 /** Packages whose code is in the pages of reports. */
 const IN_PAGES = ['node_modules/preact/', 'node_modules/uplot/'];
+
+/**
+ * The bundler makes a file for each set of entries that share modules: a run would open eighty.
+ * The command line stays in one piece if all that is loaded later imports it, and so does the
+ * simulator for the parts of the runner.
+ */
+const FEW_FILES: Plugin = {
+  name: 'entry',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /\.ts$/ }, ({ kind, path, resolveDir }) => {
+      if (kind !== 'dynamic-import') return undefined;
+      return { path: relative(packageRoot(), join(resolveDir, path)), namespace: 'entry' };
+    });
+    onLoad({ filter: /./, namespace: 'entry' }, ({ path }) => {
+      const isLight = /^(cli|runner.settings)/.test(path);
+      const contents = `import './cli/command-line.ts';
+        ${isLight ? '' : "import './runner/run/run.ts';"}
+        export * from ${JSON.stringify(`./${path}`)};`;
+      return { contents, resolveDir: packageRoot() };
+    });
+  },
+};
+
+/**
+ * Our modules load one of Node's when they first use it. An `import` loads it at once, with all
+ * its parts that Node itself puts off. The proxy is a prototype, since the bundler copies the rest.
+ */
+const LAZY_BUILT_INS: Plugin = {
+  name: 'lazy',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:/ }, ({ path, importer }) =>
+      /\.ts$|node_modules.(chalk|commander)\b/.test(importer)
+        ? { path, namespace: 'lazy' }
+        : undefined,
+    );
+    onLoad({ filter: /./, namespace: 'lazy' }, ({ path }) => ({
+      contents: `let loaded;
+        const get = (_, name) => (loaded ??= process.getBuiltinModule('${path}'))[name];
+        module.exports = Object.create(new Proxy({}, { get }));`,
+    }));
+  },
+};
 
 /**
  * The program and the library as few files: Node opens and links some six hundred modules
@@ -59,18 +99,27 @@ export async function bundle(entries: Record<string, string>, folder: string): P
     format: 'esm',
     target: 'node20',
     banner: { js: REQUIRE },
+    plugins: [FEW_FILES, LAZY_BUILT_INS],
+    // Its other build is CommonJS, of which nothing can be left out.
+    alias: { yaml: './node_modules/yaml/browser/index.js' },
     logLevel: 'error',
     metafile: true,
     absWorkingDir: packageRoot(),
   });
   for (const output of Object.keys(metafile.outputs)) {
     const path = join(packageRoot(), output);
-    writeFileSync(path, withConstants(readFileSync(path, 'utf8')));
+    writeFileSync(path, inAscii(withConstants(readFileSync(path, 'utf8'))));
   }
   const files = [...Object.keys(metafile.inputs), ...IN_PAGES];
   const unicode = join(packageRoot(), 'cluster/shared/collations/unicode-licence.txt');
   const notices = noticesOf(packageRoot(), files) + readFileSync(unicode, 'utf8');
   writeFileSync(join(folder, 'LICENCES.txt'), notices);
+}
+
+/** One `µ` in a comment or a pattern has Node decode the whole file, into two bytes a letter. */
+function inAscii(text: string): string {
+  const hex = (letter: string): string => letter.charCodeAt(0).toString(16).padStart(4, '0');
+  return text.replace(/[\u0080-\uffff]/g, (letter) => `\\u${hex(letter)}`);
 }
 
 /**

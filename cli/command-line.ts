@@ -5,6 +5,7 @@ import { UsageError } from '../runner/settings/usage-error.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
 import { warn } from './commands/outcome.ts';
+import { planCommand, replayCommand, runCommand } from './commands/run-command.ts';
 import { readArguments } from './flags/arguments.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { buildProgram } from './program.ts';
@@ -17,9 +18,9 @@ type Action = (...given: never[]) => Promise<number>;
  * that help and mistakes are answered at once.
  */
 const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
-  run: async () => (await import('./commands/run-command.ts')).runCommand,
-  plan: async () => (await import('./commands/run-command.ts')).planCommand,
-  replay: async () => (await import('./commands/run-command.ts')).replayCommand,
+  run: async () => runCommand,
+  plan: async () => planCommand,
+  replay: async () => replayCommand,
   soak: async () => (await import('./commands/soak-command.ts')).soakCommand,
   merge: async () => (await import('./commands/report-soak.ts')).mergeCommand,
   shrink: async () => (await import('./commands/shrink-command.ts')).shrinkCommand,

@@ -16,16 +16,16 @@ const CONFIG = `${FOLDER}harness.config.yaml`;
 const OUT = `${FOLDER}kept`;
 
 describe('a store written before traces had a version', () => {
-  test('is read whole: a configuration, and plans in both forms', () => {
-    const { options, out } = resolve(undefined, { config: CONFIG, seed: '3' });
-    expect(out).toBe(outOf({ config: CONFIG }));
+  test('is read whole: a configuration, and plans in both forms', async () => {
+    const { options, out } = await resolve(undefined, { config: CONFIG, seed: '3' });
+    expect(out).toBe(await outOf({ config: CONFIG }));
     expect(options).toEqual(RunFolder.find(OUT, 'last').readRecord().options);
     for (const [file, count] of [
       ['plan.yaml', 24],
       ['plan.json', 8],
     ] as const) {
       const flags = { config: false, runTime: '5m', plan: FOLDER + file } as const;
-      expect(resolve(undefined, flags).options.plan?.faults).toHaveLength(count);
+      expect((await resolve(undefined, flags)).options.plan?.faults).toHaveLength(count);
     }
   });
 

@@ -69,7 +69,7 @@ export interface Kept extends Omit<Simulated, 'history' | 'plan'> {
 
 /** Runs a case in memory. Throws a `UsageError` for a wrong setting. */
 export async function simulate(request: RunRequest = {}): Promise<Simulated> {
-  const { options: asked, given } = read(request);
+  const { options: asked, given } = await read(request);
   const { options, kind } = await loadDefinitions(asked, given);
   const history: Op[] = [];
   const observer = {
@@ -86,7 +86,7 @@ export async function simulate(request: RunRequest = {}): Promise<Simulated> {
 /** Runs a case and keeps its folder with a report. Throws a `UsageError` for a wrong setting. */
 export async function run(request: RunRequest = {}): Promise<Kept> {
   const stopping = (): boolean => request.signal?.aborted === true;
-  const asked = read(request);
+  const asked = await read(request);
   const { summary, checks } = await runAndKeep({ ...asked, stopping, progress: SILENT });
   addToIndex(asked.out, summary.runDir, SILENT.say);
   const { cause } = compose(checks);
@@ -97,7 +97,7 @@ export async function run(request: RunRequest = {}): Promise<Kept> {
 const OPTIONS = ['case', 'plan', 'signal', ...SETTING_LIST.map(([, { flag }]) => camelCased(flag))];
 
 /** Settings are read as the command line reads its flags, so both accept and refuse the same. */
-function read(request: RunRequest): Resolved & { readonly given: Given } {
+async function read(request: RunRequest): Promise<Resolved & { readonly given: Given }> {
   const { case: chosen, nemesis, signal: _, ...rest } = request;
   const definition = typeof chosen === 'object' ? chosen : undefined;
   const name = typeof chosen === 'object' ? nameInProgram(chosen.name) : chosen;
@@ -109,6 +109,6 @@ function read(request: RunRequest): Resolved & { readonly given: Given } {
   const texts = Object.entries(flags)
     .filter(([, value]) => value !== undefined)
     .map(([flag, value]) => [flag, String(value)]);
-  const resolved = resolve(name, { ...Object.fromEntries(texts), config: false });
+  const resolved = await resolve(name, { ...Object.fromEntries(texts), config: false });
   return { ...resolved, given: { definition, nemeses } };
 }

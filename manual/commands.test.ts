@@ -36,7 +36,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 describe('commands in the manual', () => {
   const own = LINES.filter(({ text }) => text.startsWith('npx wavetank '));
 
-  test.each(own)('$page: $text is understood', ({ text, words }) => {
+  test.each(own)('$page: $text is understood', async ({ text, words }) => {
     const end = words.indexOf('>');
     const { args } = readArguments(words.slice(2, end < 0 ? undefined : end));
     const called: (readonly unknown[])[] = [];
@@ -50,7 +50,8 @@ describe('commands in the manual', () => {
     expect(parseSettings(settings)).toBeDefined();
     // Files of these names are written by the reader.
     if (text.includes('./my-')) return;
-    if (command === 'run') expect(resolve(String(subject), settings).options.seed).not.toBe('');
+    if (command === 'run')
+      expect((await resolve(String(subject), settings)).options.seed).not.toBe('');
   });
 
   test('that end at once are run', async () => {
@@ -111,8 +112,8 @@ describe('configuration in the manual', () => {
     [...text.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, yaml = '']) => ({ name, yaml })),
   );
 
-  test.each(blocks)('of $name is accepted', ({ yaml }) => {
-    const { options } = resolve('ledger', { config: false });
+  test.each(blocks)('of $name is accepted', async ({ yaml }) => {
+    const { options } = await resolve('ledger', { config: false });
     const read = yaml.startsWith('faults:')
       ? readPlan('plan.yaml', yaml, topologyFor(options), options.runTimeUs)
       : parseConfig('harness.config.yaml', yaml);

@@ -1,15 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { IndexedRun, IndexedSoak, StoreIndex } from '../runner/soak/store-index.ts';
 import type { RunReport } from '../runner/store/report.ts';
-import {
-  type ReproductionPageData,
-  type ShrunkRun,
-  type StorePageData,
-  toPageData,
-} from './page-data.ts';
-import { outcomeOf } from './reproduction-outcome.ts';
+import { type ShrunkRun, type StorePageData, toPageData } from './page-data.ts';
 import { escapeHtml, fillPage, readTemplate, simulationPath } from './template.ts';
-import { renderReproduction } from './text/reproduce-text.ts';
 import { renderText } from './text/text.ts';
 import { signed } from './wording.ts';
 
@@ -61,21 +54,4 @@ function row(indexed: IndexedRun | IndexedSoak): string {
   const { verdict, case: name, startedAt, cause, folder } = indexed;
   const title = 'seeds' in indexed ? `soak, seeds ${indexed.seeds}` : `seed ${indexed.seed}`;
   return `${signed(verdict)}  ${startedAt}  ${name}, ${title}: ${cause}  ${folder}`;
-}
-
-/**
- * A reproduction as one HTML file: the same picture of each version, side by side. `template` as
- * for a report.
- */
-export function renderReproductionHtml(
-  data: ReproductionPageData,
-  template = readTemplate('reproduction'),
-): string {
-  const { report } = data;
-  const { words: outcome } = outcomeOf(report);
-  return fillPage(template, {
-    title: `${outcome} · TiDB issue ${report.issue} · seed ${report.seed} · Wavetank`,
-    plain: renderReproduction(report, { colour: false }),
-    data,
-  });
 }

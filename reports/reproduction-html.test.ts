@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sampleReproduction } from '../testing/samples/sample-reproduction.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
 import { buildPage } from './build-page.ts';
-import { renderReproductionHtml } from './html.ts';
 import type { ReproductionPageData } from './page-data.ts';
+import { renderReproductionHtml } from './reproduction-html.ts';
 
 const withPage = shareBrowser();
 

@@ -17,7 +17,7 @@ import { type CheckedHistory, type CheckRequest, checkHistory } from './check-hi
  * @param request overrules the contract where it names a workload or a model
  */
 export async function checkRun(name: string, request: CheckRequest): Promise<CheckedHistory> {
-  const folder = RunFolder.find(outOf({}), name);
+  const folder = RunFolder.find(await outOf({}), name);
   const { options, summary } = folder.readRecord();
   const checked = await judgeAnew(folder.path, options, request);
   if (summary?.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { performance } from 'node:perf_hooks';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import {
   blindMarkdown,
@@ -46,7 +45,7 @@ export async function mutantsCommand(
   const keep = names.length > 0;
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? MUTANTS_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? MUTANTS_DEFAULTS.timeoutMs;
-  const folder = newFolder(outOf(flags));
+  const folder = newFolder(await outOf(flags));
   const startedMs = performance.now();
   let ended = 0;
   const work = new LongWork(flags, () => ({

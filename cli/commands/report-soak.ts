@@ -52,7 +52,7 @@ export function printSoakReport(report: SoakReport, flags: OutputFlags): number 
 
 /** `wavetank soak merge`: one ledger, one summary; the worst seed of all gives the exit code. */
 export async function mergeCommand(folders: readonly string[], flags: MergeFlags): Promise<number> {
-  const out = outOf({ ...flags });
+  const out = await outOf({ ...flags });
   const { folder, end, missing } = mergeSoaks(folders, out, flags.folder);
   for (const part of missing) process.stderr.write(`wavetank: part ${part} is missing\n`);
   const { seeds: range } = folder.record;

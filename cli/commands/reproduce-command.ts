@@ -53,7 +53,7 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   }
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? REPRODUCE_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? REPRODUCE_DEFAULTS.timeoutMs;
-  const out = outOf(flags);
+  const out = await outOf(flags);
   const startedAt = new Date().toISOString();
   const parts = new Map(COLUMNS.map(({ title }) => [title, 0]));
   const work = new LongWork(flags, () => ({

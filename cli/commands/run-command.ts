@@ -2,9 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { githubNoteOfRun } from '../../reports/ci/github.ts';
 import { renderText } from '../../reports/text/text.ts';
+import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { progressOn, SILENT } from '../../runner/run/progress.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
-import { writePlan } from '../../runner/settings/plan-file.ts';
+import { writePlan } from '../../runner/settings/write-yaml.ts';
+import { addToIndex } from '../../runner/soak/write-index.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { RunSummary } from '../../runner/store/report.ts';
 import type { StoreError } from '../../runner/store/store-error.ts';
@@ -39,7 +41,7 @@ async function listenFor(): Promise<number> {
 
 /** `wavetank run`: runs a case, prints the result, and returns the verdict's exit code. */
 export async function runCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
-  const { options, out } = resolve(caseName, flags);
+  const { options, out } = await resolve(caseName, flags);
   // A busy process hears no signal: it needs a parent that listens.
   const isBusy = (options.caseOverrides.accounts ?? 0) >= MANY_ACCOUNTS;
   if (isBusy && options.target === undefined && process.env[MARK] === undefined) return listenFor();
@@ -65,14 +67,13 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   });
   printResult(flags, report.summary, (look) => renderText(report, look));
   tellGithub(githubNoteOfRun(report));
-  const { addToIndex } = await import('../../runner/soak/write-index.ts');
   addToIndex(out, report.summary.runDir, warn);
   return report.summary.exitCode;
 }
 
 /** `wavetank replay`: the same run again. Exit code 0 if the trace is the same, 1 if it is not. */
 export async function replayCommand(run: string, flags: OutputFlags & OutFlags): Promise<number> {
-  const folder = runNamed(run, flags);
+  const folder = await runNamed(run, flags);
   // Mistakes are answered before the simulator is loaded.
   const { replay, replayAnswer } = await import('../../runner/run/replay.ts');
   const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);
@@ -94,8 +95,7 @@ export async function replayCommand(run: string, flags: OutputFlags & OutFlags):
 
 /** `wavetank plan`: prints the faults of a run on standard output, without running anything. */
 export async function planCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
-  const { loadDefinitions } = await import('../../runner/run/load-definitions.ts');
-  const { options } = await loadDefinitions(resolve(caseName, flags).options);
+  const { options } = await loadDefinitions((await resolve(caseName, flags)).options);
   const plan = decidePlan(options);
   const { seed } = options;
   const json = JSON.stringify({ schema: 'wavetank.plan/1', seed, faults: plan.faults });

@@ -53,8 +53,8 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
     host,
     account: { user, password, plugin },
     hurryUs,
-    world() {
-      data.open(outOf(own), subject.options.seed);
+    async world() {
+      data.open(await outOf(own), subject.options.seed);
       return subject.world(data.path);
     },
     log(node, line) {
@@ -90,7 +90,7 @@ async function live(flags: ServeFlags): Promise<Subject> {
   const odd = RUN_FLAGS.find((flag) => flags[camelCased(flag)] !== undefined);
   if (odd !== undefined) throw new UsageError(`--${odd} works only with --at`);
   const settings = { tidbReplicas: String(SERVE_DEFAULTS.tidb), scale: '1', nemesis: 'none' };
-  const { options } = resolve(undefined, { ...settings, ...flags, config: false });
+  const { options } = await resolve(undefined, { ...settings, ...flags, config: false });
   const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs } = options;
   const { config: file } = flags;
   const { configuration = {}, ignored = [] } = file === undefined ? {} : readTidbToml(file);
@@ -122,8 +122,8 @@ async function live(flags: ServeFlags): Promise<Subject> {
 async function past(flags: ServeFlags, at: string): Promise<Subject> {
   if (flags.config !== undefined)
     throw new UsageError('--config and --at exclude each other: leave one out');
-  const { folder, atUs } = readMoment(outOf(flags), at);
-  const options = optionsOfRun(folder, flags);
+  const { folder, atUs } = readMoment(await outOf(flags), at);
+  const options = await optionsOfRun(folder, flags);
   const { pastOf } = await import('../../runner/serve/past.ts');
   let violation = '';
   return {
@@ -143,10 +143,11 @@ async function past(flags: ServeFlags, at: string): Promise<Subject> {
 }
 
 /** Those of a kept run, or else of the one that the flags describe. */
-function optionsOfRun(folder: RunFolder | undefined, flags: ServeFlags): RunOptions {
+async function optionsOfRun(folder: RunFolder | undefined, flags: ServeFlags): Promise<RunOptions> {
   const { out: _out, ...given } = parseSettings(flags);
   if (folder === undefined) {
-    if (given.seed !== undefined) return resolve(undefined, { ...flags, config: false }).options;
+    if (given.seed !== undefined)
+      return (await resolve(undefined, { ...flags, config: false })).options;
     throw new UsageError('--at: name the run, as in last@1h, or give its --seed');
   }
   const [name] = Object.keys(given) as (keyof typeof given)[];

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
+import { framed } from '../../reports/text/framed.ts';
 import { noReturnInWords, sizeInWords } from '../../reports/text/run-size.ts';
-import { framed } from '../../reports/text/terminal.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
@@ -21,7 +21,7 @@ const BUDGET_MIN_MS = 2000;
 export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
   const budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS) ?? BUDGET_MS;
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? availableParallelism();
-  const folder = runNamed(run, flags);
+  const folder = await runNamed(run, flags);
   const { shrink } = await import('../../runner/shrink/shrink.ts');
   const { sizeOfRun } = await import('../../runner/shrink/reduce-load.ts');
   const startedMs = performance.now();

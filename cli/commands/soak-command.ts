@@ -1,5 +1,3 @@
-import { performance } from 'node:perf_hooks';
-import { DEFAULT_CONFIG } from '../../runner/settings/config.ts';
 import { ALL_CASES } from '../../runner/soak/draw-run.ts';
 import { localSeeds, type SeedRunner } from '../../runner/soak/run-seed.ts';
 import { soak } from '../../runner/soak/soak.ts';
@@ -7,6 +5,7 @@ import { SILENT_SOAK, type SoakProgress, soakProgressOn } from '../../runner/soa
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { withPasteable } from '../flags/pasteable.ts';
+import { DEFAULT_CONFIG } from '../flags/resolve.ts';
 import { type ResolvedSoak, resolveSoak } from '../flags/resolve-soak.ts';
 import type { SoakFlags } from '../flags/soak-options.ts';
 import { Interrupt } from './interrupt.ts';

@@ -82,8 +82,8 @@ export function withReproduceOptions(command: Command): Command {
     .option('--nemesis <a,b,…>', 'faults to inject (default: the six nemeses of the issue)')
     .addOption(jobsOption(REPRODUCE_DEFAULTS.jobs))
     .addOption(timeoutOption('run', REPRODUCE_DEFAULTS.timeoutMs))
-    .addOption(settingOption(SETTINGS.target, ''))
-    .addOption(settingOption(SETTINGS.passwordFile, ''));
+    .addOption(settingOption(SETTINGS.target))
+    .addOption(settingOption(SETTINGS.passwordFile));
   return withOutput(command);
 }
 

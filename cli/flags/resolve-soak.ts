@@ -64,7 +64,7 @@ export async function resolveSoak(
     drawn = [],
   } = flags.resume === undefined
     ? await fromFlags(caseName, flags, part, say)
-    : resumed(flags.resume, caseName, flags);
+    : await resumed(flags.resume, caseName, flags);
   const range = flags.seeds ?? folder.record.seeds;
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
   const { target } = folder.record.plan.swarm.pins;
@@ -113,7 +113,11 @@ function demandSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
 }
 
 /** A soak to resume, which has its own settings. */
-function resumed(soak: string, caseName: string | undefined, flags: SoakFlags): Place {
+async function resumed(
+  soak: string,
+  caseName: string | undefined,
+  flags: SoakFlags,
+): Promise<Place> {
   const settings = SETTING_LIST.map(([, { flag }]) => flag).filter((flag) => flag !== 'out');
   const fixed = [...settings, 'config', 'exclude-nemesis', 'check-determinism', 'folder'];
   const extra = fixed.find((flag) => flags[camelCased(flag)] !== undefined);
@@ -123,7 +127,7 @@ function resumed(soak: string, caseName: string | undefined, flags: SoakFlags): 
   }
   const { out } = parseSettings(flags);
   // A folder that is named needs no configuration, which may be a broken one.
-  const folder = SoakFolder.find(SoakFolder.isOne(soak) ? '' : outOf(flags), soak);
+  const folder = SoakFolder.find(SoakFolder.isOne(soak) ? '' : await outOf(flags), soak);
   for (const name of folder.record.plan.swarm.nemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
   return { folder, out: out ?? folder.store() ?? DEFAULTS.out };
 }
@@ -139,7 +143,7 @@ async function planOf(
   say: (text: string) => void,
 ): Promise<{ readonly plan: SoakPlan; readonly out: string; readonly drawn: string[] }> {
   const { runTime, ...rest } = flags;
-  const file = readConfig(flags.config);
+  const file = await readConfig(flags.config);
   const anyCase = draws === undefined ? DEFAULT_CASE : ALL_CASES;
   // The file that lies here says ledger if nobody has changed it.
   const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE || draws === undefined;
@@ -196,7 +200,7 @@ async function realServers(
   const { target = '', passwordFile, ...rest } = options;
   // Servers that are started for this may take a minute.
   say(`looking what ${target} can do`);
-  const onServers = withTopology({ ...rest, target });
+  const onServers = await withTopology({ ...rest, target });
   const world = await openWorld({
     // The first seed takes away the table that this leaves.
     ...{ target, passwordFile },

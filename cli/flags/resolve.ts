@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve as resolvePath } from 'node:path';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
-import { DEFAULT_CONFIG, type FileSettings, loadConfig } from '../../runner/settings/config.ts';
+import type { FileSettings } from '../../runner/settings/config.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import {
   demandOwnSettings,
@@ -11,14 +11,15 @@ import {
   settingsFor,
   topologyFor,
 } from '../../runner/settings/options.ts';
-import { readPlan } from '../../runner/settings/plan-file.ts';
 import { isThere, readText } from '../../runner/settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
-import { serversNamed } from '../../runner/target/named-servers.ts';
 import { DEFAULT_CASE, type RunFlags } from '../commands/outcome.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
+
+/** Read from the current folder when no other file is asked for. */
+export const DEFAULT_CONFIG = 'harness.config.yaml';
 
 export interface Resolved {
   readonly options: RunOptions;
@@ -26,9 +27,9 @@ export interface Resolved {
 }
 
 /** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */
-export function resolve(caseName: string | undefined, flags: RunFlags): Resolved {
+export async function resolve(caseName: string | undefined, flags: RunFlags): Promise<Resolved> {
   const given = parseSettings(flags);
-  const file = readConfig(flags.config);
+  const file = await readConfig(flags.config);
   const target = given.target ?? file.settings.target;
   const named = locate(caseName ?? file.case ?? DEFAULT_CASE);
   demandOwnSettings(named, given);
@@ -41,10 +42,11 @@ export function resolve(caseName: string | undefined, flags: RunFlags): Resolved
   }
   const settings = located({ ...settingsFor(target, file.settings), ...given });
   const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
-  const options = withTopology(resolveOptions(named, settings, drawSeed));
+  const options = await withTopology(resolveOptions(named, settings, drawSeed));
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
   if (flags.plan === undefined) return { options, out };
   const text = readText('--plan', flags.plan);
+  const { readPlan } = await import('../../runner/settings/plan-file.ts');
   const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs);
   return { options: { ...options, plan }, out };
 }
@@ -63,21 +65,25 @@ export function located(settings: Settings): Settings {
 }
 
 /** The settings of the file asked for, of the one that lies here, or of none. */
-export function readConfig(config: string | false | undefined): FileSettings {
-  return config === false ? { settings: {} } : loadConfig(config);
+export async function readConfig(config: string | false | undefined): Promise<FileSettings> {
+  const file = config ?? (isThere(DEFAULT_CONFIG) && DEFAULT_CONFIG);
+  if (file === false) return { settings: {} };
+  // Schemas take a tenth of a start, and are loaded when there is a file to check.
+  const { parseConfig } = await import('../../runner/settings/config.ts');
+  return parseConfig(file, readText('--config', file));
 }
 
 export type OutFlags = RawFlags & { readonly config?: string | false };
 
 /** The folder of all runs, as every command finds it: flag, configuration, default. */
-export function outOf(flags: OutFlags): string {
+export async function outOf(flags: OutFlags): Promise<string> {
   const { out } = parseSettings(flags);
-  return folderAt('--out', out ?? readConfig(flags.config).settings.out ?? DEFAULTS.out);
+  return folderAt('--out', out ?? (await readConfig(flags.config)).settings.out ?? DEFAULTS.out);
 }
 
 /** Finds a kept run. A folder that is named needs no configuration, which may be a broken one. */
-export function runNamed(run: string, flags: OutFlags): RunFolder {
-  return RunFolder.find(existsSync(join(run, FILES.run)) ? '' : outOf(flags), run);
+export async function runNamed(run: string, flags: OutFlags): Promise<RunFolder> {
+  return RunFolder.find(existsSync(join(run, FILES.run)) ? '' : await outOf(flags), run);
 }
 
 /** A folder that there is, or that can still be made. */
@@ -89,7 +95,9 @@ export function folderAt(flag: string, path: string): string {
 }
 
 /** The nodes that a plan can aim at, where a file says which servers there are. */
-export function withTopology(options: RunOptions): RunOptions {
-  const topology = serversNamed(options.target ?? '')?.topology;
+export async function withTopology(options: RunOptions): Promise<RunOptions> {
+  if (options.target === undefined) return options;
+  const { serversNamed } = await import('../../runner/target/named-servers.ts');
+  const topology = serversNamed(options.target)?.topology;
   return topology === undefined ? options : { ...options, topology };
 }

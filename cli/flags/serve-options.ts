@@ -72,12 +72,12 @@ export function withServeOptions(command: Command): Command {
     .option('--config <tidb.toml>', 'TiDB configuration file; only its items about memory are used')
     .option('--log', 'print the logs of the nodes on standard error');
   for (const [name, otherwise] of SHARED) {
-    command.addOption(settingOption(SETTINGS[name], otherwise ?? defaultOf(name)));
+    command.addOption(settingOption(SETTINGS[name], () => otherwise ?? defaultOf(name)));
   }
   for (const name of OF_THE_RUN) {
     const setting = SETTINGS[name];
     const help = `only with --at: ${setting.help}`;
-    command.addOption(settingOption({ ...setting, help }, defaultOf(name)));
+    command.addOption(settingOption({ ...setting, help }, () => defaultOf(name)));
   }
   return command.addHelpText('after', AT_HELP);
 }

@@ -35,7 +35,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly SettingName[]
 export function withSettings(command: Command): Command {
   for (const [name, setting] of SETTING_LIST) {
     const [heading = 'Case:'] = GROUPS.find(([, names]) => names.includes(name)) ?? [];
-    command.addOption(settingOption(setting, defaultOf(name)).helpGroup(heading));
+    command.addOption(settingOption(setting, () => defaultOf(name)).helpGroup(heading));
   }
   return withConfig(command).addHelpText('after', DEFAULTS_OF);
 }
@@ -48,7 +48,7 @@ export function withConfig(command: Command, help = CONFIG_HELP): Command {
 
 /** Gives a command that reads or writes results the flags for their folder. */
 export function withOut(command: Command): Command {
-  command.addOption(settingOption(SETTINGS.out, defaultOf('out')));
+  command.addOption(settingOption(SETTINGS.out, () => defaultOf('out')));
   return withConfig(command, 'configuration file; this command reads only its "out"');
 }
 
@@ -68,10 +68,11 @@ export function timeoutOption(one: 'run' | 'seed', usualMs: number): Option {
 }
 
 /** The flag of a setting; `otherwise` is its value when it is left out, if there is one. */
-export function settingOption(setting: Setting<unknown>, otherwise: string): Option {
+export function settingOption(setting: Setting<unknown>, otherwise = (): string => ''): Option {
   const { flag, value, help } = setting;
-  const text = otherwise === '' ? help : `${help} (default: ${otherwise})`;
-  return new Option(`--${flag} ${value}`, text);
+  // Every start has the flags of all commands, but only help reads their defaults.
+  const get = (): string => (otherwise() === '' ? help : `${help} (default: ${otherwise()})`);
+  return Object.defineProperty(new Option(`--${flag} ${value}`), 'description', { get });
 }
 
 /** Settings without a default value, and the words that help shows instead. */
@@ -89,13 +90,13 @@ export function defaultOf(name: SettingName): string {
 /** More cases than this are called the others. */
 const CASES_NAMED = 3;
 
+/** Made once: help asks for many defaults. */
+let variables: GlobalVariables | undefined;
+
 /**
  * The value of a setting that is left out, printed as a flag would give it. It is asked of the
  * preset, the version and the cases themselves: `200; other cases: 20`. Empty if there is none.
  */
-/** Made once: every start describes the flags of all commands. */
-let variables: GlobalVariables | undefined;
-
 function usualValue(name: SettingName): string {
   const { preset, profile } = DEFAULTS;
   const scaleDenominator = PRESET_SCALES[preset];

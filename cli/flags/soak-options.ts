@@ -70,9 +70,8 @@ export function withSoakOptions(command: Command): Command {
   const drawn: readonly SettingName[] = SWARM_DIMENSIONS;
   for (const [name, setting] of SETTING_LIST) {
     if (OTHERWISE.includes(name)) continue;
-    const own = defaultOf(name);
-    const usual = isDrawn(name) ? `drawn for each seed; if a case is named: ${own}` : own;
-    const text = drawn.includes(name) ? 'drawn for each seed' : usual;
+    const lead = isDrawn(name) ? 'drawn for each seed; if a case is named: ' : '';
+    const text = () => (drawn.includes(name) ? 'drawn for each seed' : lead + defaultOf(name));
     command.addOption(settingOption(setting, text));
   }
   return withOutput(withConfig(command, 'settings for all seeds; flags override them'));

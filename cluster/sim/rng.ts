@@ -90,7 +90,7 @@ function negativeLog(x: number): number {
   const y = (1 - x) / (1 + x);
   let sum = 0;
   let power = y;
-  for (let n = 1; n < 4000; n += 2) {
+  for (let n = 1; n < 4000 && sum + power / n > sum; n += 2) {
     sum += power / n;
     power *= y * y;
   }

@@ -1,8 +1,9 @@
 import type { Explanation, Incident, LogExtent } from '../../runner/explain/incident.ts';
 import { groupBy } from '../group-by.ts';
 import { bytes, count, counted } from '../wording.ts';
+import { framed } from './framed.ts';
 import { printable } from './printable.ts';
-import { framed, shortened } from './terminal.ts';
+import { shortened } from './terminal.ts';
 
 /** Up to so many incidents are told one by one. */
 const FEW = 5;

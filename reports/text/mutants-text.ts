@@ -2,7 +2,8 @@ import type { MutantResult, MutantRun } from '../../runner/mutants/mutants.ts';
 import type { MutantsReport } from '../../runner/mutants/mutants-report.ts';
 import { span } from '../virtual-time.ts';
 import { counted } from '../wording.ts';
-import { framed, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
+import { framed } from './framed.ts';
+import { joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
 
 /** The columns of the kill matrix; `docs/mutants.md` has the same. */
 export const MUTANT_COLUMNS = [

@@ -2,7 +2,8 @@ import type { Reproduction } from '../../runner/reproduce/reproduction.ts';
 import type { RunSummary } from '../../runner/store/report.ts';
 import { lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { bytes, count, signed } from '../wording.ts';
-import { framed, painted, type TextOptions } from './terminal.ts';
+import { framed } from './framed.ts';
+import { painted, type TextOptions } from './terminal.ts';
 
 /** Figures of a run that gave an answer, in the order in which they are printed. */
 const FIGURES: Readonly<Record<string, (summary: RunSummary) => string>> = {

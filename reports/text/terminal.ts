@@ -1,5 +1,4 @@
 import { Chalk } from 'chalk';
-import Table from 'cli-table3';
 import { printable } from './printable.ts';
 
 export interface TextOptions {
@@ -18,14 +17,6 @@ const STYLES = { valid: PAINT.green, unknown: PAINT.yellow, invalid: PAINT.red, 
 /** A text in bold, and in the colour of a verdict. */
 export function painted({ colour }: TextOptions, style: keyof typeof STYLES, text: string): string {
   return colour ? STYLES[style].bold(text) : text;
-}
-
-/** A table with a frame. Where the columns have `widths`, cells wrap and lines part the rows. */
-export function framed(head: string[], rows: string[][], widths?: number[]): string {
-  const style = { head: [], border: [], compact: widths === undefined };
-  const table = new Table({ head, style, ...(widths && { colWidths: widths, wordWrap: true }) });
-  table.push(...rows);
-  return table.toString();
 }
 
 /** At most so many characters; by default those of a cause, whose report has the rest. */

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { renderReproductionHtml } from '../../reports/html.ts';
 import type { ReproductionPicture } from '../../reports/page-data.ts';
+import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
 import type { RunReport, RunSummary } from '../store/report.ts';
 import { FILES } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';

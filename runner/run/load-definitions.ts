@@ -104,6 +104,9 @@ function checked<T>(value: T, wrong: string, problemOf: (value: unknown) => stri
   throw new UsageError(`${wrong}: ${problem}`);
 }
 
+/** Counted, since Node's cache of compiled code keeps a file for each address that it has seen. */
+let loads = 0;
+
 /**
  * Loaded anew each time: variables of the file begin each run with their first values, though a
  * worker runs one seed after the other.
@@ -112,9 +115,7 @@ async function defaultExportOf(file: string): Promise<unknown> {
   if (!isThere(file)) throw new UsageError(`no file ${file}`);
   const { href } = pathToFileURL(file);
   try {
-    const module: { readonly default?: unknown } = await import(
-      `${href}?run=${process.hrtime.bigint()}`
-    );
+    const module: { readonly default?: unknown } = await import(`${href}?run=${++loads}`);
     return module.default;
   } catch (error) {
     throw new UsageError(`${file}: ${whyNotLoaded(error, href)}`);

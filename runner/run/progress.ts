@@ -1,4 +1,3 @@
-import { performance } from 'node:perf_hooks';
 import { printable } from '../../reports/text/printable.ts';
 import { clock, span } from '../../reports/virtual-time.ts';
 import { count } from '../../reports/wording.ts';

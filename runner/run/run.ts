@@ -1,11 +1,10 @@
-import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render } from '../report/render.ts';
 import { retrace, suspectsOf } from '../report/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { writePlan } from '../settings/plan-file.ts';
+import { writePlan } from '../settings/write-yaml.ts';
 import { HistoryFiles } from '../store/history-files.ts';
 import { LogFiles } from '../store/log-files.ts';
 import type { RunReport, RunSummary } from '../store/report.ts';
@@ -150,6 +149,10 @@ async function retraceFailure(
   const ops = statement === undefined ? suspectsOf(report) : [];
   const hasSuspect = ops.length > 0 || statement !== undefined;
   if (isBrief || !hasSuspect || options.target !== undefined || stopping()) return undefined;
+  // A second cluster takes as much memory again: none is made for a failure far out of reach.
+  const { wallSeconds, simulatedSeconds } = report.summary;
+  const virtualMs = (statement?.endedUs ?? ops[0]?.completedAtUs ?? 0) / 1000;
+  if (virtualMs * (wallSeconds / simulatedSeconds) > 5 * RETRACE_MS) return undefined;
   progress.say('running it again up to the failure, to show that step by step');
   const untilMs = performance.now() + RETRACE_MS;
   const isOver = (): boolean => stopping() || performance.now() > untilMs;

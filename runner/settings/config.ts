@@ -5,14 +5,10 @@ import { NEMESES } from '../../nemesis/index.ts';
 import { isCodeFile } from './case-name.ts';
 import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { NONE } from './options.ts';
-import { isThere, readText } from './read-text.ts';
 import { someText } from './scalar.ts';
 import { SETTING_LIST, type Setting, type Settings, settingsFrom, splitList } from './settings.ts';
 import { nearMatches, unknownName } from './suggest.ts';
 import { UsageError } from './usage-error.ts';
-
-/** Read from the current folder when no other file is asked for. */
-export const DEFAULT_CONFIG = 'harness.config.yaml';
 
 export interface FileSettings {
   readonly case?: string;
@@ -77,11 +73,4 @@ function demandKnownNames({ value, locate }: CheckedYaml<FileValue>): void {
       throw new UsageError(locate([key], unknownName(kind, name, known).message));
     }
   }
-}
-
-/** Reads the file asked for, or the one in the current folder if there is one. */
-export function loadConfig(asked: string | undefined): FileSettings {
-  const file = asked ?? DEFAULT_CONFIG;
-  if (asked === undefined && !isThere(file)) return { settings: {} };
-  return parseConfig(file, readText('--config', file));
 }

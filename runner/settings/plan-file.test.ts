@@ -5,7 +5,8 @@ import type { PlannedFault } from '../../nemesis/fault.ts';
 import { NEMESES, nemesisOf } from '../../nemesis/index.ts';
 import { makePlan } from '../../nemesis/plan.ts';
 import { topologyOf } from '../../nemesis/targets.ts';
-import { readPlan, writePlan } from './plan-file.ts';
+import { readPlan } from './plan-file.ts';
+import { writePlan } from './write-yaml.ts';
 
 const SECOND_US = 1_000_000;
 const topology = topologyOf({ tidb: 1, tikv: 3, pd: 1 });

@@ -1,4 +1,3 @@
-import { stringify } from 'yaml';
 import * as z from 'zod';
 import type { AwaitedEvent, PlannedFault } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/fault-kinds.ts';
@@ -6,7 +5,7 @@ import type { Plan } from '../../nemesis/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import { readCheckedYaml, scalarSchema } from './checked-yaml.ts';
-import { DURATION_EXPECTED, formatDuration, parseDuration, SECOND_US } from './duration.ts';
+import { DURATION_EXPECTED, parseDuration, SECOND_US } from './duration.ts';
 import { durationOf, type Scalar, someText, wholeNumber } from './scalar.ts';
 import { splitList } from './settings.ts';
 import { UsageError } from './usage-error.ts';
@@ -15,12 +14,6 @@ import { UsageError } from './usage-error.ts';
  * A plan as a file: YAML that a person reads and changes, or the JSON that `plan --json` prints.
  * Every fault says all about itself, so each can be deleted, copied or moved.
  */
-const HEADING = `# The faults of one run. Times count from the start of the safety phase.
-# Run it again, changed or not: wavetank run <case> --plan <this file>
-# target: one node, several (tikv-0,tikv-1), pd-leader or pd-follower.
-# every: 10m repeats a fault until the run time is over.
-# after: { event: split, nth: 2 } begins to count at the second split of a region.
-`;
 
 /** Faults that a run can keep and a report can show. */
 const MOST_FAULTS = 100_000;
@@ -56,17 +49,6 @@ const FILE = z.strictObject({
   schema: z.literal('wavetank.plan/1').optional(),
   seed: z.unknown().optional(),
 });
-
-/** A plan as YAML that {@link readPlan} reads back to the same plan. */
-export function writePlan(plan: Plan): string {
-  const faults = plan.faults.map((planned) => {
-    const { after, nemesis, fault, target } = planned;
-    const [at, until] = [planned.atUs, planned.untilUs].map(formatDuration);
-    const parameters = Object.keys(planned.parameters).length > 0 ? planned.parameters : undefined;
-    return { after, at, until, nemesis, fault, target, parameters };
-  });
-  return HEADING + stringify({ faults }, { aliasDuplicateObjects: false });
-}
 
 /**
  * Reads a plan for a cluster and a safety phase of `lengthUs` µs. Throws a `UsageError` with one

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadConfig } from './config.ts';
+import { parseConfig } from './config.ts';
 import { readText } from './read-text.ts';
 
 const TEXT = 'out: Läufe\n';
@@ -48,9 +48,11 @@ describe('a text file', () => {
   test('of an old code page is refused where it matters, and only there', () => {
     const file = join(folder, 'old.yaml');
     writeFileSync(file, '# für die Nacht\nrun-time: 1h\n', 'latin1');
-    expect(loadConfig(file).settings).toEqual({ runTimeUs: 3_600_000_000 });
+    expect(parseConfig(file, readText('--config', file)).settings).toEqual({
+      runTimeUs: 3_600_000_000,
+    });
     writeFileSync(file, TEXT, 'latin1');
-    expect(() => loadConfig(file)).toThrow(
+    expect(() => parseConfig(file, readText('--config', file))).toThrow(
       'old.yaml:1:6 the file is not in UTF-8: save it as UTF-8',
     );
   });

@@ -3,7 +3,7 @@ import { parseConfig } from './config.ts';
 import { SECOND_US } from './duration.ts';
 import { resolveOptions } from './options.ts';
 import type { Settings } from './settings.ts';
-import { writeConfig } from './write-config.ts';
+import { writeConfig } from './write-yaml.ts';
 
 const EVERYTHING: Settings = {
   ...{ runTimeUs: 0.33 * SECOND_US, nemeses: [], preset: 'hot', tidb: 1, tikv: 4, pd: 1 },

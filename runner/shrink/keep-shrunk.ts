@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { writePlan } from '../settings/plan-file.ts';
 import { quoted } from '../settings/replay-command.ts';
-import { writeConfig } from '../settings/write-config.ts';
+import { writeConfig, writePlan } from '../settings/write-yaml.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { replaceFile } from '../store/replace-file.ts';
 import { StoreError } from '../store/store-error.ts';

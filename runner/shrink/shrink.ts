@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { performance } from 'node:perf_hooks';
 import { render } from '../report/render.ts';
 import { loadDefinitions } from '../run/load-definitions.ts';
 import { decidePlan } from '../settings/decide-plan.ts';

@@ -1,0 +1,21 @@
+import type { ReproductionPageData } from './page-data.ts';
+import { outcomeOf } from './reproduction-outcome.ts';
+import { fillPage, readTemplate } from './template.ts';
+import { renderReproduction } from './text/reproduce-text.ts';
+
+/**
+ * A reproduction as one HTML file: the same picture of each version, side by side. `template` as
+ * for a report.
+ */
+export function renderReproductionHtml(
+  data: ReproductionPageData,
+  template = readTemplate('reproduction'),
+): string {
+  const { report } = data;
+  const { words: outcome } = outcomeOf(report);
+  return fillPage(template, {
+    title: `${outcome} · TiDB issue ${report.issue} · seed ${report.seed} · Wavetank`,
+    plain: renderReproduction(report, { colour: false }),
+    data,
+  });
+}

@@ -1,0 +1,40 @@
+import { stringify } from 'yaml';
+import type { Plan } from '../../nemesis/plan.ts';
+import { formatDuration } from './duration.ts';
+import type { RunOptions } from './options.ts';
+import { changedSettings } from './replay-command.ts';
+import { SETTINGS } from './settings.ts';
+
+const HEADING = `# The faults of one run. Times count from the start of the safety phase.
+# Run it again, changed or not: wavetank run <case> --plan <this file>
+# target: one node, several (tikv-0,tikv-1), pd-leader or pd-follower.
+# every: 10m repeats a fault until the run time is over.
+# after: { event: split, nth: 2 } begins to count at the second split of a region.
+`;
+
+/** A plan as YAML that `readPlan` reads back to the same plan. */
+export function writePlan(plan: Plan): string {
+  const faults = plan.faults.map((planned) => {
+    const { after, nemesis, fault, target } = planned;
+    const [at, until] = [planned.atUs, planned.untilUs].map(formatDuration);
+    const parameters = Object.keys(planned.parameters).length > 0 ? planned.parameters : undefined;
+    return { after, at, until, nemesis, fault, target, parameters };
+  });
+  return HEADING + stringify({ faults }, { aliasDuplicateObjects: false });
+}
+
+/** The options of a run as a configuration file that gives the same run; its plan is apart. */
+export function writeConfig(options: RunOptions): string {
+  const file: Record<string, unknown> = { case: options.case };
+  for (const { name, value } of changedSettings(options)) {
+    const [first, second] = SETTINGS[name].key as readonly [string, string?];
+    if (second === undefined) file[first] = plain(value);
+    else file[first] = { ...(file[first] as object | undefined), [second]: plain(value) };
+  }
+  return stringify(file);
+}
+
+/** A number without quotes; a seed has more digits than a double can hold. */
+function plain(value: string): string | bigint {
+  return /^\d+$/.test(value) ? BigInt(value) : value;
+}
