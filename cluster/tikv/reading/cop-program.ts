@@ -12,7 +12,11 @@
  * anew, because a request may be repeated, and on another store.
  */
 import type { Column } from '../../shared/columns/column.ts';
-import type { PickingRule } from '../columns/settled-rows.ts';
+import type { Dictionary } from '../../shared/columns/dictionary.ts';
+import type { PickedRows, PickingRule } from '../columns/settled-rows.ts';
+
+/** Rows that are handed to a program at once. Source: TiKV `BATCH_MAX_SIZE`. */
+export const BATCH_ROWS = 1024;
 
 /** A selection, a partial aggregation, a TopN or a limit, in the order in which they run. */
 export interface CopProgram {
@@ -20,9 +24,23 @@ export interface CopProgram {
   readonly executors: number;
   /** How it picks rows, if it does nothing else. */
   readonly picks?: PickingRule | undefined;
+  /** What it does to rows with these strings, if batches make no difference to that. */
+  bulk?(strings: Dictionary): BulkRule | undefined;
   /** Begins with the rows of one request. */
   start(): CopRun;
 }
+
+/** A program of one executor that can neither fail nor warn. */
+export type BulkRule =
+  /** It drops the rows with NULL in one of these columns. */
+  | { readonly notNull: readonly number[] }
+  /** It aggregates, and the order of the rows changes neither the groups nor their order. */
+  | {
+      /** The same for programs that compute the same. */
+      readonly name: string;
+      /** The groups of some rows, together with those of `earlier` ones. */
+      groups(rows: PickedRows, earlier: PickedRows | undefined): PickedRows;
+    };
 
 /** A warning of an expression: MySQL's code and text. */
 export interface CopWarning {
@@ -45,6 +63,16 @@ export interface CopResult {
   readonly summaries: readonly CopSummary[];
   /** Rows that the executors above the scan took in, all together. */
   readonly work: number;
+}
+
+/** A result, and how much was read for it. */
+export interface ScannedRows extends CopResult {
+  /** Visible rows. */
+  readonly processedKeys: number;
+  /** Records looked at, older versions and Lock records included. */
+  readonly totalKeys: number;
+  /** Where the next page begins; undefined: nothing is left to be read. */
+  readonly resumeAt: string | undefined;
 }
 
 /** A program at work on one request. May throw `SqlError`, which becomes the answer. */

@@ -52,7 +52,7 @@ const TWO_32 = 2 ** 32;
 /** Tells whether a dictionary holds a string that ends with a blank; grows with the dictionary. */
 const paddingChecks = new WeakMap<Dictionary, { checked: number; found: boolean }>();
 
-function hasPadding(dictionary: Dictionary): boolean {
+export function hasPadding(dictionary: Dictionary): boolean {
   const check = cached(paddingChecks, dictionary, () => ({ checked: 0, found: false }));
   const { strings } = dictionary;
   for (; check.checked < strings.length && !check.found; check.checked++) {

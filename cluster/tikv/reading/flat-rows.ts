@@ -1,0 +1,231 @@
+/**
+ * Copies of the visible rows of long ranges, side by side, one for all stores of a cluster. A copy
+ * is never trusted for its range: a scan walks its own replica's leaves, and takes from the copy
+ * only rows that were found equal to theirs. So a replica that is wrong still answers wrongly.
+ */
+import type { Column } from '../../shared/columns/column.ts';
+import { nullCount } from '../../shared/columns/column-nulls.ts';
+import type { Dictionary } from '../../shared/columns/dictionary.ts';
+import type { KeySpace } from '../../shared/key.ts';
+import type { Leaf } from '../columns/leaf.ts';
+import type { PickedRows, Place } from '../columns/settled-rows.ts';
+import type { KeyRange } from '../request.ts';
+import { GatheredRows } from './gathered-rows.ts';
+
+/** Values in all copies of a cluster, of 4 to 9 bytes each; beyond that the oldest copies go. */
+const MOST_CELLS = 2 ** 26;
+
+/** A copy. Its columns stand where a leaf has them, and never change: answers share them. */
+export interface FlatRows extends PickedRows {
+  readonly id: number;
+  readonly range: KeyRange;
+  readonly readTs: number;
+  /** The columns that it has. */
+  readonly positions: readonly number[];
+  known: KnownGroups | undefined;
+}
+
+/** The latest aggregation of a copy, or of an earlier one that lacked only the `added` rows. */
+interface KnownGroups {
+  readonly name: string;
+  readonly groups: PickedRows;
+  readonly added: GatheredRows;
+}
+
+/** The copies of one cluster; no two overlap. */
+class FlatCopies {
+  private all: FlatRows[] = [];
+  private made = 0;
+  private readonly asked = new Map<number, readonly number[]>();
+
+  /** The columns to copy: all that were asked for, so that both sides of a join use one copy. */
+  positions({ id }: KeySpace, requested: readonly number[]): readonly number[] {
+    const positions = [...new Set([...(this.asked.get(id) ?? []), ...requested])];
+    this.asked.set(id, positions);
+    return positions;
+  }
+
+  at(key: string): FlatRows | undefined {
+    return this.all.find(({ range }) => range.start <= key && key < range.end);
+  }
+
+  keep(rows: Omit<FlatRows, 'id'>): FlatRows {
+    const { start, end } = rows.range;
+    const copy = { ...rows, id: ++this.made };
+    const others = this.all.filter(({ range }) => range.end <= start || range.start >= end);
+    let cells = 0;
+    this.all = [copy, ...others].filter((each) => {
+      cells += each.rows * each.positions.length;
+      return cells <= MOST_CELLS;
+    });
+    return copy;
+  }
+}
+
+const byCluster = new WeakMap<Dictionary, FlatCopies>();
+
+function flatCopiesOf(dictionary: Dictionary): FlatCopies {
+  const copies = byCluster.get(dictionary) ?? new FlatCopies();
+  byCluster.set(dictionary, copies);
+  return copies;
+}
+
+/** Rows of a leaf or of a copy: those `selected`, or else those from `from` on. */
+interface Stretch {
+  readonly source: PickedRows;
+  readonly selected: Int32Array | undefined;
+  readonly from: number;
+  count: number;
+}
+
+/** The visible rows of one scan, as stretches of a copy and of the leaves that differ from it. */
+export class FlatReading {
+  rows = 0;
+  private readonly copy: FlatRows | undefined;
+  private readonly positions: readonly number[];
+  private readonly stretches: Stretch[] = [];
+  /** Rows that the copy lacks. */
+  private readonly added: Stretch[] = [];
+  /** The row of the copy that is expected next, and whether all before it were met, once each. */
+  private next = 0;
+  private gapless = true;
+  /** Places of the leaves, and where their rows begin among those read. */
+  private readonly places: Place[] = [];
+  private readonly starts: number[] = [];
+  private selection = new Int32Array(0);
+
+  constructor(
+    private readonly dictionary: Dictionary,
+    private readonly range: KeyRange,
+    private readonly readTs: number,
+    requested: readonly number[],
+  ) {
+    const copies = flatCopiesOf(dictionary);
+    const copy = copies.at(range.start);
+    this.positions = copies.positions(range.space, requested);
+    this.copy = copy?.positions.length === this.positions.length ? copy : undefined;
+  }
+
+  /** Reads the positions `[from, to)` of the next leaf. */
+  take(leaf: Leaf, from: number, to: number): void {
+    const { copy, rows } = this;
+    const place = to - from === leaf.rows ? leaf.place(this.readTs) : undefined;
+    if (place !== undefined && place.copy === copy?.id) {
+      this.gapless &&= place.at === this.next;
+      this.next = place.at + place.count;
+      this.takeCopied(copy, place.count);
+    } else this.takeUnknown(leaf, from, to, place);
+    if (place === undefined) return;
+    this.places.push(place);
+    this.starts.push(rows);
+  }
+
+  /** Some columns of the rows; they may be lent. */
+  gathered(positions: readonly number[]): Column[] {
+    const gathered = new GatheredRows(this.range.space, positions, this.dictionary, this.rows);
+    appendAll(gathered, this.stretches);
+    return gathered.columns;
+  }
+
+  /** The copy of just these rows, from now on; undefined where a later snapshot has another. */
+  kept(): FlatRows | undefined {
+    const { copy, range, readTs, rows, positions } = this;
+    const grown = this.gapless && this.next === copy?.rows;
+    if (grown && rows === copy.rows) return copy;
+    if (copy !== undefined && copy.readTs > readTs) return undefined;
+    const known = grown ? copy.known : undefined;
+    if (known !== undefined) appendAll(known.added, this.added);
+    const columns: Column[] = [];
+    for (const [i, column] of this.gathered(positions).entries()) {
+      const at = positions[i] as number;
+      column.nullFree = this.isNullFree(column, at);
+      columns[at] = column;
+    }
+    const copies = flatCopiesOf(this.dictionary);
+    const made = copies.keep({ range, readTs, positions, columns, rows, known });
+    this.places.forEach((place, i) => {
+      place.copy = made.id;
+      place.at = this.starts[i] as number;
+    });
+    return made;
+  }
+
+  /** Whether a gathered column has no NULL; the copy's rows need no second look. */
+  private isNullFree(column: Column, position: number): boolean {
+    let row = 0;
+    return this.stretches.every(({ source, count }) => {
+      row += count;
+      return source.columns[position]?.nullFree || nullCount(column, row - count, row) === 0;
+    });
+  }
+
+  /** Takes the `count` rows of the copy before the next one. */
+  private takeCopied(source: FlatRows, count: number): void {
+    const from = this.next - count;
+    const last = this.stretches.at(-1);
+    if (last?.source === source && last.from + last.count === from) last.count += count;
+    else this.stretches.push({ source, selected: undefined, from, count });
+    this.rows += count;
+  }
+
+  /** A leaf that was divided, or lost garbage, or is another replica's may have the same rows. */
+  private takeUnknown(leaf: Leaf, from: number, to: number, place: Place | undefined): void {
+    if (this.selection.length < to - from) this.selection = new Int32Array(2 * (to - from));
+    const { copy, selection, next } = this;
+    const found = leaf.visible(from, to, this.readTs, selection);
+    const count = found < 0 ? to - from : found;
+    if (found >= 0) leaf.rowsAt(selection, count);
+    else if (copy !== undefined) for (let i = 0; i < count; i++) selection[i] = from + i;
+    if (place !== undefined) place.count = count;
+    if (copy !== undefined && this.follow(copy, leaf, count)) {
+      if (place !== undefined) [place.copy, place.at] = [copy.id, next];
+      this.takeCopied(copy, count);
+      return;
+    }
+    const selected = found < 0 ? undefined : selection.slice(0, count);
+    this.stretches.push({ source: leaf, selected, from, count });
+    this.rows += count;
+  }
+
+  /** Passes the selected rows that come next in the copy, and notes the others; true: none. */
+  private follow(copy: FlatRows, leaf: Leaf, count: number): boolean {
+    const { selection } = this;
+    const added: number[] = [];
+    for (let i = 0; i < count; i++) {
+      let same = Math.min(count - i, copy.rows - this.next);
+      for (const at of this.positions) {
+        const own = leaf.columns[at] as Column;
+        same = equalRows(own, selection, i, copy.columns[at] as Column, this.next, same);
+      }
+      this.next += same;
+      i += same;
+      if (i < count) added.push(selection[i] as number);
+    }
+    if (added.length === 0) return true;
+    const selected = new Int32Array(added);
+    this.added.push({ source: leaf, selected, from: 0, count: added.length });
+    return false;
+  }
+}
+
+function appendAll(gathered: GatheredRows, stretches: readonly Stretch[]): void {
+  for (const { source, selected, from, count } of stretches) {
+    gathered.append(source, selected, from, count);
+  }
+}
+
+/** How many of the `rows` from `from` on equal those of `copied` from `at` on, up to `most`. */
+function equalRows(
+  own: Column,
+  rows: Int32Array,
+  from: number,
+  copied: Column,
+  at: number,
+  most: number,
+): number {
+  let i = 0;
+  if (own.kind === 'string' && copied.kind === 'string' && !own.vacant) {
+    while (i < most && own.codes[rows[from + i] as number] === copied.codes[at + i]) i++;
+  } else while (i < most && Object.is(own.get(rows[from + i] as number), copied.get(at + i))) i++;
+  return i;
+}
