@@ -1,21 +1,14 @@
-import type { Column } from '../../../shared/columns/column.ts';
+import type { Column, StringColumn } from '../../../shared/columns/column.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { take } from '../rows/columns.ts';
 import { KeyWords, keyColumns, mixWord, NULL_WORD } from '../rows/keys.ts';
 import { withRoom } from '../with-room.ts';
-
-/** Places of a page of the array by code. */
-const PAGE_BITS = 12;
-const PAGE = 1 << PAGE_BITS;
-const IN_PAGE = PAGE - 1;
-const NO_PAGE = new Int32Array(0);
+import { CodeGroups } from './code-groups.ts';
 
 /**
  * Numbers the distinct keys of rows from 0 in order of first appearance. One string column is
- * looked up in an array by dictionary code, made page by page: the rows of one region hold some of
- * a cluster's strings, mostly runs of them. Anything else goes through an open-addressing table of
- * words.
+ * looked up by dictionary code. Anything else goes through an open-addressing table of words.
  */
 export class GroupTable {
   /** Groups so far. */
@@ -24,8 +17,7 @@ export class GroupTable {
   private keys: Float64Array[];
   private slots = new Int32Array(64).fill(-1);
   private hashes = new Int32Array(64);
-  /** Each code's group + 1, by page; the code of NULL, -1, has the first place. */
-  private readonly byCode: Int32Array[] = [];
+  private readonly byCode = new CodeGroups();
   private dense: boolean;
   /** Groups of the last chunk's rows, and the rows that opened one. */
   groups = new Int32Array(0);
@@ -44,7 +36,12 @@ export class GroupTable {
     const { groups, fresh, count: before } = this;
     const columns = keyColumns(keys, this.types);
     const codes = this.denseCodes(columns);
-    if (codes !== undefined) return this.assignCodes(codes, length);
+    if (codes !== undefined) {
+      this.byCode.reserve(length, (columns[0] as StringColumn).dictionary.strings.length);
+      this.byCode.assign(codes, length, groups, fresh);
+      this.count = this.byCode.count;
+      return this.count - before;
+    }
     const words = columns.map((column) => this.words.of(column, length));
     // Without keys all rows are in the group of the first, 0.
     const looked = words.length === 0 ? Math.min(1, length) : length;
@@ -66,7 +63,7 @@ export class GroupTable {
   knows(keys: readonly Column[], length: number): (row: number) => boolean {
     const columns = keyColumns(keys, this.types);
     const codes = this.denseCodes(columns);
-    if (codes !== undefined) return (row) => this.groupOfCode(codes[row] as number) >= 0;
+    if (codes !== undefined) return (row) => this.byCode.has(codes[row] as number);
     const words = columns.map((column) => this.words.of(column, length));
     return (row) => this.slots[this.slotOf(words, row, hashOf(words, row))] !== -1;
   }
@@ -80,68 +77,14 @@ export class GroupTable {
 
   /** All groups in order of their codes; undefined where keys have none. */
   ordered(): Int32Array | undefined {
-    if (!this.dense) return undefined;
-    const groups = new Int32Array(this.count);
-    let at = 0;
-    for (const page of this.byCode) {
-      for (let place = 0; place < page.length; place++) {
-        const group = page[place] as number;
-        if (group > 0) groups[at++] = group - 1;
-      }
-    }
-    return groups;
-  }
-
-  private groupOfCode(code: number): number {
-    const place = code + 1;
-    const page = this.byCode[place >> PAGE_BITS] ?? NO_PAGE;
-    return (page[place & IN_PAGE] ?? 0) - 1;
-  }
-
-  private assignCodes(codes: Int32Array, length: number): number {
-    const { groups, fresh } = this;
-    // No branch on what is read here: the processor then waits for many cache misses at once.
-    for (let row = 0; row < length; row++) {
-      const place = (codes[row] as number) + 1;
-      groups[row] = this.pageOf(place)[place & IN_PAGE] as number;
-    }
-    let opened = 0;
-    for (let row = 0; row < length; row++) {
-      let group = groups[row] as number;
-      if (group === 0) {
-        const place = (codes[row] as number) + 1;
-        const page = this.pageOf(place);
-        group = page[place & IN_PAGE] as number;
-        if (group === 0) {
-          group = ++this.count;
-          page[place & IN_PAGE] = group;
-          fresh[opened++] = row;
-        }
-      }
-      groups[row] = group - 1;
-    }
-    return opened;
-  }
-
-  private pageOf(place: number): Int32Array {
-    const number = place >> PAGE_BITS;
-    while (this.byCode.length <= number) this.byCode.push(NO_PAGE);
-    if (this.byCode[number] === NO_PAGE) this.byCode[number] = new Int32Array(PAGE);
-    return this.byCode[number] as Int32Array;
+    return this.dense ? this.byCode.ordered() : undefined;
   }
 
   /** A column that is not coded turned up: the dense groups move into the table of words. */
   private leaveDense(): void {
     this.dense = false;
     const { count } = this;
-    const codes = new Float64Array(count);
-    for (const [number, page] of this.byCode.entries()) {
-      for (let at = 0; at < page.length; at++) {
-        const group = (page[at] as number) - 1;
-        const code = number * PAGE + at - 1;
-        if (group >= 0) codes[group] = code < 0 ? NULL_WORD : code;
-      }
-    }
+    const codes = Float64Array.from(this.byCode.codes(), (code) => (code < 0 ? NULL_WORD : code));
     this.count = 0;
     for (let group = 0; group < count; group++) this.lookup([codes], group);
   }

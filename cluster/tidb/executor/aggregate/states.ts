@@ -408,6 +408,8 @@ class ExtremeState extends AggregateState {
     const to = this.plain(best);
     if (from === undefined || to === undefined) {
       this.compareAll(column, chunk.length, rows.groups, best);
+    } else if (rows.opened === chunk.length) {
+      to.set(from.subarray(0, rows.opened), rows.count - rows.opened);
     } else if (rows.sorted) this.compareRuns(from, chunk.length, rows, to);
     else this.compareRows(from, chunk.length, rows.groups, to);
   }

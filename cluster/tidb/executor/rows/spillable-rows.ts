@@ -16,8 +16,6 @@ export class SpillableRows {
   length = 0;
   /** The rows once more, to be gathered fast; gone when they have been spilled. */
   private held: HeldRows | undefined;
-  /** Number of the first row of each chunk of the container. */
-  private readonly starts: number[] = [];
 
   /** @param wanted whether each column of gathered rows is wanted; true where not given */
   constructor(
@@ -29,7 +27,6 @@ export class SpillableRows {
 
   /** Adds a chunk of at most `tidb_max_chunk_size` rows. */
   *add(chunk: Chunk): Wait<void> {
-    this.starts.push(this.length);
     this.length += chunk.length;
     yield* this.container.add(this.held?.add(chunk) ?? chunk);
   }
@@ -44,11 +41,7 @@ export class SpillableRows {
   *gather(numbers: Int32Array, count: number): Wait<Chunk> {
     if (yield* this.spilled()) this.forget();
     if (this.held !== undefined) return take(this.held.plain, numbers, 0, count, this.wanted);
-    const chunks = numbers.subarray(0, count).map((number) => this.chunkOf(number));
-    const rows = chunks.map(
-      (chunk, at) => (numbers[at] as number) - (this.starts[chunk] as number),
-    );
-    return yield* this.container.getRows(chunks, rows);
+    return yield* this.container.getRows(numbers, count);
   }
 
   get inMemory(): RowBuffer | undefined {
@@ -63,18 +56,6 @@ export class SpillableRows {
   close(): void {
     this.forget();
     this.container.close();
-  }
-
-  /** The last chunk that does not begin behind a row. */
-  private chunkOf(row: number): number {
-    let low = 0;
-    let high = this.starts.length;
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if ((this.starts[middle] as number) <= row) low = middle;
-      else high = middle;
-    }
-    return low;
   }
 }
 

@@ -67,10 +67,11 @@ test('partial results weigh as much as in Go', () => {
 function keyLengths(type: SqlType, values: readonly (number | bigint | string | null)[]): number[] {
   const column = type.kind === 'string' ? new StringColumn(8, new Dictionary()) : new IntColumn(8);
   for (const value of values) column.push(value);
-  const lengths = new Int32Array(values.length);
-  const rows = Int32Array.from(values, (_, row) => row);
-  new GroupKeyCodec([type]).lengths([column], rows, values.length, lengths);
-  return [...lengths];
+  const lengths: number[] = [];
+  new GroupKeyCodec([type]).lengths([column], 0, values.length, (bytes, keys) => {
+    lengths.push(...new Array<number>(keys).fill(bytes));
+  });
+  return lengths;
 }
 
 test('a group key has a flag and a varint for an integer, and a length too for a string', () => {
@@ -78,6 +79,7 @@ test('a group key has a flag and a varint for an integer, and a length too for a
   expect(keyLengths(BIGINT, ints)).toEqual([2, 2, 3, 2, 3, 3, 4, 1, 11, 11]);
   const strings = ['', 'a', 'a  ', 'é', '😀', null, 'x'.repeat(63), 'x'.repeat(64)];
   expect(keyLengths(TEXT, strings)).toEqual([2, 3, 3, 4, 6, 1, 65, 67]);
+  expect(keyLengths(TEXT, ['', 'a', 'b', null, 'x'.repeat(64)])).toEqual([2, 3, 3, 1, 67]);
   expect(keyLengths(decimalType(20, 2), [1])).toEqual([3 + 8 + 1]);
 });
 
@@ -89,9 +91,7 @@ test('groups are spread by murmur3, and equal keys go the same way', () => {
   const hashOf = (text: string): number => {
     const column = new StringColumn(1, new Dictionary());
     column.push(text);
-    const hashes = new Uint32Array(1);
-    new GroupKeyCodec([TEXT]).hashes([column], Int32Array.of(0), 1, hashes);
-    return hashes[0] as number;
+    return new GroupKeyCodec([TEXT]).hash([column], 0);
   };
   expect(hashOf('a')).toBe(hashOf('a '));
   expect(hashOf('a')).not.toBe(hashOf('b'));

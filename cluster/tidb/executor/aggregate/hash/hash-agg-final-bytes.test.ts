@@ -16,16 +16,18 @@ function charges(
   restores = false,
 ): number[] {
   const bytes = groupBytes(SPEC, [true], TABLE_BYTES[profile]);
-  const final = finalBytes(bytes, new Grouping(SPEC), restores);
+  const grouping = new Grouping(SPEC);
+  const final = finalBytes(bytes, grouping, restores);
   let count = 0;
   const all = [final.startsWith];
   for (const [source, opened] of batches) {
     const keys: Column[] = [new IntColumn(opened)];
     for (let i = 0; i < opened; i++) keys[0]?.push(1);
+    grouping.keyRows.append({ columns: keys, length: opened });
     count += opened;
     const fresh = Int32Array.from({ length: opened }, (_, i) => i);
     const rows = { opened, fresh, count, groups: fresh, sorted: false };
-    all.push(final.merged(keys, rows, opened, source).reduce((sum, one) => sum + one, 0));
+    all.push(final.merged(rows, opened, source).reduce((sum, one) => sum + one, 0));
   }
   return [...all, final.finished(count)];
 }

@@ -1,0 +1,94 @@
+import { withRoom } from '../with-room.ts';
+
+/** Each code gets a slot of its own once that makes no more slots than this for a row. */
+const SPREAD = 64;
+const NONE = new Int32Array(0);
+
+/**
+ * Numbers codes of strings, and -1 for NULL, from 0 in order of first appearance. A few of a large
+ * dictionary, as in a partition of a spill, are hashed into a table that stays in the cache.
+ */
+export class CodeGroups {
+  count = 0;
+  /** Group + 1; by code + 1, or by its hash. */
+  private slots = NONE;
+  /** The code of each group, while they are hashed. */
+  private hashed: Int32Array | undefined = NONE;
+
+  /** Makes room for so many more rows, of a dictionary with so many strings. */
+  reserve(rows: number, strings: number): void {
+    const { hashed, count } = this;
+    const most = count + rows;
+    if (hashed === undefined) this.slots = withRoom(this.slots, strings + 1);
+    else if (most > hashed.length) {
+      const room = 2 ** (32 - Math.clz32(most));
+      const direct = strings < SPREAD * most;
+      this.hashed = direct ? undefined : withRoom(hashed, room);
+      this.slots = new Int32Array(direct ? strings + 1 : 4 * room);
+      for (let at = 0; at < count; at++) this.slots[this.slotOf(hashed[at] as number)] = at + 1;
+    }
+  }
+
+  /** Writes the group of each row into `groups`, and the rows that open one into `fresh`. */
+  assign(codes: Int32Array, length: number, groups: Int32Array, fresh: Int32Array): void {
+    const { slots, hashed, count: before } = this;
+    let count = before;
+    // No branch on what is read here: the processor then waits for many cache misses at once.
+    for (let row = 0; hashed === undefined && row < length; row++) {
+      groups[row] = (slots[(codes[row] as number) + 1] as number) - 1;
+    }
+    for (let row = 0; row < length; row++) {
+      if (hashed === undefined && (groups[row] as number) >= 0) continue;
+      const code = codes[row] as number;
+      const slot = hashed === undefined ? code + 1 : hashedSlot(slots, hashed, code);
+      if (slots[slot] === 0) {
+        if (hashed !== undefined) hashed[count] = code;
+        fresh[count - before] = row;
+        slots[slot] = ++count;
+      }
+      groups[row] = (slots[slot] as number) - 1;
+    }
+    this.count = count;
+  }
+
+  has(code: number): boolean {
+    return this.count > 0 && (this.slots[this.slotOf(code)] ?? 0) > 0;
+  }
+
+  /** The code of each group. */
+  codes(): Int32Array {
+    if (this.hashed !== undefined) return this.hashed.subarray(0, this.count);
+    const codes = new Int32Array(this.count);
+    for (const [slot, group] of this.slots.entries()) if (group > 0) codes[group - 1] = slot - 1;
+    return codes;
+  }
+
+  /** All groups in order of their codes. */
+  ordered(): Int32Array {
+    const { slots, hashed, count } = this;
+    if (hashed !== undefined) {
+      const codes = hashed.slice(0, count).sort();
+      return codes.map((code) => (slots[this.slotOf(code)] as number) - 1);
+    }
+    const groups = new Int32Array(count);
+    for (let slot = 0, at = 0; at < count; slot++) {
+      const group = (slots[slot] as number) - 1;
+      groups[at] = group;
+      at += 1 + (group >> 31);
+    }
+    return groups;
+  }
+
+  private slotOf(code: number): number {
+    return this.hashed === undefined ? code + 1 : hashedSlot(this.slots, this.hashed, code);
+  }
+}
+
+/** Slot of a code, or a free one for it. */
+function hashedSlot(slots: Int32Array, codes: Int32Array, code: number): number {
+  const mask = slots.length - 1;
+  for (let slot = Math.imul(code, 0x9e3779b1) >>> Math.clz32(mask); ; slot = (slot + 1) & mask) {
+    const group = slots[slot] as number;
+    if (group === 0 || codes[group - 1] === code) return slot;
+  }
+}

@@ -1,0 +1,170 @@
+import { expect, test } from 'vitest';
+import type { WriteType } from '../../../mvcc/records.ts';
+import { NO_BUGS } from '../../../shared/bugs.ts';
+import { Dictionary } from '../../../shared/columns/dictionary.ts';
+import { keySpace, makeKey, prefixEnd, type Stored } from '../../../shared/key.ts';
+import { PROFILES } from '../../../shared/profiles.ts';
+import { Rng } from '../../../sim/index.ts';
+import { decodeBound } from '../../../tikv/columns/bound.ts';
+import { Engine } from '../../../tikv/columns/engine.ts';
+import { ConcurrencyManager } from '../../../tikv/locks/concurrency-manager.ts';
+import type { CopProgram } from '../../../tikv/reading/cop-program.ts';
+import { type ScanResult, scan } from '../../../tikv/reading/coprocessor.ts';
+import type { CopRequest } from '../../../tikv/request.ts';
+import { encodedChunkBytes } from '../../memory/chunk-bytes.ts';
+import { BIGINT, TEXT } from '../../schema/catalog-type.ts';
+import { StatementContext } from '../context.ts';
+import { columnAt } from '../expression/expression-constant.ts';
+import { tuplesOf } from '../rows/columns.ts';
+import type { CopPlan } from './cop-plan.ts';
+import { copProgram } from './cop-program.ts';
+
+const SPACE = keySpace({
+  ...{ tableId: 7, indexId: 0, name: 't' },
+  ...{ keyKinds: ['int'], valueKinds: ['string', 'int', 'int'] },
+});
+const [START, END] = [SPACE.prefix, prefixEnd(SPACE.prefix)];
+const ROWS = 9000;
+const [PUT, DELETE, LOCK, ROLLBACK] = [0, 1, 2, 3] as const;
+const SHOWN = { info: '', estimate: 1 };
+const NAME = columnAt(0, TEXT);
+
+function programOf(plan: Partial<CopPlan>): CopProgram {
+  const session = { profile: PROFILES['v8.5.0'] };
+  const options = { literals: [], params: [], nowUs: 0, warnings: [], bugs: NO_BUGS, session };
+  const ctx = new StatementContext(options as unknown as StatementContext);
+  return copProgram(ctx, { selection: undefined, top: undefined, ...plan }) as CopProgram;
+}
+
+function grouped(extreme: 'MIN' | 'MAX'): CopProgram {
+  const call = { distinct: false, args: [columnAt(1, BIGINT)], separator: '', type: BIGINT };
+  const aggregates = ([extreme, 'COUNT'] as const).map((name) => ({ ...call, name }));
+  return programOf({ top: { ...SHOWN, kind: 'hash-agg', keys: [NAME], aggregates } });
+}
+
+const NAMED = programOf({
+  selection: {
+    ...SHOWN,
+    conditions: [
+      {
+        ...{ type: BIGINT, column: undefined, constant: false, notNull: 0 },
+        evaluate: (ctx, chunk, row) => Number(NAME.evaluate(ctx, chunk, row) !== null),
+      },
+    ],
+  },
+});
+
+/** Two replicas of a table whose ids are even at first; the second lags until it catches up. */
+class Replicas {
+  ts = 1;
+  private readonly strings = new Dictionary();
+  readonly leader = new Engine(this.strings);
+  readonly follower = new Engine(this.strings);
+  unapplied: ((engine: Engine) => unknown)[] = [];
+
+  constructor() {
+    for (let row = 0; row < ROWS; row++) this.write(PUT, 2 * row, [`n${row % 97}`, row % 5, 0]);
+    this.catchUp();
+  }
+
+  write(type: WriteType, id: number, value: Stored[] | null = null): void {
+    const times = { startTs: ++this.ts, commitTs: this.ts };
+    const write = { ...times, type, overlappedRollback: false, protectedRollback: false };
+    this.apply((engine) => engine.tree(SPACE).put(makeKey(SPACE, [id]), write, value));
+  }
+
+  gc(safePoint: number): void {
+    const bounds = [decodeBound(SPACE, START), decodeBound(SPACE, END)] as const;
+    this.apply((engine) => engine.tree(SPACE).gc(...bounds, safePoint));
+  }
+
+  catchUp(): void {
+    for (const change of this.unapplied.splice(0)) change(this.follower);
+  }
+
+  /** Reads, and expects the result of the plain scan. */
+  read(engine: Engine, wish: Partial<CopRequest> = {}): ScanResult {
+    const program = wish.program ?? grouped('MAX');
+    const request: CopRequest = {
+      ...{ kind: 'cop', ranges: [{ space: SPACE, start: START, end: END }], readTs: this.ts },
+      ...{ bypass: [], columns: [1, 2], descending: false, limit: undefined, ...wish },
+    };
+    const by = (each: CopProgram) =>
+      scan(engine, new ConcurrencyManager(NO_BUGS), { ...request, program: each });
+    const result = by(program);
+    expect(told(result)).toEqual(told(by({ executors: 1, start: () => program.start() })));
+    return result;
+  }
+
+  private apply(change: (engine: Engine) => unknown): void {
+    change(this.leader);
+    this.unapplied.push(change);
+  }
+}
+
+function told(result: ScanResult) {
+  const chunk = { columns: result.columns, length: result.rows };
+  const bytes = encodedChunkBytes(chunk, [TEXT, BIGINT, BIGINT]);
+  return { ...result, columns: tuplesOf(chunk).join(' '), bytes };
+}
+
+function change(table: Replicas, random: Rng): void {
+  const rarely = (value: Stored, usual: Stored) => (random.nextInt(150) === 0 ? value : usual);
+  const kind = random.nextInt(10);
+  if (kind === 9) table.gc(table.ts - random.nextInt(50));
+  for (let left = random.nextInt(20); left > 0; left--) {
+    const id = 2 * random.nextInt(ROWS);
+    const number = rarely(null, rarely(2n ** 60n, random.nextInt(9)));
+    const row = [rarely(null, `n${random.nextInt(150)}`), number, left];
+    if (kind === 0) table.write(PUT, id, row);
+    else if (kind === 1) table.write(DELETE, id);
+    else if (kind < 4) table.write(PUT, id + 1, row);
+    else if (kind < 7) table.write(PUT, 2 * table.ts, row);
+    table.write(left % 4 === 0 ? ROLLBACK : LOCK, 2 * random.nextInt(ROWS));
+  }
+}
+
+test.each(['1', '2', '3', '4'])('a bulk scan gives what the plain one does, seed %s', (seed) => {
+  const random = new Rng(seed, 'bulk');
+  const oneIn = (times: number) => random.nextInt(times) === 0;
+  const table = new Replicas();
+  let borders = [START, END];
+  for (let step = 0; step < 50; step++) {
+    change(table, random);
+    if (oneIn(3)) table.catchUp();
+    const cut = makeKey(SPACE, [ROWS - 500 + random.nextInt(1000)]).encoded;
+    if (oneIn(8)) borders = oneIn(2) ? [START, END] : [START, cut, END];
+    for (const [i, end] of borders.slice(1).entries()) {
+      const engine = oneIn(3) ? table.follower : table.leader;
+      const readTs = table.ts - (oneIn(4) ? random.nextInt(60) : 0);
+      const page = oneIn(2) ? {} : { pageSize: 500 + random.nextInt(3000) };
+      const wish = oneIn(3)
+        ? { program: NAMED, columns: [1, 2, 3] }
+        : { program: grouped(oneIn(10) ? 'MIN' : 'MAX'), columns: [1, oneIn(10) ? 3 : 2] };
+      for (let start = borders[i]; start !== undefined && start < end; ) {
+        const ranges = [{ space: SPACE, start, end }];
+        start = table.read(engine, { ...wish, ...page, ranges, readTs }).resumeAt;
+      }
+    }
+  }
+});
+
+test('groups outlast Lock records, garbage collection and a change of the leader', () => {
+  const table = new Replicas();
+  const { columns } = table.read(table.leader);
+  for (let id = 0; id < ROWS; id += 50) table.write(LOCK, id);
+  expect(table.read(table.leader).columns).toBe(columns);
+  table.gc(table.ts);
+  table.catchUp();
+  expect(table.read(table.follower).columns).toBe(columns);
+});
+
+test('a replica that has missed a write does not answer with the rows of another', () => {
+  const table = new Replicas();
+  table.write(PUT, 1000, ['n1', 77, 0]);
+  table.unapplied = [];
+  table.write(LOCK, 1000);
+  table.catchUp();
+  expect(told(table.read(table.leader)).columns).toContain('n1,77,');
+  expect(told(table.read(table.follower)).columns).not.toContain('n1,77,');
+});
