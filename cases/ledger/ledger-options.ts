@@ -30,6 +30,8 @@ export interface LedgerOptions {
   readonly verifyFrom: VerifyFrom;
   /** Arrival rate over all workers; undefined: each posts again as soon as it can. */
   readonly transfersPerSecond: number | undefined;
+  /** Paced workers of a simulation that begin their postings together; 1 if not given. */
+  readonly together?: number;
   /** Longest pause of a client before a statement, in µs. */
   readonly thinkUs: number;
   /** Queries of the three readers that run beside the workers; undefined: there are no readers. */
@@ -110,6 +112,11 @@ export type LedgerPreset = 'oom' | 'hot';
 const SEED_ACCOUNTS = 1_200_000;
 /** Postings a second of that run, likewise. */
 const SEED_TRANSFERS_PER_SECOND = 226;
+/**
+ * Its 200 workers never paused, so their postings shared syncs, Raft messages and requests for
+ * timestamps. Evenly paced, ours would each be alone in the cluster.
+ */
+const SEED_TOGETHER = 16;
 /** Postings on as few accounts meet all the time. */
 const HOT_ACCOUNTS = 100;
 
@@ -124,6 +131,7 @@ export const LEDGER_PRESETS: Readonly<
     ...LEDGER_DEFAULTS,
     accounts: Math.max(2, Math.round(SEED_ACCOUNTS / denominator)),
     transfersPerSecond: SEED_TRANSFERS_PER_SECOND / denominator,
+    together: Math.ceil(SEED_TOGETHER / denominator),
   }),
   hot: () => ({ ...LEDGER_DEFAULTS, accounts: HOT_ACCOUNTS }),
 };

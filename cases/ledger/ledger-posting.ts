@@ -19,13 +19,18 @@ export class LedgerWorker extends PacedClient {
   private readonly random: CaseRandom;
   private readonly accounts: number;
 
-  constructor(client: Client, { accounts, concurrency, transfersPerSecond }: LedgerOptions) {
+  constructor(client: Client, options: LedgerOptions) {
+    const { accounts, concurrency, transfersPerSecond, together = 1 } = options;
     const { ctx, process } = client;
     const random = ctx.rng(`ledger-worker-${process}`);
     let schedule: ArrivalSchedule | undefined;
     if (transfersPerSecond !== undefined) {
       const periodUs = periodOf(concurrency, transfersPerSecond);
-      schedule = new ArrivalSchedule(ctx.nowUs() + random.nextInt(periodUs), periodUs);
+      const phaseUs =
+        together > 1 && ctx.isVirtual
+          ? ((process - (process % together)) * periodUs) / concurrency
+          : random.nextInt(periodUs);
+      schedule = new ArrivalSchedule(ctx.nowUs() + phaseUs, periodUs);
     }
     super(`worker-${process}`, client, schedule);
     this.random = random;

@@ -63,7 +63,7 @@ export interface RunRequest {
 }
 
 /** Drains for each turn of Node's event loop, which serves signals, timers and sockets. */
-const TURN_EVERY = 16;
+const TURN_EVERY = 64;
 let drains = 0;
 
 /**

@@ -72,7 +72,7 @@ function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[
     const reply = yield* client.sender.read(region, body, backoff, terms.replica);
     if (reply === undefined) return false;
     if (reply.locked.length === 0) {
-      for (const [i, key] of keys.entries()) values.set(key, reply.values[i]);
+      for (let i = 0; i < keys.length; i++) values.set(keys[i] as Key, reply.values[i]);
       return true;
     }
     const resolution = yield* client.resolver.resolve(reply.locked, readTs);
