@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -42,6 +42,18 @@ describe('the program as few files', () => {
     const mistake = await wavetank('rum');
     expect(mistake).toMatchObject({ exitCode: 2 });
     expect(mistake.stderr).toContain('Did you mean run?');
+  });
+
+  test('opens few files for a run, and none of the packages that it does not use', async () => {
+    const coverage = join(folder, 'coverage');
+    const args = [PROGRAM, 'run', 'bank', '--run-time=1s', '--nemesis=none', '--seed=1'];
+    await execa(process.execPath, args, { cwd: folder, env: { NODE_V8_COVERAGE: coverage } });
+    const covered = readFileSync(join(coverage, readdirSync(coverage)[0] ?? ''), 'utf8');
+    const files = covered.match(/(?<="url":")file:[^"]+/g) ?? [];
+    expect(files.length).toBeLessThan(25);
+    const code = files.map((url) => readFileSync(new URL(url), 'utf8')).join('');
+    const packages = new Set(code.match(/(?<=node_modules\/)(commander|zod|yaml|cli-table3)/g));
+    expect([...packages]).toEqual(['commander']);
   });
 
   test('has shells complete its commands and flags', async () => {

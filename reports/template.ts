@@ -77,5 +77,5 @@ export function escapeHtml(text: string): string {
  * stand inside a script element. The page reads it by DecompressionStream.
  */
 export function pack(value: unknown): string {
-  return gzipSync(JSON.stringify(value), { level: 9 }).toString('base64');
+  return gzipSync(JSON.stringify(value)).toString('base64');
 }

@@ -70,17 +70,19 @@ export function catalogOf(version: ProfileName): ReadonlyMap<string, Variable> {
 
 function variablesIn(table: string, effect: Effect, version: ProfileName): Variable[] {
   const found: Variable[] = [];
+  const domains = new Map<string, Domain>();
   for (const line of table.split('\n')) {
     if (line === '' || line.startsWith('#')) continue;
     const cells = line.split(/ \|(?: |$)/).map((cell) => cell.trim());
     const [head = '', scope = '', domain = '', value = '', readBy] = cells;
     const [name = '', versions] = head.split(' ');
     if (!isOf(version, versions)) continue;
+    if (!domains.has(domain)) domains.set(domain, parseDomain(domain));
     found.push({
       name,
       scope: scope.replace(' read-only', '') as Scope,
       readOnly: scope === 'none' || scope.endsWith('read-only'),
-      domain: parseDomain(domain),
+      domain: domains.get(domain) as Domain,
       ...{ value, effect, readBy },
     });
   }
