@@ -1,4 +1,4 @@
-import type { Column, IntColumn } from './column.ts';
+import { type Column, type IntColumn, ROWS_ON_HEAP } from './column.ts';
 
 /**
  * Appends rows of `from` to `to`: those listed in `rows[0..count)`, or the run `[start,
@@ -62,7 +62,8 @@ function appendInts(
       appendRun(to.bigs, at, from.bigs, start, count);
       appendRun(toNulls, at, fromNulls, start, count);
     } else {
-      gatherWords(to.words, at, from.words, rows, count);
+      if (to.bigs.length > ROWS_ON_HEAP) gatherWords(to.words, at, from.words, rows, count);
+      else for (let i = 0; i < count; i++) to.bigs[at + i] = from.bigs[rows[i] as number] as bigint;
       gatherFlags(toNulls, at, fromNulls, rows, count);
     }
   }

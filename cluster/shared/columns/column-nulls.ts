@@ -3,21 +3,7 @@ import type { Column } from './column.ts';
 
 /** Whether one of the first `rows` rows is NULL. */
 export function hasNull(column: Column, rows: number): boolean {
-  if (column.nullFree) return false;
-  if (column.vacant) return rows > 0;
-  if (column.kind === 'string') return firstBelowZero(column.codes, rows);
-  if (column.kind === 'int' && column.nulls !== undefined) {
-    const at = column.nulls.indexOf(1);
-    return at >= 0 && at < rows;
-  }
-  const { floats } = column;
-  for (let row = 0; row < rows; row++) if (Number.isNaN(floats[row])) return true;
-  return false;
-}
-
-function firstBelowZero(codes: Int32Array, rows: number): boolean {
-  for (let row = 0; row < rows; row++) if ((codes[row] as number) < 0) return true;
-  return false;
+  return nullCount(column, 0, rows) > 0;
 }
 
 /** How many rows of `[from, to)` are NULL. */

@@ -1,8 +1,13 @@
+import { hashText } from '../../sim/rng.ts';
 import { StringOrder } from './string-order.ts';
 
 /** Strings by code, in order of first appearance. One per cluster: codes compare across nodes. */
 export class Dictionary {
-  private readonly codes = new Map<string, number>();
+  /**
+   * Pairs of code + 1 and hash, doubled when half are taken. A `Map` of millions reads each
+   * string that shares a bucket, and the collector walks all of it.
+   */
+  private slots = new Int32Array(16);
   readonly strings: string[] = [];
   /** The order of the strings, as numbers. */
   readonly order = new StringOrder(this.strings);
@@ -13,11 +18,14 @@ export class Dictionary {
   /** The code of `text`, given on first sight. */
   code(text: string): number {
     if (text === this.latest) return this.latestCode;
-    let code = this.codes.get(text);
-    if (code === undefined) {
+    const hash = hashText(text) | 0;
+    const at = this.placeOf(hash, text);
+    let code = (this.slots[at] as number) - 1;
+    if (code < 0) {
       code = this.strings.length;
-      this.codes.set(text, code);
-      this.strings.push(text);
+      this.slots[at] = this.strings.push(text);
+      this.slots[at + 1] = hash;
+      if (4 * code >= this.slots.length) this.grow();
     }
     this.latest = text;
     this.latestCode = code;
@@ -28,6 +36,27 @@ export class Dictionary {
    * The code of `text` if it was ever stored, else -1: equality with anything stored is then false.
    */
   find(text: string): number {
-    return this.codes.get(text) ?? -1;
+    return (this.slots[this.placeOf(hashText(text) | 0, text)] as number) - 1;
+  }
+
+  /** The slot of a text, or else the first free one for its hash. */
+  private placeOf(hash: number, text?: string): number {
+    const { slots, strings } = this;
+    const mask = slots.length - 2;
+    for (let at = hash & mask; ; at = (at + 2) & mask) {
+      const code = (slots[at] as number) - 1;
+      if (code < 0 || (slots[at + 1] === hash && strings[code] === text)) return at;
+    }
+  }
+
+  private grow(): void {
+    const old = this.slots;
+    this.slots = new Int32Array(2 * old.length);
+    for (let from = 0; from < old.length; from += 2) {
+      if (old[from] === 0) continue;
+      const at = this.placeOf(old[from + 1] as number);
+      this.slots[at] = old[from] as number;
+      this.slots[at + 1] = old[from + 1] as number;
+    }
   }
 }

@@ -95,5 +95,5 @@ function isHintable({ name, effect }: Variable, profile: Profile): boolean {
 
 function hintsOf(statement: Statement): readonly string[] {
   if (statement.kind === 'explain') return hintsOf(statement.statement);
-  return 'hints' in statement ? statement.hints : [];
+  return (statement as { readonly hints?: readonly string[] }).hints ?? [];
 }

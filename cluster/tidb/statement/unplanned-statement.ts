@@ -19,7 +19,7 @@ const LOCKS_ARE_OFF =
 /** Names that FLUSH accepts; all of them are always up to date. */
 const FLUSHED: readonly string[] = ['PRIVILEGES', 'STATUS', 'TABLES'];
 
-/** Runs a statement that the planner has no part in. */
+/** Runs a statement that the planner has no part in, other than BEGIN and COMMIT. */
 export function* runUnplanned(session: StatementSession, bound: BoundStatement): Wait<QueryResult> {
   const { statement } = bound;
   switch (statement.kind) {

@@ -26,19 +26,26 @@ type Order<T> = (a: T, b: T) => number;
 
 /** The order of a chunk's rows by some keys. Ties are left to the caller. */
 function rowOrder(ctx: StatementContext, chunk: Chunk, keys: readonly SortKey[]): Order<number> {
-  const compares = keys.map(({ compiled, descending }) => {
-    const { type } = compiled;
-    const keys = computeKey(ctx, compiled, chunk);
-    const compare = columnOrder(keys, folds(type.collation) ? TEXT : type);
-    return descending ? (a: number, b: number) => compare(b, a) : compare;
-  });
-  return firstDifference(compares);
+  if (keys.length === 1) return keyOrder(ctx, chunk, keys[0] as SortKey);
+  return firstDifference(keys.map((key) => keyOrder(ctx, chunk, key)));
+}
+
+function keyOrder(ctx: StatementContext, chunk: Chunk, key: SortKey): Order<number> {
+  const column = computeKey(ctx, key.compiled, chunk);
+  const { type } = key.compiled;
+  const sign = key.descending ? -1 : 1;
+  const integers = column.kind === 'int' && !isWrapped(type);
+  if (column.kind === 'real' || (integers && column.bigs === undefined)) {
+    return floatOrder(column.floats, sign);
+  }
+  const compare = integers
+    ? compareWide(column)
+    : valueOrder(column, folds(type.collation) ? TEXT : type);
+  return key.descending ? (a, b) => compare(b, a) : compare;
 }
 
 /** The order by the first of some orders that tells two things apart. */
 export function firstDifference<T>(compares: readonly Order<T>[]): Order<T> {
-  const [only] = compares;
-  if (only !== undefined && compares.length === 1) return only;
   return (a, b) => {
     for (let i = 0; i < compares.length; i++) {
       const sign = (compares[i] as Order<T>)(a, b);
@@ -54,13 +61,11 @@ export function sortedNumbers(ctx: StatementContext, chunk: Chunk, keys: readonl
   return numbers.length > 1 ? numbers.sort(rowOrder(ctx, chunk, keys)) : numbers;
 }
 
-function columnOrder(column: Column, type: SqlType): Order<number> {
-  const integers = column.kind === 'int' && !isWrapped(type);
-  if (integers && column.bigs !== undefined) return compareWide(column);
-  if (integers || column.kind === 'real') {
-    const { floats } = column;
-    return (a, b) => compareFloats(floats[a] as number, floats[b] as number);
-  }
+function floatOrder(floats: Float64Array, sign: number): Order<number> {
+  return (a, b) => (sign * compareFloats(floats[a] as number, floats[b] as number)) | 0;
+}
+
+function valueOrder(column: Column, type: SqlType): Order<number> {
   const order = orderWithNull(type);
   return (a, b) => order(readValue(column, a, type), readValue(column, b, type));
 }

@@ -1,7 +1,7 @@
 import type { Wait } from '../../../sim/index.ts';
 import { QuotaPanic } from '../panic.ts';
 import { quotaError } from '../quota-error.ts';
-import { frame } from '../stack.ts';
+import { type Frame, frame } from '../stack.ts';
 import type { StatementMemory } from '../statement-memory.ts';
 import type { Tracker } from '../tracker.ts';
 import { MemoryAction, PRIORITY_LOG, PRIORITY_PANIC } from './action.ts';
@@ -29,8 +29,14 @@ abstract class LastAction extends MemoryAction {
  * marked as killed beforehand. Source: TiDB `util/memory/action.go`, `PanicOnExceed`.
  */
 export class PanicOnExceed extends LastAction {
-  readonly priority = PRIORITY_PANIC;
-  readonly frame = frame('util/memory', '(*PanicOnExceed).Action', 'action.go', 129);
+  // No fields: their constructor would hand on `arguments`, slowly, for every statement.
+  get priority(): number {
+    return PRIORITY_PANIC;
+  }
+
+  get frame(): Frame {
+    return frame('util/memory', '(*PanicOnExceed).Action', 'action.go', 129);
+  }
 
   // biome-ignore lint/correctness/useYield: an action that never waits
   *act(tracker: Tracker): Wait<void> {
