@@ -1,4 +1,4 @@
-#!/usr/bin/env -S node --max-semi-space-size=64
+#!/usr/bin/env -S node --max-semi-space-size=32
 import { Module } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { outliveStandardStreams } from './cli/standard-streams.ts';

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
 /** As in the first line of `cli.ts`: most objects of a simulation are dropped at once. */
-const NODE_FLAGS = ['--max-semi-space-size=64'];
+const NODE_FLAGS = ['--max-semi-space-size=32'];
 
 /** Runs this program with other arguments and returns its output. */
 export async function inOwnProcess(...args: readonly string[]): Promise<string> {

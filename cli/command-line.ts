@@ -14,8 +14,8 @@ import { buildProgram } from './program.ts';
 type Action = (...given: never[]) => Promise<number>;
 
 /**
- * Arguments → a command → an exit code. The modules of a command are loaded only when it runs, so
- * that help and mistakes are answered at once.
+ * Arguments → a command → an exit code. The simulator and the modules of most commands are loaded
+ * only when they run, so that help and mistakes are answered at once.
  */
 const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   run: async () => runCommand,
