@@ -31,7 +31,7 @@ interface Event {
 
 /** An event comes soon within this time, and with fewer than so many others before it. */
 const SOON_US = 2000;
-const SOON_PLACES = 12;
+const SOON_PLACES = 32;
 
 /**
  * Virtual time and its events, ordered by time and then by the order of scheduling. Most are a
