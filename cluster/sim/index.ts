@@ -2,7 +2,7 @@
  * # The simulated world
  *
  * Physics, and nothing of databases. Time is virtual: integer microseconds from 0, advanced by one
- * event heap ordered by (time, sequence). Idle time costs nothing; an hour with nothing to do is
+ * event queue ordered by (time, sequence). Idle time costs nothing; an hour with nothing to do is
  * one comparison.
  *
  * ```
@@ -18,7 +18,7 @@
  * reads "may wait", and a `Task` drives it. No promise exists in here.
  *
  * **A kill drops the frames.** A process is an incarnation. `World.kill` marks it dead; its tasks
- * and timers still in the heap fire into nothing, no `finally` runs, only the kernel of each peer
+ * and timers still in the queue fire into nothing, no `finally` runs, only the kernel of each peer
  * is told, which sees its connections reset. The data that the node's `Disk` had synced survives.
  *
  * **Determinism contract.** Every draw comes from a `Rng` stream keyed by seed and label; ties in

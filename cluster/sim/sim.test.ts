@@ -198,3 +198,25 @@ test('draws of seed 42 never change between versions', () => {
     ]
   `);
 });
+
+test('events come by their time, and at the same time in the order of scheduling', () => {
+  const { scheduler } = world();
+  const rng = new Rng('1', 'events');
+  const due: { readonly atUs: number }[] = [];
+  const fired: unknown[] = [];
+  const target = {
+    fire(_kind: number, event: unknown): void {
+      fired.push(event);
+      if (due.length < 3000) for (let i = rng.nextInt(4); i > 0; i--) add();
+    },
+  };
+  const add = (): void => {
+    const event = { atUs: scheduler.nowUs + 100 * rng.nextInt(40), number: due.length };
+    due.push(event);
+    scheduler.schedule(event.atUs, 0, 0, 0, target, event);
+  };
+  for (let i = 0; i < 10; i++) add();
+  scheduler.runUntil(1e9);
+  expect(fired.length).toBeGreaterThan(2999);
+  expect(fired).toEqual(due.toSorted((a, b) => a.atUs - b.atUs));
+});

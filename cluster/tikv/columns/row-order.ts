@@ -1,4 +1,4 @@
-import type { Column, IntColumn, RealColumn, StringColumn } from '../../shared/columns/column.ts';
+import type { Column, StringColumn } from '../../shared/columns/column.ts';
 import { compareWide } from '../../shared/columns/wide-order.ts';
 
 /** Bits that a double holds exactly. */
@@ -32,7 +32,7 @@ export function rowOrder(columns: readonly Column[], rows: number): Int32Array {
 
 /** Sorts each stretch of rows with the same prefix. */
 function sortTies(order: Int32Array, prefixes: Float64Array, columns: readonly Column[]): void {
-  const comparisons = columns.map(comparisonOf);
+  const comparisons = columns.map((column) => comparisonOf(column, order.length));
   const compare = (a: number, b: number): number => {
     for (const comparison of comparisons) {
       const found = comparison(a, b);
@@ -72,8 +72,11 @@ function prefixesOf(column: Column, rows: number, span: number): Float64Array {
 
 /** A column's values as doubles that never contradict their order; NaN is NULL. */
 function roughValues(column: Column, rows: number): Float64Array {
-  if (column.kind === 'string') return stringLabels(column, rows);
   const values = new Float64Array(rows);
+  if (column.kind === 'string') {
+    const { labels } = column.dictionary.order;
+    return values.map((_, row) => labels[column.codes[row] as number] ?? Number.NaN);
+  }
   if (column.kind === 'real' || column.bigs === undefined) {
     values.set(column.floats.subarray(0, rows));
     return values;
@@ -91,47 +94,16 @@ function giveLabels({ codes, dictionary: { order } }: StringColumn, rows: number
   for (let row = 0; row < rows; row++) {
     if ((codes[row] as number) >= 0) order.label(codes[row] as number);
   }
-}
-
-/** Ranks of strings: neighbours differ by 1, so that few look alike. */
-function stringLabels({ codes, dictionary }: StringColumn, rows: number): Float64Array {
-  const { order, strings } = dictionary;
-  const used = new Uint8Array(strings.length);
-  for (let row = 0; row < rows; row++) {
-    if ((codes[row] as number) >= 0) used[codes[row] as number] = 1;
-  }
-  const distinct = Int32Array.from(used.keys()).filter((code) => used[code] === 1);
-  const { labels } = order;
-  distinct.sort((a, b) => (labels[a] as number) - (labels[b] as number));
-  const ranks = new Float64Array(strings.length);
-  for (let rank = 0; rank < distinct.length; rank++) ranks[distinct[rank] as number] = rank;
-  const values = new Float64Array(rows);
-  for (let row = 0; row < rows; row++) {
-    const code = codes[row] as number;
-    values[row] = code < 0 ? Number.NaN : (ranks[code] as number);
-  }
-  return values;
+  // Then few look alike, and a search can guess where one lies.
+  order.spread();
 }
 
 type Comparison = (a: number, b: number) => number;
 
-function comparisonOf(column: Column): Comparison {
-  if (column.kind === 'string') {
-    const { codes, dictionary } = column;
-    const { labels } = dictionary.order;
-    const label = (row: number): number => {
-      const code = codes[row] as number;
-      return code < 0 ? Number.NaN : (labels[code] as number);
-    };
-    return (a, b) => compareDoubles(label(a), label(b));
-  }
-  return column.kind === 'int' && column.bigs !== undefined
-    ? compareWide(column)
-    : doubleComparison(column);
-}
-
-function doubleComparison({ floats }: IntColumn | RealColumn): Comparison {
-  return (a, b) => compareDoubles(floats[a] as number, floats[b] as number);
+function comparisonOf(column: Column, rows: number): Comparison {
+  if (column.kind === 'int' && column.bigs !== undefined) return compareWide(column);
+  const values = column.kind === 'string' ? roughValues(column, rows) : column.floats;
+  return (a, b) => compareDoubles(values[a] as number, values[b] as number);
 }
 
 /** NaN, which is NULL, comes first. */
