@@ -89,6 +89,15 @@ describe('the ledger clients', () => {
     }
   });
 
+  it('begin in groups at full size, at the same rate', async () => {
+    const { ops } = await runLedger({ ...LEDGER_PRESETS.oom(1), accounts: 5000 }, calm, 5);
+    const posts = ops.filter(({ f }) => f === 'transfer').slice(0, -200);
+    expect(posts.length / 5 / 226).toBeCloseTo(1, 1);
+    expect(new Set(posts.map(({ invokedAtUs }) => invokedAtUs)).size).toBeLessThan(
+      posts.length / 12,
+    );
+  });
+
   it('draw the same postings even if those of the others fail', async () => {
     const groups = async (answer: Answering) => {
       const { ops } = await runLedger({ ...SMALL, transfersPerSecond: 6 }, answer, 5);

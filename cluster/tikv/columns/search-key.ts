@@ -8,8 +8,6 @@ const TWO_32 = 4294967296;
 const NUMBERS = 3;
 const HIGH = 1;
 const LOW = 2;
-/** Eight bytes to take an integer apart in. */
-const bytes = new DataView(new ArrayBuffer(8));
 
 /**
  * Numbers by which columns are searched for a bound, made once for all searches on all replicas.
@@ -39,9 +37,8 @@ function read(values: readonly Stored[], dictionary: Dictionary): SearchKey {
       numbers[at + LOW] = 0;
     } else if (typeof value === 'bigint') {
       numbers[at] = Number(value);
-      bytes.setBigInt64(0, value);
-      numbers[at + HIGH] = bytes.getInt32(0);
-      numbers[at + LOW] = bytes.getUint32(4);
+      numbers[at + HIGH] = Number(BigInt.asIntN(32, value >> 32n));
+      numbers[at + LOW] = Number(value & 0xffffffffn);
     } else {
       const high = Math.floor((value ?? 0) / TWO_32);
       numbers[at] = value ?? Number.NEGATIVE_INFINITY;
