@@ -3,7 +3,7 @@ import { type EngineResult, ownPeakMib, secondsSince, timed } from './engine.ts'
 import { duckdb } from './engine-duckdb.ts';
 import { mariadb } from './engine-mariadb.ts';
 import { sqlite } from './engine-sqlite.ts';
-import { wavetank } from './engine-wavetank.ts';
+import { growing, wavetank } from './engine-wavetank.ts';
 import { kernelTotal, ledgerRows } from './ledger-rows.ts';
 import { inOwnProcess } from './own-process.ts';
 
@@ -67,7 +67,7 @@ export async function analytic(rows: number): Promise<Readonly<Record<string, nu
       figures[`wavetank / ${name}${figure}`] = own / (figures[`${name}${figure}`] as number);
     }
   }
-  return figures;
+  return { ...figures, ...(await growing(rows)) };
 }
 
 /** A peer that fails has said why, and the others go on; undefined if it is not installed. */

@@ -1,12 +1,21 @@
 import { performance } from 'node:perf_hooks';
+import type { PrimaryKey } from '../cases/ledger/ledger-options.ts';
 import { createLedger, READ_FROM_TIKV, VERIFY } from '../cases/ledger/ledger-sql.ts';
 import { createCluster } from '../cluster/cluster.ts';
 import type { Column } from '../cluster/shared/columns/column.ts';
 import type { Session } from '../cluster/shared/session.ts';
 import type { LoadableCluster } from '../cluster/surface.ts';
 import { drain } from '../runner/run/run.ts';
-import { type EngineResult, ownPeakMib, secondsSince, timed } from './engine.ts';
-import { type LedgerRows, ledgerRows } from './ledger-rows.ts';
+import {
+  type EngineResult,
+  median,
+  ownCoreSeconds,
+  ownPeakMib,
+  PEER_COLUMNS,
+  secondsSince,
+  timed,
+} from './engine.ts';
+import { kernelTotal, type LedgerRows, ledgerRows } from './ledger-rows.ts';
 
 /** Virtual time that the cluster is given to elect its leaders, and in which no query may end. */
 const STEP_US = 100_000;
@@ -18,19 +27,11 @@ const QUOTA = '64 << 30';
 
 /**
  * The query in a cluster at full scale: three stores, three replicas, visibility of versions looked
- * at row by row, every byte that TiDB would hold charged to a tracker under a quota.
+ * at row by row, every byte that TiDB would hold charged to a tracker under a quota. The key is
+ * clustered, so groups are streamed, and no run gains from the results of an earlier one.
  */
 export async function wavetank(rows: number): Promise<EngineResult> {
-  const cluster = createCluster({
-    ...{ seed: '1', tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 },
-    ...{ bugs: [], drain },
-  });
-  await cluster.advanceTo(ELECTION_US);
-  const session = await during(cluster, cluster.source.connect());
-  const run = (sql: string) => during(cluster, session.execute(sql));
-  await run(createLedger('default'));
-  await run(`SET tidb_mem_quota_query = ${QUOTA}`);
-  await run(READ_FROM_TIKV);
+  const { cluster, session } = await emptyLedger('default');
   const loadSeconds = await load(cluster, ledgerRows(rows));
   const virtualUs: number[] = [];
   const timings = await timed(async () => {
@@ -45,6 +46,65 @@ export async function wavetank(rows: number): Promise<EngineResult> {
   };
   cluster.stop();
   return { ...timings, loadSeconds, peakMib: ownPeakMib(), more };
+}
+
+/** Times that a hundredth of the rows is added. */
+const GROWTHS = 5;
+const ROWS_AN_INSERT = 1000;
+
+/**
+ * The query over a nonclustered table, which grows at its end to `rows` rows: the first time, and
+ * after each further hundredth. Stores remember their groups, so no peer is compared with this.
+ */
+export async function growing(rows: number): Promise<Readonly<Record<string, number>>> {
+  const { cluster, session } = await emptyLedger('nonclustered');
+  const ledger = ledgerRows(rows, 'time');
+  const step = Math.floor(ledger.length / 100);
+  let length = ledger.length - GROWTHS * step;
+  await load(cluster, { ...ledger, length });
+  const runs: { s: number; 'core seconds': number }[] = [];
+  for (let end = length; end <= ledger.length; end += step) {
+    for (; length < end; length = Math.min(end, length + ROWS_AN_INSERT)) {
+      const count = Math.min(ROWS_AN_INSERT, end - length);
+      await during(cluster, session.execute(insertOf(ledger, length, count)));
+    }
+    const [startMs, used] = [performance.now(), ownCoreSeconds()];
+    const total = await totalOf(cluster, session);
+    runs.push({ s: secondsSince(startMs), 'core seconds': ownCoreSeconds() - used });
+    const expected = String(kernelTotal({ ...ledger, length }));
+    if (total !== expected) throw new Error(`wavetank answers ${total}, not ${expected}`);
+  }
+  cluster.stop();
+  const figures: Record<string, number> = {};
+  for (const unit of ['s', 'core seconds'] as const) {
+    const [first, ...later] = runs.map((run) => run[unit]);
+    figures[`wavetank, nonclustered: first run, ${unit}`] = first as number;
+    figures[`wavetank, nonclustered: after 1 % new rows, ${unit}`] = median(later);
+  }
+  return figures;
+}
+
+function insertOf(ledger: LedgerRows, from: number, count: number): string {
+  const { account, group, causality, amount, balance } = ledger;
+  const rows = Array.from(account.subarray(from, from + count), (number, i) => {
+    const values = [group, causality, amount, balance].map((column) => column[from + i]);
+    return `('acc${number + 1}', ${values})`;
+  });
+  return `INSERT INTO ledger_accounts (${PEER_COLUMNS}) VALUES ${rows}`;
+}
+
+async function emptyLedger(primaryKey: PrimaryKey) {
+  const cluster = createCluster({
+    ...{ seed: '1', tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 },
+    ...{ bugs: [], drain },
+  });
+  await cluster.advanceTo(ELECTION_US);
+  const session = await during(cluster, cluster.source.connect());
+  const run = (sql: string) => during(cluster, session.execute(sql));
+  await run(createLedger(primaryKey));
+  await run(`SET tidb_mem_quota_query = ${QUOTA}`);
+  await run(READ_FROM_TIKV);
+  return { cluster, session };
 }
 
 async function totalOf(cluster: LoadableCluster, session: Session): Promise<string> {

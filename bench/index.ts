@@ -14,6 +14,7 @@ import { writeFileSync } from 'node:fs';
 import Table from 'cli-table3';
 import { tuneCompiler } from '../runner/run/compiler.ts';
 import { type EngineName, runEngine } from './analytic.ts';
+import { median } from './engine.ts';
 import { inOwnProcess } from './own-process.ts';
 import { type Figures, SCENARIOS, type ScenarioName } from './scenarios.ts';
 
@@ -22,11 +23,6 @@ const REPEATS = 3;
 
 async function measure(name: string): Promise<Figures> {
   return JSON.parse(await inOwnProcess('--measure', name)) as Figures;
-}
-
-function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[sorted.length >> 1] as number;
 }
 
 async function main(wanted: readonly string[]): Promise<void> {

@@ -4,7 +4,7 @@ import { Rng } from '../cluster/sim/index.ts';
 const ROWS_PER_ACCOUNT = 22;
 const LARGEST_AMOUNT = 1000;
 
-/** A ledger in columns, account by account, the rows of each in order of time. */
+/** A ledger in columns, the rows of each account in order of time. */
 export interface LedgerRows {
   readonly length: number;
   readonly accounts: number;
@@ -21,7 +21,7 @@ export interface LedgerRows {
  * that the total is a number that an empty or a wrong answer does not hit by chance. The same
  * `rows` give the same ledger.
  */
-export function ledgerRows(rows: number): LedgerRows {
+export function ledgerRows(rows: number, by: 'account' | 'time' = 'account'): LedgerRows {
   const accounts = Math.max(2, Math.floor(rows / ROWS_PER_ACCOUNT));
   const ledger = {
     length: accounts + 2 * Math.floor((rows - accounts) / 2),
@@ -57,7 +57,7 @@ export function ledgerRows(rows: number): LedgerRows {
     write(row, to, amount);
     write(row + 1, from, -amount);
   }
-  return byAccount(ledger, lengths);
+  return by === 'time' ? ledger : byAccount(ledger, lengths);
 }
 
 /** Puts the rows of each account side by side, which is where a clustered key puts them. */

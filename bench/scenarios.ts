@@ -39,6 +39,7 @@ export const SCENARIOS = {
   'rows-100k': () => ledger(SPREAD),
   'rows-1m': () => ledger({ ...POSTINGS, accounts: 1_000_000 }),
   'regions-10': () => ledger(SPREAD, 10),
+  'regions-100': () => ledger(SPREAD, 100),
   'regions-1000': () => ledger(SPREAD, 1000),
   'stores-3': () => ledger({ ...SPREAD, tikv: 3 }, 100),
   'stores-12': () => ledger({ ...SPREAD, tikv: 12 }, 100),
@@ -47,6 +48,8 @@ export const SCENARIOS = {
   'verify-1m': () => analytic(1_000_000),
   'verify-11m': () => analytic(10_900_000),
   'ledger-default': () => ledger({ runTimeUs: 3600 * SECOND_US, nemeses: ['random_kill'] }),
+  // Ten times as long as the default.
+  'ledger-10h': () => ledger({ runTimeUs: 10 * 3600 * SECOND_US, nemeses: ['random_kill'] }),
   'ledger-6h': () => ledger({ runTimeUs: 6 * 3600 * SECOND_US, nemeses: ['random_kill'] }),
 } as const;
 

@@ -24,23 +24,22 @@ export interface CopProgram {
   readonly executors: number;
   /** How it picks rows, if it does nothing else. */
   readonly picks?: PickingRule | undefined;
-  /** What it does to rows with these strings, if batches make no difference to that. */
-  bulk?(strings: Dictionary): BulkRule | undefined;
+  /** Its aggregation of rows with these strings, if that is all it does, and of this kind. */
+  bulk?(strings: Dictionary): BulkGrouping | undefined;
   /** Begins with the rows of one request. */
   start(): CopRun;
 }
 
-/** A program of one executor that can neither fail nor warn. */
-export type BulkRule =
-  /** It drops the rows with NULL in one of these columns. */
-  | { readonly notNull: readonly number[] }
-  /** It aggregates, and the order of the rows changes neither the groups nor their order. */
-  | {
-      /** The same for programs that compute the same. */
-      readonly name: string;
-      /** The groups of some rows, together with those of `earlier` ones. */
-      groups(rows: PickedRows, earlier: PickedRows | undefined): PickedRows;
-    };
+/**
+ * An aggregation that can neither fail nor warn, and in which the order of the rows changes neither
+ * the groups nor their order.
+ */
+export interface BulkGrouping {
+  /** The same for programs that compute the same. */
+  readonly name: string;
+  /** The groups of some rows, together with those of `earlier` ones, which stay as they are. */
+  groups(rows: PickedRows, earlier: PickedRows | undefined): PickedRows;
+}
 
 /** A warning of an expression: MySQL's code and text. */
 export interface CopWarning {

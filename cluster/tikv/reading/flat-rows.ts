@@ -14,6 +14,8 @@ import { GatheredRows } from './gathered-rows.ts';
 
 /** Values in all copies of a cluster, of 4 to 9 bytes each; beyond that the oldest copies go. */
 const MOST_CELLS = 2 ** 26;
+/** A scan of whole rows, as by ADMIN CHECK, must not widen the copies for good. */
+const MOST_COLUMNS = 4;
 
 /** A copy. Its columns stand where a leaf has them, and never change: answers share them. */
 export interface FlatRows extends PickedRows {
@@ -38,15 +40,23 @@ class FlatCopies {
   private made = 0;
   private readonly asked = new Map<number, readonly number[]>();
 
-  /** The columns to copy: all that were asked for, so that both sides of a join use one copy. */
-  positions({ id }: KeySpace, requested: readonly number[]): readonly number[] {
-    const positions = [...new Set([...(this.asked.get(id) ?? []), ...requested])];
-    this.asked.set(id, positions);
-    return positions;
+  /**
+   * The columns to copy: all that were asked for, so that both sides of a join use one copy. Where
+   * these are too many, those of a request that `insists`.
+   */
+  positions({ id }: KeySpace, requested: readonly number[], insists: boolean) {
+    const asked = this.asked.get(id) ?? [];
+    const all = [...new Set([...asked, ...requested])];
+    if (all.length === asked.length) return asked;
+    if (all.length > MOST_COLUMNS && !insists) return undefined;
+    this.asked.set(id, all.length > MOST_COLUMNS ? [...new Set(requested)] : all);
+    return this.asked.get(id);
   }
 
-  at(key: string): FlatRows | undefined {
-    return this.all.find(({ range }) => range.start <= key && key < range.end);
+  /** The copy in which a range begins. */
+  at({ space, start }: KeyRange): FlatRows | undefined {
+    if (!this.asked.has(space.id)) return undefined;
+    return this.all.find(({ range }) => range.start <= start && start < range.end);
   }
 
   keep(rows: Omit<FlatRows, 'id'>): FlatRows {
@@ -64,10 +74,12 @@ class FlatCopies {
 
 const byCluster = new WeakMap<Dictionary, FlatCopies>();
 
-function flatCopiesOf(dictionary: Dictionary): FlatCopies {
-  const copies = byCluster.get(dictionary) ?? new FlatCopies();
-  byCluster.set(dictionary, copies);
-  return copies;
+export function flatCopiesOf(dictionary: Dictionary): FlatCopies {
+  const known = byCluster.get(dictionary);
+  if (known !== undefined) return known;
+  const made = new FlatCopies();
+  byCluster.set(dictionary, made);
+  return made;
 }
 
 /** Rows of a leaf or of a copy: those `selected`, or else those from `from` on. */
@@ -81,9 +93,10 @@ interface Stretch {
 /** The visible rows of one scan, as stretches of a copy and of the leaves that differ from it. */
 export class FlatReading {
   rows = 0;
+  /** Records passed, older versions and Lock records included. */
+  records = 0;
   private readonly copy: FlatRows | undefined;
-  private readonly positions: readonly number[];
-  private readonly stretches: Stretch[] = [];
+  private stretches: Stretch[] = [];
   /** Rows that the copy lacks. */
   private readonly added: Stretch[] = [];
   /** The row of the copy that is expected next, and whether all before it were met, once each. */
@@ -98,37 +111,51 @@ export class FlatReading {
     private readonly dictionary: Dictionary,
     private readonly range: KeyRange,
     private readonly readTs: number,
-    requested: readonly number[],
+    private readonly positions: readonly number[],
   ) {
-    const copies = flatCopiesOf(dictionary);
-    const copy = copies.at(range.start);
-    this.positions = copies.positions(range.space, requested);
-    this.copy = copy?.positions.length === this.positions.length ? copy : undefined;
+    const copy = flatCopiesOf(dictionary).at(range);
+    this.copy = copy?.positions === positions ? copy : undefined;
+  }
+
+  /** Position of the `nth` visible row within `[from, to)`, if there are so many. */
+  nthVisible(leaf: Leaf, from: number, to: number, nth: number): number | undefined {
+    if (to - from < nth) return undefined;
+    const found = this.select(leaf, from, to);
+    if (found < 0) return from + nth - 1;
+    return found < nth ? undefined : this.selection[nth - 1];
   }
 
   /** Reads the positions `[from, to)` of the next leaf. */
   take(leaf: Leaf, from: number, to: number): void {
     const { copy, rows } = this;
-    const place = to - from === leaf.rows ? leaf.place(this.readTs) : undefined;
+    this.records += to - from;
+    const place = leaf.place(this.readTs);
+    const whole = to - from === leaf.rows;
     if (place !== undefined && place.copy === copy?.id) {
-      this.gapless &&= place.at === this.next;
-      this.next = place.at + place.count;
-      this.takeCopied(copy, place.count);
-    } else this.takeUnknown(leaf, from, to, place);
-    if (place === undefined) return;
+      const at = whole ? place.at : place.at + this.count(leaf, 0, from);
+      const count = whole ? place.count : this.count(leaf, from, to);
+      this.gapless &&= at === this.next;
+      this.next = at + count;
+      this.takeCopied(copy, count);
+    } else this.takeUnknown(leaf, from, to, whole ? place : undefined);
+    if (place === undefined || !whole) return;
     this.places.push(place);
     this.starts.push(rows);
   }
 
   /** Some columns of the rows; they may be lent. */
-  gathered(positions: readonly number[]): Column[] {
-    const gathered = new GatheredRows(this.range.space, positions, this.dictionary, this.rows);
+  gathered(positions: readonly number[]): PickedRows {
+    const gathered = this.noRows(positions, this.rows);
     appendAll(gathered, this.stretches);
-    return gathered.columns;
+    return gathered;
+  }
+
+  noRows(positions: readonly number[], expected = 0): GatheredRows {
+    return new GatheredRows(this.range.space, positions, this.dictionary, Math.max(1, expected));
   }
 
   /** The copy of just these rows, from now on; undefined where a later snapshot has another. */
-  kept(): FlatRows | undefined {
+  keep(): FlatRows | undefined {
     const { copy, range, readTs, rows, positions } = this;
     const grown = this.gapless && this.next === copy?.rows;
     if (grown && rows === copy.rows) return copy;
@@ -136,7 +163,7 @@ export class FlatReading {
     const known = grown ? copy.known : undefined;
     if (known !== undefined) appendAll(known.added, this.added);
     const columns: Column[] = [];
-    for (const [i, column] of this.gathered(positions).entries()) {
+    for (const [i, column] of this.gathered(positions).columns.entries()) {
       const at = positions[i] as number;
       column.nullFree = this.isNullFree(column, at);
       columns[at] = column;
@@ -147,6 +174,7 @@ export class FlatReading {
       place.copy = made.id;
       place.at = this.starts[i] as number;
     });
+    this.stretches = [{ source: made, selected: undefined, from: 0, count: rows }];
     return made;
   }
 
@@ -157,6 +185,16 @@ export class FlatReading {
       row += count;
       return source.columns[position]?.nullFree || nullCount(column, row - count, row) === 0;
     });
+  }
+
+  private count(leaf: Leaf, from: number, to: number): number {
+    const found = this.select(leaf, from, to);
+    return found < 0 ? to - from : found;
+  }
+
+  private select(leaf: Leaf, from: number, to: number): number {
+    if (this.selection.length < to - from) this.selection = new Int32Array(2 * (to - from));
+    return leaf.visible(from, to, this.readTs, this.selection);
   }
 
   /** Takes the `count` rows of the copy before the next one. */
@@ -170,9 +208,8 @@ export class FlatReading {
 
   /** A leaf that was divided, or lost garbage, or is another replica's may have the same rows. */
   private takeUnknown(leaf: Leaf, from: number, to: number, place: Place | undefined): void {
-    if (this.selection.length < to - from) this.selection = new Int32Array(2 * (to - from));
+    const found = this.select(leaf, from, to);
     const { copy, selection, next } = this;
-    const found = leaf.visible(from, to, this.readTs, selection);
     const count = found < 0 ? to - from : found;
     if (found >= 0) leaf.rowsAt(selection, count);
     else if (copy !== undefined) for (let i = 0; i < count; i++) selection[i] = from + i;

@@ -233,7 +233,8 @@ class SumState extends AggregateState {
     const plain =
       type.kind === 'int' && !isWrapped(type) && column.kind === 'int' && column.bigs === undefined;
     const ints = plain && !column.vacant ? column.floats : undefined;
-    for (let row = 0; row < chunk.length; row++) {
+    const alone = ints !== undefined && count === 1 && counts === undefined;
+    for (let row = alone ? this.addInts(ints, chunk.length) : 0; row < chunk.length; row++) {
       const value = ints === undefined ? readValue(column, row, type) : (ints[row] as number);
       if (value === null || Number.isNaN(value)) continue;
       const group = groups[row] as number;
@@ -241,6 +242,18 @@ class SumState extends AggregateState {
       this.counts[group] = (this.counts[group] as number) + added;
       this.add(ctx, group, value);
     }
+  }
+
+  /** Adds to the only group until a value is NULL or the sum too large; how many it added. */
+  private addInts(ints: Float64Array, length: number): number {
+    let sum = this.sums[0] as number;
+    let row = 0;
+    while (row < length && Math.abs(sum + (ints[row] as number)) <= Number.MAX_SAFE_INTEGER) {
+      sum += ints[row++] as number;
+    }
+    this.sums[0] = sum;
+    this.counts[0] = (this.counts[0] as number) + row;
+    return row;
   }
 
   private add(ctx: StatementContext, group: number, value: NotNull): void {

@@ -71,3 +71,17 @@ test('one first key with many others is found as well as many first keys', () =>
   ];
   expect(pairsOf([TEXT, BIGINT], built, probed)).toEqual(['0: 99', '1: 107']);
 });
+
+test('strings that come once each are told apart by second keys with equal low bits', () => {
+  const second = fc.constantFrom<Stored>(0, 1, 127, 128, 129, 192, -1, 2 ** 32, 2 ** 32 + 1);
+  const probing = fc.tuple(fc.constantFrom(null, 'u0', 'u1', 'u2', 'v'), fc.option(second));
+  // So many rows that the table is laid out by code, whatever else the dictionary holds.
+  const others = Array.from({ length: 500 }, (_, i): Row => [`w${i}`, 0]);
+  fc.assert(
+    fc.property(fc.array(second, { maxLength: 3 }), fc.array(probing), (seconds, probed) => {
+      const built = [others, seconds.map((value, i): Row => [`u${i}`, value])];
+      expect(pairsOf([TEXT, BIGINT], built, probed)).toEqual(expected(built, probed));
+    }),
+    { seed: 4, numRuns: 200 },
+  );
+});

@@ -42,18 +42,6 @@ function grouped(extreme: 'MIN' | 'MAX'): CopProgram {
   return programOf({ top: { ...SHOWN, kind: 'hash-agg', keys: [NAME], aggregates } });
 }
 
-const NAMED = programOf({
-  selection: {
-    ...SHOWN,
-    conditions: [
-      {
-        ...{ type: BIGINT, column: undefined, constant: false, notNull: 0 },
-        evaluate: (ctx, chunk, row) => Number(NAME.evaluate(ctx, chunk, row) !== null),
-      },
-    ],
-  },
-});
-
 /** Two replicas of a table whose ids are even at first; the second lags until it catches up. */
 class Replicas {
   ts = 1;
@@ -83,16 +71,15 @@ class Replicas {
   }
 
   /** Reads, and expects the result of the plain scan. */
-  read(engine: Engine, wish: Partial<CopRequest> = {}): ScanResult {
-    const program = wish.program ?? grouped('MAX');
+  read(engine: Engine, wish: Partial<CopRequest> = { program: grouped('MAX') }): ScanResult {
     const request: CopRequest = {
       ...{ kind: 'cop', ranges: [{ space: SPACE, start: START, end: END }], readTs: this.ts },
       ...{ bypass: [], columns: [1, 2], descending: false, limit: undefined, ...wish },
     };
-    const by = (each: CopProgram) =>
-      scan(engine, new ConcurrencyManager(NO_BUGS), { ...request, program: each });
-    const result = by(program);
-    expect(told(result)).toEqual(told(by({ executors: 1, start: () => program.start() })));
+    const by = (each: CopRequest) => scan(engine, new ConcurrencyManager(NO_BUGS), each);
+    const result = by(request);
+    // A limit rules the copy out, and this one nothing else.
+    expect(told(result)).toEqual(told(by({ ...request, limit: 100 * ROWS })));
     return result;
   }
 
@@ -139,7 +126,7 @@ test.each(['1', '2', '3', '4'])('a bulk scan gives what the plain one does, seed
       const readTs = table.ts - (oneIn(4) ? random.nextInt(60) : 0);
       const page = oneIn(2) ? {} : { pageSize: 500 + random.nextInt(3000) };
       const wish = oneIn(3)
-        ? { program: NAMED, columns: [1, 2, 3] }
+        ? { columns: [1, 2, 3] }
         : { program: grouped(oneIn(10) ? 'MIN' : 'MAX'), columns: [1, oneIn(10) ? 3 : 2] };
       for (let start = borders[i]; start !== undefined && start < end; ) {
         const ranges = [{ space: SPACE, start, end }];

@@ -2,8 +2,10 @@ import type { Column } from '../../../../shared/columns/column.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../../chunk.ts';
 import { cached } from '../../cached.ts';
 import type { StatementContext } from '../../context.ts';
-import { take } from '../../rows/columns.ts';
-import { Grouping, type GroupingSpec, nameOf } from '../grouping.ts';
+import type { MapBuckets } from '../../go-map-bytes.ts';
+import { computeColumn, take } from '../../rows/columns.ts';
+import { nameOf } from '../bulk-grouping.ts';
+import { Grouping, type GroupingSpec } from '../grouping.ts';
 import { aggMap, type GroupBytes, GroupMeter, type Growth } from './hash-agg-bytes.ts';
 
 /** What a partial worker's groups depend on, beside their rows. */
@@ -15,8 +17,9 @@ export interface GroupParts {
   readonly concurrency: number;
 }
 
-/** What came of a store's answer in a worker that had no other groups. */
+/** A store's long answer as the only groups of a worker: no key comes twice, so no map is made. */
 interface Digest {
+  readonly partials: Chunk;
   readonly growth: Growth;
   /** The groups of each destination, by the number of destinations. */
   readonly shares: Map<number, Chunk[]>;
@@ -26,7 +29,7 @@ interface Digest {
  * By the columns of an answer, then by aggregation. Stores answer with the very same columns while
  * a region's rows stay as they are (`tikv/reading/bulk-scan.ts`).
  */
-const DIGESTS = new WeakMap<readonly Column[], Map<string, Digest>>();
+const DIGESTS = new WeakMap<readonly Column[], Map<string, Digest | undefined>>();
 
 /** The groups of a partial worker, until it hands them over or spills them. */
 export class PartialGroups {
@@ -35,24 +38,20 @@ export class PartialGroups {
   total = 0;
   private readonly grouping: Grouping;
   private readonly meter: GroupMeter;
-  private readonly maps: number;
-  /** Of the only chunk so far, if that is a long answer. */
-  private digest: Digest | undefined = undefined;
-  /** That chunk, while its digest says all that is needed. */
-  private skipped: Chunk | undefined = undefined;
+  /** The only chunk so far, while its digest says all that is needed. */
+  private only: { readonly chunk: Chunk; readonly digest: Digest } | undefined = undefined;
 
   constructor(private readonly parts: GroupParts) {
-    const { spec, bytes, concurrency } = parts;
-    this.maps = bytes.tables.mapPerFinalWorker ? concurrency : 1;
-    const maps = Array.from({ length: this.maps }, () => aggMap(bytes.tables));
-    this.grouping = new Grouping(spec);
-    this.meter = new GroupMeter(bytes, this.grouping, maps, true);
+    this.grouping = new Grouping(parts.spec);
+    this.meter = new GroupMeter(parts.bytes, this.grouping, this.newMaps(), true);
   }
 
   add(chunk: Chunk, keys: Column[]): Growth {
-    this.catchUp();
-    this.digest = this.count === 0 ? this.digestOf(chunk, keys) : undefined;
-    const growth = this.digest?.growth ?? this.takeIn(chunk, keys);
+    const { grouping, meter, parts } = this;
+    if (this.only !== undefined) meter.grown(grouping.add(parts.ctx, this.only.chunk));
+    const digest = this.count === 0 ? this.digestOf(chunk, keys) : undefined;
+    this.only = digest && { chunk, digest };
+    const growth = digest?.growth ?? meter.grown(grouping.add(parts.ctx, chunk, keys));
     this.count += growth.groups;
     this.total += growth.buckets + growth.keys + growth.states;
     return growth;
@@ -61,43 +60,45 @@ export class PartialGroups {
   /** Keys and partial results for each destination, by the hash of the key; to be read only. */
   shares(destinations: number): readonly Chunk[] {
     if (this.count === 0) return [];
-    return cached(this.digest?.shares ?? new Map<number, Chunk[]>(), destinations, () => {
-      this.catchUp();
-      const { ctx, bytes } = this.parts;
-      const { grouping, count } = this;
-      const { routes, sizes } = bytes.codec.routes(
-        grouping.keyRows.columns,
-        0,
-        count,
-        destinations,
-      );
-      const partials = grouping.partials(ctx);
+    const { ctx, spec, bytes } = this.parts;
+    const digest = this.only?.digest;
+    return cached(digest?.shares ?? new Map<number, Chunk[]>(), destinations, () => {
+      const partials = digest?.partials ?? this.grouping.partials(ctx);
+      const keys = partials.columns.slice(0, spec.keys.length);
+      const { routes, sizes } = bytes.codec.routes(keys, 0, this.count, destinations);
       return byRoute(routes, sizes).map((rows) => take(partials, rows, 0, rows.length));
     });
   }
 
-  private digestOf(chunk: Chunk, keys: Column[]): Digest | undefined {
-    const { spec, bytes } = this.parts;
-    const name = spec.merges && chunk.length > MAX_CHUNK_ROWS ? nameOf(spec) : undefined;
+  private digestOf(chunk: Chunk, [key]: Column[]): Digest | undefined {
+    const { ctx, spec, bytes, concurrency } = this.parts;
+    const { length } = chunk;
+    if (!spec.merges || length <= MAX_CHUNK_ROWS || key?.kind !== 'string') return undefined;
+    const name = nameOf(spec, key.dictionary);
     if (name === undefined) return undefined;
-    const digests = cached(DIGESTS, chunk.columns, () => new Map<string, Digest>());
-    this.skipped = chunk;
-    const charges = [this.maps, bytes.states, bytes.functions, bytes.keptStrings];
-    return cached(digests, `${name} ${charges}`, () => {
-      this.skipped = undefined;
-      return { growth: this.takeIn(chunk, keys), shares: new Map() };
+    const digests = cached(DIGESTS, chunk.columns, () => new Map<string, Digest | undefined>());
+    return cached(digests, `${name} ${concurrency} ${bytes.functions}`, () => {
+      if (!ascends(key.codes, length)) return undefined;
+      const args = spec.aggregates.flatMap((aggregate) => aggregate.args);
+      const columns = [key, ...args.map((arg) => computeColumn(ctx, arg, chunk))];
+      const groups = { keyRows: { columns: [key], length }, valueBytes: 0 };
+      const meter = new GroupMeter(bytes, groups, this.newMaps(), true);
+      const growth = meter.grown({ opened: length, count: length });
+      return { partials: { columns, length }, growth, shares: new Map() };
     });
   }
 
-  private catchUp(): void {
-    const { skipped, grouping } = this;
-    this.skipped = undefined;
-    if (skipped !== undefined) this.takeIn(skipped, grouping.keysOf(this.parts.ctx, skipped));
+  private newMaps(): MapBuckets[] {
+    const { tables } = this.parts.bytes;
+    const length = tables.mapPerFinalWorker ? this.parts.concurrency : 1;
+    return Array.from({ length }, () => aggMap(tables));
   }
+}
 
-  private takeIn(chunk: Chunk, keys: Column[]): Growth {
-    return this.meter.grown(this.grouping.add(this.parts.ctx, chunk, keys));
-  }
+function ascends(codes: Int32Array, length: number): boolean {
+  let row = 1;
+  while (row < length && (codes[row - 1] as number) < (codes[row] as number)) row++;
+  return row === length;
 }
 
 /** The groups of each destination, in order. */
