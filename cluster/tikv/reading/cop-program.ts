@@ -9,7 +9,8 @@
  *
  * This is honest because a program is *pure*: it sees the columns of the rows it is given and the
  * constants it was compiled with, nothing of the session and nothing of the store. Each run starts
- * anew, because a request may be repeated, and on another store.
+ * anew, because a request may be repeated, and on another store. Purity also lets a store
+ * keep a result for as long as its rows stay (`bulk-scan.ts`).
  */
 import type { Column } from '../../shared/columns/column.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';

@@ -75,7 +75,7 @@ test('one first key with many others is found as well as many first keys', () =>
 test('strings that come once each are told apart by second keys with equal low bits', () => {
   const second = fc.constantFrom<Stored>(0, 1, 127, 128, 129, 192, -1, 2 ** 32, 2 ** 32 + 1);
   const probing = fc.tuple(fc.constantFrom(null, 'u0', 'u1', 'u2', 'v'), fc.option(second));
-  // So many rows that the table is laid out by code, whatever else the dictionary holds.
+  // Rows enough for the table to be laid out by code, whatever else the dictionary holds.
   const others = Array.from({ length: 500 }, (_, i): Row => [`w${i}`, 0]);
   fc.assert(
     fc.property(fc.array(second, { maxLength: 3 }), fc.array(probing), (seconds, probed) => {

@@ -40,7 +40,7 @@ export class UniqueTable {
       if (code < 0 || ((this.seen[code >> 5] as number) & bit) !== 0) return false;
       (this.seen[code >> 5] as number) |= bit;
       const second = seconds === undefined ? 0 : (seconds[row] as number);
-      if (tagOf(second) <= SMALL) continue;
+      if (tagOf(second) - 1 === second) continue;
       if (isNullWord(second)) return false;
       this.small = false;
     }
@@ -78,7 +78,7 @@ export class UniqueTable {
       count += (((build[row] as number) ^ tag) - 1) >>> 31;
     }
     for (let i = 0; i < count; i++) build[i] = rows[codes[probe[i] as number] as number] as number;
-    return this.seconds && seconds ? this.confirm(this.seconds, seconds, count) : count;
+    return seconds === undefined ? count : this.confirm(seconds, count);
   }
 
   private enter({ codes, seconds, length }: CodedKeys, first: number): void {
@@ -90,10 +90,13 @@ export class UniqueTable {
     if (seconds !== undefined) this.seconds?.set(seconds.subarray(0, length), first);
   }
 
-  private confirm(own: Float64Array, other: Float64Array, likely: number): number {
+  private confirm(other: Float64Array, likely: number): number {
     this.read = withRoom(this.read, likely);
-    const { probe, build, read } = this;
-    for (let i = 0; i < likely; i++) read[i] = own[build[i] as number] as number;
+    const { probe, build, read, seconds: own } = this;
+    for (let i = 0; i < likely; i++) {
+      if (own !== undefined) read[i] = own[build[i] as number] as number;
+      else read[i] = tagOf(other[probe[i] as number] as number) - 1;
+    }
     let count = 0;
     for (let i = 0; i < likely; i++) {
       if (read[i] !== other[probe[i] as number]) continue;
@@ -104,11 +107,7 @@ export class UniqueTable {
   }
 }
 
-/** Integers from 0 and below this have a tag of their own. */
-const SMALL = 128;
-
-/** Never 0, which stands for no row. */
+/** The low bits + 1: never 0, which stands for no row. */
 function tagOf(word: number): number {
-  const low = word & (SMALL - 1);
-  return low === word ? 1 + low : 1 + SMALL + (low & 63);
+  return (word & 127) + 1;
 }

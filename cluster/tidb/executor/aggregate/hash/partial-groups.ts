@@ -8,7 +8,7 @@ import { nameOf } from '../bulk-grouping.ts';
 import { Grouping, type GroupingSpec } from '../grouping.ts';
 import { aggMap, type GroupBytes, GroupMeter, type Growth } from './hash-agg-bytes.ts';
 
-/** What a partial worker's groups depend on, beside their rows. */
+/** Parts of an aggregation that a partial worker's groups depend on. */
 export interface GroupParts {
   readonly ctx: StatementContext;
   readonly spec: GroupingSpec;
