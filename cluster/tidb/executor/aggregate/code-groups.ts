@@ -67,7 +67,7 @@ export class CodeGroups {
   ordered(): Int32Array {
     const { slots, hashed, count } = this;
     if (hashed !== undefined) {
-      const codes = hashed.slice(0, count).sort();
+      const codes = hashed.slice(0, count).sort((a, b) => a - b);
       return codes.map((code) => (slots[this.slotOf(code)] as number) - 1);
     }
     const groups = new Int32Array(count);
