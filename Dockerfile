@@ -12,4 +12,4 @@ COPY --from=build /build/dist/bundle dist/bundle
 COPY --from=build /build/dist/reports dist/reports
 USER node
 WORKDIR /tmp
-ENTRYPOINT ["node", "--max-semi-space-size=64", "/wavetank/dist/bundle/cli.js"]
+ENTRYPOINT ["node", "--max-semi-space-size=32", "/wavetank/dist/bundle/cli.js"]

@@ -18,3 +18,10 @@ export function tuneCompiler(): void {
     setFlagsFromString('--external-memory-accounted-in-global-limit');
   }
 }
+
+const LARGE_BYTES = 3 * 2 ** 30;
+
+/** V8 lets garbage grow to thrice the living data. A process of gigabytes cannot afford that. */
+export function spareMemory(residentBytes: number): void {
+  if (residentBytes > LARGE_BYTES) setFlagsFromString('--heap-growing-percent=30');
+}

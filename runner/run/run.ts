@@ -12,6 +12,7 @@ import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
 import { assemble } from './assemble.ts';
+import { spareMemory } from './compiler.ts';
 import { judgeRemains } from './judge-remains.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
@@ -236,7 +237,7 @@ function observer(
       flushedMs = ms;
       history.flush();
       logs.flush();
-      memory.look();
+      spareMemory(memory.look());
     },
   };
 }

@@ -15,7 +15,7 @@ export function ownProgram(): WorkerProgram {
   const [, script = ''] = process.argv;
   return {
     file: process.execPath,
-    before: ['--max-semi-space-size=64', ...process.execArgv, script],
+    before: [...process.execArgv, '--max-semi-space-size=64', script],
   };
 }
 
