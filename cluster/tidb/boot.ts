@@ -1,6 +1,7 @@
 import type { Costs } from '../shared/costs.ts';
 import type { Profile } from '../shared/profiles.ts';
 import { DdlTurn } from './ddl/ddl-turn.ts';
+import { cached } from './executor/cached.ts';
 import { systemTable } from './information-schema/index.ts';
 import { RecordFiles, type RecordSink } from './memory/index.ts';
 import { type NodeParts, TidbNode, type TidbShared } from './node.ts';
@@ -41,7 +42,7 @@ export function bootTidb(context: BootContext): void {
   const client = new TxnClient(process, pdNodes, bugs, log, shared.gc);
   const storage = new TxnStorage(client);
   const node = new TidbNode({ ...context, storage }, systemTable);
-  client.onDeadlock = (waits) => node.deadlocks.add(waits);
+  client.onDeadlock = (waits) => node.deadlocked(waits);
   shared.instances.set(process.node, node);
   process.handle(new Server(node));
   process.spawn(new GcWorker(client, () => gcSettings(shared.globals)).run());
@@ -79,9 +80,7 @@ export class ClusterFiles {
   constructor(private readonly options: FilesOptions) {}
 
   of(node: string): NodeFiles {
-    const found = this.byNode.get(node) ?? this.make(node);
-    this.byNode.set(node, found);
-    return found;
+    return cached(this.byNode, node, () => this.make(node));
   }
 
   /** Tells of the records that were written, or removed, since the last call. */

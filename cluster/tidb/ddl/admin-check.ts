@@ -1,12 +1,13 @@
 import { SqlError } from '../../shared/errors.ts';
 import { type Key, makeKey, type Stored } from '../../shared/key.ts';
 import { hashText, type Wait } from '../../sim/index.ts';
+import { tuplesOf } from '../executor/rows/columns.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
-import { indexKey, type Row } from '../schema/catalog-keys.ts';
+import { indexKey } from '../schema/catalog-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { TableName } from '../sql/index.ts';
 import type { Transaction } from '../transaction.ts';
-import { eachChunk, rowByRow } from './table-rows.ts';
+import { eachChunk, eachRow } from './table-rows.ts';
 
 /**
  * ADMIN CHECK TABLE: at one timestamp, the entries of every index must be just those that the
@@ -48,9 +49,7 @@ class Sum {
 
 function* nameCulprit(txn: Transaction, table: TableInfo, index: IndexInfo): Wait<void> {
   const missing = new Map<string, readonly Stored[]>();
-  yield* eachRow(txn, table, (row) => {
-    missing.set(indexKey(table, index, row).encoded, row);
-  });
+  yield* eachRow(txn, table, (row) => missing.set(indexKey(table, index, row).encoded, row));
   let dangling: readonly Stored[] | undefined;
   yield* eachEntry(txn, index, ({ encoded, values }) => {
     if (!missing.delete(encoded)) dangling ??= values;
@@ -65,11 +64,8 @@ function* nameCulprit(txn: Transaction, table: TableInfo, index: IndexInfo): Wai
   );
 }
 
-function eachRow(txn: Transaction, table: TableInfo, visit: (row: Row) => void): Wait<void> {
-  return eachChunk(txn, table.records, table.position, rowByRow(visit));
-}
-
 function eachEntry(txn: Transaction, { space }: IndexInfo, visit: (key: Key) => void): Wait<void> {
-  const visitAll = rowByRow((values) => visit(makeKey(space, values)));
-  return eachChunk(txn, space, [...space.keyKinds.keys()], visitAll);
+  return eachChunk(txn, space, [...space.keyKinds.keys()], (chunk) => {
+    for (const values of tuplesOf(chunk)) visit(makeKey(space, values));
+  });
 }

@@ -21,16 +21,13 @@ import {
   withKeySpaces,
 } from '../schema/catalog-build.ts';
 import { storageKind } from '../schema/catalog-type.ts';
-import { checkKeyLength } from '../schema/key-parts.ts';
+import { checkKeyLength } from '../schema/check-column.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { ColumnPosition, TableChange } from '../sql/index.ts';
 import { giveRegions } from './table-context.ts';
 import { rowsOfTable } from './table-rows.ts';
 
-export type ColumnChange = Extract<
-  TableChange,
-  { readonly change: 'add-column' | 'drop-column' | 'modify-column' }
->;
+type ColumnChange = Extract<TableChange, { change: `${'add' | 'drop' | 'modify'}-column` }>;
 
 export function isColumnChange(change: TableChange): change is ColumnChange {
   return /^(?:add|drop|modify)-column$/.test(change.change);
@@ -52,10 +49,8 @@ export function* alterColumns(
   // Columns are there until all others are.
   const dropped = changes.filter(({ change }) => change === 'drop-column');
   const inOrder = [...changes.filter((change) => !dropped.includes(change)), ...dropped];
-  const next = inOrder.reduce(
-    (now, change) => changedColumns(table, now, change, context),
-    sameColumns(table),
-  );
+  let next = sameColumns(table);
+  for (const change of inOrder) next = changedColumns(table, next, change, context);
   const { storage, shared, process } = session.node.parts;
   const made = withColumns(table, yield* storage.allocateIds(1), next);
   yield* giveRegions(session, made);
@@ -118,8 +113,11 @@ export function changedColumns(
     throw new SqlError(1060, `Duplicate column name '${column.name}'`);
   }
   if (change.change === 'add-column') {
-    const place = placeOf(change.position, columns, find, table);
-    return columns.toSpliced(place, 0, { info, from: undefined });
+    const visible = columns.filter(({ info }) => !info.hidden);
+    return columns.toSpliced(placeOf(change.position, visible, table), 0, {
+      info,
+      from: undefined,
+    });
   }
   if (at < 0) throw new SqlError(1054, `Unknown column '${change.from}' in '${table.name}'`);
   const old = columns[at] as NextColumn;
@@ -134,9 +132,7 @@ export function changedColumns(
   const next = { info, from: old.from };
   if (change.position.place === 'last') return columns.with(at, next);
   const rest = columns.toSpliced(at, 1);
-  const before = (name: string): number =>
-    rest.findIndex((column) => column.info.lowerName === name.toLowerCase());
-  return rest.toSpliced(placeOf(change.position, rest, before, table), 0, next);
+  return rest.toSpliced(placeOf(change.position, rest, table), 0, next);
 }
 
 /** Throws 8200 for keys and numbers, which TiDB gives to new tables only. */
@@ -156,15 +152,10 @@ function checkConstraints(
   );
 }
 
-function placeOf(
-  position: ColumnPosition,
-  columns: readonly NextColumn[],
-  find: (name: string) => number,
-  { name }: TableInfo,
-): number {
+function placeOf(position: ColumnPosition, columns: NextColumn[], { name }: TableInfo): number {
   if (position.place === 'first') return 0;
   if (position.place === 'last') return columns.filter(({ info }) => !info.hidden).length;
-  const before = find(position.column);
+  const before = columns.findIndex(({ info }) => info.lowerName === position.column.toLowerCase());
   if (before < 0) throw new SqlError(1054, `Unknown column '${position.column}' in '${name}'`);
   return before + 1;
 }

@@ -1,21 +1,44 @@
 import { toInt } from '../../shared/datum.ts';
-import { SqlError } from '../../shared/errors.ts';
+import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { Id } from '../schema/auto-ids.ts';
-import { databaseOf, type TableInfo } from '../schema/catalog.ts';
-import { idCacheOf, type TableContext } from '../schema/catalog-build.ts';
+import {
+  type ColumnInfo,
+  columnNamed,
+  databaseOf,
+  existingIndex,
+  type ForeignKey,
+  indexNamed,
+  type SchemaStore,
+  type TableInfo,
+} from '../schema/catalog.ts';
+import {
+  idCacheOf,
+  indexWanted,
+  type TableContext,
+  withKeySpaces,
+} from '../schema/catalog-build.ts';
 import { checkComment } from '../schema/check-name.ts';
-import { withForeignKey } from '../schema/foreign-keys.ts';
+import {
+  leadsTo,
+  referencesTo,
+  withForeignKey,
+  withoutForeignKey,
+} from '../schema/foreign-keys.ts';
 import { orderOfTexts, textOptions } from '../schema/text-order.ts';
 import type { StatementSession } from '../session/statement-session.ts';
-import type { AlterTable, DefinitionOption, TableChange, TableName } from '../sql/index.ts';
+import type {
+  AlterTable,
+  DefinitionOption,
+  ForeignKeyDefinition,
+  RenameTables,
+  TableChange,
+  TableName,
+} from '../sql/index.ts';
 import { alterColumns, changedColumns, isColumnChange, sameColumns } from './alter-columns.ts';
-import { isDefinitionChange, redefined } from './alter-definition.ts';
 import { checkTogether } from './alter-together.ts';
-import { checkColumnChanged } from './foreign-key-checks.ts';
-import { addForeignKey, redirect, withoutForeignKey } from './foreign-keys.ts';
+import { checkColumnChanged, checkForeignKeys, checkRows } from './foreign-key-checks.ts';
 import { addIndex, indexed, withoutIndex } from './indexes.ts';
-import { renameTables } from './rename-tables.ts';
 import { contextOf, existing, warnOfCheck } from './table-context.ts';
 
 /**
@@ -25,16 +48,16 @@ import { contextOf, existing, warnOfCheck } from './table-context.ts';
 export function* alterTable(session: StatementSession, statement: AlterTable): Wait<void> {
   const { changes, table: name } = statement;
   const table = existing(session, name);
-  const context = contextOf(session, table.database, table);
+  const altering = { session, name, context: contextOf(session, table.database, table) };
   checkCount(session, changes);
   const warned = session.warnings.length;
-  for (const change of changes) checkAlone(session, name, change, context);
+  for (const change of changes) checkAlone(altering, table, change);
   // The change itself warns again.
   session.warnings.length = warned;
   if (changes.length > 1) checkTogether(table, changes);
   const { schema } = session;
   try {
-    yield* changeAll(session, name, changes, context);
+    yield* changeAll(altering, changes);
   } catch (error) {
     // A number of an index is not used again: entries of one that is taken back are there.
     const { nextIndexId } = schema.find(table.database, table.name) ?? table;
@@ -48,51 +71,57 @@ function checkCount({ node }: StatementSession, changes: readonly TableChange[])
   if (!node.parts.profile.sql.altersTogether) {
     throw new SqlError(8200, 'Unsupported multi schema change');
   }
-  const alone = changes.map(nameAlone).find((name) => name !== undefined);
-  if (alone !== undefined) {
+  for (const change of changes) {
+    const isCache =
+      'options' in change && change.options.some(({ name }) => name === 'AUTO_ID_CACHE');
+    if (!isCache && change.change !== 'rename-table') continue;
+    const alone = isCache ? 'modify auto id cache' : 'rename table';
     throw new SqlError(8200, `Unsupported multi schema change for ${alone}`);
   }
 }
 
-/** The name of a change that takes no other beside it. */
-function nameAlone(change: TableChange): string | undefined {
-  if (change.change === 'rename-table') return 'rename table';
-  const options = change.change === 'set-options' ? change.options : [];
-  const isCache = options.some((option) => option.name === 'AUTO_ID_CACHE');
-  return isCache ? 'modify auto id cache' : undefined;
+interface Altering {
+  readonly session: StatementSession;
+  readonly name: TableName;
+  readonly context: TableContext;
 }
 
 /** Throws the error of a change by itself. */
-function checkAlone(
-  session: StatementSession,
-  name: TableName,
-  change: TableChange,
-  context: TableContext,
-): void {
-  const table = existing(session, name);
+function checkAlone(altering: Altering, table: TableInfo, change: TableChange): void {
+  const { session, name, context } = altering;
   if (isColumnChange(change)) {
     if (change.change === 'drop-column') checkColumnChanged(session, table, change.name);
     else if (change.change === 'modify-column') {
       checkColumnChanged(session, table, change.from, change.column.type);
     }
     changedColumns(table, sameColumns(table), change, context);
-  } else if (isDefinitionChange(change)) redefined(table, change, context);
-  else if (change.change === 'add-index') indexed(session, name, change.index);
+  } else if (change.change === 'add-index') indexed(session, name, change.index);
   else if (change.change === 'add-foreign-key') withForeignKey(table, change.key, true);
-  else if (change.change === 'drop-index') withoutIndex(session, table, change.name);
-  else if (change.change === 'drop-foreign-key') withoutForeignKey(table, change.name);
+  else redefined(altering, table, change);
+}
+
+/** The table after a change of its definition alone; undefined for any other change. */
+function redefined({ session, context }: Altering, table: TableInfo, change: TableChange) {
+  if (change.change === 'rename-column') return withRenamedColumn(table, change.from, change.to);
+  if (change.change === 'rename-index') return withRenamedIndex(table, change.from, change.to);
+  if (change.change === 'drop-index') return withoutIndex(session, table, change.name);
+  if (change.change === 'drop-foreign-key') return withoutForeignKey(table, change.name);
+  if (change.change !== 'set-default') return undefined;
+  const column = columnOf(table, change.name);
+  // A column that may be NULL would still have to be given a value by every INSERT.
+  if (change.value === undefined && column.nullable) {
+    throw notSimulated('DROP DEFAULT of a column that may be NULL');
+  }
+  const given = change.value && context.defaultOf(column.name, column.type, change.value);
+  return withColumn(table, { ...column, defaultValue: given ?? { kind: 'none' } });
 }
 
 /** Columns change last: that writes all rows anew, and only renaming cannot fail any more. */
-function* changeAll(
-  session: StatementSession,
-  name: TableName,
-  changes: readonly TableChange[],
-  context: TableContext,
-): Wait<void> {
+function* changeAll(altering: Altering, changes: readonly TableChange[]): Wait<void> {
+  const { session, name, context } = altering;
   const { schema } = session;
   for (const change of changes) {
-    if (change.change !== 'rename-column') yield* changeTable(session, name, change, context);
+    if (change.change !== 'rename-column') yield* changeTable(altering, change);
   }
   const columnChanges = changes.filter(isColumnChange);
   if (columnChanges.length > 0) {
@@ -101,39 +130,27 @@ function* changeAll(
   for (const change of changes) {
     if (change.change !== 'modify-column' && change.change !== 'rename-column') continue;
     const table = existing(session, name);
-    if (change.change === 'rename-column') schema.put(redefined(table, change, context));
+    if ('to' in change) schema.put(withRenamedColumn(table, change.from, change.to));
     redirect(schema, table, table, [change.from, 'to' in change ? change.to : change.column.name]);
   }
 }
 
 /** One change, unless it is one of columns. */
-function* changeTable(
-  session: StatementSession,
-  name: TableName,
-  change: TableChange,
-  context: TableContext,
-): Wait<void> {
+function* changeTable(altering: Altering, change: TableChange): Wait<void> {
+  const { session, name } = altering;
   const { schema } = session;
   const table = existing(session, name);
+  const next = redefined(altering, table, change);
+  if (next !== undefined) return schema.put(next);
   switch (change.change) {
     case 'add-index':
       return yield* addIndex(session, name, change.index);
-    case 'drop-index':
-      return schema.put(withoutIndex(session, table, change.name));
     case 'drop-primary-key':
       return schema.put(withoutIndex(session, table, 'PRIMARY'));
     case 'add-foreign-key':
-      return yield* addForeignKey(session, name, change.key);
-    case 'drop-foreign-key':
-      return schema.put(withoutForeignKey(table, change.name));
-    case 'rename-index':
-    case 'set-default':
-      return schema.put(redefined(table, change, context));
+      return yield* addForeignKey(altering, change.key);
     case 'set-options':
-      for (const option of change.options) {
-        yield* setTableOption(session, existing(session, name), option, change.options);
-      }
-      return;
+      return yield* setOptions(altering, change.options);
     case 'rename-table':
       if (schema.find(databaseOf(session, change.to), change.to.name) === table) return;
       return renameTables(session, [{ from: name, to: change.to }]);
@@ -146,34 +163,28 @@ function* changeTable(
   }
 }
 
-/**
- * ALTER TABLE … COMMENT, AUTO_INCREMENT, ENGINE, … Throws 1235 for an impossible option.
- *
- * @param all options that are changed together: a character set belongs to its collation
- */
-function* setTableOption(
-  session: StatementSession,
-  table: TableInfo,
-  option: DefinitionOption,
-  all: readonly DefinitionOption[],
-): Wait<void> {
+/** ALTER TABLE … COMMENT, AUTO_INCREMENT, ENGINE, … Throws 1235 for an impossible option. */
+function* setOptions({ session, name }: Altering, all: readonly DefinitionOption[]): Wait<void> {
   const { schema } = session;
-  if (option.name === 'COMMENT') {
-    checkComment('table', table.name, option.value);
-    schema.put({ ...table, comment: option.value });
-  } else if (option.name === 'AUTO_INCREMENT') {
-    yield* continueAt(session, table, BigInt(option.value));
-  } else if (option.name === 'AUTO_ID_CACHE') {
-    const idCache = idCacheOf([option]);
-    if ((idCache === 1) !== (table.idCache === 1)) {
-      const reason = 'the underlying implementation is different';
-      throw new SqlError(1105, `Can't Alter AUTO_ID_CACHE between 1 and non-1, ${reason}`);
+  for (const option of all) {
+    const table = existing(session, name);
+    if (option.name === 'COMMENT') {
+      checkComment('table', table.name, option.value);
+      schema.put({ ...table, comment: option.value });
+    } else if (option.name === 'AUTO_INCREMENT') {
+      yield* continueAt(session, table, BigInt(option.value));
+    } else if (option.name === 'AUTO_ID_CACHE') {
+      const idCache = idCacheOf([option]);
+      if ((idCache === 1) !== (table.idCache === 1)) {
+        const reason = 'the underlying implementation is different';
+        throw new SqlError(1105, `Can't Alter AUTO_ID_CACHE between 1 and non-1, ${reason}`);
+      }
+      yield* countAnew(session, { ...table, idCache }, schema.ids.of(table.countsAs).last);
+    } else {
+      // A character set belongs to its collation.
+      const collation = orderOfTexts(textOptions(all), table.collation, session.profile.name);
+      schema.put({ ...table, collation });
     }
-    yield* countAnew(session, { ...table, idCache }, schema.ids.of(table.countsAs).last);
-  } else {
-    const order = textOptions(all);
-    const collation = orderOfTexts(order, table.collation, session.profile.name);
-    schema.put({ ...table, collation });
   }
 }
 
@@ -195,4 +206,101 @@ function* countAnew({ node }: StatementSession, table: TableInfo, last: Id): Wai
   const countsAs = yield* storage.allocateIds(1);
   shared.schema.ids.begin(countsAs, last, process.world.nowUs, table.idCache);
   shared.schema.put({ ...table, countsAs });
+}
+
+function withRenamedColumn(table: TableInfo, from: string, to: string): TableInfo {
+  const found = columnOf(table, from);
+  const taken = (columnNamed(table, to) ?? found) !== found;
+  if (taken) throw new SqlError(1060, `Duplicate column name '${to}'`);
+  return withColumn(table, { ...found, name: to, lowerName: to.toLowerCase() });
+}
+
+function columnOf(table: TableInfo, name: string): ColumnInfo {
+  const found = columnNamed(table, name);
+  if (found?.hidden === false) return found;
+  throw new SqlError(1054, `Unknown column '${name}' in '${table.name}'`);
+}
+
+function withColumn(table: TableInfo, column: ColumnInfo): TableInfo {
+  return { ...table, columns: table.columns.with(column.offset, column) };
+}
+
+function withRenamedIndex(table: TableInfo, from: string, to: string): TableInfo {
+  const found = existingIndex(table, from);
+  const namesake = indexNamed(table, to);
+  if (namesake !== undefined && namesake !== found) {
+    throw new SqlError(1061, `Duplicate key name '${namesake.name}'`);
+  }
+  const indexes = table.indexes.map((index) => (index === found ? { ...index, name: to } : index));
+  return withKeySpaces({ ...table, indexes });
+}
+
+/** Adds a foreign key, with an index for its columns where there is none. */
+function* addForeignKey({ session, name }: Altering, definition: ForeignKeyDefinition): Wait<void> {
+  const { sql } = session.profile;
+  const table = withForeignKey(existing(session, name), definition, sql.numbersForeignKeys);
+  const key = table.foreignKeys.at(-1) as ForeignKey;
+  checkForeignKeys(session, table);
+  yield* checkRows(session, table);
+  const index = sql.checksForeignKeys ? indexWanted(table, key) : undefined;
+  if (index !== undefined) yield* addIndex(session, name, index);
+  const { foreignKeys, foreignKeyCount } = table;
+  session.schema.put({ ...existing(session, name), foreignKeys, foreignKeyCount });
+}
+
+/** Foreign keys that led to `before` lead to `after`, where a column may have another name, too. */
+function redirect(
+  schema: SchemaStore,
+  before: TableInfo,
+  after: TableInfo,
+  [from, to]: readonly [from: string, to: string] = ['', ''],
+): void {
+  const renamed = (name: string): string => (name.toLowerCase() === from.toLowerCase() ? to : name);
+  for (const { child } of referencesTo(schema, before)) {
+    const current = schema.table(child.database, child.name);
+    const foreignKeys = current.foreignKeys.map((key) => {
+      if (!leadsTo(key, before)) return key;
+      const { database, name: table } = after;
+      return { ...key, database, table, referenced: key.referenced.map(renamed) };
+    });
+    schema.put({ ...current, foreignKeys });
+  }
+}
+
+/** Gives tables other names: all of them, or none where one fails. Throws 1050, 1146. */
+export function renameTables(session: StatementSession, tables: RenameTables['tables']): void {
+  const { schema } = session;
+  const move = (before: TableInfo, after: TableInfo): void => {
+    schema.drop(before);
+    schema.put(after);
+    redirect(schema, before, after);
+  };
+  const renamed: (readonly [before: TableInfo, after: TableInfo])[] = [];
+  try {
+    for (const { from, to } of tables) {
+      const before = existing(session, from);
+      const after = renamedTable(session, before, to);
+      move(before, after);
+      renamed.push([before, after]);
+    }
+  } catch (error) {
+    for (const [before, after] of renamed.reverse()) move(after, before);
+    throw error;
+  }
+}
+
+function renamedTable(session: StatementSession, table: TableInfo, to: TableName): TableInfo {
+  const { schema } = session;
+  const database = databaseOf(session, to);
+  if (!schema.hasDatabase(database)) {
+    const names = `'${table.database}.${table.name}' to '${database}.${to.name}'`;
+    const reason = `(errno: 168 - Database \`${database}\` doesn't exist)`;
+    throw new SqlError(1025, `Error on rename of ${names} ${reason}`);
+  }
+  if (schema.find(database, to.name) !== undefined) throw tableExists(database, to.name);
+  return withKeySpaces({ ...table, database, name: to.name });
+}
+
+export function tableExists(database: string, name: string): SqlError {
+  return new SqlError(1050, `Table '${database}.${name}' already exists`);
 }

@@ -4,19 +4,12 @@ import { withIndex } from '../schema/catalog-build.ts';
 import { isIndexed } from '../schema/foreign-keys.ts';
 import type { TableChange } from '../sql/index.ts';
 
-/** Names that a change of ALTER TABLE has to do with. */
-interface Concerned {
-  readonly added?: readonly string[];
-  readonly dropped?: readonly string[];
-  /** A column that another one is put behind. */
-  readonly neighbour?: readonly string[];
-  readonly changed?: readonly string[];
-  /** Columns of an index. */
-  readonly read?: readonly string[];
-}
-
-/** The order in which names are compared; others may have to do with the last of them, too. */
+/**
+ * What a change of ALTER TABLE has to do with a name, in the order in which names are compared.
+ * Others may share a `neighbour`, which a column is put behind, and what an index has `read`.
+ */
 const ROLES = ['added', 'dropped', 'neighbour', 'changed', 'read'] as const;
+type Concerned = { readonly [Role in (typeof ROLES)[number]]?: readonly string[] };
 
 /**
  * Throws 8200 where two changes have to do with the same column or index, 1090 where no column is
@@ -59,8 +52,8 @@ function columnsConcerned(change: TableChange): Concerned {
     case 'modify-column': {
       const { column, position } = change;
       const neighbour = position.place === 'after' ? [position.column] : [];
-      const from = change.change === 'add-column' ? undefined : change.from;
-      if (from === undefined) return { added: [column.name], neighbour };
+      if (change.change === 'add-column') return { added: [column.name], neighbour };
+      const { from } = change;
       if (lowerOf(from) === lowerOf(column.name)) return { changed: [from], neighbour };
       return { added: [column.name], dropped: [from], neighbour };
     }

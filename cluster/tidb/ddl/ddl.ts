@@ -6,18 +6,10 @@ import { buildTable, withKeySpaces } from '../schema/catalog-build.ts';
 import { checkName } from '../schema/check-name.ts';
 import { orderOfTexts, textOptions } from '../schema/text-order.ts';
 import type { StatementSession } from '../session/statement-session.ts';
-import type {
-  CreateDatabase,
-  CreateIndex,
-  CreateTable,
-  DropTable,
-  SchemaStatement,
-  TableName,
-} from '../sql/index.ts';
-import { alterTable } from './alter-table.ts';
+import type { CreateTable, DropTable, SchemaStatement, TableName } from '../sql/index.ts';
+import { alterTable, renameTables, tableExists } from './alter-table.ts';
 import { checkDropped, checkForeignKeys, checkTruncated } from './foreign-key-checks.ts';
 import { addIndex, indexed, withOldMessage, withoutIndex } from './indexes.ts';
-import { renameTables, tableExists } from './rename-tables.ts';
 import { contextOf, existing, giveRegions, warnOfCheck } from './table-context.ts';
 
 /** Changes the schema; in effect on all nodes at once. Throws 1050, 1051, 1091, 1146, 1235, … */
@@ -35,8 +27,11 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
       return dropTables(session, statement);
     case 'truncate-table':
       return yield* truncate(session, statement.table);
-    case 'create-index':
-      return yield* createIndex(session, statement);
+    case 'create-index': {
+      const { table, index, ifNotExists } = statement;
+      const isNew = unless(session, ifNotExists, () => indexed(session, table, index));
+      return isNew ? yield* addIndex(session, table, index) : undefined;
+    }
     case 'drop-index':
       unless(session, statement.ifExists, () =>
         schema.put(withoutIndex(session, existing(session, statement.table), statement.name)),
@@ -46,8 +41,14 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
       return yield* alterTable(session, statement);
     case 'rename-tables':
       return renameTables(session, statement.tables);
-    case 'create-database':
-      return createDatabase(session, statement);
+    case 'create-database': {
+      const standard = session.variables.text('collation_server');
+      const collation = orderOfTexts(textOptions(statement.options), standard, session.version);
+      unless(session, statement.ifNotExists, () =>
+        schema.createDatabase(statement.name, collation),
+      );
+      return;
+    }
     case 'drop-database':
       if (schema.hasDatabase(statement.name)) {
         checkDropped(session, schema.tablesOf(statement.name));
@@ -64,11 +65,15 @@ function unless(session: StatementSession, forgiving: boolean, change: () => voi
     change();
     return true;
   } catch (error) {
-    if (!forgiving || !(error instanceof SqlError) || !IS_OR_IS_NOT.has(error.code)) throw error;
-    const { code, message } = error;
-    session.warnings.push({ level: 'Note', code, message });
+    if (!(error instanceof SqlError) || !IS_OR_IS_NOT.has(error.code)) throw error;
+    forgive(session, forgiving, error);
     return false;
   }
+}
+
+function forgive({ warnings }: StatementSession, forgiving: boolean, error: SqlError): void {
+  if (!forgiving) throw error;
+  warnings.push({ level: 'Note', code: error.code, message: error.message });
 }
 
 /** Databases, tables and indexes that are there already, or are not. */
@@ -84,10 +89,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
     if (statement.like === undefined && !statement.ifNotExists) {
       buildTable(0, statement, contextOf(session, database));
     }
-    unless(session, statement.ifNotExists, () => {
-      throw tableExists(database, name);
-    });
-    return;
+    return forgive(session, statement.ifNotExists, tableExists(database, name));
   }
   const id = yield* session.node.parts.storage.allocateIds(1);
   const { process } = session.node.parts;
@@ -106,16 +108,6 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   schema.put(table);
 }
 
-function createDatabase(
-  session: StatementSession,
-  { name, options, ifNotExists }: CreateDatabase,
-): void {
-  const { profile, shared } = session.node.parts;
-  const standard = session.variables.text('collation_server');
-  const collation = orderOfTexts(textOptions(options), standard, profile.name);
-  unless(session, ifNotExists, () => shared.schema.createDatabase(name, collation));
-}
-
 function dropTables(session: StatementSession, statement: DropTable): void {
   const { schema } = session;
   const find = (name: TableName) => schema.find(databaseOf(session, name), name.name) ?? [];
@@ -129,9 +121,7 @@ function dropTables(session: StatementSession, statement: DropTable): void {
   }
   const told = statement.ifExists || missing.length === 0 ? missing : [missing.join(',')];
   for (const names of told) {
-    unless(session, statement.ifExists, () => {
-      throw new SqlError(1051, `Unknown table '${names}'`);
-    });
+    forgive(session, statement.ifExists, new SqlError(1051, `Unknown table '${names}'`));
   }
 }
 
@@ -146,10 +136,4 @@ function* truncate(session: StatementSession, name: TableName): Wait<void> {
   yield* giveRegions(session, fresh);
   shared.schema.ids.begin(id, 0, process.world.nowUs, table.idCache);
   shared.schema.put(fresh);
-}
-
-function* createIndex(session: StatementSession, statement: CreateIndex): Wait<void> {
-  const { table, index, ifNotExists } = statement;
-  const isNew = unless(session, ifNotExists, () => indexed(session, table, index));
-  if (isNew) yield* addIndex(session, table, index);
 }

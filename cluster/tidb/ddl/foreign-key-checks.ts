@@ -30,62 +30,53 @@ function checks({ node, variables }: StatementSession): boolean {
  * does not fit the table at its other end.
  */
 export function checkForeignKeys(session: StatementSession, table: TableInfo): void {
-  const { profile, shared } = session.node.parts;
-  if (!profile.sql.checksForeignKeys) return;
-  const found = referencesFrom(shared.schema, table);
+  if (!session.profile.sql.checksForeignKeys) return;
+  const found = referencesFrom(session.schema, table);
   const lost = table.foreignKeys.find((key) => !found.some((reference) => reference.key === key));
   if (lost !== undefined && checks(session)) {
     throw new SqlError(1824, `Failed to open the referenced table '${lost.table}'`);
   }
-  for (const reference of [...found, ...referencesTo(shared.schema, table)]) {
-    checkReference(reference);
-  }
+  for (const each of [...found, ...referencesTo(session.schema, table)]) checkReference(each);
 }
 
 function checkReference({ child, key, parent }: Reference): void {
   const refused = 'Failed to add the foreign key constraint. Missing';
+  const place = `for constraint '${key.name}' in the referenced table '${key.table}'`;
   const columns = key.referenced.map((name, i) => {
     const column = columnNamed(parent, name);
-    if (column === undefined) {
-      const place = `for constraint '${key.name}' in the referenced table '${key.table}'`;
-      throw new SqlError(3734, `${refused} column '${name}' ${place}`);
-    }
+    if (column === undefined) throw new SqlError(3734, `${refused} column '${name}' ${place}`);
     const own = child.columns[key.columns[i] as number] as ColumnInfo;
-    if (!alike(own.type, column.type)) throw incompatible(own.name, column.name, key);
+    checkAlike(own, column, key);
     if (!own.nullable && [key.onDelete, key.onUpdate].includes('SET NULL')) {
-      const place = `needed in a foreign key constraint '${key.name}' SET NULL`;
-      throw new SqlError(1830, `Column '${own.name}' cannot be NOT NULL: ${place}`);
+      const why = `needed in a foreign key constraint '${key.name}' SET NULL`;
+      throw new SqlError(1830, `Column '${own.name}' cannot be NOT NULL: ${why}`);
     }
     return column.offset;
   });
-  if (isIndexed(parent, columns)) return;
-  const place = `for constraint '${key.name}' in the referenced table '${key.table}'`;
-  throw new SqlError(1822, `${refused} index ${place}`);
+  if (!isIndexed(parent, columns)) throw new SqlError(1822, `${refused} index ${place}`);
 }
 
-function alike(a: SqlType, b: SqlType): boolean {
-  const alike = a.name === b.name && a.collation === b.collation;
-  return alike && a.unsigned === b.unsigned && a.bytes === b.bytes;
+type Typed = Pick<ColumnInfo, 'name' | 'type'>;
+
+function checkAlike(own: Typed, referenced: Typed, { name }: ForeignKey): void {
+  const traits = ['name', 'collation', 'unsigned', 'bytes'] as const;
+  if (traits.every((trait) => own.type[trait] === referenced.type[trait])) return;
+  const columns = `Referencing column '${own.name}' and referenced column '${referenced.name}'`;
+  throw new SqlError(3780, `${columns} in foreign key constraint '${name}' are incompatible.`);
 }
 
-function incompatible(own: string, referenced: string, { name }: ForeignKey): SqlError {
-  const columns = `Referencing column '${own}' and referenced column '${referenced}'`;
-  return new SqlError(3780, `${columns} in foreign key constraint '${name}' are incompatible.`);
+function referencedOffsets({ key, parent }: Reference): number[] {
+  return key.referenced.map((name) => columnNamed(parent, name)?.offset as number);
 }
 
-/** Throws 1452 where a row of the table refers to none. */
-export function* checkRows(
-  session: StatementSession,
-  table: TableInfo,
-  key: ForeignKey,
-): Wait<void> {
-  if (!checks(session)) return;
-  const { storage, shared } = session.node.parts;
-  const reference = referencesFrom(shared.schema, table).find((each) => each.key === key);
-  if (reference === undefined) return;
-  const { parent } = reference;
-  const referenced = key.referenced.map((name) => columnNamed(parent, name)?.offset as number);
-  const txn = yield* storage.begin(false);
+/** Throws 1452 where a row of the table refers to none by its newest foreign key. */
+export function* checkRows(session: StatementSession, table: TableInfo): Wait<void> {
+  const newest = table.foreignKeys.at(-1);
+  const reference = referencesFrom(session.schema, table).find(({ key }) => key === newest);
+  if (reference === undefined || !checks(session)) return;
+  const { key, parent } = reference;
+  const referenced = referencedOffsets(reference);
+  const txn = yield* session.node.parts.storage.begin(false);
   const parents = yield* rowsOfTable(txn, parent);
   const known = new Set(parents.map((row) => pick(parent, row, referenced).join('\0')));
   for (const row of yield* rowsOfTable(txn, table)) {
@@ -97,17 +88,15 @@ export function* checkRows(
 
 /** Throws 3730 for a table that one which stays refers to. */
 export function checkDropped(session: StatementSession, tables: readonly TableInfo[]): void {
-  for (const table of tables) {
-    const [found] = referencesOfOthers(session, table, tables);
-    if (found === undefined) continue;
-    const place = `a foreign key constraint '${found.key.name}' on table '${found.child.name}'`;
-    throw new SqlError(3730, `Cannot drop table '${table.name}' referenced by ${place}.`);
-  }
+  const found = referenceOfOthers(session, tables);
+  if (found === undefined) return;
+  const place = `a foreign key constraint '${found.key.name}' on table '${found.child.name}'`;
+  throw new SqlError(3730, `Cannot drop table '${found.parent.name}' referenced by ${place}.`);
 }
 
 /** Throws 1701 for a table that others refer to. */
 export function checkTruncated(session: StatementSession, table: TableInfo): void {
-  const [found] = referencesOfOthers(session, table, [table]);
+  const found = referenceOfOthers(session, [table]);
   if (found === undefined) return;
   const { child, key } = found;
   const place = `(\`${child.database}\`.\`${child.name}\` CONSTRAINT \`${key.name}\`)`;
@@ -117,31 +106,17 @@ export function checkTruncated(session: StatementSession, table: TableInfo): voi
   );
 }
 
-function referencesOfOthers(
-  session: StatementSession,
-  table: TableInfo,
-  among: readonly TableInfo[],
-): Reference[] {
-  if (!checks(session)) return [];
-  const found = referencesTo(session.schema, table);
-  return found.filter(({ child }) => !among.includes(child));
+function referenceOfOthers(session: StatementSession, tables: readonly TableInfo[]) {
+  if (!checks(session)) return undefined;
+  const found = tables.flatMap((table) => referencesTo(session.schema, table));
+  return found.find(({ child }) => !tables.includes(child));
 }
 
 /** Throws 1553 if foreign keys need an index that `without` has no longer. */
-export function checkIndexDropped(
-  { node }: StatementSession,
-  table: TableInfo,
-  without: TableInfo,
-  index: string,
-): void {
-  const { profile, shared } = node.parts;
-  if (!profile.sql.checksForeignKeys) return;
-  const wanted = [
-    ...table.foreignKeys.map(({ columns }) => columns),
-    ...referencesTo(shared.schema, table).map(({ key }) =>
-      key.referenced.map((name) => columnNamed(table, name)?.offset as number),
-    ),
-  ];
+export function checkIndexDropped(session: StatementSession, without: TableInfo, index: string) {
+  if (!session.profile.sql.checksForeignKeys) return;
+  const own = without.foreignKeys.map(({ columns }) => columns);
+  const wanted = [...own, ...referencesTo(session.schema, without).map(referencedOffsets)];
   if (wanted.every((columns) => isIndexed(without, columns))) return;
   throw new SqlError(1553, `Cannot drop index '${index}': needed in a foreign key constraint`);
 }
@@ -151,15 +126,14 @@ export function checkIndexDropped(
  * 3780 for one that gets another type.
  */
 export function checkColumnChanged(
-  { node }: StatementSession,
+  { profile, schema }: StatementSession,
   table: TableInfo,
   name: string,
   type?: DataType,
 ): void {
-  const { profile, shared } = node.parts;
   const offset = columnNamed(table, name)?.offset;
   if (!profile.sql.checksForeignKeys || offset === undefined) return;
-  for (const { key, parent } of referencesFrom(shared.schema, table)) {
+  for (const { key, parent } of referencesFrom(schema, table)) {
     const i = key.columns.indexOf(offset);
     if (i < 0) continue;
     const used = `in a foreign key constraint '${key.name}'`;
@@ -167,12 +141,12 @@ export function checkColumnChanged(
       throw new SqlError(1828, `Cannot drop column '${name}': needed ${used}`);
     }
     const other = columnNamed(parent, key.referenced[i] as string) as ColumnInfo;
-    if (!alike(typeOf(type), other.type)) throw incompatible(name, other.name, key);
+    checkAlike({ name, type: typeOf(type) }, other, key);
     if (!hasSameDigits(typeOf(type), typeAt(table, offset))) {
       throw new SqlError(1832, `Cannot change column '${name}': used ${used}`);
     }
   }
-  for (const { child, key } of referencesTo(shared.schema, table)) {
+  for (const { child, key } of referencesTo(schema, table)) {
     const i = key.referenced.findIndex((each) => columnNamed(table, each)?.offset === offset);
     if (i < 0) continue;
     const used = `in a foreign key constraint '${key.name}' of table`;
@@ -180,7 +154,7 @@ export function checkColumnChanged(
       throw new SqlError(1829, `Cannot drop column '${name}': needed ${used} '${child.name}'`);
     }
     const own = child.columns[key.columns[i] as number] as ColumnInfo;
-    if (!alike(typeOf(type), own.type)) throw incompatible(own.name, name, key);
+    checkAlike(own, { name, type: typeOf(type) }, key);
     if (!hasSameDigits(typeOf(type), typeAt(table, offset))) {
       const place = `'${child.database}.${child.name}'`;
       throw new SqlError(1833, `Cannot change column '${name}': used ${used} ${place}`);

@@ -52,10 +52,9 @@ export function* addIndex(
   const txn = yield* storage.begin(false);
   for (const row of yield* rowsOfTable(txn, table)) {
     const key = indexKey(table, index, row);
-    if (index.primary && index.columns.some((offset) => row[offset] === null)) {
-      throw new SqlError(1138, 'Invalid use of NULL value');
-    }
-    const distinct = index.unique && !index.columns.some((offset) => row[offset] === null);
+    const hasNull = index.columns.some((offset) => row[offset] === null);
+    if (index.primary && hasNull) throw new SqlError(1138, 'Invalid use of NULL value');
+    const distinct = index.unique && !hasNull;
     if (distinct && txn.buffer.get(key) !== undefined) throw duplicateEntry(key);
     txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
   }
@@ -84,6 +83,6 @@ export function withoutIndex(
     throw new SqlError(1091, missing || `index ${index} doesn't exist`);
   }
   const without = { ...table, indexes };
-  checkIndexDropped(session, table, without, index);
+  checkIndexDropped(session, without, index);
   return without;
 }

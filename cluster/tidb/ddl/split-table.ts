@@ -6,7 +6,7 @@ import { storedDatum } from '../executor/expression/stored-datum.ts';
 import {
   type ColumnInfo,
   columnsAt,
-  indexNamed,
+  existingIndex,
   isNumbered,
   type TableInfo,
 } from '../schema/catalog.ts';
@@ -45,8 +45,8 @@ export function* splitTable(
   if (split.by === 'points') {
     for (const point of split.points) keys.push(encodeTuple(target.space, yield* keyOf(point)));
   } else {
-    checkCount(target, 'lower', split.low);
-    checkCount(target, 'upper', split.high);
+    checkCount(target, 'lower', split.low.length);
+    checkCount(target, 'upper', split.high.length);
     keys.push(...between(target, yield* keyOf(split.low), yield* keyOf(split.high), split.regions));
   }
   const made = yield* session.node.parts.storage.splitRegions(keys);
@@ -60,19 +60,12 @@ function splitSpace(session: StatementSession, { table: name, index }: SplitTabl
   if (index === undefined) {
     return { table, space: table.records, columns: columnsAt(table, table.handle), index };
   }
-  const found = indexNamed(table, index);
-  if (found === undefined) {
-    throw new SqlError(1176, `Key '${index}' doesn't exist in table '${table.name}'`);
-  }
+  const found = existingIndex(table, index);
   return { table, space: found.space, columns: columnsAt(table, found.columns), index };
 }
 
 /** Throws 1105 for an end of BETWEEN with too few or too many values. */
-function checkCount(
-  { index, columns }: SplitSpace,
-  end: 'lower' | 'upper',
-  { length }: readonly Expression[],
-): void {
+function checkCount({ index, columns }: SplitSpace, end: 'lower' | 'upper', length: number): void {
   const text = `region ${end} value count should`;
   if (index !== undefined && length === 0) {
     throw new SqlError(1105, `Split index \`${index}\` ${text} more than 0`);

@@ -45,9 +45,8 @@ export function warnOfCheck({ profile, warnings }: StatementSession): void {
 
 /** Records and each index begin regions of their own, so that they lie on several stores. */
 export function* giveRegions({ node }: StatementSession, table: TableInfo): Wait<void> {
-  const prefixes = [table.records, ...table.indexes.map(({ space }) => space)].map(
-    ({ prefix }) => prefix,
-  );
+  const spaces = [table.records, ...table.indexes.map(({ space }) => space)];
+  const prefixes = spaces.map(({ prefix }) => prefix);
   yield* node.parts.storage.splitRegions([tablePrefix(table.id), ...prefixes]);
 }
 
@@ -84,28 +83,18 @@ function defaultClause(
   }
   const stored = given === undefined ? undefined : storedDatum(given, type);
   if (stored === undefined || (stored === ZERO_MOMENT && strict && noZeroDate)) {
-    throw invalidDefault(session, column, type, given);
+    // For a TIME, before v8.5 also for a DATE, it is the error of the text.
+    if (typeof given === 'string' && type.kind === 'time') {
+      throw new SqlError(1292, `Truncated incorrect time value: '${given}'`);
+    }
+    if (typeof given === 'string' && type.kind === 'date' && !session.profile.shown.newWords) {
+      throw new SqlError(1292, `Incorrect datetime value: '${spelledDate(given)}'`);
+    }
+    throw new SqlError(1067, `Invalid default value for '${column}'`);
   }
   const text = type.kind === 'decimal' && given !== null ? textOf(given as Parameter) : undefined;
-  const isMoment = type.utc === true && stored !== ZERO_MOMENT;
-  const held = isMoment ? heldMoment(stored, type, session.settings.zone) : stored;
+  const held = heldMoment(stored, type, session.settings.zone);
   return { kind: 'value', value: held as Stored, text };
-}
-
-/** Error of a wrong default; for a TIME, before v8.5 also for a DATE, the error of the text. */
-function invalidDefault(
-  { profile }: StatementSession,
-  column: string,
-  { kind }: SqlType,
-  given: Parameter | undefined,
-): SqlError {
-  if (typeof given === 'string' && kind === 'time') {
-    return new SqlError(1292, `Truncated incorrect time value: '${given}'`);
-  }
-  if (typeof given === 'string' && kind === 'date' && !profile.shown.newWords) {
-    return new SqlError(1292, `Incorrect datetime value: '${spelledDate(given)}'`);
-  }
-  return new SqlError(1067, `Invalid default value for '${column}'`);
 }
 
 /** A literal's value, or that with a minus before it. */

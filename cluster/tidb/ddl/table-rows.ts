@@ -1,7 +1,9 @@
-import { type KeySpace, prefixEnd, type Stored } from '../../shared/key.ts';
+import { type KeySpace, prefixEnd } from '../../shared/key.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { Chunk } from '../chunk.ts';
+import { tuplesOf } from '../executor/rows/columns.ts';
 import type { TableInfo } from '../schema/catalog.ts';
+import type { Row } from '../schema/catalog-keys.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Reads some columns of all records, or of all entries of an index, at a transaction's start. */
@@ -17,16 +19,13 @@ export function* eachChunk(
   for (let chunk = yield* scan.next(); chunk; chunk = yield* scan.next()) visit(chunk);
 }
 
-export function rowByRow(visit: (row: Stored[]) => void): (chunk: Chunk) => void {
-  return ({ columns, length }) => {
-    for (let at = 0; at < length; at++) visit(columns.map((column) => column.get(at)));
-  };
+/** All rows of a table as a transaction sees them, in the order of the table's columns. */
+export function eachRow(txn: Transaction, table: TableInfo, visit: (row: Row) => void): Wait<void> {
+  return eachChunk(txn, table.records, table.position, (chunk) => tuplesOf(chunk).forEach(visit));
 }
 
-/** All rows of a table as a transaction sees them, in the order of the table's columns. */
-export function* rowsOfTable(txn: Transaction, table: TableInfo): Wait<Stored[][]> {
-  const rows: Stored[][] = [];
-  const collect = rowByRow((row) => rows.push(row));
-  yield* eachChunk(txn, table.records, table.position, collect);
+export function* rowsOfTable(txn: Transaction, table: TableInfo): Wait<Row[]> {
+  const rows: Row[] = [];
+  yield* eachRow(txn, table, (row) => rows.push(row));
   return rows;
 }

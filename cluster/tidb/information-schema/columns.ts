@@ -24,10 +24,9 @@ export const COLUMNS: SchemaTable = {
     COLUMN_TYPE text, COLUMN_KEY varchar(3), EXTRA varchar(45), PRIVILEGES varchar(80),
     COLUMN_COMMENT varchar(1024), GENERATION_EXPRESSION text not null
   `),
-  rows: (node) =>
-    forTables(node, (table) =>
-      columnRows(node, [table.database, table.name], columnsOfTable(table, zoneOf('UTC'))),
-    ),
+  rows: forTables((table, node) =>
+    columnRows(node, [table.database, table.name], columnsOfTable(table, zoneOf('UTC'))),
+  ),
 };
 
 export function columnRows(
@@ -57,18 +56,10 @@ export function collationOfType({ kind, name, collation }: SqlType): string | nu
 /** Characters, bytes, digits, digits behind the point, digits of the second. */
 function sizesOf(type: SqlType): Value[] {
   const { kind, length, scale } = type;
-  switch (kind) {
-    case 'string': {
-      const collation = collationOfType(type);
-      const width = collation === null ? 1 : charsetOf(charsetName(collation)).width;
-      return [length, length * width, null, null, null];
-    }
-    case 'datetime':
-    case 'time':
-      return [null, null, null, null, scale];
-    case 'date':
-      return [null, null, null, null, null];
-    default:
-      return [null, null, length, kind === 'real' ? null : scale, null];
-  }
+  if (kind === 'date') return [null, null, null, null, null];
+  if (kind === 'datetime' || kind === 'time') return [null, null, null, null, scale];
+  if (kind !== 'string') return [null, null, length, kind === 'real' ? null : scale, null];
+  const collation = collationOfType(type);
+  const width = collation === null ? 1 : charsetOf(charsetName(collation)).width;
+  return [length, length * width, null, null, null];
 }

@@ -65,7 +65,9 @@ export function namedRow(
   return columns.map(({ name, type }) => values[name] ?? (type.kind === 'string' ? '' : 0));
 }
 
-/** One row, or several, for each table that people have made. */
-export function forTables({ parts }: TidbNode, rowsOf: (table: TableInfo) => Value[][]): Value[][] {
-  return parts.shared.schema.allTables().flatMap(rowsOf);
+/** The rows of a table that has one, or several, for each table that people have made. */
+export function forTables(
+  rowsOf: (table: TableInfo, node: TidbNode) => Value[][],
+): SchemaTable['rows'] {
+  return (node) => node.parts.shared.schema.allTables().flatMap((table) => rowsOf(table, node));
 }

@@ -24,7 +24,7 @@ import { PROCESSLIST } from './processlist-table.ts';
 import { CHARACTER_SETS, CLUSTER_CONFIG, COLLATIONS, ENGINES, SCHEMATA } from './schemata.ts';
 import { SLOW_QUERY } from './slow-query.ts';
 import { STATEMENTS_SUMMARY, STATEMENTS_SUMMARY_HISTORY } from './statements-summary.ts';
-import { PARTITIONS, systemRow, TABLES } from './tables.ts';
+import { PARTITIONS, TABLES, tableRow } from './tables.ts';
 import { DATA_LOCK_WAITS, DEADLOCKS, TIDB_TRX } from './transactions.ts';
 import { VARIABLES_INFO } from './variables-info.ts';
 
@@ -91,7 +91,7 @@ export function systemTable(
 function ownRows(node: TidbNode, of: string): Value[][] {
   if (of !== 'TABLES' && of !== 'COLUMNS') return [];
   return systemTableNames(node, INFORMATION_SCHEMA).flatMap((name) => {
-    if (of === 'TABLES') return [systemRow(name)];
+    if (of === 'TABLES') return [tableRow(node, name)];
     const columns = systemTable(node, INFORMATION_SCHEMA, name)?.columns ?? [];
     return columnRows(node, [INFORMATION_SCHEMA, name], columns);
   });

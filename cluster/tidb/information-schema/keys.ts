@@ -13,18 +13,17 @@ export const STATISTICS: SchemaTable = {
     INDEX_TYPE varchar(16), COMMENT varchar(16), INDEX_COMMENT varchar(1024),
     IS_VISIBLE varchar(3), Expression varchar(64)
   `),
-  rows: (node) =>
-    forTables(node, (table) =>
-      keysOf(table).flatMap(({ name, unique, columns, prefixes, comment }) =>
-        columns.map((column, at) => [
-          ...[CATALOG, table.database, table.name, unique ? '0' : '1', table.database, name],
-          ...[at + 1, column.name, 'A'],
-          node.parts.shared.statistics.get(table.id)?.distinct[column.offset] ?? 0,
-          ...[prefixes[at] ?? null, null, column.nullable ? 'YES' : ''],
-          ...['BTREE', '', comment, 'YES', null],
-        ]),
-      ),
+  rows: forTables((table, node) =>
+    keysOf(table).flatMap(({ name, unique, columns, prefixes, comment }) =>
+      columns.map((column, at) => [
+        ...[CATALOG, table.database, table.name, unique ? '0' : '1', table.database, name],
+        ...[at + 1, column.name, 'A'],
+        node.parts.shared.statistics.get(table.id)?.distinct[column.offset] ?? 0,
+        ...[prefixes[at] ?? null, null, column.nullable ? 'YES' : ''],
+        ...['BTREE', '', comment, 'YES', null],
+      ]),
     ),
+  ),
 };
 
 /** The columns that a primary, a unique or a foreign key constrains. */
@@ -38,26 +37,24 @@ export const KEY_COLUMN_USAGE: SchemaTable = {
     POSITION_IN_UNIQUE_CONSTRAINT bigint(10), REFERENCED_TABLE_SCHEMA varchar(64),
     REFERENCED_TABLE_NAME varchar(64), REFERENCED_COLUMN_NAME varchar(64)
   `),
-  rows: (node) =>
-    forTables(node, (table) => {
-      const place = (name: string) => [
-        ...[CATALOG, table.database, name, CATALOG, table.database, table.name],
-      ];
-      const unique = constraintsOf(table).flatMap(({ name, clustered, columns }) => {
-        const isHandle = clustered && columns.length === 1 && columns[0]?.type.kind === 'int';
-        return columns.map((column, at) => [
-          ...place(name),
-          ...[column.name, at + 1, isHandle ? 1 : null, null, null, null],
-        ]);
-      });
-      const foreign = table.foreignKeys.flatMap((key) =>
-        key.columns.map((offset, at) => [
-          ...[...place(key.name), table.columns[offset]?.name ?? '', at + 1, 1],
-          ...[key.database, key.table, key.referenced[at] ?? ''],
-        ]),
-      );
-      return [...unique, ...foreign];
-    }),
+  rows: forTables((table) => {
+    const { database } = table;
+    const place = (name: string) => [CATALOG, database, name, CATALOG, database, table.name];
+    const unique = constraintsOf(table).flatMap(({ name, clustered, columns }) => {
+      const isHandle = clustered && columns.length === 1 && columns[0]?.type.kind === 'int';
+      return columns.map((column, at) => [
+        ...place(name),
+        ...[column.name, at + 1, isHandle ? 1 : null, null, null, null],
+      ]);
+    });
+    const foreign = table.foreignKeys.flatMap((key) =>
+      key.columns.map((offset, at) => [
+        ...[...place(key.name), table.columns[offset]?.name ?? '', at + 1, 1],
+        ...[key.database, key.table, key.referenced[at] ?? ''],
+      ]),
+    );
+    return [...unique, ...foreign];
+  }),
 };
 
 /** Where foreign keys lead, and what they do when a row there changes. */
@@ -71,13 +68,12 @@ export const REFERENTIAL_CONSTRAINTS: SchemaTable = {
     DELETE_RULE varchar(64) not null, TABLE_NAME varchar(64) not null,
     REFERENCED_TABLE_NAME varchar(64) not null
   `),
-  rows: (node) =>
-    forTables(node, ({ database, name: table, foreignKeys }) =>
-      foreignKeys.map((key) => [
-        ...[CATALOG, database, key.name, CATALOG, database, 'PRIMARY', 'NONE'],
-        ...[key.onUpdate ?? 'NO ACTION', key.onDelete ?? 'NO ACTION', table, key.table],
-      ]),
-    ),
+  rows: forTables(({ database, name: table, foreignKeys }) =>
+    foreignKeys.map((key) => [
+      ...[CATALOG, database, key.name, CATALOG, database, 'PRIMARY', 'NONE'],
+      ...[key.onUpdate ?? 'NO ACTION', key.onDelete ?? 'NO ACTION', table, key.table],
+    ]),
+  ),
 };
 
 /** The primary, the unique and the foreign keys. */
@@ -87,18 +83,13 @@ export const TABLE_CONSTRAINTS: SchemaTable = {
     CONSTRAINT_CATALOG varchar(512), CONSTRAINT_SCHEMA varchar(64), CONSTRAINT_NAME varchar(64),
     TABLE_SCHEMA varchar(64), TABLE_NAME varchar(64), CONSTRAINT_TYPE varchar(64)
   `),
-  rows: (node) =>
-    forTables(node, (table) => {
-      const row = (name: string, type: string) => [
-        ...[CATALOG, table.database, name, table.database, table.name, type],
-      ];
-      return [
-        ...constraintsOf(table).map(({ name }) =>
-          row(name, name === 'PRIMARY' ? 'PRIMARY KEY' : 'UNIQUE'),
-        ),
-        ...table.foreignKeys.map(({ name }) => row(name, 'FOREIGN KEY')),
-      ];
-    }),
+  rows: forTables((table) => {
+    const { database, foreignKeys } = table;
+    const place = (name: string) => [CATALOG, database, name, database, table.name];
+    const kindOf = (name: string) => (name === 'PRIMARY' ? 'PRIMARY KEY' : 'UNIQUE');
+    const unique = constraintsOf(table).map(({ name }) => [...place(name), kindOf(name)]);
+    return [...unique, ...foreignKeys.map(({ name }) => [...place(name), 'FOREIGN KEY'])];
+  }),
 };
 
 function constraintsOf(table: TableInfo): ReturnType<typeof keysOf> {

@@ -1,6 +1,6 @@
 import { formatTime } from '../../shared/log.ts';
 import { LOGICAL_PER_MS, TSO_START_MS } from '../../shared/timestamp.ts';
-import { type SessionActivity, stateOf } from '../session/session-activity.ts';
+import type { SessionActivity } from '../session/session-activity.ts';
 import { sqlDigest } from '../statement/sql-digest.ts';
 import { defined, type SchemaTable } from './definition.ts';
 
@@ -34,6 +34,11 @@ export const PROCESSLIST: SchemaTable = {
     ]);
   },
 };
+
+function stateOf({ autocommits, inTransaction }: SessionActivity): string {
+  if (!inTransaction) return autocommits ? 'autocommit' : '';
+  return autocommits ? 'in transaction; autocommit' : 'in transaction';
+}
 
 /** `02-22 20:00:01.250(327680)`: when the open transaction began, and its timestamp. */
 function txnStartOf({ inTransaction, memory }: SessionActivity): string {

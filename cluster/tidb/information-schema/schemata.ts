@@ -27,13 +27,7 @@ export const CHARACTER_SETS: SchemaTable = {
     CHARACTER_SET_NAME varchar(32), DEFAULT_COLLATE_NAME varchar(32), DESCRIPTION varchar(60),
     MAXLEN bigint(3)
   `),
-  rows: () =>
-    CHARSETS.map(({ name, collation, description, width }) => [
-      name,
-      collation,
-      description,
-      width,
-    ]),
+  rows: () => CHARSETS.map((set) => [set.name, set.collation, set.description, set.width]),
 };
 
 export const COLLATIONS: SchemaTable = {

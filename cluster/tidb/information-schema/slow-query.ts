@@ -1,3 +1,4 @@
+import type { ProfileName } from '../../shared/profiles.ts';
 import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { ExecDetails } from '../memory/exec-details.ts';
@@ -45,24 +46,19 @@ export const SLOW_QUERY: SchemaTable = {
       ...['Request_unit_write', 'Time_queued_by_rc', 'Tidb_cpu_time', 'Tikv_cpu_time'],
     ],
   },
-  rows({ history, parts }) {
-    return history.slow.map((statement) =>
-      namedRow(COLUMNS, {
-        ...valuesOf(statement),
-        ...readValues(statement.reads),
-        Digest: sqlDigest(statement.sql, parts.profile.name),
-      }),
-    );
-  },
+  rows: ({ history, parts }) =>
+    history.slow.map((statement) => namedRow(COLUMNS, valuesOf(statement, parts.profile.name))),
 };
 
-function valuesOf(statement: EndedStatement): Record<string, Value> {
+function valuesOf(statement: EndedStatement, version: ProfileName): Record<string, Value> {
   const { peer, endedUs, latencyUs, succeeded, inTransaction } = statement;
   return {
+    ...readValues(statement.reads),
+    Digest: sqlDigest(statement.sql, version),
     Time: VIRTUAL_EPOCH_US + endedUs,
     Txn_start_ts: statement.txnStartTs,
     User: peer.user,
-    Host: hostOf(peer.address),
+    Host: peer.address.slice(0, peer.address.lastIndexOf(':')),
     Conn_ID: statement.connectionId,
     Query_time: seconds(latencyUs),
     DB: statement.database,
@@ -77,17 +73,17 @@ function valuesOf(statement: EndedStatement): Record<string, Value> {
 }
 
 function readValues(reads: ExecDetails | undefined): Record<string, Value> {
-  if (reads === undefined || reads.numCopTasks === 0) return {};
-  const processing = reads.processTimes();
-  const waiting = reads.waitTimes();
+  if (reads === undefined || reads.tasks.length === 0) return {};
+  const processing = reads.spread('processUs');
+  const waiting = reads.spread('waitUs');
   return {
     Cop_time: seconds(reads.copUs),
-    Process_time: seconds(reads.processUs),
-    Wait_time: seconds(reads.waitUs),
-    Backoff_time: seconds(reads.backoffUs),
-    Request_count: reads.requestCount,
-    Total_keys: reads.totalKeys,
-    Process_keys: reads.processKeys,
+    Process_time: seconds(reads.total('processUs')),
+    Wait_time: seconds(reads.total('waitUs')),
+    Backoff_time: seconds(reads.total('backoffUs')),
+    Request_count: reads.tasks.length,
+    Total_keys: reads.total('totalKeys'),
+    Process_keys: reads.total('processKeys'),
     Cop_proc_avg: seconds(processing.avgUs),
     Cop_proc_p90: seconds(processing.p90Us),
     Cop_proc_max: seconds(processing.maxUs),
@@ -101,8 +97,4 @@ function readValues(reads: ExecDetails | undefined): Record<string, Value> {
 
 function seconds(us: number): number {
   return us / 1_000_000;
-}
-
-function hostOf(address: string): string {
-  return address.slice(0, address.lastIndexOf(':'));
 }

@@ -18,7 +18,7 @@ export const TABLES: SchemaTable = {
     TIDB_ROW_ID_SHARDING_INFO varchar(255), TIDB_PK_TYPE varchar(64),
     TIDB_PLACEMENT_POLICY_NAME varchar(64)
   `),
-  rows: (node) => forTables(node, (table) => [rowOf(table, node)]),
+  rows: forTables((table, node) => [tableRow(node, table.name, table)]),
 };
 
 /** Where tables would have their partitions: each is told of as one without a name. */
@@ -36,49 +36,28 @@ export const PARTITIONS: SchemaTable = {
     TABLESPACE_NAME varchar(64), TIDB_PARTITION_ID bigint(21),
     TIDB_PLACEMENT_POLICY_NAME varchar(64)
   `),
-  rows: (node) =>
-    forTables(node, ({ id, database, name }) => {
-      const rows = node.parts.shared.statistics.get(id)?.rows ?? 0;
-      const size = rows === 0 ? 0 : null;
-      const [unnamed, unknown] = [new Array(9).fill(null), new Array(10).fill(null)];
-      return [[CATALOG, database, name, ...unnamed, rows, size, size, null, size, ...unknown]];
-    }),
+  rows: forTables(({ id, database, name }, node) => {
+    const rows = node.parts.shared.statistics.get(id)?.rows ?? 0;
+    const size = rows === 0 ? 0 : null;
+    const [unnamed, unknown] = [new Array(9).fill(null), new Array(10).fill(null)];
+    return [[CATALOG, database, name, ...unnamed, rows, size, size, null, size, ...unknown]];
+  }),
 };
 
-export function systemRow(name: string): Value[] {
-  return tableRow({
-    ...{ database: 'INFORMATION_SCHEMA', name, kind: 'SYSTEM VIEW', rows: 0, comment: '' },
-    ...{ nextId: null, id: null, sharding: null, clustered: false, collation: STANDARD_ORDER },
-  });
-}
-
-function rowOf(table: TableInfo, { parts, ids }: TidbNode): Value[] {
-  return tableRow({
-    ...table,
-    kind: 'BASE TABLE',
-    rows: parts.shared.statistics.get(table.id)?.rows ?? 0,
-    nextId: table.autoColumn === undefined ? null : Number(ids.last(table.countsAs)) + 1,
-    sharding: `NOT_SHARDED${table.clustered && isNumbered(table) ? '(PK_IS_HANDLE)' : ''}`,
-  });
-}
-
-/** Facts about a table; all others are alike. */
-interface TableFacts
-  extends Pick<TableInfo, 'database' | 'name' | 'comment' | 'clustered' | 'collation'> {
-  readonly id: number | null;
-  readonly kind: string;
-  readonly rows: number;
-  readonly nextId: number | null;
-  readonly sharding: string | null;
-}
-
-function tableRow(table: TableFacts): Value[] {
-  const { database, name, kind, rows, nextId, comment, id, sharding, clustered } = table;
+/** @param table absent for one of the system */
+export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableInfo): Value[] {
+  const { database = 'INFORMATION_SCHEMA', collation = STANDARD_ORDER } = table ?? {};
+  const { id = null, comment = '', clustered = false } = table ?? {};
+  const kind = table ? 'BASE TABLE' : 'SYSTEM VIEW';
+  const rows = (table && parts.shared.statistics.get(table.id)?.rows) ?? 0;
+  const nextId = table?.autoColumn === undefined ? null : Number(ids.last(table.countsAs)) + 1;
+  const handle = table?.clustered && isNumbered(table) ? '(PK_IS_HANDLE)' : '';
+  const sharding = table ? `NOT_SHARDED${handle}` : null;
   // How long rows are is not counted: the sizes are unknown once there are any.
   const size = rows === 0 ? 0 : null;
   return [
     ...[CATALOG, database, name, kind, 'InnoDB', 10, 'Compact', rows, size, size, 0, size, 0],
-    ...[nextId, null, null, null, table.collation, null, '', comment, id, sharding],
+    ...[nextId, null, null, null, collation, null, '', comment, id, sharding],
     ...[clustered ? 'CLUSTERED' : 'NONCLUSTERED', null],
   ];
 }

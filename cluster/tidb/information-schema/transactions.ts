@@ -4,13 +4,12 @@
  */
 import type { Key, Stored } from '../../shared/key.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
-import { utf8 } from '../../shared/utf8.ts';
 import { keyTexts } from '../ddl/duplicate-entry.ts';
+import { encodeBytes, toHex } from '../executor/expression/bytes.ts';
 import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import type { SessionActivity } from '../session/session-activity.ts';
-import { runningIn } from '../statement/deadlock-history.ts';
 import { normalizedSql, sqlDigest } from '../statement/sql-digest.ts';
 import { defined, type SchemaTable } from './definition.ts';
 
@@ -74,7 +73,7 @@ export const DATA_LOCK_WAITS: SchemaTable = {
     const waiters = alive.flatMap((locks) => [...locks.all()]);
     return waiters.map(({ startTs, lock }) => [
       ...[rawKey(lock.key), keyInfo(node, lock.key), startTs, lock.startTs],
-      ...statementOf(node, runningIn(node.parts.shared, startTs)),
+      ...statementOf(node, node.runningIn(startTs)),
     ]);
   },
 };
@@ -89,7 +88,7 @@ export const DEADLOCKS: SchemaTable = {
     TRX_HOLDING_LOCK bigint(21) unsigned not null
   `),
   rows(node) {
-    return node.deadlocks.all.flatMap(({ id, atUs, waits }) =>
+    return node.deadlocks.flatMap(({ id, atUs, waits }) =>
       waits.map(({ waiter, holder, key, sql }) => [
         ...[id, VIRTUAL_EPOCH_US + atUs, 0, waiter, ...statementOf(node, sql)],
         ...[rawKey(key), keyInfo(node, key), holder],
@@ -136,11 +135,11 @@ function rawKey({ space, values }: Key): string {
 function rawValue(value: Stored): string {
   if (value === null) return '00';
   if (typeof value !== 'string') return `03${int64(value)}`;
-  const bytes = utf8(value);
+  const bytes = encodeBytes(value);
   let text = '01';
   for (let at = 0; at <= bytes.length; at += 8) {
     const group = bytes.slice(at, at + 8);
-    text += hex([...group, ...new Array(8 - group.length).fill(0), 255 - 8 + group.length]);
+    text += toHex(group.padEnd(8, '\0') + String.fromCharCode(255 - 8 + group.length));
   }
   return text;
 }
@@ -148,8 +147,4 @@ function rawValue(value: Stored): string {
 function int64(value: number | bigint): string {
   const shifted = BigInt.asUintN(64, BigInt(value) + (1n << 63n));
   return shifted.toString(16).toUpperCase().padStart(16, '0');
-}
-
-function hex(bytes: readonly number[]): string {
-  return bytes.map((byte) => byte.toString(16).toUpperCase().padStart(2, '0')).join('');
 }

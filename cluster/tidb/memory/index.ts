@@ -8,7 +8,7 @@
  *
  * ```
  *   node (-12)  ◀── limit of the server, alarm: `server-limit.ts`, `alarm.ts`, every 100 ms
- *     └─ session (-27)              from v6.4: holds the quota and the actions; `session-guard.ts`
+ *     └─ session (-27)              from v6.4: holds quota and actions; `session-memory.ts`
  *          ├─ statement (-1)        until v6.3: holds them itself
  *          │    ├─ operator (its number in the plan) ◀── charge, release
  *          │    │    └─ rows (-13, -14, …)

@@ -40,16 +40,10 @@ export function sourceOf(profile: Profile, file: string, line: number | undefine
 
 /** A stack, innermost call first: `package.method`, and a line with the file, for each. */
 export function formatStack(profile: Profile, frames: readonly Frame[]): string {
-  const lines = frames.map((frame) => {
-    const { file, line } = frame;
-    const [name, folder] = placeOf(profile, frame);
-    return `${name}.${frame.method}\n\t${folder}/${sourceOf(profile, file, line)}`;
+  const lines = frames.map(({ package: path, method, file, line }) => {
+    const name = path === 'runtime' ? path : `${MODULE}/${profile.memory.packageRoot}${path}`;
+    const root = path === 'runtime' ? '/usr/local/go/src' : BUILD_ROOT;
+    return `${name}.${method}\n\t${root}/${name}/${sourceOf(profile, file, line)}`;
   });
   return lines.join('\n');
-}
-
-function placeOf(profile: Profile, { package: path }: Frame): [name: string, folder: string] {
-  if (path === 'runtime') return [path, '/usr/local/go/src/runtime'];
-  const name = `${MODULE}/${profile.memory.packageRoot}${path}`;
-  return [name, `${BUILD_ROOT}/${name}`];
 }

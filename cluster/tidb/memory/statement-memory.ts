@@ -33,8 +33,6 @@ export interface StatementMemory extends RecoverContext {
   newExecutorTracker(planId: number, workers?: number): Tracker;
   /** The same for its bytes on disk; undefined without `tidb_enable_tmp_storage_on_oom`. */
   newDiskTracker(planId: number): Tracker | undefined;
-  /** Most that an operator has held so far; undefined if it has no tracker. */
-  maxConsumed(planId: number): { readonly memory?: number; readonly disk?: number };
   /** Gives an action its place: at the statement or, from v6.4, at its session. */
   addAction(action: MemoryAction, kind: LimitKind): void;
   /** The quota in force, bytes; 0 or less is none. */

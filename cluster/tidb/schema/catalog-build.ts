@@ -22,10 +22,9 @@ import {
 } from './catalog.ts';
 import { isWholeInKey } from './catalog-keys.ts';
 import { BIGINT, type SqlType, storageKind, typeOf } from './catalog-type.ts';
-import { checkColumn } from './check-column.ts';
-import { checkComment, checkName } from './check-name.ts';
+import { checkColumn, prefixesOf } from './check-column.ts';
+import { checkComment, checkDistinct, checkName } from './check-name.ts';
 import { isIndexed, withForeignKey } from './foreign-keys.ts';
-import { prefixesOf } from './key-parts.ts';
 import { inOrder, orderOfTexts, textOptions } from './text-order.ts';
 
 /** Facts from outside that building a table needs. */
@@ -97,7 +96,7 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   };
   const wanted = clustered ? keys.filter((index) => index !== primary) : keys;
   const indexed = wanted.reduce((built, index) => withIndex(built, index), empty);
-  const table = withForeignKeys(indexed, statement, context);
+  const table = withForeignKeys(indexed, statement, profile);
   if (profile.sql.autoIsKey) checkAutoIsKey(table);
   return table;
 }
@@ -109,11 +108,8 @@ export function idCacheOf(options: readonly DefinitionOption[]): number {
   throw new SqlError(1105, 'table option auto_id_cache overflows int64');
 }
 
-function withForeignKeys(
-  indexed: TableInfo,
-  { foreignKeys }: CreateTable,
-  { profile: { sql } }: TableContext,
-): TableInfo {
+function withForeignKeys(indexed: TableInfo, statement: CreateTable, { sql }: Profile): TableInfo {
+  const { foreignKeys } = statement;
   let table = indexed;
   for (const key of foreignKeys) table = withForeignKey(table, key, sql.numbersForeignKeys);
   if (!sql.checksForeignKeys) return table;
@@ -232,9 +228,7 @@ export function buildColumn(
   checkColumn(definition);
   const lowerName = name.toLowerCase();
   const type = inOrder(typeOf(definition.type), definition, context);
-  if (definition.autoRandomBits !== undefined) {
-    throw notSimulated('AUTO_RANDOM');
-  }
+  if (definition.autoRandomBits !== undefined) throw notSimulated('AUTO_RANDOM');
   if (autoIncrement && type.kind === 'real') throw notSimulated('AUTO_INCREMENT of a FLOAT');
   if (autoIncrement && type.kind !== 'int') {
     throw new SqlError(1105, `Incorrect column specifier for column '${name}'`);
@@ -295,9 +289,7 @@ function keysOf(statement: CreateTable): IndexDefinition[] {
 }
 
 function offsetsOf(columns: readonly ColumnInfo[], definition: IndexDefinition): number[] {
-  const names = definition.parts.map(({ column }) => column.toLowerCase());
-  const twice = definition.parts.find((_, i) => names.indexOf(names[i] as string) < i);
-  if (twice !== undefined) throw new SqlError(1060, `Duplicate column name '${twice.column}'`);
+  checkDistinct(definition.parts.map(({ column }) => column));
   return definition.parts.map((part) => {
     const column = columns.find(({ lowerName }) => lowerName === part.column.toLowerCase());
     if (column !== undefined) return column.offset;
@@ -320,11 +312,7 @@ function indexName(table: TableInfo, definition: IndexDefinition): string {
 /** Throws 1060, 1117. */
 export function checkColumns(columns: readonly ColumnInfo[]): void {
   if (columns.length > MOST_COLUMNS) throw new SqlError(1117, 'Too many columns');
-  const seen = new Set<string>();
-  for (const { name, lowerName } of columns) {
-    if (seen.has(lowerName)) throw new SqlError(1060, `Duplicate column name '${name}'`);
-    seen.add(lowerName);
-  }
+  checkDistinct(columns.map(({ name }) => name));
 }
 
 function checkAutoIsKey(table: TableInfo): void {

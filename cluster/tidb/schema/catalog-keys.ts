@@ -45,11 +45,7 @@ export function recordValues(table: TableInfo, row: Row): Stored[] {
 }
 
 /** A row put together from a record's key and values. */
-export function rowOf(
-  table: TableInfo,
-  key: readonly Stored[],
-  values: readonly Stored[],
-): Stored[] {
+export function rowOf(table: TableInfo, key: Row, values: Row): Stored[] {
   const row: Stored[] = new Array(table.columns.length);
   const { handle, stored } = table;
   for (let i = 0; i < handle.length; i++) row[handle[i] as number] = key[i] as Stored;

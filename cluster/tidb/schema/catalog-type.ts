@@ -77,7 +77,6 @@ export const TIME = type('time', 'TIME', 15, 6);
 
 /** Most digits a DECIMAL has, and most behind its point. */
 export const MAX_DECIMAL_DIGITS = 65;
-/** Most digits behind a DECIMAL's point. */
 export const MAX_DECIMAL_SCALE = 30;
 /** Most digits of a DECIMAL kept as a scaled 64-bit integer; larger ones are kept as text. */
 export const MAX_INT_DIGITS = 18;
@@ -123,16 +122,11 @@ export function digitsOf({ name }: SqlType): number {
   return name === 'YEAR' ? 4 : (INTEGER_BITS.get(name)?.[2] ?? 20);
 }
 
-const TEXT_LENGTHS: ReadonlyMap<string, number> = new Map([
-  ['TINYTEXT', 255],
-  ['TEXT', 65_535],
-  ['MEDIUMTEXT', 16_777_215],
-  ['LONGTEXT', 4_294_967_295],
-  ['TINYBLOB', 255],
-  ['BLOB', 65_535],
-  ['MEDIUMBLOB', 16_777_215],
-  ['LONGBLOB', 4_294_967_295],
-]);
+/** Bytes of each size of TEXT and of BLOB. */
+const SIZES = Object.entries({ TINY: 255, '': 65_535, MEDIUM: 16_777_215, LONG: 4_294_967_295 });
+const TEXT_LENGTHS: ReadonlyMap<string, number> = new Map(
+  ['TEXT', 'BLOB'].flatMap((kind) => SIZES.map(([size, bytes]) => [size + kind, bytes])),
+);
 
 /** The type a definition spells. Throws 1235 for those that are not built. */
 export function typeOf(data: DataType): SqlType {

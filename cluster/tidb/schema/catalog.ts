@@ -142,6 +142,13 @@ export function indexNamed({ indexes }: TableInfo, name: string): IndexInfo | un
   return indexes.find((index) => index.name.toLowerCase() === name.toLowerCase());
 }
 
+/** The same of one that must be there. Throws 1176. */
+export function existingIndex(table: TableInfo, name: string): IndexInfo {
+  const found = indexNamed(table, name);
+  if (found !== undefined) return found;
+  throw new SqlError(1176, `Key '${name}' doesn't exist in table '${table.name}'`);
+}
+
 /** Records are known by one number: a column of the table, or a row id. */
 export function isNumbered({ columns, handle }: Pick<TableInfo, 'columns' | 'handle'>): boolean {
   return handle.length === 1 && columns[handle[0] as number]?.type.kind === 'int';

@@ -53,8 +53,15 @@ export function withForeignKey(
   return { ...table, foreignKeys: [...table.foreignKeys, key], foreignKeyCount: number };
 }
 
-export function findKey({ foreignKeys }: TableInfo, name: string): ForeignKey | undefined {
+function findKey({ foreignKeys }: TableInfo, name: string): ForeignKey | undefined {
   return foreignKeys.find((key) => key.name.toLowerCase() === name.toLowerCase());
+}
+
+/** The table without a foreign key. Throws 1091. */
+export function withoutForeignKey(table: TableInfo, name: string): TableInfo {
+  const found = findKey(table, name);
+  if (found) return { ...table, foreignKeys: table.foreignKeys.filter((key) => key !== found) };
+  throw new SqlError(1091, `Can't DROP '${name}'; check that column/key exists`);
 }
 
 /** Whether rows are found by these columns: a key begins with them. */

@@ -1,6 +1,6 @@
 /** Character sets and collations as definitions and statements name them. */
 
-import { type Collation, charsetName, charsetOf, collationOf } from '../../shared/charsets.ts';
+import { charsetName, charsetOf, collationOf } from '../../shared/charsets.ts';
 import { sortKey } from '../../shared/collations/sort-key.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
@@ -25,13 +25,6 @@ export function checkCharset(name: string): void {
     throw notSimulated('texts of the character set binary: declare VARBINARY');
   }
   if (!charset.name.startsWith('utf8')) throw notSimulated(`the character set ${charset.name}`);
-}
-
-/** The collation of a name. Throws 1273, and 1235 for texts that are not of UTF-8. */
-export function orderNamed(name: string, version: ProfileName): Collation {
-  const found = collationOf(name, version);
-  checkCharset(found.charset);
-  return found;
 }
 
 export function wrongCharset(collation: string, charset: string): SqlError {

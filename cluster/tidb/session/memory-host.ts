@@ -1,8 +1,7 @@
-import type { LimitSettings } from '../memory/limit-settings.ts';
-import { parseMemoryLimit } from '../memory/memory-limit.ts';
 import type { RunningStatement } from '../memory/server/alarm.ts';
-import type { MemoryHost } from '../memory/server/node-memory.ts';
+import type { LimitSettings, MemoryHost } from '../memory/server/node-memory.ts';
 import type { TidbNode } from '../node.ts';
+import { parseMemoryLimit } from '../settings/memory-variables.ts';
 import { expensiveFields, type Field } from '../statement/expensive-query.ts';
 import type { SessionActivity } from './session-activity.ts';
 
@@ -39,9 +38,7 @@ function limitSettings({ parts }: TidbNode): LimitSettings {
   const { shared, costs, configuration, profile } = parts;
   const { globals } = shared;
   const number = (name: string): number => Number(globals.get(name));
-  const { memoryBytes: totalBytes, leastServerLimitBytes: leastBytes } = costs;
-  const rule = { totalBytes, leastBytes, binaryUnits: true };
-  const limit = parseMemoryLimit(globals.get('tidb_server_memory_limit'), rule)?.bytes ?? 0;
+  const limit = parseMemoryLimit(globals.get('tidb_server_memory_limit'), costs, true)?.bytes ?? 0;
   // Where there is a limit, the former quota wins over it.
   const quota = profile.memory.serverLimit === 'none' ? 0 : configuration.serverMemoryQuota;
   return {
@@ -58,7 +55,7 @@ function limitSettings({ parts }: TidbNode): LimitSettings {
 function settingsOf({ parts }: TidbNode, session: SessionActivity): Field[] {
   if (parts.profile.memory.serverLimit === 'none') return [];
   const { globals } = parts.shared;
-  const { columns, rows } = session.explainLast({ format: 'row' });
+  const { columns, rows } = session.explainLast('row');
   const plan = [columns, ...rows].map((cells) => `|${cells.join('|')}|`);
   const rateLimit = globals.get('tidb_enable_rate_limit_action') === 'ON';
   return [

@@ -1,6 +1,5 @@
 import type { Peer, QueryResult } from '../../shared/session.ts';
 import type { SessionMemory } from '../memory/session-memory.ts';
-import type { ExplainConnection } from '../sql/index.ts';
 import type { SessionTransaction } from './session-transaction.ts';
 
 /** Activity of a session, as SHOW PROCESSLIST tells it. */
@@ -21,12 +20,5 @@ export interface SessionActivity {
   /** KILL; a statement that is running ends with error 1317 at the next place where it can. */
   kill(target: 'connection' | 'query'): void;
   /** EXPLAIN FOR CONNECTION: the plan of its running or last statement; no rows without one. */
-  explainLast(explain: Pick<ExplainConnection, 'format'>): QueryResult;
-}
-
-/** Text of the State column. */
-export function stateOf({ autocommits, inTransaction }: SessionActivity): string {
-  const mode = autocommits ? 'autocommit' : '';
-  if (!inTransaction) return mode;
-  return mode === '' ? 'in transaction' : `in transaction; ${mode}`;
+  explainLast(format: string): QueryResult;
 }

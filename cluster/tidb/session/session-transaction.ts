@@ -69,10 +69,6 @@ export class SessionTransaction {
     return this.open?.buffer.bytes ?? 0;
   }
 
-  get autocommits(): boolean {
-    return this.around.variables.settings.autocommits;
-  }
-
   /** The client has sent a text. */
   heard(sql: string): void {
     if (this.open === undefined) this.texts = [];
@@ -120,7 +116,8 @@ export class SessionTransaction {
    */
   run<T>(reads: boolean, statement: (txn: Transaction) => Wait<T>): Wait<T> {
     if (this.open === undefined) {
-      return this.autocommits ? this.runAlone(reads, statement) : this.beginAndRun(statement);
+      const { autocommits } = this.around.variables.settings;
+      return autocommits ? this.runAlone(reads, statement) : this.beginAndRun(statement);
     }
     if (this.readsPast && !reads) {
       const why = 'only support read-only statement during read-only staleness transactions';
@@ -167,7 +164,7 @@ export class SessionTransaction {
 
   /** Buffer of the transaction that the next statement runs in; none if it runs by itself. */
   *buffer(): Wait<MemBuffer | undefined> {
-    if (this.open === undefined && this.autocommits) return undefined;
+    if (this.open === undefined && this.around.variables.settings.autocommits) return undefined;
     return (this.open ?? (yield* this.begin())).buffer;
   }
 

@@ -1,19 +1,16 @@
+import { charsetName } from '../../shared/charsets.ts';
 import type { Datum, Parameter } from '../../shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
-import type {
-  Peer,
-  PreparedText,
-  QueryResult,
-  SessionState,
-  Warning,
-} from '../../shared/session.ts';
+import type { Peer, QueryResult, Warning } from '../../shared/session.ts';
 import { Rng, type Wait } from '../../sim/index.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
+import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { SessionMemory } from '../memory/index.ts';
-import { errorOf, recoverPanic } from '../memory/panic.ts';
+import { errorOf, logged, recoverPanic, TracedError } from '../memory/panic.ts';
 import { EXEC_STATEMENT, RECORD_SET_NEXT } from '../memory/recover-sites.ts';
+import { sourceOf } from '../memory/stack.ts';
 import type { TidbNode } from '../node.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
@@ -27,7 +24,6 @@ import { itemNode, limitNode, selectNode } from '../sql/ast/nodes.ts';
 import type {
   Begin,
   CachedText,
-  ExplainConnection,
   Expression,
   Select,
   Statement,
@@ -36,6 +32,7 @@ import type {
 import type { Plannable, Planned } from '../sql/planner/index.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
 import { isQuery } from '../sql/planner/walk.ts';
+import { TICK_US } from '../statement/expensive-query.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
 import { isPlannable, PreparedTexts } from '../statement/prepared-texts.ts';
 import {
@@ -46,14 +43,11 @@ import {
 } from '../statement/run-statement.ts';
 import { runUnplanned } from '../statement/unplanned-statement.ts';
 import { type Interruption, interrupt } from '../transaction.ts';
-import { logCommandFailed } from './command-log.ts';
 import { asWorded, Diagnostics } from './diagnostics.ts';
 import { SessionMemorySettings } from './memory-settings.ts';
-import { sessionFact } from './session-facts.ts';
 import { SessionTransaction } from './session-transaction.ts';
 import { pastTs, staleReadTs } from './stale-read.ts';
 import type { BoundStatement, StatementSession } from './statement-session.ts';
-import { withinMs } from './time-limit.ts';
 
 const MULTI_STATEMENT_DISABLED =
   "client has multi-statement capability disabled. Run SET GLOBAL tidb_multi_statement_mode='ON' " +
@@ -69,7 +63,7 @@ const WITH_ROWS: ReadonlySet<Statement['kind']> = new Set(['select', 'set-operat
  * `measured` to `runPlannable`, or to `runUnplanned` for statements without a plan. Source: TiDB
  * `session/session.go`, `server/conn.go`.
  */
-export class SqlSession implements SessionState, StatementSession {
+export class SqlSession implements StatementSession {
   readonly variables: SessionVariables;
   readonly memory: SessionMemory;
   readonly txn: SessionTransaction;
@@ -121,15 +115,11 @@ export class SqlSession implements SessionState, StatementSession {
   }
 
   get autocommits(): boolean {
-    return this.txn.autocommits;
+    return this.settings.autocommits;
   }
 
   get inTransaction(): boolean {
     return this.txn.isOpen;
-  }
-
-  get transaction(): number | undefined {
-    return this.txn.dirtyTs;
   }
 
   get snapshot(): number | undefined {
@@ -233,10 +223,6 @@ export class SqlSession implements SessionState, StatementSession {
     this.node.sessions.delete(this.connectionId);
     this.txn.rollback();
     this.memory.close();
-  }
-
-  prepare(sql: string): Wait<PreparedText> {
-    return this.prepared.describe(sql);
   }
 
   executeText(sql: string, params: readonly Parameter[], single = false): Wait<QueryResult> {
@@ -349,8 +335,8 @@ export class SqlSession implements SessionState, StatementSession {
     else this.txn.beginPast(yield* staleReadTs(this, asOf, bound));
   }
 
-  explainLast(explain: Pick<ExplainConnection, 'format'>): QueryResult {
-    return this.planned === undefined ? okResult() : explainPlan(this, explain, this.planned);
+  explainLast(format: string): QueryResult {
+    return this.planned === undefined ? okResult() : explainPlan(this, format, this.planned);
   }
 
   private runPlannable(statement: Plannable, bound: BoundStatement): Wait<Outcome> {
@@ -430,3 +416,79 @@ function isCancel(error: unknown): boolean {
 
 /** With the default, sessions are left alone: no run should hold a timer for each of them. */
 const STANDARD_IDLE_SECONDS = 28_800;
+
+/** Bits of the server status that are told. */
+const IN_TRANSACTION = 1;
+const AUTOCOMMIT = 2;
+
+/** The line of a connection whose command ended with an error. */
+function logCommandFailed(session: StatementSession, error: SqlError): void {
+  const { log, profile } = session.node.parts;
+  const { connectionId, peer, inTransaction, autocommits, variables } = session;
+  const status = (inTransaction ? IN_TRANSACTION : 0) | (autocommits ? AUTOCOMMIT : 0);
+  const collation = variables.text('collation_connection');
+  const flags = `status:${status.toString(2)}, collation:${collation}, user:${peer.user}`;
+  const trace = error instanceof TracedError ? `\n${error.trace}` : '';
+  log('INFO', sourceOf(profile, 'conn.go', 1119), 'command dispatched failed', [
+    ['conn', connectionId],
+    ['connInfo', `id:${connectionId}, addr:${peer.address} ${flags}`],
+    ['command', 'Query'],
+    ['status', `inTxn:${inTransaction ? 1 : 0}, autocommit:${autocommits ? 1 : 0}`],
+    ['sql', session.running ?? ''],
+    ['txn_mode', (variables.text('tidb_txn_mode') || 'optimistic').toUpperCase()],
+    ['timestamp', session.memory.last?.txnStartTs ?? 0],
+    ['err', `${logged(error)}${trace}`],
+  ]);
+}
+
+/** Value of a variable that the session's own state decides; undefined for all others. */
+function sessionFact(session: SqlSession, name: string): string | undefined {
+  switch (name) {
+    case 'last_insert_id':
+    case 'identity':
+      return String(session.lastInsertId);
+    case 'tidb_current_ts':
+      return String(session.snapshot ?? 0);
+    case 'collation_database':
+      return session.schema.collationOf(session.database);
+    case 'character_set_database':
+      return charsetName(session.schema.collationOf(session.database));
+    case 'pseudo_thread_id':
+      return String(session.connectionId);
+    case 'warning_count':
+      return String(session.diagnostics.previous.length);
+    case 'timestamp': {
+      const isSet = session.settings.timestampUs !== undefined;
+      const us = VIRTUAL_EPOCH_US + session.node.parts.process.wallUs();
+      return isSet ? undefined : String(us / 1_000_000);
+    }
+    case 'error_count':
+      return String(session.diagnostics.previous.filter(({ level }) => level === 'Error').length);
+    default:
+      return undefined;
+  }
+}
+
+/** Ends a session's statement, of which this is the work, should it take longer. */
+function* withinMs<T>(limitMs: number, session: SqlSession, body: Wait<T>): Wait<T> {
+  const { node, interruption } = session;
+  const { process, profile } = node.parts;
+  const { nowUs } = process.world;
+  const dueUs = Math.ceil((nowUs + limitMs * 1000) / TICK_US) * TICK_US;
+  let runs = true;
+  process.after(dueUs - nowUs, () => {
+    if (runs) interrupt(interruption, tookTooLong(profile.memory.quotaError === 'typed'));
+  });
+  try {
+    return yield* body;
+  } finally {
+    runs = false;
+  }
+}
+
+/** Versions before v7.6 do not tell it from a KILL. */
+function tookTooLong(typed: boolean): SqlError {
+  const text = 'Query execution was interrupted';
+  if (!typed) return new SqlError(1317, text);
+  return new SqlError(3024, `${text}, maximum statement execution time exceeded`);
+}

@@ -24,7 +24,6 @@ export interface StatementSession extends SessionView, SessionActivity {
   readonly prepared: PreparedTexts;
   readonly diagnostics: Diagnostics;
   readonly warnings: Warning[];
-  /** Its client is gone. */
   /** Closes it when it has been idle for `wait_timeout`, unless that is 0 or the default. */
   watchIdle(): void;
   /** Runs a text as part of the one that the client has sent, if there is one. */

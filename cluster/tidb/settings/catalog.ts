@@ -17,6 +17,7 @@
  * servers of the three versions to SHOW VARIABLES.
  */
 import { PROFILE_NAMES, type ProfileName } from '../../shared/profiles.ts';
+import { cached } from '../executor/cached.ts';
 import { CONSTANT } from './catalog/constant.ts';
 import { IGNORED } from './catalog/ignored.ts';
 import { IGNORED_READ_ONLY } from './catalog/ignored-read-only.ts';
@@ -58,14 +59,11 @@ const catalogs = new Map<ProfileName, ReadonlyMap<string, Variable>>();
 
 /** The variables of a version, by name and in order of it. */
 export function catalogOf(version: ProfileName): ReadonlyMap<string, Variable> {
-  let found = catalogs.get(version);
-  if (found === undefined) {
+  return cached(catalogs, version, () => {
     const all = TABLES.flatMap(([effect, table]) => variablesIn(table, effect, version));
     all.sort((a, b) => (a.name < b.name ? -1 : 1));
-    found = new Map(all.map((variable) => [variable.name, variable]));
-    catalogs.set(version, found);
-  }
-  return found;
+    return new Map(all.map((variable) => [variable.name, variable]));
+  });
 }
 
 function variablesIn(table: string, effect: Effect, version: ProfileName): Variable[] {
@@ -77,12 +75,11 @@ function variablesIn(table: string, effect: Effect, version: ProfileName): Varia
     const [head = '', scope = '', domain = '', value = '', readBy] = cells;
     const [name = '', versions] = head.split(' ');
     if (!isOf(version, versions)) continue;
-    if (!domains.has(domain)) domains.set(domain, parseDomain(domain));
     found.push({
       name,
       scope: scope.replace(' read-only', '') as Scope,
       readOnly: scope === 'none' || scope.endsWith('read-only'),
-      domain: domains.get(domain) as Domain,
+      domain: cached(domains, domain, () => parseDomain(domain)),
       ...{ value, effect, readBy },
     });
   }

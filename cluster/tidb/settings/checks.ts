@@ -114,9 +114,8 @@ export function timeOfDay(name: string, value: string): Checked {
 export function oneOf(members: readonly string[]): Check {
   const names = members.map((member) => member.replace(/[[\]]/g, ''));
   return (name, value) => {
-    const at = names.findIndex((each, i) => {
-      return each.toLowerCase() === value.toLowerCase() || String(i) === value;
-    });
+    const lower = value.toLowerCase();
+    const at = names.findIndex((each, i) => each.toLowerCase() === lower || String(i) === value);
     const text = names[at];
     if (text === undefined) throw wrongValue(name, value);
     if (members[at] !== text) throw notSimulated(`${name} = ${text}`);

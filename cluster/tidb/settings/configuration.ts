@@ -20,26 +20,17 @@ export interface Configuration {
 }
 
 /** An item of the file: its name, and the system variable that took its place in v6.1. */
-interface Item {
-  readonly name: string;
-  readonly variable?: string;
-}
-
-const ITEMS: Readonly<Record<keyof Configuration, Item>> = {
-  memQuotaQuery: { name: 'mem-quota-query', variable: 'tidb_mem_quota_query' },
-  oomAction: { name: 'oom-action', variable: 'tidb_mem_oom_action' },
-  oomUseTmpStorage: {
-    name: 'oom-use-tmp-storage',
-    variable: 'tidb_enable_tmp_storage_on_oom',
-  },
-  memoryUsageAlarmRatio: {
-    name: 'performance.memory-usage-alarm-ratio',
-    variable: 'tidb_memory_usage_alarm_ratio',
-  },
-  serverMemoryQuota: { name: 'performance.server-memory-quota' },
-  tmpStoragePath: { name: 'tmp-storage-path' },
-  tmpStorageQuota: { name: 'tmp-storage-quota' },
+const ITEMS: Readonly<Record<keyof Configuration, readonly [name: string, variable?: string]>> = {
+  memQuotaQuery: ['mem-quota-query', 'tidb_mem_quota_query'],
+  oomAction: ['oom-action', 'tidb_mem_oom_action'],
+  oomUseTmpStorage: ['oom-use-tmp-storage', 'tidb_enable_tmp_storage_on_oom'],
+  memoryUsageAlarmRatio: ['performance.memory-usage-alarm-ratio', 'tidb_memory_usage_alarm_ratio'],
+  serverMemoryQuota: ['performance.server-memory-quota'],
+  tmpStoragePath: ['tmp-storage-path'],
+  tmpStorageQuota: ['tmp-storage-quota'],
 };
+
+type Named = [name: string, value: string];
 
 /** `0.0.0.0:4000/0.0.0.0:10080` in base 64: the addresses that a node listens at. */
 const DEFAULT_PATH = '/tmp/1000_tidb/MC4wLjAuMDo0MDAwLzAuMC4wLjA6MTAwODA=/tmp-storage';
@@ -70,22 +61,15 @@ export function configurationOf(
  * The system variables that items give their values to. From v6.1 on TiDB does so when a cluster is
  * upgraded, and has the items no more; v5.5 has variables for two of them.
  */
-export function configuredVariables(
-  { memory }: Profile,
-  set: Partial<Configuration>,
-): [name: string, value: string][] {
+export function configuredVariables({ memory }: Profile, set: Partial<Configuration>): Named[] {
   const keys = Object.keys(set) as (keyof Configuration)[];
-  return keys.flatMap((key): [string, string][] => {
-    const { variable } = ITEMS[key];
-    if (variable === undefined || (memory.serverLimit === 'none' && isFileOnly(key))) return [];
+  return keys.flatMap((key): Named[] => {
+    const [, variable] = ITEMS[key];
+    const isFileOnly = key === 'oomAction' || key === 'oomUseTmpStorage';
+    if (variable === undefined || (memory.serverLimit === 'none' && isFileOnly)) return [];
     const value = set[key];
     return [[variable, typeof value === 'boolean' ? (value ? 'ON' : 'OFF') : String(value)]];
   });
-}
-
-/** Whether v5.5 has no variable for the setting. */
-function isFileOnly(key: keyof Configuration): boolean {
-  return key === 'oomAction' || key === 'oomUseTmpStorage';
 }
 
 /** Why SET CONFIG does nothing: TiDB refuses it for its own nodes, the others' is not simulated. */
@@ -97,13 +81,8 @@ export function configRefusal({ target, name }: SetConfig): SqlError {
 }
 
 /** The items that a version has, by name. */
-export function configurationItems(
-  { memory }: Profile,
-  configuration: Configuration,
-): [name: string, value: string][] {
-  const keys = Object.keys(ITEMS) as (keyof Configuration)[];
-  const had = keys.filter(
-    (key) => memory.serverLimit === 'none' || ITEMS[key].variable === undefined,
-  );
-  return had.map((key) => [ITEMS[key].name, String(configuration[key])]);
+export function configurationItems({ memory }: Profile, configuration: Configuration): Named[] {
+  return Object.entries(ITEMS)
+    .filter(([, [, variable]]) => memory.serverLimit === 'none' || variable === undefined)
+    .map(([key, [name]]) => [name, String(configuration[key as keyof Configuration])]);
 }

@@ -124,14 +124,10 @@ const packet: Check = (name, value, place) => {
       `SESSION variable '${name}' is read-only. Use SET GLOBAL to assign the value`,
     );
   }
-  const { text, warning } = PACKET_SIZE(name, value, place);
-  const rest = Number(text) % PACKET_UNIT;
-  if (rest === 0) return warning === undefined ? { text } : { text, warning };
-  return clamped(name, value, String(Number(text) - rest));
+  const checked = PACKET_SIZE(name, value, place);
+  const rest = Number(checked.text) % PACKET_UNIT;
+  return rest === 0 ? checked : clamped(name, value, String(Number(checked.text) - rest));
 };
-
-/** Go's GC percentage: any is taken, and any is said to be too much. */
-const goGc: Check = (name, value) => ({ ...clamped(name, value, value), text: value });
 
 /** Seconds ago, as a number that is not positive: v5.5 looks at nothing but its sign. */
 const past: Check = (name, value) => {
@@ -169,7 +165,12 @@ const NAMED: Readonly<Record<string, Domain>> = {
   clustering: { kind: 'enum', check: clustering, members: ['OFF', 'ON', 'INT_ONLY'] },
   collation: { kind: 'text', check: collation },
   engines: { kind: 'text', check: engines },
-  'go-gc': { kind: 'int', check: goGc, bounds: ['10', '0'] },
+  // Go's GC percentage: any is taken, and any is said to be too much.
+  'go-gc': {
+    kind: 'int',
+    check: (name, value) => clamped(name, value, value),
+    bounds: ['10', '0'],
+  },
   isolation: { kind: 'enum', check: isolation, members: LEVELS },
   offline: { kind: 'bool', check: onlyKnown('OFFLINE MODE') },
   'on-instead': { kind: 'bool', check: staysOn(() => deprecated('OFF', 'ON')) },

@@ -1,7 +1,7 @@
+import { BYTE_UNITS, formatByteSize } from '../../shared/byte-size.ts';
 import type { Costs } from '../../shared/costs.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/profiles.ts';
-import { parseByteSize, parseMemoryLimit } from '../memory/memory-limit.ts';
 import type { Variable } from './catalog.ts';
 import { type Check, clamped, truncated, wrongValue } from './checks.ts';
 import { type Domain, parseDomain } from './domain.ts';
@@ -36,9 +36,14 @@ function isTooLittle(bytes: number): boolean {
 export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<string, Change> {
   const quota = { value: String(costs.memQuotaBytes) };
   if (profile.memory.serverLimit === 'none') return new Map([['tidb_mem_quota_query', quota]]);
+  const checkLimit: Check = (name, value) => {
+    const limit = parseMemoryLimit(value, costs, profile.memory.serverLimit === 'v8');
+    if (limit === undefined) throw new SqlError(1292, truncated(name, value));
+    return limit.raised ? clamped(name, value, limit.text) : { text: limit.text };
+  };
   return new Map<string, Change>([
     ['tidb_mem_quota_query', { ...quota, domain: QUOTA }],
-    ['tidb_server_memory_limit', { domain: { kind: 'text', check: serverLimit(profile, costs) } }],
+    ['tidb_server_memory_limit', { domain: { kind: 'text', check: checkLimit } }],
     [GC_TRIGGER, { domain: { kind: 'text', check: checkTrigger } }],
     [GC_TUNER, { domain: { ...TUNER, check: checkTuner } }],
     [
@@ -46,16 +51,6 @@ export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<str
       { value: String(costs.serverLimitSessMinBytes), domain: { kind: 'text', check: checkSize } },
     ],
   ]);
-}
-
-function serverLimit({ memory }: Profile, costs: Costs): Check {
-  const { memoryBytes: totalBytes, leastServerLimitBytes: leastBytes } = costs;
-  const rule = { totalBytes, leastBytes, binaryUnits: memory.serverLimit === 'v8' };
-  return (name, value) => {
-    const limit = parseMemoryLimit(value, rule);
-    if (limit === undefined) throw new SqlError(1292, truncated(name, value));
-    return limit.raised ? clamped(name, value, limit.text) : { text: limit.text };
-  };
 }
 
 /** Bytes, or a number with a unit. The error for any other text is worded as in Go. */
@@ -97,3 +92,32 @@ const checkTuner: Check = (name, value, place) => {
   }
   return checked;
 };
+
+/**
+ * `tidb_server_memory_limit` as it may be written: `80%` of the machine's memory, bytes, or a
+ * number with a unit; undefined for anything else. 0 is no limit; one that is too small is raised,
+ * and read back as `text`. Source: TiDB `sessionctx/variable/varsutil.go`, `parseMemoryLimit`.
+ *
+ * @param binaryUnits `KiB` to `TiB` are understood too (v8)
+ */
+export function parseMemoryLimit(text: string, costs: Costs, binaryUnits: boolean) {
+  const { memoryBytes, leastServerLimitBytes: least } = costs;
+  const bytes = percentage(text, memoryBytes) ?? parseByteSize(text, binaryUnits);
+  if (bytes === undefined) return undefined;
+  if (bytes === 0 || bytes >= least) return { bytes, text, raised: false };
+  return { bytes: least, text: formatByteSize(least), raised: true };
+}
+
+/** Bytes of `1024`, `200MB` or, with binary units, `200MiB`; undefined for anything else. */
+function parseByteSize(text: string, binaryUnits: boolean): number | undefined {
+  const match = /^(\d+)([KMGT](i?)B)?$/.exec(text);
+  if (match === null || (match[3] === 'i' && !binaryUnits)) return undefined;
+  const unit = match[2]?.replace('i', '');
+  const bytes = Number(match[1]) * (BYTE_UNITS.find(([name]) => name === unit)?.[1] ?? 1);
+  return Number.isSafeInteger(bytes) ? bytes : undefined;
+}
+
+function percentage(text: string, totalBytes: number): number | undefined {
+  const match = /^([1-9]\d?)%$/.exec(text);
+  return match === null ? undefined : Math.floor(totalBytes / 100) * Number(match[1]);
+}

@@ -15,7 +15,7 @@ import type {
   VariableScope,
   VariableSetting,
 } from '../sql/index.ts';
-import { whyRemoved } from './removed-variables.ts';
+import { whyRemoved } from './global-variables.ts';
 
 type SystemSetting = Extract<VariableSetting, { readonly target: 'system' }>;
 
@@ -68,10 +68,10 @@ function setNames(
   if (found !== undefined && found.charset !== name) throw wrongCharset(chosen, name);
   const own = names ? name : globals.get('character_set_database');
   const order = names ? chosen : globals.get('collation_database');
-  assignVariable(session, 'character_set_client', name, undefined);
-  assignVariable(session, 'character_set_results', name, undefined);
-  assignVariable(session, 'character_set_connection', own, undefined);
-  assignVariable(session, 'collation_connection', order, undefined);
+  assignVariable(session, 'character_set_client', name);
+  assignVariable(session, 'character_set_results', name);
+  assignVariable(session, 'character_set_connection', own);
+  assignVariable(session, 'collation_connection', order);
 }
 
 /** SET TRANSACTION; without a scope it is for the next transaction alone. */
@@ -120,7 +120,7 @@ function assignVariable(
   session: StatementSession,
   name: string,
   value: string,
-  scope: VariableScope | undefined,
+  scope?: VariableScope,
 ): void {
   const { globals } = session.node.parts.shared;
   const warning = (scope === 'global' ? globals : session.variables).set(name, value);

@@ -1,28 +1,20 @@
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
-import type { Checked } from './checks.ts';
+import { type Checked, wrongValue } from './checks.ts';
 
 /** Modes of `sql_mode` that values depend on. */
-export interface SqlModes {
-  /** Values that do not fit are errors. */
-  readonly strict: boolean;
-  readonly errorForDivisionByZero: boolean;
-  /** 0 in an AUTO_INCREMENT column is 0, not the next value. */
-  readonly noAutoValueOnZero: boolean;
-  /** 0000-00-00 is no date. */
-  readonly noZeroDate: boolean;
-  /** Neither are dates whose month or day is 0. */
-  readonly noZeroInDate: boolean;
-}
-
-export function sqlModesOf(text: string): SqlModes {
+export function sqlModesOf(text: string) {
   return {
+    /** Values that do not fit are errors. */
     strict: /STRICT_(TRANS|ALL)_TABLES/.test(text),
     errorForDivisionByZero: text.includes('ERROR_FOR_DIVISION_BY_ZERO'),
+    /** 0 in an AUTO_INCREMENT column is 0, not the next value. */
     noAutoValueOnZero: text.includes('NO_AUTO_VALUE_ON_ZERO'),
+    /** 0000-00-00 is no date. */
     noZeroDate: text.includes('NO_ZERO_DATE'),
+    /** Neither are dates whose month or day is 0. */
     noZeroInDate: text.includes('NO_ZERO_IN_DATE'),
-  };
+  } as const;
 }
 
 const MODES = namesIn(`
@@ -46,15 +38,12 @@ export function checkSqlMode(_: string, value: string): Checked {
   for (const mode of value.trimEnd().toUpperCase().split(',')) {
     if (mode === '') continue;
     if (UNHEEDED.has(mode)) throw notSimulated(`sql_mode = ${mode}`);
-    if (!MODES.has(mode) && !TRADITIONAL.has(mode)) throw unknownMode(mode);
+    if (!MODES.has(mode) && !TRADITIONAL.has(mode)) {
+      // TiDB sends the text of 1231 inside an error without a code of its own.
+      throw new SqlError(1105, `ERROR 1231 (42000): ${wrongValue('sql_mode', mode).message}`);
+    }
     if (mode === 'TRADITIONAL') for (const part of TRADITIONAL) modes.add(part);
     modes.add(mode);
   }
   return { text: [...modes].join() };
-}
-
-/** TiDB sends the text of 1231 inside an error without a code of its own. */
-function unknownMode(mode: string): SqlError {
-  const text = `Variable 'sql_mode' can't be set to the value of '${mode}'`;
-  return new SqlError(1105, `ERROR 1231 (42000): ${text}`);
 }

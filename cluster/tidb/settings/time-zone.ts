@@ -17,12 +17,13 @@ const EAST_MINUTES = 14 * 60;
 export function zoneOf(name: string): Zone {
   if (/^system$/i.test(name)) return fixed('SYSTEM', 0);
   if (/^utc$/i.test(name)) return fixed(name, 0);
-  const offset = /^([+-])(\d{1,2}):([0-5]?\d)$/.exec(name);
-  if (offset === null) throw regionOrUnknown(name);
-  const minutes = Number(offset[2]) * 60 + Number(offset[3]);
-  const west = offset[1] === '-';
-  if (minutes > (west ? WEST_MINUTES : EAST_MINUTES)) throw unknownZone(name);
-  return fixed(name, west ? -minutes : minutes);
+  // Zones of a region have rules for the summer.
+  if (REGION.test(name)) throw notSimulated(`the time zone ${name}; an offset works: +01:00`);
+  const [, sign, hours, rest] = /^([+-])(\d{1,2}):([0-5]?\d)$/.exec(name) ?? [];
+  const minutes = Number(hours) * 60 + Number(rest);
+  if (sign === '-' && minutes <= WEST_MINUTES) return fixed(name, -minutes);
+  if (sign === '+' && minutes <= EAST_MINUTES) return fixed(name, minutes);
+  throw new SqlError(1298, `Unknown or incorrect time zone: '${name}'`);
 }
 
 function fixed(name: string, minutes: number): Zone {
@@ -31,17 +32,6 @@ function fixed(name: string, minutes: number): Zone {
 
 const REGION =
   /^(?:africa|america|antarctica|arctic|asia|atlantic|australia|brazil|canada|chile|europe|indian|mexico|pacific|us)\/|^(?:cet|cst6cdt|cuba|eet|egypt|eire|est|est5edt|gb|gmt|greenwich|hongkong|hst|iceland|iran|israel|jamaica|japan|met|mst|mst7mdt|nz|poland|portugal|prc|pst8pdt|roc|rok|singapore|turkey|universal|wet|zulu)$/i;
-
-/** Zones of a region have rules for the summer, which are not simulated. */
-function regionOrUnknown(name: string): SqlError {
-  return REGION.test(name)
-    ? notSimulated(`the time zone ${name}; an offset works: +01:00`)
-    : unknownZone(name);
-}
-
-function unknownZone(name: string): SqlError {
-  return new SqlError(1298, `Unknown or incorrect time zone: '${name}'`);
-}
 
 export function toLocal(utcUs: number, zone: Zone): number {
   return utcUs + zone.aheadUs;

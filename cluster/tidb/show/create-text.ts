@@ -1,5 +1,4 @@
 import { charsetName, charsetOf } from '../../shared/charsets.ts';
-import type { Profile } from '../../shared/profiles.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { collationOfType } from '../information-schema/columns.ts';
 import {
@@ -9,12 +8,7 @@ import {
   nowText,
   shownType,
 } from '../information-schema/described-table.ts';
-import {
-  type ColumnInfo,
-  type ForeignKey,
-  type TableInfo,
-  visibleColumns,
-} from '../schema/catalog.ts';
+import { type ColumnInfo, type TableInfo, visibleColumns } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { constraintText } from '../schema/foreign-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
@@ -23,7 +17,11 @@ import type { Zone } from '../settings/time-zone.ts';
 /** The statement that makes a table, as SHOW CREATE TABLE spells it. Source: TiDB `show.go`. */
 export function createTableText(table: TableInfo, session: StatementSession): string {
   const columns = visibleColumns(table).map((column) => columnText(column, table, session));
-  const foreign = table.foreignKeys.map((key) => foreignKeyText(table, key, session.profile));
+  // A mark comes with the name of the database.
+  const qualified = session.profile.sql.marksForeignKeys;
+  const foreign = table.foreignKeys
+    .map((key) => constraintText(table, key, { separator: ',', qualified }))
+    .map((text) => (qualified ? `${text} /* FOREIGN KEY INVALID */` : text));
   const lines = [...columns, ...keysOf(table).map(keyText), ...foreign].map((line) => `  ${line}`);
   const head = `CREATE TABLE ${quoted(table.name)} (\n`;
   const { collation } = table;
@@ -34,13 +32,6 @@ export function createTableText(table: TableInfo, session: StatementSession): st
   const { idCache, comment } = table;
   const cache = idCache === 0 ? '' : ` /*T![auto_id_cache] AUTO_ID_CACHE=${idCache} */`;
   return `${head}${lines.join(',\n')}\n${tail}${next}${cache}${commentText(comment)}`;
-}
-
-/** A mark comes with the name of the database. */
-function foreignKeyText(table: TableInfo, key: ForeignKey, { sql }: Profile): string {
-  const marked = sql.marksForeignKeys;
-  const text = constraintText(table, key, { separator: ',', qualified: marked });
-  return marked ? `${text} /* FOREIGN KEY INVALID */` : text;
 }
 
 export function createDatabaseText(name: string, collation: string, ifMissing: boolean): string {
@@ -78,12 +69,9 @@ function orderText(type: SqlType, { collation: standard }: TableInfo): string[] 
   const collation = collationOfType(type);
   if (collation === null) return [];
   const charset = charsetName(collation);
-  return [
-    ...(charset === charsetName(standard) ? [] : [`CHARACTER SET ${charset}`]),
-    ...(collation === standard && collation === charsetOf(charset).collation
-      ? []
-      : [`COLLATE ${collation}`]),
-  ];
+  const parts = charset === charsetName(standard) ? [] : [`CHARACTER SET ${charset}`];
+  const isImplied = collation === standard && collation === charsetOf(charset).collation;
+  return isImplied ? parts : [...parts, `COLLATE ${collation}`];
 }
 
 function defaultClause(column: ColumnInfo, zone: Zone): string | undefined {

@@ -3,12 +3,12 @@
 import { notSimulated } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
+import type { Value } from '../executor/expression/value.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { selectNode } from '../sql/ast/nodes.ts';
 import type { Select, Show, ShowSubject } from '../sql/index.ts';
 import { statsMeta } from '../statement/analyze-table.ts';
 import { answerOf, type Listing, listing, selected, whereLike } from './listing.ts';
-import { grants, processlist, status, variables, warningCount, warnings } from './server.ts';
 import {
   columns,
   createDatabase,
@@ -89,4 +89,48 @@ function empty(...names: readonly string[]): Lister {
 
 function from(table: string, list: string): Lister {
   return (session) => selected(session, table, list);
+}
+
+/** Without FULL, SHOW PROCESSLIST shows so much of a text, in this column. */
+const INFO_LENGTH = 100;
+const INFO_AT = 7;
+
+function variables({ variables: own }: StatementSession, { scope }: Show): Listing {
+  return listing(['Variable_name', 'Value'], own.entries(scope === 'global'));
+}
+
+function warnings({ warnings: all }: StatementSession, { subject }: Show): Listing {
+  const wanted = subject === 'errors' ? all.filter(({ level }) => level === 'Error') : all;
+  const rows = wanted.map(({ level, code, message }) => [level, code, message]);
+  return listing(['Level', '#Code', 'Message'], rows);
+}
+
+/** SHOW COUNT(*) WARNINGS, SHOW COUNT(*) ERRORS. */
+function warningCount({ warnings: all }: StatementSession, { subject }: Show): Listing {
+  const errors = all.filter(({ level }) => level === 'Error');
+  return listing(['#Count'], [[subject === 'error-count' ? errors.length : all.length]]);
+}
+
+function processlist(session: StatementSession, { full }: Show): Listing {
+  const list = 'Id, User, Host, db, Command, Time, State, Info';
+  const { name, columns, rows } = selected(session, 'PROCESSLIST', list);
+  const shortened = (row: readonly Value[]): Value[] =>
+    row.map((value, at) =>
+      at === INFO_AT ? (value?.toString().slice(0, INFO_LENGTH) ?? null) : value,
+    );
+  return { name, columns, rows: () => (full ? rows() : rows().map(shortened)) };
+}
+
+/** SHOW STATUS of a server without TLS and without compression. */
+function status({ node }: StatementSession): Listing {
+  const { process, shared } = node.parts;
+  const uptime = Math.floor((process.world.nowUs - node.startedUs) / 1_000_000);
+  const tls = { Ssl_cipher: '', Ssl_cipher_list: '', Ssl_verify_mode: '0', Ssl_version: '' };
+  const all = { ...tls, Uptime: String(uptime), ddl_schema_version: String(shared.schema.version) };
+  return listing(['Variable_name', 'Value'], Object.entries(all));
+}
+
+function grants(): Listing {
+  const all = "GRANT ALL PRIVILEGES ON *.* TO 'root'@'%' WITH GRANT OPTION";
+  return listing(['Grants for User'], [[all]]);
 }

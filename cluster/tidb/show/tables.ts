@@ -68,16 +68,9 @@ export function indexes(session: StatementSession, show: Show): Listing {
     key.columns.map(({ name, offset, nullable }, at) => [
       ...[table.name, key.unique ? 0 : 1, key.name, at + 1, name, 'A'],
       ...[shared.statistics.get(table.id)?.distinct[offset] ?? 0, key.prefixes[at] ?? null],
-      ...[null, nullable ? 'YES' : ''],
-      ...[
-        'BTREE',
-        '',
-        key.comment,
-        'YES',
-        null,
-        key.clustered ? 'YES' : 'NO',
-        ...(newest ? ['NO'] : []),
-      ],
+      ...[null, nullable ? 'YES' : '', 'BTREE', '', key.comment, 'YES', null],
+      key.clustered ? 'YES' : 'NO',
+      ...(newest ? ['NO'] : []),
     ]),
   );
   return listing(

@@ -33,7 +33,7 @@ export function expensiveFields(node: TidbNode, session: SessionActivity): Field
   );
   const stats = new Map(tables.map(({ id, name }) => [name, statsVersion(shared, id)]));
   const fields: Field[] = [['cost_time', seconds(process.world.nowUs - session.sinceUs)]];
-  if (memory !== undefined) fields.push(...detailFields(memory.details));
+  if (memory?.details.tasks.length) fields.push(...detailFields(memory.details));
   if (tables.length > 0) fields.push(['stats', [...stats].map((pair) => pair.join(':')).join()]);
   fields.push([profile.memory.connectionField, connectionId], ['user', peer.user]);
   if (database !== '') fields.push(['database', database]);
@@ -57,19 +57,15 @@ function detailFields(details: ExecDetails): Field[] {
     if (value > 0) fields.push([name, value]);
   };
   time('cop_time', details.copUs);
-  time('process_time', details.processUs);
-  time('wait_time', details.waitUs);
-  time('backoff_time', details.backoffUs);
-  count('request_count', details.requestCount);
-  count('total_keys', details.totalKeys);
-  count('process_keys', details.processKeys);
-  if (details.numCopTasks === 0) return fields;
-  count('num_cop_tasks', details.numCopTasks);
-  const kinds = [
-    ['process', details.processTimes()],
-    ['wait', details.waitTimes()],
-  ] as const;
-  for (const [kind, { avgUs, p90Us, maxUs, maxAddress }] of kinds) {
+  time('process_time', details.total('processUs'));
+  time('wait_time', details.total('waitUs'));
+  time('backoff_time', details.total('backoffUs'));
+  count('request_count', details.tasks.length);
+  count('total_keys', details.total('totalKeys'));
+  count('process_keys', details.total('processKeys'));
+  count('num_cop_tasks', details.tasks.length);
+  for (const kind of ['process', 'wait'] as const) {
+    const { avgUs, p90Us, maxUs, maxAddress } = details.spread(`${kind}Us`);
     fields.push([`${kind}_avg_time`, seconds(avgUs)], [`${kind}_p90_time`, seconds(p90Us)]);
     fields.push([`${kind}_max_time`, seconds(maxUs)], [`${kind}_max_addr`, maxAddress]);
   }
@@ -101,12 +97,6 @@ function shortened(sql: string): string {
 /** TiDB looks at its sessions so often; here only when one may have become slow. */
 export const TICK_US = 100_000;
 
-/** When a statement, known by when it began, was told of; its beginning if it has not been. */
-interface Told {
-  readonly sinceUs: number;
-  readonly atUs: number;
-}
-
 /**
  * Tells of statements that run for longer than `tidb_expensive_query_time_threshold`. While nothing
  * runs for long, one timer a threshold is all that this costs. Source: TiDB
@@ -114,7 +104,8 @@ interface Told {
  */
 export class ExpensiveWatch {
   private armed = false;
-  private told = new Map<SessionActivity, Told>();
+  /** When a statement of a session was last told of. */
+  private readonly toldUs = new WeakMap<SessionActivity, number>();
 
   constructor(private readonly node: TidbNode) {}
 
@@ -134,22 +125,17 @@ export class ExpensiveWatch {
     const { process, profile } = this.node.parts;
     const repeats = profile.memory.expensiveQueries === 'repeated';
     const now = process.world.nowUs;
-    const before = this.told;
-    this.told = new Map();
     let next = Infinity;
     for (const session of this.node.sessions.values()) {
       if (session.running === undefined) continue;
       const { sinceUs } = session;
-      const known = before.get(session);
-      const last = known?.sinceUs === sinceUs ? known : { sinceUs, atUs: sinceUs };
-      const first = last.atUs === sinceUs;
-      let told = last;
-      if (last.atUs + this.thresholdUs() <= now && (first || repeats)) {
+      let lastUs = Math.max(sinceUs, this.toldUs.get(session) ?? 0);
+      if (lastUs + this.thresholdUs() <= now && (lastUs === sinceUs || repeats)) {
         logExpensiveQuery(this.node, session, 'expensive_query');
-        told = { sinceUs, atUs: now };
+        this.toldUs.set(session, now);
+        lastUs = now;
       }
-      this.told.set(session, told);
-      if (told.atUs === sinceUs || repeats) next = Math.min(next, told.atUs);
+      if (lastUs === sinceUs || repeats) next = Math.min(next, lastUs);
     }
     this.armed = false;
     if (next < Infinity) this.arm(Math.max(next + this.thresholdUs() - now, TICK_US));

@@ -20,10 +20,8 @@ export function* explainStatement(
 ): Wait<QueryResult> {
   const { analyze, statement } = explain;
   if (statement.kind === 'show') return yield* showRows(session, statement, bound);
-  if (!isPlannable(statement)) {
-    throw notSimulated(`EXPLAIN of ${statement.kind}`);
-  }
-  const format = formatOf(explain);
+  if (!isPlannable(statement)) throw notSimulated(`EXPLAIN of ${statement.kind}`);
+  const format = formatOf(explain.format);
   const texts = new ExplainTexts(bound.literals, bound.params, yield* session.txn.buffer());
   const planned = session.node.planAnew(statement, session, bound.params, { texts });
   const runtime = analyze ? new RuntimeStats() : undefined;
@@ -35,10 +33,10 @@ export function* explainStatement(
 /** EXPLAIN FOR CONNECTION: the plan of a statement that this session has run, or runs. */
 export function explainPlan(
   session: StatementSession,
-  explain: Pick<Explain, 'format'>,
+  format: string,
   { statement, literals, params }: BoundStatement,
 ): QueryResult {
-  const columns = columnsOf(session, formatOf(explain));
+  const columns = columnsOf(session, formatOf(format));
   const texts = new ExplainTexts(literals, params);
   return answer(session.node.planAnew(statement as Plannable, session, params, { texts }), columns);
 }
@@ -48,9 +46,11 @@ const LEFT_OUT: readonly string[] = [
   ...['dot', 'hint', 'binary', 'tidb_json', 'true_card_cost', 'cost_trace', 'plan_cache'],
 ];
 
-function formatOf({ format }: Pick<Explain, 'format'>): ExplainFormat {
-  const found = EXPLAIN_FORMATS.find((each) => each === format);
-  if (found !== undefined) return found;
+/** With operator numbers, without them, or with estimated costs as well. */
+type ExplainFormat = 'row' | 'brief' | 'verbose';
+
+function formatOf(format: string): ExplainFormat {
+  if (format === 'row' || format === 'brief' || format === 'verbose') return format;
   if (format === 'traditional') return 'row';
   if (format === 'json') throw new SqlError(1105, "explain format 'json' is not supported now");
   if (LEFT_OUT.includes(format)) throw notSimulated(`EXPLAIN FORMAT = '${format}'`);
@@ -87,7 +87,7 @@ function columnsOf(
   const stats = ({ task, id }: ExplainNode) =>
     task === 'root' ? runtime?.find(id) : runtime?.findStores(id);
   const held = ({ task, id }: ExplainNode, where: 'memory' | 'disk'): string => {
-    const bytes = task === 'root' ? memory.statement.maxConsumed(id)[where] : undefined;
+    const bytes = task === 'root' ? memory.statement.maxConsumed(id, where) : undefined;
     return bytes === undefined ? 'N/A' : formatBytes(bytes);
   };
   const cost = (node: ExplainNode) => (node.rows === undefined ? 'N/A' : weight(node).toFixed(2));
@@ -122,11 +122,6 @@ function answer(planned: Planned, columns: readonly Column[]): QueryResult {
   for (const root of rootsOf(planned)) visit(root, '', '');
   return { ...okResult(), columns: columns.map(([name]) => name), rows };
 }
-
-/** Formats of EXPLAIN: with operator numbers, without them, or with estimated costs as well. */
-const EXPLAIN_FORMATS = ['row', 'brief', 'verbose'] as const;
-
-type ExplainFormat = (typeof EXPLAIN_FORMATS)[number];
 
 /** `data:TableFullScan_4`: the executor that a reader's stores run; `brief` omits its number. */
 const READER_INFO = /^((?:data|index):(?!CTE_)\w+)_\d+$/;

@@ -1,15 +1,15 @@
 import type { Parameter } from '../../shared/datum.ts';
 import type { SqlError } from '../../shared/errors.ts';
-import type { Stored } from '../../shared/key.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { Wait } from '../../sim/index.ts';
+import { cached } from '../executor/cached.ts';
 import type { StatementContext } from '../executor/context.ts';
+import { toHex } from '../executor/expression/bytes.ts';
 import { shownMoment } from '../executor/expression/dates/zoned.ts';
 import { fromStored, toDatum } from '../executor/expression/value.ts';
 import { type LinkedRow, takeBack } from '../executor/write/write-row.ts';
 import { type ColumnInfo, columnNamed, columnsAt } from '../schema/catalog.ts';
 import type { Row } from '../schema/catalog-keys.ts';
-import type { SqlType } from '../schema/catalog-type.ts';
 import { brokenReference, type Reference } from '../schema/foreign-keys.ts';
 
 /** Runs a statement as part of the one whose changes are looked at; how many rows it gave. */
@@ -38,10 +38,8 @@ interface Condition {
  */
 export function* keepReferences(ctx: StatementContext, run: RunPart): Wait<void> {
   const asked = ctx.linkedRows.map((row) => ({ row, conditions: conditionsOf(ctx, row) }));
-  const met = yield* metTogether(
-    asked.flatMap(({ conditions }) => conditions),
-    run,
-  );
+  const all = asked.flatMap(({ conditions }) => conditions);
+  const met = yield* metTogether(all, run);
   const kept: LinkedRow[] = [];
   for (const { row, conditions } of asked) {
     const open = conditions.filter(({ text }) => !met.has(text));
@@ -82,10 +80,7 @@ function conditionsOf(ctx: StatementContext, row: LinkedRow): Condition[] {
 /** Texts of the conditions that are met, found out for many rows at once. */
 function* metTogether(conditions: readonly Condition[], run: RunPart): Wait<Set<string>> {
   const groups = new Map<string, Map<string, Condition>>();
-  for (const condition of conditions) {
-    const group = groups.get(condition.kind) ?? new Map<string, Condition>();
-    groups.set(condition.kind, group.set(condition.text, condition));
-  }
+  for (const each of conditions) cached(groups, each.kind, () => new Map()).set(each.text, each);
   const met = new Set<string>();
   for (const group of groups.values()) {
     for (const batch of batchesOf([...group.values()])) {
@@ -140,9 +135,7 @@ function* cascade(ctx: StatementContext, rows: readonly LinkedRow[], run: RunPar
       }
       const nulls = names.map((name) => `${quoted(name)} = NULL`).join(', ');
       const head = action === 'CASCADE' ? `DELETE FROM ${table}` : `UPDATE ${table} SET ${nulls}`;
-      const group = alike.get(head) ?? { names, keys: [] };
-      group.keys.push(lost);
-      alike.set(head, group);
+      cached(alike, head, () => ({ names, keys: [] })).keys.push(lost);
     }
   }
   for (const [head, { names, keys }] of alike) {
@@ -188,14 +181,14 @@ function isSame(a: Row | undefined, b: Row, columns: readonly ColumnInfo[]): boo
 
 /** Values at some columns of a row; with a NULL among them they refer to nothing. */
 function valuesAt(ctx: StatementContext, row: Row, columns: readonly ColumnInfo[]): KeyValues {
-  return columns.map(({ offset, type }) => parameter(ctx, row[offset] ?? null, type));
-}
-
-function parameter({ session }: StatementContext, stored: Stored, type: SqlType): Parameter {
-  const value = shownMoment(fromStored(stored, type), type, session.settings.zone);
-  if (type.bytes !== true || typeof value !== 'string') return toDatum(value, type);
-  const digits = [...value].map((byte) => byte.charCodeAt(0).toString(16).padStart(2, '0'));
-  return { hex: digits.join('') };
+  return columns.map(({ offset, type }) => {
+    const value = shownMoment(
+      fromStored(row[offset] ?? null, type),
+      type,
+      ctx.session.settings.zone,
+    );
+    return type.bytes && typeof value === 'string' ? { hex: toHex(value) } : toDatum(value, type);
+  });
 }
 
 function textOf(value: Parameter): string {
@@ -210,11 +203,7 @@ function named({ database, name }: { readonly database: string; readonly name: s
 
 /** A condition with marks for the values of the keys. */
 function among(names: readonly string[], keys: number): string {
-  const marks = names.map(() => '?').join(', ');
-  if (names.length === 1) return `${quoted(names[0] as string)} IN (${repeated(marks, keys)})`;
-  return `(${names.map(quoted).join(', ')}) IN (${repeated(`(${marks})`, keys)})`;
-}
-
-function repeated(text: string, times: number): string {
-  return new Array(times).fill(text).join(', ');
+  const tuple = (parts: string[]) => (parts.length === 1 ? parts[0] : `(${parts.join(', ')})`);
+  const marks = new Array(keys).fill(tuple(names.map(() => '?')));
+  return `${tuple(names.map(quoted))} IN (${marks.join(', ')})`;
 }

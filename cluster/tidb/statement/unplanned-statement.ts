@@ -67,7 +67,7 @@ export function* runUnplanned(session: StatementSession, bound: BoundStatement):
       const id = Number(yield* session.evaluate(statement.connection, bound));
       const other = session.node.sessions.get(id);
       if (other === undefined) throw new SqlError(1094, `Unknown thread id: ${id}`);
-      return other.explainLast(statement);
+      return other.explainLast(statement.format);
     }
     case 'set-config':
       throw configRefusal(statement);

@@ -1,12 +1,12 @@
 /** CAST, CONVERT, and literals of dates and times. */
 
-import { charsetName } from '../../../shared/charsets.ts';
+import { charsetName, collationOf } from '../../../shared/charsets.ts';
 import type { Datum } from '../../../shared/datum.ts';
 import { SqlError, unsupported } from '../../../shared/errors.ts';
 import type { ProfileName } from '../../../shared/profiles.ts';
 import { BYTES, Coercibility, type SqlType, TEXT, typeOf } from '../../schema/catalog-type.ts';
 import { checkDigits } from '../../schema/check-column.ts';
-import { orderNamed, wrongCharset } from '../../schema/text-order.ts';
+import { checkCharset, wrongCharset } from '../../schema/text-order.ts';
 import type { Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, Evaluate, SessionView } from '../context.ts';
 import { cast, spelledDate } from './coerce.ts';
@@ -89,7 +89,8 @@ export function ofConnection(given: Compiled, session: SessionView): Compiled {
 export function collate(text: Compiled, name: string, version: ProfileName): Compiled {
   const { type } = text;
   const own = charsetName(claimOf(type).collation);
-  const { name: collation, charset } = orderNamed(name, version);
+  const { name: collation, charset } = collationOf(name, version);
+  checkCharset(charset);
   if (charset !== own && type.kind === 'string') throw wrongCharset(collation, own);
   if (type.members !== undefined && text.column !== undefined) {
     throw unsupported('use collate clause for enum or set');

@@ -48,8 +48,12 @@ type Fit = (
 
 /** Fits a value into a column. Source: TiDB `types/datum.go`, `ConvertTo`. */
 export const convert: Fit = (value, from, type, ctx, misfits) => {
-  const nearest = FITS[type.kind] ?? fitMoment;
-  return nearest(value, from, type, ctx, misfits);
+  if (type.kind === 'int') return fitInteger(value, from, type, ctx, misfits);
+  if (type.kind === 'decimal') return fitDecimal(value, from, type, ctx, misfits);
+  if (type.kind === 'real') return fitReal(value, from, type, ctx, misfits);
+  if (type.kind !== 'string') return fitMoment(value, from, type, ctx, misfits);
+  if (type.members !== undefined) return fitMember(value, from, type, ctx, misfits);
+  return fitText(value, from, type, misfits);
 };
 
 function numberIn(text: string, target: string, misfits: Misfit[]): string {
@@ -100,15 +104,11 @@ const fitDecimal: Fit = (value, from, type, ctx, misfits) => {
   const rounded = rescale(exact, type.scale);
   const limit = powerOfTen(type.length) - 1n;
   const { unscaled } = rounded;
-  const range = `DECIMAL value is out of range in '(${type.length}, ${type.scale})'`;
-  const misfit = { kind: 'out-of-range', code: 1690, message: range, named: true } as const;
-  if (type.unsigned && unscaled < 0n) {
-    misfits.push(misfit);
-    return decimal(0n, type.scale);
-  }
-  if (unscaled > limit || unscaled < -limit) {
-    misfits.push(misfit);
-    return decimal(unscaled < 0n ? -limit : limit, type.scale);
+  const least = type.unsigned ? 0n : -limit;
+  if (unscaled > limit || unscaled < least) {
+    const message = `DECIMAL value is out of range in '(${type.length}, ${type.scale})'`;
+    misfits.push({ kind: 'out-of-range', code: 1690, message, named: true });
+    return decimal(unscaled < 0n ? least : limit, type.scale);
   }
   if (exact.scale > type.scale && rescale(rounded, exact.scale).unscaled !== exact.unscaled) {
     misfits.unshift({ ...incorrect('DECIMAL', formatDecimal(exact)), harmless: true });
@@ -148,13 +148,8 @@ function fitText(value: NotNull, from: SqlType, type: SqlType, misfits: Misfit[]
   const { text, whole } = from.bytes === true ? readUtf8(given) : { text: given, whole: true };
   if (!whole) {
     const wrong = given.charCodeAt(encodeBytes(text).length);
-    const shown = `\\x${wrong.toString(16).toUpperCase()}`;
-    misfits.push({
-      kind: 'no-text',
-      code: 1366,
-      message: `Incorrect string value '${shown}'`,
-      named: true,
-    });
+    const message = `Incorrect string value '\\x${wrong.toString(16).toUpperCase()}'`;
+    misfits.push({ kind: 'no-text', code: 1366, message, named: true });
   }
   const kept = type.name === 'CHAR' ? trimEnd(text) : text;
   const { length } = type;
@@ -239,13 +234,3 @@ function isWithin(moment: Value, type: SqlType): boolean {
   const us = Number(moment);
   return type.utc !== true || (us >= 1_000_000 && us <= LAST_TIMESTAMP) || moment === ZERO_MOMENT;
 }
-
-const FITS: Readonly<Partial<Record<SqlType['kind'], Fit>>> = {
-  int: fitInteger,
-  decimal: fitDecimal,
-  real: fitReal,
-  string: (value, from, type, ctx, misfits) =>
-    type.members === undefined
-      ? fitText(value, from, type, misfits)
-      : fitMember(value, from, type, ctx, misfits),
-};

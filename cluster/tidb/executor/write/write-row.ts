@@ -10,6 +10,7 @@ import {
   handleOfEntry,
   indexKey,
   pick,
+  type Row,
   recordKey,
   recordValues,
   rowOf,
@@ -21,13 +22,10 @@ import { drain, type Plan } from '../plan.ts';
 import { tuplesOf } from '../rows/columns.ts';
 import { lockForUpdate } from './select-lock.ts';
 
-/** A row in the order of the table's columns. */
-export type TableRow = readonly Stored[];
-
 const NO_VALUES: readonly Stored[] = [];
 
 /** Whether an index lets only one row have this key: it is unique and nothing in it is NULL. */
-function isDistinct(index: IndexInfo, row: TableRow): boolean {
+function isDistinct(index: IndexInfo, row: Row): boolean {
   return index.unique && !index.columns.some((at) => row[at] === null);
 }
 
@@ -69,12 +67,12 @@ export function* lockWritten(
 /**
  * The keys to lock of a row that a statement was to change, and that has its new values already.
  */
-export function unchangedKeys(txn: Transaction, table: TableInfo, row: TableRow): Key[] {
+export function unchangedKeys(txn: Transaction, table: TableInfo, row: Row): Key[] {
   return [recordKey(table, row), ...(txn.locksUnchanged ? uniqueKeys(table, row) : [])];
 }
 
 /** The keys by which another row can be a duplicate of this one. */
-export function uniqueKeys(table: TableInfo, row: TableRow): Key[] {
+export function uniqueKeys(table: TableInfo, row: Row): Key[] {
   const keys = table.clustered ? [recordKey(table, row)] : [];
   for (const index of table.indexes) {
     if (isDistinct(index, row)) keys.push(indexKey(table, index, row));
@@ -83,13 +81,13 @@ export function uniqueKeys(table: TableInfo, row: TableRow): Key[] {
 }
 
 /** A row's unique keys that it did not have before. */
-export function addedKeys(table: TableInfo, before: TableRow, after: TableRow): Key[] {
+export function addedKeys(table: TableInfo, before: Row, after: Row): Key[] {
   const had = new Set(uniqueKeys(table, before).map(({ encoded }) => encoded));
   return uniqueKeys(table, after).filter(({ encoded }) => !had.has(encoded));
 }
 
 /** Puts a row and its index entries into the transaction, and adds to `locks`. Throws 1062. */
-export function addRow(txn: Transaction, table: TableInfo, row: TableRow, locks: Key[] = []) {
+export function addRow(txn: Transaction, table: TableInfo, row: Row, locks: Key[] = []) {
   const record = recordKey(table, row);
   const values = recordValues(table, row);
   checkEntrySize(table, values, txn.entryLimit);
@@ -109,7 +107,7 @@ export function addRow(txn: Transaction, table: TableInfo, row: TableRow, locks:
 }
 
 /** Removes a row and its index entries. Returns the keys to lock. */
-export function removeRow(txn: Transaction, table: TableInfo, row: TableRow): Key[] {
+export function removeRow(txn: Transaction, table: TableInfo, row: Row): Key[] {
   const record = recordKey(table, row);
   const locks = [record];
   txn.buffer.delete(record);
@@ -127,8 +125,8 @@ export function removeRow(txn: Transaction, table: TableInfo, row: TableRow): Ke
 export function replaceRow(
   { txn, bugs }: StatementContext,
   table: TableInfo,
-  before: TableRow,
-  after: TableRow,
+  before: Row,
+  after: Row,
 ): Key[] {
   const from = recordKey(table, before);
   const to = recordKey(table, after);
@@ -202,24 +200,24 @@ export interface LinkedRow {
   readonly table: TableInfo;
   readonly links: Links;
   /** Undefined: it is new. */
-  readonly before: TableRow | undefined;
+  readonly before: Row | undefined;
   /** Undefined: it is gone. */
-  readonly after: TableRow | undefined;
+  readonly after: Row | undefined;
 }
 
 /** Takes note of a change, if the table has to do with foreign keys. */
 export function noteChange(
   ctx: StatementContext,
   { table, links }: { readonly table: TableInfo; readonly links: Links | undefined },
-  before: TableRow | undefined,
-  after: TableRow | undefined,
+  before: Row | undefined,
+  after: Row | undefined,
 ): void {
   if (links !== undefined) ctx.linkedRows.push({ table, links, before, after });
 }
 
 /** IGNORE: a row that a foreign key forbids to change stays as it was. */
 export function takeBack(ctx: StatementContext, { table, before, after }: LinkedRow): void {
-  if (after === undefined) addRow(ctx.txn, table, before as TableRow);
+  if (after === undefined) addRow(ctx.txn, table, before as Row);
   else if (before === undefined) removeRow(ctx.txn, table, after);
   else replaceRow(ctx, table, after, before);
   ctx.affectedRows--;
@@ -227,7 +225,7 @@ export function takeBack(ctx: StatementContext, { table, before, after }: Linked
 
 /** A row that has one of the keys a statement wants to give to another. */
 interface Duplicate {
-  readonly row: TableRow;
+  readonly row: Row;
   readonly key: Key;
   /** Message of error 1062. */
   readonly message: string;
@@ -245,24 +243,13 @@ export function* duplicateOf(
   for (const key of keys) {
     const values = yield* currentValues(ctx, key);
     if (values === undefined) continue;
-    const row = yield* rowBehind(ctx, table, key, values);
-    if (row !== undefined) return { row, key, message: duplicateEntry(key).message };
+    const index = table.indexes.find(({ space }) => space.id === key.space.id);
+    const handle = index ? handleOfEntry(index, key, values) : key.values;
+    const stored = index ? yield* currentValues(ctx, handleKey(table, handle)) : values;
+    if (stored === undefined) continue;
+    return { row: rowOf(table, handle, stored), key, message: duplicateEntry(key).message };
   }
   return undefined;
-}
-
-function* rowBehind(
-  ctx: StatementContext,
-  table: TableInfo,
-  key: Key,
-  values: readonly Stored[],
-): Wait<TableRow | undefined> {
-  if (key.space.id === table.records.id) return rowOf(table, key.values, values);
-  const index = table.indexes.find(({ space }) => space.id === key.space.id);
-  if (index === undefined) throw new SqlError(1105, `no index of ${key.space.name}`);
-  const handle = handleOfEntry(index, key, values);
-  const stored = yield* currentValues(ctx, handleKey(table, handle));
-  return stored === undefined ? undefined : rowOf(table, handle, stored);
 }
 
 /** Current values of a key: the transaction's own change, else the newest committed ones. */

@@ -1,6 +1,5 @@
 import type { Wait } from '../../../sim/index.ts';
-import { QuotaPanic } from '../panic.ts';
-import { quotaError } from '../quota-error.ts';
+import { QuotaPanic, quotaError } from '../panic.ts';
 import { type Frame, frame } from '../stack.ts';
 import type { StatementMemory } from '../statement-memory.ts';
 import type { Tracker } from '../tracker.ts';
@@ -47,7 +46,7 @@ export class PanicOnExceed extends LastAction {
     this.acted = true;
     this.memory.acted('cancel', tracker);
     this.memory.quotaExceeded();
-    throw new QuotaPanic(quotaError(profile, connectionId), tracker.walked(this.limit));
+    throw new QuotaPanic(quotaError(profile, connectionId, 'query'), tracker.walked(this.limit));
   }
 }
 

@@ -4,8 +4,8 @@ import { costsAtScale } from '../../../shared/costs.ts';
 import { formatLogLine } from '../../../shared/log.ts';
 import type { ProfileName } from '../../../shared/profiles.ts';
 import { World } from '../../../sim/index.ts';
-import type { LimitSettings } from '../limit-settings.ts';
 import { SessionMemory } from '../session-memory.ts';
+import type { LimitSettings } from './node-memory.ts';
 import { RecordFiles } from './record-files.ts';
 
 /**

@@ -5,12 +5,12 @@ import type { ProfileName } from '../../../shared/profiles.ts';
 import { World } from '../../../sim/index.ts';
 import type { SessionActivity } from '../../session/session-activity.ts';
 import { okResult } from '../../statement/run-statement.ts';
-import type { LimitSettings } from '../limit-settings.ts';
 import type { MemoryObserver, PickEvent, UnattendedEvent } from '../observer.ts';
 import { QuotaPanic } from '../panic.ts';
 import { SessionMemory } from '../session-memory.ts';
+import type { LimitSettings } from './node-memory.ts';
 import { RecordFiles } from './record-files.ts';
-import { UnattendedWatch } from './unattended-watch.ts';
+import { UnattendedWatch } from './server-limit.ts';
 
 const MB = 2 ** 20;
 const SECOND = 1_000_000;

@@ -8,6 +8,7 @@ import {
   type TableInfo,
   typesAt,
 } from '../../../schema/catalog.ts';
+import { checkDistinct } from '../../../schema/check-name.ts';
 import type {
   ColumnReference,
   DerivedTable,
@@ -216,16 +217,13 @@ function named(
   database = '',
   keys?: ScopeColumn['keys'],
 ): Source {
-  const seen = new Set<string>();
+  checkDistinct(names);
   const table = alias.toLowerCase();
   const hidden = table.startsWith(HIDDEN);
   const scope = names.map((name, i): ScopeColumn => {
-    const lower = name.toLowerCase();
-    if (seen.has(lower)) throw new SqlError(1060, `Duplicate column name '${name}'`);
-    seen.add(lower);
     const type = plan.types[i] as ScopeColumn['type'];
     const { label, distinct, filled = false } = columns[i] as (typeof columns)[number];
-    const place = { database, table, name: lower, shown: name };
+    const place = { database, table, name: name.toLowerCase(), shown: name };
     return { ...place, type, keys, hidden, label, distinct, filled };
   });
   return { plan, scope, wildcard: hidden ? [] : [...scope.keys()], locks: [] };
