@@ -1,7 +1,6 @@
 import { UnexpectedAnswer } from './answers.ts';
 import type { CaseRandom, Operation } from './case-definition.ts';
-import { type KeyOptions, KeyPool } from './transactions/key-pool.ts';
-import { registersIn } from './transactions/transactions.ts';
+import { type KeyOptions, KeyPool, registersIn } from './transactions/transactions.ts';
 import {
   newTable,
   type TransactionOptions,

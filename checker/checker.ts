@@ -70,12 +70,8 @@ export interface Verdict {
  */
 export function compose(results: readonly CheckResult[]): Verdict {
   if (results.length === 0) return { verdict: 'unknown', cause: 'nothing was checked', check: '' };
-  let deciding: CheckResult | undefined;
-  for (const result of results) {
-    if (result.verdict === 'valid') continue;
-    if (deciding === undefined || speaksBefore(result, deciding)) deciding = result;
-  }
-  if (deciding === undefined) return { verdict: 'valid', cause: '', check: '' };
+  const deciding = results.reduce((first, next) => (speaksBefore(next, first) ? next : first));
+  if (deciding.verdict === 'valid') return { verdict: 'valid', cause: '', check: '' };
   return { verdict: deciding.verdict, cause: deciding.cause, check: deciding.name };
 }
 

@@ -1,16 +1,9 @@
 /** 64-bit integers as two halves of 32 bits, so that columns of them can be typed arrays. */
-export interface Int64Halves {
-  readonly high: number;
-  readonly low: number;
-}
 
 /** The halves of a decimal string. Throws a SyntaxError if it is none. */
-export function halvesOf(text: string): Int64Halves {
+export function halvesOf(text: string): { readonly high: number; readonly low: number } {
   const value = BigInt(text);
-  return {
-    high: Number(BigInt.asIntN(32, value >> 32n)),
-    low: Number(BigInt.asIntN(32, value)),
-  };
+  return { high: Number(BigInt.asIntN(32, value >> 32n)), low: Number(BigInt.asIntN(32, value)) };
 }
 
 export function textOfHalves(high: number, low: number): string {

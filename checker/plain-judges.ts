@@ -14,7 +14,7 @@ import { NIL, type Scalars } from './recorded/scalars.ts';
 export class BankJudge extends PlainJudge {
   readonly names = ['read', 'transfer'];
   private readonly read = this.scalars.codeOf('read');
-  private sum = Number.NaN;
+  private sum = this.total;
   private readings = 0;
   private wasTried = false;
   private mayHaveMoved = false;
@@ -25,7 +25,6 @@ export class BankJudge extends PlainJudge {
     private readonly total?: number,
   ) {
     super(scalars);
-    if (total !== undefined) this.sum = total;
   }
 
   end(operation: number, outcome: number, { f, form, value }: OperationEvent): void {
@@ -56,10 +55,9 @@ export class BankJudge extends PlainJudge {
       sum += balance;
       lowest = Math.min(lowest, balance);
     }
-    if (Number.isNaN(this.sum)) this.sum = sum;
-    if (sum !== this.sum) {
+    this.sum ??= sum;
+    if (sum !== this.sum)
       add('wrong-total', `read balances that sum up to ${sum}, not ${this.sum}`);
-    }
     if (lowest < 0) add('negative-balance', `read a balance of ${lowest}`);
   }
 

@@ -4,8 +4,7 @@ import { IsolationJudge } from './isolation/index.ts';
 import type { ModelName } from './isolation/models.ts';
 import { KafkaJudge } from './kafka.ts';
 import { LinearJudge } from './linear/judge.ts';
-import { MultiRegisterModel } from './linear/multi-register-model.ts';
-import { RegisterModel } from './linear/register-model.ts';
+import { MultiRegisterModel, RegisterModel } from './linear/register-model.ts';
 import { CounterModel, MutexModel, QueueModel } from './linear/small-models.ts';
 import {
   BankJudge,

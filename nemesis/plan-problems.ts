@@ -13,7 +13,7 @@ export interface PlanProblem {
   readonly message: string;
 }
 
-type Problem = Omit<PlanProblem, 'index'>;
+type Report = (field: PlanProblem['field'], message: string) => void;
 
 /**
  * Problems of a plan for a cluster and a safety phase of `lengthUs`: unknown kinds of fault,
@@ -23,14 +23,18 @@ type Problem = Omit<PlanProblem, 'index'>;
  */
 export function planProblems(plan: Plan, topology: Topology, lengthUs: number): PlanProblem[] {
   const repeated = repeatedTooEarly(plan.faults);
-  return plan.faults.flatMap((fault, index) => {
-    const problems = [...kindProblems(fault, topology), ...timeProblems(fault, lengthUs)];
-    if (repeated.has(fault)) {
-      const message = `${fault.target} is still under an earlier ${fault.fault}`;
-      problems.push({ field: 'at', message });
-    }
-    return problems.map((problem) => ({ index, ...problem }));
-  });
+  const problems: PlanProblem[] = [];
+  for (const [index, planned] of plan.faults.entries()) {
+    const report: Report = (field, message) => problems.push({ index, field, message });
+    const { fault, target, atUs, untilUs } = planned;
+    const known = Object.keys(FAULT_KINDS).join(', ');
+    if (isFaultName(fault)) checkKind(planned, FAULT_KINDS[fault], topology, report);
+    else report('fault', `unknown fault "${fault}", expected one of ${known}`);
+    if (untilUs <= atUs) report('until', 'expected a moment after "at"');
+    if (atUs >= lengthUs) report('at', 'the fault begins after the run time is over');
+    if (repeated.has(planned)) report('at', `${target} is still under an earlier ${fault}`);
+  }
+  return problems;
 }
 
 /**
@@ -51,62 +55,34 @@ export function repeatedTooEarly(faults: readonly PlannedFault[]): ReadonlySet<P
   return early;
 }
 
-function kindProblems(planned: PlannedFault, topology: Topology): Problem[] {
-  const { fault, target } = planned;
-  if (!isFaultName(fault)) {
-    const known = Object.keys(FAULT_KINDS).join(', ');
-    return [{ field: 'fault', message: `unknown fault "${fault}", expected one of ${known}` }];
-  }
-  const kind: FaultKind = FAULT_KINDS[fault];
+function checkKind(planned: PlannedFault, kind: FaultKind, topology: Topology, report: Report) {
+  const { fault, target, after, parameters } = planned;
   const names = kind.target.names(topology);
-  const problems = [...eventProblems(planned), ...parameterProblems(planned, kind, topology)];
-  if (target === THERE && names.includes('pd-leader')) return problems;
   const aims = kind.target.asOne === true ? target.split(',') : [target];
   const unknown = aims.find((name) => !names.includes(name));
-  if (unknown === undefined) return problems;
-  const message = `no node "${unknown}", expected one of ${names.join(', ')}`;
-  return [{ field: 'target', message }, ...problems];
-}
+  if (unknown !== undefined && !(target === THERE && names.includes('pd-leader'))) {
+    report('target', `no node "${unknown}", expected one of ${names.join(', ')}`);
+  }
 
-function eventProblems({ after, target }: PlannedFault): Problem[] {
   if (after === undefined) {
     const message = `the target "${THERE}" is the node of an event: add after, such as { event: split }`;
-    return target === THERE ? [{ field: 'target', message }] : [];
+    if (target === THERE) report('target', message);
+  } else if (!isMoment(after.event)) {
+    const known = Object.keys(MOMENTS).join(', ');
+    report('after', `unknown event "${after.event}", expected one of ${known}`);
+  } else if (!Number.isSafeInteger(after.nth) || after.nth < 1) {
+    report('after', `nth: expected a whole number from 1 on, got ${after.nth}`);
   }
-  const { event, nth } = after;
-  const known = Object.keys(MOMENTS).join(', ');
-  if (!isMoment(event)) {
-    return [{ field: 'after', message: `unknown event "${event}", expected one of ${known}` }];
-  }
-  if (Number.isSafeInteger(nth) && nth >= 1) return [];
-  return [{ field: 'after', message: `nth: expected a whole number from 1 on, got ${nth}` }];
-}
 
-function parameterProblems(
-  { fault, parameters }: PlannedFault,
-  kind: FaultKind,
-  topology: Topology,
-): Problem[] {
-  const problems: Problem[] = [];
-  const report = (message: string): void => void problems.push({ field: 'parameters', message });
+  const wrong = (message: string): void => report('parameters', message);
   for (const [name, rule] of Object.entries(kind.parameters)) {
     const value = parameters[name];
-    if (value === undefined && !rule.optional) report(`${fault} needs ${name}, ${rule.expected}`);
+    if (value === undefined && !rule.optional) wrong(`${fault} needs ${name}, ${rule.expected}`);
     if (value !== undefined && !rule.accepts(value, topology)) {
-      report(`${name}: expected ${rule.expected}, got ${value}`);
+      wrong(`${name}: expected ${rule.expected}, got ${value}`);
     }
   }
   for (const name of Object.keys(parameters)) {
-    if (!Object.hasOwn(kind.parameters, name)) report(`${fault} has no parameter "${name}"`);
+    if (!Object.hasOwn(kind.parameters, name)) wrong(`${fault} has no parameter "${name}"`);
   }
-  return problems;
-}
-
-function timeProblems({ atUs, untilUs }: PlannedFault, lengthUs: number): Problem[] {
-  const problems: Problem[] = [];
-  if (untilUs <= atUs) problems.push({ field: 'until', message: 'expected a moment after "at"' });
-  if (atUs >= lengthUs) {
-    problems.push({ field: 'at', message: 'the fault begins after the run time is over' });
-  }
-  return problems;
 }

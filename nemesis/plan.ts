@@ -1,5 +1,5 @@
 import type { PlannedFault } from './fault.ts';
-import type { Nemesis, RandomSource, Round } from './nemesis.ts';
+import type { Nemesis, RandomSource } from './nemesis.ts';
 import { SECOND_US } from './round.ts';
 import type { Topology } from './targets.ts';
 
@@ -36,20 +36,17 @@ const REST_SECONDS = 60;
 /** Peace at the start: a fault that comes before any commit has nothing to destroy. */
 const PEACE_US_MAX = 10 * SECOND_US;
 
-/** When the first fault begins: after a tenth of the run, or ten seconds. */
-function firstFaultUs(lengthUs: number): number {
-  return Math.min(PEACE_US_MAX, Math.ceil(lengthUs / 10));
-}
-
 /**
  * Decides the whole plan. Each round of each nemesis draws from a stream of its own, so that
  * leaving a nemesis out changes the times of the others, but not their faults.
  */
 export function makePlan(request: PlanRequest): Plan {
-  const { mode, lengthUs } = request;
-  const faults = mode === 'overlap' ? eachOnItsOwn(request) : inTurn(request);
+  const { mode, nemeses, lengthUs } = request;
+  // On its own, one that is named twice acts once.
+  const teams = mode === 'overlap' ? [...new Set(nemeses)].map((each) => [each]) : [nemeses];
   return {
-    faults: faults
+    faults: teams
+      .flatMap((team) => inTurn(team, request))
       // Everything is healed when the safety phase ends.
       .map((fault) => (fault.untilUs <= lengthUs ? fault : { ...fault, untilUs: lengthUs }))
       .filter((fault) => fault.atUs < lengthUs)
@@ -61,55 +58,30 @@ export function makePlan(request: PlanRequest): Plan {
  * The nemeses take turns, one at a time, in the order given, for ever; the next begins when the
  * round of the one before is over (tipocket's `dispatchNemesis`).
  */
-function inTurn(request: PlanRequest): PlannedFault[] {
-  const { nemeses, lengthUs } = request;
+function inTurn(nemeses: readonly Nemesis[], request: PlanRequest): PlannedFault[] {
+  const { mode, topology, stream, lengthUs } = request;
   const faults: PlannedFault[] = [];
   const rounds = new Map<string, number>();
-  let startUs = firstFaultUs(lengthUs);
+  let startUs = Math.min(PEACE_US_MAX, Math.ceil(lengthUs / 10));
   for (let turn = 0; nemeses.length > 0 && startUs < lengthUs; turn++) {
     const nemesis = nemeses[turn % nemeses.length] as Nemesis;
-    const round = rounds.get(nemesis.name) ?? 0;
-    rounds.set(nemesis.name, round + 1);
-    startUs = addRound(request, nemesis, round, startUs, faults);
+    const { name } = nemesis;
+    const round = rounds.get(name) ?? 0;
+    rounds.set(name, round + 1);
+    const label = `nemesis/${name}/${round}`;
+    const made = nemesis.generate({ random: stream(label), topology, startUs, endUs: lengthUs });
+    if (!(made.untilUs > startUs)) {
+      throw new Error(`nemesis ${name} takes no time: "untilUs" must be later than "startUs"`);
+    }
+    for (const { parameters = {}, ...fault } of made.faults) {
+      const given: Record<string, number | string> = {};
+      for (const [key, value] of Object.entries(parameters)) {
+        if (value !== undefined) given[key] = value;
+      }
+      faults.push({ ...fault, parameters: given, nemesis: name });
+    }
+    startUs = made.untilUs;
+    if (mode === 'overlap') startUs += stream(`${label}/rest`).nextInt(REST_SECONDS) * SECOND_US;
   }
   return faults;
-}
-
-/** Every nemesis repeats itself, with rests; one that is named twice acts once. */
-function eachOnItsOwn(request: PlanRequest): PlannedFault[] {
-  const { nemeses, lengthUs, stream } = request;
-  const faults: PlannedFault[] = [];
-  for (const nemesis of new Set(nemeses)) {
-    let startUs = firstFaultUs(lengthUs);
-    for (let round = 0; startUs < lengthUs; round++) {
-      const untilUs = addRound(request, nemesis, round, startUs, faults);
-      const rest = stream(`nemesis/${nemesis.name}/${round}/rest`).nextInt(REST_SECONDS);
-      startUs = untilUs + rest * SECOND_US;
-    }
-  }
-  return faults;
-}
-
-/** Adds the faults of one round; returns when it is over. */
-function addRound(
-  { topology, stream, lengthUs }: PlanRequest,
-  nemesis: Nemesis,
-  round: number,
-  startUs: number,
-  faults: PlannedFault[],
-): number {
-  const { name } = nemesis;
-  const random = stream(`nemesis/${name}/${round}`);
-  const made: Round = nemesis.generate({ random, topology, startUs, endUs: lengthUs });
-  if (!(made.untilUs > startUs)) {
-    throw new Error(`nemesis ${name} takes no time: "untilUs" must be later than "startUs"`);
-  }
-  for (const { parameters = {}, ...fault } of made.faults) {
-    const given: Record<string, number | string> = {};
-    for (const [key, value] of Object.entries(parameters)) {
-      if (value !== undefined) given[key] = value;
-    }
-    faults.push({ ...fault, parameters: given, nemesis: name });
-  }
-  return made.untilUs;
 }

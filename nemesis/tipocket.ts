@@ -141,12 +141,9 @@ export const OF_TIPOCKET = {
   scaling: {
     summary: 'add two TiDB nodes and two stores for 60 to 179 s, then have them leave again',
     generate(occasion) {
-      const twoMore = (target: string) => ({
-        fault: 'scale_out',
-        target,
-        parameters: { count: 2 },
-      });
-      return roundOf(occasion, [twoMore('tidb'), twoMore('tikv')]);
+      const twoMore = { fault: 'scale_out', parameters: { count: 2 } };
+      const specs = ['tidb', 'tikv'].map((target) => ({ ...twoMore, target }));
+      return roundOf(occasion, specs);
     },
   },
 } satisfies Record<string, NemesisEntry>;

@@ -1,7 +1,6 @@
 import { LEDGER_F, type LoadValue } from '../../checker/ledger/ledger-ops.ts';
 import type { CaseContext } from '../case.ts';
-import type { Client } from '../client.ts';
-import { executeWithRetry } from '../set-up.ts';
+import { type Client, executeWithRetry } from '../client.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { createLedger, DROP_TABLE, insertAccounts, setTxnMode } from './ledger-sql.ts';
 

@@ -74,7 +74,8 @@ export const MODEL_NAMES = Object.keys(MODELS) as ModelName[];
 
 /** By itself, or by a weaker one. */
 function forbids(model: ModelName, anomaly: string): boolean {
-  return [...impliedBy(model)].some((name) => MODELS[name].forbids.some((one) => one === anomaly));
+  const { forbids: own, implies } = MODELS[model];
+  return own.some((one) => one === anomaly) || implies.some((weaker) => forbids(weaker, anomaly));
 }
 
 /** Whether a model forbids an anomaly; one that no model knows is never allowed. */
@@ -100,17 +101,10 @@ export interface RuledOut {
 
 export function ruledOutBy(anomalies: readonly string[]): RuledOut {
   const broken = MODEL_NAMES.filter((model) => anomalies.some((name) => forbids(model, name)));
-  const isWeakest = (model: ModelName): boolean =>
-    [...impliedBy(model)].every((weaker) => weaker === model || !broken.includes(weaker));
+  const isWeakest = (model: ModelName) =>
+    !MODELS[model].implies.some((one) => broken.includes(one));
   return {
     weakest: broken.filter(isWeakest),
     stronger: broken.filter((model) => !isWeakest(model)),
   };
-}
-
-/** A model and all that hold wherever it does. */
-function impliedBy(model: ModelName): Set<ModelName> {
-  const implied = new Set<ModelName>([model]);
-  for (const name of implied) for (const weaker of MODELS[name].implies) implied.add(weaker);
-  return implied;
 }

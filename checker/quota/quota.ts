@@ -19,7 +19,13 @@
 
 import type { CheckResult } from '../checker.ts';
 import { type Findings, runChecks } from '../findings.ts';
-import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, NO_SPACE } from './quota-cancel.ts';
+import {
+  checkCleanCancel,
+  checkNoNeedlessCancel,
+  checkOrder,
+  checkServerLimit,
+  NO_SPACE,
+} from './quota-cancel.ts';
 import {
   amount,
   blame,
@@ -30,7 +36,6 @@ import {
   shortSql,
   unstoppable,
 } from './quota-evidence.ts';
-import { checkServerLimit } from './quota-server-limit.ts';
 
 const CHECKS = {
   'quota.no-panic': checkNoPanic,

@@ -105,24 +105,14 @@ function lengthOf({ kind, length, scale }: ColumnType): number {
 }
 
 const BIGINT: ColumnType = { kind: 'int', name: 'BIGINT', unsigned: false, length: 20, scale: 0 };
-const TEXT: ColumnType = {
-  kind: 'string',
-  name: 'VARCHAR',
-  unsigned: false,
-  length: 256,
-  scale: 0,
-};
+const TEXT: ColumnType = { ...BIGINT, kind: 'string', name: 'VARCHAR', length: 256 };
 
 /**
  * The type of a column that no plan gave one: SHOW and its like make rows by hand. Integers are
  * BIGINT, everything else is text.
  */
 export function guessedType(rows: readonly (readonly Datum[])[], column: number): ColumnType {
-  let integers = false;
-  for (const row of rows) {
-    const value = row[column] ?? null;
-    if (typeof value === 'number' || typeof value === 'bigint') integers = true;
-    else if (value !== null) return TEXT;
-  }
-  return integers ? BIGINT : TEXT;
+  const values = rows.map((row) => row[column] ?? null).filter((value) => value !== null);
+  const areWhole = values.every((value) => typeof value === 'number' || typeof value === 'bigint');
+  return areWhole && values.length > 0 ? BIGINT : TEXT;
 }

@@ -8,40 +8,13 @@ import {
   writeColumn,
   writeEnd,
 } from './answers.ts';
-import type { Backend, Done, Reply, Results, TextToRun } from './backend.ts';
 import type { ByteReader } from './byte-reader.ts';
-import type { ByteWriter } from './byte-writer.ts';
-import { MAX_PREPARED, PreparedStatement, type PreparedStatements } from './prepared.ts';
-import { type WriteRow, writeBinaryRow, writeTextRow } from './rows.ts';
-
-/** The operations on its connection that a command may use. */
-export interface CommandContext {
-  readonly backend: Backend;
-  readonly statements: PreparedStatements;
-  readonly withoutEof: boolean;
-  /** The client may send several statements in one text. */
-  multiStatements: boolean;
-  /** Status flags as of the last answer of the session. */
-  status(): number;
-  packet(write: (out: ByteWriter) => void): void;
-  ok(): void;
-  fail(error: SqlError): void;
-  tell(reply: Results, writeRow: WriteRow): void;
-  /** Ends the command and sends its output. */
-  finish(): void;
-  /** Makes the backend's callback; `then` does not hear of a lost session. */
-  onReply(then: (reply: Exclude<Reply, { kind: 'lost' }>) => void): Done;
-  /** Runs a text; given as a string, it is one statement without parameters. */
-  run(text: TextToRun | string, then: (reply: Results) => void): void;
-  /** COM_CHANGE_USER: the login begins anew. */
-  changeUser(reader: ByteReader): void;
-  close(): void;
-  /** The line that COM_STATISTICS answers. */
-  statistics(): string;
-}
+import type { WireConnection } from './connection.ts';
+import { MAX_PREPARED, PreparedStatement } from './prepared.ts';
+import { writeBinaryRow, writeTextRow } from './rows.ts';
 
 /** Carries out one command, whose arguments are still in the reader. */
-type Command = (ctx: CommandContext, reader: ByteReader) => void;
+type Command = (ctx: WireConnection, reader: ByteReader) => void;
 
 const query: Command = (ctx, reader) => {
   const text = { sql: reader.rest(), params: [], single: !ctx.multiStatements };
@@ -49,11 +22,11 @@ const query: Command = (ctx, reader) => {
 };
 
 /** Runs a statement of our own and tells no more than whether it succeeded. */
-function runSilently(ctx: CommandContext, sql: string): void {
+function runSilently(ctx: WireConnection, sql: string): void {
   ctx.run(sql, ({ failure }) => (failure === undefined ? ctx.ok() : ctx.fail(failure)));
 }
 
-function endList(ctx: CommandContext): void {
+function endList(ctx: WireConnection): void {
   ctx.packet((out) => writeEnd(out, NOTHING, ctx.status(), ctx.withoutEof));
 }
 
@@ -101,7 +74,7 @@ const TOO_MANY_STATEMENTS =
   "Can't create more than max_prepared_stmt_count statements (current value: 16382)";
 
 /** Definitions of a prepared statement's parameters or columns. */
-function definitions(ctx: CommandContext, columns: readonly WireColumn[]): void {
+function definitions(ctx: WireConnection, columns: readonly WireColumn[]): void {
   if (columns.length === 0) return;
   for (const column of columns) ctx.packet((out) => writeColumn(out, column));
   if (!ctx.withoutEof) endList(ctx);
@@ -141,7 +114,7 @@ const closeStatement: Command = (ctx, reader) => {
 };
 
 const statistics: Command = (ctx) => {
-  ctx.packet((out) => out.text(ctx.statistics()));
+  ctx.packet((out) => out.text(ctx.options.statistics()));
   ctx.finish();
 };
 

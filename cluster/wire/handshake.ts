@@ -3,6 +3,7 @@ import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { CAPABILITY, SERVER_CAPABILITIES, STATUS } from './capabilities.ts';
 import { UTF8MB4_BIN } from './column-type.ts';
+import type { WireOptions } from './connection.ts';
 
 const PROTOCOL_VERSION = 10;
 /** Length of the part of the nonce that the first protocol knew. */
@@ -10,18 +11,9 @@ const NONCE_HEAD = 8;
 const RESERVED_GREETING = 10;
 const RESERVED_RESPONSE = 23;
 
-/** The server's first packet. */
-export interface Greeting {
-  /** As `SELECT VERSION()` gives it: `8.0.11-TiDB-v8.5.0`. */
-  readonly version: string;
-  readonly connectionId: number;
-  readonly nonce: Uint8Array;
-  readonly plugin: AuthPlugin;
-}
-
-/** Writes `HandshakeV10`. */
-export function writeGreeting(out: ByteWriter, greeting: Greeting): void {
-  const { version, connectionId, nonce, plugin } = greeting;
+/** Writes `HandshakeV10`, the server's first packet. */
+export function writeGreeting(out: ByteWriter, options: WireOptions): void {
+  const { version, connectionId, nonce, account } = options;
   out.u8(PROTOCOL_VERSION);
   out.zeroEnded(version);
   out.u32(connectionId);
@@ -35,7 +27,7 @@ export function writeGreeting(out: ByteWriter, greeting: Greeting): void {
   out.skip(RESERVED_GREETING);
   out.raw(nonce.subarray(NONCE_HEAD));
   out.u8(0);
-  out.zeroEnded(plugin);
+  out.zeroEnded(account.plugin);
 }
 
 /** The client's answer, or its request to change the user. */

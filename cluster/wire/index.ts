@@ -14,10 +14,10 @@
  *
  * - `packet-reader.ts`, `packet-writer.ts`: frames of at most 16 MiB, numbered.
  * - `byte-reader.ts`, `byte-writer.ts`: integers and strings in the protocol's spelling.
- * - `handshake.ts`, `auth.ts`, `login.ts`: greeting, passwords, switching between plugins.
- * - `commands.ts`: one entry a command; `prepared.ts`, `parameters.ts`: the input of EXECUTE.
- * - `column-type.ts`, `answers.ts`, `rows.ts`, `temporal.ts`, `result-packets.ts`: the answers.
- * - `session-backend.ts`: the session, whose promises become answers.
+ * - `handshake.ts`, `auth.ts`: greeting, passwords, switching between plugins.
+ * - `commands.ts`: one entry a command; `prepared.ts`: the input of EXECUTE.
+ * - `column-type.ts`, `answers.ts`, `rows.ts`, `temporal.ts`: the answers.
+ * - `backend.ts`: the session, whose promises become answers.
  *
  * **Back-pressure.** A result is encoded in slices. When the peer's buffer is full the connection
  * stops in the middle of a result and goes on where it was when the buffer has drained.
@@ -29,5 +29,5 @@
  */
 export type { Account, AuthPlugin, Digests } from './auth.ts';
 export { NONCE_LENGTH } from './auth.ts';
+export { SessionBackend } from './backend.ts';
 export { type Peer, WireConnection } from './connection.ts';
-export { SessionBackend } from './session-backend.ts';

@@ -21,12 +21,8 @@ export function writeDatetime(out: ByteWriter, text: string): void {
   out.u8(micros > 0 ? 11 : timed ? 7 : dated ? 4 : 0);
   if (!dated) return;
   out.u16(Number(year));
-  out.u8(Number(month));
-  out.u8(Number(day));
-  if (!timed) return;
-  out.u8(Number(hour));
-  out.u8(Number(minute));
-  out.u8(Number(second));
+  for (const part of timed ? [month, day, hour, minute, second] : [month, day])
+    out.u8(Number(part));
   if (micros > 0) out.u32(micros);
 }
 

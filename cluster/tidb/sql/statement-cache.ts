@@ -121,13 +121,8 @@ export class StatementCache {
 
   /** Linear in the capacity, which is little beside the parse that made it necessary. */
   #evict(): void {
-    let oldest: Entry | undefined;
-    for (const bucket of this.#buckets.values()) {
-      for (const entry of bucket) {
-        if (oldest === undefined || entry.usedAt < oldest.usedAt) oldest = entry;
-      }
-    }
-    if (oldest === undefined) return;
+    const entries = [...this.#buckets.values()].flat();
+    const oldest = entries.reduce((one, other) => (other.usedAt < one.usedAt ? other : one));
     const bucket = this.#buckets.get(oldest.bucket) ?? [];
     bucket.splice(bucket.indexOf(oldest), 1);
     if (bucket.length === 0) this.#buckets.delete(oldest.bucket);

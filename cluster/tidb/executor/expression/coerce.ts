@@ -1,14 +1,7 @@
 /** Conversions between types: implicit ones in expressions, and CAST. */
 import { type Decimal, MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
-import {
-  DATE,
-  DATETIME,
-  DOUBLE,
-  integerRange,
-  type SqlType,
-  TIME,
-} from '../../schema/catalog-type.ts';
+import { DATETIME, DOUBLE, integerRange, type SqlType, TIME } from '../../schema/catalog-type.ts';
 import { toLocal, toUtc, zoneOf } from '../../settings/time-zone.ts';
 import type { StatementContext } from '../context.ts';
 import { bytesNumber, decodeBytes, encodeBytes } from './bytes.ts';
@@ -75,16 +68,20 @@ export function nearYear(year: NotNull): NotNull {
 
 export function toReal(value: NotNull, type: SqlType, ctx: StatementContext): number {
   if (typeof value === 'string') {
-    if (type.members !== undefined) return placeOf(value, type);
-    const number = type.numbers?.get(value);
-    if (number !== undefined) return number;
-    return type.digits === true ? Number(bytesNumber(value)) : textToReal(value, ctx);
+    const number = numberOfText(value, type);
+    return number === undefined ? textToReal(value, ctx) : Number(number);
   }
   if (typeof value === 'object') return Number(formatDecimal(value));
   if (type.kind === 'date') return Math.floor(datetimeNumber(value) / 1_000_000);
   if (type.kind === 'datetime') return datetimeNumber(value) + fractionOf(momentOf(value).us);
   if (type.kind === 'time') return timeNumber(Number(value)) + fractionOf(Number(value));
   return Number(value);
+}
+
+/** The number that a text stands for by its type, not by its characters. */
+function numberOfText(text: string, type: SqlType): number | bigint | undefined {
+  if (type.members !== undefined) return placeOf(text, type);
+  return type.numbers?.get(text) ?? (type.digits === true ? toInt(bytesNumber(text)) : undefined);
 }
 
 /** The number of an ENUM's member, from 1; 0 for any other text. */
@@ -117,10 +114,8 @@ export function toDecimal(value: NotNull, type: SqlType, ctx: StatementContext):
 /** As an integer, rounded; text only as far as it is a whole number. */
 export function toInteger(value: NotNull, type: SqlType, ctx: StatementContext): number | bigint {
   if (typeof value === 'string') {
-    if (type.members !== undefined) return placeOf(value, type);
-    const number = type.numbers?.get(value);
+    const number = numberOfText(value, type);
     if (number !== undefined) return number;
-    if (type.digits === true) return toInt(bytesNumber(value));
     const match = INTEGER_PREFIX.exec(value)?.[0] ?? '';
     if (match.length < value.trimEnd().length || match === '') warnTruncated(ctx, 'INTEGER', value);
     return match === '' ? 0 : toInt(BigInt(match.trim()));
@@ -223,12 +218,15 @@ export function truth(value: Value, type: SqlType, ctx: StatementContext): boole
   return typeof value === 'string' ? toReal(value, type, ctx) !== 0 : value !== 0;
 }
 
-type Cast = (value: NotNull, from: SqlType, target: SqlType, ctx: StatementContext) => Value;
-
 /** CAST(value AS target). Numbers are clipped to the target's range, with a warning. */
 export function cast(value: Value, from: SqlType, target: SqlType, ctx: StatementContext): Value {
   if (value === null) return null;
-  if (from.utc !== target.utc) return castBetweenZones(value, from, target, ctx);
+  if (from.utc !== target.utc) {
+    // A moment of UTC becomes one of the session's clocks first, or last the other way round.
+    const { zone } = ctx.session.settings;
+    if (from.utc) return cast(shownMoment(value, from, zone), localType(from), target, ctx);
+    return heldMoment(cast(value, from, localType(target), ctx), target, zone);
+  }
   switch (target.kind) {
     case 'int':
       return castInteger(value, from, target, ctx);
@@ -237,8 +235,11 @@ export function cast(value: Value, from: SqlType, target: SqlType, ctx: Statemen
     case 'real':
       return toReal(value, from, ctx);
     case 'datetime':
-    case 'date':
-      return castDatetime(value, from, target, ctx);
+    case 'date': {
+      const moment = toDatetime(value, from, ctx);
+      if (moment === null) return null;
+      return target.kind === 'date' ? midnightOf(moment) : roundTime(moment, target.scale);
+    }
     case 'time': {
       const time = toTime(value, from, ctx);
       return time === null ? null : roundTime(time, target.scale);
@@ -255,13 +256,6 @@ export function cast(value: Value, from: SqlType, target: SqlType, ctx: Statemen
       return null;
   }
 }
-
-/** A moment of UTC becomes one of the session's clocks first, or last the other way round. */
-const castBetweenZones: Cast = (value, from, target, ctx) => {
-  const { zone } = ctx.session.settings;
-  if (from.utc === true) return cast(shownMoment(value, from, zone), localType(from), target, ctx);
-  return heldMoment(cast(value, from, localType(target), ctx), target, zone);
-};
 
 function cutText(text: string, length: number, ctx: StatementContext): string {
   const characters = [...text];
@@ -281,7 +275,7 @@ function textToBits(text: string, ctx: StatementContext): bigint {
   return whole < 0n ? MIN_SIGNED : MAX_UNSIGNED;
 }
 
-const castInteger: Cast = (value, from, target, ctx) => {
+function castInteger(value: NotNull, from: SqlType, target: SqlType, ctx: StatementContext): Value {
   const text = typeof value === 'string' && from.digits !== true;
   const whole = text ? textToBits(value, ctx) : BigInt(toInteger(value, from, ctx));
   const [low, high] = integerRange(target);
@@ -292,7 +286,7 @@ const castInteger: Cast = (value, from, target, ctx) => {
   }
   warnTruncated(ctx, 'INTEGER', valueText(value, from));
   return toInt(whole < low ? low : high);
-};
+}
 
 function clipDecimal(value: Decimal, target: SqlType, ctx: StatementContext): Decimal {
   const limit = 10n ** BigInt(target.length) - 1n;
@@ -302,19 +296,14 @@ function clipDecimal(value: Decimal, target: SqlType, ctx: StatementContext): De
   return decimal(unscaled < 0n ? -limit : limit, target.scale);
 }
 
-const castDatetime: Cast = (value, from, target, ctx) => {
-  const moment = toDatetime(value, from, ctx);
-  if (moment === null) return null;
-  if (target.kind === 'date') return midnightOf(moment);
-  return roundTime(moment, target.scale);
-};
-
 /** The type in which values of two types are compared, and that CASE or a UNION of them has. */
 export function comparisonType(a: SqlType, b: SqlType): SqlType {
   if (a.kind === 'null') return b;
   if (b.kind === 'null' || a.kind === b.kind) return a;
-  if (isTemporal(a) && (isTemporal(b) || b.kind === 'string')) return temporalOf(a, b);
-  if (isTemporal(b) && a.kind === 'string') return temporalOf(b, a);
+  const [temporal, other] = isTemporal(a) ? [a, b] : [b, a];
+  if (isTemporal(temporal) && (isTemporal(other) || other.kind === 'string')) {
+    return temporal.kind === 'time' && other.kind === 'string' ? TIME : DATETIME;
+  }
   if ((isDated(a) && b.name === 'YEAR') || (isDated(b) && a.name === 'YEAR')) return DATETIME;
   const exact = (type: SqlType): boolean => type.kind === 'int' || type.kind === 'decimal';
   if (exact(a) && exact(b)) return a.kind === 'decimal' ? a : b;
@@ -327,9 +316,4 @@ export function isDated({ kind }: SqlType): boolean {
 
 export function isTemporal(type: SqlType): boolean {
   return isDated(type) || type.kind === 'time';
-}
-
-function temporalOf(a: SqlType, b: SqlType): SqlType {
-  if (a.kind === 'time' && (b.kind === 'time' || b.kind === 'string')) return TIME;
-  return a.kind === 'date' && b.kind === 'date' ? DATE : DATETIME;
 }

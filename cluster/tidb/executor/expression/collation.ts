@@ -125,12 +125,8 @@ function illegalMix(types: readonly SqlType[], operation: string): SqlError {
     const { collation, coercibility } = claimOf(type);
     return `(${collation},${ORIGINS[coercibility]})`;
   });
-  const place = `for operation '${operation}'`;
-  if (told.length === 2) {
-    return new SqlError(1267, `Illegal mix of collations ${told.join(' and ')} ${place}`);
-  }
-  if (told.length === 3) {
-    return new SqlError(1270, `Illegal mix of collations ${told.join(', ')} ${place}`);
-  }
-  return new SqlError(1271, `Illegal mix of collations ${place}`);
+  const mix = (list: string) => `Illegal mix of collations ${list}for operation '${operation}'`;
+  if (told.length === 2) return new SqlError(1267, mix(`${told.join(' and ')} `));
+  if (told.length === 3) return new SqlError(1270, mix(`${told.join(', ')} `));
+  return new SqlError(1271, mix(''));
 }

@@ -90,13 +90,15 @@ export function functionNamed(name: string, session: SessionView) {
   if (definition === undefined) throw missingFunction(name, session.database, session.version);
   const [least, most, build] = definition;
   return (args: readonly Compiled[]): Compiled => {
-    if (args.length >= least && args.length <= most) {
-      const made = build(args, session);
-      return { ...made, type: textType(name, made.type, args, session) };
-    }
-    const text = `Incorrect parameter count in the call to native function '${name.toLowerCase()}'`;
-    throw new SqlError(1582, text, '42000');
+    if (args.length < least || args.length > most) throw wrongCount(name);
+    const made = build(args, session);
+    return { ...made, type: textType(name, made.type, args, session) };
   };
+}
+
+export function wrongCount(name: string): SqlError {
+  const text = `Incorrect parameter count in the call to native function '${name.toLowerCase()}'`;
+  return new SqlError(1582, text, '42000');
 }
 
 export function trimCall(

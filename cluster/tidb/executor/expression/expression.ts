@@ -4,7 +4,7 @@
  * of a shape.
  */
 
-import { MAX_SIGNED } from '../../../shared/datum.ts';
+import { type Decimal, MAX_SIGNED } from '../../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../../shared/errors.ts';
 import {
   BIGINT,
@@ -323,10 +323,8 @@ function literalType(node: Literal): SqlType {
     case 'bool':
       return BIGINT;
     case 'decimal': {
-      const value = bareOf(node.value);
-      const scale = typeof value === 'object' && value !== null ? value.scale : 0;
-      const digits = value === null ? 1 : formatDecimal(value as never).replace(/\D/g, '').length;
-      return decimalType(digits, scale);
+      const value = node.value as Decimal;
+      return decimalType(formatDecimal(value).replace(/\D/g, '').length, value.scale);
     }
     case 'real':
       return DOUBLE;

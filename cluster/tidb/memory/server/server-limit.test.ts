@@ -10,7 +10,7 @@ import { QuotaPanic } from '../panic.ts';
 import { SessionMemory } from '../session-memory.ts';
 import type { LimitSettings } from './node-memory.ts';
 import { RecordFiles } from './record-files.ts';
-import { UnattendedWatch } from './server-limit.ts';
+import { ServerLimit } from './server-limit.ts';
 
 const MB = 2 ** 20;
 const SECOND = 1_000_000;
@@ -334,14 +334,14 @@ test('an observer is told which session the limit picked, and which was larger',
 test('an observer is told how long sessions grew above the limit while none was ended', () => {
   const stretches: UnattendedEvent[] = [];
   const at = new LimitWorld('v8.5.0', { unattended: (stretch) => stretches.push(stretch) });
-  const watch = new UnattendedWatch(at.node);
+  const watch = new ServerLimit(at.node);
   at.settings = { ...at.settings, limitBytes: 0 };
   const session = at.session(1);
   session.grow(150 * MB);
   for (const attended of [false, false, true]) {
     at.pass(SECOND);
     session.grow(MB);
-    watch.look(100 * MB, attended);
+    watch.watchAttendance(100 * MB, attended);
   }
   expect(stretches).toEqual([
     { node: 'tidb-0', fromUs: SECOND, untilUs: 3 * SECOND, limit: 100 * MB, heap: 152 * MB },

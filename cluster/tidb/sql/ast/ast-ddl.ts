@@ -134,7 +134,5 @@ export type SchemaStatement = SchemaStatements[keyof SchemaStatements];
 
 export type CreateTable = SchemaStatements['create-table'];
 export type DropTable = SchemaStatements['drop-table'];
-export type CreateIndex = SchemaStatements['create-index'];
 export type AlterTable = SchemaStatements['alter-table'];
 export type RenameTables = SchemaStatements['rename-tables'];
-export type CreateDatabase = SchemaStatements['create-database'];

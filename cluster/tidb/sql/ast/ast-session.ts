@@ -170,7 +170,6 @@ export type SetNames = SessionStatements['set-names'];
 export type SetTransaction = SessionStatements['set-transaction'];
 export type Show = SessionStatements['show'];
 export type Explain = SessionStatements['explain'];
-export type ExplainConnection = SessionStatements['explain-connection'];
 export type SetConfig = SessionStatements['set-config'];
 export type Prepare = SessionStatements['prepare'];
 export type Execute = SessionStatements['execute'];

@@ -2,8 +2,6 @@
 import type { Binary, BinaryOperator, ColumnReference, Expression } from './ast-expression.ts';
 import type { Join, Limit, Select, SelectExpression, TableReference } from './ast-query.ts';
 
-/** Nodes of the syntax tree that no text spells: the planner and the session make them up. */
-
 export function columnNode(name: string, table?: string, schema?: string): ColumnReference {
   return { kind: 'column', schema, table, name };
 }

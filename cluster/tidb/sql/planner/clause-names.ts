@@ -21,7 +21,7 @@ import { type PlanEnvironment, type Scope, type ScopeColumn, soleColumn } from '
 import type { Source } from './source.ts';
 import { aggregatesIn, columnsIn, isQuery, rebuilt, windowsIn } from './walk.ts';
 
-type Items = readonly SelectExpression[];
+export type Items = readonly SelectExpression[];
 
 /**
  * The select list's item that a bare name means, by its alias or column: of several the first that

@@ -1,6 +1,7 @@
 import type { RowWindow } from '../../executor/basic/limit.ts';
-import type { Compiled, Evaluate } from '../../executor/context.ts';
+import type { Compiled } from '../../executor/context.ts';
 import { toInteger } from '../../executor/expression/coerce.ts';
+import { ofOne } from '../../executor/expression/expression-constant.ts';
 import type { Plan } from '../../executor/plan.ts';
 import type { SortKey } from '../../executor/sort/order.ts';
 import { Sort } from '../../executor/sort/sort.ts';
@@ -52,11 +53,7 @@ export function sortAndLimit(
 /** An ENUM is sorted by the places of its members. */
 function ranked(key: Compiled): Compiled {
   if (key.type.members === undefined) return key;
-  const evaluate: Evaluate = (ctx, chunk, row) => {
-    const value = key.evaluate(ctx, chunk, row);
-    return value === null ? null : toInteger(value, key.type, ctx);
-  };
-  return { ...key, type: BIGINT, evaluate, column: undefined };
+  return { ...key, ...ofOne(BIGINT, key, (value, ctx) => toInteger(value, key.type, ctx)) };
 }
 
 function pushedLimit(plan: Plan, limit: LimitClause, env: PlanEnvironment): PushedLimit {

@@ -11,7 +11,14 @@ import { AggregationPlanner, type GroupKey } from './aggregation/aggregation.ts'
 import { checkFullGroups, groupsInFull } from './aggregation/full-groups.ts';
 import { group } from './aggregation/group.ts';
 import { inClause } from './clause.ts';
-import { expandItems, groupKeys, itemNamed, nameOf, spelledOut } from './clause-names.ts';
+import {
+  expandItems,
+  groupKeys,
+  type Items,
+  itemNamed,
+  nameOf,
+  spelledOut,
+} from './clause-names.ts';
 import { readHints } from './hints.ts';
 import { planFrom } from './join/from.ts';
 import { joinSubqueries } from './join/semi-join.ts';
@@ -60,7 +67,7 @@ export function planSelect(
   inClause('having clause', () => resolver.filter(conjuncts(select.having)));
   resolver.itemNamed = undefined;
   planWindows(select, items, resolver);
-  computeOnce(select, items, resolver);
+  if (select.orderBy.length > 0) computeOnce(select, items, resolver);
   const outputs = items.map(({ expression }) => resolver.bind(expression));
   resolver.itemNamed = inSight;
   const names = items.map(nameOf);
@@ -89,12 +96,7 @@ interface SelectList {
  * `SELECT RAND() AS r … ORDER BY r` sorts by the values that it shows, and `@n := @n + 1` counts
  * rows before they are sorted, as in TiDB.
  */
-function computeOnce(
-  { orderBy }: Select,
-  items: readonly SelectExpression[],
-  resolver: PlanResolver,
-): void {
-  if (orderBy.length === 0) return;
+function computeOnce({ orderBy }: Select, items: Items, resolver: PlanResolver): void {
   const isSorted = orderBy.some(({ expression }) => changes(expression));
   const changing = items
     .map(({ expression }) => expression)
@@ -104,11 +106,7 @@ function computeOnce(
 }
 
 /** Whether rows are different by themselves: they hold a unique key of their table. */
-function areDifferent(
-  { orderBy }: Select,
-  items: readonly SelectExpression[],
-  { leaf, scope }: Source,
-): boolean {
+function areDifferent({ orderBy }: Select, items: Items, { leaf, scope }: Source): boolean {
   if (leaf === undefined || orderBy.length > 0) return false;
   const columns = items.map(({ expression }) => columnOf(scope, expression)?.info);
   const filled = columns.flatMap((info) => (info?.nullable === false ? info.offset : []));

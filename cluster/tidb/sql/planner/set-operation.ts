@@ -41,8 +41,8 @@ export function planSetOperation(query: SetOperation, env: PlanEnvironment): Pla
     throw new SqlError(1222, 'The used SELECT statements have a different number of columns');
   }
   const { names } = left;
-  const { plan, labels } =
-    operator === 'UNION' ? union(query, left, right, env) : difference(operator, left, right, env);
+  const sides = { left, right, env };
+  const { plan, labels } = operator === 'UNION' ? union(query, sides) : difference(operator, sides);
   const columns = labels.map((label) => ({ label, distinct: distinctOf(plan.estimate) }));
   const scope = names.map((name, i): ScopeColumn => {
     const place = { database: '', table: `${HIDDEN}${i}`, name: name.toLowerCase() };
@@ -54,26 +54,27 @@ export function planSetOperation(query: SetOperation, env: PlanEnvironment): Pla
   return { plan: sortAndLimit({ orderBy, limit: query.limit }, resolver), names, columns };
 }
 
-interface Combined {
-  readonly plan: Plan;
-  /** Names of its columns in EXPLAIN. */
+interface Sides {
+  readonly left: PlannedQuery;
+  readonly right: PlannedQuery;
+  readonly env: PlanEnvironment;
+}
+
+/** Columns that a side is to give, with their names in EXPLAIN. */
+interface Wanted {
+  readonly types: readonly SqlType[];
   readonly labels: readonly string[];
 }
 
-function union(
-  query: SetOperation,
-  left: PlannedQuery,
-  right: PlannedQuery,
-  env: PlanEnvironment,
-): Combined {
+function union(query: SetOperation, { left, right, env }: Sides) {
   const types = left.plan.types.map((type, i) => {
     const both = [type, right.plan.types[i] as SqlType];
     return unitedType(commonType(both), both, env.session);
   });
   const members = membersOf(query, left.plan, types);
   const labels = left.columns.map(({ label }) => (members === undefined ? newLabel(env) : label));
-  const sides = [...(members ?? [side(left, types, labels, env)]), side(right, types, labels, env)];
-  const plan = new UnionAll(sides, types);
+  const fitted = (part: PlannedQuery): Plan => side(part, { types, labels }, env);
+  const plan = new UnionAll([...(members ?? [fitted(left)]), fitted(right)], types);
   if (query.all) return { plan, labels };
   const keys = types.map((type, i) => columnAt(i, type));
   const firsts = labels.map((label) => `funcs:firstrow(${label})->${label}`);
@@ -94,21 +95,16 @@ function membersOf(
   return united instanceof UnionAll && isAlike(united.types, types) ? united.inputs : undefined;
 }
 
-function difference(
-  operator: 'EXCEPT' | 'INTERSECT',
-  left: PlannedQuery,
-  right: PlannedQuery,
-  env: PlanEnvironment,
-): Combined {
+function difference(operator: 'EXCEPT' | 'INTERSECT', { left, right, env }: Sides) {
   const types = left.plan.types.map((type, i) => comparedAs(type, right.plan.types[i] as SqlType));
   const named = ({ columns }: PlannedQuery): string[] => columns.map(({ label }) => label);
   const labels = named(left);
   const pairs = labels.map((label, i) => `nulleq(${label}, ${named(right)[i]})`);
   const sides = {
     left: isAlike(left.plan.types, types)
-      ? side(left, types, labels, env)
-      : withKeys(left.plan, types).described(sideText(left, types, labels, env)),
-    right: side(right, types, named(right), env),
+      ? side(left, { types, labels }, env)
+      : withKeys(left.plan, types).described(sideText(left, { types, labels }, env)),
+    right: side(right, { types, labels: named(right) }, env),
   };
   const info = `equal:[${pairs.join(' ')}]`;
   return { plan: new SetDifference({ operator, ...sides, types, info }), labels };
@@ -131,23 +127,14 @@ function withKeys(plan: Plan, types: readonly SqlType[]): Projection {
 }
 
 /** A side of a set operation; its projection gives the columns of the whole. */
-function side(
-  query: PlannedQuery,
-  types: readonly SqlType[],
-  labels: readonly string[],
-  env: PlanEnvironment,
-): Plan {
-  const casts = cast(query.plan, types);
-  return casts instanceof Projection ? casts.described(sideText(query, types, labels, env)) : casts;
+function side(query: PlannedQuery, wanted: Wanted, env: PlanEnvironment): Plan {
+  const casts = cast(query.plan, wanted.types);
+  return casts instanceof Projection ? casts.described(sideText(query, wanted, env)) : casts;
 }
 
 /** The columns of a side, as EXPLAIN shows them. */
-function sideText(
-  { plan, columns }: PlannedQuery,
-  types: readonly SqlType[],
-  labels: readonly string[],
-  env: PlanEnvironment,
-): string {
+function sideText(query: PlannedQuery, { types, labels }: Wanted, env: PlanEnvironment): string {
+  const { plan, columns } = query;
   const alike = isAlike(plan.types, types);
   const shown = columns.map(({ label, text = label }, i) => {
     const given = text === label && !env.profile.planner.showsRenaming ? label : labels[i];

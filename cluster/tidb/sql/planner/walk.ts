@@ -1,4 +1,4 @@
-/** Questions about syntax trees. `walk` is the one visitor, `rebuilt` the one transformer. */
+/** Questions about syntax trees. `nodesIn` is the one visitor, `rebuilt` the one transformer. */
 import type {
   AggregateCall,
   ColumnReference,
@@ -33,13 +33,6 @@ export function equalSides(condition: Expression): [Expression, Expression] | []
   return isEqual ? [condition.left, condition.right] : [];
 }
 
-/** Calls `visit` with every node of a tree; `visit` answers whether to go below it. */
-export function walk(tree: unknown, visit: Test): void {
-  if (typeof tree !== 'object' || tree === null) return;
-  if ('kind' in tree && !visit(tree as Node)) return;
-  for (const member of Array.isArray(tree) ? tree : Object.values(tree)) walk(member, visit);
-}
-
 /** A copy of a tree in which nodes have given way to those that `change` has for them. */
 export function rebuilt<T>(tree: T, change: (node: Node) => unknown): T {
   const copy = (node: unknown): unknown => {
@@ -63,10 +56,15 @@ export function shapeOf(tree: unknown): string {
 /** The nodes of a tree, each before those below it, as far as `enters` allows. */
 export function nodesIn(tree: unknown, enters: Test = () => true): Node[] {
   const found: Node[] = [];
-  walk(tree, (node) => {
-    found.push(node);
-    return enters(node);
-  });
+  const visit = (part: unknown): void => {
+    if (typeof part !== 'object' || part === null) return;
+    if ('kind' in part) {
+      found.push(part as Node);
+      if (!enters(part as Node)) return;
+    }
+    for (const member of Array.isArray(part) ? part : Object.values(part)) visit(member);
+  };
+  visit(tree);
   return found;
 }
 

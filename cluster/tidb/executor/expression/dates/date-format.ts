@@ -8,6 +8,7 @@ import {
   formatTimeOfDay,
   momentUs,
   monthLength,
+  pad,
   partsOf,
   weekday,
   weekOf,
@@ -23,10 +24,6 @@ export const DAY_NAMES = [
   ...['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday'],
 ];
 
-function two(value: number): string {
-  return String(value).padStart(2, '0');
-}
-
 function ordinal(day: number): string {
   const suffix = day > 10 && day < 14 ? undefined : ['th', 'st', 'nd', 'rd'][day % 10];
   return `${day}${suffix ?? 'th'}`;
@@ -35,34 +32,33 @@ function ordinal(day: number): string {
 type Format = (parts: CalendarParts) => string;
 
 const halfDay: Format = ({ hour }) => (hour < 12 ? 'AM' : 'PM');
-const hour12: Format = ({ hour }) => two(hour % 12 === 0 ? 12 : hour % 12);
-const clock: Format = ({ minute, second }) => `${two(minute)}:${two(second)}`;
-const week = (mode: number) => (parts: CalendarParts) => two(weekOf(parts, mode)[1]);
-const weekYear = (mode: number) => (parts: CalendarParts) =>
-  String(weekOf(parts, mode)[0]).padStart(4, '0');
+const hour12: Format = ({ hour }) => pad(hour % 12 === 0 ? 12 : hour % 12);
+const clock: Format = ({ minute, second }) => `${pad(minute)}:${pad(second)}`;
+const week = (mode: number) => (parts: CalendarParts) => pad(weekOf(parts, mode)[1]);
+const weekYear = (mode: number) => (parts: CalendarParts) => pad(weekOf(parts, mode)[0], 4);
 
 const FORMATS: Readonly<Record<string, Format>> = {
   a: ({ days }) => (DAY_NAMES[weekday(days)] as string).slice(0, 3),
   b: ({ month }) => (MONTH_NAMES[month - 1] as string).slice(0, 3),
   c: ({ month }) => String(month),
   D: ({ day }) => ordinal(day),
-  d: ({ day }) => two(day),
+  d: ({ day }) => pad(day),
   e: ({ day }) => String(day),
-  f: ({ micro }) => String(micro).padStart(6, '0'),
-  H: ({ hour }) => two(hour),
+  f: ({ micro }) => pad(micro, 6),
+  H: ({ hour }) => pad(hour),
   h: hour12,
   I: hour12,
-  i: ({ minute }) => two(minute),
-  j: (parts) => String(dayOfYear(parts)).padStart(3, '0'),
+  i: ({ minute }) => pad(minute),
+  j: (parts) => pad(dayOfYear(parts), 3),
   k: ({ hour }) => String(hour),
   l: (parts) => String(Number(hour12(parts))),
   M: ({ month }) => MONTH_NAMES[month - 1] as string,
-  m: ({ month }) => two(month),
+  m: ({ month }) => pad(month),
   p: halfDay,
   r: (parts) => `${hour12(parts)}:${clock(parts)} ${halfDay(parts)}`,
-  S: ({ second }) => two(second),
-  s: ({ second }) => two(second),
-  T: (parts) => `${two(parts.hour)}:${clock(parts)}`,
+  S: ({ second }) => pad(second),
+  s: ({ second }) => pad(second),
+  T: (parts) => `${pad(parts.hour)}:${clock(parts)}`,
   U: week(0),
   u: week(1),
   V: week(2),
@@ -71,8 +67,8 @@ const FORMATS: Readonly<Record<string, Format>> = {
   w: ({ days }) => String((weekday(days) + 1) % 7),
   X: weekYear(2),
   x: weekYear(3),
-  Y: ({ year }) => String(year).padStart(4, '0'),
-  y: ({ year }) => two(year % 100),
+  Y: ({ year }) => pad(year, 4),
+  y: ({ year }) => pad(year % 100),
 };
 
 /** A moment as a format spells it; letters that mean nothing stand for themselves. */

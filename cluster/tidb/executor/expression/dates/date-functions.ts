@@ -24,7 +24,7 @@ import { decimal, rescale } from '../decimal.ts';
 import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
 import { DAY_NAMES, MONTH_NAMES, readMoment, spellMoment, spellTime } from './date-format.ts';
-import { moved } from './interval.ts';
+import { digitsOfSecond, moved } from './interval.ts';
 import { partialDate } from './parse-moment.ts';
 import {
   type CalendarParts,
@@ -146,14 +146,8 @@ export const DATE_FUNCTIONS: FunctionTable = {
   YEARWEEK: [1, 2, of(['moment', 'count'], BIGINT, yearWeek)],
 };
 
-/** Digits of a second in a number of them: six of a double or a text. */
-function digitsOfSecond({ type: { kind, scale } }: Compiled): number {
-  if (kind === 'int') return 0;
-  return kind === 'decimal' ? Math.min(6, scale) : 6;
-}
-
 function secondsToTime(args: readonly Compiled[]): Compiled {
-  const type = { ...TIME, scale: digitsOfSecond(args[0] as Compiled) };
+  const type = { ...TIME, scale: digitsOfSecond((args[0] as Compiled).type) };
   return of(['real'], type, (a) => clipped(Math.round(a * 1_000_000)))(args);
 }
 
@@ -247,7 +241,8 @@ function fromUnixTime(args: readonly Compiled[]): Compiled {
     if (us < 0n || us >= 32_536_771_200_000_000n) return null;
     return toLocal(Number(us), ctx.session.settings.zone);
   };
-  if (format === undefined) return ofOne({ ...DATETIME, scale: digitsOfSecond(arg) }, arg, local);
+  if (format === undefined)
+    return ofOne({ ...DATETIME, scale: digitsOfSecond(arg.type) }, arg, local);
   return ofTwo(TEXT, arg, format, (value, spelling, ctx) => {
     const moment = local(value, ctx);
     return moment === null ? null : spellMoment(moment, toText(spelling, format.type));

@@ -29,7 +29,8 @@ const MONTHS: Readonly<Record<string, number>> = { MONTH: 1, QUARTER: 3, YEAR: 1
 const SECOND_US = 1_000_000n;
 const DAY_US = 86_400n * SECOND_US;
 
-const UNIT_US: ReadonlyMap<string, bigint> = new Map([
+/** Units of INTERVAL that always last as long. */
+export const UNIT_US: ReadonlyMap<string, bigint> = new Map([
   ['MICROSECOND', 1n],
   ['SECOND', SECOND_US],
   ['MINUTE', 60n * SECOND_US],
@@ -148,9 +149,14 @@ function sumType(from: SqlType, unit: string, amount: SqlType): SqlType {
 }
 
 /** Digits of a second that are added. */
-function scaleOf(unit: string, { kind, scale }: SqlType): number {
+function scaleOf(unit: string, amount: SqlType): number {
   if (unit.includes('MICROSECOND')) return 6;
-  if (unit !== 'SECOND' || kind === 'int') return 0;
+  return unit === 'SECOND' ? digitsOfSecond(amount) : 0;
+}
+
+/** Digits of a second in a number of them: six of a double or a text. */
+export function digitsOfSecond({ kind, scale }: SqlType): number {
+  if (kind === 'int') return 0;
   return kind === 'decimal' ? Math.min(6, scale) : 6;
 }
 

@@ -115,7 +115,7 @@ function formatClock(us: number, scale: number): string {
   return `${text}.${digits.slice(0, scale < 0 ? 6 : scale)}`;
 }
 
-function pad(value: number, width: number): string {
+export function pad(value: number, width = 2): string {
   return String(value).padStart(width, '0');
 }
 

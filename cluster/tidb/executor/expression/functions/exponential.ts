@@ -26,6 +26,18 @@ function powerOfTwo(exponent: number): number {
   return exponent < -1074 ? 0 : 2 ** exponent;
 }
 
+/** By Horner's rule; the constant term comes first. */
+function polynomial(x: number, factors: readonly number[]): number {
+  return factors.reduceRight((sum, factor) => factor + x * sum);
+}
+
+const LOG_ODD = [0.6666666666666735, 0.2857142874366239, 0.1818357216161805, 0.14798198605116586];
+const LOG_EVEN = [0.3999999999940942, 0.22222198432149784, 0.15313837699209373];
+const EXP = [
+  0.16666666666666666, -0.0027777777777015593, 0.00006613756321437934, -0.0000016533902205465252,
+  4.1381367970572385e-8,
+];
+
 /** The natural logarithm of a number above 0. */
 export function logarithm(x: number): number {
   let [fraction, k] = split(x);
@@ -37,11 +49,8 @@ export function logarithm(x: number): number {
   const s = f / (2 + f);
   const s2 = s * s;
   const s4 = s2 * s2;
-  const odd =
-    s2 *
-    (0.6666666666666735 +
-      s4 * (0.2857142874366239 + s4 * (0.1818357216161805 + s4 * 0.14798198605116586)));
-  const even = s4 * (0.3999999999940942 + s4 * (0.22222198432149784 + s4 * 0.15313837699209373));
+  const odd = s2 * polynomial(s4, LOG_ODD);
+  const even = s4 * polynomial(s4, LOG_EVEN);
   const square = 0.5 * f * f;
   return k * LN2_HIGH - (square - (s * (square + odd + even) + k * LN2_LOW) - f);
 }
@@ -63,15 +72,7 @@ export function exponential(x: number): number {
   const low = k * LN2_LOW;
   const r = high - low;
   const t = r * r;
-  const tail =
-    t *
-    (0.16666666666666666 +
-      t *
-        (-0.0027777777777015593 +
-          t *
-            (0.00006613756321437934 +
-              t * (-0.0000016533902205465252 + t * 4.1381367970572385e-8))));
-  const c = r - tail;
+  const c = r - t * polynomial(t, EXP);
   return scaled(1 - (low - (r * c) / (2 - c) - high), k);
 }
 

@@ -5,7 +5,7 @@ import { BIGINT, BYTES, TEXT } from '../../../schema/catalog-type.ts';
 import type { Trim } from '../../../sql/ast/ast.ts';
 import { missingFunction } from '../../../sql/not-simulated.ts';
 import type { Compiled, SessionView, StatementContext } from '../../context.ts';
-import { decodeBytes, encodeBytes, fromHex, toHex } from '../bytes.ts';
+import { bytesNumber, decodeBytes, encodeBytes, fromHex, toHex } from '../bytes.ts';
 import { type Build, type FunctionTable, of, unary } from '../call.ts';
 import { complain, toBytes, toDecimal, toInteger, toText } from '../coerce.ts';
 import { comparedBy, ignoresCase } from '../collation.ts';
@@ -155,10 +155,8 @@ function octal(text: string): string {
 }
 
 /** The bytes of the first character as one number. */
-function ordinal(text: string): number {
-  let number = 0;
-  for (const byte of encodeBytes([...text][0] ?? '')) number = number * 256 + byte.charCodeAt(0);
-  return number;
+function ordinal([first = '']: string): number {
+  return Number(bytesNumber(encodeBytes(first)));
 }
 
 function unhex(digits: string): string | null {

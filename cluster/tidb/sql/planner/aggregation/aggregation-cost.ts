@@ -45,12 +45,7 @@ export function prefersHash(stages: readonly AggregationStage[], settings: CostS
   return difference < 0;
 }
 
-interface BothCosts {
-  readonly hash: number;
-  readonly stream: number;
-}
-
-function costsOfModel2(stage: AggregationStage, concurrency: number): BothCosts {
+function costsOfModel2(stage: AggregationStage, concurrency: number) {
   const { rows, groups, keys, rowBytes } = stage;
   const functions = stage.aggregates.length + stage.keptKeys;
   const own = CPU_FACTOR * rows * (functions + COLUMN_STEPS * keys);
@@ -63,7 +58,7 @@ const WORKER_FACTOR = 3;
 const GROUP_FACTOR = 0.001;
 const FIRST_ROW_WEIGHT = 0.1;
 
-function costsOfModel1(stage: AggregationStage, concurrency: number): BothCosts {
+function costsOfModel1(stage: AggregationStage, concurrency: number) {
   const { rows, groups, aggregates, keptKeys, inStores } = stage;
   const weight = aggregates.reduce((sum, { name }) => sum + (name === 'AVG' ? 2 : 1), 0);
   const own = ROW_FACTOR * rows * (weight + FIRST_ROW_WEIGHT * keptKeys);

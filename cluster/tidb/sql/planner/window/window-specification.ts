@@ -2,6 +2,7 @@ import { toInt } from '../../../../shared/datum.ts';
 import { notSimulated, SqlError, unsupported } from '../../../../shared/errors.ts';
 import type { Compiled } from '../../../executor/context.ts';
 import { toDecimal } from '../../../executor/expression/coerce.ts';
+import { UNIT_US } from '../../../executor/expression/dates/interval.ts';
 import {
   decimal,
   decimalToBigInt,
@@ -157,16 +158,6 @@ function frameFor(name: string, { frame, orderBy }: ResolvedWindow): WindowFrame
   return unbounded(frame.start) && unbounded(frame.end) ? undefined : frame;
 }
 
-/** Units of INTERVAL that always last as long, in µs. */
-const UNIT_US: Readonly<Record<string, bigint>> = {
-  MICROSECOND: 1n,
-  SECOND: 1_000_000n,
-  MINUTE: 60_000_000n,
-  HOUR: 3_600_000_000n,
-  DAY: 86_400_000_000n,
-  WEEK: 604_800_000_000n,
-};
-
 /**
  * The frame that functions see, ready to run. Throws 3587, 3588, 3589 where a distance does not
  * suit the key of ORDER BY, and 1235 for months and compound intervals.
@@ -179,11 +170,13 @@ export function plannedFrame(
   if (frame === undefined) return undefined;
   const { unit, start, end } = frame;
   if (unit === 'GROUPS') throw new Error('GROUPS was refused before');
-  const ends = [start, end].map((bound) => {
+  const endOf = (bound: FrameBound): FrameEnd => {
     if (unit === 'RANGE') checkRange(name, bound, orderBy);
-    return frameEnd(bound, env);
-  });
-  return { unit, start: ends[0] as FrameEnd, end: ends[1] as FrameEnd };
+    if (bound.side === 'current-row') return { kind: 'current-row' };
+    if (bound.distance === undefined) return { kind: 'unbounded' };
+    return { kind: bound.side, distance: compiledDistance(bound.distance, env) };
+  };
+  return { unit, start: endOf(start), end: endOf(end) };
 }
 
 /** Source: TiDB `checkOriginWindowFrameBound`. */
@@ -212,19 +205,11 @@ function checkRange(name: string, { distance }: FrameBound, orderBy: readonly So
   }
 }
 
-function frameEnd({ side, distance }: FrameBound, env: PlanEnvironment): FrameEnd {
-  if (side === 'current-row') return { kind: 'current-row' };
-  if (distance === undefined) return { kind: 'unbounded' };
-  return { kind: side, distance: compiledDistance(distance, env) };
-}
-
 function compiledDistance(distance: Expression, env: PlanEnvironment): Compiled {
   const resolver = new ScopeResolver(env, []);
   if (distance.kind !== 'interval') return compile(distance, resolver);
-  const unit = UNIT_US[distance.unit];
-  if (unit === undefined) {
-    throw notSimulated(`frames in ${distance.unit}`);
-  }
+  const unit = UNIT_US.get(distance.unit);
+  if (unit === undefined) throw notSimulated(`frames in ${distance.unit}`);
   const { evaluate, type } = compile(distance.value, resolver);
   return constant(BIGINT, (ctx, chunk, row) => {
     const value = evaluate(ctx, chunk, row);
