@@ -59,6 +59,11 @@ class FlatCopies {
     return this.all.find(({ range }) => range.start <= start && start < range.end);
   }
 
+  /** Drops all copies, and the groups known of them. */
+  forget(): void {
+    this.all = [];
+  }
+
   keep(rows: Omit<FlatRows, 'id'>): FlatRows {
     const { start, end } = rows.range;
     const copy = { ...rows, id: ++this.made };
@@ -228,15 +233,17 @@ export class FlatReading {
   private follow(copy: FlatRows, leaf: Leaf, count: number): boolean {
     const { selection } = this;
     const added: number[] = [];
-    for (let i = 0; i < count; i++) {
-      let same = Math.min(count - i, copy.rows - this.next);
+    // In steps that double: one column may be equal for long where the next differs at once.
+    for (let i = 0, step = 1; i < count; ) {
+      let same = Math.min(step, count - i, copy.rows - this.next);
       for (const at of this.positions) {
         const own = leaf.columns[at] as Column;
         same = equalRows(own, selection, i, copy.columns[at] as Column, this.next, same);
       }
       this.next += same;
       i += same;
-      if (i < count) added.push(selection[i] as number);
+      step = 2 * same + 1;
+      if (same === 0) added.push(selection[i++] as number);
     }
     if (added.length === 0) return true;
     const selected = new Int32Array(added);

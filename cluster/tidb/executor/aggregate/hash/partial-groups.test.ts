@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { chunkOf, columnAt } from '../../../../../testing/sql/operator-world.ts';
-import type { Column } from '../../../../shared/columns/column.ts';
+import { columnAt } from '../../../../../testing/sql/operator-world.ts';
+import { type Column, IntColumn, StringColumn } from '../../../../shared/columns/column.ts';
+import { Dictionary } from '../../../../shared/columns/dictionary.ts';
 import type { Chunk } from '../../../chunk.ts';
 import { BIGINT, TEXT } from '../../../schema/catalog-type.ts';
 import type { StatementContext } from '../../context.ts';
@@ -9,9 +10,16 @@ import { pagesOf, tuplesOf } from '../../rows/columns.ts';
 import { groupBytes } from './hash-agg-bytes.ts';
 import { PartialGroups } from './partial-groups.ts';
 
+/** A dictionary of its own: one string with a blank at its end would rule digests out. */
+const STRINGS = new Dictionary();
+
 function answer(name: (row: number) => number): Chunk {
-  const rows = Array.from({ length: 1500 }, (_, row) => [`share${name(row)}`, row % 7 || null]);
-  return chunkOf([TEXT, BIGINT], rows);
+  const [names, values] = [new StringColumn(1, STRINGS), new IntColumn(1)];
+  for (let row = 0; row < 1500; row++) {
+    names.push(`n${name(row)}`);
+    values.push(row % 7 || null);
+  }
+  return { columns: [names, values], length: names.length };
 }
 
 function groupsOf(chunks: readonly Chunk[], kept: boolean, concurrency: number) {
