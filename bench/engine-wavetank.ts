@@ -5,7 +5,6 @@ import { createCluster } from '../cluster/cluster.ts';
 import type { Column } from '../cluster/shared/columns/column.ts';
 import type { Session } from '../cluster/shared/session.ts';
 import type { LoadableCluster } from '../cluster/surface.ts';
-import { flatCopiesOf } from '../cluster/tikv/reading/flat-rows.ts';
 import { drain } from '../runner/run/run.ts';
 import {
   type EngineResult,
@@ -28,15 +27,14 @@ const QUOTA = '64 << 30';
 
 /**
  * The query in a cluster at full scale: three stores, three replicas, visibility of versions looked
- * at row by row, every byte that TiDB would hold charged to a tracker under a quota. Peers compute
- * each answer anew, so the stores forget their groups before each run.
+ * at row by row, every byte that TiDB would hold charged to a tracker under a quota. Stores remember
+ * no groups of a table that is clustered by a string, so each run computes them anew, as peers do.
  */
 export async function wavetank(rows: number): Promise<EngineResult> {
   const { cluster, session } = await emptyLedger('default');
   const loadSeconds = await load(cluster, ledgerRows(rows));
   const virtualUs: number[] = [];
   const timings = await timed(async () => {
-    forgetGroups(cluster);
     const beganUs = cluster.nowUs();
     const total = await totalOf(cluster, session);
     virtualUs.push(cluster.nowUs() - beganUs);
@@ -48,12 +46,6 @@ export async function wavetank(rows: number): Promise<EngineResult> {
   };
   cluster.stop();
   return { ...timings, loadSeconds, peakMib: ownPeakMib(), more };
-}
-
-function forgetGroups({ importer }: LoadableCluster): void {
-  for (const column of importer.columnsOf('test', 'ledger_accounts')) {
-    if (column.kind === 'string') flatCopiesOf(column.dictionary).forget();
-  }
 }
 
 /** Times that a hundredth of the rows is added. */

@@ -24,9 +24,11 @@ export function bulkScan(
 ): ScannedRows | undefined {
   const { ranges, program, columns } = request;
   if (ranges.length > 1 || request.descending || request.limit !== undefined) return undefined;
+  const range = ranges[0] as KeyRange;
+  // Rows with an id come at the end. Others change leaves all over, and a copy would only cost.
+  if (range.space.keyKinds.length > 1 || range.space.keyKinds[0] !== 'int') return undefined;
   const grouping = program?.bulk?.(engine.strings);
   if (program !== undefined && grouping === undefined) return undefined;
-  const range = ranges[0] as KeyRange;
   const copies = flatCopiesOf(engine.strings);
   // Only an aggregation gains enough to begin a copy.
   if (grouping === undefined && copies.at(range) === undefined) return undefined;

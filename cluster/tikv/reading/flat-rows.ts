@@ -59,11 +59,6 @@ class FlatCopies {
     return this.all.find(({ range }) => range.start <= start && start < range.end);
   }
 
-  /** Drops all copies, and the groups known of them. */
-  forget(): void {
-    this.all = [];
-  }
-
   keep(rows: Omit<FlatRows, 'id'>): FlatRows {
     const { start, end } = rows.range;
     const copy = { ...rows, id: ++this.made };
