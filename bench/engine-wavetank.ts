@@ -27,7 +27,7 @@ const QUOTA = '64 << 30';
 
 /**
  * The query in a cluster at full scale: three stores, three replicas, visibility of versions looked
- * at row by row, every byte that TiDB would hold charged to a tracker under a quota. Stores remember
+ * at row by row, every byte that TiDB would hold charged to a tracker under a quota. Stores keep
  * no groups of a table clustered by a string, so each run computes them anew, as peers do.
  */
 export async function wavetank(rows: number): Promise<EngineResult> {
