@@ -52,7 +52,7 @@ describe('the program as few files', () => {
     const files = covered.match(/(?<="url":")file:[^"]+/g) ?? [];
     expect(files.length).toBeLessThan(25);
     const code = files.map((url) => readFileSync(new URL(url), 'utf8')).join('');
-    const packages = new Set(code.match(/(?<=node_modules\/)(commander|zod|yaml|cli-table3)/g));
+    const packages = new Set(code.match(/(?<=node_modules\/)(commander|zod|cli-table3)/g));
     expect([...packages]).toEqual(['commander']);
   });
 

@@ -1,3 +1,4 @@
+import { stringify } from 'yaml';
 import type { Plan } from '../../nemesis/plan.ts';
 import { formatDuration } from './duration.ts';
 import type { RunOptions } from './options.ts';
@@ -19,7 +20,7 @@ export function writePlan(plan: Plan): string {
     const parameters = Object.keys(planned.parameters).length > 0 ? planned.parameters : undefined;
     return { after, at, until, nemesis, fault, target, parameters };
   });
-  return HEADING + yamlOf({ faults });
+  return HEADING + stringify({ faults }, { aliasDuplicateObjects: false });
 }
 
 /** The options of a run as a configuration file that gives the same run; its plan is apart. */
@@ -30,30 +31,10 @@ export function writeConfig(options: RunOptions): string {
     if (second === undefined) file[first] = plain(value);
     else file[first] = { ...(file[first] as object | undefined), [second]: plain(value) };
   }
-  return yamlOf(file);
+  return stringify(file);
 }
 
 /** A number without quotes; a seed has more digits than a double can hold. */
 function plain(value: string): string | bigint {
   return /^\d+$/.test(value) ? BigInt(value) : value;
-}
-
-/** Texts that YAML reads without quotes, unless it takes them for a value of another type. */
-const BARE = /^[\w/][\w/.,=%-]*$/;
-const KEYWORD = /^(null|true|false)$/i;
-
-/** Keys and their values as a block. The library would add a tenth to the start of every run. */
-export function yamlOf(block: object): string {
-  const scalar = (value: unknown): string => {
-    const text = String(value);
-    const isBare = BARE.test(text) && !KEYWORD.test(text) && Number.isNaN(Number(text));
-    return isBare || typeof value === 'bigint' ? text : JSON.stringify(value);
-  };
-  const lines = Object.entries(block).map(([key, value]) => {
-    if (value === undefined) return '';
-    const inner = typeof value === 'object' ? yamlOf(value ?? {}).replace(/[^\n]+/g, '  $&') : '';
-    if (Array.isArray(block)) return `- ${inner.trimStart() || `${scalar(value)}\n`}`;
-    return `${scalar(key)}:${inner === '' ? ` ${scalar(value)}` : ''}\n${inner}`;
-  });
-  return lines.join('');
 }
