@@ -9,6 +9,7 @@ import { useMemo } from 'preact/hooks';
 import type { ColumnResult, Reproduction } from '../../runner/reproduce/reproduction.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
 import { lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
+import { clockMs } from '../virtual-time.ts';
 import { bytes, count, signed } from '../wording.ts';
 import { actionCounts, Levels, MemoryCloseUp } from './charts/memory.tsx';
 import { View } from './charts/view.tsx';
@@ -82,7 +83,10 @@ function ending(picture: Picture, column: ColumnResult): JSX.Element {
       <p class={verdict}>
         <b>{signed(verdict)}</b>, <span class="soft">{as}</span>
       </p>
-      <p class="what">{cause}</p>
+      <p class="what">
+        {picture?.firstViolation && `At ${clockMs(picture.firstViolation.atUs)}: `}
+        {cause}
+      </p>
       <p class="soft">
         {count(verifications.ok)} verifications succeeded, {count(verifications.failed)} failed
         {memory !== undefined &&
