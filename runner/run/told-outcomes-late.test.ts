@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import type { Truth } from '../../cluster/truth.ts';
+import { ToldOutcomes } from './told-outcomes.ts';
+
+test('a commit that is applied after its answer is compared before its fate is forgotten', () => {
+  let index = 0;
+  const isKnown = (startTs: number) => index > 0 && index - startTs < 100_000;
+  const truth: Partial<Truth> = {
+    fateOf: (startTs) => (isKnown(startTs) ? 'committed' : undefined),
+    undecided: () => new Set(),
+  };
+  const told = new ToldOutcomes(truth as Truth);
+  const op = { process: 0, f: 'transfer', value: null, invokedAtUs: 0, completedAtUs: 0 };
+  for (; index < 110_000; index++) told.add({ ...op, outcome: 'ok', index, startTs: index });
+  expect(told.conclude(true).verdict).toBe('valid');
+});
