@@ -130,11 +130,28 @@ export const CHECK_TABLE = 'CHECK TABLE ledger_accounts EXTENDED';
 /** The columns of {@link selectSlice}, in order. */
 const SLICE = 'account_id, posting_group_id, causality_id, amount, balance';
 
-/** All rows of accounts from `from` to `until` (exclusive) by string order; undefined: no bound. */
-export function selectSlice(from: string | undefined, until: string | undefined): string {
+/** Accounts from `from` to `until` (exclusive) by string order; undefined: no bound. */
+export type AccountRange = readonly [from: string | undefined, until: string | undefined];
+
+/** All rows of some accounts. */
+export function selectSlice(...accounts: AccountRange): string {
+  return `SELECT ${SLICE} FROM ledger_accounts${within('account_id', accounts)}`;
+}
+
+/** {@link VERIFY} for some accounts. They have too many rows to look each up by an index. */
+export function verifyPart(accounts: AccountRange): string {
+  return `
+select sum(balance) total from
+  (select account_id, max(causality_id) max_causality_id from ledger_accounts use index ()
+  ${within('account_id', accounts)} group by account_id) last
+  join ledger_accounts l use index ()
+    on last.account_id = l.account_id and last.max_causality_id = l.causality_id
+${within('l.account_id', accounts)}`;
+}
+
+function within(column: string, [from, until]: AccountRange): string {
   const bounds: string[] = [];
-  if (from !== undefined) bounds.push(`account_id >= "${from}"`);
-  if (until !== undefined) bounds.push(`account_id < "${until}"`);
-  const where = bounds.length === 0 ? '' : ` WHERE ${bounds.join(' AND ')}`;
-  return `SELECT ${SLICE} FROM ledger_accounts${where}`;
+  if (from !== undefined) bounds.push(`${column} >= "${from}"`);
+  if (until !== undefined) bounds.push(`${column} < "${until}"`);
+  return bounds.length === 0 ? '' : ` WHERE ${bounds.join(' AND ')}`;
 }

@@ -158,6 +158,40 @@ describe('the ledger verification', () => {
     expect(verifications[0]).toEqual({ total: '5', scanTotal: '0' });
     expect(verifications[1]).toEqual({ total: '5' });
   });
+
+  const cancelled = new SqlError(8175, 'Your query has been cancelled');
+  const impatient = { ...SMALL, concurrency: 1, verificationBoundUs: 30 * SECOND_US };
+  /** Cancels the sum over all accounts and over their first half. Each part is 5 off. */
+  const tight = (sql: string): Answer => {
+    if (!sql.includes('sum(balance)')) return calm(sql);
+    return />=|< "acc1/.test(sql) ? [['5']] : cancelled;
+  };
+
+  it('adds up parts of one snapshot before cancellations leave the sum unchecked', async () => {
+    const { ops, seen } = await runLedger(impatient, tight, 20);
+    const verifications = ops.filter(({ f }) => f === 'verify');
+    const first = verifications.findIndex(({ outcome }) => outcome === 'ok');
+    expect(verifications[first]?.value).toEqual({ total: '20', parts: 4, scanTotal: '0' });
+    expect(verifications[first]?.invokedAtUs).toBeGreaterThan(10 * SECOND_US);
+    expect(verifications[first + 1]?.error).toMatch(/^8175/);
+    const { session } = seen.findLast(({ sql }) => sql.includes('sum(balance)')) as Seen;
+    const asked = seen.filter((each) => each.session === session).slice(-7);
+    expect(asked.map(({ sql }) => sql.split('\n').at(-1)?.trim())).toEqual([
+      'BEGIN',
+      "set @@session.tidb_isolation_read_engines='tikv'",
+      'WHERE l.account_id < "acc156"',
+      'WHERE l.account_id >= "acc156" AND l.account_id < "acc212"',
+      'WHERE l.account_id >= "acc212" AND l.account_id < "acc44"',
+      'WHERE l.account_id >= "acc44"',
+      'ROLLBACK',
+    ]);
+  });
+
+  it('never adds up parts of the past, which share no snapshot', async () => {
+    const { ops } = await runLedger({ ...impatient, verifyFrom: 'stale' }, tight, 20);
+    const outcomes = ops.filter(({ f }) => f === 'verify').map(({ outcome }) => outcome);
+    expect(new Set(outcomes)).toEqual(new Set(['fail']));
+  });
 });
 
 describe('the end of a ledger run', () => {

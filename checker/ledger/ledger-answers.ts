@@ -89,6 +89,9 @@ export function checkVerificationRate(findings: Findings, log: LedgerLog): void 
     lastOkUs = op.completedAtUs;
     failed = [];
   }
+  const inParts = verifications.filter(({ value }) => value?.parts !== undefined).length;
+  const why = 'since the whole query was cancelled for its memory';
+  if (inParts > 0) findings.note = `${inParts} of ${verifications.length} asked in parts, ${why}`;
   if (verifications.length === 0) findings.cannotTell('no verification was ever asked for');
   else if (!verifications.some(isOk)) neverAnswered(findings, verifications);
   else if (endUs - lastOkUs > boundUs) {

@@ -50,6 +50,8 @@ export interface VerifyValue {
   readonly total: string | null;
   /** The same sum from a plain scan of the same snapshot; made only when `total` is not 0. */
   readonly scanTotal?: string;
+  /** It was asked in so many statements, since a single one was cancelled for its memory. */
+  readonly parts?: number;
 }
 
 /** Whether a client succeeded again once all was healed. */
