@@ -49,7 +49,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   },
   wire: { from: WIRE, may: [SHARED, LANGUAGE], mayKnow: [] },
   assembly: { from: ASSEMBLY, may: [CLUSTER], mayKnow: [] },
-  checker: { from: CHECKER, may: [], mayKnow: [] },
+  checker: { from: CHECKER, may: [], mayKnow: ['^cluster/tidb/index\\.ts$'] },
   cases: {
     from: CASES,
     may: [CHECKER, '^cluster/shared/(session|errors|datum)\\.ts$'],

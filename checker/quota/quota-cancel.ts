@@ -1,3 +1,4 @@
+import type { ActionEvent, PickEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { Findings } from '../findings.ts';
 import {
   amount,
@@ -5,10 +6,7 @@ import {
   blame,
   type Episodes,
   nameOf,
-  type QuotaAction,
   type QuotaEvidence,
-  type QuotaPick,
-  type QuotaStatement,
   shortSql,
   unstoppable,
 } from './quota-evidence.ts';
@@ -60,7 +58,7 @@ export function checkCleanCancel(findings: Findings, { statements, version }: Ep
  * The defect in the end of a statement that a limit should have ended; or ''. Whether its own quota
  * or the server's limit was first is not asked: one that exceeds both may report either.
  */
-export function uncleanliness(statement: QuotaStatement, version: string): string {
+export function uncleanliness(statement: StatementEvent, version: string): string {
   const { errorCode, errorText = '', inTransaction } = statement;
   if (errorCode === undefined) {
     const instead = errorText === '' ? 'answered as if nothing had happened' : errorText;
@@ -100,14 +98,14 @@ export function checkOrder(findings: Findings, { statements }: Episodes): void {
       blame(findings, statement, statement.endedUs, text);
     }
     let cancelled = false;
-    for (const action of statement.actions) {
+    for (const action of statement.steps) {
       blame(findings, action, action.atUs, disorder(action, cancelled));
       if (action.action === 'cancel') cancelled = true;
     }
   }
 }
 
-function disorder(event: QuotaAction, cancelled: boolean): string {
+function disorder(event: ActionEvent, cancelled: boolean): string {
   const { action, tokensLeft = 0, isIdle = false, forServer, untried } = event;
   if (cancelled && GENTLE.has(action)) return `${action} after the statement was cancelled`;
   if (action === 'rate-limit' && isIdle) return 'a reader is slowed down that has ended';
@@ -140,12 +138,12 @@ export function checkNoNeedlessCancel(findings: Findings, { statements, version 
 }
 
 /** Whether HashAgg was asked to spill before the quota was exceeded, and could have. */
-function wasAsked({ crossedFrom = 0, crossedBy = 0, quota }: QuotaAction, held: number): boolean {
+function wasAsked({ crossedFrom = 0, crossedBy = 0, quota }: ActionEvent, held: number): boolean {
   const reached = crossedFrom >= Math.trunc(SOFT_PART * quota);
   return reached && held - crossedBy >= Math.trunc(quota / LEAST_AGGREGATION);
 }
 
-function needlessness(cancel: QuotaAction, hardFirst: boolean): string {
+function needlessness(cancel: ActionEvent, hardFirst: boolean): string {
   const { consumed, quota } = cancel;
   const untried = cancel.untried.filter(
     ({ action, bytes = 0 }) => GENTLE.has(action) || !hardFirst || wasAsked(cancel, bytes),
@@ -170,7 +168,7 @@ const GIVE_UP_US = 60_000_000;
 export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): void {
   const { statements, picks, neglects, version } = evidence;
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
-  const previous = new Map<string, QuotaPick>();
+  const previous = new Map<string, PickEvent>();
   for (const pick of picks) {
     const wrong = wrongPick(pick, version);
     const before = previous.get(pick.node);
@@ -194,7 +192,7 @@ export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): v
 }
 
 /** Defects in the choice of a victim. */
-function wrongPick({ consumed, peak, exempt, least, rival }: QuotaPick, version: string): string[] {
+function wrongPick({ consumed, peak, exempt, least, rival }: PickEvent, version: string): string[] {
   const wrong: string[] = [];
   if (exempt) wrong.push('picked by the server limit, though it is exempt');
   if (peak < rival) {
@@ -209,7 +207,7 @@ function wrongPick({ consumed, peak, exempt, least, rival }: QuotaPick, version:
 }
 
 /** Defects in the end of a victim; one whose node was killed has none. */
-function wrongEnd(pick: QuotaPick, victim: QuotaStatement | undefined, version: string): string[] {
+function wrongEnd(pick: PickEvent, victim: StatementEvent | undefined, version: string): string[] {
   if (victim === undefined) return [];
   const wrong: string[] = [];
   const allowed = Math.max(pick.peak, pick.consumed + unstoppable(victim));

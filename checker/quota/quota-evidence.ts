@@ -1,3 +1,10 @@
+import type {
+  ActionEvent,
+  PanicEvent,
+  PickEvent,
+  StatementEvent,
+  UnattendedEvent,
+} from '../../cluster/tidb/index.ts';
 import { entryOf } from '../entry-of.ts';
 import type { Findings } from '../findings.ts';
 
@@ -11,115 +18,22 @@ export interface QuotaEvidence {
   /** Statements that held memory and ended, with any outcome. */
   readonly measured: number;
   /** In order of time. */
-  readonly actions: readonly QuotaAction[];
-  readonly panics: readonly QuotaPanicked[];
+  readonly actions: readonly ActionEvent[];
+  readonly panics: readonly PanicEvent[];
   /** Those that exceeded their quota, were acted for or picked, or that left something. */
-  readonly statements: readonly QuotaStatement[];
-  readonly picks: readonly QuotaPick[];
-  readonly neglects: readonly QuotaNeglect[];
+  readonly statements: readonly StatementEvent[];
+  readonly picks: readonly PickEvent[];
+  readonly neglects: readonly UnattendedEvent[];
 }
 
 /** Names a statement: a connection runs one at a time. */
-export interface StatementName {
-  readonly node: string;
-  readonly connection: number;
-  readonly beganUs: number;
-}
-
-/** Something was done about a quota: `rate-limit`, `delegate`, `spill`, `cancel`, … */
-export interface QuotaAction extends StatementName {
-  readonly atUs: number;
-  readonly action: string;
-  readonly consumed: number;
-  readonly quota: number;
-  /** Tokens that a rate limit had left, before this one was destroyed. */
-  readonly tokensLeft: number | undefined;
-  /** All readers of the statement had come to their end. */
-  readonly isIdle?: boolean;
-  /** The server's limit asked for it, not the quota. */
-  readonly forServer: boolean;
-  /** Of a cancel: the actions that were still possible, and the bytes each would have freed. */
-  readonly untried: readonly { readonly action: string; readonly bytes: number | undefined }[];
-  /** Of a cancel: the bytes held before the charge that exceeded the quota, and that charge. */
-  readonly crossedFrom: number | undefined;
-  readonly crossedBy: number | undefined;
-}
-
-/** A worker ended by a panic; the message is that of its log line, the error the one it carried. */
-export interface QuotaPanicked extends StatementName {
-  readonly atUs: number;
-  readonly message: string;
-  readonly errorCode: number;
-  readonly errorText: string;
-}
-
-export interface QuotaStatement extends StatementName {
-  readonly endedUs: number;
-  readonly sql: string;
-  readonly maxConsumed: number;
-  /** 0 or less is none. */
-  readonly quota: number;
-  /** Of the error packet that it ended with; undefined if there was none. */
-  readonly errorCode: number | undefined;
-  readonly errorText: string | undefined;
-  /** The server's limit has picked it. */
-  readonly picked: boolean;
-  /** It has grown since. */
-  readonly grewPicked: boolean;
-  readonly inTransaction: { readonly before: boolean; readonly after: boolean };
-  /** Work that could not be stopped any more when the quota was exceeded. */
-  readonly inFlight: {
-    readonly answers: number;
-    readonly largestAnswer: number;
-    readonly operators: number;
-    readonly workers: number;
-    readonly largestCharge: number;
-  };
-  /** Writes to its files after one of them had come to the node's quota for such files. */
-  readonly lateWrites: number;
-  readonly left: {
-    readonly requests: number;
-    readonly files: number;
-    readonly tokens: number;
-    /** Bytes by which its operators had held more or less than they charged. */
-    readonly uncharged: number;
-    /** Rows that it wrote to disk though its memory was not short any more. */
-    readonly unasked: number;
-  };
-  /** How often it was over its quota, and none of its actions did anything. */
-  readonly neglects: number;
-}
-
-/** The server's limit picked a statement to be ended. */
-export interface QuotaPick extends StatementName {
-  readonly atUs: number;
-  /** Bytes that the node held, its limit, and the least that a session must hold to be picked. */
-  readonly heap: number;
-  readonly limit: number;
-  readonly least: number;
-  /** Bytes that the session held, and most that it has held since it was the largest. */
-  readonly consumed: number;
-  readonly peak: number;
-  /** It is one of those that the limit spares. */
-  readonly exempt: boolean;
-  /** Most that another held which has grown since then and could have been picked; or 0. */
-  readonly rival: number;
-}
-
-/** A node held more than its limit, sessions grew, and none was being ended for it. */
-export interface QuotaNeglect {
-  readonly node: string;
-  readonly fromUs: number;
-  readonly untilUs: number;
-  readonly limit: number;
-  readonly heap: number;
-}
+type StatementName = Pick<StatementEvent, 'node' | 'connection' | 'beganUs'>;
 
 /** A statement, and the actions on its memory, in order. */
-export interface Episode extends QuotaStatement {
-  readonly actions: readonly QuotaAction[];
+export interface Episode extends StatementEvent {
+  readonly steps: readonly ActionEvent[];
   /** The first that the statement's own quota asked for. */
-  readonly cancel: QuotaAction | undefined;
+  readonly cancel: ActionEvent | undefined;
 }
 
 /** The input of every check. */
@@ -132,12 +46,12 @@ export interface Episodes extends QuotaEvidence {
  * out: their outcome is unknown.
  */
 export function episodesOf(evidence: QuotaEvidence): Episodes {
-  const byStatement = new Map<string, QuotaAction[]>();
+  const byStatement = new Map<string, ActionEvent[]>();
   for (const one of evidence.actions) entryOf(byStatement, nameOf(one), () => []).push(one);
   const statements = evidence.statements.map((statement) => {
-    const actions = byStatement.get(nameOf(statement)) ?? [];
-    const cancel = actions.find(({ action, forServer }) => action === 'cancel' && !forServer);
-    return { ...statement, actions, cancel };
+    const steps = byStatement.get(nameOf(statement)) ?? [];
+    const cancel = steps.find(({ action, forServer }) => action === 'cancel' && !forServer);
+    return { ...statement, steps, cancel };
   });
   return { ...evidence, statements };
 }
@@ -152,7 +66,7 @@ export function atLeast(version: string, [major, minor]: readonly [number, numbe
  * Bytes that may come after the moment in which a statement should stop: answers that stores were
  * asked for, each as large as the largest that came, and one charge that each operator is in.
  */
-export function unstoppable({ inFlight }: QuotaStatement): number {
+export function unstoppable({ inFlight }: StatementEvent): number {
   const { answers, largestAnswer, operators, largestCharge } = inFlight;
   return answers * largestAnswer + operators * largestCharge;
 }

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import type {
+  ActionEvent,
+  PanicEvent,
+  PickEvent,
+  StatementEvent,
+} from '../../cluster/tidb/index.ts';
 import type { CheckResult } from '../checker.ts';
 import { judgeQuota } from './quota.ts';
-import type {
-  QuotaAction,
-  QuotaEvidence,
-  QuotaPanicked,
-  QuotaPick,
-  QuotaStatement,
-} from './quota-evidence.ts';
+import type { QuotaEvidence } from './quota-evidence.ts';
 
 const MIB = 2 ** 20;
 const QUOTA = 16 * MIB;
@@ -19,7 +19,7 @@ const NEW_TEXT =
   'try again.[conn=103]';
 
 /** A statement that came a little over its quota and was cancelled, as it should be. */
-function statement(changes: Partial<QuotaStatement> = {}): QuotaStatement {
+function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
   return {
     ...NAME,
     endedUs: 9_000_000,
@@ -35,6 +35,7 @@ function statement(changes: Partial<QuotaStatement> = {}): QuotaStatement {
     lateWrites: 0,
     left: { requests: 0, files: 0, tokens: 0, uncharged: 0, unasked: 0 },
     neglects: 0,
+    ...{ maxDisk: 0, actions: 1, peak: undefined, operators: [] },
     ...changes,
   };
 }
@@ -43,7 +44,7 @@ function quotaPart(part: number): number {
   return Math.trunc(QUOTA * part);
 }
 
-function act(action: string, changes: Partial<QuotaAction> = {}): QuotaAction {
+function act(action: ActionEvent['action'], changes: Partial<ActionEvent> = {}): ActionEvent {
   return {
     ...NAME,
     atUs: 2_000_000,
@@ -51,6 +52,7 @@ function act(action: string, changes: Partial<QuotaAction> = {}): QuotaAction {
     consumed: 17 * MIB,
     quota: QUOTA,
     tokensLeft: undefined,
+    isIdle: false,
     forServer: false,
     untried: [],
     crossedFrom: quotaPart(0.9),
@@ -59,7 +61,7 @@ function act(action: string, changes: Partial<QuotaAction> = {}): QuotaAction {
   };
 }
 
-function tokens(action: 'rate-limit' | 'delegate', tokensLeft: number): QuotaAction {
+function tokens(action: 'rate-limit' | 'delegate', tokensLeft: number): ActionEvent {
   return act(action, { tokensLeft });
 }
 
@@ -108,7 +110,7 @@ describe('the contract of a quota', () => {
   });
 });
 
-function panic(errorCode: number, errorText: string): QuotaPanicked {
+function panic(errorCode: number, errorText: string): PanicEvent {
   const message = 'copIteratorWork meet panic';
   return { ...NAME, atUs: 5_000_000, message, errorCode, errorText };
 }
@@ -142,7 +144,7 @@ describe('order', () => {
     expect(said('order', { statements })).toContain('over its quota, and no action did anything');
   });
 
-  const broken: readonly [title: string, actions: readonly QuotaAction[], cause: string][] = [
+  const broken: readonly [title: string, actions: readonly ActionEvent[], cause: string][] = [
     [
       'a cancel while a reader has tokens to give up',
       [act('cancel', { untried: [{ action: 'rate-limit', bytes: undefined }] })],
@@ -180,7 +182,7 @@ describe('order', () => {
   });
 
   it('leaves the server alone, which asks no reader to slow down', () => {
-    const untried = [{ action: 'rate-limit', bytes: undefined }];
+    const untried: ActionEvent['untried'] = [{ action: 'rate-limit', bytes: undefined }];
     const actions = [act('cancel', { untried, forServer: true })];
     expect(said('order', { actions })).toBe('valid');
   });
@@ -278,7 +280,7 @@ describe('no leak', () => {
 
 describe('no needless cancel', () => {
   it('is broken where an operator could have spilled enough', () => {
-    const untried = [{ action: 'agg-spill', bytes: 2 * MIB }];
+    const untried: ActionEvent['untried'] = [{ action: 'agg-spill', bytes: 2 * MIB }];
     const actions = [act('cancel', { untried })];
     expect(said('no-needless-cancel', { actions })).toBe(
       'invalid: tidb-0, connection 103: cancelled though agg-spill could have given back 2.0 MiB ' +
@@ -287,12 +289,12 @@ describe('no needless cancel', () => {
   });
 
   it('is kept where spilling would not have been enough', () => {
-    const untried = [{ action: 'agg-spill', bytes: MIB }];
+    const untried: ActionEvent['untried'] = [{ action: 'agg-spill', bytes: MIB }];
     expect(said('no-needless-cancel', { actions: [act('cancel', { untried })] })).toBe('valid');
   });
 
   it('is kept, from v6.4 on, where one charge leapt over the limit at which it would spill', () => {
-    const untried = [{ action: 'agg-spill', bytes: 9 * MIB }];
+    const untried: ActionEvent['untried'] = [{ action: 'agg-spill', bytes: 9 * MIB }];
     const statements = [statement({ errorCode: 8175, errorText: NEW_TEXT })];
     const said85 = (part: number, by = MIB): string => {
       const crossing = { crossedFrom: quotaPart(part), crossedBy: by };
@@ -329,7 +331,7 @@ describe('the limit of the server', () => {
     'instance and this query is currently using the most memory. Please try narrowing your query ' +
     'scope or increase the tidb_server_memory_limit limit and try again.[conn=103]';
 
-  function pick(changes: Partial<QuotaPick> = {}): QuotaPick {
+  function pick(changes: Partial<PickEvent> = {}): PickEvent {
     return {
       ...{ ...NAME, atUs: 3_000_000, heap: 65 * MIB, limit: 64 * MIB, least: 2 * MIB },
       ...{ consumed: 14 * MIB, peak: 17 * MIB, exempt: false, rival: 16 * MIB },
@@ -337,7 +339,7 @@ describe('the limit of the server', () => {
     };
   }
 
-  function victim(changes: Partial<QuotaStatement> = {}): QuotaStatement {
+  function victim(changes: Partial<StatementEvent> = {}): StatementEvent {
     return statement({ picked: true, errorCode: 8176, errorText: text, ...changes });
   }
 

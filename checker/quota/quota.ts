@@ -17,6 +17,7 @@
  * Only where no statement was measured at all nothing can be said.
  */
 
+import type { StatementEvent } from '../../cluster/tidb/index.ts';
 import type { CheckResult } from '../checker.ts';
 import { type Findings, runChecks } from '../findings.ts';
 import {
@@ -32,7 +33,6 @@ import {
   type Episodes,
   episodesOf,
   type QuotaEvidence,
-  type QuotaStatement,
   shortSql,
   unstoppable,
 } from './quota-evidence.ts';
@@ -74,7 +74,7 @@ function checkNoLeak(findings: Findings, { statements }: Episodes): void {
   }
 }
 
-function toldOf({ requests, files, tokens, uncharged, unasked }: QuotaStatement['left']): string {
+function toldOf({ requests, files, tokens, uncharged, unasked }: StatementEvent['left']): string {
   const behind = [
     counted(requests, 'request'),
     counted(files, 'temporary file'),
@@ -121,23 +121,23 @@ const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
 function checkOvershoot(findings: Findings, { statements }: Episodes): void {
   let unbounded = 0;
   for (const statement of statements) {
-    const { quota, maxConsumed, inFlight, actions } = statement;
+    const { quota, maxConsumed, inFlight, steps } = statement;
     const others = inFlight.workers - inFlight.operators;
     const allowed = quota + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
     if (maxConsumed <= allowed) continue;
-    if (quota < Math.max(1, step) || actions.some(({ action }) => LATE.has(action))) {
+    if (quota < Math.max(1, step) || steps.some(({ action }) => LATE.has(action))) {
       if (quota > 0) unbounded++;
       continue;
     }
-    const atUs = actions.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
+    const atUs = steps.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
     blame(findings, statement, atUs, tell(statement, allowed));
   }
   const why = 'a log, a rate limit or a quota below one step sets no bound';
   if (unbounded > 0) findings.note = `not judged: ${unbounded} statements, where ${why}`;
 }
 
-function tell(statement: QuotaStatement, allowed: number): string {
+function tell(statement: StatementEvent, allowed: number): string {
   const { quota, maxConsumed, inFlight } = statement;
   const { answers, largestAnswer, workers, largestCharge } = inFlight;
   const part = (bytes: number): string => `${Math.floor((bytes / quota) * 100)} %`;

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -27,8 +27,6 @@ const CALM: Ending = { verdict: 'valid', log: [] };
 
 /** A worker whose runs end as its table says for the version it is given. */
 const WORKER = String.raw`
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 process.on('message', (message) => {
 if (message === 'leave') return process.disconnect();
 const { run, out } = message.task;
@@ -105,7 +103,8 @@ describe('the issue is reproduced', () => {
 
   test('nor if a run gives no answer; the others are kept', async () => {
     const { differences, columns } = await outcome({ verdict: 'crash', log: [] }, CALM);
-    expect(differences[0]).toMatch(/^v5\.5\.0-nightly: .*out of range/);
+    expect(differences[0]).toMatch(/^v5\.5\.0-nightly: .*out of range \(see .*worker\.log\)/);
+    expect(readFileSync(join(folder, 'worker.log'), 'utf8')).toMatch(/^ +at .*worker\.mjs/m);
     expect(columns.map(({ summary }) => summary?.verdict)).toEqual([undefined, 'valid', 'valid']);
   });
 });

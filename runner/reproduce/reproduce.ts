@@ -5,7 +5,7 @@ import { resolveOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
 import type { Settings } from '../settings/settings.ts';
 import { FILES } from '../store/run-folder.ts';
-import { runInWorker } from '../worker/run-in-worker.ts';
+import { keepStderr, runInWorker } from '../worker/run-in-worker.ts';
 import { WorkerPool } from '../worker/worker-pool.ts';
 import type { WorkerProgram } from '../worker/worker-process.ts';
 import { breachIn } from './breach-episode.ts';
@@ -91,8 +91,10 @@ async function runColumn(
     const { summary } = end;
     return { ...common, summary, trouble: '', lines: runsOf(breachOf(summary.runDir)) };
   }
-  const trouble = 'cause' in end ? end.cause : 'it was stopped';
-  return { ...common, trouble, lines: [] };
+  if (end.kind === 'stopped') return { ...common, trouble: 'it was stopped', lines: [] };
+  keepStderr(out, end.stderr);
+  const more = end.stderr === '' ? '' : ` (see ${join(out, 'worker.log')})`;
+  return { ...common, trouble: end.cause + more, lines: [] };
 }
 
 /** The breach to show of those that the TiDB nodes of a run wrote down. */

@@ -1,12 +1,10 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
 import type { RunSummary } from '../store/report.ts';
 import { runsIn } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from '../worker/finding-on-disk.ts';
-import { type RunEnd, runInWorker } from '../worker/run-in-worker.ts';
+import { keepStderr, type RunEnd, runInWorker } from '../worker/run-in-worker.ts';
 import { WorkerPool } from '../worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../worker/worker-process.ts';
 import { optionsOfSeed } from './draw-run.ts';
@@ -62,7 +60,7 @@ export async function runSeed(seed: string, request: SeedRequest): Promise<SeedE
   const options = optionsOfSeed(seed, plan);
   const end = await runInWorker(pool, options, out, limits);
   if (end.kind === 'stopped') return undefined;
-  if (end.kind !== 'judged') keepWords(out, end.stderr);
+  if (end.kind !== 'judged') keepStderr(out, end.stderr);
   const first = findingOfRun(end);
   const summary = end.kind === 'judged' ? end.summary : undefined;
   if (!plan.checkDeterminism || summary === undefined || summary.hash === '') {
@@ -171,13 +169,4 @@ function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Findi
   const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
   const { also } = sightingIn(end.summary);
   return { outcome, check: culprit?.name ?? 'run', cause, ...(also && { also }) };
-}
-
-/** Keeps the standard error of a worker that failed. */
-function keepWords(out: string, stderr: string): void {
-  if (stderr === '') return;
-  StoreError.guard(out, () => {
-    mkdirSync(out, { recursive: true });
-    writeFileSync(join(out, 'worker.log'), `${stderr}\n`);
-  });
 }

@@ -1,3 +1,5 @@
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { RunOptions } from '../settings/options.ts';
 import type { RunSummary } from '../store/report.ts';
 import { StoreError } from '../store/store-error.ts';
@@ -57,4 +59,13 @@ function wasInterrupted({ verdict, checks }: RunSummary): boolean {
   return checks.some(
     ({ name, cause }) => name === 'run.complete' && cause.startsWith('interrupted'),
   );
+}
+
+/** Adds the standard error of a worker that failed to `worker.log` in a folder. */
+export function keepStderr(out: string, stderr: string): void {
+  if (stderr === '') return;
+  StoreError.guard(out, () => {
+    mkdirSync(out, { recursive: true });
+    appendFileSync(join(out, 'worker.log'), `${stderr}\n`);
+  });
 }
