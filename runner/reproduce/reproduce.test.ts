@@ -27,6 +27,8 @@ const CALM: Ending = { verdict: 'valid', log: [] };
 
 /** A worker whose runs end as its table says for the version it is given. */
 const WORKER = String.raw`
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 process.on('message', (message) => {
 if (message === 'leave') return process.disconnect();
 const { run, out } = message.task;

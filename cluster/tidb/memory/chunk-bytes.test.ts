@@ -56,3 +56,18 @@ test('a column of variable size begins with eight bytes a cell and grows as Go d
   expect(columnBytes(TEXT, 32, 1025)).toBe(empty + 1280);
   expect(columnBytes(decimalType(30, 2), 32, 0)).toBe(104 + 4 + 32 * 40 + 40);
 });
+
+test('any part of texts that a store lends weighs as much as its texts are long', () => {
+  const texts = Array.from({ length: 5120 }, (_, i) => 'x'.repeat((i * i) % 23));
+  const lent = chunk(
+    [TEXT],
+    texts.map((text) => [text]),
+  );
+  for (const column of lent.columns) column.nullFree = true;
+  for (const start of [0, 1, 255, 256, 3000]) {
+    for (const end of [4095, 4096, 5119, 5120]) {
+      const bytes = texts.slice(start, end).join('').length + 8 * (end - start);
+      expect(rowBytes(view(lent, start, end - start), [TEXT])).toBe(bytes);
+    }
+  }
+});

@@ -16,8 +16,9 @@
  * `simulated.ts`. Source: TiDB `sessionctx/variable/sysvar.go` and `noop.go`, and the answers of
  * servers of the three versions to SHOW VARIABLES.
  */
+
+import { cached } from '../../shared/cached.ts';
 import { PROFILE_NAMES, type ProfileName } from '../../shared/profiles.ts';
-import { cached } from '../executor/cached.ts';
 import { CONSTANT } from './catalog/constant.ts';
 import { IGNORED } from './catalog/ignored.ts';
 import { IGNORED_READ_ONLY } from './catalog/ignored-read-only.ts';
@@ -66,29 +67,32 @@ export function catalogOf(version: ProfileName): ReadonlyMap<string, Variable> {
   });
 }
 
+const LINE = /^([^#\s]+) (\(\S+)? *\| (.+?) +\| (.+?) +\|(.*?)(?: \| (.*))?$/gm;
+
 function variablesIn(table: string, effect: Effect, version: ProfileName): Variable[] {
   const found: Variable[] = [];
+  const meant = new Map<string, boolean>();
   const domains = new Map<string, Domain>();
-  for (const line of table.split('\n')) {
-    if (line === '' || line.startsWith('#')) continue;
-    const cells = line.split(/ \|(?: |$)/).map((cell) => cell.trim());
-    const [head = '', scope = '', domain = '', value = '', readBy] = cells;
-    const [name = '', versions] = head.split(' ');
-    if (!isOf(version, versions)) continue;
+  for (const cells of table.matchAll(LINE)) {
+    // By index: every start reads a thousand lines, with code that is not compiled yet.
+    const { 1: name = '', 2: versions = '', 3: scope = '', 4: domain = '', 5: value = '' } = cells;
+    if (!cached(meant, versions, () => isOf(version, versions))) continue;
     found.push({
       name,
       scope: scope.replace(' read-only', '') as Scope,
       readOnly: scope === 'none' || scope.endsWith('read-only'),
       domain: cached(domains, domain, () => parseDomain(domain)),
-      ...{ value, effect, readBy },
+      value: value.trim(),
+      effect,
+      readBy: cells[6],
     });
   }
   return found;
 }
 
 /** Whether `(6.5-8.5)` or `(5.5)` means a version. */
-function isOf(version: ProfileName, versions: string | undefined): boolean {
-  if (versions === undefined) return true;
+function isOf(version: ProfileName, versions: string): boolean {
+  if (versions === '') return true;
   const [first = '', last = first] = versions.slice(1, -1).split('-');
   const at = (of: string): number => PROFILE_NAMES.findIndex((name) => name.startsWith(`v${of}`));
   const own = PROFILE_NAMES.indexOf(version);

@@ -1,8 +1,8 @@
+import { cached } from '../../shared/cached.ts';
 import type { Parameter } from '../../shared/datum.ts';
 import type { SqlError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { Wait } from '../../sim/index.ts';
-import { cached } from '../executor/cached.ts';
 import type { StatementContext } from '../executor/context.ts';
 import { toHex } from '../executor/expression/bytes.ts';
 import { shownMoment } from '../executor/expression/dates/zoned.ts';

@@ -1,3 +1,4 @@
+import { cached } from '../../shared/cached.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { KeySpace } from '../../shared/key.ts';
 import type { LeafRows } from './leaf-rows.ts';
@@ -68,9 +69,5 @@ const byCluster = new WeakMap<Dictionary, SharedLeaves>();
 
 /** A cluster has one dictionary, so stores with the same one share their leaves. */
 export function sharedLeavesOf(dictionary: Dictionary): SharedLeaves {
-  const known = byCluster.get(dictionary);
-  if (known !== undefined) return known;
-  const made = new SharedLeaves();
-  byCluster.set(dictionary, made);
-  return made;
+  return cached(byCluster, dictionary, () => new SharedLeaves());
 }

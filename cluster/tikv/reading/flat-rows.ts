@@ -3,6 +3,7 @@
  * is never trusted for its range: a scan walks its own replica's leaves, and takes from the copy
  * only rows that were found equal to theirs. So a replica that is wrong still answers wrongly.
  */
+import { cached } from '../../shared/cached.ts';
 import type { Column } from '../../shared/columns/column.ts';
 import { nullCount } from '../../shared/columns/column-nulls.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
@@ -75,11 +76,7 @@ class FlatCopies {
 const byCluster = new WeakMap<Dictionary, FlatCopies>();
 
 export function flatCopiesOf(dictionary: Dictionary): FlatCopies {
-  const known = byCluster.get(dictionary);
-  if (known !== undefined) return known;
-  const made = new FlatCopies();
-  byCluster.set(dictionary, made);
-  return made;
+  return cached(byCluster, dictionary, () => new FlatCopies());
 }
 
 /** Rows of a leaf or of a copy: those `selected`, or else those from `from` on. */

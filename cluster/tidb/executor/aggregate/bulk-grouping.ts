@@ -1,13 +1,10 @@
 import { folds } from '../../../shared/collations/sort-key.ts';
-import { appendRows } from '../../../shared/columns/append-rows.ts';
-import type { Column, StringColumn } from '../../../shared/columns/column.ts';
 import { hasNull } from '../../../shared/columns/column-nulls.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { PickedRows } from '../../../tikv/columns/settled-rows.ts';
 import type { BulkGrouping } from '../../../tikv/reading/cop-program.ts';
-import type { Chunk } from '../../chunk.ts';
 import type { StatementContext } from '../context.ts';
-import { emptyLike, pagesOf, take } from '../rows/columns.ts';
+import { pagesOf } from '../rows/columns.ts';
 import { hasPadding } from '../rows/keys.ts';
 import { Grouping, type GroupingSpec, mergingSpec } from './grouping.ts';
 
@@ -45,60 +42,18 @@ export function bulkGrouping(
     name,
     groups({ columns, rows }, earlier) {
       if (earlier !== undefined && rows === 0) return earlier;
-      const fresh = groupsOf(ctx, spec, pagesOf({ columns, length: rows }, CACHED_ROWS));
-      if (earlier === undefined) return { columns: fresh.columns, rows: fresh.length };
-      return merged(ctx, spec, { columns: earlier.columns, length: earlier.rows }, fresh);
+      const fresh = groupsOf(ctx, spec, [{ columns, rows }]);
+      return earlier === undefined ? fresh : groupsOf(ctx, mergingSpec(spec), [earlier, fresh]);
     },
   };
 }
 
-function groupsOf(ctx: StatementContext, spec: GroupingSpec, chunks: Iterable<Chunk>): Chunk {
+function groupsOf(ctx: StatementContext, spec: GroupingSpec, parts: PickedRows[]): PickedRows {
   const grouping = new Grouping(spec);
-  for (const chunk of chunks) grouping.add(ctx, chunk);
-  const groups = grouping.ordered(ctx);
-  for (const column of groups.columns) column.nullFree = !hasNull(column, groups.length);
-  return groups;
-}
-
-/** Both are in order of their codes; earlier groups between the fresh ones are only moved. */
-function merged(
-  ctx: StatementContext,
-  spec: GroupingSpec,
-  earlier: Chunk,
-  fresh: Chunk,
-): PickedRows {
-  const old = codesOf(earlier);
-  const codes = codesOf(fresh);
-  const places = placesAmong(old, codes);
-  const met = places.filter((place, i) => old[place] === codes[i]);
-  const changed = groupsOf(ctx, mergingSpec(spec), [fresh, take(earlier, met, 0, met.length)]);
-  const rows = earlier.length + fresh.length - met.length;
-  const columns = earlier.columns.map((before, at) => {
-    const after = changed.columns[at] as Column;
-    const column = emptyLike(before, rows);
-    let from = 0;
-    places.forEach((place, i) => {
-      appendRows(column, before, undefined, from, place - from);
-      appendRows(column, after, undefined, i, 1);
-      from = old[place] === codes[i] ? place + 1 : place;
-    });
-    appendRows(column, before, undefined, from, earlier.length - from);
-    column.nullFree = before.nullFree && after.nullFree;
-    return column;
-  });
-  return { columns, rows };
-}
-
-function codesOf({ columns, length }: Chunk): Int32Array {
-  return (columns[0] as StringColumn).codes.subarray(0, length);
-}
-
-/** For each of some ascending codes, how many of the `others` are less. */
-function placesAmong(others: Int32Array, codes: Int32Array): Int32Array {
-  const places = new Int32Array(codes.length);
-  for (let i = 0, place = 0; i < codes.length; i++) {
-    while (place < others.length && (others[place] as number) < (codes[i] as number)) place++;
-    places[i] = place;
+  for (const { columns, rows } of parts) {
+    for (const page of pagesOf({ columns, length: rows }, CACHED_ROWS)) grouping.add(ctx, page);
   }
-  return places;
+  const { columns, length } = grouping.ordered(ctx);
+  for (const column of columns) column.nullFree = !hasNull(column, length);
+  return { columns, rows: length };
 }

@@ -1,3 +1,4 @@
+import { cached } from '../../../shared/cached.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { Gate, type Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
@@ -7,7 +8,6 @@ import type { Tracker } from '../../memory/tracker.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { GroupTable } from '../aggregate/group-table.ts';
 import { type RowWindow, windowOf } from '../basic/limit.ts';
-import { cached } from '../cached.ts';
 import { chargeWork, type StatementContext } from '../context.ts';
 import { measured } from '../explain/runtime-stats.ts';
 import {

@@ -1,4 +1,4 @@
-import { cached } from '../cached.ts';
+import { cached } from '../../../shared/cached.ts';
 import type { StatementContext } from '../context.ts';
 import type { Executor } from '../plan.ts';
 import { formatRounded } from './explain-duration.ts';

@@ -2,12 +2,13 @@
  * Columns as keys, for collations that ignore upper case or accents: each text is replaced by its
  * sort key, so that grouping, joining and sorting go on comparing codes and characters.
  */
+
+import { cached } from '../../../shared/cached.ts';
 import { folds, sortKey, trimEnd } from '../../../shared/collations/sort-key.ts';
 import { type Column, type IntColumn, StringColumn } from '../../../shared/columns/column.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
-import { cached } from '../cached.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { withRoom } from '../with-room.ts';
 import { computeColumn } from './columns.ts';

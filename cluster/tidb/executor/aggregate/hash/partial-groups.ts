@@ -1,6 +1,6 @@
+import { cached } from '../../../../shared/cached.ts';
 import type { Column } from '../../../../shared/columns/column.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../../chunk.ts';
-import { cached } from '../../cached.ts';
 import type { StatementContext } from '../../context.ts';
 import type { MapBuckets } from '../../go-map-bytes.ts';
 import { computeColumn, take } from '../../rows/columns.ts';
