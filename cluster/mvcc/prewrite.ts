@@ -124,15 +124,24 @@ function endedBy(
   const record = findCommitRecord(reader, key, request.startTs);
   if (record.kind !== 'committed') return refusedWith([error]);
   const onePcCommitTs = request.tryOnePc === true ? record.commitTs : 0;
-  return { ...locking(NONE), minCommitTs: record.commitTs, onePcCommitTs };
+  return accepted(NONE, record.commitTs, onePcCommitTs, NONE);
 }
 
 /** With a calculated timestamp an async commit, else two phases. */
 function locking(locks: readonly Lock[], minCommitTs = 0): PrewriteResult {
   const modifies: Modify[] = [];
   for (const lock of locks) modifies.push({ kind: 'put-lock', lock });
-  const memoryLocks = minCommitTs > 0 ? locks : NONE;
-  return { modifies, errors: NONE, minCommitTs, onePcCommitTs: 0, memoryLocks };
+  return accepted(modifies, minCommitTs, 0, minCommitTs > 0 ? locks : NONE);
+}
+
+/** Made in one place: V8 converts each literal whose timestamp is a constant 0, which is slow. */
+function accepted(
+  modifies: readonly Modify[],
+  minCommitTs: number,
+  onePcCommitTs: number,
+  memoryLocks: readonly Lock[],
+): PrewriteResult {
+  return { modifies, errors: NONE, minCommitTs, onePcCommitTs, memoryLocks };
 }
 
 /** @param unlocks whether pessimistic locks stand on the keys */
@@ -145,7 +154,7 @@ function commitAtOnce(txn: MvccTxn, locks: Draft[], ts: number, unlocks: boolean
     txn.putCommitRecord(lock, commitTs);
     if (unlocks) txn.unlock(lock.key);
   }
-  return { modifies, errors: NONE, minCommitTs: 0, onePcCommitTs: commitTs, memoryLocks: locks };
+  return accepted(modifies, 0, commitTs, locks);
 }
 
 function refusedWith(errors: readonly KeyError[]): PrewriteResult {
