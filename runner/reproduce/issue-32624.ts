@@ -26,7 +26,7 @@ export const ISSUE_LOG: readonly (readonly [kind: MemoryLineKind, detail: string
   ['destroy-token', '14 … 2 of 15 left'],
   ['delegate', ''],
   ['spill-rows', 'at 1.03 × quota'],
-  ['cop-process', ''],
+  ['cop-process', 'comes by chance'],
   ['expensive', 'mem_max 1.29 GB'],
   ['panic', 'Out Of Memory Quota![conn_id=921]'],
   ['failed', ''],

@@ -72,6 +72,13 @@ describe('the issue is reproduced', () => {
     expect(text).toMatch(/destroy one token now × 2: 14 … 13 of 15/);
   });
 
+  test('also without a slow answer in between, which then does not count as found', async () => {
+    const log = BREACH_LOG.filter((line) => !line.includes('TIME_COP_PROCESS'));
+    const { reproduced, issueLog } = await outcome({ ...PANIC, log }, CALM);
+    expect(reproduced).toBe(true);
+    expect(issueLog.filter(({ found }) => !found)).toMatchObject([{ kind: 'cop-process' }]);
+  });
+
   test('but not if nothing fails', async () => {
     const { reproduced, differences } = await outcome(CALM, CALM);
     expect(reproduced).toBe(false);

@@ -60,8 +60,8 @@ export async function reproduce(request: ReproduceRequest): Promise<Reproduction
   if (missing.length > 0 && !interrupted)
     differences.push(`${first.title}: no line, in order: ${missing[0]}`);
   const reproduced = differences.length === 0;
-  const issueLog = ISSUE_LOG.map(([kind, detail], i) => {
-    const found = i < ISSUE_LOG.length - missing.length;
+  const issueLog = ISSUE_LOG.map(([kind, detail]) => {
+    const found = !missing.includes(kind) && first.lines.some((line) => line.kind === kind);
     return { kind, words: wordsOf(kind), count: 1, detail, found };
   });
   const { seed, issue } = request;
