@@ -100,6 +100,8 @@ VALUES (
 )`;
 }
 
+export const REPEATABLE_READ = 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ';
+
 /** Keeps the verification off other engines; sent inside its transaction. */
 export const READ_FROM_TIKV = "set @@session.tidb_isolation_read_engines='tikv'";
 

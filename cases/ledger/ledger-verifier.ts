@@ -7,7 +7,7 @@ import { SECOND_US } from '../pacing.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { isDenial } from './ledger-reader.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY, verifyPart } from './ledger-sql.ts';
-import { scanTotal, type TableSlices } from './ledger-table-scan.ts';
+import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';
 
 /** After the load, before it is looked back on: PD's time is a little behind. */
 const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
@@ -91,7 +91,7 @@ export class LedgerVerifier extends CaseClient {
   private async ask(session: Session, parts: number): Promise<VerifyValue> {
     const { verifyFrom } = this.options;
     if (verifyFrom !== 'leader') await session.execute(readFrom(verifyFrom));
-    if (verifyFrom !== 'stale') await session.execute('BEGIN');
+    if (verifyFrom !== 'stale') await beginSnapshot(this.ctx, session);
     if (this.ctx.source.dialect !== 'mysql') await session.execute(READ_FROM_TIKV);
     const queries = parts > 1 ? this.slices.parts(parts).map(verifyPart) : [VERIFY];
     const total = await totalOf(session, queries);

@@ -187,6 +187,14 @@ describe('the ledger verification', () => {
     ]);
   });
 
+  it('asks a real server for one snapshot, whatever its own isolation level', async () => {
+    const database = new ScriptedDatabase(calm);
+    Object.assign(database.context.source, { beginWith() {} });
+    await database.during(new LedgerCase(SMALL).setup(database.context));
+    const asked = database.seen.map(({ sql }) => sql);
+    expect(asked[asked.indexOf('BEGIN') - 1]).toMatch(/ISOLATION LEVEL REPEATABLE READ$/);
+  });
+
   it('never adds up parts of the past, which share no snapshot', async () => {
     const { ops } = await runLedger({ ...impatient, verifyFrom: 'stale' }, tight, 20);
     const outcomes = ops.filter(({ f }) => f === 'verify').map(({ outcome }) => outcome);

@@ -187,6 +187,14 @@ test('log lines have the time at which they were written', async () => {
   expect(written).toEqual(logs.map(({ atUs }) => Math.floor(atUs / 1000) % 1000));
 });
 
+test('a ledger beyond its memory quota is verified in parts, and the check says so', async () => {
+  const tight = { concurrency: 2, memQuotaBytes: 2 ** 21, runTimeUs: SECOND_US, nemeses: [] };
+  const { verdict, checks } = await runInMemory(tight, drain);
+  expect(verdict.verdict).toBe('valid');
+  const rate = checks.find(({ name }) => name === 'ledger.verification-rate');
+  expect(JSON.stringify(rate)).toMatch(/1 of \d+ asked in parts/);
+});
+
 test('a reader that needs minutes for a large table is not taken for stuck', async () => {
   const large = { accounts: 12_000, scaleDenominator: 1024, memQuotaBytes: 2 ** 26 };
   const memoryMix = { sort: 1, join: 1, aggregate: 1, distinct: 1 };
