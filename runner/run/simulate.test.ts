@@ -189,9 +189,9 @@ test('log lines have the time at which they were written', async () => {
 
 test('a ledger beyond its memory quota is verified in parts, and the check says so', async () => {
   const tight = { concurrency: 2, memQuotaBytes: 2 ** 21, runTimeUs: SECOND_US, nemeses: [] };
-  const { verdict, checks } = await runInMemory(tight, drain);
+  const { verdict, result } = await runInMemory(tight, drain);
   expect(verdict.verdict).toBe('valid');
-  const rate = checks.find(({ name }) => name === 'ledger.verification-rate');
+  const rate = result.checks.find(({ name }) => name === 'ledger.verification-rate');
   expect(JSON.stringify(rate)).toMatch(/1 of \d+ asked in parts/);
 });
 
