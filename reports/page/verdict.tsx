@@ -71,6 +71,7 @@ export function Checks({ report }: PageData): JSX.Element {
         {held.map((check) => (
           <span key={check.name}>
             <span class="valid">{VERDICT_SIGN.valid}</span> <code>{check.name}</code>
+            {check.note && <span class="soft"> ({check.note})</span>}
           </span>
         ))}
       </div>
