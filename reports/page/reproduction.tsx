@@ -25,7 +25,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       {report.columns.map((column, i) => (
         <article key={column.title}>
           <h3>{column.title}</h3>
-          {of(pictures[i] ?? null, column) ?? NOTHING}
+          {of(pictures[i] ?? null, column) ?? (column.summary && NOTHING)}
         </article>
       ))}
     </div>
@@ -43,7 +43,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       <Section title="Memory against quota" hint="One scale, one time axis. Drag to zoom.">
         {sides(levels)}
       </Section>
-      <Section title="The statement that held most">
+      <Section title="The worst statement">
         {sides((run) => run?.memory?.worst && <MemoryCloseUp worst={run.memory.worst} />)}
       </Section>
       <Section title="The log of the first breach" hint="Equal lines in a row are one row.">
