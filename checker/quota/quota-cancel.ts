@@ -106,7 +106,7 @@ export function checkOrder(findings: Findings, { statements }: Episodes): void {
 }
 
 function disorder(event: ActionEvent, cancelled: boolean): string {
-  const { action, tokensLeft = 0, isIdle = false, forServer, untried } = event;
+  const { action, tokensLeft = 0, isIdle, forServer, untried } = event;
   if (cancelled && GENTLE.has(action)) return `${action} after the statement was cancelled`;
   if (action === 'rate-limit' && isIdle) return 'a reader is slowed down that has ended';
   if (action === 'rate-limit' && tokensLeft < 2) return 'a reader is to give up its last token';

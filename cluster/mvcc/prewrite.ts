@@ -124,24 +124,15 @@ function endedBy(
   const record = findCommitRecord(reader, key, request.startTs);
   if (record.kind !== 'committed') return refusedWith([error]);
   const onePcCommitTs = request.tryOnePc === true ? record.commitTs : 0;
-  return accepted(NONE, record.commitTs, onePcCommitTs, NONE);
+  return { ...locking(NONE), minCommitTs: record.commitTs, onePcCommitTs };
 }
 
 /** With a calculated timestamp an async commit, else two phases. */
 function locking(locks: readonly Lock[], minCommitTs = 0): PrewriteResult {
   const modifies: Modify[] = [];
   for (const lock of locks) modifies.push({ kind: 'put-lock', lock });
-  return accepted(modifies, minCommitTs, 0, minCommitTs > 0 ? locks : NONE);
-}
-
-/** Made in one place: V8 converts each literal whose timestamp is a constant 0, which is slow. */
-function accepted(
-  modifies: readonly Modify[],
-  minCommitTs: number,
-  onePcCommitTs: number,
-  memoryLocks: readonly Lock[],
-): PrewriteResult {
-  return { modifies, errors: NONE, minCommitTs, onePcCommitTs, memoryLocks };
+  const memoryLocks = minCommitTs > 0 ? locks : NONE;
+  return { modifies, errors: NONE, minCommitTs, onePcCommitTs: 0, memoryLocks };
 }
 
 /** @param unlocks whether pessimistic locks stand on the keys */
@@ -154,7 +145,7 @@ function commitAtOnce(txn: MvccTxn, locks: Draft[], ts: number, unlocks: boolean
     txn.putCommitRecord(lock, commitTs);
     if (unlocks) txn.unlock(lock.key);
   }
-  return accepted(modifies, 0, commitTs, locks);
+  return { modifies, errors: NONE, minCommitTs: 0, onePcCommitTs: commitTs, memoryLocks: locks };
 }
 
 function refusedWith(errors: readonly KeyError[]): PrewriteResult {
