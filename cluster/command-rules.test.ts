@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CommandRules } from './command-rules.ts';
-import type { MvccReader, WriteCursor } from './mvcc/engine.ts';
+import { type MvccReader, PutWrite, type WriteCursor } from './mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from './mvcc/records.ts';
 import { keySpace, makeKey } from './shared/key.ts';
 import type { Decision } from './tikv/index.ts';
@@ -28,7 +28,7 @@ function rules(ageMs = () => 0): CommandRules {
   });
   const write = { type: WRITE_PUT, startTs: 9, commitTs: 10 } as const;
   const record = { ...write, overlappedRollback: false, protectedRollback: false };
-  judge.applied([{ kind: 'put-write', key: A, write: record, value: [] }]);
+  judge.applied([new PutWrite(A, record, [])]);
   return judge;
 }
 
@@ -76,7 +76,7 @@ test('a transaction that was committed is not refused when it asks again', () =>
 test('the primary key is committed first, and only what was prewritten', () => {
   const write = { type: WRITE_PUT, startTs: 20, commitTs: 30 } as const;
   const record = { ...write, overlappedRollback: false, protectedRollback: false };
-  const put = { kind: 'put-write', key: B, write: record, value: [] } as const;
+  const put = new PutWrite(B, record, []);
   const modifies = [put, { kind: 'delete-lock', key: B }] as const;
   const body = { kind: 'commit', keys: [B], startTs: 20, commitTs: 30 } as const;
   expect(decide(body, { modifies }, lockOf(20, { key: B, primary: B }))).not.toThrow();

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Invariants } from './invariants.ts';
+import { PutWrite } from './mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from './mvcc/records.ts';
 import { keySpace, makeKey } from './shared/key.ts';
 
@@ -16,7 +17,7 @@ function writeBelowRead(overlappedRollback: boolean): void {
   invariants.scanned({ region: REGION, applied: 0 }, '', 'z', 20);
   const write = { type: WRITE_PUT, startTs: 9, commitTs: 10, overlappedRollback } as const;
   const record = { ...write, protectedRollback: false };
-  const modifies = [{ kind: 'put-write', key: KEY, write: record, value: [] }] as const;
+  const modifies = [new PutWrite(KEY, record, [])] as const;
   invariants.applied(REGION, 1, 1, 0, { kind: 'write', epoch: REGION.epoch, modifies }, true);
 }
 

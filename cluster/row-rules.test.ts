@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Modify } from './mvcc/engine.ts';
+import { type Modify, PutWrite } from './mvcc/engine.ts';
 import {
   type Lock,
   WRITE_LOCK,
@@ -29,7 +29,7 @@ function record(
   key = KEY,
 ): Modify {
   const flags = { overlappedRollback: false, protectedRollback: isProtected };
-  return { kind: 'put-write', key, write: { type, startTs, commitTs, ...flags }, value: null };
+  return new PutWrite(key, { type, startTs, commitTs, ...flags }, null);
 }
 
 const RELEASE: Modify = { kind: 'delete-lock', key: KEY };

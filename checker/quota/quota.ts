@@ -17,7 +17,7 @@
  * Only where no statement was measured at all nothing can be said.
  */
 
-import type { StatementEvent } from '../../cluster/tidb/index.ts';
+import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { CheckResult } from '../checker.ts';
 import { type Findings, runChecks } from '../findings.ts';
 import {
@@ -152,6 +152,11 @@ function tell(statement: StatementEvent, allowed: number): string {
 /** Errors that say which memory limit a statement was cancelled for, from v7.6 on. */
 const TYPED: ReadonlySet<number> = new Set([8175, 8176]);
 
+/** A full disk is none: it is no matter of memory, and has no type in any version. */
+export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
+  return !TYPED.has(errorCode) && !NO_SPACE.has(errorText);
+}
+
 /**
  * A quota ends a statement by an error that says so, and the session goes on. Workers of all
  * versions stop by a panic that is recovered and logged. Until v7.5 it carries a bare text, which
@@ -159,10 +164,8 @@ const TYPED: ReadonlySet<number> = new Set([8175, 8176]);
  * carries the typed error that the client gets, and is a cancel like any other.
  */
 function checkNoPanic(findings: Findings, { statements, panics }: Episodes): void {
-  for (const panic of panics) {
-    const { errorCode, errorText, atUs, message } = panic;
-    // A full disk is no matter of memory, and has no type in any version.
-    if (TYPED.has(errorCode) || NO_SPACE.has(errorText)) continue;
+  for (const panic of panics.filter(isSessionPanic)) {
+    const { atUs, message } = panic;
     blame(findings, panic, atUs, `a quota ended a worker by a panic, logged as "${message}"`);
   }
   for (const statement of statements) {

@@ -79,6 +79,7 @@ export function settingOption(setting: Setting<unknown>, otherwise = (): string 
 const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   seed: 'a new one for each run',
   tmpStorageQuotaBytes: 'no limit',
+  onPanic: 'continue',
   memoryMix: 'no readers',
 };
 

@@ -27,10 +27,24 @@ export interface WriteCursor {
   readonly commitTs: number;
   readonly overlappedRollback: boolean;
   readonly protectedRollback: boolean;
-  /** Row values of a put. */
-  value(): readonly Stored[];
+  /** Row values of a put; with `columns`, counted from the key's first, NULL for all others. */
+  value(columns?: readonly number[]): readonly Stored[];
   /** Moves to the next older record of the same key. */
   next(): void;
+}
+
+export class PutWrite {
+  readonly kind = 'put-write';
+  /** Where a replica has put it, so that the others know it there without reading the row. */
+  rowsId = 0;
+  row = 0;
+
+  constructor(
+    readonly key: Key,
+    readonly write: WriteRecord,
+    /** Row values of a put, else null. */
+    readonly value: readonly Stored[] | null,
+  ) {}
 }
 
 /**
@@ -40,11 +54,5 @@ export interface WriteCursor {
 export type Modify =
   | { readonly kind: 'put-lock'; readonly lock: Lock }
   | { readonly kind: 'delete-lock'; readonly key: Key }
-  | {
-      readonly kind: 'put-write';
-      readonly key: Key;
-      readonly write: WriteRecord;
-      /** Row values of a put, else null. */
-      readonly value: readonly Stored[] | null;
-    }
+  | PutWrite
   | { readonly kind: 'delete-write'; readonly key: Key; readonly commitTs: number };

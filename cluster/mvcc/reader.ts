@@ -33,9 +33,14 @@ export function blockingLock(
  * The row values of `key` at `readTs`; undefined where it does not exist. Looks at committed
  * records only: ask {@link blockingLock} first.
  */
-export function visibleValue(reader: MvccReader, key: Key, readTs: number): LockedValue {
+export function visibleValue(
+  reader: MvccReader,
+  key: Key,
+  readTs: number,
+  columns?: readonly number[],
+): LockedValue {
   const cursor = reader.writes(key, readTs);
-  return existsAt(cursor) ? cursor.value() : undefined;
+  return existsAt(cursor) ? cursor.value(columns) : undefined;
 }
 
 /**

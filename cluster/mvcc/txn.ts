@@ -1,6 +1,6 @@
 import { type Bugs, NO_BUGS } from '../shared/bugs.ts';
 import type { Key, Stored } from '../shared/key.ts';
-import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
+import { MAX_TS, type Modify, type MvccReader, PutWrite } from './engine.ts';
 import {
   type Lock,
   type LockType,
@@ -108,7 +108,7 @@ export class MvccTxn {
       overlappedRollback: remembered && !this.bugs.has('txn.overlappedRollbackLost'),
       protectedRollback: false,
     };
-    this.modifies.push({ kind: 'put-write', key, write, value });
+    this.modifies.push(new PutWrite(key, write, value));
   }
 
   /**
@@ -160,10 +160,10 @@ export class MvccTxn {
         overlappedRollback: false,
         protectedRollback: isProtected,
       };
-      this.modifies.push({ kind: 'put-write', key, write, value: null });
+      this.modifies.push(new PutWrite(key, write, null));
     } else if (isProtected) {
       const write = { ...overlapped.write, overlappedRollback: true };
-      this.modifies.push({ kind: 'put-write', key, write, value: overlapped.value });
+      this.modifies.push(new PutWrite(key, write, overlapped.value));
     }
   }
 

@@ -41,5 +41,8 @@ export function regionTargets(context: ScheduleContext, region: RegionHeartbeat)
 
 /** The least score first; of equals, the least id. */
 export function ranked(stores: StoreInfo[], score: (store: StoreInfo) => number): StoreInfo[] {
-  return stores.toSorted((a, b) => score(a) - score(b) || a.id - b.id);
+  const order = (a: StoreInfo, b: StoreInfo): number => score(a) - score(b) || a.id - b.id;
+  // They mostly are ranked already, and to begin a sort costs more than to look.
+  const isRanked = stores.every((store, i) => i === 0 || order(stores[i - 1] ?? store, store) < 0);
+  return isRanked ? stores : stores.toSorted(order);
 }

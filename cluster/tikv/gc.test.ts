@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { keyOf } from '../../testing/mvcc/mvcc-world.ts';
 import { MemoryEngine } from '../../testing/tikv/memory-engine.ts';
+import { PutWrite } from '../mvcc/engine.ts';
 import { MAX_TS, type Modify, WRITE_DELETE, WRITE_PUT, type WriteType } from '../mvcc/index.ts';
 import { NO_BUGS } from '../shared/bugs.ts';
 import { Dictionary } from '../shared/columns/dictionary.ts';
@@ -33,7 +34,7 @@ const step: fc.Arbitrary<Step> = fc.record({
 function modifyOf({ name, ts, type }: Step): Modify {
   const flags = { overlappedRollback: false, protectedRollback: false };
   const write = { type, startTs: ts, commitTs: ts, ...flags };
-  return { kind: 'put-write', key: keyOf(name), write, value: type === WRITE_PUT ? [ts] : null };
+  return new PutWrite(keyOf(name), write, type === WRITE_PUT ? [ts] : null);
 }
 
 /** The rule, key by key: all above the safe point, and below it the newest value if it is a put. */

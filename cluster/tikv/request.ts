@@ -63,6 +63,8 @@ export interface GetRequest {
 export interface BatchGetRequest {
   readonly kind: 'batch-get';
   readonly keys: readonly Key[];
+  /** As in a scan; other values may be answered as NULL. */
+  readonly columns?: readonly number[] | undefined;
   readonly readTs: number;
   readonly bypass: readonly number[];
 }

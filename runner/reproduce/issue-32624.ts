@@ -46,7 +46,7 @@ export interface Column {
 export const COLUMNS: readonly Column[] = [
   {
     title: 'v5.5.0-nightly',
-    settings: { profile: 'v5.5.0-nightly', primaryKey: 'nonclustered' },
+    settings: { profile: 'v5.5.0-nightly', primaryKey: 'nonclustered', onPanic: 'finish' },
     expected: 'invalid',
   },
   {

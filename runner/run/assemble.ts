@@ -43,6 +43,7 @@ export function assemble(
     case: simulatedCase(options, cluster, kind),
     plan: decidePlan(options),
     runTimeUs,
+    finishesOnPanic: memory.onPanic === 'finish',
     random: (label) => new Rng(seed, label),
     observer,
   };

@@ -12,6 +12,9 @@ const COUNTS_ALL_MEMORY = 13;
 export function tuneCompiler(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=400');
   setFlagsFromString('--always-sparkplug');
+  // Entries of Raft's log outlive a collection, so V8 would make all their like in the old
+  // generation, where the dead ones keep whole transactions alive.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   // Typed arrays come and go by the gigabyte. V8 would collect everything each time that they have
   // grown by some 32 MiB, at any size of the heap: a seventh of a run at scale 1.
   if (Number.parseInt(process.versions.v8, 10) >= COUNTS_ALL_MEMORY) {

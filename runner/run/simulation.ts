@@ -35,6 +35,8 @@ export interface SimulationInput {
   readonly plan: Plan;
   /** Length of the safety phase in µs. */
   readonly runTimeUs: number;
+  /** The first session panic ends the safety phase early. */
+  readonly finishesOnPanic?: boolean;
   /**
    * The world is left as it is at this moment, or at a violated assertion before it, with nothing
    * healed. Virtual µs from the start of the run; absent: the run goes on to its end.

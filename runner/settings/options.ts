@@ -29,7 +29,7 @@ export type CaseOverrides = Pick<Settings, (typeof CASE_SETTINGS)[number]>;
 
 export const MEMORY_SETTINGS = [
   ...(['memQuotaBytes', 'oomAction', 'rateLimitAction', 'executorConcurrency'] as const),
-  ...(['tmpStorage', 'serverMemoryLimit', 'tmpStorageQuotaBytes'] as const),
+  ...(['tmpStorage', 'serverMemoryLimit', 'tmpStorageQuotaBytes', 'onPanic'] as const),
 ] as const;
 
 /** Memory control as it was set by hand; an absent setting is the version's default. */

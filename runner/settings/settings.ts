@@ -164,6 +164,11 @@ export const SETTINGS = {
     'tidb_server_memory_limit: memory limit of a TiDB node, 80% or 1GB; 0: no limit',
     { flag: 'server-memory-limit' },
   ),
+  onPanic: one(
+    'memory.on-panic',
+    oneOf(['continue', 'finish']),
+    'after a session panic: continue to the end of the run time, or heal and check at once',
+  ),
   bugs: many('bugs', 'seeded defects to switch on, see: wavetank list mutants', { flag: 'bug' }),
   target: one(
     'target',

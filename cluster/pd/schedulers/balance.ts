@@ -70,6 +70,7 @@ export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Oper
   const give: Search = (source) => {
     const region = cluster.randomRegion(source, 'leaders', rng, isFree);
     if (region === undefined) return undefined;
+    if (source.leaders.size <= 2 * TOLERANCE) return undefined;
     for (const target of ranked(leaderTargets(context), score)) {
       const operator = transfer(region, source, target);
       if (operator !== undefined) return operator;

@@ -12,11 +12,13 @@ export function nullCount(column: Column, from: number, to: number): number {
   if (column.vacant) return to - from;
   let count = 0;
   if (column.kind === 'string') {
-    for (let row = from; row < to; row++) if ((column.codes[row] as number) < 0) count++;
+    const { codes } = column;
+    for (let row = from; row < to; row++) count += (codes[row] as number) >>> 31;
   } else if (column.kind === 'int' && column.nulls !== undefined) {
     for (let row = from; row < to; row++) count += column.nulls[row] as number;
   } else {
-    for (let row = from; row < to; row++) if (Number.isNaN(column.floats[row])) count++;
+    const { floats } = column;
+    for (let row = from; row < to; row++) if (Number.isNaN(floats[row])) count++;
   }
   return count;
 }

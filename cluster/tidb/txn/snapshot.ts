@@ -43,13 +43,14 @@ export function* snapshotBatchGet(
   keys: readonly Key[],
   readTs: number,
   terms: ReadTerms,
+  columns?: readonly number[],
 ): Wait<readonly (readonly Stored[] | undefined)[]> {
   if (client.bugs.has('txn.keysReadApart') && readTs % 2 === 0) {
     return yield* getApart(client, keys, terms);
   }
   const values = new KeyMap<readonly Stored[] | undefined>();
   const backoff = client.backoff(BUDGET_MS.read, terms.weight);
-  const batch: BatchGet = { client, readTs, terms, backoff, values, bypass: [] };
+  const batch: BatchGet = { client, readTs, terms, columns, backoff, values, bypass: [] };
   yield* client.sender.onRegions(keys, (region, some) => getInRegion(batch, region, some));
   client.checkVisible(readTs);
   return keys.map((key) => values.get(key));
@@ -60,15 +61,16 @@ interface BatchGet {
   readonly client: TxnClient;
   readonly readTs: number;
   readonly terms: ReadTerms;
+  readonly columns: readonly number[] | undefined;
   readonly backoff: Backoffer;
   readonly values: KeyMap<readonly Stored[] | undefined>;
   bypass: readonly number[];
 }
 
 function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[]): Wait<boolean> {
-  const { client, readTs, terms, backoff, values } = batch;
+  const { client, readTs, terms, columns, backoff, values } = batch;
   for (;;) {
-    const body = { kind: 'batch-get' as const, keys, readTs, bypass: batch.bypass };
+    const body = { kind: 'batch-get' as const, keys, columns, readTs, bypass: batch.bypass };
     const reply = yield* client.sender.read(region, body, backoff, terms.replica);
     if (reply === undefined) return false;
     if (reply.locked.length === 0) {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
 import { first, KvTap, type Rule } from '../../../testing/kv-tap.ts';
+import { PutWrite } from '../../mvcc/engine.ts';
 import { WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import { type Bugs, NO_BUGS } from '../../shared/bugs.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
@@ -107,7 +108,7 @@ test('a commit that was rolled back meanwhile is a definite failure after all', 
   const rollback = { ...record, overlappedRollback: false, protectedRollback: true };
   engine?.apply([
     { kind: 'delete-lock', key: keyOf('a') },
-    { kind: 'put-write', key: keyOf('a'), write: rollback, value: null },
+    new PutWrite(keyOf('a'), rollback, null),
   ]);
   cluster.pass(10 * SECOND);
   expect(writing.error).toBeInstanceOf(SqlError);

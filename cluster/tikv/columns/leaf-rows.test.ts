@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { PutWrite } from '../../mvcc/engine.ts';
 import { WRITE_LOCK } from '../../mvcc/records.ts';
 import { Dictionary } from '../../shared/columns/dictionary.ts';
 import { keySpace, makeKey } from '../../shared/key.ts';
@@ -9,6 +10,7 @@ test('garbage is collected also at the moment when an earlier collection is forg
   const rows = new LeafRows(space, new Dictionary());
   const flags = { overlappedRollback: false, protectedRollback: false };
   const write = { type: WRITE_LOCK, startTs: 1, commitTs: 2, ...flags } as const;
-  for (let i = 0; i < 1000; i++) rows.append(i, undefined, makeKey(space, [i]), write, null);
+  for (let i = 0; i < 1000; i++)
+    rows.append(i, undefined, new PutWrite(makeKey(space, [i]), write, null));
   for (let ts = 3; ts < 300; ts++) expect(rows.collect(rows.order, 1000, ts).left.rows).toBe(0);
 });

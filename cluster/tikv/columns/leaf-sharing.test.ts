@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Modify } from '../../mvcc/engine.ts';
+import { type Modify, PutWrite } from '../../mvcc/engine.ts';
 import type { WriteType } from '../../mvcc/records.ts';
 import { Dictionary } from '../../shared/columns/dictionary.ts';
 import { keySpace, makeKey } from '../../shared/key.ts';
@@ -70,7 +70,7 @@ function modifyOf(change: Exclude<Change, { kind: 'gc' }>): Modify {
   const { ts: at, type } = change;
   const flags = { overlappedRollback: false, protectedRollback: false };
   const value = type === 0 ? [at * 3, `v${at}`] : null;
-  return { kind: 'put-write', key, write: { type, startTs: at, commitTs: at, ...flags }, value };
+  return new PutWrite(key, { type, startTs: at, commitTs: at, ...flags }, value);
 }
 
 function apply(engine: Engine, change: Change): void {

@@ -29,6 +29,8 @@ class SharedLeaves {
   private readonly beginnings = new Map<number, LeafRows>();
   /** Oldest first, from `passed` on. */
   private remembered: Remembered[] = [];
+  /** Numbers the rows of leaves. */
+  made = 0;
   private passed = 0;
   private total = 0;
 

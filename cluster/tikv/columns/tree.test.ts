@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MAX_TS } from '../../mvcc/engine.ts';
+import { MAX_TS, PutWrite } from '../../mvcc/engine.ts';
 import { WRITE_DELETE, WRITE_PUT, type WriteRecord, type WriteType } from '../../mvcc/records.ts';
 import { NO_BUGS } from '../../shared/bugs.ts';
 import { Dictionary } from '../../shared/columns/dictionary.ts';
@@ -71,7 +71,7 @@ function build(steps: readonly Step[]): { engine: Engine; model: Model } {
   for (const { name, number, ts, type } of steps) {
     const key = makeKey(space, [name, number]);
     const value = type === WRITE_PUT ? [ts * 3, `v${ts}`] : null;
-    engine.apply([{ kind: 'put-write', key, write: record(type, ts), value }]);
+    engine.apply([new PutWrite(key, record(type, ts), value)]);
     model.put(key, record(type, ts), value);
   }
   return { engine, model };
@@ -160,7 +160,7 @@ test('a removed record is gone and its neighbours stay', () => {
   const engine = new Engine(new Dictionary());
   const key = makeKey(space, ['a', 1]);
   for (const ts of [5, 6, 7]) {
-    engine.apply([{ kind: 'put-write', key, write: record(0, ts), value: [ts, 'x'] }]);
+    engine.apply([new PutWrite(key, record(0, ts), [ts, 'x'])]);
   }
   engine.apply([{ kind: 'delete-write', key, commitTs: 7 }]);
   const cursor = engine.writes(key, MAX_TS);
@@ -190,7 +190,7 @@ test('a range may end in the middle of a value, as a region may', () => {
   ];
   const keys = names.map((name) => makeKey(space, name));
   for (const key of keys) {
-    engine.apply([{ kind: 'put-write', key, write: record(0, 5), value: [1, 'x'] }]);
+    engine.apply([new PutWrite(key, record(0, 5), [1, 'x'])]);
   }
   for (const { encoded } of keys) {
     for (let length = space.prefix.length; length <= encoded.length; length++) {
@@ -209,7 +209,7 @@ test('keys are found however often the labels of their strings have to be spread
     for (let i = 99; i >= 0; i--) order.push(((batch * 17) % 40) * 100 + i);
   }
   for (const i of order) {
-    engine.apply([{ kind: 'put-write', key: key(i), write: record(0, 5), value: [i, 'x'] }]);
+    engine.apply([new PutWrite(key(i), record(0, 5), [i, 'x'])]);
   }
   expect(engine.strings.order.version).toBeGreaterThan(0);
   const lost = order.filter((i) => !engine.writes(key(i), MAX_TS).valid);

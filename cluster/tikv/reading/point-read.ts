@@ -27,7 +27,7 @@ export function pointBatch(
   const locks: Lock[] = [];
   const values = request.keys.map((key) => {
     const locked = lockInTheWay(reader, concurrency, key, request);
-    if (locked === undefined) return visibleValue(reader, key, request.readTs);
+    if (locked === undefined) return visibleValue(reader, key, request.readTs, request.columns);
     locks.push(locked);
     return undefined;
   });

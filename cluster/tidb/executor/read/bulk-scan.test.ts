@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { PutWrite } from '../../../mvcc/engine.ts';
 import type { WriteType } from '../../../mvcc/records.ts';
 import { NO_BUGS } from '../../../shared/bugs.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
@@ -58,7 +59,9 @@ class Replicas {
   write(type: WriteType, id: number, value: Stored[] | null = null): void {
     const times = { startTs: ++this.ts, commitTs: this.ts };
     const write = { ...times, type, overlappedRollback: false, protectedRollback: false };
-    this.apply((engine) => engine.tree(SPACE).put(makeKey(SPACE, [id]), write, value));
+    this.apply((engine) =>
+      engine.tree(SPACE).put(new PutWrite(makeKey(SPACE, [id]), write, value)),
+    );
   }
 
   gc(safePoint: number): void {

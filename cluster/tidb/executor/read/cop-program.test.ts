@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { PutWrite } from '../../../mvcc/engine.ts';
 import { NO_BUGS } from '../../../shared/bugs.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import { SqlError } from '../../../shared/errors.ts';
@@ -49,7 +50,7 @@ const row: fc.Arbitrary<Row> = fc.tuple(
 function put(engine: Engine, [name, number, value]: Row, ts: number, type: 0 | 1 = 0): void {
   const versions = { startTs: ts, commitTs: ts, type };
   const write = { ...versions, overlappedRollback: false, protectedRollback: false };
-  engine.apply([{ kind: 'put-write', key: makeKey(SPACE, [name, number]), write, value: [value] }]);
+  engine.apply([new PutWrite(makeKey(SPACE, [name, number]), write, [value])]);
 }
 
 /** A store with these rows, and with older and newer versions that must not be seen. */
