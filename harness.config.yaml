@@ -28,6 +28,7 @@ cluster:
 #   tmp-storage: on         # let operators spill to disk
 #   tmp-storage-quota: 64MB # what all statements of a node may have on disk
 #   server-limit: 80%       # tidb_server_memory_limit: a part, a size, or 0 for no limit
+#   on-panic: continue      # or finish: heal and check as soon as a session has panicked
 
 # The seed is drawn anew for each run, and printed. To run one run again, name it:
 # seed: 7

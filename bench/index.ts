@@ -13,6 +13,8 @@
 import { writeFileSync } from 'node:fs';
 import Table from 'cli-table3';
 import { tuneCompiler } from '../runner/run/compiler.ts';
+import { unknownName } from '../runner/settings/suggest.ts';
+import { EXIT } from '../runner/store/exit-code.ts';
 import { type EngineName, runEngine } from './analytic.ts';
 import { median } from './engine.ts';
 import { inOwnProcess } from './own-process.ts';
@@ -26,9 +28,13 @@ async function measure(name: string): Promise<Figures> {
 }
 
 async function main(wanted: readonly string[]): Promise<void> {
-  const names = Object.keys(SCENARIOS).filter(
-    (name) => wanted.length === 0 || wanted.includes(name),
-  );
+  const known = Object.keys(SCENARIOS);
+  const odd = wanted.find((name) => !known.includes(name));
+  if (odd !== undefined) {
+    console.error(unknownName('scenario', odd, known).message);
+    process.exit(EXIT.usage);
+  }
+  const names = wanted.length === 0 ? known : wanted;
   const all: Record<string, Record<string, number>> = {};
   const table = new Table({
     head: ['scenario', 'figure', 'median', 'least', 'most'],

@@ -1,7 +1,7 @@
 /**
  * The browser side of a reproduction: the same seed on several versions, side by side. First
  * whether each ended as it must; then the same picture of each: memory against quota on one scale,
- * the worst statement, and the log of the first breach beside the log in the issue.
+ * the worst statement, and its log beside the log in the issue.
  */
 
 import type { JSX } from 'preact';
@@ -25,7 +25,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       {report.columns.map((column, i) => (
         <article key={column.title}>
           <h3>{column.title}</h3>
-          {of(pictures[i] ?? null, column) ?? (column.summary && NOTHING)}
+          {of(pictures[i] ?? null, column) ?? (pictures[i] && NOTHING)}
         </article>
       ))}
     </div>
@@ -46,7 +46,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       <Section title="The worst statement">
         {sides((run) => run?.memory?.worst && <MemoryCloseUp worst={run.memory.worst} />)}
       </Section>
-      <Section title="The log of the first breach" hint="Equal lines in a row are one row.">
+      <Section title="The log of the worst statement" hint="Equal lines in a row are one row.">
         <Logs {...report} />
       </Section>
     </>

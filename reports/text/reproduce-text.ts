@@ -21,7 +21,7 @@ const FIGURES: Readonly<Record<string, (summary: RunSummary) => string>> = {
 const COLUMN_WIDTH = 44;
 
 /**
- * The columns side by side: figures, then the log of the first breach beside that of the issue,
+ * The columns side by side: figures, then the log of the worst statement beside that of the issue,
  * runs of equal lines as one. The last line says whether the issue was reproduced.
  */
 export function renderReproduction(report: Reproduction, options: TextOptions): string {

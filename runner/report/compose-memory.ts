@@ -6,6 +6,7 @@ import { type MemoryUsage, SERVER_KILL } from '../../cluster/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
 import { counted } from '../../reports/wording.ts';
+import { kindOf } from '../reproduce/memory-lines.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
 import type { MemoryReport, TrackedBytes, WorstStatement } from '../store/report.ts';
@@ -14,9 +15,9 @@ import type { MemoryReport, TrackedBytes, WorstStatement } from '../store/report
 const ACTIONS = 2_000;
 /** Log lines shown before the first action and after the end of the worst statement; virtual µs. */
 const LOG_AROUND_US = SECOND_US / 5;
-/** Log lines shown at most, and those read to pick them from. */
+/** Of more log lines than the first figure only those about memory are shown, up to the second. */
 const LOG_LINES = 60;
-const LOG_READ = 2_000;
+const MEMORY_LINES = 300;
 
 /**
  * The memory section of the report; undefined if no statement held memory or left any behind.
@@ -77,7 +78,9 @@ function worstOf(event: Told, { actions }: MemoryUsage, logs: LogStore) {
   const { sql, maxConsumed, maxDisk, quota, errorCode, errorText } = rest;
   const fromUs = own[0] && Math.max(0, own[0].atUs - LOG_AROUND_US);
   const untilUs = endedUs + LOG_AROUND_US;
-  const lines = fromUs === undefined ? [] : logs.window(fromUs, untilUs, LOG_READ).logs;
+  const all = fromUs === undefined ? [] : logs.window(fromUs, untilUs, Infinity).logs;
+  const lines = all.filter((line) => line.node === node);
+  const shown = lines.length > LOG_LINES ? lines.filter(({ line }) => kindOf(line)) : lines;
   return {
     ...{ node, connection, beganUs, endedUs, sql, maxConsumed, maxDisk, quota },
     ...(errorCode === undefined ? {} : { errorCode }),
@@ -87,7 +90,7 @@ function worstOf(event: Told, { actions }: MemoryUsage, logs: LogStore) {
       ...(tokensLeft === undefined ? {} : { tokensLeft }),
     })),
     ...(peak === undefined ? {} : { peak: named(peak, new Map(operators)) }),
-    logs: lines.filter((line) => line.node === node).slice(-LOG_LINES),
+    logs: shown.slice(-MEMORY_LINES),
   };
 }
 

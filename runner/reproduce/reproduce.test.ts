@@ -26,8 +26,8 @@ const PANIC: Ending = { verdict: 'invalid', log: BREACH_LOG };
 const CALM: Ending = { verdict: 'valid', log: [] };
 
 /** A worker whose runs end as its table says for the version it is given. */
-const WORKER = String.raw`
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+const WORKER = `
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 process.on('message', (message) => {
 if (message === 'leave') return process.disconnect();
@@ -35,8 +35,8 @@ const { run, out } = message.task;
 const { verdict, log, cause: given } = ENDINGS[run.profile];
 if (verdict === 'crash') throw new RangeError('out of range');
 const runDir = mkdtempSync(join(out, 'run-'));
-mkdirSync(join(runDir, 'logs'));
-writeFileSync(join(runDir, 'logs', 'tidb-0.log'), log.join('\n'));
+const worst = { logs: log.map((line) => ({ line })) };
+if (log.length > 0) writeFileSync(join(runDir, 'report.json'), JSON.stringify({ memory: { worst } }));
 const memory = { quota: 16, peakTracked: 20, actions: { cancel: 1 } };
 const verifications = { ok: 3, failed: 1 };
 const schema = 'wavetank.run/1';

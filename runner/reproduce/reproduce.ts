@@ -1,21 +1,19 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { resolveOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
 import type { Settings } from '../settings/settings.ts';
-import { FILES } from '../store/run-folder.ts';
 import { keepStderr, runInWorker } from '../worker/run-in-worker.ts';
 import { WorkerPool } from '../worker/worker-pool.ts';
 import type { WorkerProgram } from '../worker/worker-process.ts';
-import { breachIn } from './breach-episode.ts';
 import { COLUMNS, type Column, ISSUE_LOG, ISSUE_RUN } from './issue-32624.ts';
-import { kindOf, type MemoryLineKind, runsOf, wordsOf } from './memory-lines.ts';
+import { type MemoryLineKind, runsOf, wordsOf } from './memory-lines.ts';
 import type { ColumnResult, Reproduction } from './reproduction.ts';
+import { reportOf } from './write-reproduction.ts';
 
 /**
  * `wavetank reproduce 32624`: the run of the issue on the version that had it, and on one that has
- * not, with the same seed, in worker processes. Then the logs: does the first breach tell the same
+ * not, with the same seed, in worker processes. Then the logs: does the first panic tell the same
  * story, line by line, as the log in the issue?
  */
 
@@ -89,27 +87,13 @@ async function runColumn(
   const end = await runInWorker(pool, options, out, limits);
   if (end.kind === 'judged') {
     const { summary } = end;
-    return { ...common, summary, trouble: '', lines: runsOf(breachOf(summary.runDir)) };
+    const logs = reportOf(summary)?.memory?.worst?.logs ?? [];
+    return { ...common, summary, trouble: '', lines: runsOf(logs.map(({ line }) => line)) };
   }
   if (end.kind === 'stopped') return { ...common, trouble: 'it was stopped', lines: [] };
   keepStderr(out, end.stderr);
   const more = end.stderr === '' ? '' : ` (see ${join(out, 'worker.log')})`;
   return { ...common, trouble: end.cause + more, lines: [] };
-}
-
-/** The breach to show of those that the TiDB nodes of a run wrote down. */
-function breachOf(runDir: string): readonly string[] {
-  const folder = join(runDir, FILES.logs);
-  const files = readdirSync(folder).filter((name) => name.startsWith('tidb-'));
-  const breaches = files
-    .sort()
-    .map((name) => breachIn(readFileSync(join(folder, name), 'utf8').split('\n')))
-    .filter((lines) => lines.length > 0)
-    // Lines begin with their time.
-    .sort(([a = ''], [b = '']) => (a < b ? -1 : 1));
-  return (
-    breaches.find((lines) => lines.some((line) => kindOf(line) === 'panic')) ?? breaches[0] ?? []
-  );
 }
 
 /** The error by which versions without the issue end a statement that exceeds its quota. */

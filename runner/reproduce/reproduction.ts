@@ -10,7 +10,7 @@ export interface ColumnResult {
   /** Absent if the worker gave no answer; `trouble` then says why. */
   readonly summary?: RunSummary;
   readonly trouble: string;
-  /** The first breach in a TiDB node's log; empty if there was none. */
+  /** The log of the run's worst statement; empty if nothing acted on its memory. */
   readonly lines: readonly LineRun[];
   readonly command: string;
 }

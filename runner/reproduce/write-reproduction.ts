@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { ReproductionPicture } from '../../reports/page-data.ts';
 import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
@@ -25,10 +25,15 @@ export function writeReproduction(out: string, startedAt: string, report: Reprod
   return page;
 }
 
+/** Undefined if the worker ended between its verdict and its report. */
+export function reportOf({ runDir }: RunSummary): RunReport | undefined {
+  const path = join(runDir, FILES.report);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+}
+
 function pictureOf(folder: string, summary: RunSummary | undefined): ReproductionPicture | null {
-  if (summary === undefined) return null;
-  const path = join(summary.runDir, FILES.report);
-  const run = JSON.parse(readFileSync(path, 'utf8')) as RunReport;
+  const run = summary && reportOf(summary);
+  if (summary === undefined || run === undefined) return null;
   const { memory, firstViolation } = run;
   return {
     link: relative(folder, summary.report),

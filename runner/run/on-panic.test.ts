@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { runInMemory } from '../../testing/run-in-memory.ts';
+import { SECOND_US } from '../settings/duration.ts';
+import type { Settings } from '../settings/settings.ts';
+import { drain } from './run.ts';
+
+const RUN_US = 40 * SECOND_US;
+
+/** A ledger that soon outgrows its quota. */
+async function outgrown(settings: Settings) {
+  const size = { accounts: 2000, concurrency: 4, transfersPerSecond: 2, memQuotaBytes: 2 ** 18 };
+  const common = { ...size, runTimeUs: RUN_US, nemeses: [], primaryKey: 'nonclustered' } as const;
+  const { result } = await runInMemory({ ...common, ...settings }, drain);
+  const { fromUs = 0, untilUs = 0 } = result.phases[1] ?? {};
+  const checks = Object.fromEntries(result.checks.map((check) => [check.name, check]));
+  return { workedUs: untilUs - fromUs, checks, panics: result.memory?.panics.length };
+}
+
+test('--on-panic=finish ends the workload at a session panic, and still reads the ledger', async () => {
+  const { workedUs, checks } = await outgrown({ profile: 'v5.5.0-nightly', onPanic: 'finish' });
+  expect(workedUs).toBeLessThan(RUN_US / 4);
+  expect(checks).toMatchObject({
+    'run.complete': { verdict: 'valid', note: expect.stringContaining('first session panic') },
+    'quota.no-panic': { verdict: 'invalid' },
+    'ledger.causality-unique': { verdict: 'valid' },
+  });
+});
+
+test.each<[string, Settings]>([
+  ['without the flag', { profile: 'v5.5.0-nightly' }],
+  ['after a cancel by its typed error', { profile: 'v8.5.0', onPanic: 'finish' }],
+])('the workload goes on to its end %s', async (_, settings) => {
+  const { workedUs, checks, panics } = await outgrown(settings);
+  expect(panics).toBeGreaterThan(0);
+  expect(workedUs).toBe(RUN_US);
+  expect(checks['run.complete']?.note).toBeUndefined();
+});
