@@ -5,19 +5,24 @@ import { type Lock, WRITE_ROLLBACK } from './records.ts';
 import type { KeyError, Mutation, PrewriteRequest } from './request.ts';
 import { type CommandResult, findCommitRecord, MvccTxn, NONE, type Rules, SOUND } from './txn.ts';
 
-export interface PrewriteResult extends CommandResult {
-  /**
-   * Async commit: no key of this request may be committed below. 0: two phases, wished for or
-   * fallen back to.
-   */
-  readonly minCommitTs: number;
-  /** 1PC: where the modifies commit the transaction; 0: they do not. */
-  readonly onePcCommitTs: number;
-  /**
-   * Locks that readers must be shown from this moment until the modifies are applied, because the
-   * commit timestamp has been calculated and no later read can push it any more.
-   */
-  readonly memoryLocks: readonly Lock[];
+/** A class: V8 would convert each literal with a 0 where others have a timestamp. */
+export class PrewriteResult implements CommandResult {
+  constructor(
+    readonly modifies: readonly Modify[],
+    readonly errors: readonly KeyError[],
+    /**
+     * Async commit: no key of this request may be committed below. 0: two phases, wished for or
+     * fallen back to.
+     */
+    readonly minCommitTs = 0,
+    /** 1PC: where the modifies commit the transaction; 0: they do not. */
+    readonly onePcCommitTs = 0,
+    /**
+     * Locks that readers must be shown from this moment until the modifies are applied, because the
+     * commit timestamp has been calculated and no later read can push it any more.
+     */
+    readonly memoryLocks: readonly Lock[] = NONE,
+  ) {}
 }
 
 /**
@@ -124,7 +129,7 @@ function endedBy(
   const record = findCommitRecord(reader, key, request.startTs);
   if (record.kind !== 'committed') return refusedWith([error]);
   const onePcCommitTs = request.tryOnePc === true ? record.commitTs : 0;
-  return { ...locking(NONE), minCommitTs: record.commitTs, onePcCommitTs };
+  return new PrewriteResult(NONE, NONE, record.commitTs, onePcCommitTs);
 }
 
 /** With a calculated timestamp an async commit, else two phases. */
@@ -132,7 +137,7 @@ function locking(locks: readonly Lock[], minCommitTs = 0): PrewriteResult {
   const modifies: Modify[] = [];
   for (const lock of locks) modifies.push({ kind: 'put-lock', lock });
   const memoryLocks = minCommitTs > 0 ? locks : NONE;
-  return { modifies, errors: NONE, minCommitTs, onePcCommitTs: 0, memoryLocks };
+  return new PrewriteResult(modifies, NONE, minCommitTs, 0, memoryLocks);
 }
 
 /** @param unlocks whether pessimistic locks stand on the keys */
@@ -145,11 +150,11 @@ function commitAtOnce(txn: MvccTxn, locks: Draft[], ts: number, unlocks: boolean
     txn.putCommitRecord(lock, commitTs);
     if (unlocks) txn.unlock(lock.key);
   }
-  return { modifies, errors: NONE, minCommitTs: 0, onePcCommitTs: commitTs, memoryLocks: locks };
+  return new PrewriteResult(modifies, NONE, 0, commitTs, locks);
 }
 
 function refusedWith(errors: readonly KeyError[]): PrewriteResult {
-  return { modifies: NONE, errors, minCommitTs: 0, onePcCommitTs: 0, memoryLocks: NONE };
+  return new PrewriteResult(NONE, errors);
 }
 
 /** Whether one key may be locked for this transaction, or is already. */

@@ -39,8 +39,11 @@ const SOON_PLACES = 32;
  * clients, wait in a binary heap, through which each message would else have to climb.
  */
 export class Scheduler {
-  /** Virtual time in µs. */
-  nowUs = 0;
+  /**
+   * Virtual time in µs. It is a double to V8 from the start: as a small integer it would overflow
+   * after 36 minutes, and all code that has seen a time would be compiled anew.
+   */
+  nowUs = Number.NaN;
   readonly trace = new Trace();
   /** Set when a promise of user code was settled: the loop must let that code run. */
   userWork = false;
@@ -52,6 +55,10 @@ export class Scheduler {
   private readonly heap: Event[] = [];
   /** Events that came due while their node was frozen, in that order; undefined: none is. */
   private frozen: Map<number, Event[]> | undefined = undefined;
+
+  constructor() {
+    this.nowUs = 0;
+  }
 
   /** Schedules an event; `dueUs` in the past means now. */
   schedule(

@@ -2,8 +2,9 @@ import { expect, test } from 'vitest';
 import type { CaseName } from '../../cases/index.ts';
 import type { MemoryUsage } from '../../cluster/memory-record.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
+import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { drain } from '../run/run.ts';
-import { windowOf } from '../store/log-files.ts';
+import { type LogStore, windowOf } from '../store/log-files.ts';
 import { composeMemory } from './compose-memory.ts';
 
 test('a report has a section on memory only if statements held some', async () => {
@@ -15,4 +16,16 @@ test('a report has a section on memory only if statements held some', async () =
   };
   expect(await memoryOf('list-append')).toBeUndefined();
   expect((await memoryOf('ledger'))?.worst?.maxConsumed).toBeGreaterThan(0);
+});
+
+test('the log of the worst statement keeps its lines on memory among thousands of others', async () => {
+  const settings = { runTimeUs: 50_000, nemeses: [], accounts: 2000, memQuotaBytes: 2 ** 18 };
+  const { result } = await runInMemory({ ...settings, concurrency: 1 }, drain);
+  const usage = result.memory as MemoryUsage;
+  const told = BREACH_LOG.slice(2, 12);
+  const lines = told
+    .flatMap((line) => [line, ...Array<string>(500).fill('[TIME_COP_WAIT]')])
+    .map((line) => ({ atUs: 0, node: usage.worst?.node ?? '', line }));
+  const logs: LogStore = { add() {}, window: (_from, _until, limit) => windowOf(lines, limit) };
+  expect(composeMemory(usage, logs, undefined)?.worst?.logs.map(({ line }) => line)).toEqual(told);
 });

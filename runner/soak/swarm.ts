@@ -30,6 +30,7 @@ export const NOT_DRAWN: Readonly<Partial<Record<SettingName, string>>> = {
   bugs: 'they are switched on to test Wavetank itself',
   target: 'all seeds run on the same servers',
   passwordFile: 'it belongs to real servers',
+  onPanic: 'it only cuts a run short that has failed',
   out: 'it is a folder on this machine',
   isolation: 'below repeatable read a healthy TiDB breaks the rules of these cases',
 };
