@@ -18,7 +18,7 @@ test('a report has a section on memory only if statements held some', async () =
   expect((await memoryOf('ledger'))?.worst?.maxConsumed).toBeGreaterThan(0);
 });
 
-test('the log of the worst statement keeps its lines on memory among thousands of others', async () => {
+test('the log of the worst statement keeps its lines on memory among many others', async () => {
   const settings = { runTimeUs: 50_000, nemeses: [], accounts: 2000, memQuotaBytes: 2 ** 18 };
   const { result } = await runInMemory({ ...settings, concurrency: 1 }, drain);
   const usage = result.memory as MemoryUsage;

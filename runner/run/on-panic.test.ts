@@ -16,7 +16,7 @@ async function outgrown(settings: Settings) {
   return { workedUs: untilUs - fromUs, checks, panics: result.memory?.panics.length };
 }
 
-test('--on-panic=finish ends the workload at a session panic, and still reads the ledger', async () => {
+test('--on-panic=finish ends the workload at a panic, and still reads the ledger', async () => {
   const { workedUs, checks } = await outgrown({ profile: 'v5.5.0-nightly', onPanic: 'finish' });
   expect(workedUs).toBeLessThan(RUN_US / 4);
   expect(checks).toMatchObject({

@@ -1,7 +1,7 @@
 /** A line of TiDB's log at minute and second of an hour. */
-export const at = (time: string, rest: string): string => `[2022/02/23 01:${time} +00:00] ${rest}`;
+const at = (time: string, rest: string): string => `[2022/02/23 01:${time} +00:00] ${rest}`;
 /** A reader's token is destroyed, and `left` remain. */
-export const token = (time: string, left: number): string =>
+const token = (time: string, left: number): string =>
   at(
     time,
     '[INFO] [coprocessor.go:1250] ["memory exceeds quota, destroy one token now."] ' +
@@ -9,7 +9,7 @@ export const token = (time: string, left: number): string =>
       `["remaining token count"=${left}]`,
   );
 /** A slow read. */
-export const SLOW = '[INFO] [coprocessor.go:849] ["[TIME_COP_PROCESS] resp_time:1.4s region_id:2"]';
+const SLOW = '[INFO] [coprocessor.go:849] ["[TIME_COP_PROCESS] resp_time:1.4s region_id:2"]';
 /**
  * A TiDB node's log around a breach, in TiDB's words; the figures are those of issue 32624. The
  * lines after the gap of minutes are another statement's.
