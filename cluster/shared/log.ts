@@ -7,6 +7,8 @@
  * ```
  */
 
+import { civilOf, VIRTUAL_EPOCH_US } from './calendar.ts';
+
 /** Levels of the unified format. */
 export type LogLevel = 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL';
 
@@ -17,12 +19,6 @@ export type Log = (
   message: string,
   fields?: readonly (readonly [string, string | number])[],
 ) => void;
-
-/**
- * Virtual time 0 as logs show it: 2022-02-22 20:00:00 UTC, in days since 1970 and ms of that day.
- */
-const EPOCH_DAYS = 19045;
-const EPOCH_DAY_MS = 20 * 3600 * 1000;
 
 /** Formats one line. `wallMs` is ms since the world began, on the node's own clock. */
 export function formatLogLine(
@@ -39,34 +35,15 @@ export function formatLogLine(
 
 /** `2022/02/23 01:54:43.913 +00:00`. */
 export function formatTime(wallMs: number): string {
-  const total = wallMs + EPOCH_DAY_MS;
-  const days = EPOCH_DAYS + Math.floor(total / 86_400_000);
-  const ms = total - Math.floor(total / 86_400_000) * 86_400_000;
-  const [year, month, day] = civil(days);
+  const total = wallMs + VIRTUAL_EPOCH_US / 1000;
+  const days = Math.floor(total / 86_400_000);
+  const ms = total - days * 86_400_000;
+  const [year, month, day] = civilOf(days);
   const hours = pad(Math.floor(ms / 3_600_000), 2);
   const minutes = pad(Math.floor(ms / 60_000) % 60, 2);
   const seconds = pad(Math.floor(ms / 1000) % 60, 2);
   const date = `${year}/${pad(month, 2)}/${pad(day, 2)}`;
   return `${date} ${hours}:${minutes}:${seconds}.${pad(ms % 1000, 3)} +00:00`;
-}
-
-/** Proleptic Gregorian date of a day count since 1970-01-01. */
-function civil(days: number): [year: number, month: number, day: number] {
-  let year = 1970;
-  let left = days;
-  for (let length = yearDays(year); left >= length; length = yearDays(year)) {
-    left -= length;
-    year++;
-  }
-  const leap = yearDays(year) === 366 ? 1 : 0;
-  const lengths = [31, 28 + leap, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-  let month = 0;
-  while (left >= (lengths[month] as number)) left -= lengths[month++] as number;
-  return [year, month + 1, left + 1];
-}
-
-function yearDays(year: number): number {
-  return year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 366 : 365;
 }
 
 function pad(value: number, width: number): string {
@@ -81,8 +58,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['\t', '\\t'],
 ]);
 
-/** Characters that ask for quotes, beside blanks and control characters. */
-const SPECIAL = '\\"[]=';
+const NEEDS_QUOTES = /[^!-\uffff]|[\\"[\]=]/;
 
 /**
  * A message, a name or a value: quoted when it holds blanks, control characters, quotes,
@@ -90,17 +66,10 @@ const SPECIAL = '\\"[]=';
  * of a surrogate pair cannot be encoded, and is spelt as Go spells such bytes.
  */
 function quote(text: string): string {
-  const quoted = needsQuotes(text);
+  const quoted = NEEDS_QUOTES.test(text);
   const safe = quoted ? text.replace(/\p{Cc}|["\\]/gu, escaped) : text;
   const whole = safe.replace(/\p{Surrogate}/gu, '\\ufffd');
   return quoted ? `"${whole}"` : whole;
-}
-
-function needsQuotes(text: string): boolean {
-  for (let i = 0; i < text.length; i++) {
-    if (text.charCodeAt(i) <= 0x20 || SPECIAL.includes(text[i] as string)) return true;
-  }
-  return false;
 }
 
 function escaped(character: string): string {

@@ -1,8 +1,8 @@
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import { trimEnd } from '../../shared/collations/sort-key.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Stored } from '../../shared/key.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
-import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import { zeroOf } from '../executor/write/assign.ts';
 import { addRow } from '../executor/write/write-row.ts';
 import { collationOfType } from '../information-schema/columns.ts';

@@ -1,5 +1,5 @@
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
-import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import type { TableInfo } from '../schema/catalog.ts';

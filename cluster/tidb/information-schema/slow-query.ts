@@ -1,5 +1,5 @@
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { ProfileName } from '../../shared/profiles.ts';
-import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { ExecDetails } from '../memory/exec-details.ts';
 import { sqlDigest } from '../statement/sql-digest.ts';

@@ -1,4 +1,4 @@
-import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import type { Statement } from '../sql/index.ts';

@@ -2,11 +2,12 @@
  * What people open when clients wait: the open transactions, who waits for whose lock, and the last
  * deadlocks. Source: TiDB `session/txninfo`, `util/deadlockhistory`, `util/keydecoder`.
  */
+
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
 import { keyTexts } from '../ddl/duplicate-entry.ts';
 import { encodeBytes, toHex } from '../executor/expression/bytes.ts';
-import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import type { SessionActivity } from '../session/session-activity.ts';

@@ -1,3 +1,4 @@
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import { charsetName } from '../../shared/charsets.ts';
 import type { Datum, Parameter } from '../../shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
@@ -5,7 +6,6 @@ import type { Profile, ProfileName } from '../../shared/profiles.ts';
 import type { Peer, QueryResult, Warning } from '../../shared/session.ts';
 import { Rng, type Wait } from '../../sim/index.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
-import { VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { SessionMemory } from '../memory/index.ts';
 import { errorOf, logged, recoverPanic, TracedError } from '../memory/panic.ts';

@@ -1,8 +1,9 @@
+import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Wait } from '../../sim/index.ts';
 import { existing } from '../ddl/table-context.ts';
 import { eachChunk } from '../ddl/table-rows.ts';
 import { GroupTable } from '../executor/aggregate/group-table.ts';
-import { formatDatetime, VIRTUAL_EPOCH_US } from '../executor/expression/dates/temporal.ts';
+import { formatDatetime } from '../executor/expression/dates/temporal.ts';
 import { TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import { type Listing, listing } from '../show/listing.ts';

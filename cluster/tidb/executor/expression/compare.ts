@@ -1,9 +1,10 @@
+import { daysOf } from '../../../shared/calendar.ts';
 import { sortKey } from '../../../shared/collations/sort-key.ts';
 import type { Decimal } from '../../../shared/datum.ts';
 import type { SqlType, TypeKind } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { type NotNull, toDatetime, toDecimal, toReal, toText, toTime } from './coerce.ts';
-import { DAY_US, daysOf, momentUs, ZERO_MOMENT } from './dates/temporal.ts';
+import { DAY_US, momentUs, ZERO_MOMENT } from './dates/temporal.ts';
 import { compareDecimals } from './decimal.ts';
 import type { Value } from './value.ts';
 

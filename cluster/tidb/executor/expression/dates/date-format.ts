@@ -1,8 +1,8 @@
 /** DATE_FORMAT and STR_TO_DATE. */
+import { daysOf } from '../../../../shared/calendar.ts';
 import {
   type CalendarParts,
   dayOfYear,
-  daysOf,
   formatDate,
   formatDatetime,
   formatTimeOfDay,

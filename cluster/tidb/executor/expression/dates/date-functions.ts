@@ -1,3 +1,4 @@
+import { daysOf } from '../../../../shared/calendar.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import {
   BIGINT,
@@ -31,7 +32,6 @@ import {
   clockOf,
   DAY_US,
   dayOfYear,
-  daysOf,
   ITS_OWN_SCALE,
   LONGEST_TIME,
   type Moment,

@@ -1,7 +1,8 @@
 /** How texts and numbers spell moments and times of day. Source: TiDB `types/time.go`. */
+
+import { daysOf } from '../../../../shared/calendar.ts';
 import { notSimulated, type SqlError } from '../../../../shared/errors.ts';
 import {
-  daysOf,
   fractionUs,
   LONGEST_TIME,
   momentOf,

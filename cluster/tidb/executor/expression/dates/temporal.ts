@@ -3,36 +3,10 @@
  * the only time zone there is), microseconds for TIME. Integer arithmetic only: the platform's
  * dates are not used.
  */
+import { civilOf, daysOf } from '../../../../shared/calendar.ts';
 import { toInt } from '../../../../shared/datum.ts';
 
 export const DAY_US = 86_400_000_000;
-
-/**
- * Virtual time 0: 2022-02-22 20:00:00 UTC in µs since 1970, the moment logs show for it.
- */
-export const VIRTUAL_EPOCH_US = (19_045 * 86_400 + 20 * 3_600) * 1_000_000;
-
-/** Days since 1970 of a date of the Gregorian calendar. */
-export function daysOf(year: number, month: number, day: number): number {
-  const shifted = month > 2 ? year : year - 1;
-  const era = Math.floor(shifted / 400);
-  const yearOfEra = shifted - era * 400;
-  const dayOfYear = Math.floor((153 * (month + (month > 2 ? -3 : 9)) + 2) / 5) + day - 1;
-  const dayOfEra =
-    yearOfEra * 365 + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100) + dayOfYear;
-  return era * 146_097 + dayOfEra - 719_468;
-}
-
-/** The date of a day count since 1970. */
-function dateOf(days: number): readonly [year: number, month: number, day: number] {
-  if (days === ZERO_DAYS) return [0, 0, 0];
-  // Both begin with a guess that is right or a little too low.
-  let year = 1969 + Math.floor(days / 365.2425);
-  while (daysOf(year + 1, 1, 1) <= days) year++;
-  let month = 1 + Math.floor((days - daysOf(year, 1, 1)) / 31);
-  if (month < 12 && daysOf(year, month + 1, 1) <= days) month++;
-  return [year, month, days - daysOf(year, month, 1) + 1];
-}
 
 export function monthLength(year: number, month: number): number {
   if (month === 2) return year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : 28;
@@ -49,6 +23,10 @@ export function yearOfDigits(digits: number): number {
 
 /** The date that is none, 0000-00-00: a day of year -1 stands for it. */
 export const ZERO_DAYS = daysOf(-1, 11, 30);
+
+function dateOf(days: number): ReturnType<typeof civilOf> {
+  return days === ZERO_DAYS ? [0, 0, 0] : civilOf(days);
+}
 
 /** Takes a stored moment apart: into its day, and µs of that. */
 export function momentOf(us: number | bigint): { readonly days: number; readonly us: number } {
