@@ -31,7 +31,7 @@ function heartbeat(confVer: number): RegionHeartbeat {
 function merge(kind: number, twin?: Operator): Operator {
   const region = heartbeat(1);
   const steps = [mergeRegion(region.region, region.region, true)];
-  const operator = new Operator({ description: 'merge', kind, region, steps }, 0, scheduleConfig());
+  const operator = new Operator({ description: 'merge', kind }, region, steps, 0, scheduleConfig());
   operator.start(0);
   operator.twin = twin;
   return operator;

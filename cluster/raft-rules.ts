@@ -11,20 +11,25 @@ const INITIAL_INDEX = 5;
 const LOYAL_US = 8_000_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
+/** What was seen of one peer. */
+class PeerRecord {
+  /** Last entry on its disk. */
+  lastOnDisk = INITIAL_INDEX;
+  /** When it last answered its leader. */
+  answeredUs = NEVER;
+  /** When it last had an order of its leader. An answer to a message is none. */
+  ledUs = NEVER;
+}
+
 /**
  * The promises on which consensus rests, each judged at the step that breaks it. What follows from
  * a broken one, two leaders or a lost entry, takes a crash at the wrong moment, and few runs have
  * that.
  */
 export class RaftRules implements RaftWitness {
-  /** Last entry on the disk of each peer. */
-  private readonly lastOnDisk = new Map<number, number>();
-  /** When each peer last answered its leader. */
-  private readonly followers = new Map<number, number>();
+  private readonly peers = new Map<number, PeerRecord>();
   /** Term and number of the last night that each peer slept in; a restart forgets it. */
   private readonly nights = new WeakMap<WitnessedPeer, string>();
-  /** When each peer last had an order of its leader. An answer to a message is none. */
-  private readonly ledUs = new Map<number, number>();
 
   constructor(
     private readonly nameOf: (node: number) => string,
@@ -35,7 +40,7 @@ export class RaftRules implements RaftWitness {
   ) {}
 
   saved({ peer, log }: WitnessedPeer['storage']): void {
-    this.lastOnDisk.set(peer, log.lastIndex);
+    this.of(peer).lastOnDisk = log.lastIndex;
   }
 
   sent(peer: WitnessedPeer, { kind, reject, term, to, index }: RaftMessage<unknown>): void {
@@ -88,7 +93,7 @@ export class RaftRules implements RaftWitness {
     switch (message.kind) {
       case 'append-response':
       case 'heartbeat-response':
-        if (message.term === raft.term) this.followers.set(message.from, this.nowUs());
+        if (message.term === raft.term) this.of(message.from).answeredUs = this.nowUs();
         if (raft.commit > before.commit) this.committed(peer);
         break;
       case 'append':
@@ -130,12 +135,13 @@ export class RaftRules implements RaftWitness {
   private isFollowed(peer: WitnessedPeer, sinceUs: number): boolean {
     const { voters, outgoing } = peer.raft.conf;
     // In a joint phase nobody is elected without both halves: one that is loyal is enough.
-    return [voters, outgoing].some((half) => {
-      let count = 0;
-      for (const id of half)
-        if (id === peer.id || (this.followers.get(id) ?? NEVER) >= sinceUs) count++;
-      return count * 2 > half.length;
-    });
+    return this.isMajority(voters, peer, sinceUs) || this.isMajority(outgoing, peer, sinceUs);
+  }
+
+  private isMajority(half: readonly number[], leader: WitnessedPeer, sinceUs: number): boolean {
+    let count = 0;
+    for (const id of half) if (id === leader.id || this.of(id).answeredUs >= sinceUs) count++;
+    return count * 2 > half.length;
   }
 
   /** The entry before those of the leader is the same in both logs, or none of them is taken. */
@@ -157,7 +163,7 @@ export class RaftRules implements RaftWitness {
 
   /** A good night may be a late copy, and so is no sign of life. */
   private led(peer: WitnessedPeer, { term, mark }: RaftMessage<unknown>): void {
-    if (term === peer.raft.term && mark !== 'hibernate') this.ledUs.set(peer.id, this.nowUs());
+    if (term === peer.raft.term && mark !== 'hibernate') this.of(peer.id).ledUs = this.nowUs();
   }
 
   private fellAsleep(peer: WitnessedPeer, { term, context }: RaftMessage<unknown>): void {
@@ -178,7 +184,7 @@ export class RaftRules implements RaftWitness {
     if (!raft.log.isUpToDate(message.index, message.logTerm)) {
       this.blame(peer, 'raft.vote', 'voted for a peer that lacks entries which it has');
     }
-    const silentUs = this.nowUs() - (this.ledUs.get(peer.id) ?? NEVER);
+    const silentUs = this.nowUs() - this.of(peer.id).ledUs;
     if (message.mark === 'transfer' || before.leader === 0 || silentUs >= LOYAL_US) return;
     const heard = `had heard its leader ${duration(silentUs)} before`;
     this.blame(peer, 'raft.vote', `voted for another leader, though it ${heard}`);
@@ -192,11 +198,15 @@ export class RaftRules implements RaftWitness {
     }
     for (const half of [conf.voters, conf.outgoing]) {
       let count = 0;
-      for (const id of half) if ((this.lastOnDisk.get(id) ?? INITIAL_INDEX) >= commit) count++;
+      for (const id of half) if (this.of(id).lastOnDisk >= commit) count++;
       if (half.length === 0 || count * 2 > half.length) continue;
       const on = `on ${count} of ${half.length} disks`;
       this.blame(peer, 'raft.quorum', `committed entry ${commit}, which was ${on}`);
     }
+  }
+
+  private of(peer: number): PeerRecord {
+    return this.peers.get(peer) ?? (this.peers.set(peer, new PeerRecord()).get(peer) as PeerRecord);
   }
 
   private blame({ store, region }: WitnessedPeer, invariant: InvariantName, what: string): never {

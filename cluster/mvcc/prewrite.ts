@@ -134,8 +134,7 @@ function endedBy(
 
 /** With a calculated timestamp an async commit, else two phases. */
 function locking(locks: readonly Lock[], minCommitTs = 0): PrewriteResult {
-  const modifies: Modify[] = [];
-  for (const lock of locks) modifies.push({ kind: 'put-lock', lock });
+  const modifies = locks.map((lock): Modify => ({ kind: 'put-lock', lock }));
   const memoryLocks = minCommitTs > 0 ? locks : NONE;
   return new PrewriteResult(modifies, NONE, minCommitTs, 0, memoryLocks);
 }

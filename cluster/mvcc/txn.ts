@@ -76,7 +76,8 @@ export class MvccTxn {
       const error = act(key);
       if (error !== undefined) return { modifies: NONE, errors: [error] };
     }
-    return { modifies: this.modifies, errors: NONE };
+    // A copy has no spare room, and stays in Raft's log for long.
+    return { modifies: this.modifies.slice(), errors: NONE };
   }
 
   unlock(key: Key): void {

@@ -48,12 +48,10 @@ export class Placement {
 
   /** Takes the heartbeats of regions; returns the next steps for their leaders. */
   regionHeartbeats(heartbeats: readonly RegionHeartbeat[]): RegionHeartbeatResponse[] {
-    const steps = heartbeats.flatMap(
-      (one) => this.coordinator.regionHeartbeat(one, this.nowUs) ?? [],
-    );
+    const steps = heartbeats.map((one) => this.coordinator.regionHeartbeat(one, this.nowUs));
     this.show();
     this.arm();
-    return steps;
+    return steps.filter((step) => step !== undefined);
   }
 
   /** Ids for the parts of a region; undefined if there are not enough at hand. */

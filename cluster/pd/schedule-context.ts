@@ -1,3 +1,4 @@
+import type { Bugs } from '../shared/bugs.ts';
 import type { Rng } from '../sim/index.ts';
 import type { BasicCluster } from './inventory/basic-cluster.ts';
 import type { OperatorController } from './operators/operator-controller.ts';
@@ -14,5 +15,5 @@ export interface ScheduleContext {
   readonly allocId: () => number;
   readonly nowUs: number;
   /** Mutant `pd.mergeLimitIgnored`. */
-  readonly bugs: ReadonlySet<string>;
+  readonly bugs: Bugs;
 }

@@ -208,7 +208,7 @@ describe('PD', () => {
     let before = 0;
     for (let minute = 0; minute < 5; minute++) {
       trial.do({ kind: 'run', us: 10 * SECOND_US });
-      const { finished } = trial.world.pd.operators.counters.of(description);
+      const { finished } = trial.world.counters.of(description);
       expect(finished - before).toBeGreaterThan(least);
       before = finished;
     }

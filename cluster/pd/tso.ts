@@ -10,6 +10,7 @@
  *
  * Source: PD `server/tso` (v6.0.0).
  */
+import type { Bugs } from '../shared/bugs.ts';
 import { composeTs, LOGICAL_PER_MS } from '../shared/timestamp.ts';
 
 /** How far ahead a window reaches, ms (`tso-save-interval`). */
@@ -34,7 +35,7 @@ export class Tso {
   savedMs = 0;
   private serving = false;
 
-  constructor(bugs: ReadonlySet<string>) {
+  constructor(bugs: Bugs) {
     this.followsBack = bugs.has('tso.physicalFollowsClockBack');
   }
 

@@ -31,4 +31,6 @@ export const RAFT_BUGS = {
 /** Name of a seeded defect. */
 export type RaftBug = keyof typeof RAFT_BUGS;
 
-export const NO_RAFT_BUGS: ReadonlySet<RaftBug> = new Set();
+export type RaftBugs = Pick<ReadonlySet<RaftBug>, 'has'>;
+
+export const NO_RAFT_BUGS: RaftBugs = { has: () => false };

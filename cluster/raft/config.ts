@@ -1,4 +1,4 @@
-import type { RaftBug } from './bugs.ts';
+import type { RaftBugs } from './bugs.ts';
 import type { Entry, HardState } from './entry.ts';
 import { type ConfState, NO_MEMBERS } from './membership.ts';
 
@@ -38,7 +38,7 @@ export interface RaftConfig {
    */
   readonly voteRefusalTicks: number;
   /** Seeded defects. */
-  readonly bugs?: ReadonlySet<RaftBug>;
+  readonly bugs?: RaftBugs;
 }
 
 /** TiKV's values, with a tick of a second; `id`, `name` and `random` are the driver's to give. */

@@ -120,9 +120,10 @@ function raftBugs(): Record<`raft.${RaftBug}`, string> {
 }
 
 /** The mutants switched on in one run. */
-export type Bugs = ReadonlySet<BugName>;
+export type Bugs = Pick<ReadonlySet<BugName>, 'has'>;
 
-export const NO_BUGS: Bugs = new Set();
+/** Not an empty set: that would be searched several times in each event. */
+export const NO_BUGS = { has: (): boolean => false };
 
 /** The mutants of these names. Throws for one that does not exist. */
 export function bugsNamed(names: readonly string[]): Bugs {
@@ -131,5 +132,5 @@ export function bugsNamed(names: readonly string[]): Bugs {
     if (!Object.hasOwn(BUGS, name)) throw new Error(`there is no seeded defect "${name}"`);
     bugs.add(name as BugName);
   }
-  return bugs;
+  return bugs.size === 0 ? NO_BUGS : bugs;
 }

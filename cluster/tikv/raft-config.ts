@@ -1,5 +1,5 @@
-import { DEFAULT_RAFT_CONFIG, RAFT_BUGS, type RaftBug, type RaftConfig } from '../raft/index.ts';
-import type { Bugs } from '../shared/bugs.ts';
+import { DEFAULT_RAFT_CONFIG, type RaftConfig } from '../raft/index.ts';
+import { type Bugs, NO_BUGS } from '../shared/bugs.ts';
 import { type Process, Rng } from '../sim/index.ts';
 
 /** A tick of Raft, µs. Source: TiKV `raft-base-tick-interval`, 1 s. */
@@ -17,7 +17,7 @@ interface Home {
  * refuses votes for an election timeout, because it may have promised a lease it has forgotten.
  */
 export function raftConfig(home: Home, peer: number, region: number): RaftConfig {
-  const { process } = home;
+  const { process, bugs } = home;
   const rng = new Rng(process.world.seed, `raft/${peer}/${process.incarnation}`);
   const restarted = process.incarnation > 1 && !home.started;
   return {
@@ -26,11 +26,6 @@ export function raftConfig(home: Home, peer: number, region: number): RaftConfig
     name: `the peer of region ${region} on ${process.name}`,
     random: (bound) => rng.nextInt(bound),
     voteRefusalTicks: restarted ? DEFAULT_RAFT_CONFIG.electionTicks : 0,
-    bugs: raftBugs(home),
+    bugs: bugs === NO_BUGS ? NO_BUGS : { has: (name) => bugs.has(`raft.${name}`) },
   };
-}
-
-function raftBugs({ bugs }: Home): ReadonlySet<RaftBug> {
-  const names = Object.keys(RAFT_BUGS) as RaftBug[];
-  return new Set(names.filter((name) => bugs.has(`raft.${name}`)));
 }

@@ -1,4 +1,4 @@
-import type { Operator, OperatorStatus } from './operator.ts';
+import type { Operator, OperatorStatus } from '../../cluster/pd/operators/operator.ts';
 
 /** How many operators of one description have got how far since the beginning. */
 export type OperatorTally = Readonly<Record<OperatorStatus, number>>;

@@ -196,7 +196,7 @@ export class PdScript implements CommandRunner {
   }
 
   private counters(): void {
-    for (const [description, tally] of this.pd.operators.counters.all()) {
+    for (const [description, tally] of this.world.counters.all()) {
       const parts = Object.entries(tally).filter(([, count]) => count > 0);
       this.output.push(
         `${description}: ${parts.map(([status, count]) => `${status} ${count}`).join(', ')}`,

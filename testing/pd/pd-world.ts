@@ -1,6 +1,7 @@
 import { Coordinator, type CoordinatorOptions } from '../../cluster/pd/coordinator.ts';
 import type { RegionHeartbeatResponse } from '../../cluster/pd/heartbeat.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
+import { OperatorCounters } from './operator-counters.ts';
 import { type ModelRegion, PdModel } from './pd-model.ts';
 
 const STORE_HEARTBEAT_US = 10_000_000;
@@ -23,6 +24,7 @@ export interface PdWitness {
 export class PdWorld {
   readonly pd: Coordinator;
   readonly model: PdModel;
+  readonly counters = new OperatorCounters();
   nowUs = 0;
   /** Whether leaders execute PD's commands at once, and report it. */
   obeys = false;
@@ -42,6 +44,10 @@ export class PdWorld {
       nowUs: 0,
       stream: (label) => new Rng(options.seed, label),
       allocId: () => this.nextId++,
+      observe: (operator, reason) => {
+        this.counters.count(operator);
+        options.observe?.(operator, reason);
+      },
     });
     this.model = new PdModel(
       (info) => this.pd.askBatchSplit(info, 1, this.nowUs)[0] ?? { region: 0, peers: [] },

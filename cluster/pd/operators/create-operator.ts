@@ -13,7 +13,7 @@ import {
 } from '../inventory/region-view.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 import { enterJoint, leaveJoint } from './joint-steps.ts';
-import { Operator, OperatorKind, type OperatorPlan } from './operator.ts';
+import { Operator, OperatorKind, type Purpose } from './operator.ts';
 import {
   addLearner,
   mergeRegion,
@@ -24,15 +24,13 @@ import {
   transferLeader,
 } from './steps.ts';
 
-/** The origin of an operator, its kind, and how urgent it is. */
-export type Purpose = Omit<OperatorPlan, 'region' | 'steps'>;
-
 /** Why there is no operator, in words. */
 export type Refusal = string;
 
 /** For schedulers and checkers, to which the reason is of no use. */
-export function unlessRefused(made: Operator | readonly Operator[] | Refusal): Operator[] {
-  return typeof made === 'string' ? [] : [made].flat();
+export function unlessRefused(made: Operator | readonly Operator[] | Refusal): readonly Operator[] {
+  if (typeof made === 'string') return [];
+  return made instanceof Operator ? [made] : made;
 }
 
 export function operatorAlong(
@@ -42,7 +40,7 @@ export function operatorAlong(
   steps: readonly Step[] | Refusal,
 ): Operator | Refusal {
   if (typeof steps === 'string') return steps;
-  return new Operator({ ...purpose, region, steps }, nowUs, config);
+  return new Operator(purpose, region, steps, nowUs, config);
 }
 
 /** The leadership goes to a store that has a healthy voter. */
@@ -94,10 +92,11 @@ export function mergeOperators(
   const { bugs, nowUs, config } = context;
   const counted = bugs.has('pd.mergeLimitIgnored') ? 0 : OperatorKind.merge;
   const steps = [...move, mergeRegion(from, to, false)];
-  const plan = { ...purpose, kind: purpose.kind | counted, region: source, steps };
-  const active = new Operator(plan, nowUs, config);
-  const waiting = { kind: active.kind, region: target, steps: [mergeRegion(from, to, true)] };
-  const passive = new Operator({ ...purpose, ...waiting }, nowUs, config);
+  const { description, priority } = purpose;
+  const half = (kind: number, region: RegionHeartbeat, its: readonly Step[]): Operator =>
+    new Operator({ description, kind, priority }, region, its, nowUs, config);
+  const active = half(purpose.kind | counted, source, steps);
+  const passive = half(active.kind, target, [mergeRegion(from, to, true)]);
   active.twin = passive;
   passive.twin = active;
   return [active, passive];

@@ -82,7 +82,6 @@ describe('an operator that waits', () => {
     expect(context.operators.addWaiting([late], 3 * SECOND_US)).toBe(0);
     expect(late.status).toBe('expired');
     expect(ended).toEqual(['1 expired: was not started in time']);
-    expect(context.operators.counters.of('test').expired).toBe(1);
   });
 
   test('is refused where five of the same kind wait already', () => {

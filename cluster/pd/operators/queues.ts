@@ -34,8 +34,11 @@ export class WaitingOperators {
 
   /** How many groups of this description wait. */
   count(description: string): number {
-    const all = this.buckets.flatMap(({ groups }) => groups);
-    return all.filter(([first]) => first?.description === description).length;
+    let count = 0;
+    for (const { groups } of this.buckets) {
+      for (const group of groups) if (group[0]?.description === description) count++;
+    }
+    return count;
   }
 }
 
