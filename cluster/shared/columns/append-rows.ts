@@ -1,4 +1,11 @@
-import { type Column, type IntColumn, ROWS_ON_HEAP } from './column.ts';
+import {
+  type Column,
+  type IntColumn,
+  type RealColumn,
+  ROWS_ON_HEAP,
+  type StringColumn,
+} from './column.ts';
+import type { Typed } from './column-view.ts';
 
 /**
  * Appends rows of `from` to `to`: those listed in `rows[0..count)`, or the run `[start,
@@ -12,65 +19,45 @@ export function appendRows(
   start: number,
   count: number,
 ): void {
-  if (from.vacant) {
-    appendNulls(to, count);
-    return;
-  }
   if (to.vacant) to.furnish();
-  if (to.kind === 'string' && from.kind === 'string') {
-    to.reserve(to.length + count);
-    if (rows === undefined) appendRun(to.codes, to.length, from.codes, start, count);
-    else gatherCodes(to.codes, to.length, from.codes, rows, count);
-    to.length += count;
-  } else if (to.kind === 'real' && from.kind === 'real') {
-    to.reserve(to.length + count);
-    if (rows === undefined) appendRun(to.floats, to.length, from.floats, start, count);
-    else gatherFloats(to.floats, to.length, from.floats, rows, count);
-    to.length += count;
-  } else if (to.kind === 'int' && from.kind === 'int') {
-    appendInts(to, from, rows, start, count);
-  } else throw new Error(`cannot append a ${from.kind} column to a ${to.kind} column`);
-}
-
-function appendNulls(to: Column, count: number): void {
-  if (to.vacant) to.furnish();
-  to.reserve(to.length + count);
-  for (let i = 0; i < count; i++) to.set(to.length + i, null);
+  if (to.kind === 'int' && from.kind === 'int' && from.bigs !== undefined) to.widen();
+  const at = to.length;
+  to.reserve(at + count);
+  if (from.vacant) for (let i = 0; i < count; i++) to.set(at + i, null);
+  else if (to.kind !== from.kind) {
+    throw new Error(`cannot append a ${from.kind} column to a ${to.kind} column`);
+  } else if (to.kind === 'string') {
+    const { codes } = from as StringColumn;
+    if (rows === undefined) appendRun(to.codes, at, codes, start, count);
+    else gatherCodes(to.codes, at, codes, rows, count);
+  } else if (to.kind === 'real' || to.bigs === undefined) {
+    const { floats } = from as IntColumn | RealColumn;
+    if (rows === undefined) appendRun(to.floats, at, floats, start, count);
+    else gatherFloats(to.floats, at, floats, rows, count);
+  } else appendWide(to, from as IntColumn, rows, start, count);
   to.length += count;
 }
 
-function appendInts(
+function appendWide(
   to: IntColumn,
   from: IntColumn,
   rows: Int32Array | undefined,
   start: number,
   count: number,
 ): void {
-  if (from.bigs !== undefined) to.widen();
-  to.reserve(to.length + count);
-  const at = to.length;
-  if (to.bigs === undefined) {
-    if (rows === undefined) appendRun(to.floats, at, from.floats, start, count);
-    else gatherFloats(to.floats, at, from.floats, rows, count);
-  } else if (from.bigs === undefined) {
-    for (let i = 0; i < count; i++) {
-      to.set(at + i, from.get(rows === undefined ? start + i : (rows[i] as number)));
-    }
+  const { length: at } = to;
+  const bigs = to.bigs as BigInt64Array;
+  if (from.bigs === undefined) {
+    for (let i = 0; i < count; i++) to.set(at + i, from.get(rows?.[i] ?? start + i));
+  } else if (rows === undefined) {
+    appendRun(bigs, at, from.bigs, start, count);
+    appendRun(to.nulls as Uint8Array, at, from.nulls as Uint8Array, start, count);
   } else {
-    const [toNulls, fromNulls] = [to.nulls as Uint8Array, from.nulls as Uint8Array];
-    if (rows === undefined) {
-      appendRun(to.bigs, at, from.bigs, start, count);
-      appendRun(toNulls, at, fromNulls, start, count);
-    } else {
-      if (to.bigs.length > ROWS_ON_HEAP) gatherWords(to.words, at, from.words, rows, count);
-      else for (let i = 0; i < count; i++) to.bigs[at + i] = from.bigs[rows[i] as number] as bigint;
-      gatherFlags(toNulls, at, fromNulls, rows, count);
-    }
+    if (bigs.length > ROWS_ON_HEAP) gatherWords(to.words, at, from.words, rows, count);
+    else for (let i = 0; i < count; i++) bigs[at + i] = from.bigs[rows[i] as number] as bigint;
+    gatherFlags(to.nulls as Uint8Array, at, from.nulls as Uint8Array, rows, count);
   }
-  to.length += count;
 }
-
-type Typed = Float64Array | Int32Array | Uint8Array | BigInt64Array;
 
 /** So few are copied one by one: a view of them would cost more to make. */
 const FEW_ROWS = 48;
@@ -86,49 +73,26 @@ function appendRun<T extends Typed>(
   else for (let i = 0; i < count; i++) to[at + i] = from[start + i] as never;
 }
 
-// One function for each kind of array: a loop that meets several kinds runs three times as long.
+/** One function for each kind of array: a loop that meets several kinds runs three times as long. */
+type Gather<T> = (to: T, at: number, from: T, rows: Int32Array, count: number) => void;
 
-function gatherFloats(
-  to: Float64Array,
-  at: number,
-  from: Float64Array,
-  rows: Int32Array,
-  count: number,
-): void {
+const gatherFloats: Gather<Float64Array> = (to, at, from, rows, count) => {
   for (let i = 0; i < count; i++) to[at + i] = from[rows[i] as number] as number;
-}
+};
 
-function gatherCodes(
-  to: Int32Array,
-  at: number,
-  from: Int32Array,
-  rows: Int32Array,
-  count: number,
-): void {
+const gatherCodes: Gather<Int32Array> = (to, at, from, rows, count) => {
   for (let i = 0; i < count; i++) to[at + i] = from[rows[i] as number] as number;
-}
+};
 
-function gatherFlags(
-  to: Uint8Array,
-  at: number,
-  from: Uint8Array,
-  rows: Int32Array,
-  count: number,
-): void {
+const gatherFlags: Gather<Uint8Array> = (to, at, from, rows, count) => {
   for (let i = 0; i < count; i++) to[at + i] = from[rows[i] as number] as number;
-}
+};
 
 /** 64-bit integers in two words each: to read one whole would make an object. */
-function gatherWords(
-  to: Int32Array,
-  at: number,
-  from: Int32Array,
-  rows: Int32Array,
-  count: number,
-): void {
+const gatherWords: Gather<Int32Array> = (to, at, from, rows, count) => {
   for (let i = 0; i < count; i++) {
     const row = rows[i] as number;
     to[2 * (at + i)] = from[2 * row] as number;
     to[2 * (at + i) + 1] = from[2 * row + 1] as number;
   }
-}
+};

@@ -1,11 +1,17 @@
 /** Columns that share the arrays of others: to be read only. */
 import { type Column, IntColumn, RealColumn, StringColumn } from './column.ts';
 
-type Typed = Float64Array | Int32Array | Uint8Array | BigInt64Array;
+export type Typed = Float64Array | Int32Array | Uint8Array | BigInt64Array;
+
+/** An empty column that rows of `column` can be appended to. */
+export function emptyLike(column: Column, capacity = 32): Column {
+  if (column.kind === 'string') return new StringColumn(capacity, column.dictionary);
+  return column.kind === 'int' ? new IntColumn(capacity) : new RealColumn(capacity);
+}
 
 /** A run of a column's rows. Dear where little is taken of much and kept for long. */
 export function columnView(column: Column, start: number, count: number): Column {
-  const part = emptyView(column);
+  const part = emptyLike(column, 0);
   part.length = count;
   part.vacant = column.vacant;
   part.nullFree = column.nullFree;
@@ -42,11 +48,6 @@ export function lengthenView(view: Column, count: number): void {
     const { buffer, byteOffset } = view.floats;
     view.floats = new Float64Array(buffer, byteOffset, view.length);
   }
-}
-
-function emptyView(column: Column): Column {
-  if (column.kind === 'string') return new StringColumn(0, column.dictionary);
-  return column.kind === 'int' ? new IntColumn(0) : new RealColumn(0);
 }
 
 function valuesOf(column: Column): Typed {

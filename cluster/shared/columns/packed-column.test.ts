@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Stored } from '../key.ts';
 import { type Column, IntColumn, RealColumn, StringColumn } from './column.ts';
 import { Dictionary } from './dictionary.ts';
-import { packColumn } from './packed-column.ts';
+import { packColumn, unpackColumn } from './packed-column.ts';
 
 function filled(column: Column, values: readonly Stored[]): Column {
   for (const value of values) column.push(value);
@@ -42,7 +42,7 @@ test('a packed column holds the same values as before', () => {
       [new RealColumn(1), values.map((value) => (value === null ? null : Number(value) / 3))],
     ] as const) {
       const plain = contents(filled(column, list));
-      expect(contents(packColumn(column, list.length).unpacked())).toEqual(plain);
+      expect(contents(unpackColumn(packColumn(column, list.length)))).toEqual(plain);
     }
   });
   fc.assert(property, { seed: 42, numRuns: 200 });

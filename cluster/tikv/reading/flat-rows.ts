@@ -6,10 +6,11 @@
 import { cached } from '../../shared/cached.ts';
 import type { Column } from '../../shared/columns/column.ts';
 import { nullCount } from '../../shared/columns/column-nulls.ts';
+import { columnView } from '../../shared/columns/column-view.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { KeySpace } from '../../shared/key.ts';
 import type { Leaf } from '../columns/leaf.ts';
-import type { PickedRows, Place } from '../columns/settled-rows.ts';
+import { type PickedRows, type Place, selectionFor } from '../columns/settled-rows.ts';
 import type { KeyRange } from '../request.ts';
 import { GatheredRows } from './gathered-rows.ts';
 
@@ -25,6 +26,8 @@ export interface FlatRows extends PickedRows {
   readonly readTs: number;
   /** The columns that it has. */
   readonly positions: readonly number[];
+  /** The arrays of which its columns are views: the next copy may go on behind its rows. */
+  readonly gathered: GatheredRows;
   known: KnownGroups | undefined;
 }
 
@@ -94,15 +97,14 @@ export class FlatReading {
   records = 0;
   private readonly copy: FlatRows | undefined;
   private stretches: Stretch[] = [];
-  /** Rows that the copy lacks. */
-  private readonly added: Stretch[] = [];
+  /** Rows that were taken from the copy. */
+  private copied = 0;
   /** The row of the copy that is expected next, and whether all before it were met, once each. */
   private next = 0;
   private gapless = true;
   /** Places of the leaves, and where their rows begin among those read. */
   private readonly places: Place[] = [];
   private readonly starts: number[] = [];
-  private selection = new Int32Array(0);
 
   constructor(
     private readonly dictionary: Dictionary,
@@ -117,38 +119,39 @@ export class FlatReading {
   /** Position of the `nth` visible row within `[from, to)`, if there are so many. */
   nthVisible(leaf: Leaf, from: number, to: number, nth: number): number | undefined {
     if (to - from < nth) return undefined;
-    const found = this.select(leaf, from, to);
+    const selection = selectionFor(nth);
+    const found = leaf.visible(from, to, this.readTs, selection, nth);
     if (found < 0) return from + nth - 1;
-    return found < nth ? undefined : this.selection[nth - 1];
+    return found < nth ? undefined : selection[nth - 1];
   }
 
   /** Reads the positions `[from, to)` of the next leaf. */
   take(leaf: Leaf, from: number, to: number): void {
-    const { copy, rows } = this;
+    const { copy, rows, copied } = this;
     this.records += to - from;
     const place = leaf.place(this.readTs);
     const whole = to - from === leaf.rows;
-    if (place !== undefined && place.copy === copy?.id) {
+    if (place.copy === copy?.id) {
       const at = whole ? place.at : place.at + this.count(leaf, 0, from);
-      const count = whole ? place.count : this.count(leaf, from, to);
-      this.gapless &&= at === this.next;
-      this.next = at + count;
-      this.takeCopied(copy, count);
-    } else this.takeUnknown(leaf, from, to, whole ? place : undefined);
-    if (place === undefined || !whole) return;
+      this.takeCopied(copy, at, whole ? place.count : this.count(leaf, from, to));
+    } else this.takeUnknown(leaf, from, to);
+    if (!whole) return;
+    place.count = this.rows - rows;
+    if (copy !== undefined && this.copied - copied === place.count) {
+      place.copy = copy.id;
+      place.at = this.next - place.count;
+    }
     this.places.push(place);
     this.starts.push(rows);
   }
 
   /** Some columns of the rows; they may be lent. */
-  gathered(positions: readonly number[]): PickedRows {
-    const gathered = this.noRows(positions, this.rows);
-    appendAll(gathered, this.stretches);
-    return gathered;
+  gathered(positions: readonly number[]): GatheredRows {
+    return appendAll(this.noRows(positions, this.rows), this.stretches);
   }
 
   noRows(positions: readonly number[], expected = 0): GatheredRows {
-    return new GatheredRows(this.range.space, positions, this.dictionary, Math.max(1, expected));
+    return new GatheredRows(this.range.space, positions, this.dictionary, () => expected);
   }
 
   /** The copy of just these rows, from now on; undefined where a later snapshot has another. */
@@ -158,15 +161,19 @@ export class FlatReading {
     if (grown && rows === copy.rows) return copy;
     if (copy !== undefined && copy.readTs > readTs) return undefined;
     const known = grown ? copy.known : undefined;
-    if (known !== undefined) appendAll(known.added, this.added);
+    const added = this.stretches.filter(({ source }) => source !== copy);
+    if (known !== undefined) appendAll(known.added, added);
+    const [first] = this.stretches;
+    const atEnd = grown && first?.source === copy && first.count === copy.rows;
+    const gathered = atEnd ? appendAll(copy.gathered, added) : this.gathered(positions);
     const columns: Column[] = [];
-    for (const [i, column] of this.gathered(positions).columns.entries()) {
+    for (const [i, column] of gathered.columns.entries()) {
       const at = positions[i] as number;
-      column.nullFree = this.isNullFree(column, at);
-      columns[at] = column;
+      columns[at] = columnView(column, 0, rows);
+      columns[at].nullFree = this.isNullFree(column, at);
     }
     const copies = flatCopiesOf(this.dictionary);
-    const made = copies.keep({ range, readTs, positions, columns, rows, known });
+    const made = copies.keep({ range, readTs, positions, columns, rows, gathered, known });
     this.places.forEach((place, i) => {
       place.copy = made.id;
       place.at = this.starts[i] as number;
@@ -185,35 +192,30 @@ export class FlatReading {
   }
 
   private count(leaf: Leaf, from: number, to: number): number {
-    const found = this.select(leaf, from, to);
+    const found = leaf.visible(from, to, this.readTs, selectionFor(to - from));
     return found < 0 ? to - from : found;
   }
 
-  private select(leaf: Leaf, from: number, to: number): number {
-    if (this.selection.length < to - from) this.selection = new Int32Array(2 * (to - from));
-    return leaf.visible(from, to, this.readTs, this.selection);
-  }
-
-  /** Takes the `count` rows of the copy before the next one. */
-  private takeCopied(source: FlatRows, count: number): void {
-    const from = this.next - count;
+  private takeCopied(source: FlatRows, from: number, count: number): void {
     const last = this.stretches.at(-1);
     if (last?.source === source && last.from + last.count === from) last.count += count;
     else this.stretches.push({ source, selected: undefined, from, count });
+    this.gapless &&= from === this.next;
+    this.next = from + count;
+    this.copied += count;
     this.rows += count;
   }
 
   /** A leaf that was divided, or lost garbage, or is another replica's may have the same rows. */
-  private takeUnknown(leaf: Leaf, from: number, to: number, place: Place | undefined): void {
-    const found = this.select(leaf, from, to);
-    const { copy, selection, next } = this;
+  private takeUnknown(leaf: Leaf, from: number, to: number): void {
+    const { copy } = this;
+    const selection = selectionFor(to - from);
+    const found = leaf.visible(from, to, this.readTs, selection);
     const count = found < 0 ? to - from : found;
     if (found >= 0) leaf.rowsAt(selection, count);
-    else if (copy !== undefined) for (let i = 0; i < count; i++) selection[i] = from + i;
-    if (place !== undefined) place.count = count;
-    if (copy !== undefined && this.follow(copy, leaf, count)) {
-      if (place !== undefined) [place.copy, place.at] = [copy.id, next];
-      this.takeCopied(copy, count);
+    if (copy !== undefined && this.next < copy.rows) {
+      if (found < 0) for (let i = 0; i < count; i++) selection[i] = from + i;
+      this.follow(copy, leaf, selection.subarray(0, count));
       return;
     }
     const selected = found < 0 ? undefined : selection.slice(0, count);
@@ -221,33 +223,33 @@ export class FlatReading {
     this.rows += count;
   }
 
-  /** Passes the selected rows that come next in the copy, and notes the others; true: none. */
-  private follow(copy: FlatRows, leaf: Leaf, count: number): boolean {
-    const { selection } = this;
-    const added: number[] = [];
+  /** Takes the rows that come next in the copy from there, and the others from the leaf. */
+  private follow(copy: FlatRows, leaf: Leaf, rows: Int32Array): void {
     // In steps that double: one column may be equal for long where the next differs at once.
-    for (let i = 0, step = 1; i < count; ) {
-      let same = Math.min(step, count - i, copy.rows - this.next);
+    for (let i = 0, step = 1; i < rows.length; ) {
+      let same = Math.min(step, rows.length - i, copy.rows - this.next);
       for (const at of this.positions) {
         const own = leaf.columns[at] as Column;
-        same = equalRows(own, selection, i, copy.columns[at] as Column, this.next, same);
+        same = equalRows(own, rows, i, copy.columns[at] as Column, this.next, same);
       }
-      this.next += same;
-      i += same;
+      if (same > 0) this.takeCopied(copy, this.next, same);
+      else {
+        const last = this.stretches.at(-1);
+        if (last?.source === leaf) last.count++;
+        else this.stretches.push({ source: leaf, selected: rows.slice(i), from: 0, count: 1 });
+        this.rows++;
+      }
+      i += Math.max(1, same);
       step = 2 * same + 1;
-      if (same === 0) added.push(selection[i++] as number);
     }
-    if (added.length === 0) return true;
-    const selected = new Int32Array(added);
-    this.added.push({ source: leaf, selected, from: 0, count: added.length });
-    return false;
   }
 }
 
-function appendAll(gathered: GatheredRows, stretches: readonly Stretch[]): void {
+function appendAll(gathered: GatheredRows, stretches: readonly Stretch[]): GatheredRows {
   for (const { source, selected, from, count } of stretches) {
     gathered.append(source, selected, from, count);
   }
+  return gathered;
 }
 
 /** How many of the `rows` from `from` on equal those of `copied` from `at` on, up to `most`. */

@@ -4,6 +4,10 @@ import { withRoom } from '../with-room.ts';
 const SPREAD = 64;
 const NONE = new Int32Array(0);
 
+/** Slots that were given back, all 0: fresh memory costs more than all that is done with it. */
+const spare: Int32Array[] = [];
+const MOST_SPARE = 8;
+
 /**
  * Numbers codes of strings, and -1 for NULL, from 0 in order of first appearance. A few of a large
  * dictionary, as in a partition of a spill, are hashed into a table that stays in the cache.
@@ -11,7 +15,7 @@ const NONE = new Int32Array(0);
 export class CodeGroups {
   count = 0;
   /** Group + 1; by code + 1, or by its hash. */
-  private slots = NONE;
+  private slots: Int32Array = NONE;
   /** The code of each group, while they are hashed. */
   private hashed: Int32Array | undefined = NONE;
 
@@ -24,7 +28,7 @@ export class CodeGroups {
       const room = 2 ** (32 - Math.clz32(most));
       const direct = strings < SPREAD * most;
       this.hashed = direct ? undefined : withRoom(hashed, room);
-      this.slots = new Int32Array(direct ? strings + 1 : 4 * room);
+      this.slots = direct ? withRoom(spare.pop() ?? NONE, strings + 1) : new Int32Array(4 * room);
       for (let at = 0; at < count; at++) this.slots[this.slotOf(hashed[at] as number)] = at + 1;
     }
   }
@@ -33,12 +37,7 @@ export class CodeGroups {
   assign(codes: Int32Array, length: number, groups: Int32Array, fresh: Int32Array): void {
     const { slots, hashed, count: before } = this;
     let count = before;
-    // No branch on what is read here: the processor then waits for many cache misses at once.
-    for (let row = 0; hashed === undefined && row < length; row++) {
-      groups[row] = (slots[(codes[row] as number) + 1] as number) - 1;
-    }
     for (let row = 0; row < length; row++) {
-      if (hashed === undefined && (groups[row] as number) >= 0) continue;
       const code = codes[row] as number;
       const slot = hashed === undefined ? code + 1 : hashedSlot(slots, hashed, code);
       if (slots[slot] === 0) {
@@ -49,6 +48,12 @@ export class CodeGroups {
       groups[row] = (slots[slot] as number) - 1;
     }
     this.count = count;
+  }
+
+  /** No more rows will come, and nothing more is asked. */
+  close(): void {
+    if (this.hashed === undefined && spare.length < MOST_SPARE) spare.push(this.slots.fill(0));
+    this.slots = NONE;
   }
 
   has(code: number): boolean {

@@ -1,4 +1,5 @@
 import { type Column, IntColumn, StringColumn } from '../../../shared/columns/column.ts';
+import { emptyLike } from '../../../shared/columns/column-view.ts';
 import { type Decimal, toInt } from '../../../shared/datum.ts';
 import type { Chunk } from '../../chunk.ts';
 import { dataBytes, utf8Bytes } from '../../memory/chunk-bytes.ts';
@@ -22,7 +23,7 @@ import { type Compare, orderOf, tupleOrder } from '../expression/compare.ts';
 import { addDecimals, decimal, divideDecimals } from '../expression/decimal.ts';
 import { readValue, toStored, type Value } from '../expression/value.ts';
 import { LOAD_FACTOR } from '../go-map-bytes.ts';
-import { append, columnFor, computeColumn, emptyLike, take } from '../rows/columns.ts';
+import { append, columnFor, computeColumn, take } from '../rows/columns.ts';
 import { withRoom } from '../with-room.ts';
 import {
   type Aggregate,
@@ -85,6 +86,8 @@ export class SortedRows implements GroupedRows {
 export abstract class AggregateState {
   /** Bytes that values of variable length have cost so far. */
   valueBytes = 0;
+  /** Groups to make room for at once. */
+  room = 0;
   /** The first argument; COUNT(*) has none. */
   protected readonly arg: Compiled;
 
@@ -428,7 +431,7 @@ class ExtremeState extends AggregateState {
   }
 
   results(ctx: StatementContext, count: number): Column {
-    this.best ??= columnFor(this.arg.type, ctx, Math.max(1, count));
+    this.best ??= columnFor(this.arg.type, ctx, Math.max(1, count, this.room));
     lengthen(this.best, count);
     return this.best;
   }

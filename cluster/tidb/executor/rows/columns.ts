@@ -1,25 +1,13 @@
 /** Work on whole columns that several operators share. */
 import { appendRows } from '../../../shared/columns/append-rows.ts';
-import {
-  type Column,
-  IntColumn,
-  newColumn,
-  RealColumn,
-  StringColumn,
-} from '../../../shared/columns/column.ts';
-import { columnView } from '../../../shared/columns/column-view.ts';
+import { type Column, newColumn, type StringColumn } from '../../../shared/columns/column.ts';
+import { columnView, emptyLike } from '../../../shared/columns/column-view.ts';
 import type { Stored } from '../../../shared/key.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../chunk.ts';
 import { type SqlType, storageKind } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { toStored } from '../expression/value.ts';
 import { type Executor, operator, type Rows } from '../plan.ts';
-
-/** An empty column that rows of `column` can be appended to. */
-export function emptyLike(column: Column, capacity = 32): Column {
-  if (column.kind === 'string') return new StringColumn(capacity, column.dictionary);
-  return column.kind === 'int' ? new IntColumn(capacity) : new RealColumn(capacity);
-}
 
 /** Appends rows as `appendRows` does, also between columns of different dictionaries. */
 export function append(

@@ -78,7 +78,8 @@ const WIDE_BASE = 2 ** 55;
 export class KeyWords {
   private home: Dictionary | undefined = undefined;
   private readonly foreign = new Map<string, number>();
-  private readonly wide = new WideNumbers();
+  /** Integers beyond 2^53, by their halves. */
+  private wide: WordTable | undefined = undefined;
 
   /**
    * The words of a column's rows; the array may be longer, and is the column's own where it can be.
@@ -150,66 +151,112 @@ export class KeyWords {
     const { words: halves } = column;
     const nulls = column.nulls as Uint8Array;
     const words = new Float64Array(length);
+    const [lows, highs] = [new Float64Array(1), new Float64Array(1)];
+    const pair = [lows, highs];
+    this.wide ??= new WordTable(pair.length);
     for (let row = 0; row < length; row++) {
       const low = halves[2 * row] as number;
       const high = halves[2 * row + 1] as number;
+      lows[0] = low;
+      highs[0] = high;
       const value = high * TWO_32 + (low >>> 0);
       if (nulls[row] === 1) words[row] = NULL_WORD;
       else if (Number.isSafeInteger(value)) words[row] = value;
-      else words[row] = WIDE_BASE + 8 * this.wide.numberOf(low, high);
+      else words[row] = WIDE_BASE + 8 * this.wide.numberOf(pair, 0);
     }
     return words;
   }
 }
 
-/** Numbers 64-bit integers, given in halves, from 0 in order of their first appearance. */
-class WideNumbers {
-  private count = 0;
-  private slots = new Int32Array(64).fill(-1);
-  private halves = new Int32Array(64);
+/** Numbers distinct tuples of doubles from 0 in order of first appearance, by open addressing. */
+export class WordTable {
+  count = 0;
+  private keys: Float64Array[];
+  private slots = new Int32Array(8).fill(-1);
+  private hashes = new Int32Array(8);
 
-  numberOf(low: number, high: number): number {
-    const slot = this.slotOf(low, high);
+  constructor(width: number) {
+    this.keys = Array.from({ length: width }, () => new Float64Array(8));
+  }
+
+  /** The number of a row of `words`, given on first sight. */
+  numberOf(words: readonly Float64Array[], row: number): number {
+    const hash = hashOf(words, row);
+    const slot = this.slotOf(words, row, hash);
     const known = this.slots[slot] as number;
-    if (known >= 0) return known;
-    const number = this.count++;
-    this.slots[slot] = number;
-    this.halves[2 * number] = low;
-    this.halves[2 * number + 1] = high;
-    if (2 * this.count === this.slots.length) this.grow();
-    return number;
+    return known < 0 ? this.open(words, row, hash, slot) : known;
   }
 
-  private slotOf(low: number, high: number): number {
-    const { slots, halves } = this;
+  has(words: readonly Float64Array[], row: number): boolean {
+    return this.slots[this.slotOf(words, row, hashOf(words, row))] !== -1;
+  }
+
+  /** Slot of a key, or a free one for it. */
+  private slotOf(words: readonly Float64Array[], row: number, hash: number): number {
+    const mask = this.slots.length - 1;
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const at = this.slots[slot] as number;
+      if (at < 0 || (this.hashes[at] === hash && sameWords(this.keys, at, words, row))) return slot;
+    }
+  }
+
+  private open(words: readonly Float64Array[], row: number, hash: number, slot: number): number {
+    const at = this.count++;
+    this.slots[slot] = at;
+    if (at === this.hashes.length) this.growKeys();
+    this.hashes[at] = hash;
+    for (let i = 0; i < words.length; i++) {
+      (this.keys[i] as Float64Array)[at] = (words[i] as Float64Array)[row] as number;
+    }
+    if (this.count * 2 > this.slots.length) this.rehash();
+    return at;
+  }
+
+  private growKeys(): void {
+    this.hashes = withRoom(this.hashes, this.count);
+    this.keys = this.keys.map((words) => withRoom(words, this.count));
+  }
+
+  private rehash(): void {
+    const slots = new Int32Array(this.slots.length * 4).fill(-1);
     const mask = slots.length - 1;
-    for (let slot = mixed(low, high) & mask; ; slot = (slot + 1) & mask) {
-      const number = slots[slot] as number;
-      if (number < 0) return slot;
-      if (halves[2 * number] === low && halves[2 * number + 1] === high) return slot;
+    for (let at = 0; at < this.count; at++) {
+      let slot = (this.hashes[at] as number) & mask;
+      while ((slots[slot] as number) >= 0) slot = (slot + 1) & mask;
+      slots[slot] = at;
     }
+    this.slots = slots;
   }
+}
 
-  private grow(): void {
-    const { halves } = this;
-    this.halves = withRoom(halves, 2 * halves.length);
-    this.slots = new Int32Array(2 * this.slots.length).fill(-1);
-    for (let number = 0; number < this.count; number++) {
-      const [low, high] = [halves[2 * number] as number, halves[2 * number + 1] as number];
-      this.slots[this.slotOf(low, high)] = number;
-    }
+/** Whether two keys are equal from the column `from` on. */
+export function sameWords(
+  own: readonly Float64Array[],
+  at: number,
+  words: readonly Float64Array[],
+  row: number,
+  from = 0,
+): boolean {
+  for (let i = from; i < words.length; i++) {
+    if ((own[i] as Float64Array)[at] !== (words[i] as Float64Array)[row]) return false;
   }
+  return true;
+}
+
+export function mixWord(hash: number, word: number): number {
+  const high = Math.imul((word / TWO_32) | 0, 0x85ebca6b);
+  const product = Math.imul(hash ^ word ^ high, 0x9e3779b1);
+  return product ^ (product >>> 15);
+}
+
+function hashOf(words: readonly Float64Array[], row: number): number {
+  let hash = 0;
+  for (let i = 0; i < words.length; i++) {
+    hash = mixWord(hash, (words[i] as Float64Array)[row] as number);
+  }
+  return hash;
 }
 
 export function isNullWord(word: number): boolean {
   return word === NULL_WORD || Number.isNaN(word);
-}
-
-export function mixWord(hash: number, word: number): number {
-  return mixed(hash ^ (word | 0), (word / TWO_32) | 0);
-}
-
-function mixed(low: number, high: number): number {
-  const product = Math.imul(low ^ Math.imul(high, 0x85ebca6b), 0x9e3779b1);
-  return product ^ (product >>> 15);
 }

@@ -1,5 +1,9 @@
 import type { Column } from '../../../shared/columns/column.ts';
-import { type PackedColumn, packColumn } from '../../../shared/columns/packed-column.ts';
+import {
+  type PackedColumn,
+  packColumn,
+  unpackColumn,
+} from '../../../shared/columns/packed-column.ts';
 import type { Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { ListInDisk } from '../../memory/list-in-disk.ts';
@@ -104,7 +108,7 @@ class PackedChunk implements Chunk {
   }
 
   get columns(): readonly Column[] {
-    return this.packed.map((column) => column.unpacked());
+    return this.packed.map(unpackColumn);
   }
 }
 

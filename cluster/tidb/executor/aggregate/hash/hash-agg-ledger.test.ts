@@ -5,9 +5,9 @@
 import { expect, test } from 'vitest';
 import { sizeClass } from '../../../memory/chunk-bytes.ts';
 import { BIGINT, type SqlType } from '../../../schema/catalog-type.ts';
-import { TABLE_BYTES } from '../../go-map-bytes.ts';
+import { MapBuckets, TABLE_BYTES } from '../../go-map-bytes.ts';
 import { type Aggregate, columnOf } from '../aggregate.ts';
-import { aggMap, groupBytes, KeyList, KeySet } from './hash-agg-bytes.ts';
+import { groupBytes, KeyList, KeySet } from './hash-agg-bytes.ts';
 
 const WORKERS = 5;
 const TABLES = TABLE_BYTES['v5.5.0-nightly'];
@@ -31,7 +31,7 @@ const BYTES = groupBytes(
 
 /** MB, that is 10^6, in all partial workers, each of which has seen `groups` groups. */
 function partialMb(groups: number): number {
-  const map = aggMap(TABLES);
+  const map = new MapBuckets(TABLES.aggBucket);
   map.add(groups);
   const bytes = map.bytes + groups * (BYTES.states + KEY_BYTES + ID_BYTES);
   return Math.round((WORKERS * bytes) / 1e6);
@@ -40,7 +40,7 @@ function partialMb(groups: number): number {
 /** MB in all final workers when they list their keys, for `accounts` groups in all. */
 function finalMb(accounts: number): number {
   const groups = accounts / WORKERS;
-  const map = aggMap(TABLES);
+  const map = new MapBuckets(TABLES.aggBucket);
   const set = new KeySet(TABLES);
   map.add(groups);
   const setBytes = TABLES.stringSetBucket + set.add(groups, groups * KEY_BYTES);
@@ -72,7 +72,7 @@ test('the final workers hold as much as estimated, but for the rounded growth of
 });
 
 test('one group more than the buckets hold costs each worker 45 MB', () => {
-  const map = aggMap(TABLES);
+  const map = new MapBuckets(TABLES.aggBucket);
   map.add(851_968);
   expect(map.add(1)).toBe(344 * 131_072);
 });

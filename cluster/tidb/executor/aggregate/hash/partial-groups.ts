@@ -2,11 +2,12 @@ import { cached } from '../../../../shared/cached.ts';
 import type { Column } from '../../../../shared/columns/column.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../../chunk.ts';
 import type { StatementContext } from '../../context.ts';
-import type { MapBuckets } from '../../go-map-bytes.ts';
-import { computeColumn, take } from '../../rows/columns.ts';
+import { MapBuckets } from '../../go-map-bytes.ts';
+import { computeColumn, pagesOf, RowBuffer, take } from '../../rows/columns.ts';
 import { nameOf } from '../bulk-grouping.ts';
-import { Grouping, type GroupingSpec } from '../grouping.ts';
-import { aggMap, type GroupBytes, GroupMeter, type Growth } from './hash-agg-bytes.ts';
+import { GroupTable } from '../group-table.ts';
+import { CACHED_ROWS, Grouping, type GroupingSpec } from '../grouping.ts';
+import { type GroupBytes, GroupMeter, type Growth } from './hash-agg-bytes.ts';
 
 /** Parts of an aggregation that a partial worker's groups depend on. */
 export interface GroupParts {
@@ -17,10 +18,10 @@ export interface GroupParts {
   readonly concurrency: number;
 }
 
-/** A store's long answer as the only groups of a worker: no key comes twice, so no map is made. */
+/** A store's long answer, in which no key comes twice: it needs no map. */
 interface Digest {
+  readonly chunk: Chunk;
   readonly partials: Chunk;
-  readonly growth: Growth;
   /** The groups of each destination, by the number of destinations. */
   readonly shares: Map<number, Chunk[]>;
 }
@@ -38,20 +39,25 @@ export class PartialGroups {
   total = 0;
   private readonly grouping: Grouping;
   private readonly meter: GroupMeter;
-  /** The only chunk so far, while its digest says all that is needed. */
-  private only: { readonly chunk: Chunk; readonly digest: Digest } | undefined = undefined;
+  /** All that came so far, while the grouping has not been needed. */
+  private readonly answers: Digest[] = [];
+  /** Of several answers: all keys, and the groups that the first one lacks. */
+  private seen: GroupTable | undefined = undefined;
+  private later = new RowBuffer();
 
   constructor(private readonly parts: GroupParts) {
+    const { tables } = parts.bytes;
+    const length = tables.mapPerFinalWorker ? parts.concurrency : 1;
+    const maps = Array.from({ length }, () => new MapBuckets(tables.aggBucket));
     this.grouping = new Grouping(parts.spec);
-    this.meter = new GroupMeter(parts.bytes, this.grouping, this.newMaps(), true);
+    this.meter = new GroupMeter(parts.bytes, this.grouping, maps, true);
   }
 
   add(chunk: Chunk, keys: Column[]): Growth {
-    const { grouping, meter, parts } = this;
-    if (this.only !== undefined) meter.grown(grouping.add(parts.ctx, this.only.chunk));
-    const digest = this.count === 0 ? this.digestOf(chunk, keys) : undefined;
-    this.only = digest && { chunk, digest };
-    const growth = digest?.growth ?? meter.grown(grouping.add(parts.ctx, chunk, keys));
+    const digest = this.digestOf(chunk, keys);
+    const growth = digest
+      ? this.addAnswer(digest)
+      : this.meter.grown(this.grouped().add(this.parts.ctx, chunk, keys));
     this.count += growth.groups;
     this.total += growth.buckets + growth.keys + growth.states;
     return growth;
@@ -59,40 +65,93 @@ export class PartialGroups {
 
   /** Keys and partial results for each destination, by the hash of the key; to be read only. */
   shares(destinations: number): readonly Chunk[] {
-    if (this.count === 0) return [];
-    const { ctx, spec, bytes } = this.parts;
-    const digest = this.only?.digest;
-    return cached(digest?.shares ?? new Map<number, Chunk[]>(), destinations, () => {
-      const partials = digest?.partials ?? this.grouping.partials(ctx);
-      const keys = partials.columns.slice(0, spec.keys.length);
-      const { routes, sizes } = bytes.codec.routes(keys, 0, this.count, destinations);
-      return byRoute(routes, sizes).map((rows) => take(partials, rows, 0, rows.length));
-    });
+    if (this.answers.length === 1) return this.sharesOf(this.answers[0] as Digest, destinations);
+    const grouping = this.grouped();
+    grouping.table.close();
+    return this.divided(grouping.partials(this.parts.ctx), destinations);
+  }
+
+  /**
+   * The same for final workers, in batches. Several answers are not merged for that: a batch has
+   * each group as it first came, and the later answers are `repeats`, which open no group.
+   */
+  handOver(destinations: number): { batches: Chunk[]; repeats: Chunk[] }[] {
+    const ofAnswers = this.answers.map((digest) => this.sharesOf(digest, destinations));
+    const [first = this.shares(destinations), ...others] = ofAnswers;
+    const later = this.divided(this.later, destinations);
+    this.seen?.close();
+    return first.map((share, to) => ({
+      batches: batchesOf(share, later[to]),
+      repeats: others.map((shares) => shares[to] as Chunk),
+    }));
+  }
+
+  private addAnswer(digest: Digest): Growth {
+    const { answers, later, meter } = this;
+    if (answers.push(digest) === 1) {
+      const { columns, length: count } = digest.partials;
+      const spread = (maps: number) => this.sharesOf(digest, maps).map(({ length }) => length);
+      return meter.grown({ opened: count, count }, columns.slice(0, 1), spread);
+    }
+    const before = later.length;
+    const unseen = this.seen === undefined ? answers : [digest];
+    this.seen ??= new GroupTable(this.parts.spec.keys.map(({ type }) => type));
+    for (const [i, { partials }] of unseen.entries()) {
+      for (const page of pagesOf(partials, CACHED_ROWS)) {
+        const opened = this.seen.assign(page.columns.slice(0, 1), page.length);
+        if (i === unseen.length - 1) later.append(page, this.seen.fresh, opened);
+      }
+    }
+    const { columns, length: count } = later;
+    return meter.grown({ opened: count - before, count }, columns.slice(0, 1));
+  }
+
+  /** The grouping, with all that came; their bytes have been counted. */
+  private grouped(): Grouping {
+    if (this.answers.length === 0) return this.grouping;
+    this.grouping.expect(this.count);
+    for (const { chunk } of this.answers.splice(0)) this.grouping.addAll(this.parts.ctx, chunk);
+    this.later = new RowBuffer();
+    return this.grouping;
+  }
+
+  private sharesOf({ partials, shares }: Digest, destinations: number): Chunk[] {
+    return cached(shares, destinations, () => this.divided(partials, destinations));
+  }
+
+  private divided(partials: Chunk, destinations: number): Chunk[] {
+    if (partials.length === 0) return [];
+    const { spec, bytes } = this.parts;
+    const keys = partials.columns.slice(0, spec.keys.length);
+    const { routes, sizes } = bytes.codec.routes(keys, 0, partials.length, destinations);
+    return byRoute(routes, sizes).map((rows) => take(partials, rows, 0, rows.length));
   }
 
   private digestOf(chunk: Chunk, [key]: Column[]): Digest | undefined {
-    const { ctx, spec, bytes, concurrency } = this.parts;
+    const { ctx, spec } = this.parts;
     const { length } = chunk;
     if (!spec.merges || length <= MAX_CHUNK_ROWS || key?.kind !== 'string') return undefined;
-    const name = nameOf(spec, key.dictionary);
-    if (name === undefined) return undefined;
+    const name = this.grouping.count === 0 ? nameOf(spec, key.dictionary) : undefined;
+    // A repeated group would be counted twice.
+    const counts = this.count > 0 && spec.aggregates.some((each) => each.name === 'COUNT');
+    if (name === undefined || counts) return undefined;
     const digests = cached(DIGESTS, chunk.columns, () => new Map<string, Digest | undefined>());
-    return cached(digests, `${name} ${concurrency} ${bytes.functions}`, () => {
+    return cached(digests, name, () => {
       if (!ascends(key.codes, length)) return undefined;
       const args = spec.aggregates.flatMap((aggregate) => aggregate.args);
       const columns = [key, ...args.map((arg) => computeColumn(ctx, arg, chunk))];
-      const groups = { keyRows: { columns: [key], length }, valueBytes: 0 };
-      const meter = new GroupMeter(bytes, groups, this.newMaps(), true);
-      const growth = meter.grown({ opened: length, count: length });
-      return { partials: { columns, length }, growth, shares: new Map() };
+      return { chunk, partials: { columns, length }, shares: new Map() };
     });
   }
+}
 
-  private newMaps(): MapBuckets[] {
-    const { tables } = this.parts.bytes;
-    const length = tables.mapPerFinalWorker ? this.parts.concurrency : 1;
-    return Array.from({ length }, () => aggMap(tables));
-  }
+/** The pages of a share and of `more` behind it; only the last of the former is copied. */
+function batchesOf(share: Chunk, more: Chunk | undefined): Chunk[] {
+  const pages = [...pagesOf(share)];
+  if (more === undefined) return pages;
+  const rest = new RowBuffer();
+  for (const part of [...pages.splice(-1), more]) rest.append(part);
+  return [...pages, ...pagesOf(rest)];
 }
 
 function ascends(codes: Int32Array, length: number): boolean {
