@@ -46,6 +46,7 @@ describe('the page of a reproduction', () => {
           ...['v5.5.0-nightly', 'v8.5.0, the same table'],
         ]);
         expect(await endings?.getByText('as it must be').count()).toBe(2);
+        expect(await endings?.getByText(/simulated in 3.2 s, with 312 MiB/).count()).toBe(2);
         const [failed, held] = (await endings?.locator('.what').allTextContents()) ?? [];
         expect(failed).toMatch(/^At \d:\d\d:\d\d\.\d{3}: /);
         expect(held).not.toMatch(/^At /);

@@ -1,6 +1,8 @@
 import type { VerdictKind } from '../checker/checker.ts';
 import type { IssueLine, Reproduction } from '../runner/reproduce/reproduction.ts';
-import { count } from './wording.ts';
+import type { RunSummary } from '../runner/store/report.ts';
+import { span } from './virtual-time.ts';
+import { bytes, count } from './wording.ts';
 
 /** Whether an issue was reproduced: two words, and why. */
 export function outcomeOf({ reproduced, interrupted, differences }: Reproduction): {
@@ -15,6 +17,12 @@ export function outcomeOf({ reproduced, interrupted, differences }: Reproduction
   const cause = differences.join('; ');
   if (interrupted === true) return { verdict: 'unknown', words: 'interrupted', cause };
   return { verdict: 'invalid', words: 'not reproduced', cause };
+}
+
+/** What a run took of the machine. */
+export function costOf({ simulatedSeconds, wallSeconds, peakMemoryBytes }: RunSummary): string {
+  const time = `${span(simulatedSeconds * 1e6)} simulated in ${span(wallSeconds * 1e6)}`;
+  return `${time}, with ${bytes(peakMemoryBytes)}`;
 }
 
 /** Equal lines of a log as one: `destroy one token now × 14: 15 … 2 of 15 left`. */

@@ -8,7 +8,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ColumnResult, Reproduction } from '../../runner/reproduce/reproduction.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
-import { lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
+import { costOf, lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { clockMs } from '../virtual-time.ts';
 import { bytes, count, signed } from '../wording.ts';
 import { actionCounts, Levels, MemoryCloseUp } from './charts/memory.tsx';
@@ -92,6 +92,7 @@ function ending(picture: Picture, column: ColumnResult): JSX.Element {
         {memory !== undefined &&
           `; ${bytes(memory.peakTracked)} held at most, quota ${bytes(memory.quota)}`}
       </p>
+      <p class="soft">{costOf(summary)}</p>
       <p>
         {actionCounts(memory)} {picture !== null && <a href={picture.link}>report of the run</a>}
       </p>

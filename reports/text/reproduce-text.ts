@@ -1,6 +1,6 @@
 import type { Reproduction } from '../../runner/reproduce/reproduction.ts';
 import type { RunSummary } from '../../runner/store/report.ts';
-import { lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
+import { costOf, lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { bytes, count, signed } from '../wording.ts';
 import { framed } from './framed.ts';
 import { painted, type TextOptions } from './terminal.ts';
@@ -15,6 +15,7 @@ const FIGURES: Readonly<Record<string, (summary: RunSummary) => string>> = {
     Object.entries(memory?.actions ?? {})
       .map(([name, times]) => `${name} ${count(times)}`)
       .join(', '),
+  cost: costOf,
   report: ({ report }) => report,
 };
 
