@@ -1,12 +1,11 @@
 import { folds } from '../../../shared/collations/sort-key.ts';
 import { StringColumn } from '../../../shared/columns/column.ts';
-import { hasNull } from '../../../shared/columns/column-nulls.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { BulkGrouping } from '../../../tikv/reading/cop-program.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { StatementContext } from '../context.ts';
 import { hasPadding } from '../rows/keys.ts';
-import { Grouping, type GroupingSpec, mergingSpec } from './grouping.ts';
+import { Grouping, type GroupingSpec, mergingSpec, sealed } from './grouping.ts';
 import { newState } from './states.ts';
 
 /**
@@ -45,7 +44,6 @@ export function bulkGrouping(
       const fresh = grouping.ordered(ctx);
       const before = earlier && { columns: earlier.columns, length: earlier.rows };
       const { columns, length } = before ? merged(ctx, mergingSpec(spec), before, fresh) : fresh;
-      for (const column of columns) column.nullFree = !hasNull(column, length);
       return { columns, rows: length };
     },
   };
@@ -64,7 +62,7 @@ function merged(ctx: StatementContext, spec: GroupingSpec, some: Chunk, others: 
     state.merge(ctx, others, { ...rows, groups: ofOthers });
     return state.partials(ctx, count);
   });
-  return { columns: [key, ...results], length: count };
+  return sealed({ columns: [key, ...results], length: count });
 }
 
 /** Merges ascending codes into `all`, and notes where each has gone; how many there are. */

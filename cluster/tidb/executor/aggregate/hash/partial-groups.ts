@@ -3,7 +3,7 @@ import type { Column } from '../../../../shared/columns/column.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../../chunk.ts';
 import type { StatementContext } from '../../context.ts';
 import { MapBuckets } from '../../go-map-bytes.ts';
-import { computeColumn, pagesOf, RowBuffer, take } from '../../rows/columns.ts';
+import { computeColumn, pagesOf, RowBuffer, take, view } from '../../rows/columns.ts';
 import { nameOf } from '../bulk-grouping.ts';
 import { GroupTable } from '../group-table.ts';
 import { CACHED_ROWS, Grouping, type GroupingSpec } from '../grouping.ts';
@@ -87,12 +87,8 @@ export class PartialGroups {
   }
 
   private addAnswer(digest: Digest): Growth {
-    const { answers, later, meter } = this;
-    if (answers.push(digest) === 1) {
-      const { columns, length: count } = digest.partials;
-      const spread = (maps: number) => this.sharesOf(digest, maps).map(({ length }) => length);
-      return meter.grown({ opened: count, count }, columns.slice(0, 1), spread);
-    }
+    const { answers, later } = this;
+    if (answers.push(digest) === 1) return this.measured(digest.partials, 0);
     const before = later.length;
     const unseen = this.seen === undefined ? answers : [digest];
     this.seen ??= new GroupTable(this.parts.spec.keys.map(({ type }) => type));
@@ -102,8 +98,12 @@ export class PartialGroups {
         if (i === unseen.length - 1) later.append(page, this.seen.fresh, opened);
       }
     }
-    const { columns, length: count } = later;
-    return meter.grown({ opened: count - before, count }, columns.slice(0, 1));
+    return this.measured(later, before);
+  }
+
+  /** Bytes of the groups from `first` on. */
+  private measured({ columns, length }: Chunk, first: number): Growth {
+    return this.meter.grown({ opened: length - first, count: length }, columns.slice(0, 1));
   }
 
   /** The grouping, with all that came; their bytes have been counted. */
@@ -124,7 +124,10 @@ export class PartialGroups {
     const { spec, bytes } = this.parts;
     const keys = partials.columns.slice(0, spec.keys.length);
     const { routes, sizes } = bytes.codec.routes(keys, 0, partials.length, destinations);
-    return byRoute(routes, sizes).map((rows) => take(partials, rows, 0, rows.length));
+    const starts = new Int32Array(destinations + 1);
+    for (const [to, size] of sizes.entries()) starts[to + 1] = (starts[to] as number) + size;
+    const sorted = take(partials, byRoute(routes, starts.slice()), 0, partials.length);
+    return Array.from(sizes, (size, to) => view(sorted, starts[to] as number, size));
   }
 
   private digestOf(chunk: Chunk, [key]: Column[]): Digest | undefined {
@@ -160,13 +163,9 @@ function ascends(codes: Int32Array, length: number): boolean {
   return row === length;
 }
 
-/** The groups of each destination, in order. */
-function byRoute(routes: Uint8Array, sizes: Int32Array): Int32Array[] {
+/** The groups in order of their destinations, each of which goes on at its place in `nexts`. */
+function byRoute(routes: Uint8Array, nexts: Int32Array): Int32Array {
   const groups = new Int32Array(routes.length);
-  const nexts = new Int32Array(sizes.length);
-  for (let to = 1; to < sizes.length; to++) {
-    nexts[to] = (nexts[to - 1] as number) + (sizes[to - 1] as number);
-  }
   for (let at = 0; at < routes.length; at++) groups[(nexts[routes[at] as number] as number)++] = at;
-  return Array.from(nexts, (end, to) => groups.subarray(end - (sizes[to] as number), end));
+  return groups;
 }
