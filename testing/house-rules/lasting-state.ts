@@ -9,7 +9,7 @@ import { nodes, type Offence, offenceAt, type Rule, type Source } from './rule.t
 const HARMLESS: ReadonlyMap<string, string> = new Map([
   ['cluster/tidb/settings/catalog.ts catalogs', 'a version has one catalog in all runs'],
   ['cluster/tidb/sql/parser/parser.ts shared', 'the parser is the same in all runs'],
-  ['cluster/tikv/reading/coprocessor.ts selection', 'written before it is read'],
+  ['cluster/tikv/columns/settled-rows.ts selection', 'written before it is read'],
   ['cluster/shared/key.ts bytes', 'written before it is read'],
   ['cluster/tikv/columns/bound.ts view', 'written before it is read'],
   ['cluster/raft/quorum.ts scratch', 'emptied before it is used'],

@@ -73,7 +73,7 @@ function appendRun<T extends Typed>(
   else for (let i = 0; i < count; i++) to[at + i] = from[start + i] as never;
 }
 
-/** One function for each kind of array: a loop that meets several kinds runs three times as long. */
+/** One for each kind of array: a loop that meets several kinds runs three times as long. */
 type Gather<T> = (to: T, at: number, from: T, rows: Int32Array, count: number) => void;
 
 const gatherFloats: Gather<Float64Array> = (to, at, from, rows, count) => {

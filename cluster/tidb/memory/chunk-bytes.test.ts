@@ -71,3 +71,13 @@ test('any part of texts that a store lends weighs as much as its texts are long'
     }
   }
 });
+
+test('texts that are added behind lent ones weigh as much as they are long', () => {
+  const column = newColumn('string', dictionary, 4000);
+  for (const length of [2000, 4000]) {
+    while (column.length < length) column.push('x'.repeat(length / 1000));
+    const lent = view({ columns: [column], length }, length - 2000, 2000);
+    for (const each of lent.columns) each.nullFree = true;
+    expect(rowBytes(lent, [TEXT])).toBe(2000 * (8 + length / 1000));
+  }
+});

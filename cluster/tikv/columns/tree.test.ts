@@ -65,9 +65,10 @@ class Model {
   }
 }
 
-function build(steps: readonly Step[]): { engine: Engine; model: Model } {
-  const engine = new Engine(new Dictionary());
-  const model = new Model();
+function build(
+  steps: readonly Step[],
+  { engine, model } = { engine: new Engine(new Dictionary()), model: new Model() },
+): { engine: Engine; model: Model } {
   for (const { name, number, ts, type } of steps) {
     const key = makeKey(space, [name, number]);
     const value = type === WRITE_PUT ? [ts * 3, `v${ts}`] : null;
@@ -107,6 +108,24 @@ test('a scan sees at any time what a list of all records would show', () => {
     },
   );
   fc.assert(law, { seed: 1, numRuns: 60 });
+});
+
+test('a leaf that remembers its visible rows shows each reader those of its own time', () => {
+  const reads = fc.array(fc.oneof(fc.integer({ min: 0, max: 61 }), fc.constant(MAX_TS)));
+  const rounds = fc.array(fc.tuple(fc.array(step, { maxLength: 3 }), reads), { size: 'medium' });
+  const law = fc.property(fc.array(step), rounds, (first, rounds) => {
+    const table = build(first);
+    const [start, end] = [space.prefix, prefixEnd(space.prefix)];
+    let readTs = 30;
+    for (const [steps, times] of rounds) {
+      build(steps, table);
+      for (readTs of [readTs, readTs, ...times]) {
+        const expected = table.model.visible(start, end, readTs);
+        expect(rowsOf(table.engine, start, end, readTs, false)).toEqual(expected);
+      }
+    }
+  });
+  fc.assert(law, { seed: 5, numRuns: 30 });
 });
 
 test('a scan of a part of the key space finds just the keys in it', () => {

@@ -1,12 +1,10 @@
 import { folds } from '../../../shared/collations/sort-key.ts';
-import { StringColumn } from '../../../shared/columns/column.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
+import type { PickedRows } from '../../../tikv/columns/settled-rows.ts';
 import type { BulkGrouping } from '../../../tikv/reading/cop-program.ts';
-import type { Chunk } from '../../chunk.ts';
 import type { StatementContext } from '../context.ts';
 import { hasPadding } from '../rows/keys.ts';
-import { Grouping, type GroupingSpec, mergingSpec, sealed } from './grouping.ts';
-import { newState } from './states.ts';
+import { Grouping, type GroupingSpec, mergingSpec } from './grouping.ts';
 
 /**
  * The same text for groupings that compute the same; undefined unless a string's code is their key,
@@ -39,40 +37,16 @@ export function bulkGrouping(
     name,
     groups(added, earlier) {
       if (earlier !== undefined && added.rows === 0) return earlier;
-      const grouping = new Grouping(spec);
-      grouping.addAll(ctx, { columns: added.columns, length: added.rows });
-      const fresh = grouping.ordered(ctx);
-      const before = earlier && { columns: earlier.columns, length: earlier.rows };
-      const { columns, length } = before ? merged(ctx, mergingSpec(spec), before, fresh) : fresh;
-      return { columns, rows: length };
+      const fresh = groupsOf(ctx, spec, [added]);
+      return earlier ? groupsOf(ctx, mergingSpec(spec), [earlier, fresh], earlier.rows) : fresh;
     },
   };
 }
 
-/** The groups of two lists of partial results; all are in order of their codes. */
-function merged(ctx: StatementContext, spec: GroupingSpec, some: Chunk, others: Chunk): Chunk {
-  const [left, right] = [some.columns[0] as StringColumn, others.columns[0] as StringColumn];
-  const key = new StringColumn(some.length + others.length, left.dictionary);
-  const [ofSome, ofOthers] = [new Int32Array(some.length), new Int32Array(others.length)];
-  const count = unite(left.codes, ofSome, right.codes, ofOthers, key.codes);
-  key.length = count;
-  const results = spec.aggregates.map(newState).flatMap((state) => {
-    const rows = { count, fresh: new Int32Array(0), opened: 0, sorted: false };
-    state.merge(ctx, some, { ...rows, groups: ofSome });
-    state.merge(ctx, others, { ...rows, groups: ofOthers });
-    return state.partials(ctx, count);
-  });
-  return sealed({ columns: [key, ...results], length: count });
-}
-
-/** Merges ascending codes into `all`, and notes where each has gone; how many there are. */
-function unite(a: Int32Array, ofA: Int32Array, b: Int32Array, ofB: Int32Array, all: Int32Array) {
-  let count = 0;
-  for (let i = 0, j = 0; i < ofA.length || j < ofB.length; count++) {
-    const isA = j === ofB.length || (i < ofA.length && (a[i] as number) <= (b[j] as number));
-    all[count] = (isA ? a[i] : b[j]) as number;
-    if (isA) ofA[i++] = count;
-    if (j < ofB.length && b[j] === all[count]) ofB[j++] = count;
-  }
-  return count;
+function groupsOf(ctx: StatementContext, spec: GroupingSpec, parts: PickedRows[], expected = 0) {
+  const grouping = new Grouping(spec);
+  grouping.expect(expected);
+  for (const { columns, rows } of parts) grouping.addAll(ctx, { columns, length: rows });
+  const { columns, length } = grouping.ordered(ctx);
+  return { columns, rows: length };
 }

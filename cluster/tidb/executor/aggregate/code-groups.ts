@@ -1,3 +1,5 @@
+import { cached } from '../../../shared/cached.ts';
+import type { Dictionary } from '../../../shared/columns/dictionary.ts';
 import { withRoom } from '../with-room.ts';
 
 /** Each code gets a slot of its own once that makes no more slots than this for a row. */
@@ -5,7 +7,7 @@ const SPREAD = 64;
 const NONE = new Int32Array(0);
 
 /** Slots that were given back, all 0: fresh memory costs more than all that is done with it. */
-const spare: Int32Array[] = [];
+const SPARE = new WeakMap<Dictionary, Int32Array[]>();
 const MOST_SPARE = 8;
 
 /**
@@ -18,9 +20,12 @@ export class CodeGroups {
   private slots: Int32Array = NONE;
   /** The code of each group, while they are hashed. */
   private hashed: Int32Array | undefined = NONE;
+  /** Where slots by code came from. */
+  private spare: Int32Array[] | undefined = undefined;
 
-  /** Makes room for so many more rows, of a dictionary with so many strings. */
-  reserve(rows: number, strings: number): void {
+  /** Makes room for so many more rows. */
+  reserve(rows: number, dictionary: Dictionary): void {
+    const strings = dictionary.strings.length;
     const { hashed, count } = this;
     const most = count + rows;
     if (hashed === undefined) this.slots = withRoom(this.slots, strings + 1);
@@ -28,7 +33,8 @@ export class CodeGroups {
       const room = 2 ** (32 - Math.clz32(most));
       const direct = strings < SPREAD * most;
       this.hashed = direct ? undefined : withRoom(hashed, room);
-      this.slots = direct ? withRoom(spare.pop() ?? NONE, strings + 1) : new Int32Array(4 * room);
+      if (direct) this.spare = cached(SPARE, dictionary, () => []);
+      this.slots = withRoom(this.spare?.pop() ?? NONE, direct ? strings + 1 : 4 * room);
       for (let at = 0; at < count; at++) this.slots[this.slotOf(hashed[at] as number)] = at + 1;
     }
   }
@@ -52,8 +58,9 @@ export class CodeGroups {
 
   /** No more rows will come, and nothing more is asked. */
   close(): void {
-    if (this.hashed === undefined && spare.length < MOST_SPARE) spare.push(this.slots.fill(0));
-    this.slots = NONE;
+    const { spare, slots } = this;
+    if (spare !== undefined && spare.length < MOST_SPARE) spare.push(slots.fill(0));
+    this.spare = undefined;
   }
 
   has(code: number): boolean {

@@ -32,7 +32,7 @@ export class GroupTable {
     const columns = keyColumns(keys, this.types);
     const codes = this.denseCodes(columns);
     if (codes !== undefined) {
-      this.byCode.reserve(length, (columns[0] as StringColumn).dictionary.strings.length);
+      this.byCode.reserve(length, (columns[0] as StringColumn).dictionary);
       this.byCode.assign(codes, length, groups, fresh);
       this.count = this.byCode.count;
       return this.count - before;

@@ -65,8 +65,8 @@ export class UniqueTable {
 
   /**
    * Finds the pairs of a chunk's rows; how many. Rows in no order are all over a large table: the
-   * tags, which stay in the cache, rule most of them out, and in a loop that does nothing but read the
-   * processor waits for many reads at once.
+   * tags, which stay in the cache, rule most of them out, and in a loop that does nothing but read
+   * the processor waits for many reads at once.
    */
   find({ codes, length, seconds: others = withRoom(ZEROS, length) }: CodedKeys): number {
     this.probe = withRoom(this.probe, length);
