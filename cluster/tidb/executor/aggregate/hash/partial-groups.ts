@@ -20,7 +20,6 @@ export interface GroupParts {
 
 /** A store's long answer, in which no key comes twice: it needs no map. */
 interface Digest {
-  readonly chunk: Chunk;
   readonly partials: Chunk;
   /** The groups of each destination, by the number of destinations. */
   readonly shares: Map<number, Chunk[]>;
@@ -40,7 +39,7 @@ export class PartialGroups {
   private readonly grouping: Grouping;
   private readonly meter: GroupMeter;
   /** All that came so far, while the grouping has not been needed. */
-  private readonly answers: Digest[] = [];
+  private readonly answers: (Digest & { readonly chunk: Chunk })[] = [];
   /** Of several answers: all keys, and the groups that the first one lacks. */
   private seen: GroupTable | undefined = undefined;
   private later = new RowBuffer();
@@ -56,7 +55,7 @@ export class PartialGroups {
   add(chunk: Chunk, keys: Column[]): Growth {
     const digest = this.digestOf(chunk, keys);
     const growth = digest
-      ? this.addAnswer(digest)
+      ? this.addAnswer(chunk, digest)
       : this.meter.grown(this.grouped().add(this.parts.ctx, chunk, keys));
     this.count += growth.groups;
     this.total += growth.buckets + growth.keys + growth.states;
@@ -86,9 +85,9 @@ export class PartialGroups {
     }));
   }
 
-  private addAnswer(digest: Digest): Growth {
+  private addAnswer(chunk: Chunk, digest: Digest): Growth {
     const { answers, later } = this;
-    if (answers.push(digest) === 1) return this.measured(digest.partials, 0);
+    if (answers.push({ ...digest, chunk }) === 1) return this.measured(digest.partials, 0);
     const before = later.length;
     const unseen = this.seen === undefined ? answers : [digest];
     this.seen ??= new GroupTable(this.parts.spec.keys.map(({ type }) => type));
@@ -143,7 +142,7 @@ export class PartialGroups {
       if (!ascends(key.codes, length)) return undefined;
       const args = spec.aggregates.flatMap((aggregate) => aggregate.args);
       const columns = [key, ...args.map((arg) => computeColumn(ctx, arg, chunk))];
-      return { chunk, partials: { columns, length }, shares: new Map() };
+      return { partials: { columns, length }, shares: new Map() };
     });
   }
 }
