@@ -39,11 +39,6 @@ const SOON_PLACES = 32;
  * clients, wait in a binary heap, through which each message would else have to climb.
  */
 export class Scheduler {
-  /**
-   * Virtual time in µs. It is a double to V8 from the start: as a small integer it would overflow
-   * after 36 minutes, and all code that has seen a time would be compiled anew.
-   */
-  nowUs = Number.NaN;
   readonly trace = new Trace();
   /** Set when a promise of user code was settled: the loop must let that code run. */
   userWork = false;
@@ -56,8 +51,8 @@ export class Scheduler {
   /** Events that came due while their node was frozen, in that order; undefined: none is. */
   private frozen: Map<number, Event[]> | undefined = undefined;
 
-  constructor() {
-    this.nowUs = 0;
+  constructor(private readonly time: { nowUs: number }) {
+    time.nowUs = 0;
   }
 
   /** Schedules an event; `dueUs` in the past means now. */
@@ -69,7 +64,7 @@ export class Scheduler {
     target: EventTarget,
     payload: unknown,
   ): void {
-    const atUs = Math.max(dueUs, this.nowUs);
+    const atUs = Math.max(dueUs, this.time.nowUs);
     const sequence = this.sequence++;
     const event = {
       atUs,
@@ -82,7 +77,7 @@ export class Scheduler {
       later: undefined,
     };
     this.pending++;
-    if (atUs > this.nowUs + SOON_US || !this.putSoon(event)) this.push(event);
+    if (atUs > this.time.nowUs + SOON_US || !this.putSoon(event)) this.push(event);
   }
 
   /** From now on nothing happens to a node; events that come due wait for `thaw`. */
@@ -115,11 +110,11 @@ export class Scheduler {
    */
   runUntil(untilUs: number): boolean {
     for (let event = this.take(untilUs); event !== undefined; event = this.take(untilUs)) {
-      if (event.atUs > this.nowUs) this.nowUs = event.atUs;
+      if (event.atUs > this.time.nowUs) this.time.nowUs = event.atUs;
       const missed = this.frozen?.get(event.node);
       if (missed !== undefined) missed.push(event);
       else {
-        this.trace.add(this.nowUs, event.kind, event.node, event.digest);
+        this.trace.add(this.time.nowUs, event.kind, event.node, event.digest);
         event.target.fire(event.kind, event.payload);
       }
       if (this.userWork) {
@@ -127,7 +122,7 @@ export class Scheduler {
         return true;
       }
     }
-    if (untilUs > this.nowUs) this.nowUs = untilUs;
+    if (untilUs > this.time.nowUs) this.time.nowUs = untilUs;
     return false;
   }
 

@@ -200,7 +200,8 @@ test('draws of seed 42 never change between versions', () => {
 });
 
 test('events come by their time, and at the same time in the order of scheduling', () => {
-  const { scheduler } = world();
+  const time = world();
+  const { scheduler } = time;
   const rng = new Rng('1', 'events');
   const due: { readonly atUs: number }[] = [];
   const fired: unknown[] = [];
@@ -211,7 +212,7 @@ test('events come by their time, and at the same time in the order of scheduling
     },
   };
   const add = (): void => {
-    const event = { atUs: scheduler.nowUs + 100 * rng.nextInt(40), number: due.length };
+    const event = { atUs: time.nowUs + 100 * rng.nextInt(40), number: due.length };
     due.push(event);
     scheduler.schedule(event.atUs, 0, 0, 0, target, event);
   };
