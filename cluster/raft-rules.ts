@@ -11,7 +11,7 @@ const INITIAL_INDEX = 5;
 const LOYAL_US = 8_000_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** What was seen of one peer. */
+/** The steps of one peer that later ones are judged by. */
 class PeerRecord {
   /** Last entry on its disk. */
   lastOnDisk = INITIAL_INDEX;

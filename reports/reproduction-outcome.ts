@@ -19,7 +19,7 @@ export function outcomeOf({ reproduced, interrupted, differences }: Reproduction
   return { verdict: 'invalid', words: 'not reproduced', cause };
 }
 
-/** What a run took of the machine. */
+/** The wall time and the memory that a run took. */
 export function costOf({ simulatedSeconds, wallSeconds, peakMemoryBytes }: RunSummary): string {
   const time = `${span(simulatedSeconds * 1e6)} simulated in ${span(wallSeconds * 1e6)}`;
   return `${time}, with ${bytes(peakMemoryBytes)}`;
