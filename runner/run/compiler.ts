@@ -9,7 +9,7 @@ const NEWER_V8 = 13;
  * a tenth off every run. And it interprets functions for so long that compiling them at once, if
  * without optimising, takes a tenth off a soak of short runs.
  */
-export function tuneCompiler(): void {
+export function tuneCompiler(isWorker = false): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=400');
   setFlagsFromString('--always-sparkplug');
   // Entries of Raft's log outlive a collection, so V8 would make all their like in the old
@@ -19,8 +19,9 @@ export function tuneCompiler(): void {
   // Typed arrays come and go by the gigabyte. V8 would collect everything each time that they have
   // grown by some 32 MiB, at any size of the heap: a seventh of a run at scale 1.
   setFlagsFromString('--external-memory-accounted-in-global-limit');
-  // Most functions run once in a transfer: the usual 3,000 calls would take a quarter of an hour's.
-  setFlagsFromString('--invocation-count-for-turbofan=600');
+  // Most functions are called once in a transfer, and V8 optimises them after 3,000 calls. Doing it
+  // sooner shortens a run, but takes more of a second core: in a soak another worker needs that.
+  if (!isWorker) setFlagsFromString('--invocation-count-for-turbofan=600');
 }
 
 const LARGE_BYTES = 3 * 2 ** 30;
