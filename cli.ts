@@ -10,5 +10,5 @@ enableCompileCache?.(fileURLToPath(new URL('.cache', import.meta.url)));
 outliveStandardStreams();
 const { commandLine } = await import('./cli/command-line.ts');
 // Only now: most of what a start executes is never executed again.
-tuneCompiler(process.argv[2] === 'worker');
+tuneCompiler();
 process.exitCode = await commandLine(process.argv.slice(2));

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** The first V8 that knows the last flags below; an older one complains on standard error. */
-const NEWER_V8 = 13;
+/** The first V8 that knows the flag below; an older one complains of it on standard error. */
+const COUNTS_ALL_MEMORY = 13;
 
 /**
  * Suits V8 to a program of many functions, none of which is hot. It inlines so much of the
@@ -9,19 +9,17 @@ const NEWER_V8 = 13;
  * a tenth off every run. And it interprets functions for so long that compiling them at once, if
  * without optimising, takes a tenth off a soak of short runs.
  */
-export function tuneCompiler(isWorker = false): void {
+export function tuneCompiler(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=400');
   setFlagsFromString('--always-sparkplug');
   // Entries of Raft's log outlive a collection, so V8 would make all their like in the old
   // generation, where the dead ones keep whole transactions alive.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  if (Number.parseInt(process.versions.v8, 10) < NEWER_V8) return;
   // Typed arrays come and go by the gigabyte. V8 would collect everything each time that they have
   // grown by some 32 MiB, at any size of the heap: a seventh of a run at scale 1.
-  setFlagsFromString('--external-memory-accounted-in-global-limit');
-  // Most functions are called once in a transfer, and V8 optimises them after 3,000 calls. Doing it
-  // sooner shortens a run, but takes more of a second core: in a soak another worker needs that.
-  if (!isWorker) setFlagsFromString('--invocation-count-for-turbofan=600');
+  if (Number.parseInt(process.versions.v8, 10) >= COUNTS_ALL_MEMORY) {
+    setFlagsFromString('--external-memory-accounted-in-global-limit');
+  }
 }
 
 const LARGE_BYTES = 3 * 2 ** 30;
