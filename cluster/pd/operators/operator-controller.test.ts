@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
+import { OperatorCounters } from '../../../testing/pd/operator-counters.ts';
 import { Rng } from '../../sim/rng.ts';
 import type { RegionHeartbeat } from '../heartbeat.ts';
 import { BasicCluster } from '../inventory/basic-cluster.ts';
@@ -32,9 +33,11 @@ function heartbeat(id: number, bytes = 96 * MIB): RegionHeartbeat {
 
 let context: ScheduleContext;
 let ended: string[];
+let counters: OperatorCounters;
 
 beforeEach(() => {
   ended = [];
+  counters = new OperatorCounters();
   const config = scheduleConfig();
   const cluster = new BasicCluster(config);
   const bugs = new Set<string>();
@@ -42,8 +45,9 @@ beforeEach(() => {
     cluster,
     rng: new Rng('1', 'operators'),
     bugs,
-    observe: ({ region, status }, reason) => {
-      if (reason !== undefined) ended.push(`${region} ${status}: ${reason}`);
+    observe: (operator, reason) => {
+      counters.count(operator);
+      if (reason !== undefined) ended.push(`${operator.region} ${operator.status}: ${reason}`);
     },
   });
   let nextId = 1000;
@@ -82,6 +86,7 @@ describe('an operator that waits', () => {
     expect(context.operators.addWaiting([late], 3 * SECOND_US)).toBe(0);
     expect(late.status).toBe('expired');
     expect(ended).toEqual(['1 expired: was not started in time']);
+    expect(counters.of('test').expired).toBe(1);
   });
 
   test('is refused where five of the same kind wait already', () => {
