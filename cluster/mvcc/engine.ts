@@ -1,5 +1,5 @@
 import type { Key, Stored } from '../shared/key.ts';
-import type { Lock, WriteRecord, WriteType } from './records.ts';
+import type { Lock, WriteRecord } from './records.ts';
 
 export { MAX_TS } from '../shared/timestamp.ts';
 
@@ -20,13 +20,8 @@ export interface MvccReader {
  * A position among the write records of one key. `valid` tells whether it stands on one; the other
  * fields speak of that record.
  */
-export interface WriteCursor {
+export interface WriteCursor extends WriteRecord {
   readonly valid: boolean;
-  readonly type: WriteType;
-  readonly startTs: number;
-  readonly commitTs: number;
-  readonly overlappedRollback: boolean;
-  readonly protectedRollback: boolean;
   /** Row values of a put; with `columns`, counted from the key's first, NULL for all others. */
   value(columns?: readonly number[]): readonly Stored[];
   /** Moves to the next older record of the same key. */

@@ -154,12 +154,6 @@ export class Raft<P> {
     transferLeader(this.node, to);
   }
 
-  /** The driver could not reach a peer: appends sent ahead are taken for lost. */
-  reportUnreachable(id: number): void {
-    const peer = progressOf(this.node, id);
-    if (peer?.state === 'replicate') peer.becomeProbe();
-  }
-
   /** A snapshot has, or has not, arrived. The driver must tell of one or the other. */
   reportSnapshot(id: number, ok: boolean): void {
     const peer = progressOf(this.node, id);

@@ -4,7 +4,7 @@ import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import type { MemoryUsage } from '../../cluster/memory-record.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
-import type { ClusterCounters } from '../../cluster/surface.ts';
+import type { ClusterCounters, Evidence } from '../../cluster/surface.ts';
 import type { Truth } from '../../cluster/truth.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Plan } from '../../nemesis/plan.ts';
@@ -19,7 +19,7 @@ import type {
   Series,
 } from '../store/report.ts';
 import type { Tally } from './series.ts';
-import type { Evidence, World } from './world.ts';
+import type { World } from './world.ts';
 
 export interface SimulationInput {
   readonly cluster: World;

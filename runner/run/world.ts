@@ -1,10 +1,6 @@
 import type { CheckResult } from '../../checker/checker.ts';
-import type { Leadership } from '../../cluster/leadership.ts';
-import type { MemoryUsage } from '../../cluster/memory-record.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
-import type { Checkpoint } from '../../cluster/sim/trace.ts';
-import type { ClusterCounters } from '../../cluster/surface.ts';
-import type { Truth } from '../../cluster/truth.ts';
+import type { Evidence } from '../../cluster/surface.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import { type FaultHost, simulatedSite } from '../faults/index.ts';
 import type { SeenOutage } from './outages.ts';
@@ -34,20 +30,6 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
   findings?(): readonly CheckResult[];
   /** Cleans up after the run: pending sessions reject, servers started for it are stopped. */
   stop(): void | Promise<void>;
-}
-
-/** Facts about a run that only a simulation knows. */
-export interface Evidence {
-  readonly events: number;
-  /** The trace hash so far: 16 hexadecimal digits. */
-  hash(): string;
-  /** Of the trace, one every 4,096 events. */
-  readonly checkpoints: readonly Checkpoint[];
-  counters(): ClusterCounters;
-  memory(): MemoryUsage;
-  readonly truth: Truth;
-  /** The latest leaders of a region, and of PD. */
-  leadership(region: number): Leadership;
 }
 
 /** The parts of a run that takes place in a simulated cluster. */

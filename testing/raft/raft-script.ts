@@ -22,7 +22,7 @@ import { RaftWorld } from './raft-world.ts';
  * (a peer with a past; its first term stands at index 1, the beginning)
  * campaign 1 · tick 1 2 [ticks=10] · run ticks=20 (all tick, all is delivered) · timeout 2 13
  * propose 1 x y · change 1 add-voter=4 remove=1 [explicit] · leave 1 · read 1 7 · transfer 1 to=2
- * compact 1 6 · hibernate 1 · wake 2 [ticks=] · unreachable 1 2
+ * compact 1 6 · hibernate 1 · wake 2 [ticks=] · probe 1 2
  * deliver [1->2] [kind] [first|last] · drop … · duplicate … · stabilize [trace] · cut 1->2 3 · heal
  * crash 1 · restart 1 [replay] · slow 1 · sync 1 [writes=1]
  * status [1] · log [1] · entries 1 · progress 1 · members · machines · flight
@@ -48,7 +48,7 @@ export class RaftScript implements CommandRunner {
     compact: (args) => this.compact(args),
     hibernate: (args) => this.hibernate(args),
     wake: (args) => this.wake(args),
-    unreachable: (args) => this.unreachable(args),
+    probe: (args) => this.probe(args),
     deliver: (args) => this.deliver(args),
     drop: (args) => this.drop(args),
     duplicate: (args) => this.duplicate(args),
@@ -234,10 +234,10 @@ export class RaftScript implements CommandRunner {
     return [];
   }
 
-  private unreachable(args: Args): readonly string[] {
+  private probe(args: Args): readonly string[] {
     const id = peerId(args);
     const other = peerId(args);
-    this.now.act(id, (raft) => raft.reportUnreachable(other));
+    this.now.act(id, (raft) => raft.progress(other)?.becomeProbe());
     return [];
   }
 
@@ -312,8 +312,8 @@ export class RaftScript implements CommandRunner {
     return [...this.now.hosts.keys()].flatMap((id) => {
       const peer = raft?.progress(id);
       if (peer === undefined || id === raft?.id) return [];
-      const { state, match, next, inflightCount } = peer;
-      return `${id}: ${state} match=${match} next=${next} inflight=${inflightCount}`;
+      const { state, match, next, inflight } = peer;
+      return `${id}: ${state} match=${match} next=${next} inflight=${inflight.length}`;
     });
   }
 

@@ -16,13 +16,14 @@ import type {
   WindowFrame,
   WindowSpecification,
 } from '../../cluster/tidb/sql/ast/ast.ts';
-import { needsQuotes } from '../../cluster/tidb/sql/parser/keywords.ts';
+import { countsAs, Identifier, typeOfWord } from '../../cluster/tidb/sql/parser/keywords.ts';
 import { Level, levelOfOperator } from '../../cluster/tidb/sql/parser/precedence.ts';
 import type { Restorer } from './restore-query.ts';
 
 /** A name, in backticks where a bare word would be read differently. */
 export function restoreName(name: string): string {
-  return needsQuotes(name) ? quoted(name) : name;
+  const bare = /^[A-Za-z_$][\w$]*$/.test(name) && countsAs(typeOfWord(name, true), Identifier);
+  return bare ? name : quoted(name);
 }
 
 /** A string literal in single quotes. */

@@ -18,7 +18,7 @@ import type {
   Statement,
   TableReference,
 } from '../../cluster/tidb/sql/ast/ast.ts';
-import { parseOne } from '../../cluster/tidb/sql/parser/parser.ts';
+import { parseOne } from './parse-one.ts';
 import { restoreExpression } from './restore.ts';
 
 function literalOf(type: LiteralType, value: LiteralValue): Literal {

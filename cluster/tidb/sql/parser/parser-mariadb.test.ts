@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import type { RowDataPacket } from 'mysql2/promise';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type MariaDb, startMariaDb } from '../../../../testing/servers/mariadb.ts';
+import { parseOne } from '../../../../testing/sql/parse-one.ts';
 import { restoreLiteral } from '../../../../testing/sql/restore-expression.ts';
 import {
   expressionTextOf,
@@ -9,7 +10,6 @@ import {
 } from '../../../../testing/sql/sql-arbitrary.ts';
 import type { Bytes } from '../../../shared/datum.ts';
 import type { LiteralValue } from '../ast/ast.ts';
-import { parseOne } from './parser.ts';
 
 let server: MariaDb;
 
