@@ -51,6 +51,8 @@ export async function wavetank(rows: number): Promise<EngineResult> {
 /** Times that a hundredth of the rows is added. */
 const GROWTHS = 5;
 const ROWS_AN_INSERT = 1000;
+/** Virtual time in which the INSERTs' commits end in the background. */
+const COMMITS_US = 1_000_000;
 
 /**
  * The query over a nonclustered table, which grows at its end to `rows` rows: the first time, and
@@ -68,6 +70,7 @@ export async function growing(rows: number): Promise<Readonly<Record<string, num
       const count = Math.min(ROWS_AN_INSERT, end - length);
       await during(cluster, session.execute(insertOf(ledger, length, count)));
     }
+    await cluster.advanceTo(cluster.nowUs() + COMMITS_US);
     const [startMs, used] = [performance.now(), ownCoreSeconds()];
     const total = await totalOf(cluster, session);
     runs.push({ s: secondsSince(startMs), 'core seconds': ownCoreSeconds() - used });

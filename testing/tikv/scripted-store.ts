@@ -4,7 +4,7 @@
  * nothing is allocated for them.
  */
 import { type Bugs, NO_BUGS } from '../../cluster/shared/bugs.ts';
-import { IntColumn } from '../../cluster/shared/columns/column.ts';
+import { NumberColumn } from '../../cluster/shared/columns/column.ts';
 import { prefixEnd } from '../../cluster/shared/key.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import { type Process, sleep, type Wait } from '../../cluster/sim/index.ts';
@@ -28,8 +28,8 @@ const ROWS = 12_900_000;
 /** See above. */
 export const ANSWER_BYTES = encodedChunkBytes({ columns: [vacant(ROWS)], length: ROWS }, [BIGINT]);
 
-function vacant(rows: number): IntColumn {
-  const column = new IntColumn(0);
+function vacant(rows: number): NumberColumn {
+  const column = new NumberColumn(0);
   column.length = rows;
   return column;
 }

@@ -1,10 +1,4 @@
-import {
-  type Column,
-  type IntColumn,
-  type RealColumn,
-  ROWS_ON_HEAP,
-  type StringColumn,
-} from './column.ts';
+import { type Column, type NumberColumn, ROWS_ON_HEAP, type StringColumn } from './column.ts';
 import type { Typed } from './column-view.ts';
 
 /**
@@ -30,17 +24,17 @@ export function appendRows(
     const { codes } = from as StringColumn;
     if (rows === undefined) appendRun(to.codes, at, codes, start, count);
     else gatherCodes(to.codes, at, codes, rows, count);
-  } else if (to.kind === 'real' || to.bigs === undefined) {
-    const { floats } = from as IntColumn | RealColumn;
+  } else if (to.bigs === undefined) {
+    const { floats } = from as NumberColumn;
     if (rows === undefined) appendRun(to.floats, at, floats, start, count);
     else gatherFloats(to.floats, at, floats, rows, count);
-  } else appendWide(to, from as IntColumn, rows, start, count);
+  } else appendWide(to, from as NumberColumn, rows, start, count);
   to.length += count;
 }
 
 function appendWide(
-  to: IntColumn,
-  from: IntColumn,
+  to: NumberColumn,
+  from: NumberColumn,
   rows: Int32Array | undefined,
   start: number,
   count: number,

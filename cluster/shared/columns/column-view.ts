@@ -1,12 +1,12 @@
 /** Columns that share the arrays of others: to be read only. */
-import { type Column, IntColumn, RealColumn, StringColumn } from './column.ts';
+import { type Column, NumberColumn, StringColumn } from './column.ts';
 
 export type Typed = Float64Array | Int32Array | Uint8Array | BigInt64Array;
 
 /** An empty column that rows of `column` can be appended to. */
 export function emptyLike(column: Column, capacity = 32): Column {
   if (column.kind === 'string') return new StringColumn(capacity, column.dictionary);
-  return column.kind === 'int' ? new IntColumn(capacity) : new RealColumn(capacity);
+  return new NumberColumn(capacity, column.kind);
 }
 
 /** A run of a column's rows. Dear where little is taken of much and kept for long. */
@@ -18,19 +18,30 @@ export function columnView(column: Column, start: number, count: number): Column
   if (column.vacant) return part;
   const end = start + count;
   if (part.kind === 'string') part.codes = (column as StringColumn).codes.subarray(start, end);
-  else part.floats = (column as IntColumn | RealColumn).floats.subarray(start, end);
-  if (part.kind === 'int') {
-    part.bigs = (column as IntColumn).bigs?.subarray(start, end);
-    part.nulls = (column as IntColumn).nulls?.subarray(start, end);
+  else {
+    part.floats = (column as NumberColumn).floats.subarray(start, end);
+    part.bigs = (column as NumberColumn).bigs?.subarray(start, end);
+    part.nulls = (column as NumberColumn).nulls?.subarray(start, end);
   }
   return part;
+}
+
+const COPIES = new WeakSet<ArrayBufferLike>();
+
+/** A store keeps this column's rows as they are, to lend them to statement after statement. */
+export function markCopied(column: Column): void {
+  COPIES.add(valuesOf(column).buffer);
+}
+
+export function isCopied(column: Column): boolean {
+  return column.nullFree && COPIES.has(valuesOf(column).buffer);
 }
 
 /** Whether the rows of `next` from `from` on lie in memory right behind those of a view. */
 export function adjoins(view: Column, next: Column, from: number): boolean {
   if (view.vacant || next.vacant || !follows(valuesOf(view), valuesOf(next), from)) return false;
   if (view.kind !== 'int' || view.nulls === undefined) return true;
-  const { nulls } = next as IntColumn;
+  const { nulls } = next as NumberColumn;
   return nulls !== undefined && follows(view.nulls, nulls, from);
 }
 
@@ -51,8 +62,7 @@ export function lengthenView(view: Column, count: number): void {
 }
 
 function valuesOf(column: Column): Typed {
-  if (column.kind === 'string') return column.codes;
-  return (column.kind === 'int' ? column.bigs : undefined) ?? column.floats;
+  return column.kind === 'string' ? column.codes : (column.bigs ?? column.floats);
 }
 
 function follows(view: Typed, next: Typed, from: number): boolean {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Stored } from '../key.ts';
-import { type Column, IntColumn, RealColumn, StringColumn } from './column.ts';
+import { type Column, NumberColumn, StringColumn } from './column.ts';
 import { Dictionary } from './dictionary.ts';
 import { packColumn, unpackColumn } from './packed-column.ts';
 
@@ -37,9 +37,12 @@ test('a packed column holds the same values as before', () => {
   const property = fc.property(integers, (values) => {
     const texts = values.map((value) => (value === null ? null : `${value}`));
     for (const [column, list] of [
-      [new IntColumn(1), values],
+      [new NumberColumn(1), values],
       [new StringColumn(1, dictionary), texts],
-      [new RealColumn(1), values.map((value) => (value === null ? null : Number(value) / 3))],
+      [
+        new NumberColumn(1, 'real'),
+        values.map((value) => (value === null ? null : Number(value) / 3)),
+      ],
     ] as const) {
       const plain = contents(filled(column, list));
       expect(contents(unpackColumn(packColumn(column, list.length)))).toEqual(plain);

@@ -1,7 +1,7 @@
-import type { IntColumn } from './column.ts';
+import type { NumberColumn } from './column.ts';
 
 /** Compares two rows of a widened column by their halves; NULL comes first. */
-export function compareWide({ words, nulls }: IntColumn): (a: number, b: number) => number {
+export function compareWide({ words, nulls }: NumberColumn): (a: number, b: number) => number {
   const isNull = nulls as Uint8Array;
   return (a, b) => {
     const byNull = (isNull[b] as number) - (isNull[a] as number);

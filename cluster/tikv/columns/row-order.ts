@@ -77,7 +77,7 @@ function roughValues(column: Column, rows: number): Float64Array {
     const { labels } = column.dictionary.order;
     return values.map((_, row) => labels[column.codes[row] as number] ?? Number.NaN);
   }
-  if (column.kind === 'real' || column.bigs === undefined) {
+  if (column.bigs === undefined) {
     values.set(column.floats.subarray(0, rows));
     return values;
   }

@@ -6,9 +6,9 @@
 import { cached } from '../../shared/cached.ts';
 import type { Column } from '../../shared/columns/column.ts';
 import { nullCount } from '../../shared/columns/column-nulls.ts';
-import { columnView } from '../../shared/columns/column-view.ts';
+import { columnView, markCopied } from '../../shared/columns/column-view.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
-import type { KeySpace } from '../../shared/key.ts';
+import { type KeySpace, prefixEnd } from '../../shared/key.ts';
 import type { Leaf } from '../columns/leaf.ts';
 import { type PickedRows, type Place, selectionFor } from '../columns/settled-rows.ts';
 import type { KeyRange } from '../request.ts';
@@ -146,8 +146,8 @@ export class FlatReading {
   }
 
   /** Some columns of the rows; they may be lent. */
-  gathered(positions: readonly number[]): GatheredRows {
-    return appendAll(this.noRows(positions, this.rows), this.stretches);
+  gathered(positions: readonly number[], room = this.rows): GatheredRows {
+    return appendAll(this.noRows(positions, room), this.stretches);
   }
 
   noRows(positions: readonly number[], expected = 0): GatheredRows {
@@ -165,12 +165,15 @@ export class FlatReading {
     if (known !== undefined) appendAll(known.added, added);
     const [first] = this.stretches;
     const atEnd = grown && first?.source === copy && first.count === copy.rows;
-    const gathered = atEnd ? appendAll(copy.gathered, added) : this.gathered(positions);
+    // The last range of a table grows, and to move its copy costs more than several readings.
+    const room = range.end === prefixEnd(range.space.prefix) ? 2 * rows : rows;
+    const gathered = atEnd ? appendAll(copy.gathered, added) : this.gathered(positions, room);
     const columns: Column[] = [];
     for (const [i, column] of gathered.columns.entries()) {
       const at = positions[i] as number;
       columns[at] = columnView(column, 0, rows);
       columns[at].nullFree = this.isNullFree(column, at);
+      markCopied(column);
     }
     const copies = flatCopiesOf(this.dictionary);
     const made = copies.keep({ range, readTs, positions, columns, rows, gathered, known });

@@ -1,4 +1,4 @@
-import { type Column, IntColumn, StringColumn } from '../../../shared/columns/column.ts';
+import { type Column, NumberColumn, StringColumn } from '../../../shared/columns/column.ts';
 import { emptyLike } from '../../../shared/columns/column-view.ts';
 import { type Decimal, toInt } from '../../../shared/datum.ts';
 import type { Chunk } from '../../chunk.ts';
@@ -137,8 +137,8 @@ function lengthen(column: Column, count: number): void {
   else column.floats.fill(Number.NaN, length, count);
 }
 
-function countColumn(counts: Float64Array, count: number): IntColumn {
-  const column = new IntColumn(0);
+function countColumn(counts: Float64Array, count: number): NumberColumn {
+  const column = new NumberColumn(0);
   column.vacant = false;
   column.floats = withRoom(counts, count);
   column.length = count;

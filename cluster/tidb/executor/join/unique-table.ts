@@ -1,8 +1,10 @@
+import { cached } from '../../../shared/cached.ts';
+import { CodeSet } from '../rows/code-set.ts';
 import { isNullWord } from '../rows/keys.ts';
 import { withRoom } from '../with-room.ts';
 
 const TAG_BITS = 127;
-const NO_ROW = 255;
+const NO_ROW = -1;
 const ZEROS = new Float64Array(4096);
 
 /** The keys of a chunk's rows: codes of strings, and the words of a second key if there is one. */
@@ -10,6 +12,21 @@ export interface CodedKeys {
   readonly codes: Int32Array;
   readonly seconds: Float64Array | undefined;
   readonly length: number;
+}
+
+/** The `rows` of a lent page that were not below `tags`. */
+interface Sifted {
+  readonly codes: Int32Array;
+  readonly length: number;
+  readonly tags: Int8Array;
+  readonly rows: Int32Array;
+}
+
+/** By the array of the second keys, then by the page's place in it. */
+const SIFTED = new WeakMap<ArrayBufferLike, Map<number, Sifted>>();
+
+function sameView(a: Int32Array, b: Int32Array): boolean {
+  return a.buffer === b.buffer && a.byteOffset === b.byteOffset;
 }
 
 /**
@@ -23,25 +40,24 @@ export class UniqueTable {
   /** The pairs that were found last. */
   probe = new Int32Array(0);
   build = new Int32Array(0);
-  /** A bit for each code. */
-  private seen = new Int32Array(0);
+  private readonly seen = new CodeSet();
   /** By code: the row, and the low bits of its second key, which is 0 where there is none. */
   private rows = new Int32Array(0);
-  private tags = new Uint8Array(0);
+  private tags = new Int8Array(0);
   /** The second keys by row, unless the tags say it all. */
   private seconds: Float64Array | undefined = undefined;
   private small = true;
+  /** Of the tags of earlier tables: whether none of them is above this table's. */
+  private readonly grownFrom = new Map<Int8Array, boolean>();
 
   /** Keeps the keys, which must not change. False: one is NULL or came twice; the table is void. */
   add(keys: CodedKeys): boolean {
     const { codes, length, seconds = withRoom(ZEROS, length) } = keys;
+    if (this.seen.add(codes, length) < length) return false;
     for (let row = 0; row < length; row++) {
       const code = codes[row] as number;
       if (code >= this.places) this.places = code + 1;
-      if (code >> 5 >= this.seen.length) this.seen = withRoom(this.seen, (code >> 5) + 1);
-      const bit = 1 << (code & 31);
-      if (code < 0 || ((this.seen[code >> 5] as number) & bit) !== 0) return false;
-      (this.seen[code >> 5] as number) |= bit;
+      if (code < 0) return false;
       const second = seconds[row] as number;
       if ((second & TAG_BITS) === second) continue;
       if (isNullWord(second)) return false;
@@ -54,7 +70,7 @@ export class UniqueTable {
   /** All rows, so many, are in. */
   layOut(length: number): void {
     this.rows = new Int32Array(this.places);
-    this.tags = new Uint8Array(this.places).fill(NO_ROW);
+    this.tags = new Int8Array(this.places).fill(NO_ROW);
     if (!this.small) this.seconds = new Float64Array(length);
     let first = 0;
     for (const keys of this.chunks) {
@@ -67,13 +83,17 @@ export class UniqueTable {
    * Finds the pairs of a chunk's rows; how many. Rows in no order are all over a large table: the
    * tags, which stay in the cache, rule most of them out, and in a loop that does nothing but read
    * the processor waits for many reads at once.
+   *
+   * @param lent a store gives these very rows to statement after statement
    */
-  find({ codes, length, seconds: others = withRoom(ZEROS, length) }: CodedKeys): number {
+  find(keys: CodedKeys, lent: boolean): number {
+    const { codes, length, seconds: others = withRoom(ZEROS, length) } = keys;
     this.probe = withRoom(this.probe, length);
     this.build = withRoom(this.build, length);
     const { probe, build, rows, tags, seconds } = this;
-    let likely = 0;
-    for (let row = 0; row < length; row++) {
+    const sifts = lent && this.small;
+    let likely = sifts ? this.sift(codes, others, length) : 0;
+    for (let row = sifts ? length : 0; row < length; row++) {
       const tag = (others[row] as number) & TAG_BITS;
       if (tags[codes[row] as number] === tag) probe[likely++] = row;
     }
@@ -87,6 +107,38 @@ export class UniqueTable {
       build[count++] = build[i] as number;
     }
     return count;
+  }
+
+  /**
+   * Puts the rows whose second key is their code's tag into `probe`; how many. A row that is below
+   * its tag matches in no table whose tags have only grown, as those of a MAX do when rows are
+   * added: it is not looked at again.
+   */
+  private sift(codes: Int32Array, seconds: Float64Array, length: number): number {
+    const { tags, probe, build: kept } = this;
+    const pages = cached(SIFTED, seconds.buffer, () => new Map<number, Sifted>());
+    const last = pages.get(seconds.byteOffset);
+    const holds = last?.length === length && sameView(last.codes, codes) && this.grew(last.tags);
+    const rows = holds ? last.rows : undefined;
+    let [likely, count] = [0, 0];
+    for (let i = 0, end = rows?.length ?? length; i < end; i++) {
+      const row = rows === undefined ? i : (rows[i] as number);
+      const above = (seconds[row] as number) - (tags[codes[row] as number] ?? NO_ROW);
+      if (above === 0) probe[likely++] = row;
+      if (above >= 0) kept[count++] = row;
+    }
+    const left = count === rows?.length ? rows : kept.slice(0, count);
+    pages.set(seconds.byteOffset, { codes, length, tags, rows: left });
+    return likely;
+  }
+
+  private grew(earlier: Int8Array): boolean {
+    return cached(this.grownFrom, earlier, () => {
+      const { tags } = this;
+      let code = 0;
+      while (code < earlier.length && (earlier[code] as number) <= (tags[code] ?? NO_ROW)) code++;
+      return code === earlier.length;
+    });
   }
 
   private enter(

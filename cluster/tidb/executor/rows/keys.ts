@@ -5,7 +5,7 @@
 
 import { cached } from '../../../shared/cached.ts';
 import { folds, sortKey, trimEnd } from '../../../shared/collations/sort-key.ts';
-import { type Column, type IntColumn, StringColumn } from '../../../shared/columns/column.ts';
+import { type Column, type NumberColumn, StringColumn } from '../../../shared/columns/column.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
@@ -87,17 +87,13 @@ export class KeyWords {
   of(column: Column, length: number): Float64Array {
     if (column.vacant) return new Float64Array(length).fill(NULL_WORD);
     if (column.kind === 'string') return this.ofStrings(column, length);
-    if (column.kind === 'real' || column.bigs === undefined) {
-      return this.ofFloats(column.floats, length);
-    }
-    return this.ofWide(column, length);
+    return column.bigs ? this.ofWide(column, length) : this.ofFloats(column.floats, length);
   }
 
   /** As `of`, for where NULL equals nothing: NULLs may stay NaN, which equals nothing too. */
   ofUnequalNulls(column: Column, length: number): Float64Array {
-    const plain = !column.vacant && column.kind !== 'string';
-    if (plain && (column.kind === 'real' || column.bigs === undefined)) return column.floats;
-    return this.of(column, length);
+    const plain = !column.vacant && column.kind !== 'string' && column.bigs === undefined;
+    return plain ? column.floats : this.of(column, length);
   }
 
   /** The codes of a column, if they are its words as they are, but for NULL, which is -1. */
@@ -147,7 +143,7 @@ export class KeyWords {
     return word;
   }
 
-  private ofWide(column: IntColumn, length: number): Float64Array {
+  private ofWide(column: NumberColumn, length: number): Float64Array {
     const { words: halves } = column;
     const nulls = column.nulls as Uint8Array;
     const words = new Float64Array(length);
@@ -229,15 +225,13 @@ export class WordTable {
   }
 }
 
-/** Whether two keys are equal from the column `from` on. */
 export function sameWords(
   own: readonly Float64Array[],
   at: number,
   words: readonly Float64Array[],
   row: number,
-  from = 0,
 ): boolean {
-  for (let i = from; i < words.length; i++) {
+  for (let i = 0; i < words.length; i++) {
     if ((own[i] as Float64Array)[at] !== (words[i] as Float64Array)[row]) return false;
   }
   return true;

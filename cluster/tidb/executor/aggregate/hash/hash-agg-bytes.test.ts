@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IntColumn, StringColumn } from '../../../../shared/columns/column.ts';
+import { NumberColumn, StringColumn } from '../../../../shared/columns/column.ts';
 import { Dictionary } from '../../../../shared/columns/dictionary.ts';
 import type { ProfileName } from '../../../../shared/profiles.ts';
 import { BIGINT, decimalType, type SqlType, TEXT } from '../../../schema/catalog-type.ts';
@@ -65,7 +65,8 @@ test('partial results weigh as much as in Go', () => {
 });
 
 function keyLengths(type: SqlType, values: readonly (number | bigint | string | null)[]): number[] {
-  const column = type.kind === 'string' ? new StringColumn(8, new Dictionary()) : new IntColumn(8);
+  const column =
+    type.kind === 'string' ? new StringColumn(8, new Dictionary()) : new NumberColumn(8);
   for (const value of values) column.push(value);
   const lengths: number[] = [];
   new GroupKeyCodec([type]).lengths([column], 0, values.length, (bytes, keys) => {

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { type Column, IntColumn } from '../../../../shared/columns/column.ts';
+import { type Column, NumberColumn } from '../../../../shared/columns/column.ts';
 import type { ProfileName } from '../../../../shared/profiles.ts';
 import { BIGINT } from '../../../schema/catalog-type.ts';
 import { TABLE_BYTES } from '../../go-map-bytes.ts';
 import { columnOf } from '../aggregate.ts';
 import { Grouping, type GroupingSpec } from '../grouping.ts';
-import { finalBytes, groupBytes } from './hash-agg-bytes.ts';
+import { emptyFinalBytes, finalBytes, groupBytes } from './hash-agg-bytes.ts';
 
 const SPEC: GroupingSpec = { keys: [columnOf(BIGINT, 0)], aggregates: [], merges: false };
 
@@ -19,9 +19,9 @@ function charges(
   const grouping = new Grouping(SPEC);
   const final = finalBytes(bytes, grouping, restores);
   let count = 0;
-  const all = [final.startsWith];
+  const all = [restores ? 0 : emptyFinalBytes(bytes.tables)];
   for (const [source, opened] of batches) {
-    const keys: Column[] = [new IntColumn(opened)];
+    const keys: Column[] = [new NumberColumn(opened)];
     for (let i = 0; i < opened; i++) keys[0]?.push(1);
     grouping.keyRows.append({ columns: keys, length: opened });
     count += opened;

@@ -5,7 +5,7 @@ import {
   runOperator,
   Source,
 } from '../../../../../testing/sql/operator-world.ts';
-import { IntColumn } from '../../../../shared/columns/column.ts';
+import { NumberColumn } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
 import { BIGINT, TEXT } from '../../../schema/catalog-type.ts';
 import { type Aggregate, aggregateType } from '../aggregate.ts';
@@ -21,7 +21,7 @@ const COUNT: Aggregate = { name: 'COUNT', distinct: false, args: [], separator: 
 /** Chunks of one integer column: 0, 1, 2, … */
 function* counting(rows: number, chunkRows = 1024): Iterable<Chunk> {
   for (let at = 0; at < rows; at += chunkRows) {
-    const column = new IntColumn(chunkRows);
+    const column = new NumberColumn(chunkRows);
     const length = Math.min(chunkRows, rows - at);
     for (let row = 0; row < length; row++) column.push(at + row);
     yield { columns: [column], length };
@@ -129,7 +129,7 @@ test('a sum over integers holds as much as on real servers, where it is a decima
 function* crossProduct(): Iterable<Chunk> {
   for (let at = 0; at < 2 ** 18; at += 1024) {
     const columns = [12, 6, 0].map((shift) => {
-      const column = new IntColumn(1024);
+      const column = new NumberColumn(1024);
       for (let row = at; row < at + 1024; row++) column.push(1000 + ((row >> shift) & 63));
       return column;
     });

@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
 import { columnAt } from '../../../../../testing/sql/operator-world.ts';
-import { type Column, IntColumn, StringColumn } from '../../../../shared/columns/column.ts';
+import { type Column, NumberColumn, StringColumn } from '../../../../shared/columns/column.ts';
 import { Dictionary } from '../../../../shared/columns/dictionary.ts';
 import { Rng } from '../../../../sim/index.ts';
 import type { Chunk } from '../../../chunk.ts';
 import { BIGINT, TEXT } from '../../../schema/catalog-type.ts';
 import type { StatementContext } from '../../context.ts';
 import { TABLE_BYTES } from '../../go-map-bytes.ts';
-import { pagesOf, tuplesOf } from '../../rows/columns.ts';
+import { pagesOf, tuplesOf, view } from '../../rows/columns.ts';
 import { Grouping, type GroupingSpec } from '../grouping.ts';
+import { mergeByCode } from './coded-merge.ts';
 import { groupBytes } from './hash-agg-bytes.ts';
 import { type GroupParts, PartialGroups } from './partial-groups.ts';
 
@@ -20,14 +21,14 @@ for (let name = 0; name < NAMES; name++) STRINGS.code(`n${name}`);
 const CONTEXT = {} as StatementContext;
 
 /** Mostly as a store answers: each key once, in order of the codes. */
-function answer(random: Rng): Chunk {
-  const [names, values] = [new StringColumn(1, STRINGS), new IntColumn(1)];
+function answer(random: Rng, nothing: null | 0 = null): Chunk {
+  const [names, values] = [new StringColumn(1, STRINGS), new NumberColumn(1)];
   const [first, kind] = [random.nextInt(NAMES / 2), random.nextInt(12)];
   if (kind === 0) names.push(null);
   for (let name = first; name < NAMES && (kind !== 1 || names.length < 500); name++) {
     if (random.nextInt(4) > 0) names.push(`n${kind === 2 ? name >> 1 : name}`);
   }
-  while (values.length < names.length) values.push(random.nextInt(7) || null);
+  while (values.length < names.length) values.push(random.nextInt(7) || nothing);
   names.nullFree = kind !== 0;
   return { columns: [names, values], length: names.length };
 }
@@ -43,38 +44,66 @@ function groupsOf(chunks: readonly Chunk[], parts: GroupParts): PartialGroups {
   return groups;
 }
 
-/** The keys of each batch that a final worker gets, and its groups after that. */
-function handedOver(groups: PartialGroups, { spec, concurrency }: GroupParts) {
-  return groups.handOver(concurrency).map(({ batches, repeats }) => {
-    const final = new Grouping(spec);
-    for (const batch of batches) final.add(CONTEXT, batch);
-    const { count } = final;
-    for (const rows of repeats) final.add(CONTEXT, rows);
-    const keys = batches.map((batch) => tuplesOf(batch).map(([key]) => key));
-    return JSON.stringify([keys, count, tuplesOf(final.partials(CONTEXT))]);
+/** Of each final worker: the length of each batch, the groups that it opened, and the results. */
+function merged(workers: readonly PartialGroups[], parts: GroupParts, byCode: boolean) {
+  const { spec, concurrency } = parts;
+  const all = workers.map((groups) => ({ groups }));
+  const share = byCode ? mergeByCode(CONTEXT, spec, all) : () => new Grouping(spec);
+  const shares = workers.map((groups) =>
+    byCode
+      ? groups.keyBatches(concurrency)
+      : groups.shares(concurrency).map((rows) => [...pagesOf(rows)]),
+  );
+  return Array.from({ length: concurrency }, (_, to) => {
+    const final = (share ?? expect.unreachable)();
+    const batches = shares.flatMap((each) => each[to] ?? []);
+    const opened = batches.map((batch) => [batch.length, final.add(CONTEXT, batch).opened]);
+    return JSON.stringify([opened, tuplesOf(final.results(CONTEXT))]);
   });
 }
 
 test.each(['1', '2'])('long answers, known or not, give what their pages give, seed %s', (seed) => {
   const random = new Rng(seed, 'answers');
-  const answers = Array.from({ length: 8 }, () => answer(random));
+  // No count is NULL.
+  const [maxima, counts] = ([null, 0] as const).map((nothing) =>
+    Array.from({ length: 8 }, () => answer(random, nothing)),
+  );
   for (let round = 0; round < 24; round++) {
-    const spec = specOf(random.nextInt(4) === 0 ? 'COUNT' : 'MAX');
+    const answers = random.nextInt(4) === 0 ? counts : maxima;
+    const spec = specOf(answers === counts ? 'COUNT' : 'MAX');
     const tables = TABLE_BYTES[random.nextInt(3) === 0 ? 'v5.5.0-nightly' : 'v8.5.0'];
     const bytes = groupBytes(spec, [random.nextInt(2) === 0], tables);
     const parts = { ctx: CONTEXT, spec, bytes, concurrency: 2 + random.nextInt(3) };
-    const chunks = Array.from(
-      { length: 1 + (round % 4) },
-      () => answers[random.nextInt(8)] as Chunk,
+    const given = [1 + (round % 4), 1, random.nextInt(3)].map((length) =>
+      Array.from({ length }, () => answers?.[random.nextInt(8)] as Chunk),
     );
     const spills = random.nextInt(3) === 0;
-    const told = (groups: PartialGroups) => [
-      groups.total,
-      spills ? JSON.stringify(groups.shares(256).map(tuplesOf)) : handedOver(groups, parts),
-    ];
-    const pages = chunks.flatMap((chunk) => [...pagesOf(chunk)]);
-    expect(told(groupsOf(chunks, parts))).toEqual(told(groupsOf(pages, parts)));
+    const told = (inputs: readonly Chunk[][], byCode: boolean) => {
+      const workers = inputs.map((chunks) => groupsOf(chunks, parts));
+      const spilled = (groups: PartialGroups) => JSON.stringify(groups.shares(256).map(tuplesOf));
+      const totals = workers.map(({ total }) => total);
+      return [totals, spills ? workers.map(spilled) : merged(workers, parts, byCode)];
+    };
+    const pages = given.map((chunks) => chunks.flatMap((chunk) => [...pagesOf(chunk)]));
+    expect(told(given, true)).toEqual(told(pages, false));
   }
+});
+
+test('few keys of a large dictionary, or keys of two, are not merged by their codes', () => {
+  const spec = specOf('MAX');
+  const bytes = groupBytes(spec, [true], TABLE_BYTES['v8.5.0']);
+  const parts = { ctx: CONTEXT, spec, bytes, concurrency: 5 };
+  const whole = answer(new Rng('1', 'answers'));
+  const [names, values] = [new StringColumn(1, new Dictionary()), new NumberColumn(1)];
+  names.push('n1');
+  values.push(1);
+  const byCode = (...chunks: Chunk[]) => {
+    const workers = chunks.map((chunk) => ({ groups: groupsOf([chunk], parts) }));
+    return mergeByCode(CONTEXT, spec, workers) !== undefined;
+  };
+  expect(byCode(whole)).toBe(true);
+  expect(byCode(view(whole, 0, 100))).toBe(false);
+  expect(byCode(whole, { columns: [names, values], length: 1 })).toBe(false);
 });
 
 test('the shares of an answer outlast the statement', () => {

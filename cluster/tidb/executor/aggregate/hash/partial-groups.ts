@@ -1,11 +1,12 @@
 import { cached } from '../../../../shared/cached.ts';
-import type { Column } from '../../../../shared/columns/column.ts';
+import type { Column, StringColumn } from '../../../../shared/columns/column.ts';
+import type { Dictionary } from '../../../../shared/columns/dictionary.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../../chunk.ts';
 import type { StatementContext } from '../../context.ts';
 import { MapBuckets } from '../../go-map-bytes.ts';
+import { CodeSet } from '../../rows/code-set.ts';
 import { computeColumn, pagesOf, RowBuffer, take, view } from '../../rows/columns.ts';
 import { nameOf } from '../bulk-grouping.ts';
-import { GroupTable } from '../group-table.ts';
 import { CACHED_ROWS, Grouping, type GroupingSpec } from '../grouping.ts';
 import { type GroupBytes, GroupMeter, type Growth } from './hash-agg-bytes.ts';
 
@@ -21,8 +22,7 @@ export interface GroupParts {
 /** A store's long answer, in which no key comes twice: it needs no map. */
 interface Digest {
   readonly partials: Chunk;
-  /** The groups of each destination, by the number of destinations. */
-  readonly shares: Map<number, Chunk[]>;
+  readonly keys: Chunk;
 }
 
 /**
@@ -30,6 +30,8 @@ interface Digest {
  * a region's rows stay as they are (`tikv/reading/bulk-scan.ts`).
  */
 const DIGESTS = new WeakMap<readonly Column[], Map<string, Digest | undefined>>();
+/** The rows of a digest for each destination, by the number of destinations. */
+const SHARES = new WeakMap<Chunk, Map<number, Chunk[]>>();
 
 /** The groups of a partial worker, until it hands them over or spills them. */
 export class PartialGroups {
@@ -40,8 +42,8 @@ export class PartialGroups {
   private readonly meter: GroupMeter;
   /** All that came so far, while the grouping has not been needed. */
   private readonly answers: (Digest & { readonly chunk: Chunk })[] = [];
-  /** Of several answers: all keys, and the groups that the first one lacks. */
-  private seen: GroupTable | undefined = undefined;
+  /** Of several answers: all keys, and those that the first one lacks. */
+  private readonly seen = new CodeSet();
   private later = new RowBuffer();
 
   constructor(private readonly parts: GroupParts) {
@@ -64,37 +66,45 @@ export class PartialGroups {
 
   /** Keys and partial results for each destination, by the hash of the key; to be read only. */
   shares(destinations: number): readonly Chunk[] {
-    if (this.answers.length === 1) return this.sharesOf(this.answers[0] as Digest, destinations);
+    const [first, second] = this.answers;
+    if (first && !second) return this.sharesOf(first.partials, destinations);
     const grouping = this.grouped();
     grouping.table.close();
     return this.divided(grouping.partials(this.parts.ctx), destinations);
   }
 
-  /**
-   * The same for final workers, in batches. Several answers are not merged for that: a batch has
-   * each group as it first came, and the later answers are `repeats`, which open no group.
-   */
-  handOver(destinations: number): { batches: Chunk[]; repeats: Chunk[] }[] {
-    const ofAnswers = this.answers.map((digest) => this.sharesOf(digest, destinations));
-    const [first = this.shares(destinations), ...others] = ofAnswers;
+  /** The keys alone, in the batches that the shares have; several answers are not merged for it. */
+  keyBatches(destinations: number): Chunk[][] {
+    const { answers, grouping } = this;
+    grouping.table.close();
     const later = this.divided(this.later, destinations);
-    this.seen?.close();
-    return first.map((share, to) => ({
-      batches: batchesOf(share, later[to]),
-      repeats: others.map((shares) => shares[to] as Chunk),
-    }));
+    const shares = answers[0]
+      ? this.sharesOf(answers[0].keys, destinations)
+      : this.divided(grouping.keyRows, destinations);
+    return shares.map((share, to) => batchesOf(share, later[to]));
+  }
+
+  /** Keys and partial results; a key may be in more than one chunk. */
+  partials(): Chunk[] {
+    if (this.answers.length === 0) return [this.grouping.partials(this.parts.ctx)];
+    return this.answers.map(({ partials }) => partials);
+  }
+
+  /** That of the first key, if it is a string. */
+  get dictionary(): Dictionary | undefined {
+    const [key] = (this.answers[0]?.keys ?? this.grouping.keyRows).columns;
+    return key?.kind === 'string' ? key.dictionary : undefined;
   }
 
   private addAnswer(chunk: Chunk, digest: Digest): Growth {
-    const { answers, later } = this;
-    if (answers.push({ ...digest, chunk }) === 1) return this.measured(digest.partials, 0);
+    const { answers, later, seen } = this;
+    if (answers.push({ ...digest, chunk }) === 1) return this.measured(digest.keys, 0);
     const before = later.length;
-    const unseen = this.seen === undefined ? answers : [digest];
-    this.seen ??= new GroupTable(this.parts.spec.keys.map(({ type }) => type));
-    for (const [i, { partials }] of unseen.entries()) {
-      for (const page of pagesOf(partials, CACHED_ROWS)) {
-        const opened = this.seen.assign(page.columns.slice(0, 1), page.length);
-        if (i === unseen.length - 1) later.append(page, this.seen.fresh, opened);
+    const unseen = answers.length === 2 ? answers : [digest];
+    for (const [i, { keys }] of unseen.entries()) {
+      for (const page of pagesOf(keys, CACHED_ROWS)) {
+        const opened = seen.add((page.columns[0] as StringColumn).codes, page.length);
+        if (i === unseen.length - 1) later.append(page, seen.fresh, opened);
       }
     }
     return this.measured(later, before);
@@ -102,7 +112,7 @@ export class PartialGroups {
 
   /** Bytes of the groups from `first` on. */
   private measured({ columns, length }: Chunk, first: number): Growth {
-    return this.meter.grown({ opened: length - first, count: length }, columns.slice(0, 1));
+    return this.meter.grown({ opened: length - first, count: length }, columns);
   }
 
   /** The grouping, with all that came; their bytes have been counted. */
@@ -114,8 +124,9 @@ export class PartialGroups {
     return this.grouping;
   }
 
-  private sharesOf({ partials, shares }: Digest, destinations: number): Chunk[] {
-    return cached(shares, destinations, () => this.divided(partials, destinations));
+  private sharesOf(rows: Chunk, destinations: number): Chunk[] {
+    const shares = cached(SHARES, rows, () => new Map<number, Chunk[]>());
+    return cached(shares, destinations, () => this.divided(rows, destinations));
   }
 
   private divided(partials: Chunk, destinations: number): Chunk[] {
@@ -134,15 +145,14 @@ export class PartialGroups {
     const { length } = chunk;
     if (!spec.merges || length <= MAX_CHUNK_ROWS || key?.kind !== 'string') return undefined;
     const name = this.grouping.count === 0 ? nameOf(spec, key.dictionary) : undefined;
-    // A repeated group would be counted twice.
-    const counts = this.count > 0 && spec.aggregates.some((each) => each.name === 'COUNT');
-    if (name === undefined || counts) return undefined;
+    if (name === undefined || (this.dictionary ?? key.dictionary) !== key.dictionary)
+      return undefined;
     const digests = cached(DIGESTS, chunk.columns, () => new Map<string, Digest | undefined>());
     return cached(digests, name, () => {
       if (!ascends(key.codes, length)) return undefined;
       const args = spec.aggregates.flatMap((aggregate) => aggregate.args);
       const columns = [key, ...args.map((arg) => computeColumn(ctx, arg, chunk))];
-      return { partials: { columns, length }, shares: new Map() };
+      return { partials: { columns, length }, keys: { columns: [key], length } };
     });
   }
 }

@@ -1,0 +1,72 @@
+import type { StringColumn } from '../../../../shared/columns/column.ts';
+import { hasNull } from '../../../../shared/columns/column-nulls.ts';
+import type { Chunk } from '../../../chunk.ts';
+import type { StatementContext } from '../../context.ts';
+import { CodeSet } from '../../rows/code-set.ts';
+import { take } from '../../rows/columns.ts';
+import { nameOf } from '../bulk-grouping.ts';
+import { type GroupingSpec, Groups } from '../grouping.ts';
+import { type GroupedRows, newState } from '../states.ts';
+import type { PartialGroups } from './partial-groups.ts';
+
+/** Every string of the dictionary gets a state, so there may be only so many for each group. */
+const SPREAD = 8;
+
+/**
+ * The groups of all final workers, merged at once: the code of a key is the number of its state,
+ * so that nothing is looked up. The workers then need only keys, to charge for them and to put the
+ * results in their order. Undefined where the order of merging matters, or keys are no codes.
+ */
+export function mergeByCode(
+  ctx: StatementContext,
+  spec: GroupingSpec,
+  workers: readonly { readonly groups: PartialGroups }[],
+): (() => CodedShare) | undefined {
+  const filled = workers.map(({ groups }) => groups).filter(({ count }) => count > 0);
+  const strings = filled[0]?.dictionary;
+  if (strings === undefined || filled.some((each) => each.dictionary !== strings)) return undefined;
+  const length = strings.strings.length + 1;
+  const groups = filled.reduce((sum, { count }) => sum + count, 0);
+  if (length > SPREAD * groups || nameOf(spec, strings) === undefined) return undefined;
+  const states = spec.aggregates.map(newState);
+  for (const chunk of filled.flatMap((each) => each.partials())) {
+    const groups = placesOf(chunk, length);
+    const rows = { groups, count: length, fresh: groups, opened: 0, sorted: false };
+    for (const state of states) state.merge(ctx, chunk, rows);
+  }
+  const merged = { columns: states.map((state) => state.results(ctx, length)), length };
+  const known = new CodeSet();
+  return () => new CodedShare(spec, merged, known);
+}
+
+/** The place of each row's key among `places`: its code, or for NULL the last. */
+function placesOf({ columns, length }: Chunk, places: number): Int32Array {
+  const key = columns[0] as StringColumn;
+  return hasNull(key, length) ? key.codes.map((code) => (code < 0 ? places - 1 : code)) : key.codes;
+}
+
+/** One final worker's share of such groups. */
+export class CodedShare extends Groups {
+  constructor(
+    spec: GroupingSpec,
+    private readonly merged: Chunk,
+    private readonly known: CodeSet,
+  ) {
+    super({ ...spec, aggregates: [] });
+  }
+
+  add(ctx: StatementContext, keys: Chunk): GroupedRows {
+    const opened = this.known.add((keys.columns[0] as StringColumn).codes, keys.length);
+    const { fresh } = this.known;
+    const rows = { groups: fresh, count: this.count + opened, fresh, opened, sorted: false };
+    this.take(ctx, keys, keys.columns, rows);
+    return rows;
+  }
+
+  override results(ctx: StatementContext): Chunk {
+    const { merged, count } = this;
+    const keys = super.results(ctx);
+    const { columns } = take(merged, placesOf(keys, merged.length), 0, count);
+    return { columns: [...keys.columns, ...columns], length: count };
+  }
+}

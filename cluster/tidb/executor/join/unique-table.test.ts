@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { Rng } from '../../../sim/index.ts';
+import { type CodedKeys, UniqueTable } from './unique-table.ts';
+
+const CODES = 40;
+
+/** @param seconds the second key of each code; undefined: the table lacks it */
+function tableOf(seconds: readonly (number | undefined)[]): UniqueTable {
+  const codes = Int32Array.from([...seconds.keys()].filter((code) => seconds[code] !== undefined));
+  const table = new UniqueTable();
+  const { length } = codes;
+  table.add({ codes, seconds: Float64Array.from(codes, (code) => seconds[code] ?? 0), length });
+  table.layOut(length);
+  return table;
+}
+
+function pairsOf(table: UniqueTable, keys: CodedKeys, lent: boolean): number[][] {
+  const count = table.find(keys, lent);
+  return [[...table.probe.subarray(0, count)], [...table.build.subarray(0, count)]];
+}
+
+test.each(['1', '2', '3'])('lent rows find the same in table after table, seed %s', (seed) => {
+  const random = new Rng(seed, 'tables');
+  const oneIn = (times: number) => random.nextInt(times) === 0;
+  const seconds = Float64Array.from({ length: 600 }, () => random.nextInt(14) - 2);
+  const [usual, other] = [0, 1].map(() => Int32Array.from(seconds, () => random.nextInt(CODES)));
+  const latest: (number | undefined)[] = [];
+  for (let round = 0; round < 300; round++) {
+    const code = random.nextInt(CODES);
+    if (oneIn(40)) latest.length = code;
+    else if (oneIn(10)) latest[code] = [undefined, 0, 128][random.nextInt(3)];
+    else latest[code] = ((latest[code] ?? 0) % 128) + random.nextInt(4);
+    const table = tableOf(latest);
+    const from = 200 * random.nextInt(2);
+    const length = oneIn(8) ? 300 : 200;
+    const codes = (oneIn(10) ? other : usual)?.subarray(oneIn(20) ? from + 1 : from) as Int32Array;
+    const keys = { codes, seconds: seconds.subarray(from), length };
+    expect(pairsOf(table, keys, true)).toEqual(pairsOf(table, keys, false));
+  }
+});
+
+test('a lent row below its key is not looked at again until a key falls', () => {
+  const keys = { codes: Int32Array.of(0, 0, 1), seconds: Float64Array.of(1, 2, 7), length: 3 };
+  expect(pairsOf(tableOf([2, 7]), keys, true)[0]).toEqual([1, 2]);
+  // No store does this; it shows which rows are read.
+  keys.seconds[0] = 3;
+  expect(pairsOf(tableOf([3, 7]), keys, true)[0]).toEqual([2]);
+  expect(pairsOf(tableOf([3, 6]), keys, true)[0]).toEqual([0]);
+});
