@@ -53,7 +53,6 @@ export class UniqueTable {
   /** Keeps the keys, which must not change. False: one is NULL or came twice; the table is void. */
   add(keys: CodedKeys): boolean {
     const { codes, length, seconds = withRoom(ZEROS, length) } = keys;
-    if (this.seen.add(codes, length) < length) return false;
     for (let row = 0; row < length; row++) {
       const code = codes[row] as number;
       if (code >= this.places) this.places = code + 1;
@@ -63,6 +62,7 @@ export class UniqueTable {
       if (isNullWord(second)) return false;
       this.small = false;
     }
+    if (this.seen.add(codes, length, this.places) < length) return false;
     this.chunks.push(keys);
     return true;
   }

@@ -6,20 +6,19 @@ export class CodeSet {
   fresh = new Int32Array(0);
   private words = new Int32Array(0);
 
-  /** Adds the codes of some rows; how many were new. */
-  add(codes: Int32Array, length: number): number {
+  /** Adds the codes of some rows, which are below `end`; how many were new. */
+  add(codes: Int32Array, length: number, end: number): number {
+    this.words = withRoom(this.words, (end >> 5) + 1);
     this.fresh = withRoom(this.fresh, length);
-    let { words, fresh } = this;
+    const { words, fresh } = this;
     let count = 0;
     for (let row = 0; row < length; row++) {
       const bit = (codes[row] as number) + 1;
-      if (bit >> 5 >= words.length) words = withRoom(words, (bit >> 5) + 1);
       const word = words[bit >> 5] as number;
       if ((word & (1 << bit)) !== 0) continue;
       words[bit >> 5] = word | (1 << bit);
       fresh[count++] = row;
     }
-    this.words = words;
     return count;
   }
 }

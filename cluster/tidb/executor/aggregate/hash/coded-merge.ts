@@ -56,7 +56,8 @@ export class CodedShare extends Groups {
   }
 
   add(ctx: StatementContext, keys: Chunk): GroupedRows {
-    const opened = this.known.add((keys.columns[0] as StringColumn).codes, keys.length);
+    const { codes } = keys.columns[0] as StringColumn;
+    const opened = this.known.add(codes, keys.length, this.merged.length);
     const { fresh } = this.known;
     const rows = { groups: fresh, count: this.count + opened, fresh, opened, sorted: false };
     this.take(ctx, keys, keys.columns, rows);

@@ -103,7 +103,8 @@ export class PartialGroups {
     const unseen = answers.length === 2 ? answers : [digest];
     for (const [i, { keys }] of unseen.entries()) {
       for (const page of pagesOf(keys, CACHED_ROWS)) {
-        const opened = seen.add((page.columns[0] as StringColumn).codes, page.length);
+        const { codes, dictionary } = page.columns[0] as StringColumn;
+        const opened = seen.add(codes, page.length, dictionary.strings.length);
         if (i === unseen.length - 1) later.append(page, seen.fresh, opened);
       }
     }
