@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chunkOf, columnAt } from '../../../../testing/sql/operator-world.ts';
+import { StringColumn } from '../../../shared/columns/column.ts';
+import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { Stored } from '../../../shared/key.ts';
 import { BIGINT, type SqlType, TEXT } from '../../schema/catalog-type.ts';
 import type { StatementContext } from '../context.ts';
@@ -84,4 +86,18 @@ test('strings that come once each are told apart by second keys with equal low b
     }),
     { seed: 4, numRuns: 200 },
   );
+});
+
+test('strings that come once each are found by their texts from another dictionary', () => {
+  const chunkWith = (texts: readonly (string | null)[]) => {
+    const column = new StringColumn(1, new Dictionary());
+    for (const text of texts) column.push(text);
+    return { columns: [column], length: texts.length };
+  };
+  const keys = [columnAt(0, TEXT)];
+  const table = new BuildTable(keys, undefined);
+  table.add(CONTEXT, chunkWith(['a', 'b', 'c']));
+  const pairs = { probe: new Int32Array(3), build: new Int32Array(3), count: 0 };
+  table.match(table.probe(CONTEXT, chunkWith(['x', 'c', null, 'a ']), keys), pairs);
+  expect(pairs).toEqual({ probe: Int32Array.of(1, 3, 0), build: Int32Array.of(2, 0, 0), count: 2 });
 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { PutWrite } from '../../../mvcc/engine.ts';
 import type { WriteType } from '../../../mvcc/records.ts';
 import { NO_BUGS } from '../../../shared/bugs.ts';
+import { isCopied } from '../../../shared/columns/column-view.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import { keySpace, makeKey, prefixEnd, type Stored } from '../../../shared/key.ts';
 import { PROFILES } from '../../../shared/profiles.ts';
@@ -157,4 +158,12 @@ test('a replica that has missed a write does not answer with the rows of another
   table.catchUp();
   expect(told(table.read(table.leader)).columns).toContain('n1,77,');
   expect(told(table.read(table.follower)).columns).not.toContain('n1,77,');
+});
+
+test('a join can tell the rows that a copy lends from those gathered for one statement', () => {
+  const table = new Replicas();
+  const areCopied = () => table.read(table.leader, {}).columns.map(isCopied);
+  expect(areCopied()).toEqual([false, false]);
+  table.read(table.leader);
+  expect(areCopied()).toEqual([true, true]);
 });
