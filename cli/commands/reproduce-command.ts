@@ -64,7 +64,8 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   say(`TiDB issue ${issue}, seed ${seed}: simulates the run of the issue on three versions`);
   const report = await reproduce({
     ...{ issue, seed, settings, jobs, timeoutMs, out, program: ownProgram(), stop },
-    reached: (title, part) => void parts.set(title, part),
+    // The final reads and checks are still to come, and take minutes at full size.
+    reached: (title, part) => void parts.set(title, Math.min(part, 0.99)),
     done: (column) => {
       parts.set(column.title, 1);
       say(oneLine(column));
