@@ -312,8 +312,8 @@ export class RaftScript implements CommandRunner {
     return [...this.now.hosts.keys()].flatMap((id) => {
       const peer = raft?.progress(id);
       if (peer === undefined || id === raft?.id) return [];
-      const { state, match, next, inflight } = peer;
-      return `${id}: ${state} match=${match} next=${next} inflight=${inflight.length}`;
+      const { state, match, next, inflightCount } = peer;
+      return `${id}: ${state} match=${match} next=${next} inflight=${inflightCount}`;
     });
   }
 

@@ -90,13 +90,9 @@ export class UniqueTable {
     const { codes, length, seconds: others = withRoom(ZEROS, length) } = keys;
     this.probe = withRoom(this.probe, length);
     this.build = withRoom(this.build, length);
-    const { probe, build, rows, tags, seconds } = this;
-    const sifts = lent && this.small;
-    let likely = sifts ? this.sift(codes, others, length) : 0;
-    for (let row = sifts ? length : 0; row < length; row++) {
-      const tag = (others[row] as number) & TAG_BITS;
-      if (tags[codes[row] as number] === tag) probe[likely++] = row;
-    }
+    const { probe, build, rows, seconds } = this;
+    const likely =
+      lent && this.small ? this.sift(codes, others, length) : this.tagged(codes, others, length);
     for (let i = 0; i < likely; i++) build[i] = rows[codes[probe[i] as number] as number] as number;
     let count = 0;
     for (let i = 0; i < likely; i++) {
@@ -109,10 +105,20 @@ export class UniqueTable {
     return count;
   }
 
+  /** Puts the rows whose second key has their code's tag into `probe`; how many. */
+  private tagged(codes: Int32Array, seconds: Float64Array, length: number): number {
+    const { tags, probe } = this;
+    let likely = 0;
+    for (let row = 0; row < length; row++) {
+      const tag = (seconds[row] as number) & TAG_BITS;
+      if (tags[codes[row] as number] === tag) probe[likely++] = row;
+    }
+    return likely;
+  }
+
   /**
-   * Puts the rows whose second key is their code's tag into `probe`; how many. A row that is below
-   * its tag matches in no table whose tags have only grown, as those of a MAX do when rows are
-   * added: it is not looked at again.
+   * The same where the tags say it all. A row that is below its tag matches in no table whose tags
+   * have only grown, as those of a MAX do when rows are added: it is not looked at again.
    */
   private sift(codes: Int32Array, seconds: Float64Array, length: number): number {
     const { tags, probe, build: kept } = this;

@@ -26,8 +26,8 @@ export function mergeByCode(
   const strings = filled[0]?.dictionary;
   if (strings === undefined || filled.some((each) => each.dictionary !== strings)) return undefined;
   const length = strings.strings.length + 1;
-  const groups = filled.reduce((sum, { count }) => sum + count, 0);
-  if (length > SPREAD * groups || nameOf(spec, strings) === undefined) return undefined;
+  const total = filled.reduce((sum, { count }) => sum + count, 0);
+  if (length > SPREAD * total || nameOf(spec, strings) === undefined) return undefined;
   const states = spec.aggregates.map(newState);
   for (const chunk of filled.flatMap((each) => each.partials())) {
     const groups = placesOf(chunk, length);

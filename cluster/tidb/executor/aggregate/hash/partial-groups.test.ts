@@ -44,7 +44,7 @@ function groupsOf(chunks: readonly Chunk[], parts: GroupParts): PartialGroups {
   return groups;
 }
 
-/** Of each final worker: the length of each batch, the groups that it opened, and the results. */
+/** Of each final worker: the keys of each batch, the groups that it opened, and the results. */
 function merged(workers: readonly PartialGroups[], parts: GroupParts, byCode: boolean) {
   const { spec, concurrency } = parts;
   const all = workers.map((groups) => ({ groups }));
@@ -57,7 +57,10 @@ function merged(workers: readonly PartialGroups[], parts: GroupParts, byCode: bo
   return Array.from({ length: concurrency }, (_, to) => {
     const final = (share ?? expect.unreachable)();
     const batches = shares.flatMap((each) => each[to] ?? []);
-    const opened = batches.map((batch) => [batch.length, final.add(CONTEXT, batch).opened]);
+    const opened = batches.map((batch) => [
+      tuplesOf(batch).map(([key]) => key),
+      final.add(CONTEXT, batch).opened,
+    ]);
     return JSON.stringify([opened, tuplesOf(final.results(CONTEXT))]);
   });
 }
