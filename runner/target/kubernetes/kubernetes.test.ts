@@ -97,7 +97,7 @@ test('each fault is an object of Chaos Mesh at its moment, on the pods it names'
   await rival.release();
   const podOf = (node: string) => members.find(({ name }) => name === node)?.pod;
   const skew = fault('skew', 'pd-0', 1, 2, { offsetUs: 100_000 });
-  const kills = [fault('kill', 'tikv-1', 1, 2), fault('kill', 'tidb-0', 3, 4)];
+  const kills = [fault('kill', 'tikv-1', 0, 2), fault('kill', 'tidb-0', 3, 4)];
   const { faults, bad } = await runOn('new', 5, skew, ...kills);
   expect(bad).toEqual([]);
   expect(faults.map(({ tookEffect, healed }) => tookEffect && healed)).toEqual([true, true, true]);
