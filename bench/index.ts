@@ -12,7 +12,7 @@
 
 import { writeFileSync } from 'node:fs';
 import Table from 'cli-table3';
-import { tuneCompiler } from '../runner/run/compiler.ts';
+import { optimiseEarly, tuneCompiler } from '../runner/run/compiler.ts';
 import { unknownName } from '../runner/settings/suggest.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { type EngineName, runEngine } from './analytic.ts';
@@ -75,6 +75,7 @@ function show(value: number): string {
 }
 
 tuneCompiler();
+optimiseEarly();
 const [flag, name, rows] = process.argv.slice(2);
 if (flag === '--measure') {
   const figures = await SCENARIOS[name as ScenarioName]();

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { githubNoteOfRun } from '../../reports/ci/github.ts';
 import { renderText } from '../../reports/text/text.ts';
+import { optimiseEarly } from '../../runner/run/compiler.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { progressOn, SILENT } from '../../runner/run/progress.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -49,6 +50,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   progress.say(`${options.case}, seed ${options.seed}`);
   // Mistakes and the first line do not wait for the simulator.
   const { run } = await import('../../runner/run/run.ts');
+  optimiseEarly();
   let exitCode: number = EXIT.unknown;
   const interrupt = new Interrupt(progress.say, flags.tied, () => process.exit(exitCode));
   const stopping = (): boolean => interrupt.asked;
@@ -76,6 +78,7 @@ export async function replayCommand(run: string, flags: OutputFlags & OutFlags):
   const folder = await runNamed(run, flags);
   // Mistakes are answered before the simulator is loaded.
   const { replay, replayAnswer } = await import('../../runner/run/replay.ts');
+  optimiseEarly();
   const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);
   const interrupt = new Interrupt(progress.say, flags.tied);
   const result = await replay(folder, progress, () => interrupt.asked);

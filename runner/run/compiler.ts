@@ -1,7 +1,8 @@
+import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 
-/** The first V8 that knows the flag below; an older one complains of it on standard error. */
-const COUNTS_ALL_MEMORY = 13;
+/** An older V8 complains on standard error of flags that it does not know. */
+const KNOWS_ALL_FLAGS = Number.parseInt(process.versions.v8, 10) >= 13;
 
 /**
  * Suits V8 to a program of many functions, none of which is hot. It inlines so much of the
@@ -15,11 +16,25 @@ export function tuneCompiler(): void {
   // Entries of Raft's log outlive a collection, so V8 would make all their like in the old
   // generation, where the dead ones keep whole transactions alive.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  if (!KNOWS_ALL_FLAGS) return;
+  // Events, requests and messages each come in more than four shapes.
+  setFlagsFromString('--max-valid-polymorphic-map-count=20');
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=600');
   // Typed arrays come and go by the gigabyte. V8 would collect everything each time that they have
   // grown by some 32 MiB, at any size of the heap: a seventh of a run at scale 1.
-  if (Number.parseInt(process.versions.v8, 10) >= COUNTS_ALL_MEMORY) {
-    setFlagsFromString('--external-memory-accounted-in-global-limit');
-  }
+  setFlagsFromString('--external-memory-accounted-in-global-limit');
+}
+
+/**
+ * For a run that has the machine to itself. A generator does little at each step, so V8 would
+ * optimise it only late in a simulated hour. Compiling sooner takes a tenth off that hour, but on
+ * another core: a soak, which has none to spare, would need a third more CPU time.
+ */
+export function optimiseEarly(): void {
+  if (!KNOWS_ALL_FLAGS || availableParallelism() < 2) return;
+  setFlagsFromString('--invocation-count-for-maglev=150');
+  setFlagsFromString('--invocation-count-for-turbofan=1000');
+  setFlagsFromString('--minimum-invocations-after-ic-update=100');
 }
 
 const LARGE_BYTES = 3 * 2 ** 30;
