@@ -3,7 +3,8 @@ import { CodeSet } from '../rows/code-set.ts';
 import { isNullWord } from '../rows/keys.ts';
 import { withRoom } from '../with-room.ts';
 
-const TAG_BITS = 127;
+const TAG_WIDTH = 7;
+const TAG_BITS = 2 ** TAG_WIDTH - 1;
 const NO_ROW = -1;
 const ZEROS = new Float64Array(4096);
 
@@ -14,7 +15,7 @@ export interface CodedKeys {
   readonly length: number;
 }
 
-/** The `rows` of a lent page that were not below `tags`. */
+/** The `rows` of a lent page that were not below `tags`, two words each: see `candidates`. */
 interface Sifted {
   readonly codes: Int32Array;
   readonly length: number;
@@ -24,6 +25,19 @@ interface Sifted {
 
 /** By the array of the second keys, then by the page's place in it. */
 const SIFTED = new WeakMap<ArrayBufferLike, Map<number, Sifted>>();
+
+/** Rows that a tag can match: the code, then the row's number above its second key. */
+function candidates(codes: Int32Array, seconds: Float64Array, length: number): Int32Array {
+  const rows = new Int32Array(2 * length);
+  let end = 0;
+  for (let row = 0; row < length; row++) {
+    const second = seconds[row] as number;
+    if ((second & TAG_BITS) !== second) continue;
+    rows[end++] = codes[row] as number;
+    rows[end++] = (row << TAG_WIDTH) | second;
+  }
+  return rows.subarray(0, end);
+}
 
 function sameView(a: Int32Array, b: Int32Array): boolean {
   return a.buffer === b.buffer && a.byteOffset === b.byteOffset;
@@ -91,8 +105,8 @@ export class UniqueTable {
     this.probe = withRoom(this.probe, length);
     this.build = withRoom(this.build, length);
     const { probe, build, rows, seconds } = this;
-    const likely =
-      lent && this.small ? this.sift(codes, others, length) : this.tagged(codes, others, length);
+    if (lent && this.small) return this.sift(codes, others, length);
+    const likely = this.tagged(codes, others, length);
     for (let i = 0; i < likely; i++) build[i] = rows[codes[probe[i] as number] as number] as number;
     let count = 0;
     for (let i = 0; i < likely; i++) {
@@ -117,25 +131,31 @@ export class UniqueTable {
   }
 
   /**
-   * The same where the tags say it all. A row that is below its tag matches in no table whose tags
+   * Finds the pairs where the tags say it all. A row that is below its tag matches in no table whose tags
    * have only grown, as those of a MAX do when rows are added: it is not looked at again.
    */
   private sift(codes: Int32Array, seconds: Float64Array, length: number): number {
-    const { tags, probe, build: kept } = this;
+    const { tags, probe, build } = this;
     const pages = cached(SIFTED, seconds.buffer, () => new Map<number, Sifted>());
     const last = pages.get(seconds.byteOffset);
     const holds = last?.length === length && sameView(last.codes, codes) && this.grew(last.tags);
-    const rows = holds ? last.rows : undefined;
-    let [likely, count] = [0, 0];
-    for (let i = 0, end = rows?.length ?? length; i < end; i++) {
-      const row = rows === undefined ? i : (rows[i] as number);
-      const above = (seconds[row] as number) - (tags[codes[row] as number] ?? NO_ROW);
-      if (above === 0) probe[likely++] = row;
-      if (above >= 0) kept[count++] = row;
+    const rows = holds ? last.rows : candidates(codes, seconds, length);
+    let [count, end] = [0, 0];
+    for (let i = 0; i < rows.length; i += 2) {
+      const code = rows[i] as number;
+      const word = rows[i + 1] as number;
+      const above = (word & TAG_BITS) - (tags[code] ?? NO_ROW);
+      if (above < 0) continue;
+      rows[end++] = code;
+      rows[end++] = word;
+      if (above > 0) continue;
+      probe[count] = word >> TAG_WIDTH;
+      build[count++] = code;
     }
-    const left = count === rows?.length ? rows : kept.slice(0, count);
+    const left = holds ? rows.subarray(0, end) : rows.slice(0, end);
     pages.set(seconds.byteOffset, { codes, length, tags, rows: left });
-    return likely;
+    for (let i = 0; i < count; i++) build[i] = this.rows[build[i] as number] as number;
+    return count;
   }
 
   private grew(earlier: Int8Array): boolean {
