@@ -64,8 +64,7 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   say(`TiDB issue ${issue}, seed ${seed}: simulates the run of the issue on three versions`);
   const report = await reproduce({
     ...{ issue, seed, settings, jobs, timeoutMs, out, program: ownProgram(), stop },
-    // The final reads and checks are still to come, and take minutes at full size.
-    reached: (title, part) => void parts.set(title, Math.min(part, 0.99)),
+    reached: (title, part) => void parts.set(title, part),
     done: (column) => {
       parts.set(column.title, 1);
       say(oneLine(column));

@@ -43,11 +43,12 @@ const schema = 'wavetank.run/1';
 const cause = given ?? 'cause of ' + verdict;
 const checks = [];
 const answer = { schema, verdict, cause, runDir, memory, verifications, checks, report: '' };
+process.send({ reached: 1 });
 process.send({ answer, residentBytes: 1000 });
 });
 `;
 
-async function outcome(v5: Ending, v8: Ending): Promise<Reproduction> {
+async function outcome(v5: Ending, v8: Ending, parts: number[] = []): Promise<Reproduction> {
   const script = join(folder, 'worker.mjs');
   const endings = { 'v5.5.0-nightly': v5, 'v8.5.0': v8 };
   writeFileSync(script, `const ENDINGS = ${JSON.stringify(endings)};\n${WORKER}`);
@@ -56,8 +57,15 @@ async function outcome(v5: Ending, v8: Ending): Promise<Reproduction> {
     program: { file: process.execPath, before: [script] },
     stop: new AbortController().signal,
     done: () => {},
+    reached: (_title, part) => void parts.push(part),
   });
 }
+
+test('progress stays below 100 % while a run has no verdict', async () => {
+  const parts: number[] = [];
+  await outcome(PANIC, CALM, parts);
+  expect(new Set(parts)).toEqual(new Set([0, 0.99]));
+});
 
 describe('the issue is reproduced', () => {
   test('if the old version fails as in the issue and the new one does not', async () => {

@@ -34,7 +34,7 @@ export interface ReproduceRequest {
   readonly stop: AbortSignal;
   /** Told of each column when it has ended. */
   readonly done: (column: ColumnResult) => void;
-  /** Told how far a column is, by its title: 0 to 1. */
+  /** Told how far a column is, by its title: 0 to 0.99, until it is `done`. */
   readonly reached?: (title: string, part: number) => void;
 }
 
@@ -81,7 +81,8 @@ async function runColumn(
   const { title, expected } = column;
   const common = { title, expected, command: replayCommand(options, '') };
   if (stop.aborted) return { ...common, trouble: 'not begun', lines: [] };
-  const reached = (part: number): void => request.reached?.(title, part);
+  // The final reads and checks are still to come, and take minutes at full size.
+  const reached = (part: number): void => request.reached?.(title, Math.min(part, 0.99));
   const limits = { timeoutMs, graceMs: GRACE_MS, stop, reached };
   reached(0);
   const end = await runInWorker(pool, options, out, limits);

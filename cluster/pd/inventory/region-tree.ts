@@ -1,3 +1,4 @@
+import { countBefore } from '../../shared/binary-search.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import type { RegionRoute } from '../request.ts';
 import { isOlder } from './region-view.ts';
@@ -72,15 +73,7 @@ export class RegionTree<Report extends { readonly region: RegionInfo }> {
 
   /** How many regions end at `key` or before it. */
   private firstEndingBehind(key: string): number {
-    let low = 0;
-    let high = this.regions.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const { endKey } = (this.regions[middle] as Report).region;
-      if (endKey === '' || endKey > key) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return countBefore(this.regions, ({ region }) => region.endKey !== '' && region.endKey <= key);
   }
 }
 

@@ -1,3 +1,4 @@
+import { cached } from '../../shared/cached.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Datum } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
@@ -46,11 +47,9 @@ function* tsSecondsAgo(node: TidbNode, seconds: number): Wait<number> {
  * read at different times, since a statement here reads one snapshot.
  */
 function asOfClause(statement: Plannable): Expression | undefined {
-  let clauses = CLAUSES.get(statement);
-  if (clauses === undefined) {
-    clauses = nodesIn(statement).flatMap((node) => (node.kind === 'table' && node.asOf) || []);
-    CLAUSES.set(statement, clauses);
-  }
+  const clauses = cached(CLAUSES, statement, () =>
+    nodesIn(statement).flatMap((node) => (node.kind === 'table' && node.asOf) || []),
+  );
   const [first] = clauses;
   if (clauses.length > 1 || (first !== undefined && statement.kind !== 'select')) {
     throw notSimulated('AS OF TIMESTAMP in more than one place');

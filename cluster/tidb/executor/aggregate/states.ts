@@ -439,7 +439,6 @@ class ExtremeState extends AggregateState {
   /** Doubles that are ordered as the values are. */
   private plain(column: Column): Float64Array | undefined {
     if (column.vacant || column.kind === 'string') return undefined;
-    if (column.kind === 'real') return column.floats;
     return column.bigs === undefined && !isWrapped(this.arg.type) ? column.floats : undefined;
   }
 

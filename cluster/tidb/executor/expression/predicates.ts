@@ -1,5 +1,7 @@
 /** Expressions that answer true, false or unknown: 1, 0 or NULL. */
 
+import { countBefore } from '../../../shared/binary-search.ts';
+import { cached } from '../../../shared/cached.ts';
 import { folds, weightsOf } from '../../../shared/collations/sort-key.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { BIGINT, Coercibility, DOUBLE, type SqlType, TIME } from '../../schema/catalog-type.ts';
@@ -291,22 +293,14 @@ export function amongMany(
   const known = new WeakMap<StatementContext, Tuple[]>();
   const membersOf = (ctx: StatementContext): Tuple[] => {
     const all = list.map((item) => item.map((each) => constantValue(each, ctx)));
-    const sorted = all.filter((tuple) => !tuple.includes(null)).sort((a, b) => compare(a, b, ctx));
-    known.set(ctx, sorted);
-    return sorted;
+    return all.filter((tuple) => !tuple.includes(null)).sort((a, b) => compare(a, b, ctx));
   };
   const evaluate: Evaluate = (ctx, chunk, row) => {
     const tuple = operands.map((operand) => operand.evaluate(ctx, chunk, row));
     if (tuple.includes(null)) return slow.evaluate(ctx, chunk, row);
-    const sorted = known.get(ctx) ?? membersOf(ctx);
-    let [low, high] = [0, sorted.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const sign = compare(sorted[middle] as Tuple, tuple, ctx);
-      if (sign === 0) return 1;
-      if (sign < 0) low = middle + 1;
-      else high = middle;
-    }
+    const sorted = cached(known, ctx, () => membersOf(ctx));
+    const next = sorted[countBefore(sorted, (member) => compare(member, tuple, ctx) < 0)];
+    if (next !== undefined && compare(next, tuple, ctx) === 0) return 1;
     return sorted.length < list.length ? slow.evaluate(ctx, chunk, row) : 0;
   };
   return { ...slow, evaluate };

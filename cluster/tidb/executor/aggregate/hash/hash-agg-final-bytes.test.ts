@@ -19,7 +19,7 @@ function charges(
   const grouping = new Grouping(SPEC);
   const final = finalBytes(bytes, grouping, restores);
   let count = 0;
-  const all = [restores ? 0 : emptyFinalBytes(bytes.tables)];
+  const all = restores ? [] : [emptyFinalBytes(bytes.tables)];
   for (const [source, opened] of batches) {
     const keys: Column[] = [new NumberColumn(opened)];
     for (let i = 0; i < opened; i++) keys[0]?.push(1);
@@ -55,5 +55,5 @@ test('from v8.0 a restored partition is charged for its groups, but for no set a
   const state = 16;
   const key = 2;
   const given = charges('v8.5.0', [[0, 10]], true);
-  expect(given).toEqual([0, 516 + 10 * (state + key), 0]);
+  expect(given).toEqual([516 + 10 * (state + key), 0]);
 });
