@@ -131,8 +131,8 @@ export class UniqueTable {
   }
 
   /**
-   * Finds the pairs where the tags say it all. A row that is below its tag matches in no table whose tags
-   * have only grown, as those of a MAX do when rows are added: it is not looked at again.
+   * Finds the pairs where the tags say it all. A row that is below its tag matches in no table
+   * whose tags have only grown, as those of a MAX do when rows are added: it is passed over.
    */
   private sift(codes: Int32Array, seconds: Float64Array, length: number): number {
     const { tags, probe, build } = this;
