@@ -27,14 +27,12 @@ export function tuneCompiler(): void {
 
 /**
  * For a run that has the machine to itself. A generator does little at each step, so V8 would
- * optimise it only late in a simulated hour. Compiling sooner takes a tenth off that hour, but on
- * another core: a soak, which has none to spare, would need a third more CPU time.
+ * optimise it only late in a simulated hour. Compiling sooner takes CPU time on another core, which
+ * a soak cannot spare. To hasten the middle tier, Maglev, as well would take 70 MiB more.
  */
 export function optimiseEarly(): void {
   if (!KNOWS_ALL_FLAGS || availableParallelism() < 2) return;
-  setFlagsFromString('--invocation-count-for-maglev=150');
   setFlagsFromString('--invocation-count-for-turbofan=1000');
-  setFlagsFromString('--minimum-invocations-after-ic-update=100');
 }
 
 const LARGE_BYTES = 3 * 2 ** 30;
