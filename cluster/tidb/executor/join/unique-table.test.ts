@@ -47,3 +47,9 @@ test('a lent row below its key is not looked at again until a key falls', () => 
   expect(pairsOf(tableOf([3, 7]), keys, true)[0]).toEqual([2]);
   expect(pairsOf(tableOf([3, 6]), keys, true)[0]).toEqual([0]);
 });
+
+test('a lent row does not match a key with which it shares only the low bits', () => {
+  const seconds = Float64Array.of(130, 2.5, -126, Number.NaN, 2, 0);
+  const keys = { codes: Int32Array.of(0, 0, 0, 1, 0, 1), seconds, length: seconds.length };
+  expect(pairsOf(tableOf([2, 0]), keys, true)[0]).toEqual([4, 5]);
+});
