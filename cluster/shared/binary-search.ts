@@ -1,4 +1,4 @@
-/** How many items are before some place, where all that are come first. */
+/** How many items pass `isBefore`; the list is sorted so that all of these come first. */
 export function countBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0;
   for (let high = items.length; low < high; ) {

@@ -11,7 +11,7 @@ const KNOWS_ALL_FLAGS = Number.parseInt(process.versions.v8, 10) >= 13;
  * without optimising, takes a tenth off a soak of short runs.
  */
 export function tuneCompiler(): void {
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=400');
+  setFlagsFromString(`--max-inlined-bytecode-size-cumulative=${KNOWS_ALL_FLAGS ? 600 : 400}`);
   setFlagsFromString('--always-sparkplug');
   // Entries of Raft's log outlive a collection, so V8 would make all their like in the old
   // generation, where the dead ones keep whole transactions alive.
@@ -19,7 +19,6 @@ export function tuneCompiler(): void {
   if (!KNOWS_ALL_FLAGS) return;
   // Events, requests and messages each come in more than four shapes.
   setFlagsFromString('--max-valid-polymorphic-map-count=20');
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=600');
   // Typed arrays come and go by the gigabyte. V8 would collect everything each time that they have
   // grown by some 32 MiB, at any size of the heap: a seventh of a run at scale 1.
   setFlagsFromString('--external-memory-accounted-in-global-limit');

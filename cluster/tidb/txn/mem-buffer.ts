@@ -1,3 +1,4 @@
+import { countBefore } from '../../shared/binary-search.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 import type { Buffered, MemBuffer } from '../transaction.ts';
@@ -110,11 +111,5 @@ function byKey(a: Buffered, b: Buffered): number {
 
 /** Place of the first entry that is not before the key. */
 function placeOf(sorted: readonly Buffered[], encoded: string): number {
-  let [from, to] = [0, sorted.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((sorted[middle] as Buffered).key.encoded < encoded) from = middle + 1;
-    else to = middle;
-  }
-  return from;
+  return countBefore(sorted, ({ key }) => key.encoded < encoded);
 }
