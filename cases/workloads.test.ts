@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { UNPACED } from '../runner/mutants/mutant-recipe.ts';
+import { UNPACED } from '../commands/mutants/mutant-recipe.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from '../testing/run-in-memory.ts';

@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { ShrinkReport } from '../commands/shrink/shrink-report.ts';
 import { packageRoot } from '../reports/template.ts';
-import type { ShrinkReport } from '../runner/shrink/shrink-report.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 
 const ROOT = packageRoot();

@@ -1,8 +1,9 @@
 import type { CaseDefinition } from '../cases/case-definition.ts';
 import { compose } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
-import { camelCased } from '../cli/flags/parse-flags.ts';
-import { type Resolved, resolve } from '../cli/flags/resolve.ts';
+import { camelCased } from '../commands/flags/parse-flags.ts';
+import { type Resolved, resolve } from '../commands/flags/resolve.ts';
+import { addToIndex } from '../commands/soak/write-index.ts';
 import type { PlannedFault } from '../nemesis/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { assemble } from '../runner/run/assemble.ts';
@@ -14,7 +15,6 @@ import { UNWATCHED } from '../runner/run/simulation.ts';
 import { nameInProgram } from '../runner/settings/case-name.ts';
 import { SETTING_LIST } from '../runner/settings/settings.ts';
 import { unknownName } from '../runner/settings/suggest.ts';
-import { addToIndex } from '../runner/soak/write-index.ts';
 import type { RunFlags } from './run-flags.ts';
 
 /** A run to make: its case, nemeses, and the settings that are flags of `wavetank run`. */

@@ -30,7 +30,7 @@ import { OF_TIPOCKET } from './tipocket.ts';
  * looked up when the fault begins, and the fault's record says which node that was.
  *
  * To add one: write an entry into the table of `additions.ts`.
- * If its fault is of a new kind, add that to `fault-kinds.ts` and tell `runner/faults/` how to do
+ * If its fault is of a new kind, add that to `fault-kinds.ts` and tell `nemesis/inject/` how to do
  * it and how to see that it is done.
  */
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { IndexedRun } from '../runner/soak/store-index.ts';
+import type { IndexedRun } from '../commands/soak/store-index.ts';
 import { causesOf } from './causes.ts';
 
 function run(verdict: IndexedRun['verdict'], signature: string, startedAt: string): IndexedRun {

@@ -1,4 +1,4 @@
-import type { IndexedRun } from '../runner/soak/store-index.ts';
+import type { IndexedRun } from '../commands/soak/store-index.ts';
 import { groupBy } from './group-by.ts';
 
 /** Runs that failed by one defect, as far as the checks tell. */

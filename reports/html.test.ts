@@ -8,7 +8,7 @@ import type { PlannedFault } from '../nemesis/fault.ts';
 import type { RunReport } from '../runner/store/report.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
-import { buildPage } from './build-page.ts';
+import { buildPage } from '../tools/build/build-page.ts';
 import { renderHtml } from './html.ts';
 import type { ShrunkRun } from './page-data.ts';
 

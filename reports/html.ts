@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { IndexedRun, IndexedSoak, StoreIndex } from '../runner/soak/store-index.ts';
+import type { IndexedRun, IndexedSoak, StoreIndex } from '../commands/soak/store-index.ts';
 import type { RunReport } from '../runner/store/report.ts';
 import { type ShrunkRun, type StorePageData, toPageData } from './page-data.ts';
 import { escapeHtml, fillPage, readTemplate, simulationPath } from './template.ts';

@@ -1,8 +1,8 @@
 import type { Op } from '../checker/history.ts';
+import type { Reproduction } from '../commands/reproduce/reproduction.ts';
+import type { ContributionInWords, ShrinkReport } from '../commands/shrink/shrink-report.ts';
+import type { StoreIndex } from '../commands/soak/store-index.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
-import type { Reproduction } from '../runner/reproduce/reproduction.ts';
-import type { ContributionInWords, ShrinkReport } from '../runner/shrink/shrink-report.ts';
-import type { StoreIndex } from '../runner/soak/store-index.ts';
 import type {
   MemoryReport,
   OperationSeries,

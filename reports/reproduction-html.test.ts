@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sampleReproduction } from '../testing/samples/sample-reproduction.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
-import { buildPage } from './build-page.ts';
+import { buildPage } from '../tools/build/build-page.ts';
 import type { ReproductionPageData } from './page-data.ts';
 import { renderReproductionHtml } from './reproduction-html.ts';
 

@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../checker/checker.ts';
-import type { IssueLine, Reproduction } from '../runner/reproduce/reproduction.ts';
+import type { IssueLine, Reproduction } from '../commands/reproduce/reproduction.ts';
 import type { RunSummary } from '../runner/store/report.ts';
 import { span } from './virtual-time.ts';
 import { bytes, count } from './wording.ts';

@@ -9,7 +9,7 @@ import { SECOND_US } from '../runner/settings/duration.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
 import { withPage } from '../testing/browser.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
-import { buildPage } from './build-page.ts';
+import { buildPage } from '../tools/build/build-page.ts';
 import { renderHtml } from './html.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-rerun-'));

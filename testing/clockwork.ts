@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
 import { valid } from '../checker/checker.ts';
-import type { MemoryUsage } from '../cluster/memory-record.ts';
+import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
+import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
-import type { Truth } from '../cluster/truth.ts';
 import { BareSurface } from './bare-surface.ts';
 
 const SECOND_US = 1_000_000;

@@ -1,4 +1,4 @@
-import { commandLine } from '../cli/command-line.ts';
+import { commandLine } from '../commands/command-line.ts';
 
 /** How a command ended. */
 export interface Ended {

@@ -1,5 +1,5 @@
 import { EVENT_HARNESS } from '../cluster/sim/index.ts';
-import type { FaultHost } from '../runner/faults/index.ts';
+import type { FaultHost } from '../nemesis/inject/index.ts';
 import { BareSurface } from './bare-surface.ts';
 
 /** Bare nodes that faults can be injected into, with a record of kills and restarts. */

@@ -15,7 +15,7 @@ interface Direction {
 }
 
 /** Files that put the cluster together or face outwards; no chapter may look up to them. */
-const ASSEMBLY = '^cluster/[\\w-]+\\.ts$';
+const ASSEMBLY = '^cluster/(?:(?:admin|inspect|invariants)/)?[\\w-]+\\.ts$';
 /** The vocabulary all chapters share: key, column, datum, errors, bugs, costs, … */
 const SHARED = '^cluster/shared/';
 const SIM = '^cluster/sim/';
@@ -31,6 +31,7 @@ const CHECKER = '^checker/';
 const CASES = '^cases/';
 const NEMESIS = '^nemesis/';
 const RUNNER = '^runner/';
+const COMMANDS = '^commands/';
 const REPORTS = '^reports/';
 const CLUSTER = '^cluster/';
 
@@ -49,7 +50,11 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   },
   wire: { from: WIRE, may: [SHARED, LANGUAGE], mayKnow: [] },
   assembly: { from: ASSEMBLY, may: [CLUSTER], mayKnow: [] },
-  checker: { from: CHECKER, may: [], mayKnow: ['^cluster/tidb/index\\.ts$'] },
+  checker: {
+    from: CHECKER,
+    may: [],
+    mayKnow: ['^cluster/tidb/index\\.ts$', '^cluster/inspect/', '^cluster/shared/columns/'],
+  },
   cases: {
     from: CASES,
     may: [CHECKER, '^cluster/shared/(session|errors|datum)\\.ts$'],
@@ -59,7 +64,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   reports: {
     from: REPORTS,
     may: ['^(?!\\w+/)', 'node_modules/'],
-    mayKnow: [RUNNER, CHECKER, NEMESIS],
+    mayKnow: [RUNNER, COMMANDS, CHECKER, NEMESIS],
   },
 };
 
@@ -93,13 +98,13 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   {
     name: 'the-core-imports-no-node-builtin',
     severity: 'error',
-    from: { path: [CLUSTER, CHECKER, CASES, NEMESIS], pathNot: [TESTS, '^cluster/real/'] },
+    from: { path: [CLUSTER, CHECKER, CASES, NEMESIS], pathNot: TESTS },
     to: { dependencyTypes: ['core'] },
   },
   {
     name: 'tidb-is-entered-by-its-door',
     severity: 'error',
-    from: { path: [ASSEMBLY, RUNNER, '^(?:bench|cli|library|manual)\\b'], pathNot: TESTS },
+    from: { path: [ASSEMBLY, RUNNER, '^(?:cli|commands|library|tools)\\b'], pathNot: TESTS },
     to: { path: TIDB, pathNot: ['^cluster/tidb/index\\.ts$', LANGUAGE] },
   },
   {
@@ -115,18 +120,18 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
     from: {
       pathNot: [
         '^cli\\.ts$',
-        '^cli/',
+        COMMANDS,
         '^library/',
-        '^manual/',
+        '^tools/',
         '^testing/(?:program|command-line)\\.ts$',
       ],
     },
-    to: { path: ['^cli\\.ts$', '^cli/'] },
+    to: { path: ['^cli\\.ts$', '^commands/[\\w-]+\\.ts$', '^commands/(?:flags|shared)/'] },
   },
   {
     name: 'only-tests-import-testing',
     severity: 'error',
-    from: { pathNot: [TESTS, '^manual/'] },
+    from: { pathNot: [TESTS, '^tools/manual/'] },
     to: { path: '^testing/' },
   },
   {

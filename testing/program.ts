@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { inject } from 'vitest';
-import { bundle } from '../cli/bundle.ts';
+import { bundle } from '../tools/build/bundle.ts';
 
 const folder = join(inject('programs'), String(process.pid));
 

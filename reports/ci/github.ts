@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../commands/soak/soak-report.ts';
 import type { RunReport } from '../../runner/store/report.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 

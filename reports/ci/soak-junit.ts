@@ -1,5 +1,5 @@
-import type { SeedResult } from '../../runner/soak/soak-ledger.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SeedResult } from '../../commands/soak/soak-ledger.ts';
+import type { SoakReport } from '../../commands/soak/soak-report.ts';
 import { renderSuite } from './junit.ts';
 
 /** A soak as JUnit XML: one test case a seed. */

@@ -7,7 +7,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { IndexedFailure, IndexedRun, IndexedSoak } from '../../runner/soak/store-index.ts';
+import type { IndexedFailure, IndexedRun, IndexedSoak } from '../../commands/soak/store-index.ts';
 import { type Cause, causesOf } from '../causes.ts';
 import type { StorePageData } from '../page-data.ts';
 import { span } from '../virtual-time.ts';

@@ -1,4 +1,4 @@
-import type { BlindReport } from '../../runner/mutants/blind.ts';
+import type { BlindReport } from '../../commands/mutants/blind.ts';
 import { counted } from '../wording.ts';
 
 /** The part of a page about seeded defects that `mutants --blind` writes. */

@@ -1,4 +1,4 @@
-import type { Explanation, Incident, LogExtent } from '../../runner/explain/incident.ts';
+import type { Explanation, Incident, LogExtent } from '../../commands/explain/incident.ts';
 import { groupBy } from '../group-by.ts';
 import { bytes, count, counted } from '../wording.ts';
 import { framed } from './framed.ts';

@@ -1,4 +1,4 @@
-import type { MutantsReport } from '../../runner/mutants/mutants-report.ts';
+import type { MutantsReport } from '../../commands/mutants/mutants-report.ts';
 import { counted } from '../wording.ts';
 import { MUTANT_COLUMNS, mutantCells } from './mutants-text.ts';
 

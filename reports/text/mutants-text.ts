@@ -1,5 +1,5 @@
-import type { MutantResult, MutantRun } from '../../runner/mutants/mutants.ts';
-import type { MutantsReport } from '../../runner/mutants/mutants-report.ts';
+import type { MutantResult, MutantRun } from '../../commands/mutants/mutants.ts';
+import type { MutantsReport } from '../../commands/mutants/mutants-report.ts';
 import { span } from '../virtual-time.ts';
 import { counted } from '../wording.ts';
 import { framed } from './framed.ts';

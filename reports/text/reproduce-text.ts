@@ -1,4 +1,4 @@
-import type { Reproduction } from '../../runner/reproduce/reproduction.ts';
+import type { Reproduction } from '../../commands/reproduce/reproduction.ts';
 import type { RunSummary } from '../../runner/store/report.ts';
 import { costOf, lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { bytes, count, signed } from '../wording.ts';

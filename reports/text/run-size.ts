@@ -1,4 +1,4 @@
-import type { RunSize, ShrinkReport } from '../../runner/shrink/shrink-report.ts';
+import type { RunSize, ShrinkReport } from '../../commands/shrink/shrink-report.ts';
 import { span } from '../virtual-time.ts';
 import { counted } from '../wording.ts';
 

@@ -1,4 +1,4 @@
-import type { ServerReproduction } from '../../runner/reproduce/on-server.ts';
+import type { ServerReproduction } from '../../commands/reproduce/on-server.ts';
 import { bytes } from '../wording.ts';
 import { renderIncident } from './incident-text.ts';
 import { painted, type TextOptions } from './terminal.ts';

@@ -1,4 +1,4 @@
-import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
+import type { FailureGroup, SoakReport } from '../../commands/soak/soak-report.ts';
 import { span } from '../virtual-time.ts';
 import { count, counted, factor, signed } from '../wording.ts';
 import { noReturnInWords, sizeInWords } from './run-size.ts';

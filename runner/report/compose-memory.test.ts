@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CaseName } from '../../cases/index.ts';
-import type { MemoryUsage } from '../../cluster/memory-record.ts';
+import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { drain } from '../run/run.ts';

@@ -1,4 +1,4 @@
-import type { Issue, Leadership, Reign } from '../../cluster/leadership.ts';
+import type { Issue, Leadership, Reign } from '../../cluster/inspect/leadership.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import type { Violation } from '../run/run-checks.ts';
 import type { Scene, SceneReign, SceneStep } from '../store/report.ts';

@@ -1,11 +1,11 @@
 import type { Op } from '../../checker/history.ts';
-import { nameOfKey } from '../../cluster/invariant-words.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
+import { nameOfKey } from '../../cluster/invariants/invariant-words.ts';
 import type { Key } from '../../cluster/shared/key.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { MAX_TS, virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Served } from '../../cluster/surface.ts';
 import { textOf } from '../../cluster/tidb/language.ts';
-import type { Truth } from '../../cluster/truth.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import type { Retraced, RetracedRequest, RetracedRow } from '../store/report.ts';

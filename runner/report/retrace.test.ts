@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { type CaseKind, kindNamed } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import type { Served } from '../../cluster/surface.ts';
-import type { Truth } from '../../cluster/truth.ts';
+import { planOf } from '../../commands/mutants/mutant-recipe.ts';
+import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { planOf } from '../mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../mutants/mutant-recipes.ts';
 import { drain } from '../run/run.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import { resolveOptions } from '../settings/options.ts';

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { BugName } from '../../cluster/shared/bugs.ts';
+import { planOf } from '../../commands/mutants/mutant-recipe.ts';
+import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
+import { signatureOf } from '../../commands/soak/soak-signature.ts';
 import { judgeScript } from '../../testing/ledger-notation.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { planOf } from '../mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../mutants/mutant-recipes.ts';
 import { composeHeadline } from '../report/compose-headline.ts';
 import type { Settings } from '../settings/settings.ts';
-import { signatureOf } from '../soak/soak-signature.ts';
 import { drain } from './run.ts';
 
 /** Headline of a seeded defect of each group: the rule and one sentence, without its numbers. */

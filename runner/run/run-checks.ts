@@ -1,8 +1,8 @@
 import { type CheckResult, unknown, valid } from '../../checker/checker.ts';
-import type { HeldRows } from '../../cluster/held-rows.ts';
-import { InvariantViolation } from '../../cluster/invariant-names.ts';
+import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
+import { InvariantViolation } from '../../cluster/invariants/invariant-names.ts';
 import { RaftInvariantError } from '../../cluster/raft/index.ts';
-import type { Truth } from '../../cluster/truth.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { formatDuration } from '../settings/duration.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Case } from '../../cases/case.ts';
 import type { Op } from '../../checker/history.ts';
-import { InvariantViolation } from '../../cluster/invariant-names.ts';
+import { InvariantViolation } from '../../cluster/invariants/invariant-names.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from './run.ts';

@@ -2,13 +2,13 @@ import type { Case } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import type { MemoryUsage } from '../../cluster/memory-record.ts';
+import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { ClusterCounters, Evidence } from '../../cluster/surface.ts';
-import type { Truth } from '../../cluster/truth.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { Plan } from '../../nemesis/plan.ts';
-import type { FaultSite } from '../faults/index.ts';
 import type {
   LogLine,
   Outage,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Truth } from '../../cluster/truth.ts';
-import { ToldOutcomes } from './told-outcomes.ts';
+import { ToldOutcomes } from '../../checker/truth/told-outcomes.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
 
 test('a commit that is applied after its answer is compared before its fate is forgotten', () => {
   let index = 0;

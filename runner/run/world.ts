@@ -1,8 +1,8 @@
 import type { CheckResult } from '../../checker/checker.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { Evidence } from '../../cluster/surface.ts';
+import { type FaultHost, simulatedSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
-import { type FaultHost, simulatedSite } from '../faults/index.ts';
 import type { SeenOutage } from './outages.ts';
 
 /**

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, test } from 'vitest';
 import { LEDGER_F, type ReadValue, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
+import { HURRY_US } from '../../commands/serve/hurry.ts';
+import { liveWorld, serve } from '../../commands/serve/serve.ts';
 import { simulate } from '../run/simulate.ts';
 import { UNWATCHED } from '../run/simulation.ts';
-import { HURRY_US } from '../serve/hurry.ts';
-import { liveWorld, serve } from '../serve/serve.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { assembleTarget } from './assemble-target.ts';
 

@@ -46,7 +46,7 @@ const MEMBERS: ReadonlyMap<string, string> = new Map([
 
 /** Whether the file belongs to the deterministic core. */
 export function isCore(path: string): boolean {
-  if (!isCode(path) || isTest(path) || /^cluster\/(real|wire)\//.test(path)) return false;
+  if (!isCode(path) || isTest(path) || /^cluster\/wire\//.test(path)) return false;
   return /^(cluster|nemesis|checker|cases)\//.test(path);
 }
 
@@ -98,7 +98,7 @@ export const promiseBan: Rule = {
   applies: (path) =>
     isCore(path) &&
     path !== 'cluster/shared/session.ts' &&
-    /^(cluster\/[^/]+|nemesis|checker)\//.test(path),
+    /^(cluster\/(?!admin\/)[^/]+|nemesis|checker)\//.test(path),
   check(source) {
     const found: Offence[] = [];
     for (const node of nodes(source)) {

@@ -163,7 +163,12 @@ describe('plain code', () => {
 
   test('printing is found outside the command line, the runner and the benchmarks', () => {
     expect(lines(noPrinting, '\nconsole.log(1);', 'reports/text/text.ts')).toEqual([2]);
-    for (const path of ['cli.ts', 'cli/program.ts', 'runner/run/run.ts', 'bench/index.ts']) {
+    for (const path of [
+      'cli.ts',
+      'commands/program.ts',
+      'runner/run/run.ts',
+      'tools/bench/index.ts',
+    ]) {
       expect(noPrinting.applies(path)).toBe(false);
     }
   });

@@ -31,7 +31,7 @@ export const nothingUnfinished: Rule = {
 /** Printing is the business of the edge. */
 export const noPrinting: Rule = {
   title: 'nothing prints but the command line, the runner and the benchmarks',
-  applies: (path) => isCode(path) && !/^(cli\.ts$|cli\/|runner\/|bench\/)/.test(path),
+  applies: (path) => isCode(path) && !/^(cli\.ts$|commands\/|runner\/|tools\/bench\/)/.test(path),
   check(source) {
     const found: Offence[] = [];
     for (const node of nodes(source)) {

@@ -1,5 +1,5 @@
+import type { ColumnResult } from '../../commands/reproduce/reproduction.ts';
 import type { ReproductionPageData } from '../../reports/page-data.ts';
-import type { ColumnResult } from '../../runner/reproduce/reproduction.ts';
 import { sampleReport } from './sample-report.ts';
 
 /** An invented reproduction for tests of its renderings: one version fails, one does not. */

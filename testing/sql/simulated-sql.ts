@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { createCluster } from '../../cluster/cluster.ts';
-import type { MemoryUsage } from '../../cluster/memory-record.ts';
+import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ArmedFault, NotNow } from '../../faults/index.ts';
+import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import type { Pulse } from '../pulse.ts';
 import type { Owed, OwedCommands } from './owed-commands.ts';
 import { type Command, runCommand } from './run-command.ts';

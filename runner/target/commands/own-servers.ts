@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import type { ArmedFault, NotNow } from '../../faults/index.ts';
+import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import { type Address, parseAddress } from '../../settings/address.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 import { PD_ROOT, PdApi } from '../pd/pd-api.ts';

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { pages } from '../../../manual/tables.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { pages } from '../../../tools/manual/tables.ts';
 import { demandCommands, fillAll, readRunningFile, runningServers } from './running-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-running-file-'));

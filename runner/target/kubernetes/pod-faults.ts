@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import type { ArmedFault } from '../../faults/index.ts';
+import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import { type ApiServer, ifThere, reasonOf, type Thing } from './api-server.ts';
 import { type Experiment, span } from './experiment.ts';
 

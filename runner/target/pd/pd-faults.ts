@@ -1,6 +1,6 @@
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import { wholeOf, wordOf } from '../../faults/handler.ts';
-import type { ArmedFault } from '../../faults/index.ts';
+import { wholeOf, wordOf } from '../../../nemesis/inject/handler.ts';
+import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { PdApi, PdRegion } from './pd-api.ts';
 
 /** Faults that PD itself brings about when it is asked to. */

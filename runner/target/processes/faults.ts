@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
-import type { ArmedFault } from '../../faults/index.ts';
 import { UsageError } from '../../settings/usage-error.ts';
 import { isByPd } from '../pd/pd-faults.ts';
 import { ON_TIME } from './client-link.ts';

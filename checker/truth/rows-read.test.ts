@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import { newColumn } from '../../cluster/shared/columns/column.ts';
+import { Dictionary } from '../../cluster/shared/columns/dictionary.ts';
+import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
+import { RowsRead } from './rows-read.ts';
+
+type Row = readonly [account: number, group: bigint, cid: number, amount: number, balance: number];
+
+const ROWS: readonly Row[] = [
+  [1, 2n ** 62n + 1n, 0, 0, 0],
+  [1, 7n, 1, -5, -5],
+  [2, 2n ** 62n + 2n, 0, 0, 0],
+  [2, 7n, 1, 5, 5],
+];
+
+/** A replica on this store that lacks rows committed after `completeTs`. */
+function replica(store: string, rows: readonly Row[], completeTs = 100): HeldRows {
+  const dictionary = new Dictionary();
+  const kinds = ['string', 'int', 'int', 'int', 'int'] as const;
+  const columns = kinds.map((kind) => newColumn(kind, dictionary, rows.length));
+  for (const [account, ...numbers] of rows) {
+    for (const [i, value] of [`acc${account}`, ...numbers].entries()) columns[i]?.push(value);
+  }
+  return {
+    ...{ store, completeTs, applied: 9 },
+    each: (_names, _readTs, visit) => rows.forEach((_row, at) => void visit(columns, at)),
+  };
+}
+
+function judged(read: readonly Row[], replicas: readonly [HeldRows, ...HeldRows[]]) {
+  const rowsRead = new RowsRead({ ...NOTHING_KNOWN, held: () => [{ id: 4, replicas }] });
+  const value = {
+    ...{ attempt: 1, last: true, readTs: 50, accounts: read.map(([account]) => account) },
+    groups: read.map(([, group]) => String(group)),
+    cids: read.map(([, , cid]) => cid),
+    amounts: read.map(([, , , amount]) => amount),
+    balances: read.map(([, , , , balance]) => balance),
+  };
+  const times = { invokedAtUs: 1, completedAtUs: 2 };
+  rowsRead.add({ index: 9, process: 0, f: 'read', outcome: 'ok', value, ...times });
+  return rowsRead.conclude();
+}
+
+test('a read that returned the rows of every replica is right, in any order', () => {
+  const replicas = [replica('tikv-0', ROWS), replica('tikv-1', ROWS)] as const;
+  expect(judged([...ROWS].reverse(), replicas)).toMatchObject({ verdict: 'valid' });
+});
+
+test.each([
+  ['without a row', ROWS.slice(1), '1 entry of acc1, but the stores hold 2'],
+  [
+    'with another number',
+    [[1, 2n ** 62n, 0, 0, 0] as const, ...ROWS.slice(1)],
+    'other entries of acc1 than the stores hold',
+  ],
+])('a read %s is wrong', (_title, read, difference) => {
+  expect(judged(read, [replica('tikv-0', ROWS)])).toEqual({
+    ...{ name: 'truth.rows', verdict: 'invalid', ops: [9], atUs: 2 },
+    cause: `the last read returned ${difference}`,
+  });
+});
+
+test('a replica that has lost a row is found, though no client read from it', () => {
+  const replicas = [replica('tikv-0', ROWS), replica('tikv-1', ROWS.slice(1))] as const;
+  expect(judged(ROWS, replicas)?.cause).toBe(
+    'tikv-1 has lost entry 0 of acc1: 3 rows in region 4, 4 on tikv-0; ' +
+      'it has applied log entry 9 of 9',
+  );
+});
+
+test('nothing is said of a table that was not read', () => {
+  expect(new RowsRead(NOTHING_KNOWN).conclude()).toBeUndefined();
+});

@@ -1,0 +1,177 @@
+import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
+import type { Column } from '../../cluster/shared/columns/column.ts';
+import { type CheckResult, valid } from '../checker.ts';
+import type { Op } from '../history.ts';
+import { halvesOf } from '../int64-halves.ts';
+import { LEDGER_F, type ReadInteger, type ReadValue } from '../ledger/ledger-ops.ts';
+
+const TABLE = 'ledger_accounts';
+const COLUMNS = ['account_id', 'posting_group_id', 'causality_id', 'amount', 'balance'];
+const TWO_32 = 4294967296;
+
+/** Count and sum of rows in any order: other rows with the same digest are a rare chance. */
+class Digest {
+  rows = 0;
+  sum = 0;
+
+  add(hash: number): void {
+    this.rows++;
+    this.sum = (this.sum + hash) | 0;
+  }
+
+  equals({ rows, sum }: Digest): boolean {
+    return this.rows === rows && this.sum === sum;
+  }
+}
+
+/** Rows by account. Most come right behind another of the same account. */
+class Accounts {
+  readonly all = new Map<string, Digest>();
+  private latest = new Digest();
+  private account: unknown = undefined;
+
+  /** @param account a name, or N for `accN` */
+  of(account: string | number): Digest {
+    if (account === this.account) return this.latest;
+    const name = typeof account === 'number' ? `acc${account}` : account;
+    this.account = account;
+    this.latest = this.all.get(name) ?? new Digest();
+    if (this.latest.rows === 0) this.all.set(name, this.latest);
+    return this.latest;
+  }
+}
+
+/**
+ * Compares the rows that the ledger's last read returned with those that the stores hold at its
+ * timestamp. So an answer is found wrong that no rule of the ledger forbids, and a replica that has
+ * lost rows before it comes to lead.
+ */
+export class RowsRead {
+  private accounts = new Accounts();
+  private attempt = 0;
+  /** The last slice of a reading that came to its end. */
+  private end: (Pick<Op, 'index' | 'completedAtUs'> & { readonly readTs: number }) | undefined =
+    undefined;
+
+  constructor(private readonly truth: Truth) {}
+
+  add({ f, value, index, completedAtUs }: Op): void {
+    const slice = value as Partial<ReadValue> | null;
+    if (f !== LEDGER_F.read || slice?.readTs === undefined) return;
+    const { attempt, last, readTs, accounts, groups, cids, amounts, balances } = slice as ReadValue;
+    if (attempt !== this.attempt) this.accounts = new Accounts();
+    this.attempt = attempt;
+    for (let i = 0; i < accounts.length; i++) {
+      let hash = withRead(0, groups[i] as string);
+      hash = withRead(hash, cids[i] as ReadInteger);
+      hash = withRead(hash, amounts[i] as ReadInteger);
+      this.accounts.of(accounts[i] as string).add(withRead(hash, balances[i] as ReadInteger));
+    }
+    if (last) this.end = { index, completedAtUs, readTs: readTs as number };
+  }
+
+  /** Nothing, if the table was not read to its end. */
+  conclude(): CheckResult | undefined {
+    if (this.end === undefined) return undefined;
+    const name = 'truth.rows';
+    const { index, completedAtUs: atUs, readTs } = this.end;
+    const held = new Accounts();
+    const cause = this.difference(held, readTs) ?? this.misread(held);
+    if (cause === undefined) return valid(name);
+    return { name, verdict: 'invalid', cause, ops: [index], atUs };
+  }
+
+  /** Adds up the rows of the stores, and compares the replicas of each region. */
+  private difference(held: Accounts, readTs: number): string | undefined {
+    let found: string | undefined;
+    for (const { id, replicas } of this.truth.held(TABLE)) {
+      const [latest, ...others] = replicas;
+      const all = digestOf(latest, readTs, held);
+      for (const other of others) {
+        const { completeTs } = other;
+        const due = completeTs < readTs ? digestOf(latest, completeTs) : all;
+        const digest = digestOf(other, Math.min(completeTs, readTs));
+        if (found !== undefined || digest.equals(due)) continue;
+        const lost = firstLost(latest, other, Math.min(other.completeTs, readTs));
+        const what = lost === undefined ? 'holds other rows' : `has lost ${lost}`;
+        found =
+          `${other.store} ${what}: ${digest.rows} rows in region ${id}, ` +
+          `${due.rows} on ${latest.store}; it has applied log entry ${other.applied} of ${latest.applied}`;
+      }
+    }
+    return found;
+  }
+
+  private misread(held: Accounts): string | undefined {
+    const { all: read } = this.accounts;
+    const none = new Digest();
+    const names = new Set([...held.all.keys(), ...read.keys()]);
+    const wrong = [...names].filter(
+      (name) => !(held.all.get(name) ?? none).equals(read.get(name) ?? none),
+    );
+    const [account] = wrong;
+    if (account === undefined) return undefined;
+    const returned = (read.get(account) ?? none).rows;
+    const stored = (held.all.get(account) ?? none).rows;
+    const difference =
+      returned === stored
+        ? `other entries of ${account} than the stores hold`
+        : `${counted(returned)} of ${account}, but the stores hold ${stored}`;
+    const more = wrong.length === 1 ? '' : ` (and ${wrong.length - 1} more accounts differ)`;
+    return `the last read returned ${difference}${more}`;
+  }
+}
+
+function counted(entries: number): string {
+  return entries === 1 ? '1 entry' : `${entries} entries`;
+}
+
+/** The first row of a replica that another has not. */
+function firstLost(latest: HeldRows, other: HeldRows, readTs: number): string | undefined {
+  const [theirs, all] = [other, latest].map((held) => {
+    const names = new Set<string>();
+    held.each(COLUMNS, readTs, ([account, , cid], row) => {
+      names.add(`entry ${cid?.get(row)} of ${account?.get(row)}`);
+    });
+    return names;
+  });
+  return [...(all ?? [])].find((name) => theirs?.has(name) === false);
+}
+
+/** The rows of a replica, added to `accounts` one by one. */
+function digestOf(held: HeldRows, readTs: number, accounts?: Accounts): Digest {
+  const digest = new Digest();
+  held.each(COLUMNS, readTs, (columns, row) => {
+    let hash = 0;
+    for (let i = 1; i < columns.length; i++) hash = withStored(hash, columns[i] as Column, row);
+    digest.add(hash);
+    accounts?.of(columns[0]?.get(row) as string).add(hash);
+  });
+  return digest;
+}
+
+function withRead(hash: number, value: ReadInteger): number {
+  if (typeof value !== 'string') return withNumber(hash, value);
+  const { high, low } = halvesOf(value);
+  return mixed(mixed(hash, low), high);
+}
+
+/** The same of a value in a column, without a BigInt for large ones. */
+function withStored(hash: number, column: Column, row: number): number {
+  if (column.kind === 'int' && column.bigs !== undefined && column.nulls?.[row] !== 1) {
+    const { words } = column;
+    return mixed(mixed(hash, words[2 * row] as number), words[2 * row + 1] as number);
+  }
+  return withNumber(hash, column.get(row) as number | null);
+}
+
+function withNumber(hash: number, value: number | null): number {
+  if (value === null) return mixed(hash, 1);
+  return mixed(mixed(hash, value | 0), Math.floor(value / TWO_32));
+}
+
+function mixed(hash: number, bits: number): number {
+  const product = Math.imul(hash ^ bits, 0x9e3779b1);
+  return (product ^ (product >>> 15)) + 0x6d2b79f5;
+}

@@ -1,0 +1,92 @@
+import type { Truth } from '../../cluster/inspect/truth.ts';
+import { type CheckResult, valid } from '../checker.ts';
+import type { Op } from '../history.ts';
+
+/** Claims between two comparisons of the open ones; the cluster remembers thrice as many fates. */
+const CLAIMS = 32_768;
+
+/** The outcome that an operation reported of its transaction. */
+interface Claim extends Pick<Op, 'index' | 'f' | 'outcome' | 'error'> {
+  readonly startTs: number;
+  readonly atUs: number;
+  /** It was looked at before. */
+  isOld: boolean;
+}
+
+/**
+ * Compares the outcomes that clients were told with the fates of their transactions in the cluster.
+ * Only a simulation knows these; a history does not. So a wrong outcome is found even if the case
+ * never reads the rows that would reveal it to a checker.
+ */
+export class ToldOutcomes {
+  private claims: Claim[] = [];
+  private added = 0;
+  private compared = 0;
+  private tookEffect = 0;
+  private wrong: { readonly claim: Claim; readonly fate: string } | undefined = undefined;
+  private others = 0;
+
+  constructor(private readonly truth: Truth) {}
+
+  add({ index, f, outcome, error = '', startTs, completedAtUs: atUs }: Op): void {
+    if (startTs === undefined) return;
+    const claim = { index, f, outcome, error, startTs, atUs, isOld: false };
+    if (outcome === 'fail' && this.truth.unanswered().has(startTs)) {
+      this.blame(claim, 'asked to commit and never answered');
+      return;
+    }
+    if (!this.isSettled(claim)) this.claims.push(claim);
+    if (++this.added % CLAIMS === 0) this.settle();
+  }
+
+  /** @param isOver all clients have come to rest: a transaction without a trace by now is lost */
+  conclude(isOver: boolean): CheckResult {
+    this.settle();
+    if (isOver) {
+      const undecided = this.truth.undecided();
+      for (const claim of this.claims) {
+        if (claim.outcome === 'ok' && !undecided.has(claim.startTs)) this.blame(claim, 'lost');
+      }
+    }
+    const name = 'truth.outcomes';
+    if (this.wrong === undefined) {
+      const note = `${this.compared} transactions; of those without an answer ${this.tookEffect} took effect`;
+      return { ...valid(name), note };
+    }
+    const { claim, fate } = this.wrong;
+    const { index, f, outcome, error = '', atUs } = claim;
+    const why = error.replace(/^\d+ /, '');
+    const told = outcome === 'ok' ? 'committed' : `failed${why && ` (${why})`}`;
+    const { others } = this;
+    const more =
+      others === 0 ? '' : `; ${others} more ${others === 1 ? 'was' : 'were'} misreported`;
+    const cause = `${f} #${index} was reported as ${told}, but its transaction was ${fate}${more}`;
+    return { name, verdict: 'invalid', cause, ops: [index], atUs };
+  }
+
+  /** Drops settled claims, and old failures without a known fate: they left no trace. */
+  private settle(): void {
+    this.claims = this.claims.filter((claim) => {
+      if (this.isSettled(claim) || (claim.isOld && claim.outcome !== 'ok')) return false;
+      claim.isOld = true;
+      return true;
+    });
+  }
+
+  private isSettled(claim: Claim): boolean {
+    const fate = this.truth.fateOf(claim.startTs);
+    if (fate === undefined) return false;
+    this.compared++;
+    const { outcome } = claim;
+    if (outcome === 'info' && fate === 'committed') this.tookEffect++;
+    if (outcome === 'ok' && fate !== 'committed') this.blame(claim, fate);
+    if (outcome === 'fail' && fate === 'committed') this.blame(claim, fate);
+    return true;
+  }
+
+  private blame(claim: Claim, fate: string): void {
+    if (this.wrong !== undefined) this.others++;
+    if (this.wrong === undefined || claim.atUs < this.wrong.claim.atUs)
+      this.wrong = { claim, fate };
+  }
+}

@@ -1,0 +1,54 @@
+/** Words that the sentences about violated invariants share. */
+
+import type { Key } from '../shared/key.ts';
+import { physicalMs } from '../shared/timestamp.ts';
+import type { MemoryLeak, Tracker } from '../tidb/index.ts';
+import { formatBytes, TRACKER_NAMES } from '../tidb/language.ts';
+import type { RaftCommand } from '../tikv/command.ts';
+
+/** `85 µs`, `243 ms`, `10.0 s`. */
+export function duration(us: number): string {
+  if (us < 1000) return `${us} µs`;
+  return us < 1_000_000 ? `${Math.round(us / 1000)} ms` : `${(us / 1_000_000).toFixed(1)} s`;
+}
+
+/** How far a timestamp lies below a newer or equal one. */
+export function older(timestamp: number, newer: number): string {
+  const ms = physicalMs(newer) - physicalMs(timestamp);
+  if (ms > 0) return `${duration(ms * 1000)} older than`;
+  return timestamp === newer ? 'equal to' : 'less than 1 ms older than';
+}
+
+/** A row or index entry: `ledger_accounts(7)`. */
+export function nameOfKey(key: Key): string {
+  return `${key.space.name}(${key.values.join(', ')})`;
+}
+
+/** The change that a command makes to a region's borders; undefined if it makes none. */
+export function borderChange(command: RaftCommand): string | undefined {
+  switch (command.kind) {
+    case 'batch-split':
+      return 'been split';
+    case 'prepare-merge':
+      return `begun to merge into region ${command.target.id}`;
+    case 'commit-merge':
+      return `taken in region ${command.source.id}`;
+    case 'rollback-merge':
+      return 'given up a merge';
+    default:
+      return undefined;
+  }
+}
+
+/** Bytes of a tracker, and the part of the statement that holds most of them; empty for none. */
+export function held(tracker: Tracker, where: string, operators: MemoryLeak['operators']): string {
+  if (tracker.consumed === 0) return '';
+  let holder = tracker;
+  while (holder.children.length > 0) {
+    holder = holder.children.reduce((a, b) => (b.consumed > a.consumed ? b : a));
+  }
+  const [, operator = `operator ${holder.label}`] =
+    operators.find(([id]) => id === holder.label) ?? [];
+  const name = TRACKER_NAMES[holder.label] ?? operator;
+  return `${formatBytes(tracker.consumed)} ${where} for its ${name}`;
+}

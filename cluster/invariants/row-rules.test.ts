@@ -1,0 +1,85 @@
+import { describe, expect, test } from 'vitest';
+import { type Modify, PutWrite } from '../mvcc/engine.ts';
+import {
+  type Lock,
+  WRITE_LOCK,
+  WRITE_PUT,
+  WRITE_ROLLBACK,
+  type WriteType,
+} from '../mvcc/records.ts';
+import { keySpace, makeKey } from '../shared/key.ts';
+import { RowRules } from './row-rules.ts';
+
+const SPACE = keySpace({ tableId: 1, indexId: 0, name: 'bank', keyKinds: [], valueKinds: [] });
+const KEY = makeKey(SPACE, []);
+
+function lock(startTs: number, rest: Partial<Lock> = {}): Modify {
+  const plain = { type: 'put', ttlMs: 1, forUpdateTs: 0, minCommitTs: 0, txnSize: 1 } as const;
+  return {
+    kind: 'put-lock',
+    lock: { ...plain, key: KEY, primary: KEY, startTs, value: null, ...rest },
+  };
+}
+
+function record(
+  type: WriteType,
+  startTs: number,
+  commitTs: number,
+  isProtected = false,
+  key = KEY,
+): Modify {
+  const flags = { overlappedRollback: false, protectedRollback: isProtected };
+  return new PutWrite(key, { type, startTs, commitTs, ...flags }, null);
+}
+
+const RELEASE: Modify = { kind: 'delete-lock', key: KEY };
+
+/** Commands on one row, in the order of its log. */
+function judged(...commands: readonly (readonly Modify[])[]): () => void {
+  return () => {
+    const rules = new RowRules((invariant, message) => {
+      throw new Error(`${invariant}: ${message}`);
+    });
+    for (const modifies of commands) rules.applied(modifies);
+  };
+}
+
+test('transactions that come one after the other keep every promise', () => {
+  const first = [[lock(1, { type: 'lock' })], [record(WRITE_LOCK, 1, 3), RELEASE]];
+  const second = [[lock(4)], [record(WRITE_ROLLBACK, 4, 4, true), RELEASE], [lock(5)]];
+  expect(judged(...first, ...second)).not.toThrow();
+});
+
+describe('it is noticed at once', () => {
+  test.each<[sentence: string, commands: readonly (readonly Modify[])[], cause: RegExp]>([
+    ['that a lock replaces another', [[lock(1)], [lock(2)]], /2 took the lock of 1 on bank\(\)$/],
+    [
+      'that a transaction locks a row after its rollback',
+      [[record(WRITE_ROLLBACK, 4, 4, true)], [lock(4)]],
+      /^txn\.lock: transaction 4 had been rolled back, and locked again bank\(\)$/,
+    ],
+    [
+      'that a rollback is collapsed though it was to last',
+      [[record(WRITE_ROLLBACK, 4, 4, true)], [{ kind: 'delete-write', key: KEY, commitTs: 4 }]],
+      /was removed from bank/,
+    ],
+    [
+      'that a commit is older than a reader allowed',
+      [[lock(1, { minCommitTs: 9 })], [record(WRITE_PUT, 1, 8), RELEASE]],
+      /1 was committed at a timestamp .* a reader had allowed/,
+    ],
+    [
+      'that a commit buries a rollback which its lock remembered',
+      [[lock(1, { rollbackTs: [8] })], [record(WRITE_PUT, 1, 8), RELEASE]],
+      /took the place of a rollback/,
+    ],
+  ])('%s', (_, commands, cause) => {
+    expect(judged(...commands)).toThrow(cause);
+  });
+
+  test('that a lock without a change leaves no record', () => {
+    const other = makeKey(keySpace({ ...SPACE, tableId: 2, name: 'other' }), []);
+    const elsewhere = record(WRITE_PUT, 1, 3, false, other);
+    expect(judged([lock(1, { type: 'lock' })], [elsewhere, RELEASE])).toThrow(/left no record on/);
+  });
+});

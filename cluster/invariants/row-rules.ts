@@ -1,0 +1,111 @@
+import type { Modify } from '../mvcc/engine.ts';
+import { type Lock, WRITE_ROLLBACK, type WriteRecord } from '../mvcc/records.ts';
+import type { Key } from '../shared/key.ts';
+import { KeyMap } from '../shared/key-map.ts';
+import { Latest } from '../shared/latest.ts';
+import type { RegionInfo } from '../tikv/request.ts';
+import type { Fail } from './invariant-names.ts';
+import { nameOfKey, older } from './invariant-words.ts';
+
+const ROLLBACKS_KEPT = 20_000;
+
+/**
+ * What Percolator promises about the locks and records of a single row, judged as they are written.
+ * A broken promise mostly does no harm: it takes a second transaction that relies on it.
+ *
+ * It is told of every write command once, in the order of its region's log.
+ */
+export class RowRules {
+  /** Pessimistic locks that a leader keeps in memory are not among them. */
+  private readonly locks = new KeyMap<Lock>();
+  /** Rows on which a transaction may never be committed, by its start timestamp. */
+  private readonly rolledBack = new Latest<Key[]>(ROLLBACKS_KEPT);
+
+  constructor(private readonly fail: Fail) {}
+
+  applied(modifies: readonly Modify[]): void {
+    for (let at = 0; at < modifies.length; at++) {
+      const modify = modifies[at] as Modify;
+      switch (modify.kind) {
+        case 'put-lock':
+          this.locked(modify.lock);
+          break;
+        case 'put-write':
+          this.written(modify.key, modify.write);
+          break;
+        case 'delete-lock':
+          this.released(modify.key, at, modifies);
+          break;
+        case 'delete-write':
+          if (!this.isRolledBack(modify.key, modify.commitTs)) break;
+          this.blame('a rollback that was to last was removed from', modify.key);
+      }
+    }
+  }
+
+  /** A leader says that nothing will be committed in its region at or below a timestamp. */
+  resolved({ id, startKey, endKey }: RegionInfo, ts: number): void {
+    for (const { key, type, startTs } of this.locks.values()) {
+      const { encoded } = key;
+      const isInside = encoded >= startKey && (endKey === '' || encoded < endKey);
+      if (!isInside || type === 'pessimistic' || startTs >= ts) continue;
+      this.blame(`region ${id} was called settled while transaction ${startTs} may commit`, key);
+    }
+  }
+
+  private locked(lock: Lock): void {
+    const { key, startTs } = lock;
+    const standing = this.locks.set(key, lock);
+    if (standing !== undefined && standing.startTs !== startTs) {
+      this.blame(`transaction ${startTs} took the lock of ${standing.startTs} on`, key);
+    }
+    if (this.isRolledBack(key, startTs)) {
+      this.blame(`transaction ${startTs} had been rolled back, and locked again`, key);
+    }
+  }
+
+  private written(key: Key, write: WriteRecord): void {
+    const { type, startTs, commitTs, overlappedRollback, protectedRollback } = write;
+    if (type === WRITE_ROLLBACK) {
+      if (protectedRollback) {
+        const rows = this.rolledBack.get(startTs);
+        if (rows === undefined) this.rolledBack.set(startTs, [key]);
+        else rows.push(key);
+      }
+      return;
+    }
+    const lock = this.locks.get(key);
+    if (lock?.startTs !== startTs) return;
+    if (commitTs < lock.minCommitTs) {
+      const below = `${older(commitTs, lock.minCommitTs)} a reader had allowed, on`;
+      this.blame(`transaction ${startTs} was committed at a timestamp ${below}`, key);
+    }
+    if (overlappedRollback || lock.rollbackTs?.includes(commitTs) !== true) return;
+    this.blame(`a commit at ${commitTs} took the place of a rollback that was to last, on`, key);
+  }
+
+  /** The lock of a transaction that is committed becomes a record, also where no row changes. */
+  private released(key: Key, at: number, modifies: readonly Modify[]): void {
+    const lock = this.locks.delete(key);
+    const before = at === 0 ? undefined : modifies[at - 1];
+    const leaves = before?.kind === 'put-write' && before.key.encoded === key.encoded;
+    if (leaves || lock === undefined || lock.type === 'pessimistic') return;
+    const isCommitted = modifies.some(
+      (one) =>
+        one.kind === 'put-write' &&
+        one.write.startTs === lock.startTs &&
+        one.write.type !== WRITE_ROLLBACK,
+    );
+    if (!isCommitted) return;
+    this.blame(`the commit of transaction ${lock.startTs} left no record on`, key);
+  }
+
+  private isRolledBack(key: Key, startTs: number): boolean {
+    const rows = this.rolledBack.get(startTs);
+    return rows?.some(({ encoded }) => encoded === key.encoded) === true;
+  }
+
+  private blame(what: string, key: Key): never {
+    this.fail('txn.lock', `${what} ${nameOfKey(key)}`);
+  }
+}

@@ -1,0 +1,81 @@
+import { CommanderError } from 'commander';
+import { printable } from '../reports/text/printable.ts';
+import { Interrupted } from '../runner/run/interrupted.ts';
+import { UsageError } from '../runner/settings/usage-error.ts';
+import { EXIT } from '../runner/store/exit-code.ts';
+import { StoreError } from '../runner/store/store-error.ts';
+import { readArguments } from './flags/arguments.ts';
+import { pasteable } from './flags/pasteable.ts';
+import { buildProgram } from './program.ts';
+import { planCommand, replayCommand, runCommand } from './run-command.ts';
+import { warn } from './shared/outcome.ts';
+
+/** Given its arguments and its flags, a command resolves with the exit code. */
+type Action = (...given: never[]) => Promise<number>;
+
+/**
+ * Arguments → a command → an exit code. The simulator and the modules of most commands are loaded
+ * only when they run, so that help and mistakes are answered at once.
+ */
+const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
+  run: async () => runCommand,
+  plan: async () => planCommand,
+  replay: async () => replayCommand,
+  soak: async () => (await import('./soak/soak-command.ts')).soakCommand,
+  merge: async () => (await import('./soak/report-soak.ts')).mergeCommand,
+  shrink: async () => (await import('./shrink/shrink-command.ts')).shrinkCommand,
+  check: async () => (await import('./check/check-command.ts')).checkCommand,
+  mutants: async () => (await import('./mutants/mutants-command.ts')).mutantsCommand,
+  reproduce: async () => (await import('./reproduce/reproduce-command.ts')).reproduceCommand,
+  serve: async () => (await import('./serve/serve-command.ts')).serveCommand,
+  explain: async () => (await import('./explain/explain-command.ts')).explainCommand,
+  export: async () => (await import('./export/export-command.ts')).exportCommand,
+  worker: async () => (await import('./soak/worker-command.ts')).workerCommand,
+  list: async () => (await import('./list-command.ts')).listCommand,
+  completion: async () => (await import('./completion-command.ts')).completionCommand,
+};
+
+/** Does what a command line asks for. Resolves with the exit code; errors are printed. */
+export async function commandLine(given: readonly string[]): Promise<number> {
+  let exitCode: number = EXIT.valid;
+  try {
+    const program = buildProgram(async (command, ...rest) => {
+      const action = (await ACTIONS[command]?.()) as Action;
+      exitCode = await action(...rest);
+    });
+    if (given.length === 0) {
+      program.outputHelp();
+      return EXIT.usage;
+    }
+    const { args, ignored } = readArguments(given);
+    if (ignored.length > 0) warn(`ignored, because they have no effect here: ${ignored.join(' ')}`);
+    // An unknown command is parsed alone: with `--help`, it would be passed over.
+    const known = program.commands.some((command) => command.name() === args[0]);
+    await program.parseAsync(known ? args : args.slice(0, 1), { from: 'user' });
+    return exitCode;
+  } catch (error) {
+    return explain(error);
+  }
+}
+
+/** Prints an error as briefly as its kind allows, and returns the exit code for it. */
+function explain(error: unknown): number {
+  if (error instanceof CommanderError) {
+    // Help and version arrive as errors too, with code 0.
+    if (error.exitCode === 0) return EXIT.valid;
+    const line = error.message.replace(/^error: /, '').replaceAll('\n', ' ');
+    if (error.code !== 'commander.help') warn(line);
+    return EXIT.usage;
+  }
+  if (error instanceof UsageError || error instanceof StoreError) {
+    process.stderr.write(`${printable(pasteable(error.message)).replace(/^/gm, 'wavetank: ')}\n`);
+    return error instanceof UsageError ? EXIT.usage : EXIT.crashed;
+  }
+  if (error instanceof Interrupted) {
+    warn(error.message);
+    return EXIT.unknown;
+  }
+  const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  warn(` internal error; please report it\n${printable(details)}`);
+  return EXIT.crashed;
+}

@@ -1,0 +1,91 @@
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import { ofVersion1 } from '../../runner/target/kubernetes/operators.ts';
+import { toChaosMesh } from './chaos-mesh.ts';
+
+const WHERE = ofVersion1('chaos', 'basic');
+
+function planned(fault: string, target: string, parameters = {}): PlannedFault {
+  return { ...{ atUs: 5e6, untilUs: 65e6, nemesis: 'by-hand' }, fault, target, parameters };
+}
+
+/** The template that injects the fault in the Workflow of one fault. */
+function strike(fault: PlannedFault): unknown {
+  const { yaml } = toChaosMesh({ faults: [fault] }, WHERE);
+  return (parse(yaml) as { spec: { templates: unknown[] } }).spec.templates.at(-1);
+}
+
+function pods(operator: string, ...values: string[]) {
+  return {
+    namespaces: ['chaos'],
+    labelSelectors: { 'app.kubernetes.io/instance': 'basic' },
+    expressionSelectors: [
+      { key: 'app.kubernetes.io/component', operator: 'In', values: ['tidb', 'tikv', 'pd'] },
+      { key: 'statefulset.kubernetes.io/pod-name', operator, values },
+    ],
+  };
+}
+
+test('a fault waits for its time, then strikes the pod that TiDB Operator made', () => {
+  const { yaml } = toChaosMesh({ faults: [planned('kill', 'tikv-1')] }, WHERE);
+  const { kind, spec } = parse(yaml) as { kind: string; spec: { templates: object[] } };
+  expect(kind).toBe('Workflow');
+  expect(spec.templates.slice(1)).toMatchObject([
+    { templateType: 'Serial', children: ['fault-1-wait', 'fault-1-kill'] },
+    { templateType: 'Suspend', deadline: '5000ms' },
+    {
+      ...{ templateType: 'PodChaos', deadline: '60000ms' },
+      podChaos: { action: 'pod-failure', mode: 'all', selector: pods('In', 'basic-tikv-1') },
+    },
+  ]);
+});
+
+test('links, clocks and disks have their words', () => {
+  expect(strike(planned('partition', 'pd-0', { direction: 'in' }))).toMatchObject({
+    networkChaos: {
+      ...{ action: 'partition', direction: 'from', selector: pods('In', 'basic-pd-0') },
+      target: { mode: 'all', selector: pods('NotIn', 'basic-pd-0') },
+    },
+  });
+  const late = { latencyUs: 90_000, jitterUs: 500, correlation: 25 };
+  expect(strike(planned('delay', 'tidb-0', late))).toMatchObject({
+    networkChaos: { delay: { latency: '90ms', jitter: '0.5ms', correlation: '25' } },
+  });
+  expect(strike(planned('skew', 'tikv-0', { offsetUs: -2e6 }))).toMatchObject({
+    timeChaos: { timeOffset: '-2000ms' },
+  });
+  expect(strike(planned('stall_disk', 'tikv-0'))).toMatchObject({
+    ioChaos: { action: 'latency', volumePath: '/var/lib/tikv', delay: '60000ms', percent: 100 },
+  });
+});
+
+test('a fault that Chaos Mesh cannot inject is named once, with the reason', () => {
+  const faults = [planned('pause', 'pd-0'), planned('pause', 'pd-0'), planned('kill', 'pd-leader')];
+  expect(toChaosMesh({ faults }, WHERE).unsupported).toEqual([
+    'pause pd-0: it stops pods, it does not pause them: use kill',
+    'kill pd-leader: it does not know who is pd-leader: name a member, such as pd-0',
+  ]);
+});
+
+test('kills of one pod that touch become one, and another plan has another name', () => {
+  const again = { ...planned('kill', 'tikv-1'), atUs: 65e6, untilUs: 80e6 };
+  const later = { ...again, atUs: 120e6, untilUs: 130e6 };
+  const read = (faults: PlannedFault[]) =>
+    parse(toChaosMesh({ faults }, WHERE).yaml) as {
+      metadata: { name: string };
+      spec: { templates: { templateType: string; deadline: string }[] };
+    };
+  const first = planned('kill', 'tikv-1');
+  const { spec, metadata } = read([first, planned('kill', 'tikv-0'), again, later]);
+  const kills = spec.templates.filter(({ templateType }) => templateType === 'PodChaos');
+  expect(kills.map(({ deadline }) => deadline)).toEqual(['75000ms', '60000ms', '10000ms']);
+  expect(metadata.name).toMatch(/^wavetank-plan-[\da-f]{8}$/);
+  expect(read([first]).metadata.name).not.toBe(metadata.name);
+});
+
+test('the container of the server is named', () => {
+  expect(strike(planned('skew', 'tidb-0', { offsetUs: 1e6 }))).toMatchObject({
+    timeChaos: { containerNames: ['tidb'] },
+  });
+});

@@ -1,0 +1,41 @@
+import { ANY_SIZE } from '../../nemesis/targets.ts';
+import { parseClusterAddress } from '../../runner/settings/address.ts';
+import { readPlan } from '../../runner/settings/plan-file.ts';
+import { readText } from '../../runner/settings/read-text.ts';
+import { durationOf } from '../../runner/settings/scalar.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { type OperatedCluster, ofVersion1 } from '../../runner/target/kubernetes/operators.ts';
+import { parseFlag } from '../flags/parse-flags.ts';
+import { toChaosMesh } from './chaos-mesh.ts';
+
+export interface ExportFlags {
+  readonly chaosMesh: string;
+  readonly namespace: string;
+  readonly cluster: string;
+  readonly target?: string;
+  readonly runTime: string;
+  readonly skipUnsupported?: boolean;
+}
+
+/** `wavetank export`: a plan for the tool that breaks clusters on Kubernetes. */
+export async function exportCommand(flags: ExportFlags): Promise<number> {
+  const { chaosMesh: file } = flags;
+  const lengthUs = parseFlag('run-time', durationOf(1_000_000), flags.runTime) ?? 0;
+  const plan = readPlan(file, readText('--chaos-mesh', file), ANY_SIZE, lengthUs);
+  const { yaml, unsupported } = toChaosMesh(plan, await whereOf(flags));
+  const left = unsupported.map((line) => `Chaos Mesh does not support ${line}`).join('\n');
+  if (unsupported.length > 0 && flags.skipUnsupported !== true) {
+    throw new UsageError(`${left}\nadd --skip-unsupported to write the others`);
+  }
+  if (left !== '') process.stderr.write(`${left}\n`);
+  process.stdout.write(yaml);
+  return EXIT.valid;
+}
+
+/** Only the API server knows the names that v2 of TiDB Operator gives to pods. */
+async function whereOf({ target, namespace, cluster }: ExportFlags): Promise<OperatedCluster> {
+  if (target === undefined) return ofVersion1(namespace, cluster);
+  const { clusterAt } = await import('../../runner/target/kubernetes/pods.ts');
+  return clusterAt(parseClusterAddress(target));
+}

@@ -1,0 +1,103 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, resolve as resolvePath } from 'node:path';
+import { isCodeFile } from '../../runner/settings/case-name.ts';
+import type { FileSettings } from '../../runner/settings/config.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import {
+  demandOwnSettings,
+  type RunOptions,
+  resolveOptions,
+  settingsFor,
+  topologyFor,
+} from '../../runner/settings/options.ts';
+import { isThere, readText } from '../../runner/settings/read-text.ts';
+import { SETTINGS, type SettingName, type Settings } from '../../runner/settings/settings.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
+import { DEFAULT_CASE, type RunFlags } from '../shared/outcome.ts';
+import { parseSettings, type RawFlags } from './parse-flags.ts';
+
+/** Read from the current folder when no other file is asked for. */
+export const DEFAULT_CONFIG = 'harness.config.yaml';
+
+export interface Resolved {
+  readonly options: RunOptions;
+  readonly out: string;
+}
+
+/** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */
+export async function resolve(caseName: string | undefined, flags: RunFlags): Promise<Resolved> {
+  const given = parseSettings(flags);
+  const file = await readConfig(flags.config);
+  const target = given.target ?? file.settings.target;
+  const named = locate(caseName ?? file.case ?? DEFAULT_CASE);
+  demandOwnSettings(named, given);
+  // Settings of another case do not concern this one.
+  if (file.case === undefined || locate(file.case) === named) {
+    const place = flags.config || DEFAULT_CONFIG;
+    const placed = (name: SettingName, message: string) =>
+      `${place}: ${SETTINGS[name].key.join('.')}: ${message}`;
+    demandOwnSettings(named, file.settings, placed);
+  }
+  const settings = located({ ...settingsFor(target, file.settings), ...given });
+  const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
+  const options = await withTopology(resolveOptions(named, settings, drawSeed));
+  const out = folderAt('--out', settings.out ?? DEFAULTS.out);
+  if (flags.plan === undefined) return { options, out };
+  const text = readText('--plan', flags.plan);
+  const { readPlan } = await import('../../runner/settings/plan-file.ts');
+  const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs);
+  return { options: { ...options, plan }, out };
+}
+
+/** The whole path of a file that defines a case or a nemesis; any other name as it is. */
+export function locate(name: string): string {
+  if (!isCodeFile(name)) return name;
+  if (isThere(name)) return resolvePath(name);
+  throw new UsageError(`no file ${name}`);
+}
+
+/** Settings whose nemeses can be found from any folder. */
+export function located(settings: Settings): Settings {
+  const { nemeses } = settings;
+  return nemeses === undefined ? settings : { ...settings, nemeses: nemeses.map(locate) };
+}
+
+/** The settings of the file asked for, of the one that lies here, or of none. */
+export async function readConfig(config: string | false | undefined): Promise<FileSettings> {
+  const file = config ?? (isThere(DEFAULT_CONFIG) && DEFAULT_CONFIG);
+  if (file === false) return { settings: {} };
+  // Schemas take a tenth of a start, and are loaded when there is a file to check.
+  const { parseConfig } = await import('../../runner/settings/config.ts');
+  return parseConfig(file, readText('--config', file));
+}
+
+export type OutFlags = RawFlags & { readonly config?: string | false };
+
+/** The folder of all runs, as every command finds it: flag, configuration, default. */
+export async function outOf(flags: OutFlags): Promise<string> {
+  const { out } = parseSettings(flags);
+  return folderAt('--out', out ?? (await readConfig(flags.config)).settings.out ?? DEFAULTS.out);
+}
+
+/** Finds a kept run. A folder that is named needs no configuration, which may be a broken one. */
+export async function runNamed(run: string, flags: OutFlags): Promise<RunFolder> {
+  return RunFolder.find(existsSync(join(run, FILES.run)) ? '' : await outOf(flags), run);
+}
+
+/** A folder that there is, or that can still be made. */
+export function folderAt(flag: string, path: string): string {
+  let found = path;
+  while (!existsSync(found)) found = dirname(found);
+  if (statSync(found).isDirectory()) return path;
+  throw new UsageError(`${flag}: ${found} is a file, expected a folder`);
+}
+
+/** The nodes that a plan can aim at, where a file says which servers there are. */
+export async function withTopology(options: RunOptions): Promise<RunOptions> {
+  if (options.target === undefined) return options;
+  const { serversNamed } = await import('../../runner/target/named-servers.ts');
+  const topology = serversNamed(options.target)?.topology;
+  return topology === undefined ? options : { ...options, topology };
+}

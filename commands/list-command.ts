@@ -1,0 +1,29 @@
+import { CASES } from '../cases/index.ts';
+import { CHECK_RULES } from '../checker/check-rules.ts';
+import { BUGS } from '../cluster/shared/bugs.ts';
+import { PROFILES } from '../cluster/shared/profiles.ts';
+import { NEMESES } from '../nemesis/index.ts';
+import { RUN_CHECKS } from '../runner/run/run-checks.ts';
+import { oneNamed } from '../runner/settings/suggest.ts';
+
+type Row = readonly [name: string, summary: string];
+
+const LISTS: Readonly<Record<string, () => readonly Row[]>> = {
+  cases: () => Object.entries(CASES).map(([name, { summary }]) => [name, summary]),
+  nemeses: () => NEMESES.map(({ name, origin, summary }) => [name, `${summary} (${origin})`]),
+  checkers: () => [...Object.entries(RUN_CHECKS), ...Object.entries(CHECK_RULES)],
+  mutants: () => Object.entries(BUGS),
+  profiles: () =>
+    Object.values(PROFILES).map(({ name, clusteredIndex }) => [
+      name,
+      `tidb_enable_clustered_index = ${clusteredIndex}`,
+    ]),
+};
+
+/** `wavetank list`: names and one line about each. */
+export async function listCommand(kind: string): Promise<number> {
+  const rows = LISTS[oneNamed('list', kind, Object.keys(LISTS))]?.() ?? [];
+  const width = Math.max(...rows.map(([name]) => name.length));
+  process.stdout.write(rows.map(([name, text]) => `${name.padEnd(width)}  ${text}\n`).join(''));
+  return 0;
+}

@@ -1,0 +1,31 @@
+import type { CaseName } from '../../cases/index.ts';
+import type { BugName } from '../../cluster/shared/bugs.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
+import { type MutantRecipe, recipesOf, unpaced } from './mutant-recipe.ts';
+
+/**
+ * Recipes of defects of transactions and indexes that other cases show than the ledger: a chain of
+ * postings cannot reveal most of the rules that they break. These runs have neither faults nor
+ * pauses.
+ */
+
+function recipe(bug: BugName, workload: CaseName, settings: Settings = {}): MutantRecipe {
+  return recipesOf('isolation')(bug, unpaced(2, settings), { case: workload });
+}
+
+const OPTIMISTIC: Settings = { txnMode: 'optimistic', readLock: 'none' };
+
+export const ISOLATION_RECIPES: readonly MutantRecipe[] = [
+  recipe('txn.blindAutoRetry', 'bank', OPTIMISTIC),
+  recipe('txn.pointGetSkipsLock', 'rw-register'),
+  recipe('txn.isolationForgotten', 'list-append'),
+  recipe('sql.ownWritesUnseen', 'list-append'),
+  recipe('txn.lockedReadIsOld', 'register', { concurrency: 5, runTimeUs: SECOND_US }),
+  recipe('tso.lowResolution', 'monotonic'),
+  recipe('txn.autoIdReuse', 'bank2'),
+  recipe('txn.commitsAtStart', 'bank'),
+  recipe('sql.indexEntryLeft', 'pbank'),
+  recipe('txn.keysReadApart', 'long-fork', { concurrency: 5, runTimeUs: SECOND_US }),
+  recipe('txn.commitsAhead', 'sequential', { concurrency: 5, runTimeUs: SECOND_US / 2 }),
+];

@@ -1,0 +1,132 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { BUGS } from '../../cluster/shared/bugs.ts';
+import {
+  blindMarkdown,
+  blindPartOf,
+  renderBlindText,
+  withBlindPart,
+} from '../../reports/text/blind-text.ts';
+import { renderMutantsMarkdown } from '../../reports/text/mutants-markdown.ts';
+import { mutantCells, renderMutantsText } from '../../reports/text/mutants-text.ts';
+import { readText } from '../../runner/settings/read-text.ts';
+import { wholeNumber } from '../../runner/settings/scalar.ts';
+import { oneNamed } from '../../runner/settings/suggest.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { makeFolder } from '../../runner/store/make-folder.ts';
+import { StoreError } from '../../runner/store/store-error.ts';
+import { versions } from '../../runner/store/version.ts';
+import { ownProgram } from '../../runner/worker/worker-process.ts';
+import { MUTANTS_DEFAULTS, type MutantsFlags } from '../flags/command-options.ts';
+import { parseFlag, wallMs } from '../flags/parse-flags.ts';
+import { outOf } from '../flags/resolve.ts';
+import { Interrupt } from '../shared/interrupt.ts';
+import { LongWork } from '../shared/long-work.ts';
+import { printResult, sayFor } from '../shared/outcome.ts';
+import { type BlindReport, searchBlindly } from './blind.ts';
+import type { MutantRecipe } from './mutant-recipe.ts';
+import { MUTANT_RECIPES, NEVER_ALONE, SEEN_ELSEWHERE } from './mutant-recipes.ts';
+import { isProved, type MutantResult, runMutants } from './mutants.ts';
+import { composeMutantsReport } from './mutants-report.ts';
+
+/** `wavetank mutants`: every seeded defect must be seen, and nothing without one. */
+export async function mutantsCommand(
+  names: readonly string[],
+  flags: MutantsFlags,
+): Promise<number> {
+  if (flags.blind === true) return blindCommand(names, flags);
+  const recipes = chosen(names);
+  // A defect that is named is to be seen.
+  const keep = names.length > 0;
+  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? MUTANTS_DEFAULTS.jobs;
+  const timeoutMs = wallMs('timeout', flags.timeout) ?? MUTANTS_DEFAULTS.timeoutMs;
+  const folder = newFolder(await outOf(flags));
+  const startedMs = performance.now();
+  let ended = 0;
+  const work = new LongWork(flags, () => ({
+    parts: [`${ended} of ${recipes.length} recipes`],
+    done: ended / recipes.length,
+  }));
+  const { say, stop } = work;
+  say(`${recipes.length} recipes, ${jobs} at a time, in ${folder}`);
+  const results = await runMutants({
+    ...{ recipes, jobs, folder, keep, timeoutMs, program: ownProgram(), stop },
+    done: (result) => {
+      ended++;
+      say(oneLineOf(result));
+    },
+  }).finally(() => work.end());
+  const wallSeconds = (performance.now() - startedMs) / 1000;
+  const report = composeMutantsReport({ results, folder, wallSeconds, versions: versions() });
+  if (report.folder === '' && !keep) rmSync(folder, { recursive: true, force: true });
+  if (flags.markdown !== undefined) writeMarkdown(flags.markdown, report);
+  printResult(flags, report, (look) => renderMutantsText(report, look));
+  return report.exitCode;
+}
+
+/** The recipes of the defects that were named; all of them if none was. */
+function chosen(names: readonly string[]): readonly MutantRecipe[] {
+  const elsewhere: Readonly<Record<string, string>> = SEEN_ELSEWHERE;
+  for (const name of names) {
+    oneNamed('defect', name, Object.keys(BUGS));
+    const test = elsewhere[name];
+    if (test !== undefined) {
+      const seen = `${name} has no recipe, see ${test.replaceAll('`', '')}`;
+      throw new UsageError(`${seen}; to have a soak look for it, add --blind`);
+    }
+  }
+  if (names.length === 0) return MUTANT_RECIPES;
+  return MUTANT_RECIPES.filter(({ bugs }) => bugs.some((bug) => names.includes(bug)));
+}
+
+function newFolder(out: string): string {
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+  const folder = join(out, 'mutants', time);
+  StoreError.guard(folder, () => makeFolder(folder));
+  return folder;
+}
+
+function oneLineOf(result: MutantResult): string {
+  const [name, outcome, check, , detected, wall, control] = mutantCells(result);
+  const sign = isProved(result) ? '✓' : '✗';
+  return `${sign} ${name}: ${outcome} by ${check} after ${detected}, ${wall}; control ${control}`;
+}
+
+function writeMarkdown(file: string, report: Parameters<typeof renderMutantsMarkdown>[0]): void {
+  const elsewhere = Object.entries(SEEN_ELSEWHERE).map(([name, text]) => ({ name, text }));
+  const text = renderMutantsMarkdown(report, { broken: BUGS, elsewhere, neverAlone: NEVER_ALONE });
+  StoreError.guard(file, () => writeFileSync(file, keepingBlindPart(text, file)));
+}
+
+/** The other measurement on the same page stays as it is. */
+function keepingBlindPart(text: string, file: string): string {
+  const part = existsSync(file) ? blindPartOf(readFileSync(file, 'utf8')) : '';
+  return part === '' ? text : withBlindPart(text, part);
+}
+
+/**
+ * `wavetank mutants --blind`: which defects does a soak find by itself? Those that stay hidden are
+ * no failure of the command; an alarm without a defect is.
+ */
+async function blindCommand(names: readonly string[], flags: MutantsFlags): Promise<number> {
+  const defects = names.length === 0 ? Object.keys(BUGS) : names;
+  for (const name of defects) oneNamed('defect', name, Object.keys(BUGS));
+  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? MUTANTS_DEFAULTS.jobs;
+  const cpuMs = wallMs('cpu', flags.cpu, 1000);
+  const stop = new AbortController();
+  const interrupt = new Interrupt(() => stop.abort(), flags.tied);
+  const result = await searchBlindly({
+    ...{ defects, jobs, program: ownProgram(), stop: stop.signal },
+    cpuSeconds: cpuMs === undefined ? MUTANTS_DEFAULTS.cpuSeconds : cpuMs / 1000,
+    say: sayFor(flags),
+  }).finally(() => interrupt.dispose());
+  const report: BlindReport = { schema: 'wavetank.blind/1', versions: versions(), ...result };
+  const { markdown: file } = flags;
+  if (file !== undefined) {
+    const page = withBlindPart(readText('--markdown', file), blindMarkdown(report));
+    StoreError.guard(file, () => writeFileSync(file, page));
+  }
+  printResult(flags, report, () => renderBlindText(report));
+  return report.falseAlarms.length > 0 ? EXIT.invalid : EXIT.valid;
+}

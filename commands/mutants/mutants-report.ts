@@ -1,0 +1,80 @@
+import { CHECK_RULES, SHARED_RULES } from '../../checker/check-rules.ts';
+import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { MUTANT_RECIPES } from './mutant-recipes.ts';
+import { isProved, type MutantResult } from './mutants.ts';
+
+/** Output of `wavetank mutants --json`: the kill matrix. */
+export interface MutantsReport {
+  readonly schema: 'wavetank.mutants/1';
+  /** 0 only if every defect was killed and every control is valid. */
+  readonly exitCode: number;
+  readonly killed: number;
+  readonly survived: number;
+  /** Recipes a worker of which failed, or was stopped. */
+  readonly unsettled: number;
+  /** Runs without the defect, or with one of several alone, and how many of them were valid. */
+  readonly controls: { readonly runs: number; readonly valid: number };
+  readonly versions: { readonly wavetank: string; readonly node: string };
+  readonly wallSeconds: number;
+  readonly results: readonly MutantResult[];
+  /**
+   * Checks that are not shown to be needed: another check sees every defect that they see.
+   * Those that several cases share stand by the last part of their names. Empty unless all
+   * defects were run.
+   */
+  readonly neverAlone: readonly string[];
+  /** Where the runs lie that did not end as they should. Empty if there are none. */
+  readonly folder: string;
+}
+
+export type MutantsEnd = Pick<MutantsReport, 'versions' | 'wallSeconds' | 'results' | 'folder'>;
+
+/** Counts the results and decides the exit code. */
+export function composeMutantsReport(end: MutantsEnd): MutantsReport {
+  const { results } = end;
+  const count = (outcome: MutantResult['outcome']): number =>
+    results.filter((result) => result.outcome === outcome).length;
+  const commands = new Map(results.flatMap((r) => r.controls.map((run) => [run.command, run])));
+  const controls = [...commands.values()];
+  const proved = results.every(isProved);
+  return {
+    schema: 'wavetank.mutants/1',
+    exitCode: proved ? EXIT.valid : exitCodeOf(results),
+    killed: count('killed'),
+    survived: count('survived'),
+    unsettled: count('unsettled'),
+    controls: {
+      runs: controls.length,
+      valid: controls.filter(({ verdict }) => verdict === 'valid').length,
+    },
+    neverAlone: results.length < MUTANT_RECIPES.length ? [] : neverAlone(results),
+    ...end,
+    folder: proved ? '' : end.folder,
+  };
+}
+
+function neverAlone(results: readonly MutantResult[]): string[] {
+  const alone = new Set<string>();
+  for (const { outcome, tried } of results) {
+    const [name = '', ...others] = tried.at(-1)?.alarms ?? [];
+    if (outcome !== 'killed' || others.length > 0) continue;
+    alone.add(name).add(name.slice(name.indexOf('.') + 1));
+  }
+  const known = [CHECK_RULES, SHARED_RULES, INVARIANTS].flatMap((rules) => Object.keys(rules));
+  return [
+    ...known,
+    'truth.outcomes',
+    'truth.rows',
+    'truth.order',
+    'truth.replicas',
+    'truth.at-rest',
+  ].filter((name) => !alone.has(name));
+}
+
+/** A survivor or an alarm without a defect is worse than a run that gave no verdict. */
+function exitCodeOf(results: readonly MutantResult[]): number {
+  const isWrong = ({ outcome, controls }: MutantResult): boolean =>
+    outcome === 'survived' || controls.some(({ verdict }) => verdict === 'invalid');
+  return results.some(isWrong) ? EXIT.invalid : EXIT.unknown;
+}

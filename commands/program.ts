@@ -1,0 +1,132 @@
+import { Command, Option } from 'commander';
+import { splitList } from '../runner/settings/settings.ts';
+import { UsageError } from '../runner/settings/usage-error.ts';
+import { EXIT } from '../runner/store/exit-code.ts';
+import { wavetankVersion } from '../runner/store/version.ts';
+import {
+  withCheckOptions,
+  withMutantsOptions,
+  withReproduceOptions,
+  withShrinkOptions,
+  withWorkerOptions,
+} from './flags/command-options.ts';
+import { withOut, withOutput, withSettings } from './flags/setting-options.ts';
+import { withServeOptions } from './serve/serve-options.ts';
+import { describeMerge, withSoakOptions } from './soak/soak-options.ts';
+
+const EXAMPLES = `
+Examples:
+  npx wavetank run ledger                     simulate an hour of transfers while nodes are killed
+  npx wavetank soak --for 10m                 run many seeds, each with a random configuration
+  npx wavetank reproduce 32624                reproduce the session panic of TiDB issue 32624
+
+More about a command, with examples: npx wavetank help run
+
+Exit codes:
+  ${EXIT.valid} valid, ${EXIT.invalid} invalid, ${EXIT.usage} wrong usage, ${EXIT.unknown} unknown
+  ${EXIT.noProgress} a client made no progress after all faults were healed
+  ${EXIT.crashed} Wavetank itself failed`;
+
+const RUN_EXAMPLES = `
+Examples:
+  npx wavetank run ledger --preset hot --run-time 10m --seed 7
+  npx wavetank run bank --nemesis loss,random_kill --nemesis-mode overlap
+  npx wavetank run ./my-case.ts               run a case of your own`;
+
+/** Headings of the commands in help. */
+const TEST = 'Test a simulated cluster, or real servers:';
+const LOOK = 'Look at a failure:';
+const JUDGE = 'Judge what others recorded:';
+const OTHER = 'Other commands:';
+
+/**
+ * The commands and flags; every flag that sets something comes from the table of settings.
+ *
+ * @param act is given the command that was asked for, its arguments, its flags, and the program
+ */
+export function buildProgram(act: (command: string, ...given: never[]) => unknown): Command {
+  const program = new Command('wavetank')
+    .description('Chaos testing for a TiDB-like cluster that is simulated in one process.')
+    .version(wavetankVersion(), '-V, --version', 'print the version')
+    .helpOption('-h, --help', 'print this help')
+    .helpCommand('help [command]', 'print the help of a command')
+    .addHelpText('after', EXAMPLES)
+    .showSuggestionAfterError(true)
+    .configureOutput({ outputError: () => {} })
+    .exitOverride();
+  const add = (heading: string, usage: string) => program.command(usage).helpGroup(heading);
+  // For the workers of a soak, which must not outlive it.
+  const tied = new Option('--tied', 'stop when standard input closes').hideHelp();
+  withOutput(withSettings(add(TEST, 'run [case]')))
+    .description('run a case under faults and check its history')
+    .option('--plan <file>', 'inject the faults of this plan file')
+    .addOption(tied)
+    .addHelpText('after', RUN_EXAMPLES);
+  withSettings(add(TEST, 'plan [case]'))
+    .description('print the fault plan of a run without running it')
+    .option('--plan <file>', 'validate this plan file and print it')
+    .option('--json', 'print JSON instead of YAML');
+  withOutput(withOut(add(LOOK, 'replay <run>')))
+    .description('repeat a run, given by folder, name, or last, and compare the traces')
+    .addOption(tied);
+  withShrinkOptions(add(LOOK, 'shrink <run>'));
+  const soak = withSoakOptions(add(TEST, 'soak [case]'));
+  const merge = describeMerge(soak.command('merge <folders...>'));
+  withCheckOptions(add(JUDGE, 'check <files...>'));
+  withMutantsOptions(add(OTHER, 'mutants [names...]'));
+  withReproduceOptions(add(TEST, 'reproduce <issue>'));
+  withServeOptions(add(LOOK, 'serve'));
+  add(OTHER, 'list <kind>').description('list cases, nemeses, checkers, mutants or profiles');
+  add(JUDGE, 'explain <tidb.log...>')
+    .description('find statements in a TiDB log that exceeded their memory limit, and explain them')
+    .option('--json', 'print the result as one JSON object');
+  add(OTHER, 'export')
+    .description('convert a plan to a Chaos Mesh Workflow, for a cluster on Kubernetes')
+    .requiredOption('--chaos-mesh <plan>', 'plan file, as wavetank plan prints it')
+    .option('--cluster <name>', 'name of the TidbCluster', 'basic')
+    .option('--target <where>', 'kubernetes:<namespace>/<cluster>: look the names of its pods up')
+    .option('--namespace <name>', 'namespace of the pods', 'default')
+    .option('--run-time <duration>', 'length of the run; later faults are an error', '24h')
+    .option('--skip-unsupported', 'skip faults that Chaos Mesh does not support');
+  withWorkerOptions(add(TEST, 'worker'));
+  add(OTHER, 'completion <shell>').description(
+    'print a script by which bash, zsh or fish complete commands and flags',
+  );
+  program.commands.forEach(beStrict);
+  for (const command of [...program.commands, merge]) {
+    const given = () => [...command.processedArgs, command.optsWithGlobals(), program] as never[];
+    command.action(async () => void (await act(command.name(), ...given())));
+  }
+  return program;
+}
+
+/**
+ * Has a command refuse mistakes that commander accepts in silence: an empty value, most often from
+ * an unset shell variable, and a flag that is given twice. A flag that takes a list adds up.
+ */
+function beStrict(command: Command): void {
+  const given = new Map<string, string>();
+  for (const option of command.options) {
+    const flag = `--${option.name()}`;
+    const addsUp = option.flags.includes(',…');
+    if (addsUp) option.argParser((value, earlier) => (earlier ? `${earlier},${value}` : value));
+    command.on(`option:${option.name()}`, (value: string | undefined) => {
+      const takesValue = typeof value === 'string';
+      if (takesValue && splitList(value).length === 0 && option.defaultValue !== '') {
+        throw new UsageError(`${flag}: the value is empty; is a shell variable not set?`);
+      }
+      const earlier = given.get(option.attributeName());
+      if (earlier !== undefined && earlier !== flag) {
+        throw new UsageError(`${flag} and ${earlier} exclude each other: leave one out`);
+      }
+      if (earlier !== undefined && takesValue && !addsUp) {
+        throw new UsageError(`${flag}: given twice; give it once`);
+      }
+      given.set(option.attributeName(), flag);
+    });
+  }
+  command.hook('preAction', () => {
+    if (!command.args.includes('')) return;
+    throw new UsageError(`${command.name()}: an argument is empty; is a shell variable not set?`);
+  });
+}

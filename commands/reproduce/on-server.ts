@@ -1,0 +1,143 @@
+import { createLedger, DROP_TABLE, insertAccounts, VERIFY } from '../../cases/ledger/ledger-sql.ts';
+import { SqlError } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { openWorld } from '../../runner/target/open-world.ts';
+import type { RealWorld } from '../../runner/target/real-world.ts';
+import type { Ending, Incident } from '../explain/incident.ts';
+import { incidentsIn } from '../explain/incidents.ts';
+
+/**
+ * Issue 32624 on a real TiDB: its table, its statement, and a quota below the statement's need. The
+ * server's own log tells what it does.
+ */
+
+const ACCOUNTS = 100_000;
+const ROWS_EACH = 4;
+const BATCH = 1000;
+const LOADERS = 4;
+const QUOTA = 40 * 2 ** 20;
+const QUOTA_LEAST = 2 ** 20;
+/** The log is behind the answer. */
+const LOG_DELAY_US = SECOND_US;
+/** Since this version a query over its quota ends by an error of its own. */
+const TYPED_SINCE = [7, 6] as const;
+const TYPED_CANCEL = 8175;
+
+export interface ServerRequest {
+  readonly issue: string;
+  readonly target: string;
+  readonly passwordFile: string | undefined;
+  readonly stop: AbortSignal;
+  say(text: string): void;
+}
+
+/** Result of the issue on a real server: one JSON value. */
+export interface ServerReproduction {
+  readonly schema: 'wavetank.reproduce-server/1';
+  readonly issue: string;
+  readonly version: string;
+  /** The first one that the statement did not get by with, in bytes. */
+  readonly quota: number;
+  readonly ending: Ending;
+  /** The client's error; empty if there was none. */
+  readonly error: string;
+  readonly sessionUsable: boolean;
+  /** As the server's log tells it; empty where its log is not at hand. */
+  readonly incidents: readonly Incident[];
+  /** Whether the server behaved as its version is known to. */
+  readonly asKnown: boolean;
+}
+
+/** Undefined if it was stopped. Throws a `UsageError` for a server that is none of TiDB. */
+export async function reproduceOnServer(
+  request: ServerRequest,
+): Promise<ServerReproduction | undefined> {
+  const { issue, stop, say } = request;
+  const world = await openWorld({
+    ...request,
+    demand({ product, name }) {
+      if (product === 'TiDB') return;
+      throw new UsageError(`issue ${issue} is one of TiDB, and the server is ${name}`);
+    },
+  });
+  try {
+    say(`${world.version.name}: filling the ledger's table with ${ACCOUNTS * ROWS_EACH} rows`);
+    await fill(world, stop).catch((error: Error) => {
+      throw new UsageError(`--target: the table could not be filled: ${error.message}`);
+    });
+    for (let quota = QUOTA; !stop.aborted; quota /= 2) {
+      say(`the verification under a quota of ${quota / 2 ** 20} MiB`);
+      const found = await verifyUnder(world, quota);
+      if (found.ending === 'answered' && quota > QUOTA_LEAST) continue;
+      const version = world.version.name;
+      const asKnown = found.sessionUsable && isKnown(version, found.ending);
+      return { schema: 'wavetank.reproduce-server/1', issue, version, quota, ...found, asKnown };
+    }
+    return undefined;
+  } finally {
+    await world.stop();
+  }
+}
+
+/** The table of the issue: rows in the order in which they came, in several regions. */
+async function fill({ source }: RealWorld, stop: AbortSignal): Promise<void> {
+  const first = await source.connect();
+  await first.execute(DROP_TABLE);
+  await first.execute(createLedger('nonclustered'));
+  const rows = ACCOUNTS * ROWS_EACH;
+  await first.execute(`SPLIT TABLE ledger_accounts BETWEEN (0) AND (${rows}) REGIONS 16`);
+  let at = 0;
+  let group = 0n;
+  const load = async (session: Session): Promise<void> => {
+    while (at < rows && !stop.aborted) {
+      const from = at % ACCOUNTS;
+      const causality = Math.floor(at / ACCOUNTS);
+      at += BATCH;
+      await session.execute(insertAccounts(from, from + BATCH, () => group++, causality));
+    }
+  };
+  const others = await Promise.all(Array.from({ length: LOADERS - 1 }, () => source.connect()));
+  await Promise.all([first, ...others].map(load));
+  if (!stop.aborted) await first.execute('ANALYZE TABLE ledger_accounts');
+  for (const session of [first, ...others]) session.close();
+}
+
+async function verifyUnder(world: RealWorld, quota: number) {
+  world.drainLogs(() => undefined);
+  const session = await world.source.connect();
+  await session.execute(`SET tidb_mem_quota_query = ${quota}`);
+  await session.execute('BEGIN');
+  const failure = await session.execute(VERIFY).then(
+    () => undefined,
+    (error: Error) => error,
+  );
+  const sessionUsable = await session.execute('SELECT COUNT(*) FROM ledger_accounts').then(
+    () => true,
+    () => false,
+  );
+  session.close();
+  await world.sleep(LOG_DELAY_US);
+  const lines: string[] = [];
+  world.drainLogs((_node, line) => lines.push(line));
+  return {
+    ending: endingOf(failure),
+    error: failure?.message ?? '',
+    ...{ sessionUsable, incidents: incidentsIn(lines) },
+  };
+}
+
+function endingOf(failure: Error | undefined): Ending {
+  if (failure === undefined) return 'answered';
+  if (!(failure instanceof SqlError)) return 'crashed';
+  return failure.code === TYPED_CANCEL ? 'cancelled' : 'panicked';
+}
+
+function isKnown(version: string, ending: Ending): boolean {
+  const [, major, minor] = /v(\d+)\.(\d+)/.exec(version) ?? [];
+  const [typedMajor, typedMinor] = TYPED_SINCE;
+  const typed =
+    Number(major) > typedMajor || (Number(major) === typedMajor && Number(minor) >= typedMinor);
+  return ending === (typed ? 'cancelled' : 'panicked');
+}

@@ -1,0 +1,81 @@
+import { renderReproduction } from '../../reports/text/reproduce-text.ts';
+import { renderServerReproduction } from '../../reports/text/server-reproduction-text.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { wholeNumber } from '../../runner/settings/scalar.ts';
+import { oneNamed } from '../../runner/settings/suggest.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { ownProgram } from '../../runner/worker/worker-process.ts';
+import { REPRODUCE_DEFAULTS, type ReproduceFlags } from '../flags/command-options.ts';
+import { parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
+import { outOf } from '../flags/resolve.ts';
+import { Interrupt } from '../shared/interrupt.ts';
+import { LongWork } from '../shared/long-work.ts';
+import { printResult, sayFor } from '../shared/outcome.ts';
+import { COLUMNS } from './issue-32624.ts';
+import { reproduceOnServer } from './on-server.ts';
+import { reproduce } from './reproduce.ts';
+import type { ColumnResult } from './reproduction.ts';
+import { writeReproduction } from './write-reproduction.ts';
+
+const SIMULATED = ['seed', 'scale', 'runTime', 'nemesis', 'jobs', 'timeout'] as const;
+
+/** With `--target`: exit code 0 if the server behaves as is known of its version. */
+async function reproduceCommandOnServer(
+  issue: string,
+  target: string,
+  flags: ReproduceFlags,
+): Promise<number> {
+  const odd = SIMULATED.find((name) => flags[name] !== undefined);
+  if (odd !== undefined) {
+    const flag = odd.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    throw new UsageError(`--${flag}: only for simulated runs, not with --target`);
+  }
+  const stop = new AbortController();
+  const interrupt = new Interrupt(() => stop.abort(), flags.tied);
+  const { passwordFile } = flags;
+  const report = await reproduceOnServer({
+    ...{ issue, target, passwordFile, stop: stop.signal, say: sayFor(flags) },
+  }).finally(() => interrupt.dispose());
+  if (report === undefined) return EXIT.unknown;
+  printResult(flags, report, (look) => renderServerReproduction(report, look));
+  return report.asKnown ? EXIT.valid : EXIT.invalid;
+}
+
+const KNOWN = ['32624'];
+
+/** `wavetank reproduce 32624`: exit code 0 if the issue shows where it must, and only there. */
+export async function reproduceCommand(issue: string, flags: ReproduceFlags): Promise<number> {
+  oneNamed('issue', issue, KNOWN);
+  const { target, seed = REPRODUCE_DEFAULTS.seed, out: _, ...settings } = parseSettings(flags);
+  if (target !== undefined && target !== DEFAULTS.target) {
+    return reproduceCommandOnServer(issue, target, flags);
+  }
+  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? REPRODUCE_DEFAULTS.jobs;
+  const timeoutMs = wallMs('timeout', flags.timeout) ?? REPRODUCE_DEFAULTS.timeoutMs;
+  const out = await outOf(flags);
+  const startedAt = new Date().toISOString();
+  const parts = new Map(COLUMNS.map(({ title }) => [title, 0]));
+  const work = new LongWork(flags, () => ({
+    parts: [...parts].map(([title, part]) => `${title} ${Math.floor(part * 100)} %`),
+    done: [...parts.values()].reduce((sum, part) => sum + part, 0) / parts.size,
+  }));
+  const { say, stop } = work;
+  say(`TiDB issue ${issue}, seed ${seed}: simulates the run of the issue on three versions`);
+  const report = await reproduce({
+    ...{ issue, seed, settings, jobs, timeoutMs, out, program: ownProgram(), stop },
+    reached: (title, part) => void parts.set(title, part),
+    done: (column) => {
+      parts.set(column.title, 1);
+      say(oneLine(column));
+    },
+  }).finally(() => work.end());
+  say(`comparison: ${writeReproduction(out, startedAt, report)}`);
+  printResult(flags, report, (look) => renderReproduction(report, look));
+  if (report.interrupted === true) return EXIT.unknown;
+  return report.reproduced ? EXIT.valid : EXIT.invalid;
+}
+
+function oneLine({ title, summary, trouble }: ColumnResult): string {
+  return `${title}: ${summary === undefined ? trouble : summary.verdict}`;
+}

@@ -1,0 +1,126 @@
+import { join } from 'node:path';
+import pLimit from 'p-limit';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import { replayCommand } from '../../runner/settings/replay-command.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
+import { keepStderr, runInWorker } from '../../runner/worker/run-in-worker.ts';
+import { WorkerPool } from '../../runner/worker/worker-pool.ts';
+import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
+import { COLUMNS, type Column, ISSUE_LOG, ISSUE_RUN } from './issue-32624.ts';
+import { type MemoryLineKind, runsOf, wordsOf } from './memory-lines.ts';
+import type { ColumnResult, Reproduction } from './reproduction.ts';
+import { reportOf } from './write-reproduction.ts';
+
+/**
+ * `wavetank reproduce 32624`: the run of the issue on the version that had it, and on one that has
+ * not, with the same seed, in worker processes. Then the logs: does the first panic tell the same
+ * story, line by line, as the log in the issue?
+ */
+
+/** Time that a stopped worker gets to judge and write its run; wall ms. */
+const GRACE_MS = 30_000;
+
+/** The runs to make, and where to keep them. */
+export interface ReproduceRequest {
+  readonly issue: string;
+  readonly seed: string;
+  /** Over the settings of the issue's run. */
+  readonly settings: Settings;
+  readonly jobs: number;
+  readonly timeoutMs: number;
+  /** Folder of all runs. */
+  readonly out: string;
+  readonly program: WorkerProgram;
+  readonly stop: AbortSignal;
+  /** Told of each column when it has ended. */
+  readonly done: (column: ColumnResult) => void;
+  /** Told how far a column is, by its title: 0 to 0.99, until it is `done`. */
+  readonly reached?: (title: string, part: number) => void;
+}
+
+/** Runs every column. A worker that fails is a result, too. */
+export async function reproduce(request: ReproduceRequest): Promise<Reproduction> {
+  const limit = pLimit(request.jobs);
+  const pool = new WorkerPool(request.program);
+  const columns = await Promise.all(
+    COLUMNS.map((column) =>
+      limit(async () => {
+        const result = await runColumn(request, column, pool);
+        request.done(result);
+        return result;
+      }),
+    ),
+  ).finally(() => pool.close());
+  const differences = columns.flatMap(unexpected);
+  const [first] = columns as [ColumnResult, ...ColumnResult[]];
+  const missing = missingKinds(first.lines);
+  const interrupted = request.stop.aborted && columns.some(({ summary }) => summary === undefined);
+  if (missing.length > 0 && !interrupted)
+    differences.push(`${first.title}: no line, in order: ${missing[0]}`);
+  const reproduced = differences.length === 0;
+  const issueLog = ISSUE_LOG.map(([kind, detail]) => {
+    const found = !missing.includes(kind) && first.lines.some((line) => line.kind === kind);
+    return { kind, words: wordsOf(kind), count: 1, detail, found };
+  });
+  const { seed, issue } = request;
+  const schema = 'wavetank.reproduce/1';
+  return {
+    ...{ schema, issue, seed, issueLog, columns, reproduced, differences },
+    ...(interrupted ? { interrupted } : {}),
+  };
+}
+
+async function runColumn(
+  request: ReproduceRequest,
+  column: Column,
+  pool: WorkerPool,
+): Promise<ColumnResult> {
+  const { seed, out, timeoutMs, stop } = request;
+  const settings = { ...ISSUE_RUN, ...request.settings, ...column.settings, seed };
+  const options = resolveOptions('ledger', settings, () => seed);
+  const { title, expected } = column;
+  const common = { title, expected, command: replayCommand(options, '') };
+  if (stop.aborted) return { ...common, trouble: 'not begun', lines: [] };
+  // The final reads and checks are still to come, and take minutes at full size.
+  const reached = (part: number): void => request.reached?.(title, Math.min(part, 0.99));
+  const limits = { timeoutMs, graceMs: GRACE_MS, stop, reached };
+  reached(0);
+  const end = await runInWorker(pool, options, out, limits);
+  if (end.kind === 'judged') {
+    const { summary } = end;
+    const logs = reportOf(summary)?.memory?.worst?.logs ?? [];
+    return { ...common, summary, trouble: '', lines: runsOf(logs.map(({ line }) => line)) };
+  }
+  if (end.kind === 'stopped') return { ...common, trouble: 'it was stopped', lines: [] };
+  keepStderr(out, end.stderr);
+  const more = end.stderr === '' ? '' : ` (see ${join(out, 'worker.log')})`;
+  return { ...common, trouble: end.cause + more, lines: [] };
+}
+
+/** The error by which versions without the issue end a statement that exceeds its quota. */
+const TYPED_CANCEL = /\b8175 Your query has been cancelled/;
+
+function unexpected({ title, expected, summary, trouble }: ColumnResult): string[] {
+  if (summary === undefined) return [`${title}: ${trouble}`];
+  if (summary.verdict === expected) return [];
+  // Far over its quota a verification is cancelled, as on a real server, and its session goes on.
+  const cancelled = summary.verdict === 'unknown' && TYPED_CANCEL.test(summary.cause);
+  if (expected === 'valid' && cancelled) return [];
+  const cause = summary.cause === '' ? '' : ` (${summary.cause})`;
+  return [`${title}: ${summary.verdict}, not ${expected}${cause}`];
+}
+
+/**
+ * Kinds of the issue's log that do not come, in its order, in a log. Whether a slow answer comes
+ * between two of them is chance.
+ */
+export function missingKinds(
+  lines: readonly { readonly kind: MemoryLineKind }[],
+): MemoryLineKind[] {
+  let at = 0;
+  for (const { kind } of lines) {
+    if (ISSUE_LOG[at]?.[0] === 'cop-process' && kind === ISSUE_LOG[at + 1]?.[0]) at++;
+    if (kind === ISSUE_LOG[at]?.[0]) at++;
+  }
+  return ISSUE_LOG.slice(at).map(([kind]) => kind);
+}

@@ -1,0 +1,45 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import type { ReproductionPicture } from '../../reports/page-data.ts';
+import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
+import type { RunReport, RunSummary } from '../../runner/store/report.ts';
+import { FILES } from '../../runner/store/run-folder.ts';
+import { StoreError } from '../../runner/store/store-error.ts';
+import type { Reproduction } from './reproduction.ts';
+
+/**
+ * Writes a reproduction into a folder of its own, `<out>/reproduce/<time>-<issue>-<seed>`: as JSON,
+ * and as a page with the same picture of each version. Gives the path of the page. `startedAt` is
+ * ISO 8601. A full disk is thrown as a `StoreError`.
+ */
+export function writeReproduction(out: string, startedAt: string, report: Reproduction): string {
+  const time = startedAt.replace(/[-:]|\.\d+/g, '');
+  const folder = join(out, 'reproduce', `${time}-${report.issue}-${report.seed}`);
+  const page = join(folder, FILES.html);
+  StoreError.guard(folder, () => {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, FILES.report), `${JSON.stringify(report, null, 2)}\n`);
+    const pictures = report.columns.map(({ summary }) => pictureOf(folder, summary));
+    writeFileSync(page, renderReproductionHtml({ report, pictures }));
+  });
+  return page;
+}
+
+/** Undefined if the worker ended between its verdict and its report. */
+export function reportOf({ runDir }: RunSummary): RunReport | undefined {
+  const path = join(runDir, FILES.report);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+}
+
+function pictureOf(folder: string, summary: RunSummary | undefined): ReproductionPicture | null {
+  const run = summary && reportOf(summary);
+  if (summary === undefined || run === undefined) return null;
+  const { memory, firstViolation } = run;
+  return {
+    link: relative(folder, summary.report),
+    untilUs: Math.max(0, ...run.phases.map((phase) => phase.untilUs)),
+    faults: run.faults.map(({ atUs, untilUs, tookEffect }) => ({ atUs, untilUs, tookEffect })),
+    ...(firstViolation === undefined ? {} : { firstViolation: { atUs: firstViolation.atUs } }),
+    ...(memory === undefined ? {} : { memory }),
+  };
+}

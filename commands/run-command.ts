@@ -1,0 +1,107 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { githubNoteOfRun } from '../reports/ci/github.ts';
+import { renderText } from '../reports/text/text.ts';
+import { optimiseEarly } from '../runner/run/compiler.ts';
+import { loadDefinitions } from '../runner/run/load-definitions.ts';
+import { progressOn, SILENT } from '../runner/run/progress.ts';
+import { decidePlan } from '../runner/settings/decide-plan.ts';
+import { writePlan } from '../runner/settings/write-yaml.ts';
+import { EXIT } from '../runner/store/exit-code.ts';
+import type { RunSummary } from '../runner/store/report.ts';
+import type { StoreError } from '../runner/store/store-error.ts';
+import { pasteable } from './flags/pasteable.ts';
+import { type OutFlags, resolve, runNamed } from './flags/resolve.ts';
+import { Interrupt } from './shared/interrupt.ts';
+import { type OutputFlags, printResult, type RunFlags, warn } from './shared/outcome.ts';
+import { tellGithub } from './shared/tell-github.ts';
+import { addToIndex } from './soak/write-index.ts';
+
+/** Tells the second process that it is one. */
+const MARK = 'WAVETANK_HAS_PARENT';
+/** From so many accounts on their import keeps a process busy for longer than a person waits. */
+const MANY_ACCOUNTS = 500_000;
+/** Time for the process to end by itself, with the exit code of its verdict; wall ms. */
+const GRACE_MS = 300;
+
+/** Gives this very command to a process of its own, and ends it when asked a second time. */
+async function listenFor(): Promise<number> {
+  const [program = '', ...args] = process.argv;
+  // A process that npx has started ends with its parent.
+  const env = { ...process.env, [MARK]: '1', npm_lifecycle_event: 'npx' };
+  const child = spawn(program, [...process.execArgv, ...args], { stdio: 'inherit', env });
+  const ask = (): boolean => child.kill('SIGINT');
+  const interrupt = new Interrupt(ask, false, () => {
+    ask();
+    setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
+  });
+  const [code] = await once(child, 'exit');
+  interrupt.dispose();
+  return code ?? EXIT.unknown;
+}
+
+/** `wavetank run`: runs a case, prints the result, and returns the verdict's exit code. */
+export async function runCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
+  const { options, out } = await resolve(caseName, flags);
+  // A busy process hears no signal: it needs a parent that listens.
+  const isBusy = (options.caseOverrides.accounts ?? 0) >= MANY_ACCOUNTS;
+  if (isBusy && options.target === undefined && process.env[MARK] === undefined) return listenFor();
+  const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);
+  progress.say(`${options.case}, seed ${options.seed}`);
+  // Mistakes and the first line do not wait for the simulator.
+  const { run } = await import('../runner/run/run.ts');
+  optimiseEarly();
+  let exitCode: number = EXIT.unknown;
+  const interrupt = new Interrupt(progress.say, flags.tied, () => process.exit(exitCode));
+  const stopping = (): boolean => interrupt.asked;
+  const judged = (summary: RunSummary): void => {
+    exitCode = summary.exitCode;
+  };
+  const unwritable = (error: StoreError): void => {
+    progress.done();
+    warn(pasteable(error.message));
+  };
+  const report = await run({
+    ...{ options, out, progress, stopping, judged, unwritable },
+  }).finally(() => {
+    progress.done();
+    interrupt.dispose();
+  });
+  printResult(flags, report.summary, (look) => renderText(report, look));
+  tellGithub(githubNoteOfRun(report));
+  addToIndex(out, report.summary.runDir, warn);
+  return report.summary.exitCode;
+}
+
+/** `wavetank replay`: the same run again. Exit code 0 if the trace is the same, 1 if it is not. */
+export async function replayCommand(run: string, flags: OutputFlags & OutFlags): Promise<number> {
+  const folder = await runNamed(run, flags);
+  // Mistakes are answered before the simulator is loaded.
+  const { replay, replayAnswer } = await import('../runner/run/replay.ts');
+  optimiseEarly();
+  const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);
+  const interrupt = new Interrupt(progress.say, flags.tied);
+  const result = await replay(folder, progress, () => interrupt.asked);
+  interrupt.dispose();
+  for (const warning of result.warnings) progress.say(`warning: ${warning}`);
+  const interrupted = interrupt.asked;
+  const { same, original, hash, events, difference } = result;
+  printResult(flags, replayAnswer(result, interrupted), () => {
+    if (interrupted) return 'interrupted: the rest of the trace was not compared\n';
+    return same
+      ? `same: hash ${hash} after ${events} events, as in ${folder.path} (${original.verdict})\n`
+      : `different: hash ${hash}, but ${folder.path} has ${original.hash}\n${difference}\n`;
+  });
+  if (interrupted) return EXIT.unknown;
+  return same ? EXIT.valid : EXIT.invalid;
+}
+
+/** `wavetank plan`: prints the faults of a run on standard output, without running anything. */
+export async function planCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
+  const { options } = await loadDefinitions((await resolve(caseName, flags)).options);
+  const plan = decidePlan(options);
+  const { seed } = options;
+  const json = JSON.stringify({ schema: 'wavetank.plan/1', seed, faults: plan.faults });
+  process.stdout.write(flags.json ? `${json}\n` : `# seed ${seed}\n${writePlan(plan)}`);
+  return EXIT.valid;
+}

@@ -1,0 +1,57 @@
+import { appendFileSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { newFolder } from '../../runner/store/run-folder.ts';
+import { StoreError } from '../../runner/store/store-error.ts';
+
+/**
+ * Files of the TiDB nodes of a served cluster: `<node>/tidb.log`, and the records of their alarms.
+ * A server that cannot write says so once, and goes on.
+ */
+export class DataFolder {
+  /** Undefined before `open`, and when nothing can be written. */
+  path: string | undefined = undefined;
+
+  constructor(private readonly tell: (message: string) => void) {}
+
+  /** Makes `<out>/serve/<time>-<seed>/`. */
+  open(out: string, seed: string): void {
+    this.attempt(() => {
+      this.path = resolve(newFolder(join(out, 'serve'), seed, new Date().toISOString()));
+    });
+  }
+
+  log(node: string, line: string): void {
+    this.inside(node, 'tidb.log', (path) => appendFileSync(path, `${line}\n`));
+  }
+
+  /** Writes a file whole, or removes it where there is no text, and its folder if that was all. */
+  record(node: string, file: string, text: string | undefined): void {
+    this.inside(node, file, (path) => {
+      if (text !== undefined) return writeFileSync(path, text);
+      rmSync(path, { force: true });
+      if (readdirSync(dirname(path)).length === 0) rmdirSync(dirname(path));
+    });
+  }
+
+  /** `file` is relative to the node's folder, or absolute. */
+  private inside(node: string, file: string, write: (path: string) => void): void {
+    if (this.path === undefined) return;
+    const path = resolve(this.path, node, file);
+    this.attempt(() =>
+      StoreError.guard(path, () => {
+        mkdirSync(dirname(path), { recursive: true });
+        write(path);
+      }),
+    );
+  }
+
+  private attempt(write: () => void): void {
+    try {
+      write();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      this.path = undefined;
+      this.tell(`${error.message}; the nodes' logs are not kept`);
+    }
+  }
+}

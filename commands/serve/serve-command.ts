@@ -1,0 +1,157 @@
+import { once } from 'node:events';
+import type { SimulatedCluster } from '../../cluster/surface.ts';
+import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
+import { simulatedSite } from '../../nemesis/inject/index.ts';
+import { clockMs } from '../../reports/virtual-time.ts';
+import { progressOn } from '../../runner/run/progress.ts';
+import { decidePlan } from '../../runner/settings/decide-plan.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
+import { durationOf, oneOf, wholeNumber } from '../../runner/settings/scalar.ts';
+import { SETTINGS } from '../../runner/settings/settings.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { repeatableRecord } from '../../runner/store/repeatable-record.ts';
+import type { RunFolder } from '../../runner/store/run-folder.ts';
+import { camelCased, parseFlag, parseSettings } from '../flags/parse-flags.ts';
+import { outOf, resolve } from '../flags/resolve.ts';
+import { warn } from '../shared/outcome.ts';
+import { DataFolder } from './data-folder.ts';
+import { HURRY_US } from './hurry.ts';
+import { readMoment } from './moment.ts';
+import { type PdServer, servePd } from './pd-server.ts';
+import type { ServedWorld } from './serve.ts';
+import { RUN_FLAGS, SERVE_DEFAULTS, type ServeFlags } from './serve-options.ts';
+import { readTidbToml } from './tidb-toml.ts';
+
+const PORT = wholeNumber(0, 65_535);
+
+/** The cluster to open a port on. */
+interface Subject {
+  readonly options: RunOptions;
+  /** Completes "with three stores and a seed". */
+  readonly when: string;
+  /** @param dataFolder where the nodes' files lie; undefined if they are not kept */
+  world(dataFolder: string | undefined): Promise<ServedWorld>;
+  /** Called once the port is open; returns more lines to print. */
+  opened(cluster: SimulatedCluster): readonly string[];
+}
+
+/** `wavetank serve`: a cluster behind a port, until it is interrupted. */
+export async function serveCommand(flags: ServeFlags): Promise<number> {
+  const { host, user, password } = flags;
+  const plugin = parseFlag('auth', oneOf(AUTH_PLUGINS), flags.auth) ?? SERVE_DEFAULTS.plugin;
+  const port = parseFlag('port', PORT, flags.port) ?? SERVE_DEFAULTS.port;
+  const pdPort = parseFlag('pd-port', PORT, flags.pdPort);
+  const hurryUs = parseFlag('hurry', durationOf(1), flags.hurry) ?? HURRY_US;
+  const subject = flags.at === undefined ? await live(flags) : await past(flags, flags.at);
+  const { serve } = await import('./serve.ts');
+  // Their `--config` is Wavetank's own file, this one is TiDB's.
+  const { config: _config, ...own } = flags;
+  const data = new DataFolder(warn);
+  const serving = await serve({
+    port,
+    host,
+    account: { user, password, plugin },
+    hurryUs,
+    async world() {
+      data.open(await outOf(own), subject.options.seed);
+      return subject.world(data.path);
+    },
+    log(node, line) {
+      data.log(node, line);
+      if (flags.log === true) process.stderr.write(`${node} ${line}\n`);
+    },
+    record: (...file) => data.record(...file),
+    say: (message) => process.stdout.write(`${message}\n`),
+  });
+  let pd: PdServer | undefined;
+  try {
+    if (pdPort !== undefined) pd = await servePd(serving.cluster, { host, port: pdPort });
+
+    const { profile, tidb, tikv, pd: members, seed } = subject.options;
+    const cluster = `${profile} with ${tidb} TiDB, ${tikv} TiKV, ${members} PD, seed ${seed}${subject.when}`;
+    const command = `mysql -h ${host} -P ${serving.port} -u ${user}${password && ' -p'} test`;
+    const welcome = `serving ${cluster} on ${host}:${serving.port} (Ctrl-C stops it): ${command}`;
+    const lines = [welcome, ...subject.opened(serving.cluster)];
+    if (pd !== undefined) lines.push(`PD answers on http://${flags.host}:${pd.port}/pd/api/v1`);
+    if (data.path !== undefined) lines.push(`the nodes write tidb.log below ${data.path}/`);
+    process.stdout.write(`${lines.join('\n')}\n`);
+
+    await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM'), serving.ended]);
+  } finally {
+    pd?.stop();
+    await serving.stop();
+  }
+  return EXIT.valid;
+}
+
+/** A new cluster, and faults if there are to be any. */
+async function live(flags: ServeFlags): Promise<Subject> {
+  const odd = RUN_FLAGS.find((flag) => flags[camelCased(flag)] !== undefined);
+  if (odd !== undefined) throw new UsageError(`--${odd} works only with --at`);
+  const settings = { tidbReplicas: String(SERVE_DEFAULTS.tidb), scale: '1', nemesis: 'none' };
+  const { options } = await resolve(undefined, { ...settings, ...flags, config: false });
+  const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs } = options;
+  const { config: file } = flags;
+  const { configuration = {}, ignored = [] } = file === undefined ? {} : readTidbToml(file);
+  const remark = `${file}: ignored, because they are not simulated: ${ignored.join(', ')}\n`;
+  if (ignored.length > 0) process.stderr.write(remark);
+  // Mistakes are answered before the simulator is loaded.
+  const { liveWorld } = await import('./serve.ts');
+  const { Injector } = await import('../../nemesis/inject/inject.ts');
+  const { loadDefinitions } = await import('../../runner/run/load-definitions.ts');
+  const loaded = await loadDefinitions(options);
+  const onBroken = ({ stack }: Error): void => warn(`internal error; please report it\n${stack}`);
+  // By the wall clock, as the log of the application goes.
+  const tellFault = (event: string) =>
+    process.stdout.write(`${new Date().toTimeString().slice(0, 8)} ${event}\n`);
+  return {
+    ...{ options, when: '' },
+    world(dataFolder) {
+      const nodes = { tidb, tikv, pd, profile, scaleDenominator, bugs };
+      return liveWorld({ seed, ...nodes, configuration, dataFolder, onBroken });
+    },
+    opened(cluster) {
+      const plan = decidePlan(loaded.options);
+      new Injector(simulatedSite(cluster), plan, cluster.nowUs(), tellFault);
+      return [];
+    },
+  };
+}
+
+async function past(flags: ServeFlags, at: string): Promise<Subject> {
+  if (flags.config !== undefined)
+    throw new UsageError('--config and --at exclude each other: leave one out');
+  const { folder, atUs } = readMoment(await outOf(flags), at);
+  const options = await optionsOfRun(folder, flags);
+  const { pastOf } = await import('./past.ts');
+  let violation = '';
+  return {
+    ...{ options, when: `, as at ${clockMs(atUs)}` },
+    async world() {
+      const found = await pastOf(options, atUs, progressOn(process.stderr));
+      const { rule, message } = found.violation ?? {};
+      if (rule !== undefined) violation = `${rule} was violated here: ${message}`;
+      return found;
+    },
+    opened(cluster) {
+      const down = cluster.nodes().filter(({ alive }) => !alive);
+      const names = down.map(({ name }) => name).join(', ');
+      return [violation, names === '' ? '' : `down: ${names}`].filter((line) => line !== '');
+    },
+  };
+}
+
+/** Those of a kept run, or else of the one that the flags describe. */
+async function optionsOfRun(folder: RunFolder | undefined, flags: ServeFlags): Promise<RunOptions> {
+  const { out: _out, ...given } = parseSettings(flags);
+  if (folder === undefined) {
+    if (given.seed !== undefined)
+      return (await resolve(undefined, { ...flags, config: false })).options;
+    throw new UsageError('--at: name the run, as in last@1h, or give its --seed');
+  }
+  const [name] = Object.keys(given) as (keyof typeof given)[];
+  const flag = name === undefined ? flags.plan && 'plan' : SETTINGS[name].flag;
+  if (flag === undefined) return repeatableRecord(folder).options;
+  throw new UsageError(`--${flag}: ${folder.path} has its own value: leave the flag out`);
+}

@@ -1,0 +1,86 @@
+import type { Command } from 'commander';
+import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
+import { formatDuration } from '../../runner/settings/duration.ts';
+import { CASE_SETTINGS } from '../../runner/settings/options.ts';
+import { formatScale } from '../../runner/settings/scalar.ts';
+import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
+import type { RawFlags, Texts } from '../flags/parse-flags.ts';
+import { defaultOf, settingOption } from '../flags/setting-options.ts';
+import { HURRY_US } from './hurry.ts';
+
+export type ServeFlags = RawFlags &
+  Texts<'port' | 'pdPort' | 'auth' | 'hurry' | 'at' | 'plan' | 'config'> & {
+    readonly host: string;
+    readonly user: string;
+    readonly password: string;
+    readonly log?: true;
+  };
+
+/** Defaults of those, and of the settings that are others than a run's. */
+export const SERVE_DEFAULTS = {
+  ...{ port: 4000, host: '127.0.0.1', user: 'root', password: '' },
+  ...{ plugin: AUTH_PLUGINS[0], tidb: 1, scaleDenominator: 1 },
+} as const;
+
+/** A run that flags describe, for `--at`, has the defaults of `wavetank run`. */
+const asForRun = (name: SettingName): string => `; with --at: ${defaultOf(name)}`;
+
+/** Settings of a run that make sense for a cluster without a case. */
+const SHARED: readonly (readonly [name: SettingName, otherwise?: string])[] = [
+  ['seed', 'a new one each time'],
+  ['profile'],
+  ['scaleDenominator', formatScale(SERVE_DEFAULTS.scaleDenominator) + asForRun('scaleDenominator')],
+  ['tidb', SERVE_DEFAULTS.tidb + asForRun('tidb')],
+  ['tikv'],
+  ['pd'],
+  ['bugs'],
+  ['nemeses', `none${asForRun('nemeses')}`],
+  ['nemesisMode'],
+  ['runTimeUs'],
+  ['out'],
+];
+
+/** Settings of a case, for the run that `--at` opens. */
+const OF_THE_RUN: readonly SettingName[] = ['preset', ...CASE_SETTINGS];
+
+const AT_HELP = `
+--at repeats a run up to a moment of virtual time and opens a port on its cluster:
+  wavetank serve --at last@failure             the newest run, at its first violation
+  wavetank serve --at 20261121T101500Z-7@0:12:30.250
+  wavetank serve --at 90s --seed 7 --preset hot    the run that these flags describe
+Faults stay in force. The clients of the run pause and keep their transactions open. Virtual time
+passes only while a statement runs.`;
+
+export function withServeOptions(command: Command): Command {
+  const { port, host, user } = SERVE_DEFAULTS;
+  command
+    .description(
+      'serve a simulated cluster, live or from a past run, to MySQL clients until Ctrl-C',
+    )
+    .option('--port <n>', `port for clients; 0: any free port (default: ${port})`)
+    .option('--pd-port <n>', 'port for PD’s HTTP API; 0: any free port (default: closed)')
+    .option('--host <address>', 'address to listen on', host)
+    .option('--user <name>', 'name of the only account', user)
+    .option('--password <text>', 'its password', SERVE_DEFAULTS.password)
+    .option('--auth <plugin>', `${AUTH_PLUGINS.join(' or ')} (default: ${SERVE_DEFAULTS.plugin})`)
+    .option(
+      '--hurry <duration>',
+      `virtual time that a request may use at once (default: ${formatDuration(HURRY_US)})`,
+    )
+    .option('--plan <file>', 'plan file with faults, counted from the start')
+    .option('--at <moment>', 'open the cluster of a run at this moment (see below)')
+    .option('--config <tidb.toml>', 'TiDB configuration file; only its items about memory are used')
+    .option('--log', 'print the logs of the nodes on standard error');
+  for (const [name, otherwise] of SHARED) {
+    command.addOption(settingOption(SETTINGS[name], () => otherwise ?? defaultOf(name)));
+  }
+  for (const name of OF_THE_RUN) {
+    const setting = SETTINGS[name];
+    const help = `only with --at: ${setting.help}`;
+    command.addOption(settingOption({ ...setting, help }, () => defaultOf(name)));
+  }
+  return command.addHelpText('after', AT_HELP);
+}
+
+/** Flags that mean something for the run of `--at` only. */
+export const RUN_FLAGS = OF_THE_RUN.map((name) => SETTINGS[name].flag);

@@ -1,0 +1,68 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { execa } from 'execa';
+import { afterAll, expect, test } from 'vitest';
+import { wavetankIn } from '../testing/command-line.ts';
+import { PROGRAM } from '../testing/program.ts';
+import type { ShrinkReport } from './shrink/shrink-report.ts';
+
+/** A busy machine takes its time. */
+const PATIENCE_MS = 240_000;
+const SMALL = ['--preset=hot', '--run-time=1s', '--accounts=3', '--concurrency=6', '--seed=1'];
+
+const home = mkdtempSync(join(tmpdir(), 'wavetank-shrink-'));
+afterAll(() => rmSync(home, { recursive: true }));
+
+function wavetank(...args: string[]) {
+  return execa(process.execPath, [PROGRAM, ...args], { cwd: home, reject: false });
+}
+
+/** The smallest failure in the data of a page. */
+function shownIn(page: string): unknown {
+  const [, packed = ''] = /id="data">([^<]*)</.exec(readFileSync(page, 'utf8')) ?? [];
+  const bytes = new Uint8Array(Buffer.from(packed, 'base64'));
+  return JSON.parse(gunzipSync(bytes).toString()).shrunk;
+}
+
+test(
+  'a run is shrunk to one that fails again, and passes without the defect',
+  async () => {
+    const faults = ['--nemesis=loss,delay', '--nemesis-mode=overlap'];
+    const defect = '--bug=txn.lockRecordDropped';
+    const run = ['run', 'ledger', '--no-config', '--quiet', ...SMALL, ...faults, defect];
+    await wavetankIn(home, ...run);
+    const shrunk = await wavetank('shrink', 'last', '--no-config', '--json', '--budget=3m');
+    expect(shrunk.stderr).toMatch(/\d+ s {2}fails with \d faults?, \d clients?, /);
+    expect(shrunk.exitCode).toBe(0);
+    const report = JSON.parse(shrunk.stdout) as ShrinkReport;
+    const { after, contributions, config, plan, check } = report;
+    expect(after.faults).toBeLessThanOrEqual(2);
+    expect(after.operations).toBeLessThanOrEqual(20);
+    expect(contributions.at(-1)).toEqual({
+      ...{ part: 'txn.lockRecordDropped', without: 'valid', limits: [] },
+    });
+
+    expect(shownIn(join(home, report.run, 'report.html'))).toMatchObject({ after, contributions });
+
+    const again = ['run', `--config=${config}`, `--plan=${plan}`, '--quiet'];
+    expect(report.command).toBe(`npx wavetank ${again.slice(0, -1).join(' ')}`);
+    const failing = await wavetankIn(home, ...again);
+    expect([failing.exitCode, failing.stdout]).toEqual([1, expect.stringContaining(`✗ ${check}`)]);
+    writeFileSync(config, readFileSync(config, 'utf8').replace(/^bugs:.*\n/m, ''));
+    const { exitCode } = await wavetankIn(home, ...again);
+    expect(exitCode).toBe(0);
+
+    const record = join(home, report.run, 'run.json');
+    writeFileSync(record, readFileSync(record, 'utf8').replace(/"bugs": \[[^\]]*\]/, '"bugs": []'));
+    const sound = await wavetank('shrink', report.run, '--budget=20s', '--quiet');
+    expect(sound.stderr).toMatch(/ did not fail again within 20 s: try a longer --budget$/);
+    expect(sound.exitCode).toBe(3);
+
+    const refused = await wavetankIn(home, 'shrink', 'last', '--no-config');
+    expect(refused.stderr).toMatch(/: the run ended valid: there is no failure to shrink$/);
+    expect(refused.exitCode).toBe(2);
+  },
+  PATIENCE_MS,
+);

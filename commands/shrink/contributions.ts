@@ -1,0 +1,87 @@
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { TrialAnswer } from '../../runner/run/trial.ts';
+import { nameOf, sightingOf } from './anomaly.ts';
+import { type Boundary, boundaryBetween } from './boundary.ts';
+import type { PlannedOptions } from './failing-run.ts';
+import type { Anomaly, Contribution, Limit } from './shrink-report.ts';
+
+/** Gives the result of a run; undefined if there is no time left to see. */
+type AnswerTo = (options: PlannedOptions) => Promise<TrialAnswer | undefined>;
+
+/** Durations are told apart by so much; µs. */
+const MS = 1000;
+
+/** The weakest value of each number of a fault; a number not listed has no strength. */
+const WEAKEST: Readonly<Record<string, number>> = {
+  ...{ latencyUs: 0, jitterUs: 0, offsetUs: 0, percent: 0, correlation: 0, factor: 2, count: 1 },
+};
+
+/** Leaves out each part of a failing run by itself, and then weakens those that matter. */
+export async function contributionsTo(
+  options: PlannedOptions,
+  anomaly: Anomaly,
+  answerTo: AnswerTo,
+): Promise<Contribution[]> {
+  const { plan, bugs } = options;
+  const result = async (changed: PlannedOptions): Promise<string> => {
+    const answer = await answerTo(changed);
+    return answer === undefined ? 'not tried' : inWords(answer, anomaly);
+  };
+  const defects = bugs.map(async (part): Promise<Contribution> => {
+    const without = await result({ ...options, bugs: bugs.filter((bug) => bug !== part) });
+    return { part, without, limits: [] };
+  });
+  const faults = plan.faults.map(async (part) => {
+    const others = plan.faults.filter((fault) => fault !== part);
+    return { part, without: await result({ ...options, plan: { faults: others } }) };
+  });
+  const known = await Promise.all(faults);
+  const limited = known.map(async ({ part, without }): Promise<Contribution> => {
+    const failsWith = async (changed: PlannedFault): Promise<boolean | undefined> => {
+      const changedPlan = plan.faults.map((fault) => (fault === part ? changed : fault));
+      const answer = await answerTo({ ...options, plan: { faults: changedPlan } });
+      return answer && sightingOf(anomaly, answer) !== undefined;
+    };
+    return { part, without, limits: await limitsOf(part, failsWith) };
+  });
+  return [...(await Promise.all(limited)), ...(await Promise.all(defects))];
+}
+
+function inWords(answer: TrialAnswer, anomaly: Anomaly): string {
+  if (sightingOf(anomaly, answer) !== undefined) return 'fails as well';
+  const [other] = answer.failures;
+  return other === undefined ? answer.verdict : `${nameOf(other)} fails instead`;
+}
+
+async function limitsOf(
+  fault: PlannedFault,
+  failsWith: (changed: PlannedFault) => Promise<boolean | undefined>,
+): Promise<Limit[]> {
+  const { atUs, untilUs, parameters } = fault;
+  const find = async (
+    of: string,
+    { holdsAt, breaksAt }: Boundary,
+    unit: number,
+    changed: (value: number) => PlannedFault,
+  ): Promise<Limit[]> => {
+    const failsAt = (value: number): Promise<boolean | undefined> => failsWith(changed(value));
+    if (holdsAt === breaksAt || (await failsAt(holdsAt)) !== false) return [];
+    const boundary = await boundaryBetween({ holdsAt, breaksAt }, unit, failsAt);
+    return boundary === undefined ? [] : [{ of, ...boundary }];
+  };
+  const length = find('length', { holdsAt: MS, breaksAt: untilUs - atUs }, MS, (us) => ({
+    ...fault,
+    untilUs: atUs + us,
+  }));
+  const strengths = Object.entries(parameters).flatMap(([name, breaksAt]) => {
+    const holdsAt = WEAKEST[name];
+    if (holdsAt === undefined || typeof breaksAt !== 'number') return [];
+    const unit = name.endsWith('Us') ? MS : 1;
+    const changed = (value: number): PlannedFault => ({
+      ...fault,
+      parameters: { ...parameters, [name]: value },
+    });
+    return [find(name, { holdsAt, breaksAt }, unit, changed)];
+  });
+  return (await Promise.all([length, ...strengths])).flat();
+}

@@ -1,0 +1,66 @@
+import { kindNamed } from '../../cases/index.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import type { CaseOverrides } from '../../runner/settings/options.ts';
+import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
+import type { RunSize } from './shrink-report.ts';
+
+/** Options that make a load large, with their least values. */
+const LEAST = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } as const;
+
+/** Option that makes a load large. */
+type Size = keyof typeof LEAST | 'transfersPerSecond';
+
+/** Fewer clients, accounts and keys, shorter transactions, and no other readers. */
+export const fewerClientsAndRows: Reduction = simplest(({ options }) => {
+  const candidates = withoutReaders(options);
+  for (const [name, least] of Object.entries(LEAST)) {
+    const now = sizeOf(options, name as Size);
+    for (let n: number = least; n < now; n *= 2) candidates.push(withLoad(options, { [name]: n }));
+  }
+  return candidates;
+});
+
+/** Postings that come now and then, instead of as fast as they can. */
+export const fewerOperations: Reduction = simplest(({ options, operations }) => {
+  const candidates: PlannedOptions[] = [];
+  for (let n = 2; n <= operations / 2; n *= 2) {
+    candidates.push(withLoad(options, { transfersPerSecond: rateOf(n, options) }));
+  }
+  return candidates.filter((each) => each !== options);
+});
+
+/** How often something is to happen in a second for `count` times in a run. */
+export function rateOf(count: number, { runTimeUs }: PlannedOptions): number {
+  return Number(((count * SECOND_US) / runTimeUs).toPrecision(2));
+}
+
+/** How large a load is in one respect: 0 if the case has no such option, infinite if unbounded. */
+export function sizeOf(options: FailingRun['options'], name: Size): number {
+  const given = options.caseOverrides[name];
+  if (given !== undefined) return given;
+  const kind = kindNamed(options.case);
+  if (kind?.takes.includes(name) !== true) return 0;
+  const defaults: Partial<Record<Size, number>> = kind.defaults(options);
+  return defaults[name] ?? Number.POSITIVE_INFINITY;
+}
+
+/** With a load that is in no respect larger than it was; if it is the same, so are the options. */
+export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size>): PlannedOptions {
+  const smaller = Object.entries(load).filter(([name, n]) => n < sizeOf(options, name as Size));
+  if (smaller.length === 0) return options;
+  const caseOverrides = { ...options.caseOverrides, ...Object.fromEntries(smaller) };
+  return { ...options, caseOverrides };
+}
+
+function withoutReaders(options: PlannedOptions): PlannedOptions[] {
+  const { memoryMix, ...caseOverrides } = options.caseOverrides;
+  return memoryMix === undefined ? [] : [{ ...options, caseOverrides }];
+}
+
+export function sizeOfRun({ options, operations }: FailingRun): RunSize {
+  const { tidb, tikv, pd, runTimeUs, plan } = options;
+  return {
+    ...{ faults: plan.faults.length, clients: sizeOf(options, 'concurrency') },
+    ...{ nodes: tidb + tikv + pd, operations, seconds: runTimeUs / SECOND_US },
+  };
+}

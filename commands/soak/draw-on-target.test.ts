@@ -1,0 +1,42 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { NEMESES } from '../../nemesis/index.ts';
+import { decidePlan } from '../../runner/settings/decide-plan.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import { serversNamed } from '../../runner/target/named-servers.ts';
+import { possibleOn } from './draw-on-target.ts';
+import { ALL_CASES, optionsOfSeed } from './draw-run.ts';
+import { DRAWS, type Swarm } from './swarm.ts';
+import { REAL_RUNS } from './swarm-run-time.ts';
+
+const target = `processes:${fileURLToPath(new URL('../../examples/galera.yaml', import.meta.url))}`;
+const servers = serversNamed(target);
+if (servers === undefined) throw new Error('the example names no servers');
+const { topology, demandPossible } = servers;
+const options = { ...resolveOptions('ledger', { target }, () => '1'), topology };
+const nemeses = possibleOn(
+  options,
+  NEMESES.map(({ name }) => name),
+);
+
+test('a soak draws the nemeses that its servers can have', () => {
+  expect(nemeses).toEqual(expect.arrayContaining(['random_kill', 'pause', 'partition_one']));
+  expect(nemeses).not.toEqual(expect.arrayContaining(['storm']));
+  expect(nemeses.filter((name) => /skew|disk|tikv/.test(name))).toEqual([]);
+});
+
+test('each seed has a run that the servers can have', () => {
+  const swarm: Swarm = {
+    ...{ pins: { target }, nemeses, runTime: REAL_RUNS, draws: DRAWS },
+    product: 'MariaDB',
+  };
+  const plan = { case: ALL_CASES, swarm, checkDeterminism: false } as const;
+  const drawn = Array.from({ length: 100 }, (_, seed) => optionsOfSeed(String(seed), plan));
+  for (const run of drawn) {
+    expect(run.topology).toEqual(topology);
+    expect(run.caseOverrides).not.toHaveProperty('txnMode');
+    expect(() => demandPossible(decidePlan(run))).not.toThrow();
+  }
+  expect(new Set(drawn.map((run) => run.case)).size).toBeGreaterThan(8);
+  expect(new Set(drawn.flatMap((run) => run.nemeses))).toEqual(new Set(nemeses));
+});

@@ -1,0 +1,57 @@
+import type { Plan } from '../../nemesis/plan.ts';
+import type { Topology } from '../../nemesis/targets.ts';
+import { decidePlan } from '../../runner/settings/decide-plan.ts';
+import { type RunOptions, resolveOptions, settingsFor } from '../../runner/settings/options.ts';
+import type { SettingName, Settings } from '../../runner/settings/settings.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { TIDB_ONLY } from '../../runner/target/demands.ts';
+import { serversNamed } from '../../runner/target/named-servers.ts';
+import type { Swarm } from './swarm.ts';
+
+/** Draws that bound the work of a simulated run, or choose the isolation that it is judged by. */
+const SIMULATED: readonly SettingName[] = [
+  ...(['preset', 'scaleDenominator', 'transfersPerSecond', 'intervalUs', 'readLock'] as const),
+];
+
+/** The run of a seed on real servers: its draw, without what has no meaning there. */
+export function onTarget(
+  seed: string,
+  drawn: { readonly case: string; readonly settings: Settings },
+  { pins, product }: Swarm,
+): RunOptions {
+  const { target = '' } = pins;
+  const without = [...SIMULATED, ...(product === 'TiDB' ? [] : TIDB_ONLY)];
+  const settings = Object.entries(settingsFor(target, drawn.settings)).filter(
+    ([name]) => name in pins || !without.some((one) => one === name),
+  );
+  const options = resolveOptions(drawn.case, Object.fromEntries(settings), () => seed);
+  const topology = serversNamed(target)?.topology;
+  return topology === undefined ? options : { ...options, topology };
+}
+
+/** Those nemeses that the servers of a target can have. */
+export function possibleOn(
+  { target = '', topology }: RunOptions,
+  nemeses: readonly string[],
+): string[] {
+  if (topology === undefined) return [];
+  const demand = serversNamed(target)?.demandPossible ?? demandKills;
+  return nemeses.filter((nemesis) => isPossible(nemesis, topology, demand));
+}
+
+/** On Kubernetes pods can be killed; for the rest Chaos Mesh would have to be asked. */
+function demandKills({ faults }: Plan): void {
+  const other = faults.find(({ fault }) => fault !== 'kill');
+  if (other !== undefined) throw new UsageError(`only a kill is sure to work, not ${other.fault}`);
+}
+
+function isPossible(nemesis: string, topology: Topology, demand: (plan: Plan) => void): boolean {
+  try {
+    const settings = { nemeses: [nemesis], pd: topology.nodes.length };
+    const plan = decidePlan({ ...resolveOptions('ledger', settings, () => '1'), topology });
+    demand(plan);
+    return plan.faults.length > 0;
+  } catch {
+    return false;
+  }
+}

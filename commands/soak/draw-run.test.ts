@@ -1,0 +1,76 @@
+import { describe, expect, test } from 'vitest';
+import { CASES } from '../../cases/index.ts';
+import { NEMESES } from '../../nemesis/index.ts';
+import { decidePlan } from '../../runner/settings/decide-plan.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import { changedSettings, shownSettings } from '../../runner/settings/replay-command.ts';
+import { SETTING_LIST, type Settings } from '../../runner/settings/settings.ts';
+import { ALL_CASES, optionsOfSeed } from './draw-run.ts';
+import { DRAWS, drawSettings, NOT_DRAWN } from './swarm.ts';
+import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
+
+const SWARM = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: DRAWS } as const;
+const ANY = {
+  ...{ case: ALL_CASES, checkDeterminism: false },
+  swarm: { ...SWARM, runTime: ANY_RUNS },
+};
+const LEDGER = { ...ANY, case: 'ledger', swarm: { ...SWARM, runTime: SHORT_RUNS } };
+const SEEDS = Array.from({ length: 600 }, (_, i) => String(i + 1));
+
+describe('a soak of all cases', () => {
+  const all = SEEDS.map((seed) => optionsOfSeed(seed, ANY));
+
+  test('runs each of them within a few seeds, also on one machine of several', () => {
+    for (const machines of [1, 2, 4, 8]) {
+      const own = all.filter((_, i) => i % machines === 0).slice(0, 17);
+      expect(new Set(own.map((options) => options.case))).toEqual(new Set(Object.keys(CASES)));
+    }
+  });
+
+  test('draws every setting that a run has, or says why not', () => {
+    const seen = new Map<string, Set<string>>();
+    for (const options of all) {
+      for (const { name, value } of shownSettings(options)) {
+        seen.set(name, (seen.get(name) ?? new Set()).add(value));
+      }
+    }
+    const fixed = SETTING_LIST.map(([name]) => name).filter(
+      (name) => (seen.get(name)?.size ?? 0) < 2,
+    );
+    const excused = Object.keys(NOT_DRAWN).filter((name) => name !== 'seed');
+    expect(fixed.sort()).toEqual(excused.sort());
+  });
+
+  test('keeps what is pinned', () => {
+    const pins: Settings = { tikv: 7, profile: 'v6.5.0', txnMode: 'optimistic', nemeses: ['loss'] };
+    for (const seed of SEEDS.slice(0, 100)) {
+      const options = optionsOfSeed(seed, { ...ANY, swarm: { ...ANY.swarm, pins } });
+      expect(options).toMatchObject({ tikv: 7, profile: 'v6.5.0', nemeses: ['loss'] });
+      expect(options.caseOverrides.txnMode).toBe('optimistic');
+    }
+  });
+});
+
+test('in most runs of one case faults begin and end while clients work', () => {
+  const struck = SEEDS.slice(0, 200).filter((seed) => {
+    const options = optionsOfSeed(seed, LEDGER);
+    const { faults } = decidePlan(options);
+    return faults.some(({ untilUs }) => untilUs < options.runTimeUs - 5 * SECOND_US);
+  });
+  expect(struck.length).toBeGreaterThan(140);
+});
+
+test('a soak of 0.1.0 goes on with the draw that it began with', () => {
+  const nemeses = ['random_kill', 'loss', 'pause', 'kill_pd_nonleader_5min'];
+  const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
+  const options = optionsOfSeed('7', { ...LEDGER, swarm });
+  expect(options).toEqual(resolveOptions('ledger', drawSettings('7', swarm), () => ''));
+  expect(changedSettings(options).map(({ flag, value }) => `${flag} ${value}`)).toEqual([
+    ...['run-time 47s', 'nemesis pause', 'seed 7', 'preset hot', 'scale 1/64', 'tidb-replicas 1'],
+    ...['pd-replicas 1', 'mem-quota 2062KB', 'oom-action log', 'executor-concurrency 5'],
+    ...['tmp-storage off', 'tmp-storage-quota 4MB', 'server-memory-limit 40%', 'accounts 7'],
+    ...['concurrency 1', 'interval 5s', 'txn-mode optimistic', 'verify-from leader'],
+    'memory-mix sort=1,join=1,aggregate=1',
+  ]);
+});

@@ -1,0 +1,86 @@
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { type Job, WaitingError, Worker } from 'bullmq';
+import { isThere } from '../../../runner/settings/read-text.ts';
+import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { WorkerPool } from '../../../runner/worker/worker-pool.ts';
+import type { WorkerProgram } from '../../../runner/worker/worker-process.ts';
+import { filesOf, inProject } from '../plan-files.ts';
+import { runSeed } from '../run-seed.ts';
+import { connect, greet, packFiles, QUEUE, type SeedAnswer, type SeedJob } from './seed-job.ts';
+
+/** A worker that gives no sign of life for so long has lost its seed to another; wall ms. */
+const LOCK_MS = 10_000;
+/** Time that a stopped worker gets to judge and write its run; wall ms. */
+const GRACE_MS = 10_000;
+/** Workers lost with one seed before it is given up: the seed may be what ends them. */
+const LOSSES_MAX = 3;
+
+export interface QueueService {
+  readonly url: string;
+  readonly jobs: number;
+  readonly program: WorkerProgram;
+  /** Aborted when the seeds under way are to be left to others. */
+  readonly stop: AbortSignal;
+  readonly done: (seed: string, outcome: string) => void;
+  readonly lockMs?: number;
+}
+
+/**
+ * Takes seeds from a queue until it is stopped, however long the server takes to start. Throws a
+ * `UsageError` if this machine lacks a file of a soak; its seeds are left to others.
+ */
+export async function serveQueue(service: QueueService): Promise<void> {
+  const { url, jobs, program, stop, lockMs = LOCK_MS } = service;
+  const redis = connect(url);
+  const stopped = stop.aborted ? Promise.resolve() : once(stop, 'abort');
+  await Promise.race([greet(redis, url), stopped]);
+  if (stop.aborted) return redis.disconnect();
+  const pool = new WorkerPool(program);
+  const project = process.cwd();
+  const trouble = new AbortController();
+  const worker = new Worker<SeedJob, SeedAnswer>(QUEUE, (job, token) => answer(job, token), {
+    connection: redis,
+    concurrency: jobs,
+    lockDuration: lockMs,
+    stalledInterval: lockMs / 2,
+    // That many more are forgiven after the first.
+    maxStalledCount: LOSSES_MAX - 1,
+  });
+  worker.on('error', () => {});
+
+  async function answer(job: Job<SeedJob, SeedAnswer>, token?: string): Promise<SeedAnswer> {
+    const { seed, timeoutMs, keepPassing } = job.data;
+    const plan = inProject(job.data.plan, project);
+    const missing = filesOf(plan).find((file) => !isThere(file));
+    if (missing !== undefined) {
+      const remedy = 'start the worker in a copy of the project';
+      trouble.abort(new UsageError(`no file ${missing}: ${remedy}`));
+      await job.moveToWait(token);
+      throw new WaitingError();
+    }
+    const out = mkdtempSync(join(tmpdir(), 'wavetank-seed-'));
+    try {
+      const limits = { timeoutMs, graceMs: GRACE_MS, stop };
+      const end = await runSeed(seed, { plan, pool, limits, out });
+      if (end === undefined) {
+        await job.moveToWait(token);
+        throw new WaitingError();
+      }
+      service.done(seed, end.outcome);
+      const kept = keepPassing || end.outcome !== 'valid';
+      const files = kept && existsSync(out) ? packFiles(out) : [];
+      return { end: { ...end, runDir: relative(out, end.runDir) }, files, project };
+    } finally {
+      rmSync(out, { recursive: true, force: true });
+    }
+  }
+
+  await Promise.race([stopped, once(trouble.signal, 'abort')]);
+  await worker.close();
+  await pool.close();
+  redis.disconnect();
+  trouble.signal.throwIfAborted();
+}

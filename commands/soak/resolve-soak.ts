@@ -1,0 +1,237 @@
+import { resolve as resolvePath } from 'node:path';
+import { NEMESES } from '../../nemesis/index.ts';
+import { loadDefinitions } from '../../runner/run/load-definitions.ts';
+import { decidePlan } from '../../runner/settings/decide-plan.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { type RunOptions, resolveOptions, settingsFor } from '../../runner/settings/options.ts';
+import { wholeNumber } from '../../runner/settings/scalar.ts';
+import {
+  SETTING_LIST,
+  type SettingName,
+  type Settings,
+  splitList,
+} from '../../runner/settings/settings.ts';
+import { oneNamed } from '../../runner/settings/suggest.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
+import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';
+import { DEFAULT_CASE } from '../shared/outcome.ts';
+import { ALL_CASES, LATER_NEMESES } from './draw-run.ts';
+import { differenceOf, fromProject } from './plan-files.ts';
+import { REDIS_ADDRESS } from './queue/redis-address.ts';
+import { SoakFolder, type SoakPlan } from './soak-folder.ts';
+import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
+import { SEED_RANGE, SHARD, type Shard, seedsOf } from './soak-seeds.ts';
+import { DRAWS, isDrawn, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
+import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from './swarm-run-time.ts';
+
+export interface ResolvedSoak {
+  readonly folder: SoakFolder;
+  readonly seeds: readonly string[];
+  /** The seeds as they were written. */
+  readonly range: string;
+  /** Workers at a time on this machine. */
+  readonly jobs: number;
+  /** Address of the Redis that has other machines run the seeds. */
+  readonly queue: string | undefined;
+  /** Real servers that all seeds run on. */
+  readonly target: string | undefined;
+  readonly timeoutMs: number;
+  readonly forMs: number | undefined;
+  readonly out: string;
+  /** Keys of the configuration file in this folder that the soak draws instead. */
+  readonly drawn: readonly string[];
+}
+
+/** Finds or makes the folder of a soak. Throws a `UsageError` before anything is written. */
+export async function resolveSoak(
+  caseName: string | undefined,
+  flags: SoakFlags,
+  say: (text: string) => void = () => {},
+): Promise<ResolvedSoak> {
+  const workers = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs);
+  const queue = parseFlag('queue', REDIS_ADDRESS, flags.queue);
+  if (queue !== undefined && flags.jobs !== undefined) {
+    throw new UsageError('--jobs does not work with --queue: pass it to each `wavetank worker`');
+  }
+  const timeoutMs = wallMs('timeout', flags.timeout) ?? SOAK_DEFAULTS.timeoutMs;
+  const forMs = wallMs('for', flags.for);
+  const given = parseFlag('seeds', SEED_RANGE, flags.seeds);
+  const part = parseFlag('shard', SHARD, flags.shard);
+  const {
+    folder,
+    out,
+    drawn = [],
+  } = flags.resume === undefined
+    ? await fromFlags(caseName, flags, part, say)
+    : await resumed(flags.resume, caseName, flags);
+  const range = flags.seeds ?? folder.record.seeds;
+  const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
+  const { target } = folder.record.plan.swarm.pins;
+  // Real servers are there once.
+  const jobs = workers ?? (target === undefined ? SOAK_DEFAULTS.jobs : 1);
+  return { folder, seeds, range, jobs, queue, target, timeoutMs, forMs, out, drawn };
+}
+
+const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
+
+interface Place {
+  readonly folder: SoakFolder;
+  readonly out: string;
+  readonly drawn?: readonly string[];
+}
+
+/** A new soak, or the one in the folder named, if that has the same plan. */
+async function fromFlags(
+  caseName: string | undefined,
+  flags: SoakFlags,
+  shard: Shard | undefined,
+  say: (text: string) => void,
+): Promise<Place> {
+  const isEndless = flags.untilFailure || flags.target !== undefined;
+  const usual = isEndless ? SOAK_DEFAULTS.seedsEndless : SOAK_DEFAULTS.seeds;
+  const { folder: path, seeds = usual } = flags;
+  if (path !== undefined) folderAt('--folder', path);
+  if (path === undefined || !SoakFolder.isOne(path)) {
+    const { plan, out, drawn } = await planOf(caseName, flags, DRAWS, say);
+    return { folder: SoakFolder.create(out, path, plan, seeds, shard), out, drawn };
+  }
+  const folder = SoakFolder.open(path);
+  // The same flags go on with a soak of 0.1.0 as they began it.
+  const { plan, out } = await planOf(caseName, flags, folder.record.plan.swarm.draws, say);
+  demandSamePlan(folder, plan);
+  return { folder, out };
+}
+
+function demandSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
+  const difference = differenceOf(record.plan, plan);
+  if (difference === undefined) return;
+  throw new UsageError(
+    `--folder: ${path} holds a soak whose ${difference}: ` +
+      `resume it with --resume ${path}, or name a new folder`,
+  );
+}
+
+/** A soak to resume, which has its own settings. */
+async function resumed(
+  soak: string,
+  caseName: string | undefined,
+  flags: SoakFlags,
+): Promise<Place> {
+  const settings = SETTING_LIST.map(([, { flag }]) => flag).filter((flag) => flag !== 'out');
+  const fixed = [...settings, 'config', 'exclude-nemesis', 'check-determinism', 'folder'];
+  const extra = fixed.find((flag) => flags[camelCased(flag)] !== undefined);
+  if (extra !== undefined || caseName !== undefined) {
+    const excess = extra === undefined ? `case ${caseName}` : `--${extra}`;
+    throw new UsageError(`--resume takes its settings from the soak: leave out ${excess}`);
+  }
+  const { out } = parseSettings(flags);
+  // A folder that is named needs no configuration, which may be a broken one.
+  const folder = SoakFolder.find(SoakFolder.isOne(soak) ? '' : await outOf(flags), soak);
+  for (const name of folder.record.plan.swarm.nemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
+  return { folder, out: out ?? folder.store() ?? DEFAULTS.out };
+}
+
+/** Without a pause, the clients of one seed would take the time of fifty others. */
+const PACE: Settings = { transfersPerSecond: 100 };
+
+/** Flags pin, and so does a file named by a flag; the file that happens to lie here does not. */
+async function planOf(
+  caseName: string | undefined,
+  flags: SoakFlags,
+  draws: Swarm['draws'],
+  say: (text: string) => void,
+): Promise<{ readonly plan: SoakPlan; readonly out: string; readonly drawn: string[] }> {
+  const { runTime, ...rest } = flags;
+  const file = await readConfig(flags.config);
+  const anyCase = draws === undefined ? DEFAULT_CASE : ALL_CASES;
+  // The file that lies here says ledger if nobody has changed it.
+  const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE || draws === undefined;
+  const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? anyCase);
+  const { target: _, ...inFile } = file.settings;
+  const ofFile = flags.config === undefined ? withoutDrawn(inFile, named) : inFile;
+  const flagged = parseSettings(rest);
+  const target = wholeTarget(flagged.target);
+  const settings = located({
+    ...settingsFor(target, ofFile),
+    ...flagged,
+    ...(target === undefined ? {} : { target }),
+  });
+  // Every name and file is checked now, not by a thousand workers.
+  const first = named === ALL_CASES ? DEFAULT_CASE : named;
+  const { options } = await loadDefinitions(resolveOptions(first, settings, () => '0'));
+  const { out = DEFAULTS.out, seed: __, runTimeUs, ...given } = settings;
+  const isReal = target !== undefined;
+  const pins = first === DEFAULT_CASE || isReal ? given : { ...PACE, ...given };
+  const fixed = runTimeUs === undefined ? undefined : { fromUs: runTimeUs, toUs: runTimeUs };
+  const simulated = named === ALL_CASES ? ANY_RUNS : SOAK_DEFAULTS.runTime;
+  const usual = isReal ? REAL_RUNS : simulated;
+  const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
+  const all = drawable(flags, pins).filter(
+    (name) => draws !== undefined || !LATER_NEMESES.includes(name),
+  );
+  const onServers = isReal ? await realServers(options, all, flags, say) : { nemeses: all };
+  const swarm = { pins, ...onServers, runTime: range, ...(draws === undefined ? {} : { draws }) };
+  const checkDeterminism = flags.checkDeterminism === true;
+  const drawn = flags.config === undefined ? drawnKeys(file.settings, ofFile) : [];
+  return { plan: fromProject({ case: named, swarm, checkDeterminism }, process.cwd()), out, drawn };
+}
+
+/** A file by its whole path, as a soak may go on from another folder; undefined: the simulation. */
+function wholeTarget(target: string | undefined): string | undefined {
+  if (target === undefined || target === DEFAULTS.target) return undefined;
+  return target.replace(/^processes:(.+)$/, (_, file: string) => `processes:${resolvePath(file)}`);
+}
+
+/** Finds out what the servers can do, before a night is spent on those that refuse every seed. */
+async function realServers(
+  options: RunOptions,
+  nemeses: readonly string[],
+  flags: SoakFlags,
+  say: (text: string) => void,
+): Promise<Pick<Swarm, 'nemeses' | 'product'>> {
+  const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
+  if (simulated !== undefined) {
+    const flag = simulated === 'queue' ? simulated : 'check-determinism';
+    throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
+  }
+  const { possibleOn } = await import('./draw-on-target.ts');
+  const { openWorld } = await import('../../runner/target/open-world.ts');
+  const { target = '', passwordFile, ...rest } = options;
+  // Servers that are started for this may take a minute.
+  say(`looking what ${target} can do`);
+  const onServers = await withTopology({ ...rest, target });
+  const world = await openWorld({
+    // The first seed takes away the table that this leaves.
+    ...{ target, passwordFile },
+    ...(flags.nemesis === undefined ? {} : { plan: decidePlan(onServers) }),
+    demand() {},
+    say,
+  });
+  await world.stop();
+  return { nemeses: possibleOn(onServers, nemeses), product: world.version.product };
+}
+
+function withoutDrawn(settings: Settings, caseName: string): Settings {
+  const drawn =
+    caseName === ALL_CASES ? SETTING_LIST.map(([name]) => name).filter(isDrawn) : SWARM_DIMENSIONS;
+  const kept = Object.entries(settings).filter(([name]) => !drawn.some((one) => one === name));
+  return Object.fromEntries(kept);
+}
+
+/** Keys of a file whose values are not the defaults, and that a soak does without. */
+function drawnKeys(all: Settings, kept: Settings): string[] {
+  const defaults: Readonly<Record<string, unknown>> = DEFAULTS;
+  const isDrawn = (name: SettingName): boolean =>
+    name in all && !(name in kept) && JSON.stringify(all[name]) !== JSON.stringify(defaults[name]);
+  return SETTING_LIST.filter(([name]) => isDrawn(name)).map(([, { key }]) => key.join('.'));
+}
+
+function drawable({ excludeNemesis }: SoakFlags, pins: Settings): string[] {
+  const excluded = splitList(excludeNemesis ?? '');
+  if (excluded.length > 0 && pins.nemeses !== undefined) {
+    throw new UsageError('--exclude-nemesis and --nemesis exclude each other: leave one out');
+  }
+  for (const name of excluded) oneNamed('nemesis', name, NEMESIS_NAMES);
+  return NEMESIS_NAMES.filter((name) => !excluded.includes(name));
+}

@@ -1,0 +1,172 @@
+import type { RunOptions } from '../../runner/settings/options.ts';
+import { replayCommand } from '../../runner/settings/replay-command.ts';
+import type { RunSummary } from '../../runner/store/report.ts';
+import { runsIn } from '../../runner/store/run-folder.ts';
+import { StoreError } from '../../runner/store/store-error.ts';
+import { findingOnDisk } from '../../runner/worker/finding-on-disk.ts';
+import { keepStderr, type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
+import { WorkerPool } from '../../runner/worker/worker-pool.ts';
+import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-process.ts';
+import { optionsOfSeed } from './draw-run.ts';
+import type { SoakPlan } from './soak-folder.ts';
+import type { Reach, SeedResult } from './soak-ledger.ts';
+import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
+import { sightingIn } from './soak-signature.ts';
+
+/** Result of a seed, before it is a line of a ledger. */
+export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
+
+/** A part of a result: the outcome of a run, or of its replay. */
+type Finding = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'also'>;
+
+/** An order to run one seed of a soak. */
+export interface SeedOrder {
+  readonly plan: SoakPlan;
+  readonly limits: TaskLimits;
+  /** Folder for the runs of this seed alone. */
+  readonly out: string;
+  /** Whether a run that passes is wanted there, too. */
+  readonly keepPassing: boolean;
+}
+
+/** Runs seeds, by worker processes here or on other machines. */
+export interface SeedRunner {
+  /** Undefined if it was stopped before there was a result. */
+  run(seed: string, order: SeedOrder): Promise<SeedEnd | undefined>;
+  /** Call when no seed is under way. */
+  close(): Promise<void>;
+}
+
+/** Runs seeds in worker processes of this machine. */
+export function localSeeds(program: WorkerProgram): SeedRunner {
+  const pool = new WorkerPool(program);
+  return { run: (seed, order) => runSeed(seed, { ...order, pool }), close: () => pool.close() };
+}
+
+type SeedRequest = Omit<SeedOrder, 'keepPassing'> & { readonly pool: WorkerPool };
+
+/**
+ * Runs a seed with the settings that it draws, and again if determinism is checked. Undefined if it
+ * was stopped before there was a result.
+ *
+ * ```
+ *   seed ──▶ draw-run.ts: its run ──▶ a worker ──▶ judged, crashed, hung, killed
+ *                                         │ --check-determinism
+ *                                         └▶ a worker ──▶ the same trace?
+ * ```
+ */
+export async function runSeed(seed: string, request: SeedRequest): Promise<SeedEnd | undefined> {
+  const { plan, pool, limits, out } = request;
+  const options = optionsOfSeed(seed, plan);
+  const end = await runInWorker(pool, options, out, limits);
+  if (end.kind === 'stopped') return undefined;
+  if (end.kind !== 'judged') keepStderr(out, end.stderr);
+  const first = findingOfRun(end);
+  const summary = end.kind === 'judged' ? end.summary : undefined;
+  if (!plan.checkDeterminism || summary === undefined || summary.hash === '') {
+    return result(options, first, summary, out, false);
+  }
+  const second = await replayed(summary, request);
+  // A finding is kept even if there was no time to have it again.
+  if (second === undefined && first.outcome === 'valid') return undefined;
+  const worse =
+    second !== undefined && worseOutcome(first.outcome, second.outcome) !== first.outcome;
+  return result(options, worse ? second : first, summary, out, second?.compared ?? false);
+}
+
+/** A result of an earlier session that had no time to write it into the ledger. */
+export async function foundBefore(out: string): Promise<SeedEnd | undefined> {
+  const found = await findingOnDisk(out);
+  if (found === undefined) return undefined;
+  const { options, summary } = found;
+  return result(options, findingOfRun({ kind: 'judged', summary }), summary, out, false);
+}
+
+/** Result of a seed whose worker left no run. */
+export function endWithoutRun(
+  seed: string,
+  plan: SoakPlan,
+  out: string,
+  outcome: Outcome,
+  cause: string,
+): SeedEnd {
+  const options = optionsOfSeed(seed, plan);
+  return result(options, { outcome, check: 'worker', cause }, undefined, out, false);
+}
+
+function result(
+  options: RunOptions,
+  finding: Finding,
+  summary: RunSummary | undefined,
+  out: string,
+  compared: boolean,
+): SeedEnd {
+  return {
+    ...{ ...finding, seed: options.seed, verdict: verdictOfOutcome(finding.outcome) },
+    command: replayCommand(options, ''),
+    runDir: summary?.runDir ?? runsIn(out).at(-1) ?? out,
+    hash: summary?.hash ?? '',
+    compared,
+    simulatedSeconds: summary?.simulatedSeconds ?? 0,
+    wallSeconds: summary?.wallSeconds ?? 0,
+    peakMemoryBytes: summary?.peakMemoryBytes ?? 0,
+    nemeses: options.nemeses,
+    // The summary of a worker with another version may have less in it.
+    ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
+  };
+}
+
+function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach {
+  const { ok, fail, info } = operations;
+  return {
+    case: name,
+    operations: ok + fail + info,
+    faults: faults.filter(({ tookEffect }) => tookEffect).length,
+    events: {
+      elections: cluster?.elections ?? 0,
+      splits: cluster?.splits ?? 0,
+      merges: cluster?.merges ?? 0,
+      'moved replicas': cluster?.peerMoves ?? 0,
+      'outages of PD': cluster?.tsoOutages ?? 0,
+    },
+  };
+}
+
+/**
+ * The same run again. Any idle worker repeats a valid run; every other verdict must show in a
+ * process of its own, as it will when a person runs the command.
+ */
+async function replayed(
+  { runDir, verdict }: RunSummary,
+  { pool, limits }: SeedRequest,
+): Promise<(Finding & { readonly compared: boolean }) | undefined> {
+  const end = await pool.perform({ replay: runDir }, limits, verdict !== 'valid');
+  if (end.kind === 'stopped') return undefined;
+  if (end.kind === 'unwritable') throw new StoreError(end.path, new Error(end.why));
+  if (end.kind !== 'answered') {
+    return { outcome: end.kind, check: 'replay', cause: end.cause, compared: false };
+  }
+  const { answer, late } = end;
+  if (answer.schema !== 'wavetank.replay/1') {
+    throw new Error(`a replay was answered by ${answer.schema}`);
+  }
+  const { same, difference, interrupted } = answer;
+  if (interrupted && !late) return undefined;
+  if (interrupted) {
+    const cause = `no result within ${limits.timeoutMs / 1000} s of wall time`;
+    return { outcome: 'hung', check: 'replay', cause, compared: false };
+  }
+  if (same) return { outcome: 'valid', check: '', cause: '', compared: true };
+  const cause = `run twice: ${difference}`;
+  return { outcome: 'mismatch', check: 'trace-hash', cause, compared: true };
+}
+
+function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Finding {
+  if (end.kind !== 'judged') return { outcome: end.kind, check: 'worker', cause: end.cause };
+  const { cause, checks } = end.summary;
+  const outcome = outcomeOfRun(end.summary);
+  if (outcome === 'valid') return { outcome, check: '', cause };
+  const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
+  const { also } = sightingIn(end.summary);
+  return { outcome, check: culprit?.name ?? 'run', cause, ...(also && { also }) };
+}

@@ -1,0 +1,54 @@
+import { join } from 'node:path';
+import { RunFolder } from '../../runner/store/run-folder.ts';
+import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
+import { readShrinkReport } from '../shrink/keep-shrunk.ts';
+import { shrink } from '../shrink/shrink.ts';
+import type { SoakFolder } from './soak-folder.ts';
+import type { SeedResult } from './soak-ledger.ts';
+import { failuresOf } from './soak-report.ts';
+
+/** Wall time for one failure, and how many a soak shrinks: it ends at most ten minutes later. */
+const BUDGET_MS = 60_000;
+const FAILURES_MAX = 10;
+
+/** Results of a soak, and the workers that shrink its failures. */
+export interface ShrinkFailures {
+  readonly folder: SoakFolder;
+  readonly results: readonly SeedResult[];
+  readonly jobs: number;
+  readonly program: WorkerProgram;
+  readonly stop: AbortSignal;
+  readonly say: (text: string) => void;
+}
+
+/**
+ * Shrinks the smallest run of each failure, unless an earlier session did; gives how many it
+ * shrank. Never rejects: the findings stand even if this fails.
+ */
+export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
+  let shrunk = 0;
+  const { folder, jobs, program, stop, say } = request;
+  for (const { seed, check, runDir } of smallestFailures(request)) {
+    const path = join(folder.path, runDir);
+    if (stop.aborted || readShrinkReport(path) !== undefined) continue;
+    say(`shrinking the failure of seed ${seed} (${check}), for at most ${BUDGET_MS / 1000} s`);
+    const limits = { budgetMs: BUDGET_MS, jobs, program, stop };
+    try {
+      await shrink({ ...limits, folder: new RunFolder(path), smaller() {}, tell: say });
+      shrunk++;
+    } catch (error) {
+      say(`seed ${seed} was not shrunk: ${error instanceof Error ? error.message : String(error)}`);
+    }
+  }
+  return shrunk;
+}
+
+/** The smallest run of each failure that was kept. */
+function smallestFailures({ results, folder }: ShrinkFailures): SeedResult[] {
+  const smallest = failuresOf(results, folder.plan).map(([first]) => first);
+  return smallest
+    .filter(({ outcome, runDir }) => {
+      return (outcome === 'invalid' || outcome === 'no-progress') && runDir !== '';
+    })
+    .slice(0, FAILURES_MAX);
+}

@@ -1,0 +1,87 @@
+import { versions } from '../../runner/store/version.ts';
+import { ownProgram } from '../../runner/worker/worker-process.ts';
+import { withPasteable } from '../flags/pasteable.ts';
+import { DEFAULT_CONFIG } from '../flags/resolve.ts';
+import { Interrupt } from '../shared/interrupt.ts';
+import { sayFor } from '../shared/outcome.ts';
+import { ALL_CASES } from './draw-run.ts';
+import { keepSoakReport, printSoakReport } from './report-soak.ts';
+import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
+import { localSeeds, type SeedRunner } from './run-seed.ts';
+import { soak } from './soak.ts';
+import type { SoakFlags } from './soak-options.ts';
+import { SILENT_SOAK, type SoakProgress, soakProgressOn } from './soak-progress.ts';
+
+/** Time that a stopped run gets to undo its faults on real servers. */
+const HEAL_MS = 60_000;
+
+/** `wavetank soak`: many seeds in worker processes. The worst gives the exit code. */
+export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
+  const resolved = await resolveSoak(caseName, flags, sayFor(flags));
+  const { folder, seeds, range, out, target, timeoutMs, forMs } = resolved;
+  const now = (): number => performance.now();
+  const progress =
+    flags.quiet === true ? SILENT_SOAK : soakProgressOn(withPasteable(process.stderr), now, forMs);
+  introduce(resolved, progress);
+  const { runner, jobs } = await runnerOf(resolved, progress);
+  const [stop, kill] = [new AbortController(), new AbortController()];
+  const tell = (): void => {
+    progress.say('stopping the workers; results are kept (press Ctrl-C again to stop at once)');
+    stop.abort();
+  };
+  // Killing the workers takes no time, and their findings are on disk.
+  const interrupt = new Interrupt(tell, false, () => kill.abort());
+  const keepPassing = flags.keepPassing === true;
+  const end = await soak({
+    ...{ folder, seeds, jobs, timeoutMs, forMs, keepPassing, progress, now },
+    ...{ runner, stop: stop.signal, kill: kill.signal },
+    untilFailure: flags.untilFailure === true,
+    ...(target === undefined ? {} : { graceMs: HEAL_MS }),
+  });
+  if (target !== undefined) {
+    const { undoLeftovers } = await import('../../runner/target/commands/owed-commands.ts');
+    await undoLeftovers((text) => progress.say(text));
+  }
+  // The findings are on disk before anything else is tried.
+  let report = keepSoakReport({ folder, end, seeds, range, out });
+  if (flags.shrink !== false && end.ending !== 'failed' && target === undefined) {
+    const { shrinkFailures } = await import('./shrink-failures.ts');
+    const say = (text: string): void => progress.say(text);
+    const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
+    const shrunk = await shrinkFailures({ ...limits, folder, results: end.results, say });
+    if (shrunk > 0) report = keepSoakReport({ folder, end, seeds, range, out });
+  }
+  interrupt.dispose();
+  return printSoakReport(report, flags);
+}
+
+/** The runner of the seeds, and the number of seeds that it is given at a time. */
+async function runnerOf(
+  { queue, jobs, folder, forMs }: ResolvedSoak,
+  progress: SoakProgress,
+): Promise<{ readonly runner: SeedRunner; readonly jobs: number }> {
+  if (queue === undefined) return { runner: localSeeds(ownProgram()), jobs };
+  const { QueuedSeeds, SEEDS_QUEUED } = await import('./queue/queued-seeds.ts');
+  const runner = await QueuedSeeds.open(queue, folder.record, forMs);
+  const workers = await runner.workers();
+  const there = workers === 0 ? 'no workers yet' : `workers: ${workers}`;
+  progress.say(`${there}; start more with \`npx wavetank worker --queue\` and this address`);
+  return { runner, jobs: SEEDS_QUEUED };
+}
+
+function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
+  const { folder, range, jobs, queue, drawn } = resolved;
+  const { plan, versions: then } = folder.record;
+  const place = queue === undefined ? `${jobs} at a time` : 'on other machines';
+  const name = plan.case === ALL_CASES ? 'all cases' : plan.case;
+  progress.say(`${name}, seeds ${range}, ${place}, in ${folder.path}`);
+  if (drawn.length > 0) {
+    progress.say(
+      `each seed draws its own ${drawn.join(', ')}; to keep those of ${DEFAULT_CONFIG}: ` +
+        `--config ${DEFAULT_CONFIG}`,
+    );
+  }
+  const { wavetank } = versions();
+  if (then.wavetank === wavetank) return;
+  progress.say(`warning: wavetank ${then.wavetank} started this soak, and this is ${wavetank}`);
+}

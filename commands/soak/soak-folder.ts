@@ -1,0 +1,181 @@
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { makeFolder } from '../../runner/store/make-folder.ts';
+import { replaceFile } from '../../runner/store/replace-file.ts';
+import { runsIn } from '../../runner/store/run-folder.ts';
+import { StoreError } from '../../runner/store/store-error.ts';
+import { versions } from '../../runner/store/version.ts';
+import { inProject } from './plan-files.ts';
+import type { Shard } from './soak-seeds.ts';
+import type { Swarm } from './swarm.ts';
+
+export const SOAK_FILES = {
+  /** Seeds and settings of the soak. */
+  record: 'soak.json',
+  /** One line of JSON for each finished seed. */
+  ledger: 'ledger.ndjson',
+  /** Marks the process that works on the soak. */
+  lock: 'soak.pid',
+  /** A run folder for each seed that failed. */
+  runs: 'runs',
+  /** The seeds as test cases, for a build server. */
+  junit: 'junit.xml',
+  /** Output of `soak --json`. */
+  summary: 'summary.json',
+  /** The summary for a person. */
+  text: 'summary.txt',
+} as const;
+
+/** Folder of all soaks inside the store. */
+const SOAKS = 'soak';
+
+/** Plan of a soak. All of its sessions have the same, but for the seeds. */
+export interface SoakPlan {
+  /** Name of a case, or the file that defines it. */
+  readonly case: string;
+  readonly swarm: Swarm;
+  /** Whether each seed is run twice and the traces are compared. */
+  readonly checkDeterminism: boolean;
+}
+
+/** Content of `soak.json`. */
+export interface SoakRecord {
+  readonly schema: 'wavetank.soak-record/1';
+  /** ISO 8601, wall time. */
+  readonly startedAt: string;
+  readonly versions: ReturnType<typeof versions>;
+  /** Its files are named from the folder of the project. */
+  readonly plan: SoakPlan;
+  /** The folder in which the soak was started; absent: the files have whole paths. */
+  readonly project?: string;
+  /** As on the command line: `1..1000`. */
+  readonly seeds: string;
+  /** The part of them that is run here; absent: all. */
+  readonly shard?: Shard;
+}
+
+/** The folder `<out>/soak/<time>/`, or one that a person named. */
+export class SoakFolder {
+  private constructor(
+    readonly path: string,
+    readonly record: SoakRecord,
+  ) {}
+
+  /** Makes a new folder: at `path`, or in the store under a name made of the time. */
+  static create(
+    out: string,
+    path: string | undefined,
+    plan: SoakPlan,
+    seeds: string,
+    shard?: Shard,
+  ): SoakFolder {
+    const startedAt = new Date().toISOString();
+    const record: SoakRecord = {
+      ...{ schema: 'wavetank.soak-record/1', startedAt, versions: versions(), plan, seeds },
+      project: process.cwd(),
+      ...(shard === undefined ? {} : { shard }),
+    };
+    const folder = new SoakFolder(path ?? unusedPath(out, startedAt), record);
+    StoreError.guard(folder.path, () => makeFolder(folder.path));
+    folder.write(SOAK_FILES.record, `${JSON.stringify(record, null, 2)}\n`);
+    return folder;
+  }
+
+  /** Opens a folder that holds a soak. Throws a `UsageError` if it does not. */
+  static open(path: string): SoakFolder {
+    const file = join(path, SOAK_FILES.record);
+    if (!existsSync(file))
+      throw new UsageError(`${path} is not a soak folder: it has no ${SOAK_FILES.record}`);
+    return new SoakFolder(path, parseRecord(file, readFileSync(file, 'utf8')));
+  }
+
+  /** Whether a folder holds a soak. */
+  static isOne(path: string): boolean {
+    return existsSync(join(path, SOAK_FILES.record));
+  }
+
+  /** Every soak below `out`, oldest first: the names begin with the time. */
+  static all(out: string): string[] {
+    const parent = join(out, SOAKS);
+    if (!existsSync(parent)) return [];
+    const paths = readdirSync(parent).map((name) => join(parent, name));
+    return paths.filter(SoakFolder.isOne).sort((a, b) => (a < b ? -1 : 1));
+  }
+
+  /** Finds a soak by the path of its folder, by the folder's name, or as `last`. */
+  static find(out: string, soak: string): SoakFolder {
+    if (SoakFolder.isOne(soak)) return SoakFolder.open(soak);
+    const all = SoakFolder.all(out);
+    const found = soak === 'last' ? all.at(-1) : all.find((path) => basename(path) === soak);
+    if (found !== undefined) return SoakFolder.open(found);
+    const known =
+      all.length === 0 ? `no soaks in ${join(out, SOAKS)}/` : `the newest is ${all.at(-1)}`;
+    throw new UsageError(`no soak "${soak}": expected a soak folder, its name, or last (${known})`);
+  }
+
+  /** The store that this soak lies in; undefined if it lies in none. */
+  store(): string | undefined {
+    const parent = dirname(this.path);
+    return basename(parent) === SOAKS ? dirname(parent) : undefined;
+  }
+
+  /** The plan with the whole paths of its files. */
+  get plan(): SoakPlan {
+    const { plan, project = '' } = this.record;
+    return inProject(plan, project);
+  }
+
+  /** Full path of a file of this soak. */
+  file(name: string): string {
+    return join(this.path, name);
+  }
+
+  write(name: string, text: string): void {
+    replaceFile(this.file(name), text);
+  }
+
+  /** Where the runs of a seed lie. */
+  runsOf(seed: string): string {
+    return join(this.path, SOAK_FILES.runs, seed);
+  }
+
+  /** Folders of all runs that are kept. */
+  keptRuns(): string[] {
+    return this.keptSeeds().flatMap((seed) => runsIn(this.runsOf(seed)));
+  }
+
+  /** A path inside this folder, as it is written down: the folder may be moved. */
+  relative(path: string): string {
+    return relative(this.path, path);
+  }
+
+  /** Removes the files that the runs of a seed left. */
+  forget(seed: string): void {
+    const path = this.runsOf(seed);
+    StoreError.guard(path, () => rmSync(path, { recursive: true, force: true }));
+  }
+
+  keptSeeds(): string[] {
+    const runs = this.file(SOAK_FILES.runs);
+    return existsSync(runs) ? readdirSync(runs) : [];
+  }
+}
+
+function unusedPath(out: string, startedAt: string): string {
+  const wanted = join(out, SOAKS, startedAt.replace(/[-:]|\.\d+/g, ''));
+  let path = wanted;
+  for (let n = 2; existsSync(path); n++) path = `${wanted}-${n}`;
+  return path;
+}
+
+function parseRecord(file: string, text: string): SoakRecord {
+  let record: SoakRecord;
+  try {
+    record = JSON.parse(text) as SoakRecord;
+  } catch {
+    throw new UsageError(`${file}: not JSON`);
+  }
+  if (record.schema === 'wavetank.soak-record/1') return record;
+  throw new UsageError(`${file}: schema ${String(record.schema)}, expected wavetank.soak-record/1`);
+}

@@ -1,0 +1,309 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { VerdictKind } from '../../checker/checker.ts';
+import { defectsOf } from '../../reports/causes.ts';
+import { labelOf } from '../../runner/settings/case-name.ts';
+import { quoted } from '../../runner/settings/replay-command.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { FILES } from '../../runner/store/run-folder.ts';
+import { readShrinkReport } from '../shrink/keep-shrunk.ts';
+import type { ShrinkReport } from '../shrink/shrink-report.ts';
+import type { SoakEnd, SoakEnding } from './soak.ts';
+import { SOAK_FILES, type SoakFolder, type SoakPlan } from './soak-folder.ts';
+import type { Reach, SeedResult } from './soak-ledger.ts';
+import {
+  exitCodeOfOutcome,
+  OUTCOMES,
+  type Outcome,
+  verdictOfOutcome,
+  worseOutcome,
+} from './soak-outcome.ts';
+import { signatureOf, signatureOfSeeded } from './soak-signature.ts';
+import type { Swarm } from './swarm.ts';
+
+/** Seeds listed with each failure. */
+const SEEDS_LISTED = 20;
+
+/** Output of `soak --json`, and the source of its text, JUnit file and index row. */
+export interface SoakReport {
+  readonly schema: 'wavetank.soak/1';
+  readonly verdict: VerdictKind;
+  readonly exitCode: number;
+  /** Reason for the verdict, in one sentence. */
+  readonly cause: string;
+  readonly case: string;
+  /** ISO 8601, wall time. */
+  readonly startedAt: string;
+  readonly ending: SoakEnding;
+  readonly seeds: {
+    /** As on the command line. */
+    readonly range: string;
+    readonly asked: number;
+    readonly done: number;
+    readonly outcomes: Readonly<Record<Outcome, number>>;
+  };
+  readonly simulatedSeconds: number;
+  /** Over all sessions of the soak. */
+  readonly wallSeconds: number;
+  /** Median over the seeds of simulated time over wall time; 0 if no run came to its end. */
+  readonly speedMedian: number;
+  /** Distinct failures, the worst first, then the most frequent. */
+  readonly failures: readonly FailureGroup[];
+  readonly determinism: {
+    readonly asked: boolean;
+    readonly compared: number;
+    readonly mismatches: number;
+  };
+  readonly bound: FailureBound;
+  /** How much was searched, as far as the ledger tells. */
+  readonly searched: Searched;
+  /** In how many seeds each nemesis was drawn; `none` counts the seeds without any. */
+  readonly nemeses: Readonly<Record<string, number>>;
+  /** Folder of the soak. */
+  readonly folder: string;
+  readonly junit: string;
+  /** The page over all runs and soaks of the store. */
+  readonly index: string;
+  /** The shell line that runs the seeds that have no result yet; empty if there are none. */
+  readonly resume: string;
+}
+
+/** The sum over all seeds. */
+export interface Searched extends Omit<Reach, 'case'> {
+  /** How many seeds ran each case. */
+  readonly cases: Readonly<Record<string, number>>;
+}
+
+/** Seeds that failed by one defect, as far as the checks tell. */
+export interface FailureGroup {
+  readonly signature: string;
+  /** Defects that the soak was told to have; absent if none. */
+  readonly seededDefects?: readonly string[];
+  readonly outcome: Outcome;
+  readonly verdict: VerdictKind;
+  readonly count: number;
+  /** The smallest run first; at most a few. */
+  readonly seeds: readonly string[];
+  /** The check that the first did not pass, and why. */
+  readonly check: string;
+  readonly cause: string;
+  /** Signatures of what decided the verdicts of others; absent if it was the same. */
+  readonly also?: readonly string[];
+  /** The shell line that runs the first again. */
+  readonly command: string;
+  /** Folder of the first, inside the soak’s. */
+  readonly runDir: string;
+  /** Its report, if it came to one. */
+  readonly report?: string;
+  /** The smallest run that fails as the first does, if it was looked for. */
+  readonly smallest?: Pick<ShrinkReport, 'after' | 'command' | 'contributions' | 'noReturn'>;
+}
+
+/** Bound on the share of all seeds that fail, given those that were run. */
+export interface FailureBound {
+  /** Seeds about which there is a judgement: valid, or a failure. */
+  readonly judged: number;
+  readonly failures: number;
+  /**
+   * With 95 % confidence fewer seeds fail than this share, if none did: the rule of three, 3/N.
+   * Absent after a failure, and when nothing was judged.
+   */
+  readonly rateBelow?: number;
+}
+
+/** Input of a report. */
+export interface SoakReportInput {
+  readonly folder: Pick<SoakFolder, 'path' | 'record'>;
+  readonly end: SoakEnd;
+  /** Seeds asked for in this session, and as they were written. */
+  readonly seeds: readonly string[];
+  readonly range: string;
+  readonly index: string;
+}
+
+/** Makes a summary of the ledger. */
+export function composeSoakReport(input: SoakReportInput): SoakReport {
+  const { folder, end } = input;
+  const { results, ending } = end;
+  const { plan, startedAt } = folder.record;
+  const outcomes = countOutcomes(results);
+  const worst = results.reduce<Outcome>((w, { outcome }) => worseOutcome(w, outcome), 'valid');
+  const mismatches = outcomes.mismatch;
+  const compared = results.filter((result) => result.compared).length;
+  const failures = failuresOf(results, plan).map((group) => failureGroup(group, folder));
+  return {
+    schema: 'wavetank.soak/1',
+    ...judgement(worst, end, failures),
+    ...{ case: labelOf(plan.case), startedAt, ending },
+    seeds: { range: input.range, asked: askedSeeds(input), done: results.length, outcomes },
+    simulatedSeconds: sum(results.map(({ simulatedSeconds }) => simulatedSeconds)),
+    wallSeconds: end.wallSeconds,
+    speedMedian: median(results.flatMap(speedOf)),
+    failures,
+    determinism: { asked: plan.checkDeterminism, compared, mismatches },
+    bound: boundOf(results),
+    searched: searchedIn(results),
+    nemeses: countNemeses(results),
+    folder: folder.path,
+    junit: join(folder.path, SOAK_FILES.junit),
+    index: input.index,
+    resume: ending === 'complete' ? '' : resumeCommand(folder),
+  };
+}
+
+/** Goes on with the soak, typed in any folder. */
+function resumeCommand({ path }: Pick<SoakFolder, 'path'>): string {
+  return `npx wavetank soak --resume ${quoted(resolve(path))}`;
+}
+
+type Judgement = Pick<SoakReport, 'verdict' | 'exitCode' | 'cause'>;
+
+function judgement(worst: Outcome, end: SoakEnd, failures: readonly FailureGroup[]): Judgement {
+  const { results, ending } = end;
+  const stopped =
+    ending === 'stopped'
+      ? ', then it was stopped'
+      : ending === 'failed'
+        ? `, then the soak could not go on: ${end.trouble}`
+        : '';
+  const unfinished = ending === 'failed' ? EXIT.crashed : EXIT.unknown;
+  if (results.length === 0) {
+    return { verdict: 'unknown', exitCode: unfinished, cause: `no seed has a result${stopped}` };
+  }
+  const bad = results.filter(({ outcome }) => outcome !== 'valid').length;
+  const kinds = failures.length === 1 ? 'in one way' : `in ${failures.length} ways`;
+  const cause =
+    bad === 0
+      ? `each seed with a result is valid, ${results.length} in all${stopped}`
+      : `${bad} of ${results.length} seeds are not valid, ${kinds}${stopped}`;
+  const code = exitCodeOfOutcome(worst);
+  const exitCode = code === EXIT.valid && stopped !== '' ? unfinished : code;
+  if (verdictOfOutcome(worst) === 'invalid') return { verdict: 'invalid', exitCode, cause };
+  return { verdict: exitCode === EXIT.valid ? 'valid' : 'unknown', exitCode, cause };
+}
+
+/** Seeds of this session, and those of earlier ones that are not among them. */
+function askedSeeds({ end, seeds }: SoakReportInput): number {
+  const all = new Set(seeds);
+  for (const { seed } of end.results) all.add(seed);
+  return all.size;
+}
+
+function countOutcomes(results: readonly SeedResult[]): Record<Outcome, number> {
+  const counts = Object.fromEntries(OUTCOMES.map((name) => [name, 0])) as Record<Outcome, number>;
+  for (const { outcome } of results) counts[outcome]++;
+  return counts;
+}
+
+function countNemeses(results: readonly SeedResult[]): Record<string, number> {
+  const counts = new Map<string, number>();
+  for (const { nemeses } of results) {
+    for (const name of nemeses.length === 0 ? ['none'] : nemeses) {
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+    }
+  }
+  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Seeds that failed by one defect, the smallest run first; of the worst defect first. */
+export function failuresOf(
+  results: readonly SeedResult[],
+  { swarm }: SoakPlan,
+): (readonly [SeedResult, ...SeedResult[]])[] {
+  const failed = results.filter(({ outcome }) => outcome !== 'valid');
+  const sightings = failed.map((result) => ({ ...result, signature: signatureIn(result, swarm) }));
+  const defects = defectsOf(sightings);
+  const groups = new Map<string, [SeedResult, ...SeedResult[]]>();
+  for (const [i, result] of failed.entries()) {
+    const kind = result.outcome === 'no-progress' ? 'invalid' : result.outcome;
+    const key = `${kind} ${defects.get(sightings[i]?.signature ?? '')}`;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [result]);
+    else group.push(result);
+  }
+  const rank = ({ outcome }: SeedResult): number => OUTCOMES.indexOf(outcome);
+  // The first is to be looked at: its run is there, and failed in the worst way.
+  const isGone = ({ runDir }: SeedResult): number => (runDir === '' ? 1 : 0);
+  for (const group of groups.values()) {
+    group.sort(
+      (a, b) =>
+        rank(b) - rank(a) || isGone(a) - isGone(b) || a.simulatedSeconds - b.simulatedSeconds,
+    );
+  }
+  return [...groups.values()].sort((a, b) => rank(b[0]) - rank(a[0]) || b.length - a.length);
+}
+
+function signatureIn(
+  { outcome, check, cause }: SeedResult,
+  { pins: { bugs = [] } }: Swarm,
+): string {
+  const isFound = outcome === 'invalid' || outcome === 'no-progress';
+  return isFound && bugs.length > 0 ? signatureOfSeeded(bugs) : signatureOf(check, cause);
+}
+
+function failureGroup(
+  group: readonly [SeedResult, ...SeedResult[]],
+  { path, record }: SoakReportInput['folder'],
+): FailureGroup {
+  const [{ check, cause, outcome, verdict, command, runDir }] = group;
+  const { swarm } = record.plan;
+  const signature = signatureIn(group[0], swarm);
+  const ways = new Set(group.map((result) => signatureOf(result.check, result.cause)));
+  ways.delete(signatureOf(check, cause));
+  const { bugs = [] } = swarm.pins;
+  const report = join(path, runDir, FILES.html);
+  return {
+    ...{ signature, outcome, verdict, count: group.length },
+    ...(verdict === 'invalid' && bugs.length > 0 ? { seededDefects: bugs } : {}),
+    seeds: group.slice(0, SEEDS_LISTED).map(({ seed }) => seed),
+    ...{ check, cause, command, runDir },
+    ...(ways.size === 0 ? {} : { also: [...ways] }),
+    ...(existsSync(report) ? { report } : {}),
+    ...smallestOf(join(path, runDir)),
+  };
+}
+
+function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
+  const shrunk = readShrinkReport(runDir);
+  if (shrunk === undefined) return {};
+  const { after, command, contributions, noReturn } = shrunk;
+  return {
+    smallest: { after, command, contributions, ...(noReturn === undefined ? {} : { noReturn }) },
+  };
+}
+
+function searchedIn(results: readonly SeedResult[]): Searched {
+  const cases: Record<string, number> = {};
+  const events: Record<string, number> = {};
+  let [operations, faults] = [0, 0];
+  for (const { reach } of results) {
+    if (reach === undefined) continue;
+    cases[reach.case] = (cases[reach.case] ?? 0) + 1;
+    operations += reach.operations;
+    faults += reach.faults;
+    for (const [name, n] of Object.entries(reach.events)) events[name] = (events[name] ?? 0) + n;
+  }
+  return { cases, operations, faults, events };
+}
+
+function boundOf(results: readonly SeedResult[]): FailureBound {
+  const failures = results.filter(({ verdict }) => verdict === 'invalid').length;
+  const judged = failures + results.filter(({ verdict }) => verdict === 'valid').length;
+  if (failures > 0 || judged === 0) return { judged, failures };
+  return { judged, failures, rateBelow: Math.min(1, 3 / judged) };
+}
+
+function speedOf({ simulatedSeconds, wallSeconds }: SeedResult): number[] {
+  return wallSeconds > 0 ? [simulatedSeconds / wallSeconds] : [];
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+function median(values: readonly number[]): number {
+  const sorted = [...values].sort((a, b) => a - b);
+  const upper = sorted[Math.floor(sorted.length / 2)] ?? 0;
+  const lower = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+  return (lower + upper) / 2;
+}

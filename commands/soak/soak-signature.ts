@@ -1,0 +1,62 @@
+import { ANOMALY_COUNTS } from '../../checker/workload-judge.ts';
+import type { Sighting } from '../../reports/causes.ts';
+import type { RunSummary } from '../../runner/store/report.ts';
+
+/** A signature longer than this is a whole log, not a name. */
+const SIGNATURE_CHARS = 160;
+
+/**
+ * Parts that differ between two sightings of the same defect, such as times, nodes and operations.
+ * In order: a later rule sees the text that the earlier ones left.
+ */
+const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
+  [/\s+/g, ' '],
+  [/ \((?:and \d+ more|operation \d+)\)/g, ''],
+  [ANOMALY_COUNTS, ''],
+  // The fault that a node was under.
+  [/\b((?:tikv|tidb|pd)-\d+), [a-z ]+ \d[^,]*,/g, '$1'],
+  [/\b(no answer) within .*/, '$1'],
+  [/ on key .* (fits at no moment)\b.*/, ' $1'],
+  [/\b(saw only a part|fit in no order)\b.*/, '$1'],
+  [/"[^"]*"/g, '"…"'],
+  [/(?:file:\/\/)?(?:\/[\w.@+-]+)+\/([\w.-]+)/g, '$1'],
+  [/\b(tikv|tidb|pd|acc|conn|client|worker|region|store)([-_ #]?)\d+\b/gi, '$1$2N'],
+  [/\b(?:\d+(?:\.\d+)?(?:h|ms|us|µs|m|s))+\b/g, 'T'],
+  [/\b\d+:\d\d:\d\d(?:\.\d+)?\b/g, 'T'],
+  [/\b(?=[0-9a-f]*\d)(?=[0-9a-f]*[a-f])[0-9a-f]{8,}\b/gi, 'X'],
+  [/[-−]?\d+(?:\.\d+)?|\bnil\b/g, 'N'],
+  [/N(?:, N)+/g, 'N, …'],
+];
+
+/**
+ * The name of a failure: two seeds whose signatures are equal have, as far as words can tell, found
+ * the same thing. The check that saw it, and its cause without numbers, names and times.
+ */
+export function signatureOf(check: string, cause: string): string {
+  const text = INCIDENTAL.reduce((left, [part, by]) => left.replace(part, by), cause).trim();
+  const short = text.length > SIGNATURE_CHARS ? `${text.slice(0, SIGNATURE_CHARS - 1)}…` : text;
+  return `${check}: ${short}`;
+}
+
+/** How a run failed: the check that decides its verdict, or its seeded defects if it has any. */
+export function sightingIn({ verdict, cause, checks, seededDefects }: SummaryOfRun): Sighting {
+  if (verdict === 'valid') return { signature: '' };
+  if (verdict === 'invalid' && seededDefects !== undefined) {
+    return { signature: signatureOfSeeded(seededDefects.map(({ name }) => name)) };
+  }
+  const [first, ...others] = [
+    ...checks.filter((check) => check.cause === cause),
+    ...checks.filter((check) => check.verdict === 'invalid' && check.cause !== cause),
+  ].map((check) => signatureOf(check.name, check.cause));
+  return {
+    signature: first ?? signatureOf('', cause),
+    ...(others.length > 0 ? { also: others } : {}),
+  };
+}
+
+type SummaryOfRun = Pick<RunSummary, 'verdict' | 'cause' | 'checks' | 'seededDefects'>;
+
+/** Checks may see a seeded defect in many ways; it is one all the same. */
+export function signatureOfSeeded(names: readonly string[]): string {
+  return `seeded defect: ${names.join(', ')}`;
+}

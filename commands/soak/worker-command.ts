@@ -1,0 +1,41 @@
+import { wholeNumber } from '../../runner/settings/scalar.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { ownProgram } from '../../runner/worker/worker-process.ts';
+import { WORKER_JOBS, type WorkerFlags } from '../flags/command-options.ts';
+import { parseFlag } from '../flags/parse-flags.ts';
+import { Interrupt } from '../shared/interrupt.ts';
+import { sayFor } from '../shared/outcome.ts';
+import { REDIS_ADDRESS } from './queue/redis-address.ts';
+
+/**
+ * `wavetank worker`: runs seeds from a queue until it is interrupted. Without one it is a process
+ * of `soak`, `mutants` or `reproduce`, and runs the seeds that these give it.
+ */
+export async function workerCommand(flags: WorkerFlags): Promise<number> {
+  const url = parseFlag('queue', REDIS_ADDRESS, flags.queue);
+  if (url !== undefined) return takeFrom(url, flags);
+  if (process.send === undefined) {
+    throw new UsageError(
+      'worker: give the address of the queue, as in --queue redis://localhost:6379',
+    );
+  }
+  const { workForParent } = await import('../../runner/worker/worker-loop.ts');
+  workForParent();
+  return EXIT.valid;
+}
+
+async function takeFrom(url: string, flags: WorkerFlags): Promise<number> {
+  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? WORKER_JOBS;
+  const { serveQueue } = await import('./queue/serve-queue.ts');
+  const say = sayFor(flags);
+  const stop = new AbortController();
+  const interrupt = new Interrupt(() => {
+    say('stopping; other workers take over the running seeds (press Ctrl-C again to stop at once)');
+    stop.abort();
+  });
+  const done = (seed: string, outcome: string): void => say(`seed ${seed} ${outcome}`);
+  await serveQueue({ url, jobs, program: ownProgram(), stop: stop.signal, done });
+  interrupt.dispose();
+  return EXIT.valid;
+}

@@ -1,0 +1,102 @@
+import type { NodeKind } from '../../cluster/shared/node-kind.ts';
+import type { NodeInfo, RegionOperationProgress } from '../../cluster/surface.ts';
+import type { PlannedFault } from '../fault.ts';
+import { isRegionOperation } from '../fault-kinds.ts';
+import { type FaultHandler, type FaultHost, onNode, wholeOf, wordOf } from './handler.ts';
+
+/**
+ * Faults that take a process away. They share one state of the world, *this process does not
+ * answer*: two of them on one node at once are over when the later one ends, and a pause of a node
+ * that is down anyway adds nothing.
+ */
+export function processFault(act: 'kill' | 'powerCut' | 'pause'): FaultHandler {
+  return onNode(({ id, name }, host) => ({
+    hit: name,
+    state: `process of ${name}`,
+    inject: () => void host[act](id),
+    heal() {
+      host.resume(id);
+      host.restart(id);
+    },
+    inForce: () => !host.isAlive(id) || (act === 'pause' && host.isPaused(id)),
+    isOver: () => host.isAlive(id) && !host.isPaused(id),
+  }));
+}
+
+const KINDS: readonly NodeKind[] = ['tidb', 'tikv', 'pd'];
+
+/** Adds nodes of one component; the heal has the same nodes leave. */
+export const scaleOut: FaultHandler = (host, planned) => {
+  const kind = KINDS.find((known) => known === planned.target);
+  if (kind === undefined) throw new Error(`no component "${planned.target}"`);
+  const count = wholeOf(planned, 'count');
+  const added: number[] = [];
+  const members = (): NodeInfo[] => host.nodes().filter(({ id }) => added.includes(id));
+  const names = (): string[] => members().map(({ name }) => name);
+  return {
+    hit: kind,
+    inject() {
+      while (added.length < count) {
+        const id = host.scaling.addNode(kind);
+        if (typeof id === 'string') return id;
+        added.push(id);
+      }
+      return undefined;
+    },
+    heal() {
+      for (const { id } of members()) host.scaling.removeNode(id);
+    },
+    inForce: () => added.length === count && members().length === count,
+    isOver: () => members().length === 0,
+    effect: () => `added ${names().join(', ')}`,
+  };
+};
+
+/** Has PD run a scheduler, and stop it again. */
+export const scheduler: FaultHandler = (host, planned) => {
+  const name = wordOf(planned, 'scheduler');
+  const { pdControl } = host;
+  const runs = (): boolean | undefined => pdControl.schedulers()?.includes(name);
+  return {
+    hit: name,
+    state: `scheduler ${name}`,
+    inject: () => pdControl.addScheduler(name),
+    heal: () => void pdControl.removeScheduler(name),
+    inForce: () => runs() === true,
+    isOver: () => runs() === false,
+  };
+};
+
+/** tipocket's target: the region that holds this key, the first one in a cluster with tables. */
+const KEY = '0';
+
+/** A key of the region that is meant: its number is counted round and round. */
+function keyOf({ pdControl }: FaultHost, { parameters }: PlannedFault): string {
+  const { regions = [] } = pdControl.view() ?? {};
+  const { region: nth } = parameters;
+  return typeof nth === 'number' ? (regions[nth % regions.length]?.region.startKey ?? KEY) : KEY;
+}
+
+/**
+ * Has PD start one operation on a region. It ends by itself, done or given up, so there is
+ * nothing to heal; the record says how far it had come.
+ */
+export const regionOperation: FaultHandler = (host, planned) => {
+  const operation = wordOf(planned, 'operation');
+  if (!isRegionOperation(operation)) throw new Error(`no operation "${operation}" on a region`);
+  let progress: RegionOperationProgress | undefined;
+  return {
+    hit: host.nodes().find(({ id }) => id === host.pdLeader())?.name ?? planned.target,
+    inject() {
+      const key = keyOf(host, planned);
+      const answer = host.pdControl.operate(operation, key, wholeOf(planned, 'pick'));
+      if (typeof answer === 'string') return answer;
+      progress = answer;
+      return undefined;
+    },
+    heal: () => {},
+    inForce: () => progress !== undefined,
+    isOver: () => true,
+    effect: () => (progress === undefined ? '' : `${progress.description}: ${progress.status()}`),
+  };
+};

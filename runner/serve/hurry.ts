@@ -1,4 +1,0 @@
-import { SECOND_US } from '../settings/duration.ts';
-
-/** How much virtual time a request may use at once, unless told otherwise. */
-export const HURRY_US = SECOND_US;

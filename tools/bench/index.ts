@@ -1,0 +1,86 @@
+/**
+ * `npm run bench`: figures, each measured several times in a process of its own and printed as the
+ * median with its spread. Absolute figures say little about another machine, so each stands beside
+ * one of the bare loop in the same run: compare the ratio.
+ *
+ *     npm run bench                 everything
+ *     npm run bench -- verify-1m    one scenario
+ *
+ * The scenarios `verify-…` compare with other databases. `npm install --prefix tools/bench/peers`
+ * installs those that npm has; MariaDB is the system's. Missing ones are left out.
+ */
+
+import { writeFileSync } from 'node:fs';
+import Table from 'cli-table3';
+import { optimiseEarly, tuneCompiler } from '../../runner/run/compiler.ts';
+import { unknownName } from '../../runner/settings/suggest.ts';
+import { EXIT } from '../../runner/store/exit-code.ts';
+import { type EngineName, runEngine } from './analytic.ts';
+import { median } from './engine.ts';
+import { inOwnProcess } from './own-process.ts';
+import { type Figures, SCENARIOS, type ScenarioName } from './scenarios.ts';
+
+/** Measurements of each scenario. */
+const REPEATS = 3;
+
+async function measure(name: string): Promise<Figures> {
+  return JSON.parse(await inOwnProcess('--measure', name)) as Figures;
+}
+
+async function main(wanted: readonly string[]): Promise<void> {
+  const known = Object.keys(SCENARIOS);
+  const odd = wanted.find((name) => !known.includes(name));
+  if (odd !== undefined) {
+    console.error(unknownName('scenario', odd, known).message);
+    process.exit(EXIT.usage);
+  }
+  const names = wanted.length === 0 ? known : wanted;
+  const all: Record<string, Record<string, number>> = {};
+  const table = new Table({
+    head: ['scenario', 'figure', 'median', 'least', 'most'],
+    style: { head: [], border: [] },
+    colAligns: ['left', 'left', 'right', 'right', 'right'],
+  });
+  for (const name of names) {
+    const runs: Figures[] = [];
+    // These repeat the query themselves, after loading tables that take minutes to load.
+    const repeats = name.startsWith('verify-') ? 1 : REPEATS;
+    for (let i = 0; i < repeats; i++) runs.push(await measure(name));
+    all[name] = {};
+    for (const figure of Object.keys(runs[0] as Figures)) {
+      const values = runs.map((run) => run[figure] as number);
+      all[name][figure] = median(values);
+      table.push([
+        name,
+        figure,
+        ...[median(values), Math.min(...values), Math.max(...values)].map(show),
+      ]);
+    }
+  }
+  console.log(table.toString());
+  const bare = all['bare-loop']?.['events per second'];
+  const ledger = all['ledger-unpaced']?.['events per second'];
+  if (bare !== undefined && ledger !== undefined) {
+    console.log(
+      `an event of the unpaced ledger costs ${show(bare / ledger)} events of the bare loop`,
+    );
+  }
+  writeFileSync('bench.json', `${JSON.stringify(all, null, 2)}\n`);
+  console.log('written to bench.json');
+}
+
+function show(value: number): string {
+  if (value >= 1000) return Math.round(value).toLocaleString('en-US');
+  return value.toPrecision(3);
+}
+
+tuneCompiler();
+optimiseEarly();
+const [flag, name, rows] = process.argv.slice(2);
+if (flag === '--measure') {
+  const figures = await SCENARIOS[name as ScenarioName]();
+  process.stdout.write(JSON.stringify(figures));
+} else if (flag === '--engine') {
+  const result = await runEngine(name as EngineName, Number(rows));
+  if (result !== undefined) process.stdout.write(JSON.stringify(result));
+} else await main(process.argv.slice(2));

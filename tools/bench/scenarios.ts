@@ -1,0 +1,150 @@
+import { performance } from 'node:perf_hooks';
+import type { Case } from '../../cases/case.ts';
+import { ledgerOptions } from '../../cases/index.ts';
+import { sleep, type Wait, World } from '../../cluster/sim/index.ts';
+import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
+import { assemble } from '../../runner/run/assemble.ts';
+import { drain } from '../../runner/run/run.ts';
+import { simulate } from '../../runner/run/simulate.ts';
+import { type Observer, type RunState, UNWATCHED } from '../../runner/run/simulation.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
+import { analytic } from './analytic.ts';
+
+export type Figures = Readonly<Record<string, number>>;
+
+/** Postings without pause and without faults. */
+const POSTINGS: Settings = { runTimeUs: 3 * SECOND_US, preset: 'hot', nemeses: [] };
+const SPREAD: Settings = { ...POSTINGS, accounts: 100_000 };
+
+/** Measurements by name. Each runs in a fresh process. */
+export const SCENARIOS = {
+  'bare-loop': bareLoop,
+  'ledger-unpaced': () => ledger({ ...SPREAD, runTimeUs: 8 * SECOND_US }),
+  'ledger-six': () =>
+    ledger({
+      runTimeUs: 20 * SECOND_US,
+      preset: 'hot',
+      accounts: 100_000,
+      tikv: 4,
+      nemeses: ISSUE_RUN.nemeses,
+      nemesisMode: 'overlap',
+    }),
+  // The same work of more clients, on tables of different size, in more regions and on more stores.
+  'clients-10': () => ledger({ ...SPREAD, concurrency: 10 }),
+  'clients-100': () => ledger({ ...SPREAD, concurrency: 100 }),
+  'clients-1000': () => ledger({ ...SPREAD, concurrency: 1000 }),
+  'rows-10k': () => ledger({ ...POSTINGS, accounts: 10_000 }),
+  'rows-100k': () => ledger(SPREAD),
+  'rows-1m': () => ledger({ ...POSTINGS, accounts: 1_000_000 }),
+  'regions-10': () => ledger(SPREAD, 10),
+  'regions-100': () => ledger(SPREAD, 100),
+  'regions-1000': () => ledger(SPREAD, 1000),
+  'stores-3': () => ledger({ ...SPREAD, tikv: 3 }, 100),
+  'stores-12': () => ledger({ ...SPREAD, tikv: 12 }, 100),
+  'ledger-hot': () => ledger({ ...POSTINGS, runTimeUs: 60 * SECOND_US, nemeses: ['random_kill'] }),
+  // The verification query, beside other databases; see `analytic.ts`.
+  'verify-1m': () => analytic(1_000_000),
+  'verify-11m': () => analytic(10_900_000),
+  'ledger-default': () => ledger({ runTimeUs: 3600 * SECOND_US, nemeses: ['random_kill'] }),
+  // Ten times as long as the default.
+  'ledger-10h': () => ledger({ runTimeUs: 10 * 3600 * SECOND_US, nemeses: ['random_kill'] }),
+  'ledger-6h': () => ledger({ runTimeUs: 6 * 3600 * SECOND_US, nemeses: ['random_kill'] }),
+} as const;
+
+export type ScenarioName = keyof typeof SCENARIOS;
+
+/** 200 tasks that do nothing but sleep: the least cost of an event. */
+async function bareLoop(): Promise<Figures> {
+  const world = new World('1', { minUs: 100, tailUs: 50 });
+  const process = world.start(0, 'loop');
+  function* body(us: number): Wait<void> {
+    for (;;) yield* sleep(process, us);
+  }
+  for (let i = 0; i < 200; i++) process.spawn(body(50 + i));
+  const startMs = performance.now();
+  world.scheduler.runUntil(3 * SECOND_US);
+  const seconds = (performance.now() - startMs) / 1000;
+  return { 'events per second': world.scheduler.trace.events / seconds };
+}
+
+/**
+ * A ledger run without files; only its safety phase is timed.
+ *
+ * @param regions how many the records are cut into
+ */
+async function ledger(settings: Settings, regions?: number): Promise<Figures> {
+  const clock = new PhaseClock();
+  const options = resolveOptions('ledger', settings, () => '1');
+  const input = assemble(options, clock.observer, drain);
+  if (regions !== undefined) {
+    const { accounts } = ledgerOptions(options);
+    const borders = Array.from({ length: regions - 1 }, (_, i) => ((i + 1) * accounts) / regions);
+    cutAfterSetup(input.case, borders);
+  }
+  const result = await simulate(input);
+  if (result.checks.some(({ verdict }) => verdict === 'invalid')) {
+    throw new Error('a benchmark run must be valid');
+  }
+  const { seconds, first, last } = clock.safety();
+  const transfers = last.transfers - first.transfers;
+  return {
+    'transfers per second': transfers / seconds,
+    'events per second': (last.events - first.events) / seconds,
+    'events per transfer': (last.events - first.events) / transfers,
+    'simulated / wall': (last.nowUs - first.nowUs) / SECOND_US / seconds,
+    'peak memory, MiB': process.resourceUsage().maxRSS / 1024,
+  };
+}
+
+/** Has a case cut the records of the ledger before some accounts once they are loaded. */
+function cutAfterSetup(ledgerCase: Case, accounts: readonly number[]): void {
+  const setup = ledgerCase.setup.bind(ledgerCase);
+  ledgerCase.setup = async (ctx) => {
+    await setup(ctx);
+    const session = await ctx.source.connect(0);
+    const borders = accounts.map((account) => `('acc${account}', 0)`).join(', ');
+    await session.execute(`SPLIT TABLE ledger_accounts BY ${borders}`);
+    session.close();
+  };
+}
+
+interface Moment {
+  readonly wallMs: number;
+  readonly nowUs: number;
+  readonly events: number;
+  readonly transfers: number;
+}
+
+/** Notes when the safety phase began and ended. */
+class PhaseClock {
+  readonly observer: Observer;
+  private first: Moment | undefined = undefined;
+  private last: Moment | undefined = undefined;
+
+  constructor() {
+    let transfers = 0;
+    this.observer = {
+      ...UNWATCHED,
+      operation: (op) => {
+        if (op.f === 'transfer' && op.outcome === 'ok') transfers++;
+      },
+      step: (state) => this.note(state, transfers),
+    };
+  }
+
+  /** Wall seconds of the phase, and the counts at its beginning and end. */
+  safety(): { seconds: number; first: Moment; last: Moment } {
+    const { first, last } = this;
+    if (first === undefined || last === undefined) throw new Error('the run had no safety phase');
+    return { seconds: (last.wallMs - first.wallMs) / 1000, first, last };
+  }
+
+  private note({ phase, nowUs, events }: RunState, transfers: number): void {
+    if (phase !== 'safety') return;
+    const moment = { wallMs: performance.now(), nowUs, events, transfers };
+    this.first ??= moment;
+    this.last = moment;
+  }
+}

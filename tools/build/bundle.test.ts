@@ -1,0 +1,78 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { packageRoot } from '../../reports/template.ts';
+import { assemble } from '../../runner/run/assemble.ts';
+import { drain } from '../../runner/run/run.ts';
+import { simulate } from '../../runner/run/simulate.ts';
+import { UNWATCHED } from '../../runner/run/simulation.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { PROGRAM } from '../../testing/program.ts';
+
+const SETTINGS = {
+  ...{ runTimeUs: 2_000_000, nemeses: ['short_kill_tikv_1node'] },
+  ...{ accounts: 3, concurrency: 1, scaleDenominator: 1024 },
+};
+
+let folder = '';
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'wavetank-bundle-'));
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function wavetank(...args: string[]) {
+  const options = { cwd: folder, reject: false } as const;
+  return execa(process.execPath, [PROGRAM, ...args], options);
+}
+
+describe('the program as few files', () => {
+  test('has all packages inside: installing it installs nothing else', () => {
+    const manifest = JSON.parse(
+      readFileSync(join(packageRoot(), 'package.json'), 'utf8'),
+    ) as object;
+    expect(manifest).not.toHaveProperty('dependencies');
+  });
+
+  test('answers help and mistakes', async () => {
+    const help = await wavetank('--help');
+    expect(help.stdout).toContain('wavetank reproduce 32624');
+    const mistake = await wavetank('rum');
+    expect(mistake).toMatchObject({ exitCode: 2 });
+    expect(mistake.stderr).toContain('Did you mean run?');
+  });
+
+  test('opens few files for a run, and none of the packages that it does not use', async () => {
+    const coverage = join(folder, 'coverage');
+    const args = [PROGRAM, 'run', 'bank', '--run-time=1s', '--nemesis=none', '--seed=1'];
+    await execa(process.execPath, args, { cwd: folder, env: { NODE_V8_COVERAGE: coverage } });
+    const covered = readFileSync(join(coverage, readdirSync(coverage)[0] ?? ''), 'utf8');
+    const files = covered.match(/(?<="url":")file:[^"]+/g) ?? [];
+    expect(files.length).toBeLessThan(25);
+    const code = files.map((url) => readFileSync(new URL(url), 'utf8')).join('');
+    const packages = new Set(code.match(/(?<=node_modules\/)(commander|zod|cli-table3)/g));
+    expect([...packages]).toEqual(['commander']);
+  });
+
+  test('has shells complete its commands and flags', async () => {
+    const { stdout: script } = await wavetankIn(folder, 'completion', 'bash');
+    const ask = 'COMP_WORDS=(wavetank run --mem-); COMP_CWORD=2; _wavetank; echo $COMPREPLY';
+    const { stdout } = await execa('bash', ['-c', `${script}\n${ask}`]);
+    expect(stdout).toBe('--mem-quota');
+    const unknown = await wavetankIn(folder, 'completion', 'tcsh');
+    expect(unknown).toMatchObject({ exitCode: 2 });
+  });
+
+  test('runs a case with the trace that the modules give, and leaves its folder', async () => {
+    const small = ['--accounts=3', '--concurrency=1', '--scale=1/1024'];
+    const flags = ['--run-time=2s', '--nemesis=short_kill_tikv_1node', ...small, '--seed=7'];
+    const run = await wavetank('run', 'ledger', ...flags, '--json', '--no-config');
+    const summary = JSON.parse(run.stdout) as { hash: string; runDir: string };
+    const options = resolveOptions('ledger', SETTINGS, () => '7');
+    const result = await simulate(assemble(options, UNWATCHED, drain));
+    expect(summary.hash).toBe(result.hash);
+    expect(existsSync(join(folder, summary.runDir, 'report.json'))).toBe(true);
+  });
+});

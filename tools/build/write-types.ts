@@ -1,0 +1,67 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import ts from 'typescript';
+import { camelCased } from '../../commands/flags/parse-flags.ts';
+import { defaultOf } from '../../commands/flags/setting-options.ts';
+import { SETTING_LIST } from '../../runner/settings/settings.ts';
+
+const ENTRY = 'library/index.ts';
+const FLAG_FILE = 'library/run-flags.ts';
+const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
+
+/**
+ * Writes the declarations of the library, and of the files that they mention: TypeScript reads them
+ * in the projects of users. Each file is translated by itself, which takes no knowledge of the
+ * rest.
+ *
+ * @param root the folder of the sources
+ */
+export function writeTypes(root: string, folder: string): void {
+  rmSync(folder, { recursive: true, force: true });
+  const files = new Set([ENTRY]);
+  // A set also gives what is added while it is walked.
+  for (const file of files) {
+    const source = readFileSync(join(root, file), 'utf8');
+    const text = file === FLAG_FILE ? flagInterface() : declarationsOf(file, source);
+    for (const [, , , path] of text.matchAll(IMPORT)) files.add(join(dirname(file), `${path}.ts`));
+    const target = join(folder, file.replace(/\.ts$/, '.d.ts'));
+    mkdirSync(dirname(target), { recursive: true });
+    writeFileSync(target, text.replaceAll(IMPORT, '$1$2$3.js$2'));
+  }
+}
+
+function declarationsOf(fileName: string, text: string): string {
+  const { outputText, diagnostics = [] } = ts.transpileDeclaration(text, {
+    fileName,
+    reportDiagnostics: true,
+    compilerOptions: { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.NodeNext },
+  });
+  const [problem] = diagnostics;
+  if (problem === undefined) return outputText;
+  const message = ts.flattenDiagnosticMessageText(problem.messageText, ' ');
+  const { line = 0 } = problem.file?.getLineAndCharacterOfPosition(problem.start ?? 0) ?? {};
+  throw new Error(`${fileName}:${line + 1}: the library needs a written type here: ${message}`);
+}
+
+/** Columns of a line of code, less its indent. */
+const WIDTH = 94;
+
+/** The type `RunFlags` for users, whose editors show the help of each setting. */
+function flagInterface(): string {
+  const members = SETTING_LIST.map(([name, { flag, help, many }]) => {
+    const otherwise = defaultOf(name);
+    const text = `\`--${flag}\`: ${help}${otherwise === '' ? '' : ` (default: ${otherwise})`}`;
+    const type = many ? 'string | readonly string[]' : 'string | number';
+    return `${comment(text)}\n  readonly ${camelCased(flag)}?: ${type};\n`;
+  });
+  return `/** Settings of \`wavetank run\`, with the values of their flags. */
+export interface RunFlags {
+${members.join('')}}
+`;
+}
+
+function comment(text: string): string {
+  if (text.length <= WIDTH - 4) return `  /** ${text} */`;
+  const lines = ` ${text}`.match(new RegExp(`.{1,${WIDTH}}(?= |$)`, 'g')) ?? [];
+  return `  /**\n${lines.map((line) => `   *${line}`).join('\n')}\n   */`;
+}

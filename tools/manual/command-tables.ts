@@ -1,0 +1,64 @@
+import type { Command, Option } from 'commander';
+import { defaultOf } from '../../commands/flags/setting-options.ts';
+import { buildProgram } from '../../commands/program.ts';
+import { SETTING_LIST } from '../../runner/settings/settings.ts';
+import { code, table } from './markdown.ts';
+
+const COMMANDS = withSubcommands(buildProgram(() => {}));
+
+function withSubcommands(parent: Command, prefix = ''): [name: string, command: Command][] {
+  return parent.commands.flatMap((command) => {
+    const name = prefix + command.name();
+    return [[name, command], ...withSubcommands(command, `${name} `)];
+  });
+}
+
+export function commandTable(): string {
+  const rows = COMMANDS.map(([name, command]) => {
+    const given = command.usage().replace(/\[options\]| \[command\]/g, '');
+    const link = `[${code(`wavetank ${name}${given}`)}](#${name.replace(' ', '-')})`;
+    return [link, command.description()];
+  });
+  return table(['command', 'purpose'], rows);
+}
+
+/** The flags of a command; settings of a run have a page of their own and are only named. */
+export function optionTable(name: string): string {
+  const found = COMMANDS.find(([each]) => each === name);
+  if (found === undefined) throw new Error(`no command "${name}"`);
+  const options = found[1].options.filter(({ hidden }) => !hidden).map(describe);
+  const rows = options
+    .filter(({ setting }) => setting === undefined)
+    .map(({ flags, otherwise, help }) => [code(flags), otherwise, help]);
+  const parts = rows.length === 0 ? [] : [table(['flag', 'default', 'meaning'], rows)];
+  return [...parts, ...settingLines(options)].join('\n\n');
+}
+
+/** A flag as its help text describes it, with its internal name if it is a setting of a run. */
+function describe({ flags, long = '', description, defaultValue }: Option) {
+  const [, help = description, given = ''] = /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
+  const otherwise = given === '' && typeof defaultValue === 'string' ? defaultValue : given;
+  const setting = SETTING_LIST.find(
+    ([, { flag, help: usual }]) => `--${flag}` === long && help.endsWith(usual),
+  );
+  return { flags, long, help, otherwise, setting: setting?.[0] };
+}
+
+/** The settings that a command takes: those like a run's first, others with the difference. */
+function settingLines(options: ReturnType<typeof describe>[]): string[] {
+  const groups = new Map<string, string[]>();
+  for (const { long, help, otherwise, setting } of options) {
+    if (setting === undefined) continue;
+    const [, condition = ''] = /^(only with --at): /.exec(help) ?? [];
+    const usual = otherwise === '' || otherwise === defaultOf(setting);
+    const differs = usual ? condition : `default ${otherwise}`;
+    groups.set(differs, [...(groups.get(differs) ?? []), code(long)]);
+  }
+  return [...groups]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([differs, flags]) => {
+      const isAll = flags.length === SETTING_LIST.length;
+      const title = `[Settings](configuration.md)${differs === '' ? '' : `, ${differs}`}`;
+      return `${title}: ${isAll ? 'all' : flags.join(', ')}.`;
+    });
+}

@@ -1,0 +1,140 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, describe, expect, test } from 'vitest';
+import { readArguments } from '../../commands/flags/arguments.ts';
+import { parseFlag, parseSettings } from '../../commands/flags/parse-flags.ts';
+import { resolve } from '../../commands/flags/resolve.ts';
+import { buildProgram } from '../../commands/program.ts';
+import { RUN_TIME_RANGE } from '../../commands/soak/swarm-run-time.ts';
+import { packageRoot } from '../../reports/template.ts';
+import { parseConfig } from '../../runner/settings/config.ts';
+import { topologyFor } from '../../runner/settings/options.ts';
+import { readPlan } from '../../runner/settings/plan-file.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { PROGRAM } from '../../testing/program.ts';
+import { membersOf } from './declarations.ts';
+import { pages } from './tables.ts';
+
+/** Commands that end at once are really run, in the order of their page. */
+const QUICK = /^npx wavetank (plan|list|export) /;
+/** Programs of others, with which a reader reaches a server or starts one. */
+const OTHERS = ['mysql', 'redis-server', 'kubectl'];
+
+/** Blocks of code without a language hold commands. */
+const BLOCK = /^ *```(\w*)\n(.*?)^ *```$/gms;
+const WORD = /'[^']*'|"[^"]*"|[^\s'"]+/g;
+
+const LINES = pages().flatMap(({ name, text }) =>
+  shellLines(text).map((line) => ({ page: name, ...line })),
+);
+
+const folder = mkdtempSync(join(tmpdir(), 'wavetank-manual-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe('commands in the manual', () => {
+  const own = LINES.filter(({ text }) => text.startsWith('npx wavetank '));
+
+  test.each(own)('$page: $text is understood', async ({ text, words }) => {
+    const end = words.indexOf('>');
+    const { args } = readArguments(words.slice(2, end < 0 ? undefined : end));
+    const called: (readonly unknown[])[] = [];
+    buildProgram((...call) => called.push(call)).parse(args, { from: 'user' });
+    const [command, subject, flags = subject] = called[0]?.slice(0, -1) ?? [];
+    // A plan is a file that another command of the page writes.
+    const { plan: _, runTime, ...rest } = flags as Record<string, string>;
+    // A soak takes a range, and throws if it is given none.
+    if (command === 'soak') parseFlag('run-time', RUN_TIME_RANGE, runTime);
+    const settings = command === 'soak' || runTime === undefined ? rest : { ...rest, runTime };
+    expect(parseSettings(settings)).toBeDefined();
+    // Files of these names are written by the reader.
+    if (text.includes('./my-')) return;
+    if (command === 'run')
+      expect((await resolve(String(subject), settings)).options.seed).not.toBe('');
+  });
+
+  test('that end at once are run', async () => {
+    for (const { text, words } of LINES.filter((line) => QUICK.test(line.text))) {
+      const end = words.indexOf('>');
+      const args = words.slice(2, end < 0 ? undefined : end);
+      const { exitCode, stdout, stderr } = await wavetankIn(folder, ...args);
+      expect([text, exitCode, stderr]).toEqual([text, 0, '']);
+      if (end >= 0) writeFileSync(join(folder, words[end + 1] ?? ''), stdout);
+    }
+  });
+
+  test.each([
+    [
+      'README.md',
+      'npx wavetank run bank',
+      /\n✗ invalid\noperation \d+ read balances that sum up to/,
+    ],
+    ['README.md', 'npx wavetank replay last', /^same: hash .* \(invalid\)$/],
+    ['README.md', 'npx wavetank shrink last', /^bank\.balances still fails\nbefore: .*\nnow: /],
+    ['docs/memory.md', 'npx wavetank run ledger', /\n✓ valid\n/],
+    ['docs/cases.md', 'npx wavetank run list-append', /\n✓ valid\n/],
+  ])('in %s, %s… prints what the page says', async (page, begin, printed) => {
+    const found = own.find((line) => line.page === page && line.text.startsWith(begin));
+    // A quarter of a minute ends as the whole one does.
+    const words = found?.words.slice(2).map((word) => word.replace('time=1m', 'time=15s')) ?? [];
+    const args = [...words, ...(words[0] === 'run' ? ['--seed=1'] : []), '--quiet'];
+    // Only to shrink a run takes processes.
+    const { stdout } =
+      words[0] === 'shrink'
+        ? await execa(process.execPath, [PROGRAM, ...args], { cwd: folder, reject: false })
+        : await wavetankIn(folder, ...args);
+    expect(stdout).toMatch(printed);
+  });
+
+  test('of other programs exist, with the files and scripts that they name', () => {
+    const { scripts } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as {
+      scripts: Record<string, string>;
+    };
+    const scenarios = membersOf('tools/bench/scenarios.ts', 'SCENARIOS').map(({ name }) => name);
+    const problems = LINES.filter(({ words: [program = '', ...words] }) => {
+      const [first = '', second = ''] = words;
+      if (OTHERS.includes(program)) return false;
+      if (program === 'npx' && first === 'wavetank') return false;
+      if (program === 'npx' && first === 'vitest')
+        return !existsSync(join(packageRoot(), words[2] ?? ''));
+      if (program === 'npm' && ['ci', 'pack', 'install'].includes(first)) return false;
+      if (program === 'npm') return scripts[first === 'run' ? second : first] === undefined;
+      if (program === 'node') return words.slice(1).some((name) => !scenarios.includes(name));
+      return true;
+    });
+    expect(problems.map(({ page, text }) => `${page}: ${text}`)).toEqual([]);
+  });
+});
+
+describe('configuration in the manual', () => {
+  const blocks = pages().flatMap(({ name, text }) =>
+    [...text.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, yaml = '']) => ({ name, yaml })),
+  );
+
+  test.each(blocks)('of $name is accepted', async ({ yaml }) => {
+    const { options } = await resolve('ledger', { config: false });
+    const read = yaml.startsWith('faults:')
+      ? readPlan('plan.yaml', yaml, topologyFor(options), options.runTimeUs)
+      : parseConfig('harness.config.yaml', yaml);
+    expect(Object.keys(read)).not.toEqual([]);
+  });
+});
+
+interface ShellLine {
+  /** Without comment. */
+  readonly text: string;
+  readonly words: readonly string[];
+}
+
+/** The commands of a page, in order. */
+function shellLines(page: string): ShellLine[] {
+  return [...page.matchAll(BLOCK)]
+    .flatMap(([, language, lines = '']) => (language === '' ? lines.split('\n') : []))
+    .map((line) => line.replace(/(^|\s)#.*$/, '').trim())
+    .filter((line) => line !== '')
+    .map((text) => ({
+      text,
+      words: [...text.matchAll(WORD)].map(([word]) => word.replace(/^(['"])(.*)\1$/, '$2')),
+    }));
+}

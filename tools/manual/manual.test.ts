@@ -1,0 +1,45 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { packageRoot } from '../../reports/template.ts';
+import { fillTables, pages } from './tables.ts';
+
+const ALL = pages();
+
+describe('the manual', () => {
+  test.each(ALL)('$name has the tables that the code gives', ({ text }) => {
+    expect(fillTables(text), 'the page is out of date; renew it with: npm run docs').toBe(text);
+  });
+
+  test.each(ALL)('every link of $name leads somewhere', ({ path, text }) => {
+    const broken = linksOf(text).filter((link) => !leadsSomewhere(path, link));
+    expect(broken).toEqual([]);
+  });
+});
+
+/** The manual links only to files of the repository, so that each link can be followed here. */
+function leadsSomewhere(page: string, link: string): boolean {
+  const [file = '', anchor] = link.split('#');
+  const path = file === '' ? page : join(dirname(page), file);
+  if (!path.startsWith(packageRoot()) || !existsSync(path)) return false;
+  return anchor === undefined || anchorsOf(readFileSync(path, 'utf8')).includes(anchor);
+}
+
+/** Links of a page to other files and headings, as they are written. */
+function linksOf(page: string): string[] {
+  return [...withoutCode(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
+}
+
+/** Targets of links into a page: its headings as GitHub spells them. */
+function anchorsOf(page: string): string[] {
+  return [...withoutCode(page).matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
+    title
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N}\s_-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+function withoutCode(page: string): string {
+  return page.replaceAll(/^ *```.*?^ *```$/gms, '');
+}

@@ -1,0 +1,144 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CASES } from '../../cases/index.ts';
+import { CHECK_RULES, SHARED_RULES } from '../../checker/check-rules.ts';
+import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
+import { BUGS } from '../../cluster/shared/bugs.ts';
+import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
+import { defaultOf } from '../../commands/flags/setting-options.ts';
+import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
+import { MOMENTS } from '../../nemesis/moments.ts';
+import { packageRoot } from '../../reports/template.ts';
+import { RUN_CHECKS } from '../../runner/run/run-checks.ts';
+import { SETTING_LIST } from '../../runner/settings/settings.ts';
+import { commandTable, optionTable } from './command-tables.ts';
+import { type Member, membersOf } from './declarations.ts';
+import { code, namedTable, table } from './markdown.ts';
+import { faultCells, nemesisTable } from './nemesis-tables.ts';
+
+/**
+ * Every table that a page can show, by the name in its mark. Each is made from the program's own
+ * data, so that a page cannot contradict it.
+ */
+const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
+  pages: pageTable,
+  commands: commandTable,
+  options: optionTable,
+  settings: settingTable,
+  cases: () => namedTable(['case', 'workload and rule'], CASES, ({ summary }) => [summary]),
+  nemeses: nemesisTable,
+  events: () => namedTable(['event', 'when'], MOMENTS),
+  faults: () => namedTable(['fault', 'effect', 'target', 'parameters'], FAULT_KINDS, faultCells),
+  'run-checks': () => namedTable(['check', 'rule'], RUN_CHECKS),
+  'case-checks': caseCheckTable,
+  invariants: () => namedTable(['invariant', 'rule'], INVARIANTS),
+  defects: () => namedTable(['defect', 'effect'], BUGS),
+  profiles: profileTable,
+  /** The fields of an interface, which is the shape of a JSON object. */
+  fields(file, name) {
+    const rows = membersOf(file, name).map((field) => [code(field.name), ...memberCells(field)]);
+    return table(['field', 'type', 'meaning'], rows);
+  },
+  /** The members of a constant: names of files, exit codes. */
+  values: (file, name) => table(['value', 'meaning'], membersOf(file, name).map(memberCells)),
+};
+
+/** Checks of the cases' histories; `…` stands for the name of a case. */
+function caseCheckTable(): string {
+  const shared = Object.entries(SHARED_RULES).map(([name, rule]) => [`….${name}`, rule]);
+  return namedTable(['check', 'rule'], { ...CHECK_RULES, ...Object.fromEntries(shared) });
+}
+
+function memberCells({ text, optional, comment }: Member): string[] {
+  return [code(text) + (optional ? ', optional' : ''), comment];
+}
+
+/** Settings of one section of the configuration file; `run` are those without a section. */
+function settingTable(section: string): string {
+  const chosen = SETTING_LIST.filter(([, { key }]) => (key.at(-2) ?? 'run') === section);
+  const rows = chosen.map(([name, { flag, key, many, scalar, help }]) => {
+    const values = many ? 'names, separated by commas; a list in the file' : scalar.expected;
+    return [code(`--${flag}`), code(key.join('.')), defaultOf(name), values, help];
+  });
+  return table(['flag', 'key', 'default', 'values', 'meaning'], rows);
+}
+
+const FILE = 'cluster/shared/profiles.ts';
+
+/** The tables of the file, and where a profile has them. */
+const PARTS: readonly (readonly [declaration: string, part: (profile: Profile) => object])[] = [
+  ['GENERAL', (profile) => profile],
+  ['SQL', ({ sql }) => sql],
+  ['SHOWN', ({ shown }) => shown],
+  ['PLANNER', ({ planner }) => planner],
+  ['MEMORY', ({ memory }) => memory],
+  ['OPERATORS', ({ operators }) => operators],
+  ['COPROCESSOR', ({ coprocessor }) => coprocessor],
+];
+
+/** Differences between the versions of TiDB, with the value of each version. */
+function profileTable(): string {
+  const profiles = Object.values(PROFILES);
+  const rows = PARTS.flatMap(([declaration, part]) =>
+    membersOf(FILE, declaration).map(({ name, comment }) => [
+      comment,
+      ...profiles.map((profile) => code(spelt(new Map(Object.entries(part(profile))).get(name)))),
+    ]),
+  );
+  return table(['difference', ...profiles.map(({ name }) => name)], rows);
+}
+
+function spelt(value: unknown): string {
+  if (typeof value === 'boolean') return value ? 'yes' : 'no';
+  if (value === '') return 'none';
+  if (typeof value !== 'object' || value === null) return String(value);
+  return Object.entries(value)
+    .map(([key, part]) => `${key} ${String(part)}`)
+    .join(', ');
+}
+
+/** The pages under docs/, each with its first sentence; those named come first. */
+function pageTable(...first: readonly string[]): string {
+  const rank = ({ name }: Page): number => {
+    const at = first.findIndex((each) => name === `docs/${each}.md`);
+    return at < 0 ? first.length : at;
+  };
+  const found = pages().filter(({ name }) => name.startsWith('docs/'));
+  return table(['page', 'content'], found.sort((a, b) => rank(a) - rank(b)).map(rowOf));
+}
+
+function rowOf({ name, text }: Page): string[] {
+  const [, title = '', paragraph = ''] = /^# (.+)\n+([^#]+?)\n\n/m.exec(text) ?? [];
+  const [sentence = ''] = /^.+?\.(?= |$)/.exec(paragraph.replaceAll('\n', ' ')) ?? [];
+  if (sentence === '') throw new Error(`${name} must begin with a title and a sentence about it`);
+  return [`[${title}](${name})`, sentence];
+}
+
+/** `<!-- table: settings run -->`, the table, and `<!-- end -->`. */
+const TABLE = /<!-- table: (?<name>[\w-]+)(?<words>[^>]*?) -->\n.*?<!-- end -->/gs;
+
+/** A page with its tables renewed from the code. */
+export function fillTables(page: string): string {
+  return page.replaceAll(TABLE, (_, name: string, words: string) => {
+    const table = TABLES[name];
+    if (table === undefined) throw new Error(`unknown table "${name}" in a page`);
+    const text = table(...words.trim().split(/\s+/));
+    return `<!-- table: ${name}${words} -->\n${text}\n<!-- end -->`;
+  });
+}
+
+export interface Page {
+  /** From the root of the repository: `docs/soak.md`. */
+  readonly name: string;
+  readonly path: string;
+  readonly text: string;
+}
+
+/** README.md and every page under docs/. */
+export function pages(): Page[] {
+  const docs = readdirSync(join(packageRoot(), 'docs')).filter((name) => name.endsWith('.md'));
+  return ['README.md', ...docs.sort().map((name) => `docs/${name}`)].map((name) => {
+    const path = join(packageRoot(), name);
+    return { name, path, text: readFileSync(path, 'utf8') };
+  });
+}
