@@ -66,7 +66,9 @@ function bankWith(books: Books): Workload<BankOptions> {
   const { name, summary, more = '', readings } = books;
   const reads = readings.map(reading);
   return {
-    ...{ name, summary, judgedAs: 'bank' },
+    name,
+    summary,
+    judgedAs: 'bank',
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [

@@ -6,7 +6,10 @@ import { OperationSession } from './operation-session.ts';
 import { TRANSACTION_DEFAULTS } from './transactions/workload.ts';
 
 const GOOD: CaseDefinition = {
-  ...{ name: 'sums', summary: '', tables: [], rules: { none: () => undefined } },
+  name: 'sums',
+  summary: '',
+  tables: [],
+  rules: { none: () => undefined },
   client: () => () => ({ f: 'read', value: null, perform: async () => null }),
 };
 const NO_CHANCE: CaseRandom = { nextInt: () => 0, nextInt63: () => 0n };

@@ -6,7 +6,8 @@ import type { Workload } from './transactions/workload.ts';
 export function workloadOf(definition: CaseDefinition): Workload {
   const { name, summary, tables, rules, concurrency, finalReads = [] } = definition;
   return {
-    ...{ name, summary },
+    name,
+    summary,
     judgedAs: () => new RuleJudge(name, rules),
     defaults: concurrency === undefined ? {} : { concurrency },
     tables: () => tables,
@@ -28,7 +29,8 @@ function recordable(operation: Operation): Operation {
     throw new Error('an operation must have a name "f" and a function "perform"');
   }
   return {
-    ...{ f, value: inJson(value) },
+    f,
+    value: inJson(value),
     perform: async (session) => inJson(await operation.perform(session)),
   };
 }

@@ -6,15 +6,30 @@ import type { WorkloadName } from './workloads.ts';
 
 /** Words that only one workload has. */
 const TELLING: Readonly<Record<string, WorkloadName>> = {
-  ...{ transfer: 'bank', cas: 'cas-register', 'refused-cas': 'cas-register', broadcast: 'set' },
-  ...{ inc: 'monotonic', put: 'kv', get: 'kv', append: 'kv', generate: 'unique-ids' },
-  ...{ acquire: 'mutex', release: 'mutex', lock: 'mutex', unlock: 'mutex', drain: 'total-queue' },
-  ...{ send: 'kafka', poll: 'kafka' },
+  transfer: 'bank',
+  cas: 'cas-register',
+  'refused-cas': 'cas-register',
+  broadcast: 'set',
+  inc: 'monotonic',
+  put: 'kv',
+  get: 'kv',
+  append: 'kv',
+  generate: 'unique-ids',
+  acquire: 'mutex',
+  release: 'mutex',
+  lock: 'mutex',
+  unlock: 'mutex',
+  drain: 'total-queue',
+  send: 'kafka',
+  poll: 'kafka',
 };
 /** Words that may be of another workload, as later operations tell. */
 const LIKELY: Readonly<Record<string, WorkloadName>> = {
-  ...{ read: 'cas-register', write: 'cas-register', add: 'set' },
-  ...{ enqueue: 'queue', dequeue: 'queue' },
+  read: 'cas-register',
+  write: 'cas-register',
+  add: 'set',
+  enqueue: 'queue',
+  dequeue: 'queue',
 };
 
 /** After as many different values, no one is expected to come twice. */

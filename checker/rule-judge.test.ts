@@ -4,8 +4,13 @@ import type { Rule } from './rule.ts';
 import { RuleJudge } from './rule-judge.ts';
 
 const READ: Op = {
-  ...{ index: 0, process: 0, f: 'read', outcome: 'ok', value: 1 },
-  ...{ invokedAtUs: 0, completedAtUs: 1 },
+  index: 0,
+  process: 0,
+  f: 'read',
+  outcome: 'ok',
+  value: 1,
+  invokedAtUs: 0,
+  completedAtUs: 1,
 };
 
 test.each([

@@ -54,7 +54,10 @@ export class RuleJudge implements HistoryJudge {
     }
     const first = history.find(({ index }) => index === ops[0]);
     return {
-      ...{ name, verdict: 'invalid', cause, ops },
+      name,
+      verdict: 'invalid',
+      cause,
+      ops,
       ...(first === undefined ? {} : { atUs: first.completedAtUs }),
     };
   }

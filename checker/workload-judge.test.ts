@@ -20,7 +20,9 @@ test('the worst anomaly is told, with the time at which it was seen, and all are
     { a: 4, b: 5 },
   ];
   expect(judged('bank', 'read', balances)).toMatchObject({
-    ...{ verdict: 'invalid', atUs: 40, ops: [2] },
+    verdict: 'invalid',
+    atUs: 40,
+    ops: [2],
     cause: expect.stringMatching(/^operation 2 .* \(negative-balance × 1, wrong-total × 2\)$/),
   });
 });
@@ -89,6 +91,7 @@ test('a read that fits nowhere is told with its predecessor and the writes open 
     cause:
       'operation 2 on key x, read 1, fits at no moment between its begin and its end; ' +
       'operation 1, write 2, had ended before (not-linearizable × 1)',
-    ...{ ops: [2, 1, 3], atUs: 60 },
+    ops: [2, 1, 3],
+    atUs: 60,
   });
 });

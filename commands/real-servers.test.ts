@@ -43,7 +43,9 @@ test('MariaDB keeps the contract of the ledger through kills and a pause', async
   expect(exitCode).toBe(0);
   expect(summary.profile).toMatch(/^MariaDB \d/);
   expect(summary.faults.map(({ tookEffect, healed }) => tookEffect && healed)).toEqual([
-    ...[true, true, true],
+    true,
+    true,
+    true,
   ]);
   expect(notChecked.join()).toContain('The inside of the servers');
 });

@@ -62,7 +62,12 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
     warn(pasteable(error.message));
   };
   const report = await run({
-    ...{ options, out, progress, stopping, judged, unwritable },
+    options,
+    out,
+    progress,
+    stopping,
+    judged,
+    unwritable,
   }).finally(() => {
     progress.done();
     interrupt.dispose();

@@ -33,12 +33,17 @@ describe('wavetank serve', () => {
     expect(line).toMatch(said);
     const port = said.exec(line)?.[1] ?? '';
     const connection = await createConnection({
-      ...{ host: '127.0.0.1', port: Number(port), user: 'root', password: 'p' },
+      host: '127.0.0.1',
+      port: Number(port),
+      user: 'root',
+      password: 'p',
     });
     expect((await connection.query('SELECT 1 AS one'))[0]).toEqual([{ one: 1 }]);
     const second = await wavetankIn('.', 'serve', '--port', port);
     expect([second.exitCode, second.stderr, second.stdout]).toEqual([
-      ...[2, `wavetank: --port: cannot listen on 127.0.0.1:${port}: the port is in use`, ''],
+      2,
+      `wavetank: --port: cannot listen on 127.0.0.1:${port}: the port is in use`,
+      '',
     ]);
     const third = await wavetank('serve', '--port', '0', '--pd-port', port, '--out', out);
     expect([third.exitCode, third.stderr]).toEqual([2, expect.stringMatching(/--pd-port: cannot/)]);

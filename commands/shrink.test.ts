@@ -41,7 +41,9 @@ test(
     expect(after.faults).toBeLessThanOrEqual(2);
     expect(after.operations).toBeLessThanOrEqual(20);
     expect(contributions.at(-1)).toEqual({
-      ...{ part: 'txn.lockRecordDropped', without: 'valid', limits: [] },
+      part: 'txn.lockRecordDropped',
+      without: 'valid',
+      limits: [],
     });
 
     expect(shownIn(join(home, report.run, 'report.html'))).toMatchObject({ after, contributions });

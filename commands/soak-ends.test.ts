@@ -66,7 +66,8 @@ function summary(): SoakReport {
 /** Both findings are in the ledger, the counts and the summary, and no process is left. */
 async function expectBothFound(): Promise<void> {
   expect(ledger().map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
-    ...['1 invalid', '2 invalid'],
+    '1 invalid',
+    '2 invalid',
   ]);
   expect(summary()).toMatchObject({ verdict: 'invalid', exitCode: 1 });
   expect(summary().seeds.outcomes.invalid).toBe(2);

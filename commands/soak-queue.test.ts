@@ -61,8 +61,15 @@ test('each seed has one result, though a machine is killed and Redis restarted',
   const whole = SoakFolder.create(folder, undefined, PLAN, '1..60');
   const runner = await QueuedSeeds.open(`redis://127.0.0.1:${redis.port}`, whole.record);
   const running = soak({
-    ...{ folder: whole, seeds, jobs: 40, timeoutMs: 60_000, forMs: undefined, keepPassing: false },
-    ...{ runner, progress: SILENT_SOAK, now: () => performance.now() },
+    folder: whole,
+    seeds,
+    jobs: 40,
+    timeoutMs: 60_000,
+    forMs: undefined,
+    keepPassing: false,
+    runner,
+    progress: SILENT_SOAK,
+    now: () => performance.now(),
     stop: new AbortController().signal,
   });
   const first = joins('first', { 5: 'wait' });

@@ -234,7 +234,12 @@ describe('a soak from the command line', { timeout: PATIENCE_MS }, () => {
     expect(stderr).not.toMatch(/seeds/);
     const files = readdirSync(join(folder, report.folder)).sort();
     expect(files).toEqual([
-      ...['junit.xml', 'ledger.ndjson', 'runs', 'soak.json', 'summary.json', 'summary.txt'],
+      'junit.xml',
+      'ledger.ndjson',
+      'runs',
+      'soak.json',
+      'summary.json',
+      'summary.txt',
     ]);
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');

@@ -212,8 +212,12 @@ test('the examples of the manual have the types that the package declares', asyn
   });
   expect(files).toHaveLength(3);
   const compilerOptions = {
-    ...{ noEmit: true, strict: true, module: 'nodenext', target: 'es2023' },
-    ...{ lib: ['es2023'], types: [] },
+    noEmit: true,
+    strict: true,
+    module: 'nodenext',
+    target: 'es2023',
+    lib: ['es2023'],
+    types: [],
   };
   // The package must not need more than the language: neither Node's types nor a browser's.
   writeFileSync(join(home, 'console.d.ts'), 'declare const console: { log(text: string): void };');

@@ -24,7 +24,10 @@ test.each([
   ],
 ])('a typo in the SQL of %s ends the run at once', async (_, table, statement, reason) => {
   const typing = defineCase({
-    ...{ name: 'typing', summary: '', tables: [table], rules: { none: () => undefined } },
+    name: 'typing',
+    summary: '',
+    tables: [table],
+    rules: { none: () => undefined },
     client: () => () => ({ f: 'type', value: null, perform: (db) => db.execute(statement) }),
   });
   const { checks } = await simulate({ case: typing, seed: 1, runTime: '1h' });

@@ -19,7 +19,8 @@ function plan({ args }: Command): string[] {
   const made = makePlan({
     nemeses: names.map(findNemesis).filter((nemesis) => nemesis !== undefined),
     mode: overlap ? 'overlap' : 'round-robin',
-    ...{ topology, lengthUs },
+    topology,
+    lengthUs,
     stream: (label) => new Rng(seed, label),
   });
   return [

@@ -24,7 +24,9 @@ function request(
 /** A nemesis that does the same thing each time and draws nothing. */
 function fixed(name: string, seconds: number): Nemesis {
   return {
-    ...{ name, origin: 'wavetank', summary: '' },
+    name,
+    origin: 'wavetank',
+    summary: '',
     generate({ startUs }) {
       const untilUs = startUs + seconds * SECOND_US;
       return { faults: [kill(startUs, untilUs, 'tikv-0')], untilUs };
@@ -154,7 +156,8 @@ function firstRounds(asked: PlanRequest): Map<string, unknown[]> {
       .generate({ random: asked.stream(`nemesis/${nemesis.name}/0`), topology, startUs: 0 })
       .faults.filter(isTimed).length;
     const first = alone.slice(0, count).map(({ atUs, untilUs, ...rest }) => ({
-      ...{ ...rest, lengthUs: untilUs - atUs },
+      ...rest,
+      lengthUs: untilUs - atUs,
     }));
     doings.set(nemesis.name, first);
   }
@@ -182,7 +185,9 @@ describe('nemeses that overlap', () => {
 describe('a plan made by hand', () => {
   test('is told which parameters a fault needs, and which it does not know', () => {
     const fault = (kind: string, parameters: PlannedFault['parameters'], target = 'tikv-0') => ({
-      ...{ ...kill(0, 10, target), fault: kind, parameters },
+      ...kill(0, 10, target),
+      fault: kind,
+      parameters,
     });
     const wrong = (one: PlannedFault): string[] =>
       planProblems({ faults: [one] }, topology, 100).map(
@@ -211,7 +216,11 @@ describe('a plan made by hand', () => {
 
   test('may have PD run several schedulers at once, but none of them twice', () => {
     const shuffle = (scheduler: string) => ({
-      ...{ nemesis: 'plan', fault: 'scheduler', target: 'pd', atUs: 0, untilUs: 10 },
+      nemesis: 'plan',
+      fault: 'scheduler',
+      target: 'pd',
+      atUs: 0,
+      untilUs: 10,
       parameters: { scheduler },
     });
     const [leaders, regions] = [

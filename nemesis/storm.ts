@@ -8,8 +8,14 @@ import { nodesOfKind, someOf, type Topology } from './targets.ts';
 
 /** Up to the how-manieth event of a kind a fault may wait. */
 const PATIENCE: Readonly<Record<keyof typeof MOMENTS, number>> = {
-  ...{ leader: 8, split: 4, merge: 4, members: 8, 'pd-leader': 2 },
-  ...{ lock: 512, prewrite: 512, commit: 512 },
+  leader: 8,
+  split: 4,
+  merge: 4,
+  members: 8,
+  'pd-leader': 2,
+  lock: 512,
+  prewrite: 512,
+  commit: 512,
 };
 /** Steps of a transaction take less than a millisecond, and come by the hundred. */
 const STEPS = ['lock', 'prewrite', 'commit'] as const;
@@ -97,7 +103,9 @@ function pressed(
   const atUs = at(fault.atUs);
   return {
     ...fault,
-    ...{ atUs, untilUs: Math.max(at(fault.untilUs), atUs + 1000), nemesis: 'storm' },
+    atUs,
+    untilUs: Math.max(at(fault.untilUs), atUs + 1000),
+    nemesis: 'storm',
     parameters: {
       ...(parameters as PlannedFault['parameters']),
       ...('percent' in parameters && lengthUs < BRIEF_US && { percent: 100 }),

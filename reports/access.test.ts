@@ -34,11 +34,13 @@ function fullReport(): RunReport {
   const { summary, memory, ...rest } = sampleReport({ verdict: 'invalid' });
   const row = 'ledger_accounts(acc641, 1247548560435413657)';
   const step = {
-    ...{ who: '#7, client 3', node: 'tidb-0', atUs: 1e6, untilUs: 2e6, failed: true },
-    ...{
-      sql: `SELECT ${'balance, '.repeat(40)}id FROM ledger_accounts`,
-      answer: 'Lost connection',
-    },
+    who: '#7, client 3',
+    node: 'tidb-0',
+    atUs: 1e6,
+    untilUs: 2e6,
+    failed: true,
+    sql: `SELECT ${'balance, '.repeat(40)}id FROM ledger_accounts`,
+    answer: 'Lost connection',
     requests: [{ atUs: 1.5e6, store: 'tikv-1', text: `committed ${row}`, sign: 'commit' as const }],
     data: [{ row: 'balance=100', lockedBy: '#7, client 3' }],
   };

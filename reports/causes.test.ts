@@ -4,31 +4,31 @@ import { causesOf } from './causes.ts';
 
 function run(verdict: IndexedRun['verdict'], signature: string, startedAt: string): IndexedRun {
   return {
-    ...{
-      verdict,
-      signature,
-      startedAt,
-      name: startedAt,
-      case: 'ledger',
-      cause: signature,
-      soak: '',
-    },
-    ...{
-      simulatedSeconds: 1,
-      wallSeconds: 1,
-      seed: '1',
-      commit: '',
-      configuration: '',
-      report: '',
-      folder: '',
-    },
+    verdict,
+    signature,
+    startedAt,
+    name: startedAt,
+    case: 'ledger',
+    cause: signature,
+    soak: '',
+    simulatedSeconds: 1,
+    wallSeconds: 1,
+    seed: '1',
+    commit: '',
+    configuration: '',
+    report: '',
+    folder: '',
   };
 }
 
 test('failures are listed once for each cause: the invalid first, then the most frequent', () => {
   const runs = [
-    ...[run('unknown', 'timeout', '9'), run('unknown', 'timeout', '8'), run('valid', '', '7')],
-    ...[run('invalid', 'lost', '6'), run('invalid', 'twice', '5'), run('invalid', 'twice', '4')],
+    run('unknown', 'timeout', '9'),
+    run('unknown', 'timeout', '8'),
+    run('valid', '', '7'),
+    run('invalid', 'lost', '6'),
+    run('invalid', 'twice', '5'),
+    run('invalid', 'twice', '4'),
   ];
   expect(
     causesOf(runs).map(({ latest, count, first }) => [

@@ -3,13 +3,20 @@ import { defectsOf } from './causes.ts';
 
 test('what several checks see in the same runs is one defect, named by the most frequent', () => {
   const runs = [
-    ...[{ signature: 'lost' }, { signature: 'lost', also: ['sum'] }, { signature: 'lost' }],
-    ...[{ signature: 'sum', also: ['lost'] }, { signature: 'sum' }],
-    ...[{ signature: 'other' }, { signature: 'other', also: ['x'] }],
+    { signature: 'lost' },
+    { signature: 'lost', also: ['sum'] },
+    { signature: 'lost' },
+    { signature: 'sum', also: ['lost'] },
+    { signature: 'sum' },
+    { signature: 'other' },
+    { signature: 'other', also: ['x'] },
     { signature: 'rare', also: ['sum'] },
   ];
   expect(Object.fromEntries(defectsOf(runs))).toEqual({
-    ...{ lost: 'lost', sum: 'lost', rare: 'lost', other: 'other' },
+    lost: 'lost',
+    sum: 'lost',
+    rare: 'lost',
+    other: 'other',
   });
 });
 

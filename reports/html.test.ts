@@ -25,7 +25,11 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const KILL: PlannedFault = {
-  ...{ nemesis: 'random_kill', fault: 'kill', target: 'tikv-1', atUs: 20_000, untilUs: 60_000 },
+  nemesis: 'random_kill',
+  fault: 'kill',
+  target: 'tikv-1',
+  atUs: 20_000,
+  untilUs: 60_000,
   parameters: {},
 };
 
@@ -151,7 +155,11 @@ describe('the report page', () => {
       expect(tokens).toEqual(['15', '14', '9', '2', '1']);
       const held = await memory.locator('.peak tbody td:first-child').allTextContents();
       expect(held).toEqual([
-        ...['statement', 'HashAgg_23', 'TableReader_25', 'HashJoin_24', 'build side'],
+        'statement',
+        'HashAgg_23',
+        'TableReader_25',
+        'HashJoin_24',
+        'build side',
       ]);
     });
   });

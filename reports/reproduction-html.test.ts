@@ -43,7 +43,8 @@ describe('the page of a reproduction', () => {
         expect(await page.locator('#verdict').textContent()).toBe('✓ reproduced');
         const [endings, levels, worst] = await page.locator('.sides').all();
         expect(await endings?.locator('h3').allTextContents()).toEqual([
-          ...['v5.5.0-nightly', 'v8.5.0, the same table'],
+          'v5.5.0-nightly',
+          'v8.5.0, the same table',
         ]);
         expect(await endings?.getByText('as it must be').count()).toBe(2);
         expect(await endings?.getByText(/simulated in 3.2 s, with 312 MiB/).count()).toBe(2);

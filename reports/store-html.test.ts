@@ -26,41 +26,49 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 function run(seed: number, differs: Partial<IndexedRun> = {}): IndexedRun {
   const name = `20261121T0946${seed % 60}Z-${seed}`;
   return {
-    ...{ name, startedAt: '2026-11-21T09:46:31.000Z', case: 'ledger', seed: String(seed) },
-    ...{ verdict: 'valid', cause: 'all 14 checks held', soak: '', signature: '', commit: '' },
-    ...{ simulatedSeconds: 90, wallSeconds: 3.2, configuration: 'hot, random_kill' },
-    ...{ report: `ledger/${name}/report.html`, folder: `ledger/${name}` },
+    name,
+    startedAt: '2026-11-21T09:46:31.000Z',
+    case: 'ledger',
+    seed: String(seed),
+    verdict: 'valid',
+    cause: 'all 14 checks held',
+    soak: '',
+    signature: '',
+    commit: '',
+    simulatedSeconds: 90,
+    wallSeconds: 3.2,
+    configuration: 'hot, random_kill',
+    report: `ledger/${name}/report.html`,
+    folder: `ledger/${name}`,
     ...differs,
   };
 }
 
 const SOAK: IndexedSoak = {
-  ...{ name: '20261121T094631Z', startedAt: '2026-11-21T09:46:31.000Z', case: 'ledger' },
-  ...{ verdict: 'invalid', cause: '3 of 1000 seeds are not valid, in 1 way', seeds: '1..1000' },
-  ...{
-    simulatedSeconds: 90_000,
-    wallSeconds: 3000,
-    summary: 'soak/x/summary.txt',
-    folder: 'soak/x',
-  },
+  name: '20261121T094631Z',
+  startedAt: '2026-11-21T09:46:31.000Z',
+  case: 'ledger',
+  verdict: 'invalid',
+  cause: '3 of 1000 seeds are not valid, in 1 way',
+  seeds: '1..1000',
+  simulatedSeconds: 90_000,
+  wallSeconds: 3000,
+  summary: 'soak/x/summary.txt',
+  folder: 'soak/x',
   outcomes: [
     ['valid', 997],
     ['invalid', 3],
   ],
   failures: [
     {
-      ...{
-        outcome: 'invalid',
-        verdict: 'invalid',
-        signature: 'x: y',
-        what: `x: ${HOSTILE}`,
-        count: 3,
-      },
-      ...{
-        seed: '17',
-        command: 'npx wavetank run ledger --seed=17',
-        link: 'soak/x/runs/17/report.html',
-      },
+      outcome: 'invalid',
+      verdict: 'invalid',
+      signature: 'x: y',
+      what: `x: ${HOSTILE}`,
+      count: 3,
+      seed: '17',
+      command: 'npx wavetank run ledger --seed=17',
+      link: 'soak/x/runs/17/report.html',
     },
   ],
 };

@@ -9,7 +9,9 @@ import { installPackage } from './servers/system-package.ts';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'Google Chrome'];
 const FOLDERS = [
-  ...['/usr/bin', '/usr/lib/chromium', '/snap/bin'],
+  '/usr/bin',
+  '/usr/lib/chromium',
+  '/snap/bin',
   '/Applications/Google Chrome.app/Contents/MacOS',
 ];
 
@@ -18,8 +20,14 @@ const FOLDERS = [
  * browser shall ask nothing of the network on its own account.
  */
 const FLAGS = [
-  ...['--headless', '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run'],
-  ...['--disable-background-networking', '--disable-component-update', '--disable-sync'],
+  '--headless',
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
 ];
 
 /**

@@ -29,14 +29,20 @@ const KILLED: Settings = {
   concurrency: 6,
   runTimeUs: 95.3 * SECOND_US,
   nemeses: [],
-  ...{ tidb: 1, tikv: 1, pd: 1 },
+  tidb: 1,
+  tikv: 1,
+  pd: 1,
 };
 
 const KILL: Plan = {
   faults: [
     {
-      ...{ atUs: 0.3 * SECOND_US, untilUs: 95 * SECOND_US },
-      ...{ nemesis: 'random_kill', fault: 'kill', target: 'tikv-0', parameters: {} },
+      atUs: 0.3 * SECOND_US,
+      untilUs: 95 * SECOND_US,
+      nemesis: 'random_kill',
+      fault: 'kill',
+      target: 'tikv-0',
+      parameters: {},
     },
   ],
 };

@@ -86,8 +86,15 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
 
   counters(): ClusterCounters {
     return {
-      ...{ leaderTransfers: 0, elections: 0, splits: 0, merges: 0, peerMoves: 0, tsoOutages: 0 },
-      ...{ replicaReads: 0, withoutTso: NO_DURATIONS, leaderless: NO_DURATIONS },
+      leaderTransfers: 0,
+      elections: 0,
+      splits: 0,
+      merges: 0,
+      peerMoves: 0,
+      tsoOutages: 0,
+      replicaReads: 0,
+      withoutTso: NO_DURATIONS,
+      leaderless: NO_DURATIONS,
     };
   }
   drainLogs(sink: (node: string, line: string, atUs: number) => void): void {

@@ -12,15 +12,23 @@ const CALM: Settings = {
   runTimeUs: SECOND_US,
   nemeses: [],
   scaleDenominator: 1024,
-  ...{ tidb: 1, tikv: 4, pd: 1, accounts: 3, concurrency: 1 },
+  tidb: 1,
+  tikv: 4,
+  pd: 1,
+  accounts: 3,
+  concurrency: 1,
 };
 
 test.each<[title: string, settings: Settings]>([
   [
     'a HashAgg is cancelled while one below it, which has spilled, still gives its groups',
     {
-      ...{ seed: '47', memQuotaBytes: 2448 * 1024, executorConcurrency: 2, txnMode: 'optimistic' },
-      ...{ verifyFrom: 'stale', intervalUs: SECOND_US },
+      seed: '47',
+      memQuotaBytes: 2448 * 1024,
+      executorConcurrency: 2,
+      txnMode: 'optimistic',
+      verifyFrom: 'stale',
+      intervalUs: SECOND_US,
       memoryMix: { sort: 1, join: 3, aggregate: 1, distinct: 1 },
     },
   ],
@@ -32,9 +40,17 @@ test.each<[title: string, settings: Settings]>([
 
 test('a merge waits for a peer that lags behind the snapshot of a new one', async () => {
   const settings: Settings = {
-    ...{ seed: '210114', runTimeUs: 197 * SECOND_US, preset: 'hot', scaleDenominator: 128 },
-    ...{ nemeses: ['storm', 'region-shuffle'], nemesisMode: 'overlap', tikv: 5 },
-    ...{ asyncCommit: 'off', concurrency: 7, transfersPerSecond: 3, thinkUs: 400_000 },
+    seed: '210114',
+    runTimeUs: 197 * SECOND_US,
+    preset: 'hot',
+    scaleDenominator: 128,
+    nemeses: ['storm', 'region-shuffle'],
+    nemesisMode: 'overlap',
+    tikv: 5,
+    asyncCommit: 'off',
+    concurrency: 7,
+    transfersPerSecond: 3,
+    thinkUs: 400_000,
   };
   const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'monotonic');
   expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });

@@ -31,7 +31,9 @@ test('> passes the rest of the line as it stands', () => {
   expect(line).toMatchObject({ prefix: 'c1', name: '>', expectError: true, silent: false });
   expect(line.raw).toBe("SELECT 'a  b=1' FROM t WHERE (a = 1)");
   expect([line.args.tag('plan'), line.args.tag('ops'), line.args.tag('ast')]).toEqual([
-    ...[true, true, false],
+    true,
+    true,
+    false,
   ]);
   expect(parseCommand('(> INSERT INTO t VALUES (1))').raw).toBe('INSERT INTO t VALUES (1)');
 });

@@ -103,8 +103,12 @@ class HistoryWriter {
     const a = this.side(group, sideA);
     const b = this.side(group, sideB);
     const value = {
-      ...{ group, a: a.account, b: b.account, amount: a.amount },
-      ...{ cidA: a.cid, cidB: b.cid },
+      group,
+      a: a.account,
+      b: b.account,
+      amount: a.amount,
+      cidA: a.cid,
+      cidB: b.cid,
     };
     this.record(LEDGER_F.transfer, value, outcome === 'ok' ? ['ok'] : [outcome ?? '', '9001', 'x']);
     if (fate === 'seen' || (outcome === 'ok' && fate !== 'lost')) this.rows.push(a, b);

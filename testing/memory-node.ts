@@ -11,8 +11,12 @@ import { configurationOf } from '../cluster/tidb/settings/configuration.ts';
 /** A node without a limit, an alarm or a list of sessions. */
 export const QUIET_HOST: MemoryHost = {
   settings: {
-    ...{ version: 0, limitBytes: 0, sessMinBytes: Infinity, gcTrigger: 0.7 },
-    ...{ alarmRatio: 0, keepRecords: 5 },
+    version: 0,
+    limitBytes: 0,
+    sessMinBytes: Infinity,
+    gcTrigger: 0.7,
+    alarmRatio: 0,
+    keepRecords: 5,
   },
   session: () => undefined,
   running: () => [],
@@ -43,8 +47,13 @@ export function memoryNode(options: MemoryNodeOptions): NodeMemory {
       bugs: NO_BUGS,
       log: options.log ?? (() => {}),
       memoryObserver: {
-        ...{ acted: () => {}, panicked: () => {}, picked: () => {}, unattended: () => {} },
-        ...{ ended: () => {}, leaked, level: () => {} },
+        acted: () => {},
+        panicked: () => {},
+        picked: () => {},
+        unattended: () => {},
+        ended: () => {},
+        leaked,
+        level: () => {},
         ...options.observer,
       },
       costs,

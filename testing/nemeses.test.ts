@@ -13,8 +13,12 @@ const SECOND_US = 1_000_000;
 
 /** Some seven postings a second, and regions small enough to be split, merged and moved. */
 const LOAD: Settings = {
-  ...{ scaleDenominator: 32, accounts: 50, concurrency: 5, intervalUs: 5 * SECOND_US },
-  ...{ tikv: 4, runTimeUs: 15 * SECOND_US },
+  scaleDenominator: 32,
+  accounts: 50,
+  concurrency: 5,
+  intervalUs: 5 * SECOND_US,
+  tikv: 4,
+  runTimeUs: 15 * SECOND_US,
 };
 
 async function underFaults(settings: Settings) {

@@ -6,6 +6,10 @@ import { serveQueue } from '../commands/soak/queue/serve-queue.ts';
 
 const [, , url = '', script = ''] = process.argv;
 await serveQueue({
-  ...{ url, jobs: 1, stop: new AbortController().signal, done: () => {}, lockMs: 1000 },
+  url,
+  jobs: 1,
+  stop: new AbortController().signal,
+  done: () => {},
+  lockMs: 1000,
   program: { file: process.execPath, before: [script] },
 });

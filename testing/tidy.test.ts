@@ -20,8 +20,19 @@ import { type Allowance, ratchet, readSource } from './house-rules/rule.ts';
 import { fileSize, functionSize, lineSize } from './house-rules/size.ts';
 
 const RULES = [
-  ...[functionSize, fileSize, lineSize, platformBan, orderBan, promiseBan, noEscape],
-  ...[lastingState, nothingUnfinished, noPrinting, everyTestRuns, chapterEssays, fileNames],
+  functionSize,
+  fileSize,
+  lineSize,
+  platformBan,
+  orderBan,
+  promiseBan,
+  noEscape,
+  lastingState,
+  nothingUnfinished,
+  noPrinting,
+  everyTestRuns,
+  chapterEssays,
+  fileNames,
   namedThings,
   noNestedGenerator,
 ];

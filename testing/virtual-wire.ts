@@ -57,8 +57,13 @@ export class VirtualWire {
       (session) => {
         const wire = new WireConnection(
           {
-            ...{ version: '8.0.11-TiDB', connectionId: session.id, peerHost: 'client' },
-            ...{ nonce: NONCE, account: ACCOUNT, digests: DIGESTS, statistics: () => '' },
+            version: '8.0.11-TiDB',
+            connectionId: session.id,
+            peerHost: 'client',
+            nonce: NONCE,
+            account: ACCOUNT,
+            digests: DIGESTS,
+            statistics: () => '',
           },
           new SessionBackend(session, (error) => {
             throw error;

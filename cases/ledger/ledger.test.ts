@@ -273,7 +273,9 @@ describe('the end of a ledger run', () => {
 
 describe('the ledger readers', () => {
   const mixed: LedgerOptions = {
-    ...{ ...SMALL, concurrency: 1, transfersPerSecond: 0.001 },
+    ...SMALL,
+    concurrency: 1,
+    transfersPerSecond: 0.001,
     memoryMix: parseMemoryMix('join=1'),
   };
   const denied = new SqlError(8175, 'Your query has been cancelled');

@@ -41,8 +41,13 @@ interface Exchange {
  */
 export class EtcdModel extends ObjectModel {
   readonly kinds = {
-    ...{ range: READ, txn: CHANGE, leaseGrant: CHANGE, leaseRevoke: CHANGE, compact: CHANGE },
-    ...{ defragment: SILENT, [WATCH]: SILENT },
+    range: READ,
+    txn: CHANGE,
+    leaseGrant: CHANGE,
+    leaseRevoke: CHANGE,
+    compact: CHANGE,
+    defragment: SILENT,
+    [WATCH]: SILENT,
   };
   private readonly exchanges: Exchange[] = [];
   private readonly states = new TextStates<Store>();

@@ -133,7 +133,10 @@ export interface Store {
 }
 
 export const NEW_STORE: Store = {
-  ...{ revision: 1, compacted: -1, entries: new Map(), leases: new Set() },
+  revision: 1,
+  compacted: -1,
+  entries: new Map(),
+  leases: new Set(),
 };
 
 export interface Outcome {

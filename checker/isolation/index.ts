@@ -75,7 +75,9 @@ export function searchAll(
   checkLostUpdates(evidence);
   const cycles = findCycles(dependencies(data, order), operations.length).map(
     ({ name, knots, shortest }): Anomaly => ({
-      ...{ name, count: knots, text: `${shortest.length} transactions fit in no order` },
+      name,
+      count: knots,
+      text: `${shortest.length} transactions fit in no order`,
       reasons: explainCycle(data, order, shortest),
       witnesses: shortest.map(({ from }) => log.witness(from)),
     }),

@@ -24,7 +24,9 @@ interface Planned {
 
 const planned: fc.Arbitrary<Planned> = fc
   .record({
-    ...{ at: fc.nat(1000), before: fc.nat(60), after: fc.nat(60) },
+    at: fc.nat(1000),
+    before: fc.nat(60),
+    after: fc.nat(60),
     outcome: fc.constantFrom<Op['outcome']>('ok', 'ok', 'ok', 'ok', 'fail', 'info'),
     luck: fc.boolean(),
     accesses: fc.array(fc.tuple(fc.nat(2), fc.boolean()), { minLength: 1, maxLength: 4 }),

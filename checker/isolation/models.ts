@@ -60,7 +60,8 @@ const MODELS = {
   'serializable-linearizable-keys': { implies: ['serializable'], forbids: ['stale-key'] },
   'strict-serializable': {
     implies: [
-      ...['strong-session-serializable', 'strong-snapshot-isolation'],
+      'strong-session-serializable',
+      'strong-snapshot-isolation',
       'serializable-linearizable-keys',
     ],
     forbids: ['G2-item-realtime'],

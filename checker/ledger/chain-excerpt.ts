@@ -45,8 +45,11 @@ export function excerptWithout(evidence: LedgerEvidence, posting: number): Chain
   const before = rows.filter((row) => table.cid.at(row) < entry).slice(-NEIGHBOURS);
   const after = rows.filter((row) => table.cid.at(row) >= entry).slice(0, NEIGHBOURS);
   const missing: ChainEntry = {
-    ...{ entry, amount: postings.amount.at(posting), balance: null },
-    ...{ op: postings.op.at(posting), state: 'missing' },
+    entry,
+    amount: postings.amount.at(posting),
+    balance: null,
+    op: postings.op.at(posting),
+    state: 'missing',
   };
   const sound = (row: number): ChainEntry => entryOf(evidence, row, 'sound');
   return {

@@ -99,8 +99,13 @@ describe('the ledger contract, by law', () => {
 describe('the ledger judge', () => {
   it('takes only the last reading of the table, and none that broke off', () => {
     const slice = (attempt: number, account: number, last: boolean): ReadValue => ({
-      ...{ attempt, last, accounts: [account], groups: [String(account)] },
-      ...{ cids: [0], amounts: [0], balances: [0] },
+      attempt,
+      last,
+      accounts: [account],
+      groups: [String(account)],
+      cids: [0],
+      amounts: [0],
+      balances: [0],
     });
     const contiguous = (values: readonly ReadValue[]) => {
       const judge = new LedgerJudge({ accounts: 2, verificationBoundUs: 1 });

@@ -156,7 +156,11 @@ describe('the ledger contract', () => {
     ]);
     const lost = amended('ledger.acked-present', 'g4 ok 1+5 2-5 lost').chain;
     expect(lost?.entries.at(-1)).toEqual({
-      ...{ entry: 4, amount: 5, balance: null, op: 8, state: 'missing' },
+      entry: 4,
+      amount: 5,
+      balance: null,
+      op: 8,
+      state: 'missing',
     });
   });
 

@@ -19,23 +19,31 @@ interface Subject {
 
 const SUBJECTS: readonly Subject[] = [
   {
-    ...{ workload: 'cas-register', words: ['read', 'write'], first: [0] },
+    workload: 'cas-register',
+    words: ['read', 'write'],
+    first: [0],
     reference: (content, f, value) => (f === 'write' || content[0] === value ? [value] : undefined),
   },
   {
-    ...{ workload: 'counter', words: ['read', 'add'], first: [0] },
+    workload: 'counter',
+    words: ['read', 'add'],
+    first: [0],
     reference: ([sum = 0], f, value) =>
       f === 'add' ? [sum + value] : sum === value ? [sum] : undefined,
   },
   {
-    ...{ workload: 'mutex', words: ['acquire', 'release'], first: [] },
+    workload: 'mutex',
+    words: ['acquire', 'release'],
+    first: [],
     reference: ({ length }, f) => {
       if (f === 'acquire') return length === 0 ? [1] : undefined;
       return length === 1 ? [] : undefined;
     },
   },
   {
-    ...{ workload: 'queue', words: ['enqueue', 'dequeue'], first: [] },
+    workload: 'queue',
+    words: ['enqueue', 'dequeue'],
+    first: [],
     reference: (content, f, value) => {
       if (f === 'enqueue') return [...content, value];
       const place = content.indexOf(value);
@@ -60,8 +68,11 @@ function hasOrder(left: readonly Event[], content: readonly number[], is: Refere
 function events(words: readonly string[]): fc.Arbitrary<Event[]> {
   const event = fc
     .record({
-      ...{ f: fc.constantFrom(...words), value: fc.integer({ min: 1, max: 2 }) },
-      ...{ invokedAtUs: fc.nat(12), length: fc.integer({ min: 1, max: 6 }), ends: fc.nat(3) },
+      f: fc.constantFrom(...words),
+      value: fc.integer({ min: 1, max: 2 }),
+      invokedAtUs: fc.nat(12),
+      length: fc.integer({ min: 1, max: 6 }),
+      ends: fc.nat(3),
     })
     .map(({ length, ends, ...rest }): Event => {
       const isKnown = ends > 0 || rest.f === 'read' || rest.f === 'dequeue';

@@ -18,7 +18,10 @@ const value = fc.integer({ min: 1, max: 2 });
 const call = fc
   .record({
     kind: fc.constantFrom(READ, WRITE, CAS),
-    ...{ a: value, b: value, from: fc.nat(12), length: fc.integer({ min: 1, max: 6 }) },
+    a: value,
+    b: value,
+    from: fc.nat(12),
+    length: fc.integer({ min: 1, max: 6 }),
     ends: fc.integer({ min: 0, max: 4 }),
   })
   .map(({ length, ends, ...rest }): Call => {

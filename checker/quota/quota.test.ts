@@ -35,7 +35,10 @@ function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
     lateWrites: 0,
     left: { requests: 0, files: 0, tokens: 0, uncharged: 0, unasked: 0 },
     neglects: 0,
-    ...{ maxDisk: 0, actions: 1, peak: undefined, operators: [] },
+    maxDisk: 0,
+    actions: 1,
+    peak: undefined,
+    operators: [],
     ...changes,
   };
 }
@@ -333,8 +336,15 @@ describe('the limit of the server', () => {
 
   function pick(changes: Partial<PickEvent> = {}): PickEvent {
     return {
-      ...{ ...NAME, atUs: 3_000_000, heap: 65 * MIB, limit: 64 * MIB, least: 2 * MIB },
-      ...{ consumed: 14 * MIB, peak: 17 * MIB, exempt: false, rival: 16 * MIB },
+      ...NAME,
+      atUs: 3_000_000,
+      heap: 65 * MIB,
+      limit: 64 * MIB,
+      least: 2 * MIB,
+      consumed: 14 * MIB,
+      peak: 17 * MIB,
+      exempt: false,
+      rival: 16 * MIB,
       ...changes,
     };
   }

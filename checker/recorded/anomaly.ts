@@ -59,7 +59,9 @@ export class AnomalyLog {
     spell = this.spell,
   ): void {
     const known = this.found.get(name) ?? {
-      ...{ name, count: 0, reasons: [] },
+      name,
+      count: 0,
+      reasons: [],
       text: tell(...by.map((each) => this.operations.name(each))),
       witnesses: by.map((each) => this.witness(each, spell)),
     };

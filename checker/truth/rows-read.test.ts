@@ -23,7 +23,9 @@ function replica(store: string, rows: readonly Row[], completeTs = 100): HeldRow
     for (const [i, value] of [`acc${account}`, ...numbers].entries()) columns[i]?.push(value);
   }
   return {
-    ...{ store, completeTs, applied: 9 },
+    store,
+    completeTs,
+    applied: 9,
     each: (_names, _readTs, visit) => rows.forEach((_row, at) => void visit(columns, at)),
   };
 }
@@ -31,7 +33,10 @@ function replica(store: string, rows: readonly Row[], completeTs = 100): HeldRow
 function judged(read: readonly Row[], replicas: readonly [HeldRows, ...HeldRows[]]) {
   const rowsRead = new RowsRead({ ...NOTHING_KNOWN, held: () => [{ id: 4, replicas }] });
   const value = {
-    ...{ attempt: 1, last: true, readTs: 50, accounts: read.map(([account]) => account) },
+    attempt: 1,
+    last: true,
+    readTs: 50,
+    accounts: read.map(([account]) => account),
     groups: read.map(([, group]) => String(group)),
     cids: read.map(([, , cid]) => cid),
     amounts: read.map(([, , , amount]) => amount),
@@ -56,7 +61,10 @@ test.each([
   ],
 ])('a read %s is wrong', (_title, read, difference) => {
   expect(judged(read, [replica('tikv-0', ROWS)])).toEqual({
-    ...{ name: 'truth.rows', verdict: 'invalid', ops: [9], atUs: 2 },
+    name: 'truth.rows',
+    verdict: 'invalid',
+    ops: [9],
+    atUs: 2,
     cause: `the last read returned ${difference}`,
   });
 });

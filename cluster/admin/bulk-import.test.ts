@@ -10,8 +10,14 @@ const SECOND_US = 1_000_000;
 /** A cluster at a scale at which a thousand records fill a region. */
 function small(): LoadableCluster {
   return createCluster({
-    ...{ seed: '7', tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1024 },
-    ...{ bugs: [], drain },
+    seed: '7',
+    tidb: 1,
+    tikv: 3,
+    pd: 1,
+    profile: 'v8.5.0',
+    scaleDenominator: 1024,
+    bugs: [],
+    drain,
   });
 }
 

@@ -76,8 +76,10 @@ export class PdAdmin implements PdControl {
     const cluster = this.leader()?.placement?.coordinator.cluster;
     if (cluster === undefined) return undefined;
     const stores = cluster.stores.map((store) => ({
-      ...{ id: store.id, state: store.state(this.nowUs()) },
-      ...{ regions: store.regionCount, leaders: store.leaders.size },
+      id: store.id,
+      state: store.state(this.nowUs()),
+      regions: store.regionCount,
+      leaders: store.leaders.size,
     }));
     return { regions: cluster.scanRegions('', cluster.regionCount), stores };
   }

@@ -29,8 +29,14 @@ async function answerOf(cluster: SimulatedCluster, sql: string): Promise<unknown
 
 test('a store joins, an old one leaves once its peers are elsewhere, no row is lost', async () => {
   const cluster = createCluster({
-    ...{ seed: '1', tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1024 },
-    ...{ bugs: [], drain },
+    seed: '1',
+    tidb: 1,
+    tikv: 3,
+    pd: 1,
+    profile: 'v8.5.0',
+    scaleDenominator: 1024,
+    bugs: [],
+    drain,
   });
   await cluster.advanceTo(30 * SECOND_US);
   const rows = Array.from({ length: 50 }, (_, i) => `(${i}, ${i * i})`).join();

@@ -136,8 +136,10 @@ export function leadershipOf(
   const named = <T extends { readonly node: number }>(all: readonly T[]) =>
     all.map((one) => ({ ...one, node: nameOf(one.node) }));
   return {
-    ...{ leaders: named(leaders.of(region)), borders: leaders.bordersOf(region) },
-    ...{ leases: named(leases), issues: named(issues) },
+    leaders: named(leaders.of(region)),
+    borders: leaders.bordersOf(region),
+    leases: named(leases),
+    issues: named(issues),
   };
 }
 

@@ -51,7 +51,10 @@ export class ServedRequests {
       storage?.peers.get(request.region)?.applied ?? 0;
     const leader = leaders.of(request.region).at(-1);
     return {
-      ...{ atUs: world.nowUs, store: nameOf(node), request, reply },
+      atUs: world.nowUs,
+      store: nameOf(node),
+      request,
+      reply,
       applied: applied(this.stores.get(node)),
       latest: Math.max(...[...this.stores.values()].map(applied)),
       leader: leader && { ...leader, node: nameOf(leader.node) },

@@ -10,8 +10,16 @@ const [A, B] = [makeKey(SPACE, [1]), makeKey(SPACE, [2])];
 
 function lockOf(startTs: number, rest: Partial<Lock> = {}): Lock {
   return {
-    ...{ key: A, primary: A, type: 'put', startTs, ttlMs: 3000, forUpdateTs: 0, minCommitTs: 0 },
-    ...{ txnSize: 1, value: null, ...rest },
+    key: A,
+    primary: A,
+    type: 'put',
+    startTs,
+    ttlMs: 3000,
+    forUpdateTs: 0,
+    minCommitTs: 0,
+    txnSize: 1,
+    value: null,
+    ...rest,
   };
 }
 
@@ -51,8 +59,15 @@ function decide(
 function prewrite(startTs: number): Extract<Decision['body'], { kind: 'prewrite' }> {
   const mutation = { op: 'put', key: A, value: [], pessimisticLock: false } as const;
   return {
-    ...{ kind: 'prewrite', mutations: [mutation], primary: A, startTs, forUpdateTs: 0 },
-    ...{ ttlMs: 3000, txnSize: 1, minCommitTs: 0, isRetry: false },
+    kind: 'prewrite',
+    mutations: [mutation],
+    primary: A,
+    startTs,
+    forUpdateTs: 0,
+    ttlMs: 3000,
+    txnSize: 1,
+    minCommitTs: 0,
+    isRetry: false,
   };
 }
 

@@ -15,7 +15,10 @@ function misorderOf(...all: readonly (readonly [start: number, commit: number, i
 test('a commit has a later timestamp than all that were issued before it was asked for', () => {
   expect(misorderOf([1, 20, 19], [2, 21, 20])).toBeUndefined();
   expect(misorderOf([1, 20, 19], [2, 15, 20])).toEqual({
-    ...{ startTs: 2, askedUs: 2, commitTs: 15, issuedTs: 20 },
+    startTs: 2,
+    askedUs: 2,
+    commitTs: 15,
+    issuedTs: 20,
   });
 });
 

@@ -5,7 +5,10 @@ import { keySpace, makeKey } from '../shared/key.ts';
 import { Invariants } from './invariants.ts';
 
 const REGION = {
-  ...{ id: 1, startKey: '', endKey: 'z', peers: [] },
+  id: 1,
+  startKey: '',
+  endKey: 'z',
+  peers: [],
   epoch: { version: 1, confVer: 1 },
 };
 const SPACE = keySpace({ tableId: 1, indexId: 0, name: 'bank', keyKinds: [], valueKinds: [] });
@@ -44,8 +47,17 @@ test('a replica has what its leader had when it called a time settled', () => {
 test('no time is settled while an older transaction has a lock', () => {
   const invariants = new Invariants(() => 0, String);
   const lock: Lock = {
-    ...{ key: KEY, type: 'put' as const, primary: KEY, startTs: 9, ttlMs: 3000, forUpdateTs: 0 },
-    ...{ minCommitTs: 0, txnSize: 1, value: [], secondaries: undefined, rollbackTs: undefined },
+    key: KEY,
+    type: 'put' as const,
+    primary: KEY,
+    startTs: 9,
+    ttlMs: 3000,
+    forUpdateTs: 0,
+    minCommitTs: 0,
+    txnSize: 1,
+    value: [],
+    secondaries: undefined,
+    rollbackTs: undefined,
   };
   const modifies = [{ kind: 'put-lock', lock }] as const;
   invariants.applied(REGION, 1, 1, 0, { kind: 'write', epoch: REGION.epoch, modifies }, true);

@@ -5,8 +5,13 @@ import { RaftRules } from './raft-rules.ts';
 
 const SECOND_US = 1_000_000;
 const BEFORE: RaftStanding = {
-  ...{ term: 6, vote: 0, leader: 1, commit: 5, hibernated: false },
-  ...{ lastIndex: 7, lastTerm: 5 },
+  term: 6,
+  vote: 0,
+  leader: 1,
+  commit: 5,
+  hibernated: false,
+  lastIndex: 7,
+  lastTerm: 5,
 };
 
 /** WitnessedPeer 2 of three, in term 6: entry 7 of its log is of term 5. */

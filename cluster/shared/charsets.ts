@@ -23,8 +23,10 @@ export const CHARSETS: readonly Charset[] = [
   { name: 'ascii', description: 'US ASCII', collation: 'ascii_bin', width: 1 },
   { name: 'binary', description: 'binary', collation: 'binary', width: 1 },
   {
-    ...{ name: 'gbk', description: 'Chinese Internal Code Specification' },
-    ...{ collation: 'gbk_chinese_ci', width: 2 },
+    name: 'gbk',
+    description: 'Chinese Internal Code Specification',
+    collation: 'gbk_chinese_ci',
+    width: 2,
   },
   { name: 'latin1', description: 'Latin1', collation: 'latin1_bin', width: 1 },
   { name: 'utf8', description: 'UTF-8 Unicode', collation: 'utf8_bin', width: 3 },

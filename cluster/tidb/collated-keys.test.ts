@@ -5,7 +5,10 @@ import { datumText, SimulatedSql } from '../../testing/sql/simulated-sql.ts';
 const letter = fc.constantFrom(...'aAáÄbBsSßzZ _%é', 'ss', 'e\u0301', '가', '中', '😀', '\u0001');
 const text = fc.array(letter, { maxLength: 3 }).map((letters) => letters.join(''));
 const collation = fc.constantFrom(
-  ...['utf8mb4_general_ci', 'utf8mb4_unicode_ci', 'utf8mb4_0900_ai_ci', 'utf8mb4_bin'],
+  'utf8mb4_general_ci',
+  'utf8mb4_unicode_ci',
+  'utf8mb4_0900_ai_ci',
+  'utf8mb4_bin',
 );
 
 const WANTED = [

@@ -15,7 +15,10 @@ import type { RegionInfo } from './request.ts';
 
 const NAMES = ['a', 'b', 'm', 'z'];
 const REGION: RegionInfo = {
-  ...{ id: 1, startKey: '', endKey: keyOf('m').encoded, peers: [] },
+  id: 1,
+  startKey: '',
+  endKey: keyOf('m').encoded,
+  peers: [],
   epoch: { version: 1, confVer: 1 },
 };
 

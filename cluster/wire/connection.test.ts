@@ -11,7 +11,11 @@ const SHA2: Account = { user: 'root', password: 'secret', plugin: 'caching_sha2_
 const NATIVE: Account = { ...SHA2, plugin: 'mysql_native_password' };
 const OPEN: Account = { ...SHA2, password: '' };
 const OK_RESULT: QueryResult = {
-  ...{ columns: [], rows: [], affectedRows: 3, lastInsertId: 7, warnings: 1 },
+  columns: [],
+  rows: [],
+  affectedRows: 3,
+  lastInsertId: 7,
+  warnings: 1,
 };
 const BIGINT = { kind: 'int', name: 'BIGINT', unsigned: false, length: 20, scale: 0 };
 const ONE_ROW: QueryResult = { ...OK_RESULT, columns: ['a'], types: [BIGINT], rows: [[5]] };

@@ -55,7 +55,9 @@ describe('a history is the same', () => {
   ])('as %s', async (_, bytes) => {
     const { verdict, workload, operations, notes } = await checked('history', bytes);
     expect({ verdict, workload, operations, notes }).toEqual({
-      ...{ verdict: 'valid', workload: 'list-append', notes: [] },
+      verdict: 'valid',
+      workload: 'list-append',
+      notes: [],
       operations: { all: 40, ok: 40 },
     });
   });
@@ -99,8 +101,10 @@ test('a folder of the robustness tests of etcd stands for all clients', async ()
   ['a', 'b'].forEach((key, client) => {
     const put = { Type: 'put-operation', Put: { Key: key, Value: { Value: '1' } } };
     const operation = {
-      ...{ ClientId: client, Input: { Type: 'txn', Txn: { OperationsOnSuccess: [put] } } },
-      ...{ Call: 10 * client, Return: 10 * client + 5 },
+      ClientId: client,
+      Input: { Type: 'txn', Txn: { OperationsOnSuccess: [put] } },
+      Call: 10 * client,
+      Return: 10 * client + 5,
       Output: { Txn: { Results: [{}] }, Revision: client + 2 },
     };
     mkdirSync(join(report, `client-${client}`), { recursive: true });

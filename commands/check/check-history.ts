@@ -59,7 +59,11 @@ export async function checkHistory(
     const allowed = names.filter((name) => !isForbiddenBy(request.model ?? STRONGEST, name));
     const isBroken = allowed.length < names.length;
     return {
-      ...{ file, workload, problem, anomalies, allowed },
+      file,
+      workload,
+      problem,
+      anomalies,
+      allowed,
       verdict: isBroken ? 'invalid' : problem === '' ? 'valid' : 'unknown',
       operations: { all, ok: succeeded },
       ruledOut: ruledOutBy(names),

@@ -60,12 +60,20 @@ async function judgedBy(
   const { verdict, cause } = compose(results);
   const invalid = results.filter((result) => result.verdict === 'invalid');
   return {
-    ...{ file, workload, verdict, operations },
+    file,
+    workload,
+    verdict,
+    operations,
     problem: verdict === 'unknown' ? cause : '',
     anomalies: invalid.map(({ name, cause: text, ops }) => ({
-      ...{ name, count: 1, text, reasons: [] },
+      name,
+      count: 1,
+      text,
+      reasons: [],
       witnesses: ops.map((position) => ({ position, process: -1, text: 'see the history' })),
     })),
-    ...{ allowed: [], ruledOut: { weakest: [], stronger: [] }, notes: [] },
+    allowed: [],
+    ruledOut: { weakest: [], stronger: [] },
+    notes: [],
   };
 }

@@ -148,8 +148,10 @@ describe('a log tells', () => {
     [
       'statements of one second apart, and whose measures were taken',
       [
-        ...[spill('00:00.000'), over('00:00.010', 1, '[cost_time=0.1s]')],
-        ...[over('00:00.020', 2, '[cost_time=0.005s]'), failed('00:00.030', 2, '[executor:8175]x')],
+        spill('00:00.000'),
+        over('00:00.010', 1, '[cost_time=0.1s]'),
+        over('00:00.020', 2, '[cost_time=0.005s]'),
+        failed('00:00.030', 2, '[executor:8175]x'),
         failed('00:00.040', 1, 'Out Of Memory Quota![conn=1]'),
       ],
       [
@@ -329,7 +331,8 @@ test('incidents of one statement with other values are counted together', () => 
   expect(incidents.end().statements).toMatchObject([
     {
       digest: expect.stringMatching(/^[\da-f]{64}$/),
-      ...{ count: 2, endings: { cancelled: 1, panicked: 1 } },
+      count: 2,
+      endings: { cancelled: 1, panicked: 1 },
     },
   ]);
 });
@@ -337,8 +340,15 @@ test('incidents of one statement with other values are counted together', () => 
 test("the file of an alarm's record tells of the statements of that time", () => {
   const record = [
     'The 10 SQLs with the most memory usage for OOM analysis',
-    ...['SQL 0: ', 'cost_time: 44.767s', 'conn: 7', 'user: root', 'mem_max: 1048576 Bytes (1 MB)'],
-    ...['sql: select 1', '', 'The 10 SQLs with the most time usage for OOM analysis', 'SQL 0: '],
+    'SQL 0: ',
+    'cost_time: 44.767s',
+    'conn: 7',
+    'user: root',
+    'mem_max: 1048576 Bytes (1 MB)',
+    'sql: select 1',
+    '',
+    'The 10 SQLs with the most time usage for OOM analysis',
+    'SQL 0: ',
   ];
   expect(isAlarmRecord(record)).toBe(true);
   expect(alarmRecord(record)).toMatchObject({

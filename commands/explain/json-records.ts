@@ -15,8 +15,21 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Names under which collectors keep the server, the best first. */
 const NODE_NAMES: readonly string[] = [
-  ...['pod', 'pod_name', 'podname', 'instance', 'container_name', 'hostname', '_hostname'],
-  ...['host', 'node', 'container', 'filename', 'file', 'source', 'unit', '_systemd_unit'],
+  'pod',
+  'pod_name',
+  'podname',
+  'instance',
+  'container_name',
+  'hostname',
+  '_hostname',
+  'host',
+  'node',
+  'container',
+  'filename',
+  'file',
+  'source',
+  'unit',
+  '_systemd_unit',
 ];
 
 /** Names under which they keep the line, where it does not look like one of TiDB. */

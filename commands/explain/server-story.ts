@@ -70,8 +70,11 @@ function whyAlarmed(entry: LogEntry): string {
 function memory(entry: LogEntry): string {
   const used = entry.number('tidb-server memory usage', 'heap-inuse');
   const limit = entry.number(
-    ...['tidb-server_memory_limit', 'tidb_server_memory_limit', 'server-memory-quota'],
-    ...['system memory total', 'hard-limit'],
+    'tidb-server_memory_limit',
+    'tidb_server_memory_limit',
+    'server-memory-quota',
+    'system memory total',
+    'hard-limit',
   );
   if (used === undefined) return '';
   return `${bytes(used)}${limit === undefined ? '' : ` of ${bytes(limit)}`}`;
@@ -99,7 +102,10 @@ export function alarmRecord(lines: readonly string[]): Incident {
     else if (name !== undefined && value !== undefined) statements.at(-1)?.set(name, value);
   }
   return {
-    ...{ time: '', node: '', digest: '', ending: 'alarm' },
+    time: '',
+    node: '',
+    digest: '',
+    ending: 'alarm',
     title: `at an alarm the server ran ${counted(statements.length, 'statement')}`,
     story: statements.map((fields) => {
       const held = Number.parseInt(fields.get('mem_max') ?? '', 10);

@@ -56,8 +56,19 @@ const MAY_REFUSE =
 
 /** Names under which entries give an error, or what a worker panicked with. */
 const ERRORS = [
-  ...['err', 'error', 'r', 'recover', 'recover()', 'recover message', 'recoveryErr', 'panic'],
-  ...['panicValue', 'panicInfo', 'reason', 'text', 'message'],
+  'err',
+  'error',
+  'r',
+  'recover',
+  'recover()',
+  'recover message',
+  'recoveryErr',
+  'panic',
+  'panicValue',
+  'panicInfo',
+  'reason',
+  'text',
+  'message',
 ] as const;
 
 /** Characters of an error; behind them there is only its stack. */

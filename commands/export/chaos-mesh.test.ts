@@ -7,7 +7,7 @@ import { toChaosMesh } from './chaos-mesh.ts';
 const WHERE = ofVersion1('chaos', 'basic');
 
 function planned(fault: string, target: string, parameters = {}): PlannedFault {
-  return { ...{ atUs: 5e6, untilUs: 65e6, nemesis: 'by-hand' }, fault, target, parameters };
+  return { atUs: 5e6, untilUs: 65e6, nemesis: 'by-hand', fault, target, parameters };
 }
 
 /** The template that injects the fault in the Workflow of one fault. */
@@ -35,7 +35,8 @@ test('a fault waits for its time, then strikes the pod that TiDB Operator made',
     { templateType: 'Serial', children: ['fault-1-wait', 'fault-1-kill'] },
     { templateType: 'Suspend', deadline: '5000ms' },
     {
-      ...{ templateType: 'PodChaos', deadline: '60000ms' },
+      templateType: 'PodChaos',
+      deadline: '60000ms',
       podChaos: { action: 'pod-failure', mode: 'all', selector: pods('In', 'basic-tikv-1') },
     },
   ]);
@@ -44,7 +45,9 @@ test('a fault waits for its time, then strikes the pod that TiDB Operator made',
 test('links, clocks and disks have their words', () => {
   expect(strike(planned('partition', 'pd-0', { direction: 'in' }))).toMatchObject({
     networkChaos: {
-      ...{ action: 'partition', direction: 'from', selector: pods('In', 'basic-pd-0') },
+      action: 'partition',
+      direction: 'from',
+      selector: pods('In', 'basic-pd-0'),
       target: { mode: 'all', selector: pods('NotIn', 'basic-pd-0') },
     },
   });

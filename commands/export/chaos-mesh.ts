@@ -27,15 +27,17 @@ export function toChaosMesh({ faults }: Plan, where: OperatedCluster) {
     return [];
   });
   const entry = {
-    ...{ name: 'plan', templateType: 'Parallel' },
-    ...{ deadline: span(Math.max(0, ...faults.map(({ untilUs }) => untilUs)) + MARGIN_US) },
+    name: 'plan',
+    templateType: 'Parallel',
+    deadline: span(Math.max(0, ...faults.map(({ untilUs }) => untilUs)) + MARGIN_US),
     children: branches.map(([{ name }]) => name),
   };
   const spec = { entry: entry.name, templates: [entry, ...branches.flat()] };
   // A Workflow that exists is not run again: another plan needs another name.
   const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 8);
   const workflow = {
-    ...{ apiVersion: 'chaos-mesh.org/v1alpha1', kind: 'Workflow' },
+    apiVersion: 'chaos-mesh.org/v1alpha1',
+    kind: 'Workflow',
     metadata: { name: `wavetank-plan-${digest}`, namespace: where.namespace },
     spec,
   };

@@ -23,14 +23,16 @@ describe('a command line of tipocket', () => {
 
   test('may have values and switches apart from their flags', () => {
     expect(understood('run -purge -request-count 10000 -cdc.log x -round 2 ledger').args).toEqual([
-      ...['run', 'ledger'],
+      'run',
+      'ledger',
     ]);
   });
 
   test('may say the version by an image', () => {
     expect(understood('run -image-version=v6.5.0').args).toEqual(['run', '--tidb-version=v6.5.0']);
     expect(understood('run -tidb-image hub/pingcap/tidb:v8.5.0').args).toEqual([
-      ...['run', '--tidb-version=v8.5.0'],
+      'run',
+      '--tidb-version=v8.5.0',
     ]);
   });
 

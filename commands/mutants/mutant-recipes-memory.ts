@@ -18,9 +18,17 @@ const EVERYTHING: MemoryMix = { sort: 1, join: 1, aggregate: 1, distinct: 1 };
 
 /** A table of some thousand rows that hardly changes: readers have it for themselves. */
 const FULL: Settings = {
-  ...{ preset: 'oom', scaleDenominator: 64, accounts: 6000, concurrency: 1 },
-  ...{ tidb: 1, pd: 1, nemeses: [], runTimeUs: 20 * SECOND_US, intervalUs: SECOND_US },
-  ...{ memQuotaBytes: 2 ** 20, executorConcurrency: 2 },
+  preset: 'oom',
+  scaleDenominator: 64,
+  accounts: 6000,
+  concurrency: 1,
+  tidb: 1,
+  pd: 1,
+  nemeses: [],
+  runTimeUs: 20 * SECOND_US,
+  intervalUs: SECOND_US,
+  memQuotaBytes: 2 ** 20,
+  executorConcurrency: 2,
 };
 
 function reading(memoryMix: MemoryMix, settings: Settings = {}): Settings {
@@ -40,7 +48,9 @@ function readingSmallNode(memoryMix: MemoryMix): Settings {
 
 /** Readers slow down before anything else is done. */
 const SLOWED_DOWN = reading(EVERYTHING, {
-  ...{ accounts: 3000, memQuotaBytes: 2 ** 21, rateLimitAction: 'on' },
+  accounts: 3000,
+  memQuotaBytes: 2 ** 21,
+  rateLimitAction: 'on',
   runTimeUs: 6 * SECOND_US,
 });
 
@@ -62,7 +72,8 @@ export const MEMORY_RECIPES: readonly MutantRecipe[] = [
   recipe('mem.tmpFileKept', reading(SORTS)),
   recipe('mem.cancelTooLate', {
     ...readingRegions(SORTS),
-    ...{ executorConcurrency: 1, tmpStorage: 'off' },
+    executorConcurrency: 1,
+    tmpStorage: 'off',
   }),
   recipe('mem.cancelTooEarly', reading(AGGREGATES)),
   recipe('mem.spillsAgain', reading(JOINS)),

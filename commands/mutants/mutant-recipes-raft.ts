@@ -37,7 +37,9 @@ const BEHIND = [
 const RIVALS = [
   fault('kill', 'tikv-1', [1, 25]),
   ...faults('delay', ['tikv-0', 'tikv-2'], [1, 25], {
-    ...{ latencyUs: 1500 * MS, jitterUs: 1500 * MS, correlation: 0 },
+    latencyUs: 1500 * MS,
+    jitterUs: 1500 * MS,
+    correlation: 0,
   }),
 ];
 
@@ -83,7 +85,9 @@ const HANDOVER = [
  */
 const MERGING = [
   ...faults('delay', ['tikv-0', 'tikv-1', 'tikv-2'], [0.5, 7], {
-    ...{ latencyUs: 5 * MS, jitterUs: 5 * MS, correlation: 0 },
+    latencyUs: 5 * MS,
+    jitterUs: 5 * MS,
+    correlation: 0,
   }),
   fault('scheduler', 'pd', [0.6, 7], { scheduler: 'random-merge-scheduler' }),
   fault('scheduler', 'pd', [2, 7.5], { scheduler: 'shuffle-leader-scheduler' }),

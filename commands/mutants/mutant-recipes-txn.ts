@@ -32,7 +32,9 @@ const LOCKS_LOST = [fault('kill', 'tikv-1', [2, 8])];
  */
 const FROZEN = [
   ...faults('delay', ['tikv-0', 'tikv-1', 'tikv-2'], [1, 2.05], {
-    ...{ latencyUs: 100_000, jitterUs: 100_000, correlation: 0 },
+    latencyUs: 100_000,
+    jitterUs: 100_000,
+    correlation: 0,
   }),
   fault('kill', 'tikv-1', [2, 20]),
   fault('pause', 'tidb-0', [2, 27]),
@@ -40,7 +42,8 @@ const FROZEN = [
 
 /** Stores do what they are asked to, and a third of their answers is lost. */
 const ANSWERS_LOST = faults('reset', ['tikv-0', 'tikv-1', 'tikv-2'], [0.5, 3], {
-  ...{ percent: 30, correlation: 0 },
+  percent: 30,
+  correlation: 0,
 });
 
 /** A store that leads nothing, since it was away, takes longer to write than readings look back. */

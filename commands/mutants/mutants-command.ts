@@ -51,7 +51,13 @@ export async function mutantsCommand(
   const { say, stop } = work;
   say(`${recipes.length} recipes, ${jobs} at a time, in ${folder}`);
   const results = await runMutants({
-    ...{ recipes, jobs, folder, keep, timeoutMs, program: ownProgram(), stop },
+    recipes,
+    jobs,
+    folder,
+    keep,
+    timeoutMs,
+    program: ownProgram(),
+    stop,
     done: (result) => {
       ended++;
       say(oneLineOf(result));
@@ -117,7 +123,10 @@ async function blindCommand(names: readonly string[], flags: MutantsFlags): Prom
   const stop = new AbortController();
   const interrupt = new Interrupt(() => stop.abort(), flags.tied);
   const result = await searchBlindly({
-    ...{ defects, jobs, program: ownProgram(), stop: stop.signal },
+    defects,
+    jobs,
+    program: ownProgram(),
+    stop: stop.signal,
     cpuSeconds: cpuMs === undefined ? MUTANTS_DEFAULTS.cpuSeconds : cpuMs / 1000,
     say: sayFor(flags),
   }).finally(() => interrupt.dispose());

@@ -49,7 +49,11 @@ async function results(
   writeFileSync(script, `const VERDICTS = ${JSON.stringify(verdicts)};\n${WORKER}`);
   const runs = join(folder, 'runs');
   const all = await runMutants({
-    ...{ recipes, jobs: 2, timeoutMs: 30_000, folder: runs, done: () => {} },
+    recipes,
+    jobs: 2,
+    timeoutMs: 30_000,
+    folder: runs,
+    done: () => {},
     program: { file: process.execPath, before: [script] },
     stop: new AbortController().signal,
     ...request,

@@ -6,9 +6,19 @@ import { missingKinds } from './reproduce.ts';
 describe('the lines of a breach', () => {
   test('are told apart by the words of TiDB in them', () => {
     expect(LOG.map(kindOf)).toEqual([
-      ...['cop-process', undefined, 'destroy-token', 'destroy-token', 'cop-process'],
-      ...['destroy-token', 'delegate', 'spill-rows', 'cop-process', 'expensive', 'panic'],
-      ...['failed', 'destroy-token'],
+      'cop-process',
+      undefined,
+      'destroy-token',
+      'destroy-token',
+      'cop-process',
+      'destroy-token',
+      'delegate',
+      'spill-rows',
+      'cop-process',
+      'expensive',
+      'panic',
+      'failed',
+      'destroy-token',
     ]);
   });
 

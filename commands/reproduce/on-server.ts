@@ -124,7 +124,8 @@ async function verifyUnder(world: RealWorld, quota: number) {
   return {
     ending: endingOf(failure),
     error: failure?.message ?? '',
-    ...{ sessionUsable, incidents: incidentsIn(lines) },
+    sessionUsable,
+    incidents: incidentsIn(lines),
   };
 }
 

@@ -35,7 +35,11 @@ async function reproduceCommandOnServer(
   const interrupt = new Interrupt(() => stop.abort(), flags.tied);
   const { passwordFile } = flags;
   const report = await reproduceOnServer({
-    ...{ issue, target, passwordFile, stop: stop.signal, say: sayFor(flags) },
+    issue,
+    target,
+    passwordFile,
+    stop: stop.signal,
+    say: sayFor(flags),
   }).finally(() => interrupt.dispose());
   if (report === undefined) return EXIT.unknown;
   printResult(flags, report, (look) => renderServerReproduction(report, look));
@@ -63,7 +67,14 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   const { say, stop } = work;
   say(`TiDB issue ${issue}, seed ${seed}: simulates the run of the issue on three versions`);
   const report = await reproduce({
-    ...{ issue, seed, settings, jobs, timeoutMs, out, program: ownProgram(), stop },
+    issue,
+    seed,
+    settings,
+    jobs,
+    timeoutMs,
+    out,
+    program: ownProgram(),
+    stop,
     reached: (title, part) => void parts.set(title, part),
     done: (column) => {
       parts.set(column.title, 1);

@@ -53,7 +53,12 @@ async function outcome(v5: Ending, v8: Ending, parts: number[] = []): Promise<Re
   const endings = { 'v5.5.0-nightly': v5, 'v8.5.0': v8 };
   writeFileSync(script, `const ENDINGS = ${JSON.stringify(endings)};\n${WORKER}`);
   return reproduce({
-    ...{ issue: '32624', seed: '7', settings: {}, jobs: 2, timeoutMs: 30_000, out: folder },
+    issue: '32624',
+    seed: '7',
+    settings: {},
+    jobs: 2,
+    timeoutMs: 30_000,
+    out: folder,
     program: { file: process.execPath, before: [script] },
     stop: new AbortController().signal,
     done: () => {},
@@ -72,7 +77,9 @@ describe('the issue is reproduced', () => {
     const report = await outcome(PANIC, CALM);
     expect(report).toMatchObject({ reproduced: true, differences: [], seed: '7' });
     expect(report.columns.map(({ summary }) => summary?.verdict)).toEqual([
-      ...['invalid', 'valid', 'valid'],
+      'invalid',
+      'valid',
+      'valid',
     ]);
     expect(report.issueLog.every(({ found }) => found)).toBe(true);
     const text = renderReproduction(report, { colour: false });

@@ -65,7 +65,13 @@ export async function reproduce(request: ReproduceRequest): Promise<Reproduction
   const { seed, issue } = request;
   const schema = 'wavetank.reproduce/1';
   return {
-    ...{ schema, issue, seed, issueLog, columns, reproduced, differences },
+    schema,
+    issue,
+    seed,
+    issueLog,
+    columns,
+    reproduced,
+    differences,
     ...(interrupted ? { interrupted } : {}),
   };
 }

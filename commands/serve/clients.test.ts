@@ -20,9 +20,13 @@ beforeAll(async () => {
   const nodes = { tidb: 2, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 } as const;
   serving = await serve({
     world: () => liveWorld({ seed: '1', ...nodes, bugs: [] }),
-    ...{ port: 0, host: '127.0.0.1', hurryUs: HURRY_US },
+    port: 0,
+    host: '127.0.0.1',
+    hurryUs: HURRY_US,
     account: { user: 'root', password: 'p', plugin: 'mysql_native_password' },
-    ...{ log: () => {}, record: () => {}, say: () => {} },
+    log: () => {},
+    record: () => {},
+    say: () => {},
   });
 });
 afterAll(async () => {
@@ -87,9 +91,13 @@ test('PyMySQL and SQLAlchemy', async ({ skip }) => {
   skip(missing, 'SQLAlchemy is missing: apt-get install python3-pymysql python3-sqlalchemy');
   expect(await lines(python, join(PROGRAMS, 'shop.py'), String(serving.port))).toEqual([
     `${VERSION} ü' None`,
-    ...['1 north 1.50 True', '2 south None True', 'found 1', 'True'],
+    '1 north 1.50 True',
+    '2 south None True',
+    'found 1',
+    'True',
     'id:BIGINT name:VARCHAR(30) sales:DECIMAL(12, 2) open:TINYINT',
-    ...["['id']", "[['name']]"],
+    "['id']",
+    "[['name']]",
   ]);
 });
 
@@ -101,10 +109,19 @@ test('Connector/J', { timeout: TIME_LIMIT_MS }, async ({ skip }) => {
   // It ends before an optimising compiler pays.
   const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', driver ?? ''];
   expect(await lines('java', ...flags, program, String(serving.port))).toEqual([
-    ...[VERSION, 'generated 1', 'generated 2', 'found 2'],
-    ...['north 2022-02-01 10:00:00.125 1.50 true', 'south 2022-02-01 10:00:00.125 1.50 true'],
-    ...['table j_shop', 'id BIGINT', 'name VARCHAR', 'opened DATETIME', 'sales DECIMAL'],
-    ...['open BIT', 'key id'],
+    VERSION,
+    'generated 1',
+    'generated 2',
+    'found 2',
+    'north 2022-02-01 10:00:00.125 1.50 true',
+    'south 2022-02-01 10:00:00.125 1.50 true',
+    'table j_shop',
+    'id BIGINT',
+    'name VARCHAR',
+    'opened DATETIME',
+    'sales DECIMAL',
+    'open BIT',
+    'key id',
   ]);
 });
 
@@ -122,6 +139,10 @@ test("Go's driver", { timeout: TIME_LIMIT_MS }, async ({ skip }) => {
   const fetch = `cd ${folder} && go mod download`;
   skip(!works('go', '-C', folder, 'mod', 'verify'), `Go's driver is missing: ${fetch}`);
   expect(await lines('go', '-C', folder, 'run', '.', String(serving.port))).toEqual([
-    ...[VERSION, 'generated 1', 'found 1', 'north true true', 'south false false'],
+    VERSION,
+    'generated 1',
+    'found 1',
+    'north true true',
+    'south false false',
   ]);
 });

@@ -33,7 +33,9 @@ class Reader {
     const nodes = { tidb: 2, tikv: 3, pd: 1, profile, scaleDenominator: scale, bugs: [] };
     this.serving = await serve({
       world: () => liveWorld({ seed: '1', ...nodes, configuration, dataFolder: '/data' }),
-      ...{ port: 0, host: '127.0.0.1', hurryUs: HOUR_US },
+      port: 0,
+      host: '127.0.0.1',
+      hurryUs: HOUR_US,
       account: { user: 'root', password: 'p', plugin: 'mysql_native_password' },
       log: (_node, line) => this.log.push(line),
       say: (message) => this.log.push(message),
@@ -193,7 +195,8 @@ function recordIn(reader: Reader): string {
 const flowControl: Chapter = async (reader) => {
   await reader.does('SPLIT TABLE c BY (200), (400), (600), (800)');
   await reader.types(
-    ...['SET tidb_enable_rate_limit_action = ON', 'SET tidb_mem_quota_query = 8 << 10'],
+    'SET tidb_enable_rate_limit_action = ON',
+    'SET tidb_mem_quota_query = 8 << 10',
     'SELECT * FROM c ORDER BY a + 1',
   );
   expect(reader.logged('memory exceeds quota, destroy one token now')).not.toHaveLength(0);

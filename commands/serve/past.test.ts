@@ -19,11 +19,19 @@ import { type Past, pastOf } from './past.ts';
 import { type Serving, serve } from './serve.ts';
 
 const SETTINGS: Settings = {
-  ...{ preset: 'hot', accounts: 20, concurrency: 2, nemeses: [], runTimeUs: 3 * SECOND_US },
+  preset: 'hot',
+  accounts: 20,
+  concurrency: 2,
+  nemeses: [],
+  runTimeUs: 3 * SECOND_US,
 };
 const KILL = {
-  ...{ atUs: SECOND_US / 5, untilUs: 2 * SECOND_US },
-  ...{ nemesis: 'by-hand', fault: 'kill', target: 'tikv-0', parameters: {} },
+  atUs: SECOND_US / 5,
+  untilUs: 2 * SECOND_US,
+  nemesis: 'by-hand',
+  fault: 'kill',
+  target: 'tikv-0',
+  parameters: {},
 };
 
 function optionsOf(settings: Settings = {}): RunOptions {
@@ -35,7 +43,8 @@ function optionsOf(settings: Settings = {}): RunOptions {
 async function traceOf(options: RunOptions): Promise<{ atUs: number; hash: string }> {
   const seen: { atUs: number; hash: string }[] = [];
   const observer = {
-    ...{ ...UNWATCHED, stopping: () => seen.length > 0 },
+    ...UNWATCHED,
+    stopping: () => seen.length > 0,
     step: ({ nowUs, safety }: { nowUs: number; safety: { fromUs: number } | undefined }) => {
       const isFaulty = safety !== undefined && nowUs > safety.fromUs + SECOND_US / 2;
       if (isFaulty) seen.push({ atUs: nowUs, hash: input.cluster.hash() });
@@ -73,14 +82,12 @@ describe('the past of a run', () => {
 
   test('stands still until it is asked, and keeps its rows: no client writes', async () => {
     serving = await serve({
-      ...{
-        port: 0,
-        host: '127.0.0.1',
-        hurryUs: HURRY_US,
-        log: () => {},
-        record: () => {},
-        say: () => {},
-      },
+      port: 0,
+      host: '127.0.0.1',
+      hurryUs: HURRY_US,
+      log: () => {},
+      record: () => {},
+      say: () => {},
       account: { user: 'root', password: '', plugin: 'caching_sha2_password' },
       world: async () => past,
     });
@@ -88,7 +95,10 @@ describe('the past of a run', () => {
     await pause();
     expect(past.cluster.nowUs()).toBe(kept.atUs);
     const at = {
-      ...{ host: '127.0.0.1', port: serving.port, user: 'root', database: 'test' },
+      host: '127.0.0.1',
+      port: serving.port,
+      user: 'root',
+      database: 'test',
       multipleStatements: true,
     };
     db = await createConnection(at);
@@ -126,14 +136,12 @@ describe('the past of a run', () => {
     const said: string[] = [];
     const onViolation = ({ rule }: { rule: string }) => void said.push(rule);
     const over = await serve({
-      ...{
-        port: 0,
-        host: '127.0.0.1',
-        hurryUs: HURRY_US,
-        log: () => {},
-        record: () => {},
-        say: () => {},
-      },
+      port: 0,
+      host: '127.0.0.1',
+      hurryUs: HURRY_US,
+      log: () => {},
+      record: () => {},
+      say: () => {},
       account: { user: 'root', password: '', plugin: 'mysql_native_password' },
       world: async () => ({ ...wreck, clock: { idle: 'stands', onViolation } }),
     });

@@ -16,9 +16,13 @@ beforeAll(async () => {
   const cluster = { seed: '1', tidb: 1, tikv: 4, pd: 3, profile: 'v8.5.0', bugs: [] } as const;
   serving = await serve({
     world: () => liveWorld({ ...cluster, scaleDenominator: 1 }),
-    ...{ port: 0, host: HOST, hurryUs: HURRY_US },
+    port: 0,
+    host: HOST,
+    hurryUs: HURRY_US,
     account: { user: 'root', password: '', plugin: 'mysql_native_password' },
-    ...{ log: () => {}, record: () => {}, say: () => {} },
+    log: () => {},
+    record: () => {},
+    say: () => {},
   });
   pd = await servePd(serving.cluster, { host: HOST, port: 0 });
   api = new PdApi(`${HOST}:${pd.port}`);
@@ -39,7 +43,8 @@ describe('PD’s HTTP API of a served cluster', () => {
     expect(members).toMatchObject({ members: [{ name: 'pd-0' }, {}, {}], leader: {} });
     const [, stores] = await ask('/stores');
     expect(stores).toMatchObject({
-      ...{ count: 4, stores: new Array(4).fill({ store: { state_name: 'Up' } }) },
+      count: 4,
+      stores: new Array(4).fill({ store: { state_name: 'Up' } }),
     });
     const [, region] = await ask('/region/key/0');
     const [, regions] = await ask('/regions');
@@ -55,10 +60,12 @@ describe('PD’s HTTP API of a served cluster', () => {
     const body = JSON.stringify({ name: 'transfer-leader', region_id: 999_999, to_store_id: 1 });
     expect(await ask('/operators', { method: 'POST', body })).toEqual([500, 'no region 999999']);
     expect(await ask('/hotspot/stores')).toEqual([
-      ...[404, 'Wavetank does not simulate GET /hotspot/stores of PD'],
+      404,
+      'Wavetank does not simulate GET /hotspot/stores of PD',
     ]);
     expect(await ask('/operators', { method: 'POST', body: '{' })).toEqual([
-      ...[400, 'expected a JSON object'],
+      400,
+      'expected a JSON object',
     ]);
   });
 });

@@ -129,8 +129,11 @@ function members(cluster: SimulatedCluster) {
 }
 
 const STATE_NAMES: Readonly<Record<PdView['stores'][number]['state'], string>> = {
-  ...{ up: 'Up', disconnected: 'Disconnected', down: 'Down' },
-  ...{ offline: 'Offline', tombstone: 'Tombstone' },
+  up: 'Up',
+  disconnected: 'Disconnected',
+  down: 'Down',
+  offline: 'Offline',
+  tombstone: 'Tombstone',
 };
 
 function stores({ stores: all }: PdView, cluster: SimulatedCluster) {
@@ -146,12 +149,17 @@ type Region = PdView['regions'][number];
 
 function told({ region, leader, approximateSizeBytes, approximateKeys }: Region) {
   const peers = region.peers.map(({ id, store, role }) => ({
-    ...{ id, store_id: store, role_name: role === 'learner' ? 'Learner' : 'Voter' },
+    id,
+    store_id: store,
+    role_name: role === 'learner' ? 'Learner' : 'Voter',
   }));
   return {
-    ...{ id: region.id, start_key: hex(region.startKey), end_key: hex(region.endKey) },
+    id: region.id,
+    start_key: hex(region.startKey),
+    end_key: hex(region.endKey),
     epoch: { conf_ver: region.epoch.confVer, version: region.epoch.version },
-    ...{ peers, leader: peers.find(({ id }) => id === leader) },
+    peers,
+    leader: peers.find(({ id }) => id === leader),
     approximate_size: Math.round(approximateSizeBytes / 2 ** 20),
     approximate_keys: approximateKeys,
   };

@@ -106,7 +106,8 @@ async function live(flags: ServeFlags): Promise<Subject> {
   const tellFault = (event: string) =>
     process.stdout.write(`${new Date().toTimeString().slice(0, 8)} ${event}\n`);
   return {
-    ...{ options, when: '' },
+    options,
+    when: '',
     world(dataFolder) {
       const nodes = { tidb, tikv, pd, profile, scaleDenominator, bugs };
       return liveWorld({ seed, ...nodes, configuration, dataFolder, onBroken });
@@ -127,7 +128,8 @@ async function past(flags: ServeFlags, at: string): Promise<Subject> {
   const { pastOf } = await import('./past.ts');
   let violation = '';
   return {
-    ...{ options, when: `, as at ${clockMs(atUs)}` },
+    options,
+    when: `, as at ${clockMs(atUs)}`,
     async world() {
       const found = await pastOf(options, atUs, progressOn(process.stderr));
       const { rule, message } = found.violation ?? {};

@@ -18,8 +18,13 @@ export type ServeFlags = RawFlags &
 
 /** Defaults of those, and of the settings that are others than a run's. */
 export const SERVE_DEFAULTS = {
-  ...{ port: 4000, host: '127.0.0.1', user: 'root', password: '' },
-  ...{ plugin: AUTH_PLUGINS[0], tidb: 1, scaleDenominator: 1 },
+  port: 4000,
+  host: '127.0.0.1',
+  user: 'root',
+  password: '',
+  plugin: AUTH_PLUGINS[0],
+  tidb: 1,
+  scaleDenominator: 1,
 } as const;
 
 /** A run that flags describe, for `--at`, has the defaults of `wavetank run`. */

@@ -9,13 +9,22 @@ const broken: string[] = [];
 const OPTIONS: ServeOptions = {
   world: () =>
     liveWorld({
-      ...{ seed: '1', tidb: 2, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1, bugs: [] },
+      seed: '1',
+      tidb: 2,
+      tikv: 3,
+      pd: 1,
+      profile: 'v8.5.0',
+      scaleDenominator: 1,
+      bugs: [],
       onBroken: ({ message }) => broken.push(message),
     }),
-  ...{ port: 0, host: '127.0.0.1', hurryUs: HURRY_US },
+  port: 0,
+  host: '127.0.0.1',
+  hurryUs: HURRY_US,
   account: { user: 'root', password: 'secret', plugin: 'caching_sha2_password' },
   log: () => {},
-  ...{ record: () => {}, say: () => {} },
+  record: () => {},
+  say: () => {},
 };
 
 let serving: Serving;
@@ -32,8 +41,13 @@ afterAll(async () => {
 /** Exact values: integers beyond 2^53 and decimals as text. */
 async function connect(more: object = {}): Promise<Connection> {
   return createConnection({
-    ...{ host: '127.0.0.1', port: serving.port, user: 'root', password: 'secret' },
-    ...{ supportBigNumbers: true, multipleStatements: true, dateStrings: true },
+    host: '127.0.0.1',
+    port: serving.port,
+    user: 'root',
+    password: 'secret',
+    supportBigNumbers: true,
+    multipleStatements: true,
+    dateStrings: true,
     ...more,
   });
 }
@@ -66,9 +80,23 @@ describe('mysql2, over TCP', () => {
       bl BLOB, da DATE, dt DATETIME(3), ts TIMESTAMP, tm TIME(2), y YEAR)`);
     const blob = Buffer.from([0, 1, 127, 128, 255]);
     const values = [
-      ...[1, -128, 65_535, -8_388_608, '-9223372036854775808', '18446744073709551615', 1.5],
-      ...[-2.25e300, '-1234567890123456.7891', 'é € 🌊', 'x'.repeat(300), blob],
-      ...['2024-02-29', '2024-02-29 23:59:58.123', '2024-02-29 01:02:03', '-12:34:56.78', 2024],
+      1,
+      -128,
+      65_535,
+      -8_388_608,
+      '-9223372036854775808',
+      '18446744073709551615',
+      1.5,
+      -2.25e300,
+      '-1234567890123456.7891',
+      'é € 🌊',
+      'x'.repeat(300),
+      blob,
+      '2024-02-29',
+      '2024-02-29 23:59:58.123',
+      '2024-02-29 01:02:03',
+      '-12:34:56.78',
+      2024,
     ];
     const marks = values.map(() => '?').join();
     await db.execute(`INSERT INTO typed VALUES (${marks})`, values);
@@ -81,7 +109,10 @@ describe('mysql2, over TCP', () => {
   test('is told the types, signs and lengths of columns', async () => {
     const [, fields] = await db.query('SELECT ub, de, vc, bl FROM typed');
     const told = fields.map(({ name, columnType, flags, characterSet }) => [
-      ...[name, columnType, Number(flags) & 32, characterSet],
+      name,
+      columnType,
+      Number(flags) & 32,
+      characterSet,
     ]);
     expect(told).toEqual([
       ['ub', 8, 32, 63],
@@ -233,14 +264,12 @@ describe('the mariadb command-line client', () => {
     const utf8 = '--default-character-set=utf8mb4';
     expect(await mariadb('secret', sql, utf8)).toBe(
       [
-        ...[
-          'Tables_in_test (cli)',
-          'cli',
-          'id\td\tv',
-          '2\tNULL\té',
-          '9007199254740993\t1.50\ta',
-          '',
-        ],
+        'Tables_in_test (cli)',
+        'cli',
+        'id\td\tv',
+        '2\tNULL\té',
+        '9007199254740993\t1.50\ta',
+        '',
       ].join('\n'),
     );
   });

@@ -29,9 +29,13 @@ level = "info"
 max-days = 7`;
   expect(read(text)).toEqual({
     configuration: {
-      ...{ memQuotaQuery: 34_359_738_368, oomAction: 'log', oomUseTmpStorage: false },
-      ...{ tmpStoragePath: '/data/tmp', tmpStorageQuota: -1 },
-      ...{ memoryUsageAlarmRatio: 0.8, serverMemoryQuota: 0 },
+      memQuotaQuery: 34_359_738_368,
+      oomAction: 'log',
+      oomUseTmpStorage: false,
+      tmpStoragePath: '/data/tmp',
+      tmpStorageQuota: -1,
+      memoryUsageAlarmRatio: 0.8,
+      serverMemoryQuota: 0,
     },
     ignored: ['log.level', 'log.file.max-days'],
   });

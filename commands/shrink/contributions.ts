@@ -13,7 +13,13 @@ const MS = 1000;
 
 /** The weakest value of each number of a fault; a number not listed has no strength. */
 const WEAKEST: Readonly<Record<string, number>> = {
-  ...{ latencyUs: 0, jitterUs: 0, offsetUs: 0, percent: 0, correlation: 0, factor: 2, count: 1 },
+  latencyUs: 0,
+  jitterUs: 0,
+  offsetUs: 0,
+  percent: 0,
+  correlation: 0,
+  factor: 2,
+  count: 1,
 };
 
 /** Leaves out each part of a failing run by itself, and then weakens those that matter. */

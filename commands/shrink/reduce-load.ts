@@ -60,7 +60,10 @@ function withoutReaders(options: PlannedOptions): PlannedOptions[] {
 export function sizeOfRun({ options, operations }: FailingRun): RunSize {
   const { tidb, tikv, pd, runTimeUs, plan } = options;
   return {
-    ...{ faults: plan.faults.length, clients: sizeOf(options, 'concurrency') },
-    ...{ nodes: tidb + tikv + pd, operations, seconds: runTimeUs / SECOND_US },
+    faults: plan.faults.length,
+    clients: sizeOf(options, 'concurrency'),
+    nodes: tidb + tikv + pd,
+    operations,
+    seconds: runTimeUs / SECOND_US,
   };
 }

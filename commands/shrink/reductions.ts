@@ -72,8 +72,13 @@ const fewerNodes: Reduction = simplest(({ options }) => {
 
 /** Reductions of each round, in this order: first those that make all later trials cheap. */
 export const REDUCTIONS: readonly Reduction[] = [
-  ...[startLater, fewerFaults, fewerDefects, fewerClientsAndRows],
-  ...[lessTime, fewerNodes, fewerOperations],
+  startLater,
+  fewerFaults,
+  fewerDefects,
+  fewerClientsAndRows,
+  lessTime,
+  fewerNodes,
+  fewerOperations,
 ];
 
 /** A run begins so long before its first fault when those before that are left out. */

@@ -36,7 +36,11 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
   const { say, stop } = work;
   say(`shrinking ${folder.path}, for at most ${budgetMs / 1000} s`);
   const report = await shrink({
-    ...{ folder, budgetMs, jobs, program: ownProgram(), stop },
+    folder,
+    budgetMs,
+    jobs,
+    program: ownProgram(),
+    stop,
     tell: say,
     smaller: (found) => {
       const size = sizeInWords(sizeOfRun(found));

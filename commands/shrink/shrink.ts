@@ -93,10 +93,17 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | und
       trials.answerTo(options, explaining),
     );
     const report: ShrinkReport = {
-      ...{ schema: 'wavetank.shrink/1', ...anomaly, run: folder.path, ending },
-      ...{ before: sizeOfRun(start), after: sizeOfRun(best), contributions },
+      schema: 'wavetank.shrink/1',
+      ...anomaly,
+      run: folder.path,
+      ending,
+      before: sizeOfRun(start),
+      after: sizeOfRun(best),
+      contributions,
       ...(noReturn === undefined ? {} : { noReturn }),
-      ...{ trials: trials.count, wallSeconds: (performance.now() - startedMs) / 1000, ...paths },
+      trials: trials.count,
+      wallSeconds: (performance.now() - startedMs) / 1000,
+      ...paths,
     };
     keepShrinkReport(report);
     const kept = reportOf(folder);

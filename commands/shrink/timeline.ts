@@ -22,7 +22,7 @@ export function withoutStretch(
   const moved = (us: number): number => (us <= fromUs ? us : Math.max(fromUs, us - lengthUs));
   const move = (fault: PlannedFault): PlannedFault =>
     fault.after === undefined
-      ? { ...fault, ...{ atUs: moved(fault.atUs), untilUs: moved(fault.untilUs) } }
+      ? { ...fault, atUs: moved(fault.atUs), untilUs: moved(fault.untilUs) }
       : fault;
   const faults = options.plan.faults.map(move).sort(inOrder);
   return { ...options, runTimeUs: moved(options.runTimeUs), plan: { faults } };

@@ -27,7 +27,10 @@ test('a soak draws the nemeses that its servers can have', () => {
 
 test('each seed has a run that the servers can have', () => {
   const swarm: Swarm = {
-    ...{ pins: { target }, nemeses, runTime: REAL_RUNS, draws: DRAWS },
+    pins: { target },
+    nemeses,
+    runTime: REAL_RUNS,
+    draws: DRAWS,
     product: 'MariaDB',
   };
   const plan = { case: ALL_CASES, swarm, checkDeterminism: false } as const;

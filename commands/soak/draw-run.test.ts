@@ -12,7 +12,8 @@ import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
 const SWARM = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: DRAWS } as const;
 const ANY = {
-  ...{ case: ALL_CASES, checkDeterminism: false },
+  case: ALL_CASES,
+  checkDeterminism: false,
   swarm: { ...SWARM, runTime: ANY_RUNS },
 };
 const LEDGER = { ...ANY, case: 'ledger', swarm: { ...SWARM, runTime: SHORT_RUNS } };
@@ -67,10 +68,24 @@ test('a soak of 0.1.0 goes on with the draw that it began with', () => {
   const options = optionsOfSeed('7', { ...LEDGER, swarm });
   expect(options).toEqual(resolveOptions('ledger', drawSettings('7', swarm), () => ''));
   expect(changedSettings(options).map(({ flag, value }) => `${flag} ${value}`)).toEqual([
-    ...['run-time 47s', 'nemesis pause', 'seed 7', 'preset hot', 'scale 1/64', 'tidb-replicas 1'],
-    ...['pd-replicas 1', 'mem-quota 2062KB', 'oom-action log', 'executor-concurrency 5'],
-    ...['tmp-storage off', 'tmp-storage-quota 4MB', 'server-memory-limit 40%', 'accounts 7'],
-    ...['concurrency 1', 'interval 5s', 'txn-mode optimistic', 'verify-from leader'],
+    'run-time 47s',
+    'nemesis pause',
+    'seed 7',
+    'preset hot',
+    'scale 1/64',
+    'tidb-replicas 1',
+    'pd-replicas 1',
+    'mem-quota 2062KB',
+    'oom-action log',
+    'executor-concurrency 5',
+    'tmp-storage off',
+    'tmp-storage-quota 4MB',
+    'server-memory-limit 40%',
+    'accounts 7',
+    'concurrency 1',
+    'interval 5s',
+    'txn-mode optimistic',
+    'verify-from leader',
     'memory-mix sort=1,join=1,aggregate=1',
   ]);
 });

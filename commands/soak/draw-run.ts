@@ -119,7 +119,9 @@ function drawAny(
   const drawn: Drawn = {
     ...base,
     ...drawFaults(seed, { ...base, runTimeUs }, swarm),
-    ...{ profile, runTimeUs, seed },
+    profile,
+    runTimeUs,
+    seed,
     tidb: pick(stream('tidb'), [1, 2, 2, 3]),
     preset: pick(stream('preset'), ['hot', 'hot', 'oom']),
     scaleDenominator: scale,
@@ -185,7 +187,8 @@ function drawMemory(stream: (label: string) => Rng, { profile, ...drawn }: Drawn
   const tmp = pick(stream('tmp'), [undefined, undefined, 2 ** 16, 2 ** 20]);
   return {
     ...memory,
-    ...{ memQuotaBytes: quota && quota * MEBIBYTE, tmpStorageQuotaBytes: tmp },
+    memQuotaBytes: quota && quota * MEBIBYTE,
+    tmpStorageQuotaBytes: tmp,
     serverMemoryLimit: undefined,
   };
 }

@@ -57,7 +57,9 @@ describe('merged parts are one soak', () => {
     const { folder, end, missing } = mergeSoaks(parts, out, undefined);
     expect(missing).toEqual([]);
     expect(end.results.map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
-      ...['1 valid', '2 valid', '3 invalid'],
+      '1 valid',
+      '2 valid',
+      '3 invalid',
     ]);
     expect([end.ending, end.wallSeconds]).toEqual(['time', 70]);
     expect(existsSync(join(folder.path, runDir, 'run.json'))).toBe(true);

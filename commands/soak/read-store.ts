@@ -53,7 +53,11 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
     const defects = summary?.seededDefects?.map(({ name }) => name).join(', ');
     const nemeses = ran.size === 0 ? 'no nemesis' : [...ran].join(', ');
     return {
-      ...{ name: basename(path), startedAt, soak, case: labelOf(options.case), seed: options.seed },
+      name: basename(path),
+      startedAt,
+      soak,
+      case: labelOf(options.case),
+      seed: options.seed,
       verdict: summary?.verdict ?? 'unknown',
       cause: summary?.cause ?? UNFINISHED,
       simulatedSeconds: summary?.simulatedSeconds ?? 0,
@@ -72,21 +76,23 @@ function indexSoak(out: string, { path, record }: SoakFolder): IndexedSoak {
   const [report] = readable(() => readReport(path));
   const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
   return {
-    ...{
-      name: basename(path),
-      startedAt: record.startedAt,
-      case: labelOf(record.plan.case),
-      outcomes,
-    },
+    name: basename(path),
+    startedAt: record.startedAt,
+    case: labelOf(record.plan.case),
+    outcomes,
     verdict: report?.verdict ?? 'unknown',
     cause: report?.cause ?? UNFINISHED,
     simulatedSeconds: report?.simulatedSeconds ?? 0,
     wallSeconds: report?.wallSeconds ?? 0,
     seeds: record.seeds,
     failures: (report?.failures ?? []).map(({ seededDefects, smallest, ...failure }) => ({
-      ...{ outcome: failure.outcome, verdict: failure.verdict, count: failure.count },
-      ...{ signature: failure.signature, what: `${failure.check}: ${failure.cause}` },
-      ...{ seed: failure.seeds[0] ?? '', command: (smallest ?? failure).command },
+      outcome: failure.outcome,
+      verdict: failure.verdict,
+      count: failure.count,
+      signature: failure.signature,
+      what: `${failure.check}: ${failure.cause}`,
+      seed: failure.seeds[0] ?? '',
+      command: (smallest ?? failure).command,
       ...(seededDefects === undefined ? {} : { seededDefects }),
       link: link(out, reportOrFolder(join(path, failure.runDir))),
     })),

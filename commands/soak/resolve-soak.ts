@@ -203,7 +203,8 @@ async function realServers(
   const onServers = await withTopology({ ...rest, target });
   const world = await openWorld({
     // The first seed takes away the table that this leaves.
-    ...{ target, passwordFile },
+    target,
+    passwordFile,
     ...(flags.nemesis === undefined ? {} : { plan: decidePlan(onServers) }),
     demand() {},
     say,

@@ -102,7 +102,9 @@ function result(
   compared: boolean,
 ): SeedEnd {
   return {
-    ...{ ...finding, seed: options.seed, verdict: verdictOfOutcome(finding.outcome) },
+    ...finding,
+    seed: options.seed,
+    verdict: verdictOfOutcome(finding.outcome),
     command: replayCommand(options, ''),
     runDir: summary?.runDir ?? runsIn(out).at(-1) ?? out,
     hash: summary?.hash ?? '',

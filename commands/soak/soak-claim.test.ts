@@ -45,7 +45,8 @@ describe('one soak at a time has a folder', () => {
   test('of two that wait for the same dead one only one gets it', async () => {
     writeFileSync(file, '7\na container that is gone\n           3\n');
     const ended = await Promise.allSettled([
-      ...[claim(file, never, HERE, PULSE), claim(file, never, THERE, PULSE)],
+      claim(file, never, HERE, PULSE),
+      claim(file, never, THERE, PULSE),
     ]);
     expect(ended.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
     expect(readdirSync(folder)).toEqual(['soak.pid']);

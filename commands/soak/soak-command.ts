@@ -33,8 +33,17 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   const interrupt = new Interrupt(tell, false, () => kill.abort());
   const keepPassing = flags.keepPassing === true;
   const end = await soak({
-    ...{ folder, seeds, jobs, timeoutMs, forMs, keepPassing, progress, now },
-    ...{ runner, stop: stop.signal, kill: kill.signal },
+    folder,
+    seeds,
+    jobs,
+    timeoutMs,
+    forMs,
+    keepPassing,
+    progress,
+    now,
+    runner,
+    stop: stop.signal,
+    kill: kill.signal,
     untilFailure: flags.untilFailure === true,
     ...(target === undefined ? {} : { graceMs: HEAL_MS }),
   });

@@ -72,7 +72,11 @@ export class SoakFolder {
   ): SoakFolder {
     const startedAt = new Date().toISOString();
     const record: SoakRecord = {
-      ...{ schema: 'wavetank.soak-record/1', startedAt, versions: versions(), plan, seeds },
+      schema: 'wavetank.soak-record/1',
+      startedAt,
+      versions: versions(),
+      plan,
+      seeds,
       project: process.cwd(),
       ...(shard === undefined ? {} : { shard }),
     };

@@ -26,7 +26,11 @@ export interface SoakProgress {
 
 /** Prints nothing. */
 export const SILENT_SOAK: SoakProgress = {
-  ...{ begin() {}, started() {}, ended() {}, say() {}, done() {} },
+  begin() {},
+  started() {},
+  ended() {},
+  say() {},
+  done() {},
 };
 
 /** Progress on a stream; `forMs` is the wall time that the soak may take, if that is limited. */

@@ -91,7 +91,9 @@ describe('the report of a soak', () => {
 
   test('bounds the rate of failures only when there was none, by the seeds judged', () => {
     expect(sampleSoakReport(outcomesOf('valid', 'hung', 'unknown')).bound).toEqual({
-      ...{ judged: 1, failures: 0, rateBelow: 1 },
+      judged: 1,
+      failures: 0,
+      rateBelow: 1,
     });
     const clean = sampleSoakReport(outcomesOf(...new Array<Outcome>(1000).fill('valid')));
     expect(clean.bound).toEqual({ judged: 1000, failures: 0, rateBelow: 0.003 });

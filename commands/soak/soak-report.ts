@@ -134,7 +134,9 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   return {
     schema: 'wavetank.soak/1',
     ...judgement(worst, end, failures),
-    ...{ case: labelOf(plan.case), startedAt, ending },
+    case: labelOf(plan.case),
+    startedAt,
+    ending,
     seeds: { range: input.range, asked: askedSeeds(input), done: results.length, outcomes },
     simulatedSeconds: sum(results.map(({ simulatedSeconds }) => simulatedSeconds)),
     wallSeconds: end.wallSeconds,
@@ -253,10 +255,16 @@ function failureGroup(
   const { bugs = [] } = swarm.pins;
   const report = join(path, runDir, FILES.html);
   return {
-    ...{ signature, outcome, verdict, count: group.length },
+    signature,
+    outcome,
+    verdict,
+    count: group.length,
     ...(verdict === 'invalid' && bugs.length > 0 ? { seededDefects: bugs } : {}),
     seeds: group.slice(0, SEEDS_LISTED).map(({ seed }) => seed),
-    ...{ check, cause, command, runDir },
+    check,
+    cause,
+    command,
+    runDir,
     ...(ways.size === 0 ? {} : { also: [...ways] }),
     ...(existsSync(report) ? { report } : {}),
     ...smallestOf(join(path, runDir)),

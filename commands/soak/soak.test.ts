@@ -177,7 +177,10 @@ describe('a soak', () => {
     const runs = { 1: 'valid', 2: 'crash-if-warm', 3: 'crash', 4: 'valid' } as const;
     const found = bySeed(await soakOf(newFolder(), runs, { jobs: 1 }));
     expect(Object.values(found).map(({ outcome }) => outcome)).toEqual([
-      ...['valid', 'valid', 'crashed', 'valid'],
+      'valid',
+      'valid',
+      'crashed',
+      'valid',
     ]);
     expect(calls().map(({ run }) => run?.seed)).toEqual(['1', '2', '2', '3', '3', '4']);
   });
@@ -263,7 +266,9 @@ describe('a soak that goes on', () => {
     const folder = newFolder();
     await soakOf(folder, { 1: 'valid', 2: 'invalid' });
     const end = await soakOf(SoakFolder.open(folder.path), {
-      ...{ 1: 'crash', 2: 'crash', 3: 'valid' },
+      1: 'crash',
+      2: 'crash',
+      3: 'valid',
     });
     expect(end.results.map(({ seed, outcome }) => `${seed} ${outcome}`).sort()).toEqual([
       '1 valid',

@@ -17,11 +17,12 @@ import type { RunTimeRange } from './swarm-run-time.ts';
  */
 
 /** Settings that a soak of one case draws. All others are the same for all its seeds. */
+// biome-ignore format: a word list is easier to scan in rows
 export const SWARM_DIMENSIONS = [
-  ...['tidb', 'tikv', 'pd', 'nemeses', 'nemesisMode', 'preset', 'scaleDenominator'],
-  ...['accounts', 'concurrency', 'intervalUs', 'txnMode', 'verifyFrom', 'runTimeUs'],
-  ...['memQuotaBytes', 'oomAction', 'executorConcurrency', 'tmpStorage', 'tmpStorageQuotaBytes'],
-  ...['serverMemoryLimit', 'memoryMix'],
+  'tidb', 'tikv', 'pd', 'nemeses', 'nemesisMode', 'preset', 'scaleDenominator',
+  'accounts', 'concurrency', 'intervalUs', 'txnMode', 'verifyFrom', 'runTimeUs',
+  'memQuotaBytes', 'oomAction', 'executorConcurrency', 'tmpStorage', 'tmpStorageQuotaBytes',
+  'serverMemoryLimit', 'memoryMix',
 ] as const satisfies readonly (keyof Settings)[];
 
 /** Settings that no seed draws, with the reason. */

@@ -153,7 +153,9 @@ describe('every nemesis', () => {
       host.leader = host.nodes().find((node) => node.name === 'pd-1')?.id;
       const plan = makePlan({
         nemeses: NEMESES.filter((nemesis) => nemesis.name === name),
-        ...{ mode: 'round-robin', topology, lengthUs: HOUR_US },
+        mode: 'round-robin',
+        topology,
+        lengthUs: HOUR_US,
         stream: (label) => new Rng('7', label),
       });
       const injector = new Injector(simulatedSite(host), plan, 0);

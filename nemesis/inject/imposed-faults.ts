@@ -68,7 +68,8 @@ export const clog: FaultHandler = onNode(({ id, name }, host, _, label) => {
 
 export function striking(kind: 'loss' | 'corrupt' | 'duplicate' | 'reorder' | 'reset') {
   return outgoing((planned) => ({
-    ...{ kind, percent: wholeOf(planned, 'percent') },
+    kind,
+    percent: wholeOf(planned, 'percent'),
     correlation: wholeOf(planned, 'correlation'),
   }));
 }

@@ -245,8 +245,15 @@ function newCourse(planned: PlannedFault): Course {
   return {
     planned,
     target: planned.target,
-    ...{ stage: 'waiting', armed: undefined, atUs: -1, untilUs: -1 },
-    ...{ tookEffect: false, crowdedOut: false, healed: false, effect: '', note: '' },
+    stage: 'waiting',
+    armed: undefined,
+    atUs: -1,
+    untilUs: -1,
+    tookEffect: false,
+    crowdedOut: false,
+    healed: false,
+    effect: '',
+    note: '',
   };
 }
 

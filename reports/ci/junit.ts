@@ -15,7 +15,10 @@ export function renderJunit({ checks, rules, summary, replayCommand }: RunReport
   return renderSuite(
     `wavetank.${summary.case}`,
     cases.map((check) => ({
-      ...{ name: check.name, verdict: check.verdict, type: check.verdict, message: check.cause },
+      name: check.name,
+      verdict: check.verdict,
+      type: check.verdict,
+      message: check.cause,
       details: [
         check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
         rules[check.name] ? `rule: ${rules[check.name]}` : '',

@@ -7,7 +7,11 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
   return renderSuite(
     `wavetank.soak.${report.case}`,
     results.map(({ seed, verdict, outcome, check, cause, command, runDir, wallSeconds: time }) => ({
-      ...{ name: `seed ${seed}`, verdict, type: outcome, message: `${check}: ${cause}`, time },
+      name: `seed ${seed}`,
+      verdict,
+      type: outcome,
+      message: `${check}: ${cause}`,
+      time,
       details: [`run it again: ${command}`, `kept: ${runDir}`],
     })),
     { time: report.wallSeconds, timestamp: report.startedAt },

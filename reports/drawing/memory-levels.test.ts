@@ -21,7 +21,9 @@ describe('levels of memory', () => {
 
   it('of a long run are thinned, and keep the highest', () => {
     const levels = Array.from({ length: 30_000 }, (_, i) => ({
-      ...{ node: 'tidb-0', fromUs: i * 10, consumed: i === 12_345 ? 99 : i % 7 },
+      node: 'tidb-0',
+      fromUs: i * 10,
+      consumed: i === 12_345 ? 99 : i % 7,
     }));
     const { atUs, nodes } = levelRows({ ...EMPTY, levels });
     expect(atUs.length).toBeLessThan(4_100);

@@ -108,7 +108,7 @@ export function drawScene(
   const nodes = [...new Set([...shown.map(({ node }) => node), ...blamed])].sort();
   const hits = faults.filter((fault) => fault.tookEffect && fault.atUs <= atUs);
   const suspects = hits.filter(({ hit }) => nodes.some((node) => hit.split(',').includes(node)));
-  const begin = Math.min(...[...shown.map(({ fromUs }) => fromUs), ...suspects.map((f) => f.atUs)]);
+  const begin = Math.min(...shown.map(({ fromUs }) => fromUs), ...suspects.map((f) => f.atUs));
   const fromUs = Math.max(0, atUs - LONGEST_US, Math.min(begin, atUs - SHORTEST_US));
   const lanes = nodes.flatMap((name): Lane[] => {
     const own = suspects.filter(({ hit }) => hit.split(',').includes(name));

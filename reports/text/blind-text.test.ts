@@ -4,8 +4,11 @@ import { blindMarkdown, blindPartOf, renderBlindText, withBlindPart } from './bl
 
 const finding = { seed: '3', case: 'bank', check: 'txn.lock' };
 const REPORT: BlindReport = {
-  ...{ schema: 'wavetank.blind/1', versions: { wavetank: '0', node: '20', trace: 3 } },
-  ...{ seeds: 40, cpuSeconds: 60.2, falseAlarms: [] },
+  schema: 'wavetank.blind/1',
+  versions: { wavetank: '0', node: '20', trace: 3 },
+  seeds: 40,
+  cpuSeconds: 60.2,
+  falseAlarms: [],
   found: [
     { ...finding, defect: 'a.first', cpuSeconds: 1 },
     { ...finding, defect: 'b.second', cpuSeconds: 4 },

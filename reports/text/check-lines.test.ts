@@ -6,8 +6,11 @@ const WRONG = { name: 'a', verdict: 'invalid', cause: 'it is wrong', ops: [], at
 
 test('checks that one reason kept from running are one line, after those that failed', () => {
   const lines = failedLines([
-    ...[unknown('b', 'no table'), valid('c'), WRONG],
-    ...[unknown('d', 'no table'), unknown('e', 'no verification')],
+    unknown('b', 'no table'),
+    valid('c'),
+    WRONG,
+    unknown('d', 'no table'),
+    unknown('e', 'no verification'),
   ]);
   expect(lines.map((line) => [nameOfLine(line), line.cause])).toEqual([
     ['a', 'it is wrong'],

@@ -4,7 +4,11 @@ import { renderExplanation } from './incident-text.ts';
 
 const LOG = { file: 'tidb.log', from: '10:00', to: '11:00', unread: 0, firstUnread: '' };
 const NOTHING: Explanation = {
-  ...{ schema: 'wavetank.incidents/1', incidents: [], untold: 0, statements: [], logs: [LOG] },
+  schema: 'wavetank.incidents/1',
+  incidents: [],
+  untold: 0,
+  statements: [],
+  logs: [LOG],
 };
 
 function incident(digest: string, story: Incident['story'] = [['end', 'x']]): Incident {

@@ -82,11 +82,20 @@ function worstOf(event: Told, { actions }: MemoryUsage, logs: LogStore) {
   const lines = all.filter((line) => line.node === node);
   const shown = lines.length > LOG_LINES ? lines.filter(({ line }) => kindOf(line)) : lines;
   return {
-    ...{ node, connection, beganUs, endedUs, sql, maxConsumed, maxDisk, quota },
+    node,
+    connection,
+    beganUs,
+    endedUs,
+    sql,
+    maxConsumed,
+    maxDisk,
+    quota,
     ...(errorCode === undefined ? {} : { errorCode }),
     ...(errorText === undefined ? {} : { errorText }),
     actions: thin(own).map(({ atUs, action, consumed, tokensLeft }) => ({
-      ...{ atUs, action, consumed },
+      atUs,
+      action,
+      consumed,
       ...(tokensLeft === undefined ? {} : { tokensLeft }),
     })),
     ...(peak === undefined ? {} : { peak: named(peak, new Map(operators)) }),

@@ -28,7 +28,8 @@ export function composeScene(violation: Violation, leadership: Leadership): Scen
   if (leaders.length === 0) return undefined;
   const subject = `region ${regionOf(violation)}`;
   const changes = borders.map((change) => ({
-    ...{ atUs: change.atUs, node: '' },
+    atUs: change.atUs,
+    node: '',
     text: `${subject} has ${change.text}`,
   }));
   const reigns = leaders.map((reign) => reignOf(reign, atUs, `term ${reign.term}`));

@@ -52,9 +52,13 @@ export function composeSteps(heard: Heard): Retraced {
       const next = work.statements[work.statements.indexOf(statement) + 1]?.atUs ?? Infinity;
       const requests = work.served.filter((one) => one.atUs >= atUs && one.atUs < next);
       return {
-        ...{ who: work.who, node: heard.servers[server] ?? '' },
-        ...{ atUs, untilUs, sql: withoutComments(sql) },
-        ...{ answer: answerText(end), failed: end instanceof Error },
+        who: work.who,
+        node: heard.servers[server] ?? '',
+        atUs,
+        untilUs,
+        sql: withoutComments(sql),
+        answer: answerText(end),
+        failed: end instanceof Error,
         requests: requestsOf(requests, heard.truth),
         data: courses.map((rowAt) => rowAt(untilUs)),
       };
@@ -131,10 +135,16 @@ function keysOf(body: Body): readonly Key[] {
 }
 
 const VERBS: Readonly<Record<string, string>> = {
-  ...{ get: 'read', 'batch-get': 'read', cop: 'read', 'pessimistic-lock': 'locked' },
-  ...{ prewrite: 'prewrote', 'txn-heart-beat': 'kept the lock of' },
-  ...{ 'batch-rollback': 'rolled back', 'resolve-lock': 'rolled back' },
-  ...{ 'pessimistic-rollback': 'unlocked', 'check-txn-status': 'looked for the lock of' },
+  get: 'read',
+  'batch-get': 'read',
+  cop: 'read',
+  'pessimistic-lock': 'locked',
+  prewrite: 'prewrote',
+  'txn-heart-beat': 'kept the lock of',
+  'batch-rollback': 'rolled back',
+  'resolve-lock': 'rolled back',
+  'pessimistic-rollback': 'unlocked',
+  'check-txn-status': 'looked for the lock of',
   'check-secondary-locks': 'looked for the locks of',
 };
 

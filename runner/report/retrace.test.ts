@@ -35,7 +35,8 @@ async function retraced(bug: BugName): Promise<Retraced> {
   const deciding = result.checks.find(({ name }) => name === check)?.ops ?? [];
   const found = await retrace(
     {
-      ...{ options, kind: kindNamed(options.case) as CaseKind },
+      options,
+      kind: kindNamed(options.case) as CaseKind,
       ops: ops.filter(({ index }) => deciding.includes(index)),
       statement: result.memory?.worst,
       stopping: () => false,
@@ -71,14 +72,19 @@ test('a statement over its quota is shown with its plan', async () => {
   const options = resolveOptions('ledger', { ...calm, scaleDenominator: 1024 }, () => '1');
   const columns = 'balance, posting_group_id, account_id';
   const statement = {
-    ...{ node: 'tidb-0', beganUs: 10.5 * SECOND_US, endedUs: 10.6 * SECOND_US },
+    node: 'tidb-0',
+    beganUs: 10.5 * SECOND_US,
+    endedUs: 10.6 * SECOND_US,
     sql: `SELECT ${columns} FROM ledger_accounts ORDER BY ${columns}`,
   };
   const request = { options, kind: LEDGER, ops: [], statement, stopping: () => false };
   const { plan } = (await retrace(request, drain)) ?? {};
   expect(plan?.columns).toEqual(['id', 'estRows', 'task', 'access object', 'operator info']);
   expect(plan?.rows.map(([operator]) => operator)).toEqual([
-    ...['Projection_1', '└─Sort_2', '  └─TableReader_4', '    └─TableFullScan_3'],
+    'Projection_1',
+    '└─Sort_2',
+    '  └─TableReader_4',
+    '    └─TableFullScan_3',
   ]);
 });
 
@@ -102,11 +108,14 @@ test('a read of a replica is shown with what the replica had not applied', () =>
     served: [
       { ...read, leader: { node: 'tikv-0', fromUs: 0, untilUs: 30, term: 6 } } as unknown as Served,
     ],
-    ...{ truth: {} as Truth, servers: ['tidb-0'] },
+    truth: {} as Truth,
+    servers: ['tidb-0'],
   });
   expect(steps[0]?.requests).toEqual([
     {
-      ...{ atUs: 20, store: 'tikv-2', sign: 'replica' },
+      atUs: 20,
+      store: 'tikv-2',
+      sign: 'replica',
       text:
         'read region 7; it had applied entry 940 of 959, and ' +
         'tikv-0 led region 7 since 0:00:00.000, in term 6',

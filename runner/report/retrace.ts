@@ -35,8 +35,14 @@ export function suspectsOf({ checks, keyOperations, summary }: RunReport): Op[] 
   if (cause.startsWith('txn.') || check === 'truth.order') {
     const named = new Set([...cause.matchAll(/\btransaction (\d+)/g)].map(([, ts]) => Number(ts)));
     return [...named].map((startTs) => ({
-      ...{ index: -1, process: -1, f: 'transaction', value: null, outcome: 'info', startTs },
-      ...{ invokedAtUs: Math.max(0, virtualUs(startTs) - SECOND_US), completedAtUs: atUs },
+      index: -1,
+      process: -1,
+      f: 'transaction',
+      value: null,
+      outcome: 'info',
+      startTs,
+      invokedAtUs: Math.max(0, virtualUs(startTs) - SECOND_US),
+      completedAtUs: atUs,
     }));
   }
   const told = keyOperations.filter(({ op, why }) => {

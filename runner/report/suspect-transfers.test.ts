@@ -10,8 +10,13 @@ function history(
     const [, from, to, amount] = (/(\d)>(\d) (\d+)/.exec(text) ?? []).map(Number);
     const isRead = amount === undefined;
     return {
-      ...{ index, process: index, invokedAtUs, completedAtUs, outcome: 'ok' },
-      ...{ f: isRead ? 'read' : 'transfer', value: isRead ? {} : { from, to, amount } },
+      index,
+      process: index,
+      invokedAtUs,
+      completedAtUs,
+      outcome: 'ok',
+      f: isRead ? 'read' : 'transfer',
+      value: isRead ? {} : { from, to, amount },
     };
   });
 }

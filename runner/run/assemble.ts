@@ -34,7 +34,15 @@ export function assemble(
   const { tmpStorageQuotaBytes: tmpStorageQuota } = memory;
   const variables = systemVariables({ ...memory, ...commit });
   const cluster = createCluster({
-    ...{ seed, tidb, tikv, pd, profile, scaleDenominator, bugs, drain, variables },
+    seed,
+    tidb,
+    tikv,
+    pd,
+    profile,
+    scaleDenominator,
+    bugs,
+    drain,
+    variables,
     ...(tmpStorageQuota === undefined ? {} : { configuration: { tmpStorageQuota } }),
   });
   return {

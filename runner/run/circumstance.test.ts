@@ -6,9 +6,17 @@ const SECOND_US = 1_000_000;
 
 function fault(kind: string, hit: string, from: number, until: number): FaultRecord {
   return {
-    ...{ nemesis: 'hand', fault: kind, target: hit, hit, effect: '', note: '' },
-    ...{ atUs: from * SECOND_US, untilUs: until * SECOND_US },
-    ...{ tookEffect: true, crowdedOut: false, healed: true },
+    nemesis: 'hand',
+    fault: kind,
+    target: hit,
+    hit,
+    effect: '',
+    note: '',
+    atUs: from * SECOND_US,
+    untilUs: until * SECOND_US,
+    tookEffect: true,
+    crowdedOut: false,
+    healed: true,
   };
 }
 

@@ -34,8 +34,15 @@ export async function judgeRemains(
   if (compose(result.checks).verdict !== 'invalid') return undefined;
   const plan = decidePlan(options);
   const report = await composeReport({
-    ...{ options, result, plan, versions, case: workload, logs: NO_LOGS },
-    ...{ wallSeconds: 0, peakMemoryBytes: 0, version: options.profile },
+    options,
+    result,
+    plan,
+    versions,
+    case: workload,
+    logs: NO_LOGS,
+    wallSeconds: 0,
+    peakMemoryBytes: 0,
+    version: options.profile,
     find: (indices) => operations(folder, new Set(indices)),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
@@ -69,8 +76,16 @@ async function judged(
     simulatedUs = op.completedAtUs;
   }
   return {
-    ...{ phases: [], nodes: [], faults: [], planStartUs: 0, tally, simulatedUs },
-    ...{ events: 0, hash: '', crashed: false, series: series.finish(simulatedUs) },
+    phases: [],
+    nodes: [],
+    faults: [],
+    planStartUs: 0,
+    tally,
+    simulatedUs,
+    events: 0,
+    hash: '',
+    crashed: false,
+    series: series.finish(simulatedUs),
     checks: [completeness('its process died before its end'), ...judge.conclude()],
   };
 }

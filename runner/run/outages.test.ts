@@ -6,9 +6,17 @@ import { explainOutages, outagesInWords, Waits } from './outages.ts';
 const SECOND_US = 1_000_000;
 
 const KILL: FaultRecord = {
-  ...{ atUs: 10 * SECOND_US, untilUs: 15 * SECOND_US, nemesis: 'random_kill', fault: 'kill' },
-  ...{ target: 'db-0', hit: 'db-0', tookEffect: true, crowdedOut: false, healed: true },
-  ...{ effect: '', note: '' },
+  atUs: 10 * SECOND_US,
+  untilUs: 15 * SECOND_US,
+  nemesis: 'random_kill',
+  fault: 'kill',
+  target: 'db-0',
+  hit: 'db-0',
+  tookEffect: true,
+  crowdedOut: false,
+  healed: true,
+  effect: '',
+  note: '',
 };
 
 function outage(node: string, from: number, why = 'connect ECONNREFUSED') {
@@ -32,8 +40,13 @@ test('clients wait from their first failure to the next success', () => {
   const waits = new Waits();
   const add = (outcome: Op['outcome'], from: number, until: number): void =>
     waits.add({
-      ...{ index: 0, process: 0, f: 'transfer', value: null, outcome },
-      ...{ invokedAtUs: from * SECOND_US, completedAtUs: until * SECOND_US },
+      index: 0,
+      process: 0,
+      f: 'transfer',
+      value: null,
+      outcome,
+      invokedAtUs: from * SECOND_US,
+      completedAtUs: until * SECOND_US,
     });
   add('ok', 1, 2);
   add('fail', 10, 11);

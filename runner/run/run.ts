@@ -110,15 +110,13 @@ export async function run(request: RunRequest): Promise<RunReport> {
   await keep(() => history.close());
   await keep(() => logs.close());
   const report = await composeReport({
-    ...{
-      options,
-      result,
-      logs,
-      case: input.case,
-      plan: input.plan,
-      version: input.version,
-      versions: record.versions,
-    },
+    options,
+    result,
+    logs,
+    case: input.case,
+    plan: input.plan,
+    version: input.version,
+    versions: record.versions,
     wallSeconds: (performance.now() - startedMs) / 1000,
     peakMemoryBytes: memory.look(),
     find: (indices) => history.find(indices),

@@ -65,7 +65,10 @@ export interface Observer {
 
 /** Ignores all events, and lets a run go on to its end. */
 export const UNWATCHED: Observer = {
-  ...{ operation() {}, log() {}, say() {}, step() {} },
+  operation() {},
+  log() {},
+  say() {},
+  step() {},
   stopping: () => false,
 };
 

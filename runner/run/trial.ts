@@ -99,7 +99,8 @@ function failuresIn(checks: readonly CheckResult[], startUs: number): Failure[] 
     .filter(({ verdict }) => verdict === 'invalid')
     .sort((a, b) => Number(b.name === deciding) - Number(a.name === deciding))
     .map(({ name, cause, atUs }) => ({
-      ...{ check: name, rule: ruleIn(name, cause) },
+      check: name,
+      rule: ruleIn(name, cause),
       ...(atUs === undefined ? {} : { atUs: atUs - startUs }),
     }));
 }

@@ -3,7 +3,9 @@ import { parseAddress, parseClusterAddress } from './address.ts';
 
 test('an address names an account, servers, a database and how the connection is encrypted', () => {
   expect(parseAddress('mysql://root@127.0.0.1')).toEqual({
-    ...{ user: 'root', servers: [{ host: '127.0.0.1', port: 4000 }], tls: 'off' },
+    user: 'root',
+    servers: [{ host: '127.0.0.1', port: 4000 }],
+    tls: 'off',
   });
   const full = 'mysql://a%40b@db-1.example:3306,[::1]:3307/bank?tls=verify&ca=ca.pem';
   expect(parseAddress(full)).toEqual({
@@ -12,7 +14,9 @@ test('an address names an account, servers, a database and how the connection is
       { host: 'db-1.example', port: 3306 },
       { host: '::1', port: 3307 },
     ],
-    ...{ database: 'bank', tls: 'verify', ca: 'ca.pem' },
+    database: 'bank',
+    tls: 'verify',
+    ca: 'ca.pem',
   });
 });
 
@@ -33,7 +37,10 @@ test('a cluster on Kubernetes is named by its namespace, and reached as root by 
   const place = { namespace: 'tidb', cluster: 'basic', tls: 'off' };
   expect(parseClusterAddress('kubernetes:tidb/basic')).toEqual({ ...place, user: 'root' });
   expect(parseClusterAddress('kubernetes:me@tidb/basic/mine?tls=on')).toEqual({
-    ...{ ...place, user: 'me', database: 'mine', tls: 'on' },
+    ...place,
+    user: 'me',
+    database: 'mine',
+    tls: 'on',
   });
   expect(() => parseClusterAddress('kubernetes:basic')).toThrow('user@namespace/cluster');
   expect(() => parseClusterAddress('kubernetes:me:secret@tidb/basic')).toThrow(

@@ -123,8 +123,10 @@ function explain(
 }
 
 const TYPES: Readonly<Record<string, string>> = {
-  ...{ object: 'a block of keys', record: 'a block of keys' },
-  ...{ array: 'a list', string: 'a text' },
+  object: 'a block of keys',
+  record: 'a block of keys',
+  array: 'a list',
+  string: 'a text',
 };
 
 function keysAt(schema: z.ZodType, path: Path): string[] {

@@ -58,8 +58,13 @@ describe('a configuration', () => {
       '  accounts: 20_000',
     ].join('\r\n');
     expect(parseConfig('c.yaml', text).settings).toEqual({
-      ...{ runTimeUs: 21_600_000_000, nemeses: ['random_kill', 'loss'], preset: 'hot' },
-      ...{ memQuotaBytes: 2 ** 30, tmpStorage: 'off', serverMemoryLimit: '40%', accounts: 20_000 },
+      runTimeUs: 21_600_000_000,
+      nemeses: ['random_kill', 'loss'],
+      preset: 'hot',
+      memQuotaBytes: 2 ** 30,
+      tmpStorage: 'off',
+      serverMemoryLimit: '40%',
+      accounts: 20_000,
     });
   });
 

@@ -3,8 +3,12 @@ import parse from 'parse-duration';
 export const SECOND_US = 1_000_000;
 
 const UNIT = [
-  ...['d|days?', 'h|hrs?|hours?', 'm|mins?|minutes?', 's|secs?|seconds?'],
-  ...['ms|milliseconds?', '[uµμ]s|microseconds?'],
+  'd|days?',
+  'h|hrs?|hours?',
+  'm|mins?|minutes?',
+  's|secs?|seconds?',
+  'ms|milliseconds?',
+  '[uµμ]s|microseconds?',
 ].join('|');
 
 /** Numbers with their units; a comma may be a decimal point or not, so it is none. */

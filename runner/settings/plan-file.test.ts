@@ -25,13 +25,11 @@ describe('a plan file', () => {
         const lengthUs = seconds * SECOND_US;
         const stream = (label: string): Rng => new Rng(seed, label);
         const plan = makePlan({
-          ...{
-            nemeses: [nemesisOf('random_kill')],
-            mode: 'round-robin',
-            topology,
-            lengthUs,
-            stream,
-          },
+          nemeses: [nemesisOf('random_kill')],
+          mode: 'round-robin',
+          topology,
+          lengthUs,
+          stream,
         });
         expect(readPlan('plan.yaml', writePlan(plan), topology, lengthUs)).toEqual(plan);
       }),
@@ -93,9 +91,14 @@ describe('a plan file', () => {
     expect(first?.nemesis).toBe('by_hand');
     const told = faults.map(({ atUs, fault, target }) => `${atUs / SECOND_US} ${fault} ${target}`);
     expect(told).toEqual([
-      ...['0 pause tikv-0', '0 pause tikv-1', '30 partition pd-leader,tidb-0'],
-      ...['40 skew pd-leader', '240 pause tikv-0', '240 pause tikv-1'],
-      ...['480 pause tikv-0', '480 pause tikv-1'],
+      '0 pause tikv-0',
+      '0 pause tikv-1',
+      '30 partition pd-leader,tidb-0',
+      '40 skew pd-leader',
+      '240 pause tikv-0',
+      '240 pause tikv-1',
+      '480 pause tikv-0',
+      '480 pause tikv-1',
     ]);
     expect(cut?.parameters).toEqual({ direction: 'both', from: 'tikv-0,tikv-1' });
     expect(skew?.parameters).toEqual({ offsetUs: -365 * 86_400 * SECOND_US });

@@ -28,8 +28,12 @@ describe('a text file', () => {
     const big = units.flatMap((unit) => [unit >> 8, unit % 256]);
     const utf8 = [...new TextEncoder().encode(TEXT)];
     const files = [
-      ...[utf8, [0xef, 0xbb, 0xbf, ...utf8]],
-      ...[little, [0xff, 0xfe, ...little], big, [0xfe, 0xff, ...big]],
+      utf8,
+      [0xef, 0xbb, 0xbf, ...utf8],
+      little,
+      [0xff, 0xfe, ...little],
+      big,
+      [0xfe, 0xff, ...big],
     ];
     expect(files.map(readBack)).toEqual(files.map(() => TEXT));
     expect(readBack([])).toBe('');

@@ -6,12 +6,25 @@ import type { Settings } from './settings.ts';
 import { writeConfig } from './write-yaml.ts';
 
 const EVERYTHING: Settings = {
-  ...{ runTimeUs: 0.33 * SECOND_US, nemeses: [], preset: 'hot', tidb: 1, tikv: 4, pd: 1 },
-  ...{ seed: '18446744073709551615', scaleDenominator: 16, profile: 'v6.5.0' },
-  ...{ bugs: ['sql.limitBeforeOrder', 'txn.amendAlways'], accounts: 2, concurrency: 3 },
-  ...{ transfersPerSecond: 0.25, intervalUs: 1500 },
+  runTimeUs: 0.33 * SECOND_US,
+  nemeses: [],
+  preset: 'hot',
+  tidb: 1,
+  tikv: 4,
+  pd: 1,
+  seed: '18446744073709551615',
+  scaleDenominator: 16,
+  profile: 'v6.5.0',
+  bugs: ['sql.limitBeforeOrder', 'txn.amendAlways'],
+  accounts: 2,
+  concurrency: 3,
+  transfersPerSecond: 0.25,
+  intervalUs: 1500,
   memoryMix: { sort: 1, join: 2, aggregate: 0, distinct: 0 },
-  ...{ memQuotaBytes: 1 << 20, oomAction: 'log', serverMemoryLimit: '80%', tmpStorage: 'off' },
+  memQuotaBytes: 1 << 20,
+  oomAction: 'log',
+  serverMemoryLimit: '80%',
+  tmpStorage: 'off',
 };
 
 test.each<[string, string, Settings]>([

@@ -19,7 +19,9 @@ export const TRACE_VERSION = 3;
 export function versions(): Versions {
   const { GITHUB_SHA: onGithub, CI_COMMIT_SHA: commit = onGithub } = process.env;
   return {
-    ...{ wavetank: wavetankVersion(), node: process.version, trace: TRACE_VERSION },
+    wavetank: wavetankVersion(),
+    node: process.version,
+    trace: TRACE_VERSION,
     ...(commit === undefined ? {} : { commit }),
   };
 }

@@ -23,8 +23,10 @@ export async function assembleTarget(
   const { target = '', passwordFile, runTimeUs } = options;
   const plan = decidePlan(options);
   const world = await openWorld({
-    ...{ target, passwordFile },
-    ...{ plan, isUnattended },
+    target,
+    passwordFile,
+    plan,
+    isUnattended,
     demand(version, room) {
       demandAbilities(options.caseOverrides, version);
       const { concurrency } = options.caseOverrides;

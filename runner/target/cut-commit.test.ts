@@ -61,14 +61,20 @@ test('a server lost during COMMIT leaves a posting undecided: either fate will d
   const cluster = { seed: '1', tidb: 2, tikv: 3, pd: 1, profile: 'v8.5.0', bugs: [] } as const;
   const serving = await serve({
     world: () => liveWorld({ ...cluster, scaleDenominator: 1 }),
-    ...{ port: 0, host: '127.0.0.1', hurryUs: HURRY_US },
+    port: 0,
+    host: '127.0.0.1',
+    hurryUs: HURRY_US,
     account: { user: 'root', password: '', plugin: 'mysql_native_password' },
-    ...{ log: () => {}, record: () => {}, say: () => {} },
+    log: () => {},
+    record: () => {},
+    say: () => {},
   });
   const proxy = await cuttingProxy(serving.port);
   const settings = {
     target: `mysql://root@127.0.0.1:${proxy.port}`,
-    ...{ runTimeUs: 3_000_000, concurrency: 5, nemeses: [] },
+    runTimeUs: 3_000_000,
+    concurrency: 5,
+    nemeses: [],
   };
   const undecided: string[] = [];
   const told = new Set<string | undefined>();

@@ -99,8 +99,10 @@ test('a database with tables of others is left alone', async () => {
 /** Has the harness take a database, and give it back. */
 async function take(database: string, login = 'root'): Promise<void> {
   const world = await openWorld({
-    ...{ target: `mysql://${login}@127.0.0.1:${port}/${database}`, passwordFile: undefined },
-    ...{ demand: () => {}, say: () => {} },
+    target: `mysql://${login}@127.0.0.1:${port}/${database}`,
+    passwordFile: undefined,
+    demand: () => {},
+    say: () => {},
   });
   const session = await world.source.connect();
   await session.execute(

@@ -43,8 +43,12 @@ export class MysqlSource implements SessionSource {
     const ssl = { rejectUnauthorized: verified, verifyIdentity: verified, ...ca };
     this.wayTo = (server) => ({
       ...(verified && isIP(server.host) > 0 ? { stream: () => named(server) } : {}),
-      ...{ ...server, user, password, ...(tls === 'off' ? {} : { ssl }) },
-      ...{ connectTimeout: CONNECT_LIMIT_MS, statementTimeout: STATEMENT_LIMIT_MS },
+      ...server,
+      user,
+      password,
+      ...(tls === 'off' ? {} : { ssl }),
+      connectTimeout: CONNECT_LIMIT_MS,
+      statementTimeout: STATEMENT_LIMIT_MS,
     });
     this.ways = servers.map(this.wayTo);
     this.nodeCount = servers.length;

@@ -106,7 +106,10 @@ export class RealWorld extends WallClock implements World, FaultSite {
   outagesSeen(): readonly SeenOutage[] {
     return this.pulses.flatMap(({ name, silences }) =>
       silences.map(({ fromMs, untilMs = performance.now(), why }) => ({
-        ...{ node: name, fromUs: this.usAt(fromMs), untilUs: this.usAt(untilMs), why },
+        node: name,
+        fromUs: this.usAt(fromMs),
+        untilUs: this.usAt(untilMs),
+        why,
       })),
     );
   }

@@ -10,8 +10,15 @@ export function markOf(database: string, table: string): string {
 
 /** Words that follow the options of a table. */
 const BEHIND_OPTIONS: ReadonlySet<unknown> = new Set([
-  ...[keyword.PARTITION, keyword.IGNORE, keyword.REPLACE, keyword.AS, keyword.SELECT],
-  ...[keyword.WITH, keyword.VALUES, keyword.TABLE, symbol.semicolon],
+  keyword.PARTITION,
+  keyword.IGNORE,
+  keyword.REPLACE,
+  keyword.AS,
+  keyword.SELECT,
+  keyword.WITH,
+  keyword.VALUES,
+  keyword.TABLE,
+  symbol.semicolon,
 ]);
 
 /** The text with a mark on each table that it creates; CREATE TABLE … LIKE takes none. */

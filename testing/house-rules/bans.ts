@@ -31,6 +31,7 @@ const GLOBALS: ReadonlyMap<string, string> = new Map([
 const LOCALE = 'an explicit comparator or text built by hand: locales differ between machines';
 const INEXACT = 'integers, or a fixed table: its last digits are the engine’s choice';
 
+// biome-ignore format: a word list is easier to scan in rows
 const MEMBERS: ReadonlyMap<string, string> = new Map([
   ['localeCompare', LOCALE],
   ['toLocaleString', LOCALE],
@@ -38,9 +39,9 @@ const MEMBERS: ReadonlyMap<string, string> = new Map([
   ['toLocaleLowerCase', LOCALE],
   ['Math.random', 'a keyed stream (cluster/sim/rng.ts)'],
   ...[
-    ...['log', 'log2', 'log10', 'log1p', 'exp', 'expm1', 'pow', 'cbrt', 'hypot'],
-    ...['sin', 'cos', 'tan', 'asin', 'acos', 'atan', 'atan2', 'sinh', 'cosh', 'tanh'],
-    ...['asinh', 'acosh', 'atanh'],
+    'log', 'log2', 'log10', 'log1p', 'exp', 'expm1', 'pow', 'cbrt', 'hypot',
+    'sin', 'cos', 'tan', 'asin', 'acos', 'atan', 'atan2', 'sinh', 'cosh', 'tanh',
+    'asinh', 'acosh', 'atanh',
   ].map((name): [string, string] => [`Math.${name}`, INEXACT]),
 ]);
 

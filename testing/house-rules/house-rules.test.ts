@@ -138,7 +138,7 @@ describe('bans in the core', () => {
 
   test('promises are found in a chapter; the surface of the cluster may have them', () => {
     expect(lines(promiseBan, 'async function f() {\n  await g();\n}\nPromise.all([]);')).toEqual([
-      ...[1, 2, 4],
+      1, 2, 4,
     ]);
     expect(promiseBan.applies('cluster/client.ts')).toBe(false);
     expect(promiseBan.applies('cases/ledger/ledger.ts')).toBe(false);

@@ -39,16 +39,24 @@ export class KubernetesApi {
     writeFileSync(tokens, 'token,admin,1,system:masters\n');
     const store = `http://127.0.0.1:${clients}`;
     this.run('etcd', {
-      ...{ 'data-dir': join(folder, 'etcd'), 'unsafe-no-fsync': true },
-      ...{ 'listen-client-urls': store, 'advertise-client-urls': store },
+      'data-dir': join(folder, 'etcd'),
+      'unsafe-no-fsync': true,
+      'listen-client-urls': store,
+      'advertise-client-urls': store,
       'listen-peer-urls': `http://127.0.0.1:${peers}`,
     });
     this.run('kube-apiserver', {
-      ...{ 'etcd-servers': store, 'cert-dir': folder, 'token-auth-file': tokens },
-      ...{ 'bind-address': '127.0.0.1', 'advertise-address': '127.0.0.1', 'secure-port': port },
-      ...{ 'endpoint-reconciler-type': 'none', 'service-cluster-ip-range': '10.0.0.0/24' },
-      ...{ 'service-account-issuer': 'https://test', 'service-account-key-file': accounts },
-      ...{ 'service-account-signing-key-file': accounts },
+      'etcd-servers': store,
+      'cert-dir': folder,
+      'token-auth-file': tokens,
+      'bind-address': '127.0.0.1',
+      'advertise-address': '127.0.0.1',
+      'secure-port': port,
+      'endpoint-reconciler-type': 'none',
+      'service-cluster-ip-range': '10.0.0.0/24',
+      'service-account-issuer': 'https://test',
+      'service-account-key-file': accounts,
+      'service-account-signing-key-file': accounts,
       'disable-admission-plugins': 'ServiceAccount',
     });
     const where = { name: 'test', server: `https://127.0.0.1:${port}`, skipTLSVerify: true };

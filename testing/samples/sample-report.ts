@@ -109,7 +109,12 @@ function sampleRecord(planned: PlannedFault, i: number): FaultRecord {
   const { atUs, untilUs, nemesis, fault, target } = planned;
   const missed = i === 3;
   return {
-    ...{ atUs, untilUs, nemesis, fault, target, hit: target },
+    atUs,
+    untilUs,
+    nemesis,
+    fault,
+    target,
+    hit: target,
     tookEffect: !missed,
     crowdedOut: false,
     healed: true,
@@ -172,13 +177,25 @@ function sampleMemory(endUs: number): MemoryReport {
     sampleAct('cancel', beganUs, 8),
   ];
   return {
-    ...{ quota, levelUs, levels, actionsMeasured: actions.length },
+    quota,
+    levelUs,
+    levels,
+    actionsMeasured: actions.length,
     actions: actions.map(({ tokensLeft: _, ...act }) => ({ ...act, node: 'tidb-0' })),
     worst: {
-      ...{ node: 'tidb-0', connection: 921, sql: 'select sum(balance) from ledger_accounts' },
-      ...{ beganUs, endedUs: beganUs + 10 * SECOND_US, maxConsumed: 20.6 * MIB, maxDisk: MIB },
-      ...{ isCulprit: false, isLeft: false },
-      ...{ quota, errorCode: 1105, errorText: 'Out Of Memory Quota![conn_id=921]', actions },
+      node: 'tidb-0',
+      connection: 921,
+      sql: 'select sum(balance) from ledger_accounts',
+      beganUs,
+      endedUs: beganUs + 10 * SECOND_US,
+      maxConsumed: 20.6 * MIB,
+      maxDisk: MIB,
+      isCulprit: false,
+      isLeft: false,
+      quota,
+      errorCode: 1105,
+      errorText: 'Out Of Memory Quota![conn_id=921]',
+      actions,
       peak: tracked('statement', 20.6, [
         tracked('HashAgg_23', 15.1),
         tracked('TableReader_25', 4.9),
@@ -273,7 +290,8 @@ function sampleSummary(
       },
     },
     memory: {
-      ...{ quota: 16 * 2 ** 20, peakTracked: 11.4 * 2 ** 20 },
+      quota: 16 * 2 ** 20,
+      peakTracked: 11.4 * 2 ** 20,
       actions: { 'rate-limit': 98, delegate: 49, spill: 49, cancel: 49 },
     },
     checks: checks.map(({ name, verdict, cause }) => ({ name, verdict, cause })),

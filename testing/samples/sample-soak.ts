@@ -8,17 +8,20 @@ import { SHORT_RUNS } from '../../commands/soak/swarm-run-time.ts';
 export function sampleResult(seed: string, differs: Partial<SeedResult> = {}): SeedResult {
   const { outcome = 'valid' } = differs;
   return {
-    ...{
-      seed,
-      outcome,
-      verdict: verdictOfOutcome(outcome),
-      check: '',
-      cause: 'all 14 checks held',
-      runDir: '',
-    },
-    ...{ command: `npx wavetank run ledger --seed=${seed}`, hash: '83695f7a0957b3c5' },
-    ...{ compared: true, simulatedSeconds: 90, wallSeconds: 3, peakMemoryBytes: 1e8 },
-    ...{ nemeses: ['random_kill'], soakSeconds: 2 * Number(seed) },
+    seed,
+    outcome,
+    verdict: verdictOfOutcome(outcome),
+    check: '',
+    cause: 'all 14 checks held',
+    runDir: '',
+    command: `npx wavetank run ledger --seed=${seed}`,
+    hash: '83695f7a0957b3c5',
+    compared: true,
+    simulatedSeconds: 90,
+    wallSeconds: 3,
+    peakMemoryBytes: 1e8,
+    nemeses: ['random_kill'],
+    soakSeconds: 2 * Number(seed),
     ...differs,
   };
 }
@@ -31,14 +34,22 @@ export const SAMPLE_RESULTS: readonly SeedResult[] = [
   failed('10', 'ledger.acked-present', 'acc17 lost a posting'),
   failed('11', 'ledger.total-zero', 'summed to 12, not 0, at 0:01:10'),
   sampleResult('12', {
-    ...{ outcome: 'hung', check: 'worker', cause: 'no result within 900 s of wall time' },
-    ...{ compared: false, simulatedSeconds: 0, wallSeconds: 0, runDir: 'runs/12' },
+    outcome: 'hung',
+    check: 'worker',
+    cause: 'no result within 900 s of wall time',
+    compared: false,
+    simulatedSeconds: 0,
+    wallSeconds: 0,
+    runDir: 'runs/12',
   }),
 ];
 
 function failed(seed: string, check: string, cause: string): SeedResult {
   return sampleResult(seed, {
-    ...{ outcome: 'invalid', check, cause, runDir: `runs/${seed}/ledger/20261121T094631Z-${seed}` },
+    outcome: 'invalid',
+    check,
+    cause,
+    runDir: `runs/${seed}/ledger/20261121T094631Z-${seed}`,
   });
 }
 

@@ -88,8 +88,13 @@ export class RawClient {
 
   constructor(account: Account) {
     const options = {
-      ...{ version: '8.0.11-TiDB', connectionId: 9, nonce: NONCE, account, digests: DIGESTS },
-      ...{ peerHost: 'somewhere', statistics: () => 'Uptime: 1' },
+      version: '8.0.11-TiDB',
+      connectionId: 9,
+      nonce: NONCE,
+      account,
+      digests: DIGESTS,
+      peerHost: 'somewhere',
+      statistics: () => 'Uptime: 1',
     };
     this.server = new WireConnection(options, this.backend, {
       send: (bytes) => {

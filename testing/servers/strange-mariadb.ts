@@ -84,7 +84,10 @@ servers:
   act('start');
   await untilItAnswers(port);
   return {
-    ...{ file, port, do: act, isUp },
+    file,
+    port,
+    do: act,
+    isUp,
     stop() {
       if (isUp()) act('kill');
       rmSync(folder, { recursive: true, force: true, maxRetries: 10 });

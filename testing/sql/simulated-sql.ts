@@ -19,8 +19,14 @@ export class SimulatedSql {
   /** @param scaleDenominator memory is smaller by this factor */
   constructor(profile: ProfileName = 'v8.5.0', scaleDenominator = 1) {
     this.cluster = createCluster({
-      ...{ seed: '1', tidb: 1, tikv: 3, pd: 1, scaleDenominator, profile },
-      ...{ bugs: [], drain: async () => setImmediate() },
+      seed: '1',
+      tidb: 1,
+      tikv: 3,
+      pd: 1,
+      scaleDenominator,
+      profile,
+      bugs: [],
+      drain: async () => setImmediate(),
     });
   }
 

@@ -295,9 +295,10 @@ export const statementArbitrary: fc.Arbitrary<Statement> = fc.oneof<fc.Arbitrary
   }),
 );
 
+// biome-ignore format: a word list is easier to scan in rows
 const operators = [
-  ...['OR', '||', 'XOR', 'AND', '&&', '=', '<=>', '<>', '!=', '<', '<=', '>', '>=', '|', '&'],
-  ...['<<', '>>', '+', '-', '*', '/', 'DIV', 'MOD', '%', '^'],
+  'OR', '||', 'XOR', 'AND', '&&', '=', '<=>', '<>', '!=', '<', '<=', '>', '>=', '|', '&',
+  '<<', '>>', '+', '-', '*', '/', 'DIV', 'MOD', '%', '^',
 ];
 /** Number of `operators`, from the first, that bind no tighter than a comparison. */
 const LOOSE = 13;

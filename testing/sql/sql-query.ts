@@ -184,10 +184,27 @@ function tail(
 /** Ways to run a query that only TiDB knows of: to MariaDB they are comments. */
 const hint = fc
   .constantFrom(
-    ...['', '', '', '', 'HASH_AGG()', 'STREAM_AGG()', 'STRAIGHT_JOIN()', 'USE_INDEX(x)'],
-    ...['USE_INDEX(x, ka)', 'USE_INDEX(x, kb)', 'IGNORE_INDEX(x, ka, kb)', 'USE_INDEX(y, ks)'],
-    ...['MERGE_JOIN(x)', 'MERGE_JOIN(x, y)', 'MERGE_JOIN(y)', 'INL_JOIN(x)', 'INL_JOIN(y)'],
-    ...['INL_JOIN(q)', 'HASH_JOIN(x)', 'HASH_JOIN(w, y)', 'STREAM_AGG() MERGE_JOIN(x)'],
+    '',
+    '',
+    '',
+    '',
+    'HASH_AGG()',
+    'STREAM_AGG()',
+    'STRAIGHT_JOIN()',
+    'USE_INDEX(x)',
+    'USE_INDEX(x, ka)',
+    'USE_INDEX(x, kb)',
+    'IGNORE_INDEX(x, ka, kb)',
+    'USE_INDEX(y, ks)',
+    'MERGE_JOIN(x)',
+    'MERGE_JOIN(x, y)',
+    'MERGE_JOIN(y)',
+    'INL_JOIN(x)',
+    'INL_JOIN(y)',
+    'INL_JOIN(q)',
+    'HASH_JOIN(x)',
+    'HASH_JOIN(w, y)',
+    'STREAM_AGG() MERGE_JOIN(x)',
   )
   .map((text) => (text === '' ? '' : `/*+ ${text} */ `));
 
@@ -319,7 +336,8 @@ function recursiveSelect(): fc.Arbitrary<GeneratedQuery> {
   const on = fc.oneof(link, fc.tuple(link, expressionsOver(columnsOf('y'), 1).truth));
   const how = fc.constantFrom('UNION ALL', 'UNION');
   const read = fc.constantFrom(
-    ...['SELECT k AS c0, n AS c1 FROM r', 'SELECT n AS c0, COUNT(*) AS c1 FROM r GROUP BY n'],
+    'SELECT k AS c0, n AS c1 FROM r',
+    'SELECT n AS c0, COUNT(*) AS c1 FROM r GROUP BY n',
     'SELECT a.k AS c0, b.n AS c1 FROM r a JOIN r b ON a.k = b.k AND a.n < b.n',
   );
   return fc

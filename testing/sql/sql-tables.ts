@@ -42,9 +42,10 @@ const bigint = mostly(small, ['9223372036854775807', '-9223372036854775808', '90
 const unsigned = mostly(natural, ['18446744073709551615', '9223372036854775808']);
 
 /** Texts that a collation, a comparison with numbers or LIKE may stumble over, as literals. */
+// biome-ignore format: a word list is easier to scan in rows
 export const textLiterals = [
-  ...["''", "'a'", "'b'", "'ab'", "'A'", "'a '", "'aB'", "'abc'", "'x%'", "'_'", "'0'", "'1'"],
-  ...["'10'", "'1.5'", "'-2'", "'1e1'", "'2x'", "' 3'", "'é'", "'𝄞'", "'it''s'", "'b\\\\'"],
+  "''", "'a'", "'b'", "'ab'", "'A'", "'a '", "'aB'", "'abc'", "'x%'", "'_'", "'0'", "'1'",
+  "'10'", "'1.5'", "'-2'", "'1e1'", "'2x'", "' 3'", "'é'", "'𝄞'", "'it''s'", "'b\\\\'",
 ];
 const text = fc.constantFrom(...textLiterals);
 const money = fc
@@ -62,7 +63,9 @@ const SHAPES: Readonly<Record<TableName, Shape>> = {
     columns: 'id BIGINT NOT NULL, a INT, b BIGINT UNSIGNED, s VARCHAR(8) NOT NULL, d DECIMAL(20,4)',
     keys: ['KEY ka (a, b)', 'KEY kb (b)', 'KEY ks (s)', 'KEY kd (d, a)'],
     values: [
-      ...[orNull(small), orNull(unsigned), text],
+      orNull(small),
+      orNull(unsigned),
+      text,
       orNull(mostly(fine, ['9999999999999999.9999', '-9999999999999999.9999'])),
     ],
   },
@@ -70,7 +73,8 @@ const SHAPES: Readonly<Record<TableName, Shape>> = {
     columns: 'id SMALLINT NOT NULL, a TINYINT, b BIGINT NOT NULL, s CHAR(4), d DECIMAL(30,10)',
     keys: ['KEY ka (a)', 'KEY kb (b, s)', 'KEY ks (s)'],
     values: [
-      ...[orNull(mostly(small, ['127', '-128'])), bigint],
+      orNull(mostly(small, ['127', '-128'])),
+      bigint,
       orNull(fc.constantFrom(...textLiterals.filter((literal) => literal.length <= 6))),
       orNull(mostly(fine, ['0.0000000001', '12345678901234567890.1234567890'])),
     ],

@@ -66,13 +66,18 @@ const rowsFrame: Texts = fc
   });
 
 const peerFrame = fc.constantFrom(
-  ...['', '', 'RANGE UNBOUNDED PRECEDING', 'RANGE BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING'],
-  ...['RANGE BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING'],
+  '',
+  '',
+  'RANGE UNBOUNDED PRECEDING',
+  'RANGE BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING',
+  'RANGE BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING',
 );
 
 const valueFrame = fc.constantFrom(
-  ...['RANGE 2 PRECEDING', 'RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING'],
-  ...['RANGE BETWEEN CURRENT ROW AND 3 FOLLOWING', 'RANGE BETWEEN 2 FOLLOWING AND 4 FOLLOWING'],
+  'RANGE 2 PRECEDING',
+  'RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING',
+  'RANGE BETWEEN CURRENT ROW AND 3 FOLLOWING',
+  'RANGE BETWEEN 2 FOLLOWING AND 4 FOLLOWING',
 );
 
 function aggregateCall(columns: Columns): Texts {
@@ -101,7 +106,10 @@ function looseCall({ columns, unique }: WindowRows): Texts {
   const partition = partitionOf(columns);
   const order = looseOrder(columns);
   const rank = fc.constantFrom(
-    ...['RANK()', 'DENSE_RANK()', 'FLOOR(1000 * PERCENT_RANK()', 'FLOOR(1000 * CUME_DIST()'],
+    'RANK()',
+    'DENSE_RANK()',
+    'FLOOR(1000 * PERCENT_RANK()',
+    'FLOOR(1000 * CUME_DIST()',
   );
   const over = (call: string, window: string): string =>
     call.startsWith('FLOOR') ? `${call} OVER (${window}))` : `${call} OVER (${window})`;

@@ -94,7 +94,11 @@ export class ScriptedStores {
     });
     const { quota, oomAction } = settings;
     this.session = new SessionMemory(node, 7, {
-      ...{ quota, oomAction, spillAllowed: true, sql: 'SELECT', bufferedBytes: 0 },
+      quota,
+      oomAction,
+      spillAllowed: true,
+      sql: 'SELECT',
+      bufferedBytes: 0,
       exceeded: () => {},
       inTransaction: false,
     });
@@ -117,9 +121,15 @@ export class ScriptedStores {
     const plain = { columns: [0], keepOrder: false, descending: false, limit: undefined };
     const spec: ScanSpec = {
       ranges: [{ space: SPACE, start: SPACE.prefix, end: prefixEnd(SPACE.prefix) }],
-      ...{ readTs: Number.MAX_SAFE_INTEGER, ...plain, ...changes },
+      readTs: Number.MAX_SAFE_INTEGER,
+      ...plain,
+      ...changes,
       reader: {
-        ...{ memory: session.statement, tracker, types: [BIGINT], interruption, settings },
+        memory: session.statement,
+        tracker,
+        types: [BIGINT],
+        interruption,
+        settings,
         consumed: (answer) => consumed.push(answer),
       },
     };

@@ -50,9 +50,14 @@ class Chaos {
   constructor(seed: number, bugs: ReadonlySet<BugName>) {
     this.world = new TikvWorld(
       {
-        ...{ stores: STORES, replicas: 3, splitAt: ['h', 'n'], profile: 'v8.5.0' },
+        stores: STORES,
+        replicas: 3,
+        splitAt: ['h', 'n'],
+        profile: 'v8.5.0',
         // Logs are cut after a few entries, so that snapshots are common.
-        ...{ splitKeys: 800, seed: `${seed}`, tailUs: 300 },
+        splitKeys: 800,
+        seed: `${seed}`,
+        tailUs: 300,
       },
       bugs,
     );

@@ -153,7 +153,10 @@ function shownCommand(command: RaftCommand): string {
 }
 
 const NO_REGION: RegionInfo = {
-  ...{ id: 0, startKey: '', endKey: '', peers: [] },
+  id: 0,
+  startKey: '',
+  endKey: '',
+  peers: [],
   epoch: { confVer: 0, version: 0 },
 };
 

@@ -212,7 +212,9 @@ export class TikvWorld {
     const bounds = ['', ...splitAt.map((name) => keyOf(name).encoded), ''];
     const stores = [...this.storages.keys()].slice(0, replicas);
     const ranges = bounds.slice(1).map((endKey, i) => ({
-      ...{ startKey: bounds[i] ?? '', endKey, stores },
+      startKey: bounds[i] ?? '',
+      endKey,
+      stores,
     }));
     bootstrapCluster(this.storages, [this.pd.regions], ranges);
   }

@@ -28,9 +28,14 @@ const START_LIMIT_MS = 30_000;
 const FOLDERS = ['/usr/sbin', '/usr/local/sbin', '/usr/bin', '/usr/local/bin'];
 /** Sorts, groups and joins stay in memory; a query that takes too long times out. */
 const TUNED = [
-  ...['--innodb-buffer-pool-size=4G', '--innodb-flush-method=nosync'],
-  ...['--max-heap-table-size=4G', '--tmp-table-size=4G', '--max-statement-time=240'],
-  ...['--sort-buffer-size=256M', '--join-buffer-size=256M', '--join-buffer-space-limit=512M'],
+  '--innodb-buffer-pool-size=4G',
+  '--innodb-flush-method=nosync',
+  '--max-heap-table-size=4G',
+  '--tmp-table-size=4G',
+  '--max-statement-time=240',
+  '--sort-buffer-size=256M',
+  '--join-buffer-size=256M',
+  '--join-buffer-space-limit=512M',
 ];
 /** Rows of the file to be loaded that are written at once. */
 const WRITE_ROWS = 10_000;
@@ -53,7 +58,9 @@ export async function mariadb(rows: number, key: PeerKey): Promise<EngineResult 
   const socketPath = join(folder, 'socket');
   const listen = [`--socket=${socketPath}`, '--skip-networking'];
   const child = execa(server, ['--no-defaults', ...data, ...listen, ...TUNED], {
-    ...{ stdio: 'ignore', reject: false, cleanup: true },
+    stdio: 'ignore',
+    reject: false,
+    cleanup: true,
   });
   try {
     const connection = await connect(socketPath);

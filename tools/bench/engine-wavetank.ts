@@ -98,8 +98,14 @@ function insertOf(ledger: LedgerRows, from: number, count: number): string {
 
 async function emptyLedger(primaryKey: PrimaryKey) {
   const cluster = createCluster({
-    ...{ seed: '1', tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 },
-    ...{ bugs: [], drain },
+    seed: '1',
+    tidb: 1,
+    tikv: 3,
+    pd: 1,
+    profile: 'v8.5.0',
+    scaleDenominator: 1,
+    bugs: [],
+    drain,
   });
   await cluster.advanceTo(ELECTION_US);
   const session = await during(cluster, cluster.source.connect());

@@ -13,8 +13,11 @@ import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
 
 const SETTINGS = {
-  ...{ runTimeUs: 2_000_000, nemeses: ['short_kill_tikv_1node'] },
-  ...{ accounts: 3, concurrency: 1, scaleDenominator: 1024 },
+  runTimeUs: 2_000_000,
+  nemeses: ['short_kill_tikv_1node'],
+  accounts: 3,
+  concurrency: 1,
+  scaleDenominator: 1024,
 };
 
 let folder = '';

@@ -75,9 +75,17 @@ test('a quota that ends a worker is logged where it is recovered, with the way i
   expect(line).toMatch(/^ERROR coprocessor\.go:660 .* r="Out Of Memory Quota!\[conn_id=7\]"/);
   const calls = [...line.matchAll(/(\w+\.go:\d+)/g)].map(([place]) => place);
   expect(calls.slice(1)).toEqual([
-    ...['coprocessor.go:662', 'panic.go:965', 'action.go:129', 'coprocessor.go:1239'],
-    ...['tracker.go:336', 'tracker.go:344', 'coprocessor.go:550', 'coprocessor.go:1016'],
-    ...['coprocessor.go:789', 'coprocessor.go:673', 'coprocessor.go:414'],
+    'coprocessor.go:662',
+    'panic.go:965',
+    'action.go:129',
+    'coprocessor.go:1239',
+    'tracker.go:336',
+    'tracker.go:344',
+    'coprocessor.go:550',
+    'coprocessor.go:1016',
+    'coprocessor.go:789',
+    'coprocessor.go:673',
+    'coprocessor.go:414',
   ]);
   // The statement goes on living: its tracker is empty, its workers are gone.
   expect([stores.tracker.consumed, stores.cluster.client.copWorkers]).toEqual([0, 0]);

@@ -41,10 +41,20 @@ function rowOf(column: DescribedColumn, position: number, version: ProfileName):
   const { name, type, nullable, key, standard, extra, comment } = column;
   const collation = collationOfType(type);
   return [
-    ...[name, position, standard, nullable ? 'YES' : 'NO', type.name.toLowerCase()],
+    name,
+    position,
+    standard,
+    nullable ? 'YES' : 'NO',
+    type.name.toLowerCase(),
     ...sizesOf(type),
-    ...[collation === null ? null : charsetName(collation), collation, shownType(type, version)],
-    ...[key, extra, PRIVILEGES, comment, ''],
+    collation === null ? null : charsetName(collation),
+    collation,
+    shownType(type, version),
+    key,
+    extra,
+    PRIVILEGES,
+    comment,
+    '',
   ];
 }
 

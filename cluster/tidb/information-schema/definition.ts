@@ -34,9 +34,14 @@ function columnOf(definition: string): DescribedColumn {
   const [, name = '', kind = '', length, unsigned, required, standard = null, key] = parts;
   const members = [...(length ?? '').matchAll(/'([^']*)'/g)].map(([, member = '']) => member);
   const plain = typeOf({
-    ...{ name: kind.toUpperCase(), unsigned: unsigned !== undefined, zerofill: false },
+    name: kind.toUpperCase(),
+    unsigned: unsigned !== undefined,
+    zerofill: false,
     length: length === undefined || members.length > 0 ? undefined : Number(length),
-    ...{ scale: undefined, charset: undefined, collation: undefined, members },
+    scale: undefined,
+    charset: undefined,
+    collation: undefined,
+    members,
   });
   const type: SqlType = OF_OBJECTS.test(name)
     ? { ...plain, coercibility: Coercibility.null }

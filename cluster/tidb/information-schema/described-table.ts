@@ -24,7 +24,9 @@ export interface DescribedKey {
 
 export function columnsOfTable(table: TableInfo, zone: Zone): DescribedColumn[] {
   return visibleColumns(table).map((column) => ({
-    ...{ name: column.name, type: column.type, nullable: column.nullable },
+    name: column.name,
+    type: column.type,
+    nullable: column.nullable,
     comment: column.comment,
     key: keyMark(table, column.offset),
     standard: defaultText(column, zone),
@@ -34,7 +36,11 @@ export function columnsOfTable(table: TableInfo, zone: Zone): DescribedColumn[] 
 
 export function keysOf(table: TableInfo): DescribedKey[] {
   const keys = table.indexes.map(({ name, unique, primary, columns, prefixes, comment }) => ({
-    ...{ name: primary ? 'PRIMARY' : name, unique, clustered: false, prefixes, comment },
+    name: primary ? 'PRIMARY' : name,
+    unique,
+    clustered: false,
+    prefixes,
+    comment,
     columns: columnsAt(table, columns),
   }));
   if (!table.clustered) return keys;

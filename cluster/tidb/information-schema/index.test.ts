@@ -9,20 +9,28 @@ const SQL = 'desc analyze select * from t t1 join t t2 on t1.a=t2.a order by t1.
 const HOUR_US = 3_600_000_000;
 
 const USAGE: NodeMemoryUsage = {
-  ...{ total: 33_674_170_368, limit: 10_737_418_240, current: 5_097_644_032 },
-  ...{ maxUsed: 10_826_604_544, shrinking: true, killLastUs: HOUR_US, killTotal: 1 },
-  ...{ gcLastUs: undefined, gcTotal: 0, diskUsage: 7, queryForceDisk: 3 },
+  total: 33_674_170_368,
+  limit: 10_737_418_240,
+  current: 5_097_644_032,
+  maxUsed: 10_826_604_544,
+  shrinking: true,
+  killLastUs: HOUR_US,
+  killTotal: 1,
+  gcLastUs: undefined,
+  gcTotal: 0,
+  diskUsage: 7,
+  queryForceDisk: 3,
 };
 const KILL: KillRecord = {
-  ...{ wallUs: HOUR_US + 999_999, memoryLimit: 10_737_418_240, memoryCurrent: 10_880_237_568 },
-  ...{
-    connection: 5,
-    peer: { user: 'ann', address: '127.0.0.1:34394' },
-    consumed: 7_905_028_235,
-    disk: 0,
-    database: 'test',
-    sql: SQL,
-  },
+  wallUs: HOUR_US + 999_999,
+  memoryLimit: 10_737_418_240,
+  memoryCurrent: 10_880_237_568,
+  connection: 5,
+  peer: { user: 'ann', address: '127.0.0.1:34394' },
+  consumed: 7_905_028_235,
+  disk: 0,
+  database: 'test',
+  sql: SQL,
   digest: '146b3d81',
 };
 

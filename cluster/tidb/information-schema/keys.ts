@@ -16,11 +16,24 @@ export const STATISTICS: SchemaTable = {
   rows: forTables((table, node) =>
     keysOf(table).flatMap(({ name, unique, columns, prefixes, comment }) =>
       columns.map((column, at) => [
-        ...[CATALOG, table.database, table.name, unique ? '0' : '1', table.database, name],
-        ...[at + 1, column.name, 'A'],
+        CATALOG,
+        table.database,
+        table.name,
+        unique ? '0' : '1',
+        table.database,
+        name,
+        at + 1,
+        column.name,
+        'A',
         node.parts.shared.statistics.get(table.id)?.distinct[column.offset] ?? 0,
-        ...[prefixes[at] ?? null, null, column.nullable ? 'YES' : ''],
-        ...['BTREE', '', comment, 'YES', null],
+        prefixes[at] ?? null,
+        null,
+        column.nullable ? 'YES' : '',
+        'BTREE',
+        '',
+        comment,
+        'YES',
+        null,
       ]),
     ),
   ),
@@ -44,13 +57,23 @@ export const KEY_COLUMN_USAGE: SchemaTable = {
       const isHandle = clustered && columns.length === 1 && columns[0]?.type.kind === 'int';
       return columns.map((column, at) => [
         ...place(name),
-        ...[column.name, at + 1, isHandle ? 1 : null, null, null, null],
+        column.name,
+        at + 1,
+        isHandle ? 1 : null,
+        null,
+        null,
+        null,
       ]);
     });
     const foreign = table.foreignKeys.flatMap((key) =>
       key.columns.map((offset, at) => [
-        ...[...place(key.name), table.columns[offset]?.name ?? '', at + 1, 1],
-        ...[key.database, key.table, key.referenced[at] ?? ''],
+        ...place(key.name),
+        table.columns[offset]?.name ?? '',
+        at + 1,
+        1,
+        key.database,
+        key.table,
+        key.referenced[at] ?? '',
       ]),
     );
     return [...unique, ...foreign];
@@ -70,8 +93,17 @@ export const REFERENTIAL_CONSTRAINTS: SchemaTable = {
   `),
   rows: forTables(({ database, name: table, foreignKeys }) =>
     foreignKeys.map((key) => [
-      ...[CATALOG, database, key.name, CATALOG, database, 'PRIMARY', 'NONE'],
-      ...[key.onUpdate ?? 'NO ACTION', key.onDelete ?? 'NO ACTION', table, key.table],
+      CATALOG,
+      database,
+      key.name,
+      CATALOG,
+      database,
+      'PRIMARY',
+      'NONE',
+      key.onUpdate ?? 'NO ACTION',
+      key.onDelete ?? 'NO ACTION',
+      table,
+      key.table,
     ]),
   ),
 };

@@ -12,9 +12,18 @@ export const MEMORY_USAGE_OPS_HISTORY: SchemaTable = {
   `),
   rows({ memory }) {
     return memory.limit.history.map((kill) => [
-      ...[dateOf(kill.wallUs), 'SessionKill', kill.memoryLimit, kill.memoryCurrent],
-      ...[kill.connection, kill.consumed, kill.disk],
-      ...[kill.peer.address, kill.database, kill.peer.user, kill.digest, kill.sql],
+      dateOf(kill.wallUs),
+      'SessionKill',
+      kill.memoryLimit,
+      kill.memoryCurrent,
+      kill.connection,
+      kill.consumed,
+      kill.disk,
+      kill.peer.address,
+      kill.database,
+      kill.peer.user,
+      kill.digest,
+      kill.sql,
     ]);
   },
 };
@@ -35,9 +44,17 @@ export const MEMORY_USAGE: SchemaTable = {
     const operation = shrinking ? 'shrink' : null;
     return [
       [
-        ...[total, limit, current, maxUsed, operation],
-        ...[dateOf(counts.killLastUs), counts.killTotal],
-        ...[dateOf(counts.gcLastUs), counts.gcTotal, diskUsage, counts.queryForceDisk],
+        total,
+        limit,
+        current,
+        maxUsed,
+        operation,
+        dateOf(counts.killLastUs),
+        counts.killTotal,
+        dateOf(counts.gcLastUs),
+        counts.gcTotal,
+        diskUsage,
+        counts.queryForceDisk,
       ],
     ];
   },

@@ -23,14 +23,23 @@ export const PROCESSLIST: SchemaTable = {
     const { nowUs } = parts.process.world;
     const sorted = [...sessions.values()].sort((a, b) => a.connectionId - b.connectionId);
     return sorted.map((session) => [
-      ...[session.connectionId, session.peer.user, session.peer.address],
-      ...[session.database === '' ? null : session.database],
+      session.connectionId,
+      session.peer.user,
+      session.peer.address,
+      session.database === '' ? null : session.database,
       session.running === undefined ? 'Sleep' : 'Query',
       Math.floor((nowUs - session.sinceUs) / 1_000_000),
-      ...[stateOf(session), session.running ?? null],
+      stateOf(session),
+      session.running ?? null,
       sqlDigest(session.running ?? '', parts.profile.name),
-      ...[session.memory.consumed, session.memory.diskConsumed, txnStartOf(session)],
-      ...['default', '', session.memory.current?.affectedRows ?? 0, 0, 0],
+      session.memory.consumed,
+      session.memory.diskConsumed,
+      txnStartOf(session),
+      'default',
+      '',
+      session.memory.current?.affectedRows ?? 0,
+      0,
+      0,
     ]);
   },
 };

@@ -40,7 +40,12 @@ export const COLLATIONS: SchemaTable = {
   since: { 'v8.5.0': ['PAD_ATTRIBUTE'] },
   rows: ({ parts }) =>
     collationsOf(parts.profile.name).map(({ name, charset, id, standard, sortLength, pads }) => [
-      ...[name, charset, id, standard ? 'Yes' : '', 'Yes', sortLength],
+      name,
+      charset,
+      id,
+      standard ? 'Yes' : '',
+      'Yes',
+      sortLength,
       pads ? 'PAD SPACE' : 'NO PAD',
     ]),
 };

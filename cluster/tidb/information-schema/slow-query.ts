@@ -42,8 +42,14 @@ export const SLOW_QUERY: SchemaTable = {
   since: {
     'v6.5.0': ['Has_more_results', 'Binary_plan'],
     'v8.5.0': [
-      ...['Session_alias', 'Warnings', 'Resource_group', 'Request_unit_read'],
-      ...['Request_unit_write', 'Time_queued_by_rc', 'Tidb_cpu_time', 'Tikv_cpu_time'],
+      'Session_alias',
+      'Warnings',
+      'Resource_group',
+      'Request_unit_read',
+      'Request_unit_write',
+      'Time_queued_by_rc',
+      'Tidb_cpu_time',
+      'Tikv_cpu_time',
     ],
   },
   rows: ({ history, parts }) =>

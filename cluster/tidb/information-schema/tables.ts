@@ -56,8 +56,30 @@ export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableIn
   // How long rows are is not counted: the sizes are unknown once there are any.
   const size = rows === 0 ? 0 : null;
   return [
-    ...[CATALOG, database, name, kind, 'InnoDB', 10, 'Compact', rows, size, size, 0, size, 0],
-    ...[nextId, null, null, null, collation, null, '', comment, id, sharding],
-    ...[clustered ? 'CLUSTERED' : 'NONCLUSTERED', null],
+    CATALOG,
+    database,
+    name,
+    kind,
+    'InnoDB',
+    10,
+    'Compact',
+    rows,
+    size,
+    size,
+    0,
+    size,
+    0,
+    nextId,
+    null,
+    null,
+    null,
+    collation,
+    null,
+    '',
+    comment,
+    id,
+    sharding,
+    clustered ? 'CLUSTERED' : 'NONCLUSTERED',
+    null,
   ];
 }

@@ -37,11 +37,18 @@ export const TIDB_TRX: SchemaTable = {
       const { buffer, lockingSinceUs: since, startTs } = txn;
       const digests = texts.map((sql) => sqlDigest(sql, node.parts.profile.name));
       rows.push([
-        ...[startTs, VIRTUAL_EPOCH_US + virtualUs(startTs)],
+        startTs,
+        VIRTUAL_EPOCH_US + virtualUs(startTs),
         ...statementOf(node, state === 'Idle' ? undefined : session.running),
-        ...[state, since === undefined ? null : VIRTUAL_EPOCH_US + since],
-        ...[buffer.size, buffer.bytes, connectionId, peer.user, database],
-        ...[JSON.stringify(digests), tablesOf(txn.buffer.range('', '\uffff'))],
+        state,
+        since === undefined ? null : VIRTUAL_EPOCH_US + since,
+        buffer.size,
+        buffer.bytes,
+        connectionId,
+        peer.user,
+        database,
+        JSON.stringify(digests),
+        tablesOf(txn.buffer.range('', '\uffff')),
         since === undefined ? null : (nowUs - since) / 1_000_000,
       ]);
     }
@@ -73,7 +80,10 @@ export const DATA_LOCK_WAITS: SchemaTable = {
     const alive = [...lockWaits.values()].filter(({ process }) => process.alive);
     const waiters = alive.flatMap((locks) => [...locks.all()]);
     return waiters.map(({ startTs, lock }) => [
-      ...[rawKey(lock.key), keyInfo(node, lock.key), startTs, lock.startTs],
+      rawKey(lock.key),
+      keyInfo(node, lock.key),
+      startTs,
+      lock.startTs,
       ...statementOf(node, node.runningIn(startTs)),
     ]);
   },
@@ -91,8 +101,14 @@ export const DEADLOCKS: SchemaTable = {
   rows(node) {
     return node.deadlocks.flatMap(({ id, atUs, waits }) =>
       waits.map(({ waiter, holder, key, sql }) => [
-        ...[id, VIRTUAL_EPOCH_US + atUs, 0, waiter, ...statementOf(node, sql)],
-        ...[rawKey(key), keyInfo(node, key), holder],
+        id,
+        VIRTUAL_EPOCH_US + atUs,
+        0,
+        waiter,
+        ...statementOf(node, sql),
+        rawKey(key),
+        keyInfo(node, key),
+        holder,
       ]),
     );
   },

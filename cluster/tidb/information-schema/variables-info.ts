@@ -14,7 +14,8 @@ const SCOPES: Readonly<Record<Scope, string>> = {
 
 /** TiDB heeds these only later than v6.5. */
 const IDLE_IN_V6_5: ReadonlySet<string> = new Set([
-  ...['default_password_lifetime', 'div_precision_increment'],
+  'default_password_lifetime',
+  'div_precision_increment',
 ]);
 
 /** Values of variables before the server's configuration has set them. */
@@ -56,8 +57,13 @@ export const VARIABLES_INFO: SchemaTable = {
       const idle = effect === 'ignored' || name === 'lower_case_table_names';
       const noop = idle || (older && IDLE_IN_V6_5.has(name));
       return [
-        ...[name, SCOPES[scope], first[name] ?? value, globals.get(name)],
-        ...[bound(low), bound(high), members?.join().replace(/[[\]]/g, '') ?? null],
+        name,
+        SCOPES[scope],
+        first[name] ?? value,
+        globals.get(name),
+        bound(low),
+        bound(high),
+        members?.join().replace(/[[\]]/g, '') ?? null,
         noop ? 'YES' : 'NO',
       ];
     });

@@ -52,8 +52,13 @@ class ContainerWorld {
   /** A session that runs a statement. */
   newSession(connectionId: number): SessionMemory {
     const session = new SessionMemory(this.node, connectionId, {
-      ...{ quota: this.quota, oomAction: 'cancel', spillAllowed: true, sql: '' },
-      ...{ bufferedBytes: 0, inTransaction: false, exceeded: () => {} },
+      quota: this.quota,
+      oomAction: 'cancel',
+      spillAllowed: true,
+      sql: '',
+      bufferedBytes: 0,
+      inTransaction: false,
+      exceeded: () => {},
     });
     session.begin(undefined);
     return session;

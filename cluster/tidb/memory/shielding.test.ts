@@ -74,8 +74,12 @@ function play(): Outcome {
       lines.push(formatLogLine(0, level, source, message, fields).slice(33)),
   });
   const session = new SessionMemory(node, 921, {
-    ...{ quota: QUOTA, oomAction: 'cancel', spillAllowed: true, sql: 'select …' },
-    ...{ bufferedBytes: 0, inTransaction: false },
+    quota: QUOTA,
+    oomAction: 'cancel',
+    spillAllowed: true,
+    sql: 'select …',
+    bufferedBytes: 0,
+    inTransaction: false,
     exceeded: () => lines.push(`[expensive_query] ${session.statement.peakConsumed}`),
   });
   session.begin(undefined);
@@ -112,8 +116,10 @@ function* statement(process: Process, memory: StatementMemory): Wait<void> {
     worthwhile: () => true,
     logLine: 367,
     frame: {
-      ...{ package: 'util/chunk', method: '(*SpillDiskAction).Action' },
-      ...{ file: 'row_container.go', line: 393 },
+      package: 'util/chunk',
+      method: '(*SpillDiskAction).Action',
+      file: 'row_container.go',
+      line: 393,
     },
   };
   const rows: SpillDiskAction = new SpillDiskAction(memory, options);

@@ -225,8 +225,15 @@ test('tasks over the limit act one at a time, in order, also behind one that was
   process.spawn(tracker.consume(1), ended('c'));
   at.scheduler.runUntil(100);
   expect(seen).toEqual([
-    ...['begin 0', 'end 10', 'begin 10', 'a enough 10'],
-    ...['end 20', 'begin 20', 'b goes on 20', 'end 30', 'c goes on 30'],
+    'begin 0',
+    'end 10',
+    'begin 10',
+    'a enough 10',
+    'end 20',
+    'begin 20',
+    'b goes on 20',
+    'end 30',
+    'c goes on 30',
   ]);
 });
 

@@ -15,7 +15,13 @@ export type TypeKind =
 
 /** Origins of a collation, in the numbers of COERCIBILITY(). */
 export const Coercibility = {
-  ...{ explicit: 0, none: 1, implicit: 2, system: 3, literal: 4, number: 5, null: 6 },
+  explicit: 0,
+  none: 1,
+  implicit: 2,
+  system: 3,
+  literal: 4,
+  number: 5,
+  null: 6,
 } as const;
 
 export type Coercibility = (typeof Coercibility)[keyof typeof Coercibility];
@@ -65,7 +71,9 @@ export const LITERAL_TEXT: SqlType = { ...TEXT, coercibility: Coercibility.liter
 export const BYTES: SqlType = { ...type('string', 'VARBINARY', 16_777_216), bytes: true };
 /** The type of x'41' and b'1000001'. */
 export const DIGITS: SqlType = {
-  ...{ ...BYTES, digits: true, unsigned: true },
+  ...BYTES,
+  digits: true,
+  unsigned: true,
   coercibility: Coercibility.literal,
 };
 export const NULL_TYPE = type('null', 'NULL', 0);

@@ -96,8 +96,18 @@ const LONGEST_KEY = 3072;
 
 /** Bytes that a value takes in a key at most, where its type has no length. */
 const BYTES_OF: Readonly<Record<string, number>> = {
-  ...{ TINYINT: 1, SMALLINT: 2, MEDIUMINT: 3, INT: 4, BIGINT: 8, YEAR: 1, FLOAT: 4, DOUBLE: 8 },
-  ...{ DATE: 3, TIME: 3, DATETIME: 8, TIMESTAMP: 4 },
+  TINYINT: 1,
+  SMALLINT: 2,
+  MEDIUMINT: 3,
+  INT: 4,
+  BIGINT: 8,
+  YEAR: 1,
+  FLOAT: 4,
+  DOUBLE: 8,
+  DATE: 3,
+  TIME: 3,
+  DATETIME: 8,
+  TIMESTAMP: 4,
 };
 
 /**

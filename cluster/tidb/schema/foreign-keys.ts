@@ -46,8 +46,12 @@ export function withForeignKey(
     throw new SqlError(1072, `Key column '${column}' doesn't exist in table`);
   });
   const key: ForeignKey = {
-    ...{ name: given, columns: offsets, referenced, onDelete: actions.onDelete },
-    ...{ database: target.schema ?? table.database, table: target.name },
+    name: given,
+    columns: offsets,
+    referenced,
+    onDelete: actions.onDelete,
+    database: target.schema ?? table.database,
+    table: target.name,
     onUpdate: actions.onUpdate,
   };
   return { ...table, foreignKeys: [...table.foreignKeys, key], foreignKeyCount: number };

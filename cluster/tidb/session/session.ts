@@ -96,8 +96,12 @@ export class SqlSession implements StatementSession {
     this.sinceUs = process.world.nowUs;
     this.variables = new SessionVariables(shared.globals, (name) => sessionFact(this, name));
     this.txn = new SessionTransaction({
-      ...{ storage, schema: shared.schema, bugs, savepoints: this.profile.sql.savepoints },
-      ...{ variables: this.variables, interruption: this.interruption },
+      storage,
+      schema: shared.schema,
+      bugs,
+      savepoints: this.profile.sql.savepoints,
+      variables: this.variables,
+      interruption: this.interruption,
     });
     this.memory = new SessionMemory(node.memory, connectionId, new SessionMemorySettings(this));
     this.prepared = new PreparedTexts(node, this);

@@ -10,10 +10,19 @@ import type { StatementSettings } from './statement-settings.ts';
 
 /** Those that v5.5 leaves out of SHOW VARIABLES, though it knows them. */
 const HIDDEN: ReadonlySet<string> = new Set([
-  ...['tidb_enable_change_multi_schema', 'tidb_enable_extended_stats', 'tidb_enable_paging'],
-  ...['tidb_enable_index_merge_join', 'tidb_enable_local_txn', 'tidb_enable_mutation_checker'],
-  ...['tidb_enable_point_get_cache', 'tidb_enable_streaming', 'tidb_partition_prune_mode'],
-  ...['tidb_read_consistency', 'tidb_txn_assertion_level', 'tx_read_ts', 'txn_scope'],
+  'tidb_enable_change_multi_schema',
+  'tidb_enable_extended_stats',
+  'tidb_enable_paging',
+  'tidb_enable_index_merge_join',
+  'tidb_enable_local_txn',
+  'tidb_enable_mutation_checker',
+  'tidb_enable_point_get_cache',
+  'tidb_enable_streaming',
+  'tidb_partition_prune_mode',
+  'tidb_read_consistency',
+  'tidb_txn_assertion_level',
+  'tx_read_ts',
+  'txn_scope',
 ]);
 
 /** The variables of a cluster and their global values; sessions copy those when they begin. */

@@ -51,7 +51,9 @@ export function answerOf({ columns, rows }: Listing): QueryResult {
     columns: columns.map(({ name }) => name),
     types: columns.map(({ type }) => type),
     rows: rows().map((row) => row.map((value, at) => toDatum(value, columns[at]?.type ?? VARCHAR))),
-    ...{ affectedRows: 0, lastInsertId: 0, warnings: 0 },
+    affectedRows: 0,
+    lastInsertId: 0,
+    warnings: 0,
   };
 }
 

@@ -43,7 +43,13 @@ export function explainPlan(
 
 /** Formats that TiDB has beside ours. */
 const LEFT_OUT: readonly string[] = [
-  ...['dot', 'hint', 'binary', 'tidb_json', 'true_card_cost', 'cost_trace', 'plan_cache'],
+  'dot',
+  'hint',
+  'binary',
+  'tidb_json',
+  'true_card_cost',
+  'cost_trace',
+  'plan_cache',
 ];
 
 /** With operator numbers, without them, or with estimated costs as well. */

@@ -29,7 +29,10 @@ function snapshot(cluster: KvCluster, replicaRead: ReplicaRead, at?: number): Tr
 function* rows(txn: Transaction): Wait<unknown[]> {
   const scan = txn.scan({
     ranges: [{ space: SPACE, start: SPACE.prefix, end: prefixEnd(SPACE.prefix) }],
-    ...{ readTs: txn.startTs, columns: [0, 1], keepOrder: true, descending: false },
+    readTs: txn.startTs,
+    columns: [0, 1],
+    keepOrder: true,
+    descending: false,
     limit: undefined,
   });
   const found: unknown[] = [];

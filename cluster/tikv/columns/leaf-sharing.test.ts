@@ -11,11 +11,17 @@ import { LeafRows } from './leaf-rows.ts';
 import { sharedLeavesOf } from './shared-leaves.ts';
 
 const space = keySpace({
-  ...{ tableId: 7, indexId: 0, name: 't' },
-  ...{ keyKinds: ['string', 'int'], valueKinds: ['int', 'string'] },
+  tableId: 7,
+  indexId: 0,
+  name: 't',
+  keyKinds: ['string', 'int'],
+  valueKinds: ['int', 'string'],
 });
 const WHOLE = {
-  ...{ id: 1, startKey: '', endKey: '', peers: [] },
+  id: 1,
+  startKey: '',
+  endKey: '',
+  peers: [],
   epoch: { version: 1, confVer: 1 },
 };
 const REPLICAS = 3;

@@ -7,8 +7,11 @@ import { sortIntoLeaves } from '../columns/sorted-run.ts';
 import { GatheredRows } from './gathered-rows.ts';
 
 const SPACE = keySpace({
-  ...{ tableId: 1, indexId: 0, name: 't' },
-  ...{ keyKinds: ['string', 'int'], valueKinds: ['real', 'int'] },
+  tableId: 1,
+  indexId: 0,
+  name: 't',
+  keyKinds: ['string', 'int'],
+  valueKinds: ['real', 'int'],
 });
 const BIG = 2n ** 60n;
 

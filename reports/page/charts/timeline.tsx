@@ -101,7 +101,9 @@ function laneRow({ name, isNode }: Lane, bands: Band<LaneSpan>[], y: number, wid
 const FAULTY = ['var(--band)', 'var(--vermilion)'] as const;
 /** Colours of a band: inside, and its edge. */
 const LOOKS: Readonly<Record<LaneSpan['look'], readonly [fill: string, stroke: string]>> = {
-  ...{ down: FAULTY, fault: FAULTY, missed: FAULTY },
+  down: FAULTY,
+  fault: FAULTY,
+  missed: FAULTY,
   leads: ['var(--lead)', 'var(--blue)'],
   silent: ['var(--raised)', 'var(--vermilion)'],
   plain: ['var(--raised)', 'var(--soft)'],

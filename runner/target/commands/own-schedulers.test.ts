@@ -32,7 +32,11 @@ test('the command that removes a scheduler of PD is kept before PD runs it', asy
   const servers = new OwnServers(readRunningFile(path) as RunningFile, () => {});
   const scheduler = 'shuffle-leader-scheduler';
   const armed = servers.arm({
-    ...{ atUs: 0, untilUs: 1, nemesis: 'by_hand', fault: 'scheduler', target: 'pd' },
+    atUs: 0,
+    untilUs: 1,
+    nemesis: 'by_hand',
+    fault: 'scheduler',
+    target: 'pd',
     parameters: { scheduler },
   });
   if (typeof armed === 'string') throw new Error(armed);

@@ -56,7 +56,9 @@ test('faults by commands strike and heal; a kill by others is seen apart', async
   const ends = result.faults.map(({ tookEffect, healed }) => tookEffect && healed);
   expect(ends).toEqual([true, true]);
   expect(result.outages?.map(({ fault }) => fault)).toEqual([
-    ...[`kill ${NAME}`, `pause ${NAME}`, undefined],
+    `kill ${NAME}`,
+    `pause ${NAME}`,
+    undefined,
   ]);
   for (const { waitedUs } of result.outages ?? []) expect(waitedUs).toBeGreaterThan(300_000);
 }, 60_000);

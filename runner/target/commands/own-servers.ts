@@ -74,10 +74,15 @@ export class OwnServers implements Servers {
     if (!server || !pulse || !commands) return `there is no ${fault} for ${target}`;
     const command = (words: readonly string[]): Command => ({
       words: fillAll(words, server, planned),
-      ...{ limitMs: commands.limit / 1000, cwd: process.cwd() },
+      limitMs: commands.limit / 1000,
+      cwd: process.cwd(),
     });
     return new CommandFault({
-      ...{ fault, hit: target, pulse, owed: this.owed, do: command(commands.do) },
+      fault,
+      hit: target,
+      pulse,
+      owed: this.owed,
+      do: command(commands.do),
       undo: commands.undo && { ...command(commands.undo), fault: `${fault} ${target}` },
       begin: (fault) => this.begin(fault),
       log: (line) => void this.lines.push([target, line]),
@@ -91,7 +96,8 @@ export class OwnServers implements Servers {
     const removal: Owed = {
       fault: `scheduler ${scheduler}`,
       words: [process.execPath, '-e', DELETE, `http://${member}${PD_ROOT}/schedulers/${scheduler}`],
-      ...{ limitMs: ALIVE_LIMIT_MS, cwd: tmpdir() },
+      limitMs: ALIVE_LIMIT_MS,
+      cwd: tmpdir(),
     };
     const inject = (): ReturnType<ArmedFault['inject']> => {
       this.owed.add(removal);

@@ -105,7 +105,9 @@ export function readRunningFile(path: string): RunningFile | undefined {
 export function runningServers({ servers }: RunningFile): readonly RunningServer[] {
   return Object.entries(servers).flatMap(([kind, { running, ...settings }]) =>
     Object.entries(running).map(([name, place]) => ({
-      ...{ name, kind: targetKindOf(kind), place },
+      name,
+      kind: targetKindOf(kind),
+      place,
       ...settings,
     })),
   );

@@ -81,7 +81,8 @@ function definitionOf(kind: string): Thing {
   const openAPIV3Schema = { type: 'object', properties: { spec, status: any } };
   const version = { name: 'v1alpha1', served: true, storage: true, schema: { openAPIV3Schema } };
   return {
-    ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
     metadata: { name: `${plural}.${group}` },
     spec: { group, scope: 'Namespaced', names: { kind, plural }, versions: [version] },
   } as Thing;

@@ -48,7 +48,8 @@ export class OperatedServers implements Servers {
     const servers = cluster.members
       .filter(({ kind }) => kind === 'tidb')
       .map(({ pod, host, port = 0 }) => ({
-        ...{ host, port },
+        host,
+        port,
         stream: () => connect(this.tunnels.get(pod) ?? 0, '127.0.0.1'),
       }));
     this.address = { ...access, servers };

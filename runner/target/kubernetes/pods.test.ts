@@ -9,7 +9,9 @@ function pod(image: string, containerID: string, reason: string, exitCode: numbe
   const lastState = { terminated: { containerID, reason, exitCode } };
   const server = { name: 'tidb', image, imageID: '', ready: true, restartCount: 1, lastState };
   return {
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: TIDB.pod } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: TIDB.pod },
     status: { containerStatuses: [server] },
   };
 }

@@ -41,7 +41,8 @@ function scheduler(pd: PdApi, planned: PlannedFault): ArmedFault {
   // Whether it worked is seen in the list; the injector asks again.
   const ask = (request: Promise<void>): void => void request.catch(() => undefined);
   return {
-    ...{ hit: planned.target, state: `scheduler ${name}` },
+    hit: planned.target,
+    state: `scheduler ${name}`,
     inject: () => void ask(pd.addScheduler(name)),
     heal: () => ask(pd.removeScheduler(name)),
     inForce: () => seen() === true,

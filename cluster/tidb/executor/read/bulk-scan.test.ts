@@ -22,8 +22,11 @@ import type { CopPlan } from './cop-plan.ts';
 import { copProgram } from './cop-program.ts';
 
 const SPACE = keySpace({
-  ...{ tableId: 7, indexId: 0, name: 't' },
-  ...{ keyKinds: ['int'], valueKinds: ['string', 'int', 'int'] },
+  tableId: 7,
+  indexId: 0,
+  name: 't',
+  keyKinds: ['int'],
+  valueKinds: ['string', 'int', 'int'],
 });
 const [START, END] = [SPACE.prefix, prefixEnd(SPACE.prefix)];
 const ROWS = 9000;
@@ -77,8 +80,14 @@ class Replicas {
   /** Reads, and expects the result of the plain scan. */
   read(engine: Engine, wish: Partial<CopRequest> = { program: grouped('MAX') }): ScanResult {
     const request: CopRequest = {
-      ...{ kind: 'cop', ranges: [{ space: SPACE, start: START, end: END }], readTs: this.ts },
-      ...{ bypass: [], columns: [1, 2], descending: false, limit: undefined, ...wish },
+      kind: 'cop',
+      ranges: [{ space: SPACE, start: START, end: END }],
+      readTs: this.ts,
+      bypass: [],
+      columns: [1, 2],
+      descending: false,
+      limit: undefined,
+      ...wish,
     };
     const by = (each: CopRequest) => scan(engine, new ConcurrencyManager(NO_BUGS), each);
     const result = by(request);

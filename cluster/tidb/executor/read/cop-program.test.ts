@@ -101,8 +101,13 @@ function readRegion(
   const chunks: Chunk[] = [];
   for (let left = ranges; left.length > 0; ) {
     const request: CopRequest = {
-      ...{ kind: 'cop', ranges: left, readTs: READ_TS, bypass: [], columns: [0, 1, 2] },
-      ...{ descending, limit: undefined },
+      kind: 'cop',
+      ranges: left,
+      readTs: READ_TS,
+      bypass: [],
+      columns: [0, 1, 2],
+      descending,
+      limit: undefined,
       ...(program === undefined ? undefined : { program }),
       ...(pageSize === undefined ? undefined : { pageSize }),
     };
@@ -218,7 +223,10 @@ describe.each(['hash-agg', 'stream-agg'] as const)('partial results of a %s', (k
     aggregate('AVG', VALUE),
   ];
   const by = (...keys: Compiled[]): CopAggregation => ({
-    ...{ ...SHOWN, kind, keys, aggregates: functions },
+    ...SHOWN,
+    kind,
+    keys,
+    aggregates: functions,
   });
 
   test('add up to the results of one aggregation of all rows', () => {
@@ -330,7 +338,10 @@ test('a limit gives the first rows of each region and reads little more', () => 
   const program = copProgram(context(), { ...where(ODD), top });
   const request = { kind: 'cop', ranges: [whole()], readTs: READ_TS, bypass: [] } as const;
   const result = scan(engine, new ConcurrencyManager(NO_BUGS), {
-    ...{ ...request, columns: [0, 1, 2], descending: false, limit: undefined },
+    ...request,
+    columns: [0, 1, 2],
+    descending: false,
+    limit: undefined,
     ...(program === undefined ? undefined : { program }),
   });
   expect(tuples([{ columns: result.columns, length: result.rows }])).toEqual(
@@ -347,7 +358,11 @@ test('executors say how many rows they gave, and how many they took in', () => {
   const program = copProgram(context(), { ...where(ODD), top }) as CopProgram;
   const request = { kind: 'cop', ranges: [whole()], readTs: READ_TS, bypass: [] } as const;
   const result = scan(engine, new ConcurrencyManager(NO_BUGS), {
-    ...{ ...request, columns: [0, 1, 2], descending: false, limit: undefined, program },
+    ...request,
+    columns: [0, 1, 2],
+    descending: false,
+    limit: undefined,
+    program,
   });
   expect(result.summaries.map(({ rows }) => rows)).toEqual([3000, 1500, 7]);
   expect([program.executors, result.work, result.totalKeys]).toEqual([2, 3000 + 1500, 9000]);
@@ -359,7 +374,8 @@ test('an expression that fails ends the task with its error, one that warns tell
     throw new SqlError(1690, 'BIGINT value is out of range');
   });
   const conditions = (condition: Compiled): CopPlan => ({
-    ...{ selection: { ...SHOWN, conditions: [condition] }, top: undefined },
+    selection: { ...SHOWN, conditions: [condition] },
+    top: undefined,
   });
   expect(() => read(engine, conditions(failing))).toThrow(expect.objectContaining({ code: 1690 }));
   const warning = constant(BIGINT, (ctx) => {

@@ -13,8 +13,12 @@ const KEPT = 100;
 function twoOperators() {
   const process = new World('1', { minUs: 1, tailUs: 0 }).start(1, 'tidb-0');
   const session = new SessionMemory(memoryNode({ process, profile: 'v8.5.0' }), 1, {
-    ...{ quota: QUOTA, oomAction: 'cancel', spillAllowed: true, sql: 'SELECT' },
-    ...{ bufferedBytes: 0, inTransaction: false },
+    quota: QUOTA,
+    oomAction: 'cancel',
+    spillAllowed: true,
+    sql: 'SELECT',
+    bufferedBytes: 0,
+    inTransaction: false,
     exceeded: () => {},
   });
   session.begin(undefined);
@@ -24,7 +28,11 @@ function twoOperators() {
     held.charge(bytes);
     const frame = { package: 'executor', method: 'Action', file: 'spill.go', line: undefined };
     const spill = new FlaggedSpill(statement, {
-      ...{ name: 'agg-spill', frame, message: '', held, leastPart: 5 },
+      name: 'agg-spill',
+      frame,
+      message: '',
+      held,
+      leastPart: 5,
       writable: () => bytes - KEPT,
     });
     statement.addAction(spill, 'soft');

@@ -25,11 +25,17 @@ function alarmed(profile: ProfileName, limitBytes: number, alarms: number) {
   const lines: string[] = [];
   const files = new RecordFiles(profile === 'v8.5.0' ? 'oom_record' : OLD_PATH);
   const settings: LimitSettings = {
-    ...{ version: 1, limitBytes, sessMinBytes: Infinity, gcTrigger: 1 },
-    ...{ alarmRatio: 0.8, keepRecords: 5 },
+    version: 1,
+    limitBytes,
+    sessMinBytes: Infinity,
+    gcTrigger: 1,
+    alarmRatio: 0.8,
+    keepRecords: 5,
   };
   const node = memoryNode({
-    ...{ process, profile, files },
+    process,
+    profile,
+    files,
     costs: { ...costsAtScale(1), idleHeapBytes: 0, memoryBytes: TOTAL },
     log: (...line) => lines.push(formatLogLine(process.wallMs(), ...line)),
     host: {
@@ -41,8 +47,13 @@ function alarmed(profile: ProfileName, limitBytes: number, alarms: number) {
     },
   });
   const session = new SessionMemory(node, 3, {
-    ...{ quota: 0, oomAction: 'cancel', spillAllowed: true, sql: SQL, bufferedBytes: 0 },
-    ...{ inTransaction: false, exceeded: () => {} },
+    quota: 0,
+    oomAction: 'cancel',
+    spillAllowed: true,
+    sql: SQL,
+    bufferedBytes: 0,
+    inTransaction: false,
+    exceeded: () => {},
   });
   for (let i = 0; i < alarms; i++) {
     session.begin(undefined);
@@ -67,9 +78,17 @@ test('v5.5 raises the alarm of the document’s example with the line it shows',
       `[memory-usage-alarm-ratio=0.8] ["record path"="${OLD_PATH}"]`,
   ]);
   const running = [
-    ...['The 10 SQLs with the most memory usage for OOM analysis', 'SQL 0: ', 'conn_id: 3'],
-    ...[`sql: ${SQL}`, '', 'The 10 SQLs with the most time usage for OOM analysis', 'SQL 0: '],
-    ...['conn_id: 3', `sql: ${SQL}`, '', ''],
+    'The 10 SQLs with the most memory usage for OOM analysis',
+    'SQL 0: ',
+    'conn_id: 3',
+    `sql: ${SQL}`,
+    '',
+    'The 10 SQLs with the most time usage for OOM analysis',
+    'SQL 0: ',
+    'conn_id: 3',
+    `sql: ${SQL}`,
+    '',
+    '',
   ].join('\n');
   const stamp = '2022-02-22T20:00:00Z';
   expect(files.all().map(([path]) => path)).toEqual([

@@ -62,8 +62,12 @@ class LimitWorld {
   readonly log: string[] = [];
   readonly files = new RecordFiles('oom_record');
   settings: LimitSettings = {
-    ...{ version: 1, limitBytes: 600 * MB, sessMinBytes: 128 * MB, gcTrigger: 0.7 },
-    ...{ alarmRatio: 0, keepRecords: 5 },
+    version: 1,
+    limitBytes: 600 * MB,
+    sessMinBytes: 128 * MB,
+    gcTrigger: 0.7,
+    alarmRatio: 0,
+    keepRecords: 5,
   };
   private readonly sessions = new Map<number, FakeSession>();
   readonly node;
@@ -90,8 +94,13 @@ class LimitWorld {
 
   session(id: number, tree: unknown = { kind: 'select' }): FakeSession {
     const memory = new SessionMemory(this.node, id, {
-      ...{ quota: 0, oomAction: 'cancel', spillAllowed: true, sql: '', bufferedBytes: 0 },
-      ...{ inTransaction: false, exceeded: () => {} },
+      quota: 0,
+      oomAction: 'cancel',
+      spillAllowed: true,
+      sql: '',
+      bufferedBytes: 0,
+      inTransaction: false,
+      exceeded: () => {},
     });
     const session = new FakeSession(id, memory, tree);
     this.sessions.set(id, session);

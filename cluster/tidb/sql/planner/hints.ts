@@ -34,8 +34,11 @@ export class Hints {
 
 /** Older names of the same hints. */
 const SYNONYMS: Readonly<Record<string, string>> = {
-  ...{ TIDB_HJ: 'HASH_JOIN', TIDB_SMJ: 'MERGE_JOIN', TIDB_INLJ: 'INL_JOIN' },
-  ...{ SM_JOIN: 'MERGE_JOIN', FORCE_INDEX: 'USE_INDEX' },
+  TIDB_HJ: 'HASH_JOIN',
+  TIDB_SMJ: 'MERGE_JOIN',
+  TIDB_INLJ: 'INL_JOIN',
+  SM_JOIN: 'MERGE_JOIN',
+  FORCE_INDEX: 'USE_INDEX',
 };
 
 /** Former names of join hints; messages name both. */
@@ -46,12 +49,13 @@ const FORMER: Readonly<Partial<Record<JoinHint['hint'], string>>> = {
 };
 
 /** Hints and options that change no plan here; SET_VAR is seen to before. */
+// biome-ignore format: a word list is easier to scan in rows
 const IDLE: ReadonlySet<string> = new Set([
-  ...['READ_FROM_STORAGE', 'QB_NAME', 'USE_TOJA', 'IGNORE_PLAN_CACHE', 'USE_PLAN_CACHE'],
-  ...['NO_INDEX_MERGE', 'READ_CONSISTENT_REPLICA', 'AGG_TO_COP', 'LIMIT_TO_COP', 'TIME_RANGE'],
-  ...['NTH_PLAN', 'USE_INDEX_MERGE', 'RESOURCE_GROUP', 'SET_VAR', 'HASH_JOIN_BUILD'],
-  ...['SQL_CALC_FOUND_ROWS', 'HASH_JOIN_PROBE', 'NO_MERGE_JOIN', 'NO_INDEX_JOIN', 'ORDER_INDEX'],
-  ...['NO_ORDER_INDEX', 'MERGE', 'NO_DECORRELATE', 'SEMI_JOIN_REWRITE'],
+  'READ_FROM_STORAGE', 'QB_NAME', 'USE_TOJA', 'IGNORE_PLAN_CACHE', 'USE_PLAN_CACHE',
+  'NO_INDEX_MERGE', 'READ_CONSISTENT_REPLICA', 'AGG_TO_COP', 'LIMIT_TO_COP', 'TIME_RANGE',
+  'NTH_PLAN', 'USE_INDEX_MERGE', 'RESOURCE_GROUP', 'SET_VAR', 'HASH_JOIN_BUILD',
+  'SQL_CALC_FOUND_ROWS', 'HASH_JOIN_PROBE', 'NO_MERGE_JOIN', 'NO_INDEX_JOIN', 'ORDER_INDEX',
+  'NO_ORDER_INDEX', 'MERGE', 'NO_DECORRELATE', 'SEMI_JOIN_REWRITE',
 ]);
 
 /** Reads hints as the parser leaves them: `HASH_JOIN(t1, t2)`. Unknown ones only earn a warning. */

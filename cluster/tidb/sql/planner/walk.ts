@@ -116,8 +116,20 @@ export function holds(tree: unknown, ...kinds: readonly Node['kind'][]): boolean
 
 /** Functions that must run in TiDB: they ask the session, or answer differently every time. */
 const SESSION_FUNCTIONS: ReadonlySet<string> = new Set([
-  ...['RAND', 'UUID', 'SLEEP', 'BENCHMARK', 'CONNECTION_ID', 'LAST_INSERT_ID', 'ROW_COUNT'],
-  ...['FOUND_ROWS', 'USER', 'CURRENT_USER', 'DATABASE', 'VERSION', 'GET_LOCK', 'RELEASE_LOCK'],
+  'RAND',
+  'UUID',
+  'SLEEP',
+  'BENCHMARK',
+  'CONNECTION_ID',
+  'LAST_INSERT_ID',
+  'ROW_COUNT',
+  'FOUND_ROWS',
+  'USER',
+  'CURRENT_USER',
+  'DATABASE',
+  'VERSION',
+  'GET_LOCK',
+  'RELEASE_LOCK',
 ]);
 
 /** Whether a second look at an expression may find another value, or have another effect. */
@@ -129,8 +141,17 @@ export function changes(expression: Expression): boolean {
 }
 
 const IMPURE: ReadonlySet<string> = new Set([
-  ...['user-variable', 'variable-assignment', 'system-variable', 'subquery', 'exists'],
-  ...['in-subquery', 'quantified', 'inserted-value', 'window', 'aggregate', 'default'],
+  'user-variable',
+  'variable-assignment',
+  'system-variable',
+  'subquery',
+  'exists',
+  'in-subquery',
+  'quantified',
+  'inserted-value',
+  'window',
+  'aggregate',
+  'default',
 ]);
 
 /** Whether a store can compute an expression: it depends on nothing but the row and constants. */

@@ -17,11 +17,27 @@ import {
 } from './temporal.ts';
 
 export const MONTH_NAMES = [
-  ...['January', 'February', 'March', 'April', 'May', 'June', 'July', 'August'],
-  ...['September', 'October', 'November', 'December'],
+  'January',
+  'February',
+  'March',
+  'April',
+  'May',
+  'June',
+  'July',
+  'August',
+  'September',
+  'October',
+  'November',
+  'December',
 ];
 export const DAY_NAMES = [
-  ...['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday'],
+  'Monday',
+  'Tuesday',
+  'Wednesday',
+  'Thursday',
+  'Friday',
+  'Saturday',
+  'Sunday',
 ];
 
 function ordinal(day: number): string {
@@ -92,11 +108,21 @@ type Parts = Record<Exclude<keyof CalendarParts, 'days'>, number>;
 type Takes = readonly [part: keyof Parts, digits: number, least: number, most: number];
 
 const TAKES: Readonly<Record<string, Takes>> = {
-  ...{ Y: ['year', 4, 0, 9999], y: ['year', 2, 0, 99], m: ['month', 2, 0, 12] },
-  ...{ c: ['month', 2, 0, 12], d: ['day', 2, 0, 31], e: ['day', 2, 0, 31] },
-  ...{ H: ['hour', 2, 0, 23], k: ['hour', 2, 0, 23], h: ['hour', 2, 1, 12] },
-  ...{ I: ['hour', 2, 1, 12], l: ['hour', 2, 1, 12], i: ['minute', 2, 0, 59] },
-  ...{ S: ['second', 2, 0, 59], s: ['second', 2, 0, 59], f: ['micro', 6, 0, 999_999] },
+  Y: ['year', 4, 0, 9999],
+  y: ['year', 2, 0, 99],
+  m: ['month', 2, 0, 12],
+  c: ['month', 2, 0, 12],
+  d: ['day', 2, 0, 31],
+  e: ['day', 2, 0, 31],
+  H: ['hour', 2, 0, 23],
+  k: ['hour', 2, 0, 23],
+  h: ['hour', 2, 1, 12],
+  I: ['hour', 2, 1, 12],
+  l: ['hour', 2, 1, 12],
+  i: ['minute', 2, 0, 59],
+  S: ['second', 2, 0, 59],
+  s: ['second', 2, 0, 59],
+  f: ['micro', 6, 0, 999_999],
 };
 
 const SHORT: Readonly<Record<string, string>> = { T: '%H:%i:%S', r: '%h:%i:%S %p' };

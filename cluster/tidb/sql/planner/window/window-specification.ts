@@ -34,7 +34,14 @@ const UNNAMED = '<unnamed window>';
 
 /** Functions that see the whole partition, even if a frame is given. */
 const FRAMELESS: ReadonlySet<string> = new Set([
-  ...['CUME_DIST', 'DENSE_RANK', 'LAG', 'LEAD', 'NTILE', 'PERCENT_RANK', 'RANK', 'ROW_NUMBER'],
+  'CUME_DIST',
+  'DENSE_RANK',
+  'LAG',
+  'LEAD',
+  'NTILE',
+  'PERCENT_RANK',
+  'RANK',
+  'ROW_NUMBER',
 ]);
 
 const CURRENT_ROW: FrameBound = { side: 'current-row', distance: undefined };
