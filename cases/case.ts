@@ -1,4 +1,4 @@
-import type { HistoryJudge } from '../checker/checker.ts';
+import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
 import type { CaseRandom } from './case-definition.ts';
@@ -49,5 +49,5 @@ export interface Case {
    */
   finish(ctx: CaseContext): Promise<void>;
   /** A fresh judge for histories of this case with these options; needs no run. */
-  judge(): HistoryJudge;
+  checker(): HistoryChecker;
 }

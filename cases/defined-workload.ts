@@ -1,4 +1,4 @@
-import { RuleJudge } from '../checker/rule-judge.ts';
+import { RuleChecker } from '../checker/rule-checker.ts';
 import { toInt } from '../cluster/shared/datum.ts';
 import type { CaseDefinition, Operation } from './case-definition.ts';
 import type { Workload } from './transactions/workload.ts';
@@ -8,7 +8,7 @@ export function workloadOf(definition: CaseDefinition): Workload {
   return {
     name,
     summary,
-    judgedAs: () => new RuleJudge(name, rules),
+    judgedAs: () => new RuleChecker(name, rules),
     defaults: concurrency === undefined ? {} : { concurrency },
     tables: () => tables,
     start: () => ({

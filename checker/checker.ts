@@ -43,7 +43,7 @@ export interface CheckResult {
 }
 
 /** Judges a history that is fed to it operation by operation, live or from disk. */
-export interface HistoryJudge {
+export interface HistoryChecker {
   /** Takes the next operation; keeps the data it needs. */
   observe(op: Op): void;
   /** Judges the observed operations. May be called once. Never throws. */

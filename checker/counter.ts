@@ -1,8 +1,8 @@
 import { entryOf } from './entry-of.ts';
 import { GrowingFloat64, GrowingInt32 } from './growing.ts';
 import { keyedValue } from './linear/object-model.ts';
+import { PlainChecker } from './recorded/checker.ts';
 import type { OperationEvent } from './recorded/event-reader.ts';
-import { PlainJudge } from './recorded/judge.ts';
 import { FAIL, OK } from './recorded/operations.ts';
 import { NIL } from './recorded/scalars.ts';
 
@@ -18,7 +18,7 @@ class Sums {
  * readings are marked as final, the counter need only be right in the end, and the others say
  * nothing.
  */
-export class CounterJudge extends PlainJudge {
+export class CounterChecker extends PlainChecker {
   readonly names = ['add', 'read'];
   private readonly read = this.scalars.codeOf('read');
   /** By operation: code of its counter, and the number that it adds. */

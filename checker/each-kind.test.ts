@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Op } from './history.ts';
-import { checkEachKind } from './rule-judge.ts';
+import { checkEachKind } from './rule-checker.ts';
 
 /** Operations with these outcomes, one after the other. */
 function history(f: string, outcomes: readonly Op['outcome'][]): Op[] {

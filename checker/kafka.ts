@@ -1,8 +1,8 @@
 import { entryOf } from './entry-of.ts';
 import { GrowingInt32 } from './growing.ts';
+import { PlainChecker } from './recorded/checker.ts';
 import type { OperationEvent } from './recorded/event-reader.ts';
 import type { Form } from './recorded/form.ts';
-import { PlainJudge } from './recorded/judge.ts';
 import { FAIL, OK } from './recorded/operations.ts';
 import { NIL } from './recorded/scalars.ts';
 
@@ -34,7 +34,7 @@ class Partition {
  * below one that was polled is polled, too. A consumer leaves none out and never goes back, unless
  * it subscribes to topics, whose partitions may move to others.
  */
-export class KafkaJudge extends PlainJudge {
+export class KafkaChecker extends PlainChecker {
   readonly names = 'send poll txn assign subscribe crash debug-topic-partitions'.split(' ');
   private readonly partitions = new Map<number, Partition>();
   /** By process and key: the last offset that it polled. */

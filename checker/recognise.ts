@@ -1,4 +1,4 @@
-import type { OperationEvent, OperationTaker } from './recorded/event-reader.ts';
+import type { OperationEvent, OperationSink } from './recorded/event-reader.ts';
 import { type Form, MAP } from './recorded/form.ts';
 import { FAIL, Operations } from './recorded/operations.ts';
 import { NIL } from './recorded/scalars.ts';
@@ -39,7 +39,7 @@ const DIFFERENT = 1000;
  * Recognises a history's workload by the words and the shape of its operations. Some operations
  * settle it; where only others come, as in a history of reads, the likeliest workload is taken.
  */
-export class Recogniser implements OperationTaker {
+export class Recogniser implements OperationSink {
   readonly operations = new Operations();
   /** The workload that is certain; undefined as long as none is. */
   certain: WorkloadName | undefined = undefined;

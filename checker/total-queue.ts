@@ -1,7 +1,7 @@
 import { entryOf } from './entry-of.ts';
 import { GrowingInt32 } from './growing.ts';
+import { PlainChecker } from './recorded/checker.ts';
 import type { OperationEvent } from './recorded/event-reader.ts';
-import { PlainJudge } from './recorded/judge.ts';
 import { INFO, OK } from './recorded/operations.ts';
 import { NIL } from './recorded/scalars.ts';
 
@@ -14,7 +14,7 @@ interface Tally {
  * All that goes into a queue comes out: the clients drain it at the end. An element may come out
  * twice, as from every queue that delivers at least once.
  */
-export class TotalQueueJudge extends PlainJudge {
+export class TotalQueueChecker extends PlainChecker {
   readonly names = ['enqueue', 'dequeue', 'drain'];
   private readonly enqueue = this.scalars.codeOf('enqueue');
   private readonly drain = this.scalars.codeOf('drain');

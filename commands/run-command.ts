@@ -12,9 +12,9 @@ import type { RunSummary } from '../runner/store/report.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { type OutFlags, resolve, runNamed } from './flags/resolve.ts';
+import { tellGithub } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
 import { type OutputFlags, printResult, type RunFlags, warn } from './shared/outcome.ts';
-import { tellGithub } from './shared/tell-github.ts';
 import { addToIndex } from './soak/write-index.ts';
 
 /** Tells the second process that it is one. */

@@ -147,7 +147,7 @@ export class Clockwork implements Case {
     await ctx.sleepUs(SECOND_US);
   }
 
-  judge() {
+  checker() {
     return { observe: () => {}, conclude: () => [valid('clockwork.ticks')] };
   }
 

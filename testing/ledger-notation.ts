@@ -1,6 +1,6 @@
 import type { CheckResult } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
-import { LedgerJudge } from '../checker/ledger/ledger.ts';
+import { LedgerChecker } from '../checker/ledger/ledger.ts';
 import { LEDGER_F, type ReadValue } from '../checker/ledger/ledger-ops.ts';
 
 /**
@@ -35,7 +35,7 @@ export function judgeScript(accounts: number, script: string): Map<string, Check
 
 /** Judges operations; a verification must succeed every ten minutes. */
 export function judgeHistory(accounts: number, ops: readonly Op[]): Map<string, CheckResult> {
-  const judge = new LedgerJudge({ accounts, verificationBoundUs: 600 * SECOND_US });
+  const judge = new LedgerChecker({ accounts, verificationBoundUs: 600 * SECOND_US });
   for (const op of ops) judge.observe(op);
   return new Map(judge.conclude().map((result) => [result.name, result]));
 }

@@ -1,4 +1,4 @@
-import type { HistoryJudge } from '../../checker/checker.ts';
+import type { HistoryChecker } from '../../checker/checker.ts';
 import type { HistoryHints, WorkloadName } from '../../checker/workloads.ts';
 import type { CaseRandom, NextOperation, Operation } from '../case-definition.ts';
 
@@ -52,7 +52,7 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
   readonly name: string;
   readonly summary: string;
   /** The workload of `wavetank check` that its histories are judged as, or a judge of its own. */
-  readonly judgedAs: WorkloadName | (() => HistoryJudge);
+  readonly judgedAs: WorkloadName | (() => HistoryChecker);
   /** Facts about the first rows, for the judge. */
   hints?(options: Options): HistoryHints;
   /** Of the options that it adds, and of shared ones that it has otherwise. */

@@ -23,7 +23,7 @@
  */
 
 import { type Anomaly, AnomalyLog, type Judgement } from '../recorded/anomaly.ts';
-import type { RecordedJudge } from '../recorded/judge.ts';
+import type { RecordedChecker } from '../recorded/checker.ts';
 import { FAIL } from '../recorded/operations.ts';
 import { findCycles } from './cycles.ts';
 import { dependencies } from './digraph.ts';
@@ -47,7 +47,7 @@ import {
 } from './without-cycles.ts';
 
 /** Judges transactions that append to lists, or write registers, and read. */
-export class IsolationJudge extends Transactions implements RecordedJudge {
+export class IsolationChecker extends Transactions implements RecordedChecker {
   conclude(isWhole: boolean): Judgement {
     const succeeded = this.operations.completed.length;
     const problem = problemOf(this, succeeded);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { OpFeed } from '../recorded/judge.ts';
+import { OpFeed } from '../recorded/checker.ts';
 import { Scalars } from '../recorded/scalars.ts';
 import { WORKLOADS } from '../workloads.ts';
 

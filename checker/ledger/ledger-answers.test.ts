@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../history.ts';
-import { LedgerJudge } from './ledger.ts';
+import { LedgerChecker } from './ledger.ts';
 import { LEDGER_F, type ReadingValue } from './ledger-ops.ts';
 
 const CONTRACT = { accounts: 2, verificationBoundUs: 1_000_000, memoryMix: {} };
@@ -13,7 +13,7 @@ function reading(value: Partial<ReadingValue>, error = ''): Partial<Op> {
 
 /** Result of the check for these readings. */
 function said(readings: readonly Partial<Op>[]) {
-  const judge = new LedgerJudge(CONTRACT);
+  const judge = new LedgerChecker(CONTRACT);
   for (const [index, op] of readings.entries()) {
     judge.observe({ index, process: 9, f: LEDGER_F.reading, ...op } as Op);
   }
@@ -52,6 +52,6 @@ test('where nothing was answered nothing is known', () => {
 });
 
 test('without readers there is no such check', () => {
-  const judge = new LedgerJudge({ accounts: 2, verificationBoundUs: 1 });
+  const judge = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
   expect(judge.conclude().map(({ name }) => name)).not.toContain('ledger.same-answer');
 });

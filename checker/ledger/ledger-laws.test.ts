@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeScript } from '../../testing/ledger-notation.ts';
 import type { Op } from '../history.ts';
-import { LedgerJudge } from './ledger.ts';
+import { LedgerChecker } from './ledger.ts';
 import { LEDGER_F, type ReadValue } from './ledger-ops.ts';
 
 const ACCOUNTS = 4;
@@ -108,7 +108,7 @@ describe('the ledger judge', () => {
       balances: [0],
     });
     const contiguous = (values: readonly ReadValue[]) => {
-      const judge = new LedgerJudge({ accounts: 2, verificationBoundUs: 1 });
+      const judge = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
       for (const [index, value] of values.entries()) judge.observe(readOp(index, value));
       return judge.conclude().find(({ name }) => name === 'ledger.causality-contiguous')?.verdict;
     };
@@ -118,7 +118,7 @@ describe('the ledger judge', () => {
   });
 
   it('says unknown, not valid, about a history it cannot read', () => {
-    const judge = new LedgerJudge({ accounts: 2, verificationBoundUs: 1 });
+    const judge = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
     judge.observe({ ...readOp(7, {}), f: LEDGER_F.transfer });
     for (const { verdict, cause } of judge.conclude()) {
       expect(verdict).toBe('unknown');

@@ -6,7 +6,7 @@ import type {
   StatementEvent,
 } from '../../cluster/tidb/index.ts';
 import type { CheckResult } from '../checker.ts';
-import { judgeQuota } from './quota.ts';
+import { checkQuota } from './quota.ts';
 import type { QuotaEvidence } from './quota-evidence.ts';
 
 const MIB = 2 ** 20;
@@ -76,7 +76,7 @@ const IN_ORDER = [
 ];
 
 function results(changes: Partial<QuotaEvidence>): CheckResult[] {
-  return judgeQuota({
+  return checkQuota({
     version: 'v5.5.0-nightly',
     measured: 40,
     actions: IN_ORDER,

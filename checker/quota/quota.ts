@@ -49,7 +49,7 @@ const CHECKS = {
 };
 
 /** Judges all rules, in the order of the table above. Never throws. */
-export function judgeQuota(evidence: QuotaEvidence): CheckResult[] {
+export function checkQuota(evidence: QuotaEvidence): CheckResult[] {
   const { measured, statements } = evidence;
   if (measured === 0) return runChecks<Episodes>(CHECKS, 'no statement held any memory');
   const over = statements.filter(({ quota, maxConsumed }) => quota > 0 && maxConsumed >= quota);

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { OperationEvent, OperationTaker } from './event-reader.ts';
+import type { OperationEvent, OperationSink } from './event-reader.ts';
 import { HistoryReader } from './history-reader.ts';
 import { Operations } from './operations.ts';
 import { Scalars } from './scalars.ts';
 
 /** Writes down what a reader hands over. */
-class Notebook implements OperationTaker {
+class Notebook implements OperationSink {
   readonly operations = new Operations();
   readonly lines: string[] = [];
 

@@ -1,6 +1,6 @@
-import { EventReader, type OperationTaker } from './event-reader.ts';
+import { EventReader, type OperationSink } from './event-reader.ts';
 import { Form } from './form.ts';
-import { FormReader, type FormTaker } from './form-reader.ts';
+import { FormReader, type FormSink } from './form-reader.ts';
 import type { Scalars } from './scalars.ts';
 
 /** Name of a `cas` that was answered with "the register holds something else". */
@@ -16,7 +16,7 @@ const LOGGED = /^(?:.*jepsen\.util\S*(?: -)? )?([^\s{]+)\s+:(invoke|ok|fail|info
  * A history's text, piece by piece, to a taker: operations as EDN or JSON, in one vector or one a
  * line, or lines of Jepsen's log, in which a failed `cas` is an answer.
  */
-export class HistoryReader implements FormTaker {
+export class HistoryReader implements FormSink {
   /** Lines that are no operation, and the first of them. */
   strangeLines = 0;
   firstStrange = '';
@@ -25,7 +25,7 @@ export class HistoryReader implements FormTaker {
   private readonly logged: FormReader;
   private readonly encoder = new TextEncoder();
 
-  constructor(taker: OperationTaker, scalars: Scalars) {
+  constructor(taker: OperationSink, scalars: Scalars) {
     const form = new Form(scalars);
     this.events = new EventReader(form, taker);
     this.reader = new FormReader(form, this);

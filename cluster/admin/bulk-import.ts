@@ -159,7 +159,7 @@ export class BulkImport implements Importer {
 
 /** The column as keys hold it (`keyValue`): itself, where no string ends with a blank. */
 function withoutPadding(column: Column): Column {
-  if (column.vacant || column.kind !== 'string') return column;
+  if (column.allNull || column.kind !== 'string') return column;
   const { dictionary, length } = column;
   const trimmed = new Map<number, number>();
   for (const [code, text] of dictionary.strings.entries()) {

@@ -212,7 +212,7 @@ function historyProperty(bugs: Bugs) {
     const world = new MvccWorld(bugs);
     const running = all.map((each) => runTransaction(world, each));
     interleave(world, running, order);
-    expect(world.judge()).toEqual([]);
+    expect(world.checker()).toEqual([]);
   });
 }
 
@@ -283,7 +283,7 @@ function chainProperty(bug: BugName | undefined) {
     const running = protocols.map((each) => runPosting(world, each));
     interleave(world, running, order);
     const rows = world.changedKeys();
-    return world.judge().length === 0 && rows.every((row, i) => row === `r${i + 2}`);
+    return world.checker().length === 0 && rows.every((row, i) => row === `r${i + 2}`);
   });
 }
 

@@ -1,5 +1,5 @@
-import { compose, type HistoryJudge } from '../../checker/checker.ts';
-import { WorkloadJudge } from '../../checker/workload-judge.ts';
+import { compose, type HistoryChecker } from '../../checker/checker.ts';
+import { WorkloadChecker } from '../../checker/workload-checker.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
 import { isForeign, labelOf } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
@@ -33,8 +33,8 @@ async function judgeAnew(
   if (isForeign(options.case) && request.workload !== undefined) {
     return checkHistory(path, piecesOf(path), request);
   }
-  const judge = (await kindOf(options.case)).make(options).judge();
-  if (!(judge instanceof WorkloadJudge)) return judgedBy(judge, path, labelOf(options.case));
+  const judge = (await kindOf(options.case)).make(options).checker();
+  if (!(judge instanceof WorkloadChecker)) return judgedBy(judge, path, labelOf(options.case));
   // The model depends on whose SQL the servers spoke, which the first operation says.
   for await (const op of readHistory(path)) {
     judge.observe(op);
@@ -45,7 +45,7 @@ async function judgeAnew(
 }
 
 async function judgedBy(
-  judge: HistoryJudge,
+  judge: HistoryChecker,
   file: string,
   workload: string,
 ): Promise<CheckedHistory> {

@@ -1,4 +1,4 @@
-import { ANOMALY_COUNTS } from '../../checker/workload-judge.ts';
+import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
 import type { Sighting } from '../../reports/causes.ts';
 import type { RunSummary } from '../../runner/store/report.ts';
 

@@ -1,6 +1,6 @@
 import { ruleOfCheck } from '../../checker/check-rules.ts';
 import { type CheckResult, compose } from '../../checker/checker.ts';
-import { ANOMALY_COUNTS } from '../../checker/workload-judge.ts';
+import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
 import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
 import { clockMs } from '../../reports/virtual-time.ts';

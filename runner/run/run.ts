@@ -12,8 +12,8 @@ import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
 import { assemble } from './assemble.ts';
+import { checkPartialRun } from './check-partial-run.ts';
 import { spareMemory } from './compiler.ts';
-import { judgeRemains } from './judge-remains.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
 import { simulateOnNode } from './simulate-on-node.ts';
@@ -160,7 +160,8 @@ async function retraceFailure(
 
 /** The report on a run whose history filled the disk; throws if it has no violation. */
 async function rescue(folder: RunFolder, error: unknown, request: RunRequest): Promise<RunReport> {
-  const found = error instanceof StoreError ? await judgeRemains(folder, request.given) : undefined;
+  const found =
+    error instanceof StoreError ? await checkPartialRun(folder, request.given) : undefined;
   if (found === undefined) throw error;
   request.unwritable?.(error as StoreError);
   return found;

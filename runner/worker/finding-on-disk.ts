@@ -21,8 +21,8 @@ export async function findingOnDisk(
 
 /** Loaded only when needed: workers die rarely, and the judges are large. */
 async function judgeNow(folder: RunFolder): Promise<RunSummary | undefined> {
-  const { judgeRemains } = await import('../run/judge-remains.ts');
-  return (await judgeRemains(folder))?.summary;
+  const { checkPartialRun } = await import('../run/check-partial-run.ts');
+  return (await checkPartialRun(folder))?.summary;
 }
 
 function recordOf(folder: RunFolder): RunRecord | undefined {

@@ -154,7 +154,7 @@ export class MvccWorld {
   }
 
   /** Checks the invariants of a world at rest. */
-  judge(): readonly string[] {
+  checker(): readonly string[] {
     for (const seen of this.observations) {
       const expected = this.modelValue(seen.key, seen.readTs);
       if (`${seen.value}` === `${expected}`) continue;

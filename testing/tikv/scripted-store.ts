@@ -26,9 +26,9 @@ import { memoryNode } from '../memory-node.ts';
 /** Rows of an answer, and bytes that they take as TiKV sends them: about 100 MiB, and no array. */
 const ROWS = 12_900_000;
 /** See above. */
-export const ANSWER_BYTES = encodedChunkBytes({ columns: [vacant(ROWS)], length: ROWS }, [BIGINT]);
+export const ANSWER_BYTES = encodedChunkBytes({ columns: [allNull(ROWS)], length: ROWS }, [BIGINT]);
 
-function vacant(rows: number): NumberColumn {
+function allNull(rows: number): NumberColumn {
   const column = new NumberColumn(0);
   column.length = rows;
   return column;
@@ -171,5 +171,5 @@ export function rowsOf(regions: number): number {
 
 function answer(processUs: number): CopReply {
   const keys = { processedKeys: ROWS, totalKeys: ROWS + 5 };
-  return { kind: 'cop', columns: [vacant(ROWS)], rows: ROWS, ...keys, processUs, waitUs: 0 };
+  return { kind: 'cop', columns: [allNull(ROWS)], rows: ROWS, ...keys, processUs, waitUs: 0 };
 }

@@ -141,7 +141,7 @@ async function load(cluster: LoadableCluster, ledger: LedgerRows): Promise<numbe
 function fillNumbers(column: Column | undefined, values: Float64Array, rows: number): void {
   if (column?.kind !== 'int') throw new Error('not a column of integers');
   column.floats = values.subarray(0, rows);
-  column.vacant = false;
+  column.allNull = false;
 }
 
 function fillGroups(column: Column | undefined, { group, length }: LedgerRows): void {
@@ -159,7 +159,7 @@ function fillAccounts(column: Column | undefined, ledger: LedgerRows): void {
   column.codes = ledger.account
     .subarray(0, ledger.length)
     .map((account) => codes[account] as number);
-  column.vacant = false;
+  column.allNull = false;
 }
 
 /** Lets the world run until a promise of its is settled. */

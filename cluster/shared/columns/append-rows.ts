@@ -13,11 +13,11 @@ export function appendRows(
   start: number,
   count: number,
 ): void {
-  if (to.vacant) to.furnish();
+  if (to.allNull) to.furnish();
   if (to.kind === 'int' && from.kind === 'int' && from.bigs !== undefined) to.widen();
   const at = to.length;
   to.reserve(at + count);
-  if (from.vacant) for (let i = 0; i < count; i++) to.set(at + i, null);
+  if (from.allNull) for (let i = 0; i < count; i++) to.set(at + i, null);
   else if (to.kind !== from.kind) {
     throw new Error(`cannot append a ${from.kind} column to a ${to.kind} column`);
   } else if (to.kind === 'string') {

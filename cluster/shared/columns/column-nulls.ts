@@ -9,7 +9,7 @@ export function hasNull(column: Column, rows: number): boolean {
 /** How many rows of `[from, to)` are NULL. */
 export function nullCount(column: Column, from: number, to: number): number {
   if (column.nullFree) return 0;
-  if (column.vacant) return to - from;
+  if (column.allNull) return to - from;
   let count = 0;
   if (column.kind === 'string') {
     const { codes } = column;

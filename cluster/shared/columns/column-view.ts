@@ -13,9 +13,9 @@ export function emptyLike(column: Column, capacity = 32): Column {
 export function columnView(column: Column, start: number, count: number): Column {
   const part = emptyLike(column, 0);
   part.length = count;
-  part.vacant = column.vacant;
+  part.allNull = column.allNull;
   part.nullFree = column.nullFree;
-  if (column.vacant) return part;
+  if (column.allNull) return part;
   const end = start + count;
   if (part.kind === 'string') part.codes = (column as StringColumn).codes.subarray(start, end);
   else {
@@ -39,7 +39,7 @@ export function isCopied(column: Column): boolean {
 
 /** Whether the rows of `next` from `from` on lie in memory right behind those of a view. */
 export function adjoins(view: Column, next: Column, from: number): boolean {
-  if (view.vacant || next.vacant || !follows(valuesOf(view), valuesOf(next), from)) return false;
+  if (view.allNull || next.allNull || !follows(valuesOf(view), valuesOf(next), from)) return false;
   if (view.kind !== 'int' || view.nulls === undefined) return true;
   const { nulls } = next as NumberColumn;
   return nulls !== undefined && follows(view.nulls, nulls, from);

@@ -1,5 +1,5 @@
 /** An array of `length` or more: the same one, or a copy at least twice as long, filled with 0. */
-export function withRoom<
+export function ensureCapacity<
   T extends Float64Array | Int32Array | Uint32Array | Uint16Array | Uint8Array,
 >(array: T, length: number): T {
   if (length <= array.length) return array;

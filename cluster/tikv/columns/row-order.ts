@@ -11,7 +11,7 @@ const EXACT_BITS = 53;
  * million keys take a few seconds, where comparing whole keys would take a minute.
  */
 export function rowOrder(columns: readonly Column[], rows: number): Int32Array {
-  const filled = columns.filter(({ vacant }) => !vacant);
+  const filled = columns.filter(({ allNull }) => !allNull);
   const order = new Int32Array(rows);
   for (const column of filled) if (column.kind === 'string') giveLabels(column, rows);
   const [first] = filled;

@@ -69,7 +69,7 @@ export function compareAt(
   dictionary: Dictionary,
 ): number {
   const value = bound.values[i] as Stored;
-  if (column.vacant || value === null || column.kind === 'real') {
+  if (column.allNull || value === null || column.kind === 'real') {
     return compareStored(column.get(row), value);
   }
   const lead = searchKey.numbers[NUMBERS * i] as number;

@@ -80,8 +80,8 @@ function gather(
   dictionary: Dictionary,
   rows: Int32Array,
 ): Column {
-  const taken = newColumn(kind, dictionary, column.vacant ? 0 : rows.length);
-  if (column.vacant) taken.length = rows.length;
+  const taken = newColumn(kind, dictionary, column.allNull ? 0 : rows.length);
+  if (column.allNull) taken.length = rows.length;
   else appendRows(taken, column, rows, 0, rows.length);
   taken.nullFree = !hasNull(taken, rows.length);
   return taken;

@@ -265,7 +265,7 @@ function equalRows(
   most: number,
 ): number {
   let i = 0;
-  if (own.kind === 'string' && copied.kind === 'string' && !own.vacant) {
+  if (own.kind === 'string' && copied.kind === 'string' && !own.allNull) {
     while (i < most && own.codes[rows[from + i] as number] === copied.codes[at + i]) i++;
   } else while (i < most && Object.is(own.get(rows[from + i] as number), copied.get(at + i))) i++;
   return i;

@@ -1,6 +1,6 @@
 import { cached } from '../../../shared/cached.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
-import { withRoom } from '../with-room.ts';
+import { ensureCapacity } from '../with-room.ts';
 
 /** Each code gets a slot of its own once that makes no more slots than this for a row. */
 const SPREAD = 64;
@@ -28,13 +28,13 @@ export class CodeGroups {
     const strings = dictionary.strings.length;
     const { hashed, count } = this;
     const most = count + rows;
-    if (hashed === undefined) this.slots = withRoom(this.slots, strings + 1);
+    if (hashed === undefined) this.slots = ensureCapacity(this.slots, strings + 1);
     else if (most > hashed.length) {
       const room = 2 ** (32 - Math.clz32(most));
       const direct = strings < SPREAD * most;
-      this.hashed = direct ? undefined : withRoom(hashed, room);
+      this.hashed = direct ? undefined : ensureCapacity(hashed, room);
       if (direct) this.spare = cached(SPARE, dictionary, () => []);
-      this.slots = withRoom(this.spare?.pop() ?? NONE, direct ? strings + 1 : 4 * room);
+      this.slots = ensureCapacity(this.spare?.pop() ?? NONE, direct ? strings + 1 : 4 * room);
       for (let at = 0; at < count; at++) this.slots[this.slotOf(hashed[at] as number)] = at + 1;
     }
   }

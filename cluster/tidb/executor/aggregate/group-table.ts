@@ -3,7 +3,7 @@ import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { take } from '../rows/columns.ts';
 import { KeyWords, keyColumns, NULL_WORD, WordTable } from '../rows/keys.ts';
-import { withRoom } from '../with-room.ts';
+import { ensureCapacity } from '../with-room.ts';
 import { CodeGroups } from './code-groups.ts';
 
 /**
@@ -26,8 +26,8 @@ export class GroupTable {
 
   /** Finds or opens the group of every row; how many were opened. */
   assign(keys: readonly Column[], length: number): number {
-    this.groups = withRoom(this.groups, length);
-    this.fresh = withRoom(this.fresh, length);
+    this.groups = ensureCapacity(this.groups, length);
+    this.fresh = ensureCapacity(this.fresh, length);
     const { groups, fresh, count: before } = this;
     const columns = keyColumns(keys, this.types);
     const codes = this.denseCodes(columns);

@@ -24,7 +24,7 @@ import { addDecimals, decimal, divideDecimals } from '../expression/decimal.ts';
 import { readValue, toStored, type Value } from '../expression/value.ts';
 import { LOAD_FACTOR } from '../go-map-bytes.ts';
 import { append, columnFor, computeColumn, take } from '../rows/columns.ts';
-import { withRoom } from '../with-room.ts';
+import { ensureCapacity } from '../with-room.ts';
 import {
   type Aggregate,
   type BitsName,
@@ -139,8 +139,8 @@ function lengthen(column: Column, count: number): void {
 
 function countColumn(counts: Float64Array, count: number): NumberColumn {
   const column = new NumberColumn(0);
-  column.vacant = false;
-  column.floats = withRoom(counts, count);
+  column.allNull = false;
+  column.floats = ensureCapacity(counts, count);
   column.length = count;
   return column;
 }
@@ -156,7 +156,7 @@ class CountState extends AggregateState {
   private counts = new Float64Array(0);
 
   update(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
-    this.counts = withRoom(this.counts, count);
+    this.counts = ensureCapacity(this.counts, count);
     const { counts } = this;
     const [arg] = this.aggregate.args;
     const column = arg === undefined ? undefined : computeColumn(ctx, arg, chunk);
@@ -168,7 +168,7 @@ class CountState extends AggregateState {
   }
 
   override merge(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
-    this.counts = withRoom(this.counts, count);
+    this.counts = ensureCapacity(this.counts, count);
     const column = computeColumn(ctx, this.arg, chunk);
     for (let row = 0; row < chunk.length; row++) {
       const group = groups[row] as number;
@@ -229,13 +229,13 @@ class SumState extends AggregateState {
 
   update(ctx: StatementContext, chunk: Chunk, { groups, count }: GroupedRows): void {
     const counts = this.counted && computeColumn(ctx, this.counted, chunk);
-    this.sums = withRoom(this.sums, count);
-    this.counts = withRoom(this.counts, count);
+    this.sums = ensureCapacity(this.sums, count);
+    this.counts = ensureCapacity(this.counts, count);
     const { type } = this.value;
     const column = computeColumn(ctx, this.value, chunk);
     const plain =
       type.kind === 'int' && !isWrapped(type) && column.kind === 'int' && column.bigs === undefined;
-    const ints = plain && !column.vacant ? column.floats : undefined;
+    const ints = plain && !column.allNull ? column.floats : undefined;
     const alone = ints !== undefined && count === 1 && counts === undefined;
     for (let row = alone ? this.addInts(ints, chunk.length) : 0; row < chunk.length; row++) {
       const value = ints === undefined ? readValue(column, row, type) : (ints[row] as number);
@@ -370,9 +370,9 @@ class VarianceState extends AggregateState {
   }
 
   private reserve(count: number): void {
-    this.counts = withRoom(this.counts, count);
-    this.sums = withRoom(this.sums, count);
-    this.squares = withRoom(this.squares, count);
+    this.counts = ensureCapacity(this.counts, count);
+    this.sums = ensureCapacity(this.sums, count);
+    this.squares = ensureCapacity(this.squares, count);
   }
 }
 
@@ -438,7 +438,7 @@ class ExtremeState extends AggregateState {
 
   /** Doubles that are ordered as the values are. */
   private plain(column: Column): Float64Array | undefined {
-    if (column.vacant || column.kind === 'string') return undefined;
+    if (column.allNull || column.kind === 'string') return undefined;
     return column.bigs === undefined && !isWrapped(this.arg.type) ? column.floats : undefined;
   }
 
@@ -596,8 +596,8 @@ class DistinctState extends AggregateState {
 
   update(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void {
     const { length } = chunk;
-    this.sizes = withRoom(this.sizes, rows.count);
-    this.buckets = withRoom(this.buckets, rows.count);
+    this.sizes = ensureCapacity(this.sizes, rows.count);
+    this.buckets = ensureCapacity(this.buckets, rows.count);
     const values = this.args.map((arg) => computeColumn(ctx, arg, chunk));
     const owners = countColumn(new Float64Array(rows.groups.subarray(0, length)), length);
     const opened = this.seen.assign([owners, ...values], length);

@@ -1,7 +1,7 @@
 import { cached } from '../../../shared/cached.ts';
 import { CodeSet } from '../rows/code-set.ts';
 import { isNullWord } from '../rows/keys.ts';
-import { withRoom } from '../with-room.ts';
+import { ensureCapacity } from '../with-room.ts';
 
 const TAG_WIDTH = 7;
 const TAG_BITS = 2 ** TAG_WIDTH - 1;
@@ -66,7 +66,7 @@ export class UniqueTable {
 
   /** Keeps the keys, which must not change. False: one is NULL or came twice; the table is void. */
   add(keys: CodedKeys): boolean {
-    const { codes, length, seconds = withRoom(ZEROS, length) } = keys;
+    const { codes, length, seconds = ensureCapacity(ZEROS, length) } = keys;
     for (let row = 0; row < length; row++) {
       const code = codes[row] as number;
       if (code >= this.places) this.places = code + 1;
@@ -101,9 +101,9 @@ export class UniqueTable {
    * @param lent a store gives these very rows to statement after statement
    */
   find(keys: CodedKeys, lent: boolean): number {
-    const { codes, length, seconds: others = withRoom(ZEROS, length) } = keys;
-    this.probe = withRoom(this.probe, length);
-    this.build = withRoom(this.build, length);
+    const { codes, length, seconds: others = ensureCapacity(ZEROS, length) } = keys;
+    this.probe = ensureCapacity(this.probe, length);
+    this.build = ensureCapacity(this.build, length);
     const { probe, build, rows, seconds } = this;
     if (lent && this.small) return this.sift(codes, others, length);
     const likely = this.tagged(codes, others, length);
@@ -168,7 +168,7 @@ export class UniqueTable {
   }
 
   private enter(
-    { codes, length, seconds = withRoom(ZEROS, length) }: CodedKeys,
+    { codes, length, seconds = ensureCapacity(ZEROS, length) }: CodedKeys,
     first: number,
   ): void {
     const { rows, tags } = this;

@@ -1,4 +1,4 @@
-import { withRoom } from '../with-room.ts';
+import { ensureCapacity } from '../with-room.ts';
 
 /** Codes of strings, and -1 for NULL, as a bit each: a million stay in the processor's cache. */
 export class CodeSet {
@@ -8,8 +8,8 @@ export class CodeSet {
 
   /** Adds the codes of some rows, which are below `end`; how many were new. */
   add(codes: Int32Array, length: number, end: number): number {
-    this.words = withRoom(this.words, (end >> 5) + 1);
-    this.fresh = withRoom(this.fresh, length);
+    this.words = ensureCapacity(this.words, (end >> 5) + 1);
+    this.fresh = ensureCapacity(this.fresh, length);
     const { words, fresh } = this;
     let count = 0;
     for (let row = 0; row < length; row++) {

@@ -32,7 +32,7 @@ export function append(
 /**
  * Rows of a chunk as a chunk of their own.
  *
- * @param wanted whether to copy each column, true where not given; the others are vacant
+ * @param wanted whether to copy each column, true where not given; the others are all-null
  */
 export function take(
   chunk: Chunk,

@@ -10,7 +10,7 @@ import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
-import { withRoom } from '../with-room.ts';
+import { ensureCapacity } from '../with-room.ts';
 import { computeColumn } from './columns.ts';
 
 /** The sort keys of a dictionary's texts in one collation; each is worked out once. */
@@ -24,11 +24,11 @@ const SORT_KEYS = new WeakMap<Dictionary, Map<string | undefined, SortKeys>>();
 
 /** A column as a key; itself, where texts compare by their characters. */
 export function keyColumn(column: Column, { collation }: SqlType): Column {
-  if (column.kind !== 'string' || column.vacant || !folds(collation)) return column;
+  if (column.kind !== 'string' || column.allNull || !folds(collation)) return column;
   const { dictionary, codes, length } = column;
   const all = cached(SORT_KEYS, dictionary, () => new Map<string | undefined, SortKeys>());
   const own = cached(all, collation, () => ({ keys: new Dictionary(), known: new Int32Array(0) }));
-  own.known = withRoom(own.known, dictionary.strings.length);
+  own.known = ensureCapacity(own.known, dictionary.strings.length);
   const { keys, known } = own;
   const keyed = new StringColumn(Math.max(1, length), keys);
   for (let row = 0; row < length; row++) {
@@ -85,20 +85,20 @@ export class KeyWords {
    * The words of a column's rows; the array may be longer, and is the column's own where it can be.
    */
   of(column: Column, length: number): Float64Array {
-    if (column.vacant) return new Float64Array(length).fill(NULL_WORD);
+    if (column.allNull) return new Float64Array(length).fill(NULL_WORD);
     if (column.kind === 'string') return this.ofStrings(column, length);
     return column.bigs ? this.ofWide(column, length) : this.ofFloats(column.floats, length);
   }
 
   /** As `of`, for where NULL equals nothing: NULLs may stay NaN, which equals nothing too. */
   ofUnequalNulls(column: Column, length: number): Float64Array {
-    const plain = !column.vacant && column.kind !== 'string' && column.bigs === undefined;
+    const plain = !column.allNull && column.kind !== 'string' && column.bigs === undefined;
     return plain ? column.floats : this.of(column, length);
   }
 
   /** The codes of a column, if they are its words as they are, but for NULL, which is -1. */
   codesOf(column: Column | undefined): Int32Array | undefined {
-    if (column?.kind !== 'string' || column.vacant) return undefined;
+    if (column?.kind !== 'string' || column.allNull) return undefined;
     this.home ??= column.dictionary;
     const isHome = this.home === column.dictionary && this.foreign.size === 0;
     return isHome && !hasPadding(this.home) ? column.codes : undefined;
@@ -209,8 +209,8 @@ export class WordTable {
   }
 
   private growKeys(): void {
-    this.hashes = withRoom(this.hashes, this.count);
-    this.keys = this.keys.map((words) => withRoom(words, this.count));
+    this.hashes = ensureCapacity(this.hashes, this.count);
+    this.keys = this.keys.map((words) => ensureCapacity(words, this.count));
   }
 
   private rehash(): void {

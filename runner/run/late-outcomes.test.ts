@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ToldOutcomes } from '../../checker/truth/told-outcomes.ts';
+import { AcknowledgedOutcomes } from '../../checker/truth/acknowledged-outcomes.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 
 test('a commit that is applied after its answer is compared before its fate is forgotten', () => {
@@ -9,7 +9,7 @@ test('a commit that is applied after its answer is compared before its fate is f
     fateOf: (startTs) => (isKnown(startTs) ? 'committed' : undefined),
     undecided: () => new Set(),
   };
-  const told = new ToldOutcomes(truth as Truth);
+  const told = new AcknowledgedOutcomes(truth as Truth);
   const op = { process: 0, f: 'transfer', value: null, invokedAtUs: 0, completedAtUs: 0 };
   for (; index < 110_000; index++) told.add({ ...op, outcome: 'ok', index, startTs: index });
   expect(told.conclude(true).verdict).toBe('valid');

@@ -23,7 +23,7 @@ const NO_LOGS: LogStore = { add() {}, window: () => windowOf([], 0) };
  * have followed. The report is kept as the run's own would have been. Undefined if there is no
  * violation.
  */
-export async function judgeRemains(
+export async function checkPartialRun(
   folder: RunFolder,
   given?: Given,
 ): Promise<RunReport | undefined> {
@@ -65,7 +65,7 @@ async function judged(
   workload: ReturnType<typeof caseFor>,
   bucketUs: number,
 ): Promise<SimulationResult> {
-  const judge = workload.judge();
+  const judge = workload.checker();
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketUs);
   let simulatedUs = 0;

@@ -1,8 +1,8 @@
 import { entryOf } from '../entry-of.ts';
 import { GrowingInt32, GrowingUint8 } from '../growing.ts';
 import { AnomalyLog, type Judgement } from '../recorded/anomaly.ts';
+import type { RecordedChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
-import type { RecordedJudge } from '../recorded/judge.ts';
 import { FAIL, OK, Operations } from '../recorded/operations.ts';
 import { NIL, type Scalars } from '../recorded/scalars.ts';
 import { ANYTHING, type Call, type ObjectModel, SILENT, type TimedCall } from './object-model.ts';
@@ -18,7 +18,7 @@ const FIRST_EFFORT = 10_000;
  * between its begin and its end. Every key is judged by itself, since a history is linearizable if
  * each of its objects is.
  */
-export class LinearJudge implements RecordedJudge {
+export class LinearChecker implements RecordedChecker {
   readonly operations = new Operations();
   readonly names: readonly string[];
   private readonly kinds: ReadonlyMap<number, number>;

@@ -18,7 +18,7 @@ interface Claim extends Pick<Op, 'index' | 'f' | 'outcome' | 'error'> {
  * Only a simulation knows these; a history does not. So a wrong outcome is found even if the case
  * never reads the rows that would reveal it to a checker.
  */
-export class ToldOutcomes {
+export class AcknowledgedOutcomes {
   private claims: Claim[] = [];
   private added = 0;
   private compared = 0;

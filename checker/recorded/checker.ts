@@ -1,12 +1,12 @@
 import type { Op } from '../history.ts';
 import { AnomalyLog, type Judgement } from './anomaly.ts';
-import type { OperationEvent, OperationTaker } from './event-reader.ts';
+import type { OperationEvent, OperationSink } from './event-reader.ts';
 import { Form } from './form.ts';
 import { Operations, OUTCOMES } from './operations.ts';
 import { NIL, type Scalars } from './scalars.ts';
 
 /** Judges one kind of workload, wherever its history comes from. */
-export interface RecordedJudge extends OperationTaker {
+export interface RecordedChecker extends OperationSink {
   /**
    * Judges the operations taken. May be called once.
    *
@@ -16,7 +16,7 @@ export interface RecordedJudge extends OperationTaker {
 }
 
 /** A judge that looks at one operation after the other. */
-export abstract class PlainJudge implements RecordedJudge {
+export abstract class PlainChecker implements RecordedChecker {
   abstract readonly names: readonly string[] | undefined;
   readonly operations = new Operations();
   protected readonly log = new AnomalyLog(this.operations, (operation) => this.spell(operation));
@@ -45,7 +45,7 @@ export class OpFeed {
   private readonly form: Form;
 
   constructor(
-    private readonly taker: OperationTaker,
+    private readonly taker: OperationSink,
     scalars: Scalars,
   ) {
     this.form = new Form(scalars);

@@ -1,4 +1,4 @@
-import { LinearJudge } from '../linear/judge.ts';
+import { LinearChecker } from '../linear/checker.ts';
 import { AnomalyLog, type Judgement } from '../recorded/anomaly.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import type { Scalars } from '../recorded/scalars.ts';
@@ -6,7 +6,7 @@ import { EtcdModel, WATCH } from './model.ts';
 import { type HashedText, plainValue } from './store.ts';
 
 /** Judges what etcd's robustness tests keep: the requests of each client, and its watches. */
-export class EtcdJudge extends LinearJudge {
+export class EtcdChecker extends LinearChecker {
   private readonly watches: Watch[] = [];
 
   constructor(

@@ -1,4 +1,4 @@
-import { type CheckResult, type HistoryJudge, unknown, valid } from './checker.ts';
+import { type CheckResult, type HistoryChecker, unknown, valid } from './checker.ts';
 import { entryOf } from './entry-of.ts';
 import { runChecks } from './findings.ts';
 import type { Op } from './history.ts';
@@ -6,10 +6,10 @@ import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { messageOf } from './mistake.ts';
 import { PROGRESS_CHECK } from './progress.ts';
 import type { Rule } from './rule.ts';
-import { SETUP } from './workload-judge.ts';
+import { SETUP } from './workload-checker.ts';
 
 /** Judges a history by rules that are written as functions, and by whether clients recover. */
-export class RuleJudge implements HistoryJudge {
+export class RuleChecker implements HistoryChecker {
   private readonly rules: readonly (readonly [name: string, rule: Rule])[];
   private readonly history: Op[] = [];
   private readonly progress: Op[] = [];

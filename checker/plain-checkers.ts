@@ -1,7 +1,7 @@
 import { entryOf } from './entry-of.ts';
+import { PlainChecker } from './recorded/checker.ts';
 import type { OperationEvent } from './recorded/event-reader.ts';
 import { type Form, HistoryProblem, MAP } from './recorded/form.ts';
-import { PlainJudge } from './recorded/judge.ts';
 import { FAIL, OK } from './recorded/operations.ts';
 import { NIL, type Scalars } from './recorded/scalars.ts';
 
@@ -11,7 +11,7 @@ import { NIL, type Scalars } from './recorded/scalars.ts';
  * Transfers move money between accounts, and every reading of all accounts is one snapshot: its
  * sum never changes, and no balance is below 0. Accounts may be absent as long as they are empty.
  */
-export class BankJudge extends PlainJudge {
+export class BankChecker extends PlainChecker {
   readonly names = ['read', 'transfer'];
   private readonly read = this.scalars.codeOf('read');
   private sum = this.total;
@@ -75,7 +75,7 @@ export class BankJudge extends PlainJudge {
  * which are there, `read [chain [elements]]`. A reading that shows an element shows all that had
  * been added before it.
  */
-export class SequentialJudge extends PlainJudge {
+export class SequentialChecker extends PlainChecker {
   readonly names = ['write', 'read'];
   private readonly write = this.scalars.codeOf('write');
   /** By chain: elements whose adding is known to have succeeded, in their order. */
@@ -119,7 +119,7 @@ interface Height {
  * A counter never goes back: an operation that begins after another has ended sees no less, and no
  * two increments give the same value.
  */
-export class MonotonicJudge extends PlainJudge {
+export class MonotonicChecker extends PlainChecker {
   readonly names = ['inc', 'read'];
   private readonly increment = this.scalars.codeOf('inc');
   /** By key: each new height, in the order in which it became known. */
@@ -183,7 +183,7 @@ interface Reading {
  * is the later: it has all that the other has. Where each has something that the other has not,
  * two writes were seen in two orders.
  */
-export class LongForkJudge extends PlainJudge {
+export class LongForkChecker extends PlainChecker {
   readonly names = undefined;
   private readonly read = new Set(['r', 'read', 'get'].map((word) => this.scalars.codeOf(word)));
   /** By the keys of a group: the states that it was read in. */
@@ -233,7 +233,7 @@ function hasMore(one: Reading, other: Reading): boolean {
 }
 
 /** Clients have ids generated, and no two get the same. */
-export class UniqueIdsJudge extends PlainJudge {
+export class UniqueIdsChecker extends PlainChecker {
   readonly names = ['generate'];
   /** By code of an id: the operation that got it. */
   private readonly owners = new Map<number, number>();

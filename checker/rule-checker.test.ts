@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from './history.ts';
 import type { Rule } from './rule.ts';
-import { RuleJudge } from './rule-judge.ts';
+import { RuleChecker } from './rule-checker.ts';
 
 const READ: Op = {
   index: 0,
@@ -21,7 +21,7 @@ test.each([
   ['a promise', Promise.resolve(), 'unknown', /^the rule returned neither/],
   ['no cause', { ops: [0] }, 'unknown', /^the rule returned neither/],
 ])('a rule may return %s', (_, returned, verdict, cause) => {
-  const judge = new RuleJudge('mine', { rule: (() => returned) as Rule });
+  const judge = new RuleChecker('mine', { rule: (() => returned) as Rule });
   judge.observe(READ);
   const [result] = judge.conclude();
   expect(result).toMatchObject({ name: 'mine.rule', verdict });
@@ -32,7 +32,7 @@ test('a rule that fails names its place', () => {
   const rule: Rule = () => {
     throw new Error('no inventory');
   };
-  const judge = new RuleJudge('mine', { rule });
+  const judge = new RuleChecker('mine', { rule });
   judge.observe(READ);
   const [result] = judge.conclude();
   expect(result?.verdict).toBe('unknown');

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../history.ts';
-import { OpFeed } from '../recorded/judge.ts';
+import { OpFeed } from '../recorded/checker.ts';
 import { Scalars } from '../recorded/scalars.ts';
 import { WORKLOADS } from '../workloads.ts';
 

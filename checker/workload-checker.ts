@@ -1,11 +1,11 @@
-import { type CheckResult, guarded, type HistoryJudge, unknown, valid } from './checker.ts';
+import { type CheckResult, guarded, type HistoryChecker, unknown, valid } from './checker.ts';
 import { runChecks } from './findings.ts';
 import type { Op } from './history.ts';
 import { isForbiddenBy, type ModelName } from './isolation/models.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from './progress.ts';
 import type { Anomaly } from './recorded/anomaly.ts';
-import { OpFeed, type RecordedJudge } from './recorded/judge.ts';
+import { OpFeed, type RecordedChecker } from './recorded/checker.ts';
 import { Scalars } from './recorded/scalars.ts';
 import { type HistoryHints, WORKLOADS, type WorkloadName } from './workloads.ts';
 
@@ -42,9 +42,9 @@ const PROMISES: Readonly<Record<SetupValue['dialect'], Readonly<Record<string, M
  * Judges a run of a case by the same judge that `wavetank check` has for its histories, and by
  * whether each client got on once all was healed.
  */
-export class WorkloadJudge implements HistoryJudge {
+export class WorkloadChecker implements HistoryChecker {
   private readonly name: string;
-  private readonly judge: RecordedJudge;
+  private readonly judge: RecordedChecker;
   private readonly feed: OpFeed;
   private readonly progress: Op[] = [];
   private dialect: SetupValue['dialect'] = 'tidb';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { WorkloadJudge } from './workload-judge.ts';
+import { WorkloadChecker } from './workload-checker.ts';
 
 /** Judges a run of a case whose operations end 10 µs after one another. */
 function judged(workload: 'bank' | 'list-append', f: string, values: readonly unknown[]) {
-  const judge = new WorkloadJudge(workload, workload, 'repeatable-read');
+  const judge = new WorkloadChecker(workload, workload, 'repeatable-read');
   values.forEach((value, index) => {
     const times = { invokedAtUs: 10, completedAtUs: 20 + 10 * index };
     judge.observe({ index, process: index, f, outcome: 'ok', value, ...times });
@@ -29,7 +29,7 @@ test('the worst anomaly is told, with the time at which it was seen, and all are
 
 test('a single reading proves a bank right or wrong whose first balances are known', () => {
   const judgeReading = (total: number) => {
-    const judge = new WorkloadJudge('bank', 'bank', 'repeatable-read', { total });
+    const judge = new WorkloadChecker('bank', 'bank', 'repeatable-read', { total });
     const read = { f: 'read', outcome: 'ok', value: { a: 5, b: 5 } } as const;
     judge.observe({ ...read, index: 0, process: 0, invokedAtUs: 0, completedAtUs: 1 });
     return judge.conclude()[0];
@@ -42,7 +42,7 @@ test('a single reading proves a bank right or wrong whose first balances are kno
 });
 
 test('a bank in which every transfer failed proves nothing', () => {
-  const judge = new WorkloadJudge('bank', 'bank', 'repeatable-read');
+  const judge = new WorkloadChecker('bank', 'bank', 'repeatable-read');
   const ops = [
     { f: 'read', outcome: 'ok', value: { a: 5, b: 5 } },
     { f: 'transfer', outcome: 'fail', value: { from: 'a', to: 'b' }, error: '1205 Lock wait' },
@@ -77,7 +77,7 @@ test('the steps of a cycle name their operations', () => {
 });
 
 test('a read that fits nowhere is told with its predecessor and the writes open beside it', () => {
-  const judge = new WorkloadJudge('register', 'cas-register', 'repeatable-read');
+  const judge = new WorkloadChecker('register', 'cas-register', 'repeatable-read');
   const ops = [
     { f: 'write', value: ['x', 1], invokedAtUs: 10, completedAtUs: 20 },
     { f: 'write', value: ['x', 2], invokedAtUs: 30, completedAtUs: 40 },

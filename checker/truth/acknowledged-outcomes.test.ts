@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import type { Fate } from '../../cluster/invariants/transaction-rules.ts';
 import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
 import type { Op } from '../history.ts';
-import { ToldOutcomes } from './told-outcomes.ts';
+import { AcknowledgedOutcomes } from './acknowledged-outcomes.ts';
 
 /** The check's result for operations, each with the fate of its transaction. */
 function judged(
   ops: readonly (readonly [outcome: Op['outcome'], fate: Fate | undefined])[],
   { locked = [] as readonly number[], unanswered = [] as readonly number[], isOver = true } = {},
 ) {
-  const told = new ToldOutcomes({
+  const told = new AcknowledgedOutcomes({
     ...NOTHING_KNOWN,
     fateOf: (startTs) => ops[startTs]?.[1],
     undecided: () => new Set(locked),
