@@ -10,7 +10,7 @@ const ALONE = ['runner/run/run.test.ts'];
 
 /** Files that wait for servers, installations and timeouts more than they compute. */
 const WAITING =
-  /(?:real-servers|own-servers|endings|kubernetes|soak-target|soak-ends|soak-queue|\/soak)\.test/;
+  /(?:real-servers|own-servers|endings|kubernetes|soak-target|soak-ends|soak-queue|soak-command|\/soak)\.test/;
 /** One of them is begun beside so many others: together they would leave the machine idle. */
 const SPACING = 4;
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RunReport } from '../runner/store/report.ts';
+import type { RunReport } from '../reports/model/run-report.ts';
 import { PROGRAM } from '../testing/program.ts';
 import { installPackage } from '../testing/servers/system-package.ts';
 

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
+import type { RunSummary } from '../reports/model/run-report.ts';
 import { renderText } from '../reports/text/text.ts';
 import { optimiseEarly } from '../runner/run/compiler.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
@@ -8,7 +9,6 @@ import { progressOn, SILENT } from '../runner/run/progress.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
-import type { RunSummary } from '../runner/store/report.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { type OutFlags, resolve, runNamed } from './flags/resolve.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { IndexedRun } from '../commands/soak/store-index.ts';
 import { causesOf } from './causes.ts';
+import type { IndexedRun } from './model/store-index.ts';
 
 function run(verdict: IndexedRun['verdict'], signature: string, startedAt: string): IndexedRun {
   return {

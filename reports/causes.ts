@@ -1,5 +1,5 @@
-import type { IndexedRun } from '../commands/soak/store-index.ts';
 import { groupBy } from './group-by.ts';
+import type { IndexedRun } from './model/store-index.ts';
 
 /** Runs that failed by one defect, as far as the checks tell. */
 export interface Cause {

@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { PlannedFault } from '../nemesis/fault.ts';
-import type { RunReport } from '../runner/store/report.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
 import { buildPage } from '../tools/build/build-page.ts';
 import { renderHtml } from './html.ts';
+import type { RunReport } from './model/run-report.ts';
 import type { ShrunkRun } from './page-data.ts';
 
 const withPage = shareBrowser();

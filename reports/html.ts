@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { IndexedRun, IndexedSoak, StoreIndex } from '../commands/soak/store-index.ts';
-import type { RunReport } from '../runner/store/report.ts';
+import type { RunReport } from './model/run-report.ts';
+import type { IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
 import { type ShrunkRun, type StorePageData, toPageData } from './page-data.ts';
 import { escapeHtml, fillPage, readTemplate, simulationPath } from './template.ts';
 import { renderText } from './text/text.ts';

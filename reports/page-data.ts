@@ -1,15 +1,10 @@
 import type { Op } from '../checker/history.ts';
-import type { Reproduction } from '../commands/reproduce/reproduction.ts';
 import type { ContributionInWords, ShrinkReport } from '../commands/shrink/shrink-report.ts';
-import type { StoreIndex } from '../commands/soak/store-index.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
-import type {
-  MemoryReport,
-  OperationSeries,
-  RunReport,
-  Violation,
-} from '../runner/store/report.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
+import type { Reproduction } from './model/reproduction.ts';
+import type { MemoryReport, OperationSeries, RunReport, Violation } from './model/run-report.ts';
+import type { StoreIndex } from './model/store-index.ts';
 import { operationWords } from './text/operation-words.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../checker/checker.ts';
-import type { IssueLine, Reproduction } from '../commands/reproduce/reproduction.ts';
-import type { RunSummary } from '../runner/store/report.ts';
+import type { IssueLine, Reproduction } from './model/reproduction.ts';
+import type { RunSummary } from './model/run-report.ts';
 import { span } from './virtual-time.ts';
 import { bytes, count } from './wording.ts';
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { IndexedRun, IndexedSoak, StoreIndex } from '../commands/soak/store-index.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
 import { buildPage } from '../tools/build/build-page.ts';
 import { renderAddedRun, renderStoreHtml } from './html.ts';
+import type { IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
 
 const withPage = shareBrowser();
 

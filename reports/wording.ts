@@ -1,6 +1,6 @@
 import type { CheckResult, VerdictKind } from '../checker/checker.ts';
-import type { RunSummary } from '../runner/store/report.ts';
 import { groupBy } from './group-by.ts';
+import type { RunSummary } from './model/run-report.ts';
 import { span } from './virtual-time.ts';
 
 /** Verdict as a sign that reads without colour. */

@@ -3,12 +3,12 @@ import { compose, type Verdict } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';
 import type { Plan } from '../nemesis/plan.ts';
+import type { LogLine } from '../reports/model/run-report.ts';
 import { assemble } from '../runner/run/assemble.ts';
 import { simulate } from '../runner/run/simulate.ts';
 import { type SimulationResult, UNWATCHED } from '../runner/run/simulation.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
-import type { LogLine } from '../runner/store/report.ts';
 
 /** A whole run, and everything that came out of it, with no file written. */
 export interface RunInMemory {

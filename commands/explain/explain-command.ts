@@ -1,10 +1,10 @@
-import { renderExplanation } from '../../reports/text/incident-text.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
 import { piecesOfFile } from '../check/check-files.ts';
 import type { Explanation, LogExtent } from './incident.ts';
+import { renderExplanation } from './incident-text.ts';
 import { Incidents } from './incidents.ts';
 import { filesInArchive, isArchive } from './log-archive.ts';
 import { LogReader } from './log-reader.ts';

@@ -1,8 +1,8 @@
 import pLimit from 'p-limit';
 import { hashText } from '../../cluster/sim/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
+import type { Versions } from '../../reports/model/run-report.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
-import type { Versions } from '../../runner/store/report.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { ALL_CASES, optionsOfSeed } from '../soak/draw-run.ts';

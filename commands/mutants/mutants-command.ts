@@ -1,14 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import {
-  blindMarkdown,
-  blindPartOf,
-  renderBlindText,
-  withBlindPart,
-} from '../../reports/text/blind-text.ts';
-import { renderMutantsMarkdown } from '../../reports/text/mutants-markdown.ts';
-import { mutantCells, renderMutantsText } from '../../reports/text/mutants-text.ts';
 import { readText } from '../../runner/settings/read-text.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
@@ -25,10 +17,13 @@ import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, sayFor } from '../shared/outcome.ts';
 import { type BlindReport, searchBlindly } from './blind.ts';
+import { blindMarkdown, blindPartOf, renderBlindText, withBlindPart } from './blind-text.ts';
 import type { MutantRecipe } from './mutant-recipe.ts';
 import { MUTANT_RECIPES, NEVER_ALONE, SEEN_ELSEWHERE } from './mutant-recipes.ts';
 import { isProved, type MutantResult, runMutants } from './mutants.ts';
+import { renderMutantsMarkdown } from './mutants-markdown.ts';
 import { composeMutantsReport } from './mutants-report.ts';
+import { mutantCells, renderMutantsText } from './mutants-text.ts';
 
 /** `wavetank mutants`: every seeded defect must be seen, and nothing without one. */
 export async function mutantsCommand(

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { planProblems } from '../../nemesis/plan-problems.ts';
-import { renderMutantsMarkdown } from '../../reports/text/mutants-markdown.ts';
-import { renderMutantsText } from '../../reports/text/mutants-text.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
 import { adversityOf, fault, hot, type MutantRecipe, nameOf, optionsOf } from './mutant-recipe.ts';
 import { MUTANT_RECIPES, SEEN_ELSEWHERE } from './mutant-recipes.ts';
 import { type MutantResult, type MutantsRequest, runMutants } from './mutants.ts';
+import { renderMutantsMarkdown } from './mutants-markdown.ts';
 import { composeMutantsReport } from './mutants-report.ts';
+import { renderMutantsText } from './mutants-text.ts';
 
 let folder = '';
 beforeEach(() => {

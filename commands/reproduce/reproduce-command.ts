@@ -1,5 +1,5 @@
+import type { ColumnResult } from '../../reports/model/reproduction.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
-import { renderServerReproduction } from '../../reports/text/server-reproduction-text.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
@@ -15,7 +15,7 @@ import { printResult, sayFor } from '../shared/outcome.ts';
 import { COLUMNS } from './issue-32624.ts';
 import { reproduceOnServer } from './on-server.ts';
 import { reproduce } from './reproduce.ts';
-import type { ColumnResult } from './reproduction.ts';
+import { renderServerReproduction } from './server-reproduction-text.ts';
 import { writeReproduction } from './write-reproduction.ts';
 
 const SIMULATED = ['seed', 'scale', 'runTime', 'nemesis', 'jobs', 'timeout'] as const;

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { reproduce } from './reproduce.ts';
-import type { Reproduction } from './reproduction.ts';
 
 let folder = '';
 beforeEach(() => {

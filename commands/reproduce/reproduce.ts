@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import pLimit from 'p-limit';
+import type { ColumnResult, Reproduction } from '../../reports/model/reproduction.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
@@ -8,7 +9,6 @@ import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { COLUMNS, type Column, ISSUE_LOG, ISSUE_RUN } from './issue-32624.ts';
 import { type MemoryLineKind, runsOf, wordsOf } from './memory-lines.ts';
-import type { ColumnResult, Reproduction } from './reproduction.ts';
 import { reportOf } from './write-reproduction.ts';
 
 /**

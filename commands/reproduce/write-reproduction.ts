@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import type { Reproduction } from '../../reports/model/reproduction.ts';
+import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import type { ReproductionPicture } from '../../reports/page-data.ts';
 import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
-import type { RunReport, RunSummary } from '../../runner/store/report.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
-import type { Reproduction } from './reproduction.ts';
 
 /**
  * Writes a reproduction into a folder of its own, `<out>/reproduce/<time>-<issue>-<seed>`: as JSON,

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import { parseDuration, SECOND_US } from '../../runner/settings/duration.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import type { RunReport } from '../../runner/store/report.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 
 /** Word for the moment at which a kept run went wrong. */

@@ -1,6 +1,6 @@
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import { ruleIn } from '../../runner/run/run-checks.ts';
 import type { Failure, TrialAnswer } from '../../runner/run/trial.ts';
-import type { RunSummary } from '../../runner/store/report.ts';
 import type { Anomaly } from './shrink-report.ts';
 
 /** The check and rule that decided the verdict of an invalid run; undefined for any other. */

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import { render } from '../../runner/report/render.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { repeatableRecord } from '../../runner/store/repeatable-record.ts';
-import type { RunReport } from '../../runner/store/report.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { anomalyOf } from './anomaly.ts';

@@ -1,11 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
+import type {
+  Indexed,
+  IndexedRun,
+  IndexedSoak,
+  StoreIndex,
+} from '../../reports/model/store-index.ts';
 import { labelOf } from '../../runner/settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';
 import { sightingIn } from './soak-signature.ts';
-import type { Indexed, IndexedRun, IndexedSoak, StoreIndex } from './store-index.ts';
 
 const COMMIT_CHARS = 8;
 /** Cause shown for a run or a soak that never came to its end, or has not yet. */

@@ -1,7 +1,5 @@
 import { join } from 'node:path';
 import { githubNoteOfSoak } from '../../reports/ci/github.ts';
-import { renderSoakJunit } from '../../reports/ci/soak-junit.ts';
-import { renderSoakText } from '../../reports/text/soak-text.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { outOf } from '../flags/resolve.ts';
 import { tellGithub } from '../shared/github-output.ts';
@@ -9,9 +7,11 @@ import { type OutputFlags, printResult } from '../shared/outcome.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 import type { SoakEnd } from './soak.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
+import { renderSoakJunit } from './soak-junit.ts';
 import type { MergeFlags } from './soak-options.ts';
 import { composeSoakReport, type SoakReport } from './soak-report.ts';
 import { SEED_RANGE } from './soak-seeds.ts';
+import { renderSoakText } from './soak-text.ts';
 import { INDEX, writeIndex } from './write-index.ts';
 
 export interface EndedSoak {

@@ -1,6 +1,6 @@
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
-import type { RunSummary } from '../../runner/store/report.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { findingOnDisk } from '../../runner/worker/finding-on-disk.ts';

@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import type { RunSummary } from '../../runner/store/report.ts';
 
 /**
  * Outcomes of one seed, from best to worst. A finding about the database outranks an unknown

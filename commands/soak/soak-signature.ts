@@ -1,6 +1,6 @@
 import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
 import type { Sighting } from '../../reports/causes.ts';
-import type { RunSummary } from '../../runner/store/report.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
 
 /** A signature longer than this is a whole log, not a name. */
 const SIGNATURE_CHARS = 160;

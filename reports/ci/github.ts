@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { SoakReport } from '../../commands/soak/soak-report.ts';
-import type { RunReport } from '../../runner/store/report.ts';
+import type { RunReport } from '../model/run-report.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 
 /** Output of a command that GitHub shows in a workflow. */

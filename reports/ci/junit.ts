@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { RunReport } from '../../runner/store/report.ts';
+import type { RunReport } from '../model/run-report.ts';
 import { escapeHtml } from '../template.ts';
 import { clockMs } from '../virtual-time.ts';
 import { seededDefects } from '../wording.ts';

@@ -1,4 +1,4 @@
-import type { MemoryReport, Phase } from '../../runner/store/report.ts';
+import type { MemoryReport, Phase } from '../model/run-report.ts';
 
 /**
  * Thinning of a time series that keeps its spikes and stalls.

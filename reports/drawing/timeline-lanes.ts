@@ -1,6 +1,6 @@
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import type { Outage, RunReport, Scene } from '../../runner/store/report.ts';
 import { groupBy } from '../group-by.ts';
+import type { Outage, RunReport, Scene } from '../model/run-report.ts';
 import type { PageOperation, ShrunkRun } from '../page-data.ts';
 import { clockMs, span } from '../virtual-time.ts';
 import type { TimeWindow } from './downsample.ts';

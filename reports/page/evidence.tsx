@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ChainEntry } from '../../checker/ledger/chain-excerpt.ts';
-import type { Scene } from '../../runner/store/report.ts';
 import { courseEndUs, drawScene, shrunkLanes } from '../drawing/timeline-lanes.ts';
+import type { Scene } from '../model/run-report.ts';
 import type { PageData, PageOperation, ShrunkRun } from '../page-data.ts';
 import { noReturnInWords, sizeInWords } from '../text/run-size.ts';
 import { clockMs, span } from '../virtual-time.ts';

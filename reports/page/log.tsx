@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { LogLine } from '../../runner/store/report.ts';
+import type { LogLine } from '../model/run-report.ts';
 import type { PageData } from '../page-data.ts';
 import { clock, clockMs } from '../virtual-time.ts';
 import { hasWords } from '../wording.ts';

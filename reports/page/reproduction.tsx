@@ -6,7 +6,7 @@
 
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { ColumnResult, Reproduction } from '../../commands/reproduce/reproduction.ts';
+import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
 import { costOf, lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { clockMs } from '../virtual-time.ts';

@@ -5,7 +5,7 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Retraced, RetracedRow, RetracedStep } from '../../runner/store/report.ts';
+import type { Retraced, RetracedRow, RetracedStep } from '../model/run-report.ts';
 import type { PageData } from '../page-data.ts';
 import { clockMs, span } from '../virtual-time.ts';
 import { short } from '../wording.ts';

@@ -7,8 +7,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { IndexedFailure, IndexedRun, IndexedSoak } from '../../commands/soak/store-index.ts';
 import { type Cause, causesOf } from '../causes.ts';
+import type { IndexedFailure, IndexedRun, IndexedSoak } from '../model/store-index.ts';
 import type { StorePageData } from '../page-data.ts';
 import { span } from '../virtual-time.ts';
 import { count, counted, hasWords, short, signed } from '../wording.ts';

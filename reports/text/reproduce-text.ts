@@ -1,5 +1,5 @@
-import type { Reproduction } from '../../commands/reproduce/reproduction.ts';
-import type { RunSummary } from '../../runner/store/report.ts';
+import type { Reproduction } from '../model/reproduction.ts';
+import type { RunSummary } from '../model/run-report.ts';
 import { costOf, lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { bytes, count, signed } from '../wording.ts';
 import { framed } from './framed.ts';

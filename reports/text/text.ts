@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import type { RunReport, RunSummary } from '../../runner/store/report.ts';
+import type { RunReport, RunSummary } from '../model/run-report.ts';
 import { clock, clockMs, span } from '../virtual-time.ts';
 import {
   bytes,

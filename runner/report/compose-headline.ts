@@ -3,10 +3,10 @@ import { type CheckResult, compose } from '../../checker/checker.ts';
 import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
 import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
+import type { Headline } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { count } from '../../reports/wording.ts';
 import { RUN_CHECKS } from '../run/run-checks.ts';
-import type { Headline } from '../store/report.ts';
 
 const RULES: Readonly<Record<string, string>> = { ...RUN_CHECKS, ...INVARIANTS };
 

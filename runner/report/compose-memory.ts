@@ -6,10 +6,10 @@ import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-reco
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
 import { kindOf } from '../../commands/reproduce/memory-lines.ts';
+import type { MemoryReport, TrackedBytes, WorstStatement } from '../../reports/model/run-report.ts';
 import { counted } from '../../reports/wording.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
-import type { MemoryReport, TrackedBytes, WorstStatement } from '../store/report.ts';
 
 /** Actions shown at most: of the worst statement, and of the whole run. */
 const ACTIONS = 2_000;

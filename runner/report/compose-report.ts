@@ -3,6 +3,12 @@ import { type CheckResult, compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { Plan } from '../../nemesis/plan.ts';
+import type {
+  KeyOperation,
+  RunReport,
+  RunSummary,
+  Violation,
+} from '../../reports/model/run-report.ts';
 import { counted } from '../../reports/wording.ts';
 import { outagesInWords } from '../run/outages.ts';
 import type { SimulationResult } from '../run/simulation.ts';
@@ -13,7 +19,6 @@ import { quoted, replayCommand, shownSettings } from '../settings/replay-command
 import { formatScale } from '../settings/scalar.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
-import type { KeyOperation, RunReport, RunSummary, Violation } from '../store/report.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { answersOf, composeMemory, findCulprit } from './compose-memory.ts';
 import { suspectTransfers } from './suspect-transfers.ts';

@@ -6,9 +6,9 @@ import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { MAX_TS, virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Served } from '../../cluster/surface.ts';
 import { textOf } from '../../cluster/tidb/language.ts';
+import type { Retraced, RetracedRequest, RetracedRow } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
-import type { Retraced, RetracedRequest, RetracedRow } from '../store/report.ts';
 
 /** Characters of the rows of an answer that are shown at most. */
 const ANSWER_CHARS = 160;

@@ -2,8 +2,8 @@ import { readShrinkReport } from '../../commands/shrink/keep-shrunk.ts';
 import { contributionInWords } from '../../commands/shrink/shrink-report.ts';
 import { renderJunit } from '../../reports/ci/junit.ts';
 import { renderHtml } from '../../reports/html.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrunkRun } from '../../reports/page-data.ts';
-import type { RunReport } from '../store/report.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 

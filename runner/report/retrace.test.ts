@@ -7,12 +7,12 @@ import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import type { Served } from '../../cluster/surface.ts';
 import { planOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
+import type { Retraced } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from '../run/run.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import { resolveOptions } from '../settings/options.ts';
-import type { Retraced } from '../store/report.ts';
 import { composeSteps } from './compose-steps.ts';
 import { retrace } from './retrace.ts';
 

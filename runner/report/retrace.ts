@@ -5,12 +5,12 @@ import type { Op } from '../../checker/history.ts';
 import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Served, SimulatedCluster } from '../../cluster/surface.ts';
+import type { Retraced, RunReport, WorstStatement } from '../../reports/model/run-report.ts';
 import { assemble } from '../run/assemble.ts';
 import { Halted, simulate } from '../run/simulate.ts';
 import { UNWATCHED } from '../run/simulation.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
-import type { Retraced, RunReport, WorstStatement } from '../store/report.ts';
 import { composeSteps, type HeardStatement } from './compose-steps.ts';
 
 /** A client is told of a commit before all stores are; µs. */

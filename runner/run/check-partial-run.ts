@@ -1,11 +1,11 @@
 import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render } from '../report/render.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
-import type { RunReport } from '../store/report.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { caseFor } from './assemble.ts';

@@ -1,8 +1,8 @@
 import type { Op } from '../../checker/history.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { Outage } from '../../reports/model/run-report.ts';
 import { counted } from '../../reports/wording.ts';
 import { SECOND_US } from '../settings/duration.ts';
-import type { Outage } from '../store/report.ts';
 
 /** An outage before it is known who felt it, and whose fault it was. */
 export type SeenOutage = Omit<Outage, 'waitedUs' | 'fault'>;

@@ -1,9 +1,9 @@
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { UsageError } from '../settings/usage-error.ts';
 import { repeatableRecord } from '../store/repeatable-record.ts';
-import type { RunSummary } from '../store/report.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { versions } from '../store/version.ts';
 import { assemble } from './assemble.ts';

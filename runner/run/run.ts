@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
+import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render } from '../report/render.ts';
 import { retrace, suspectsOf } from '../report/retrace.ts';
@@ -7,7 +8,6 @@ import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { HistoryFiles } from '../store/history-files.ts';
 import { LogFiles } from '../store/log-files.ts';
-import type { RunReport, RunSummary } from '../store/report.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';

@@ -17,7 +17,7 @@ import type {
   ReportedNode,
   Scene,
   Series,
-} from '../store/report.ts';
+} from '../../reports/model/run-report.ts';
 import type { Tally } from './series.ts';
 import type { World } from './world.ts';
 

@@ -1,5 +1,5 @@
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../settings/options.ts';
-import type { RunSummary } from '../store/report.ts';
 import { RunFolder, type RunRecord, runsIn } from '../store/run-folder.ts';
 
 /** The latest violation found below `out` before its process died, by its record or its history. */

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../settings/options.ts';
-import type { RunSummary } from '../store/report.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from './finding-on-disk.ts';
 import { isRunSummary } from './task.ts';

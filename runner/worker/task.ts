@@ -1,7 +1,7 @@
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
 import type { Branch, TrialAnswer } from '../run/trial.ts';
 import type { RunOptions } from '../settings/options.ts';
-import type { RunSummary } from '../store/report.ts';
 
 /** Task of a worker process. Plain JSON. */
 export type WorkerTask =

@@ -7,7 +7,7 @@ import type {
   ReportedNode,
   RunReport,
   TrackedBytes,
-} from '../../runner/store/report.ts';
+} from '../../reports/model/run-report.ts';
 
 /**
  * Invented runs for tests of the renderings: plausible, complete, the same each time. They come

@@ -1,4 +1,4 @@
-import type { ColumnResult } from '../../commands/reproduce/reproduction.ts';
+import type { ColumnResult } from '../../reports/model/reproduction.ts';
 import type { ReproductionPageData } from '../../reports/page-data.ts';
 import { sampleReport } from './sample-report.ts';
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { Phase } from '../../../runner/store/report.ts';
 import { mostUnderFaults } from '../../drawing/downsample.ts';
+import type { Phase } from '../../model/run-report.ts';
 import { bucketNumbers, type PageData, type PageSeries } from '../../page-data.ts';
 import { count } from '../../wording.ts';
 import { Chart, type ChartSpec } from './chart.tsx';

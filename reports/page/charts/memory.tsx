@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { levelRows } from '../../drawing/downsample.ts';
 import type {
   MemoryReport,
   MemorySummary,
@@ -7,8 +8,7 @@ import type {
   StatementAct,
   TrackedBytes,
   WorstStatement,
-} from '../../../runner/store/report.ts';
-import { levelRows } from '../../drawing/downsample.ts';
+} from '../../model/run-report.ts';
 import type { Backdrop, PageData } from '../../page-data.ts';
 import { clockMs, span } from '../../virtual-time.ts';
 import { bytes, count } from '../../wording.ts';

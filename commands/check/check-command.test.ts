@@ -1,10 +1,10 @@
-import { MODEL_NAMES } from '../checker/isolation/models.ts';
-import { WORKLOAD_NAMES } from '../checker/workloads.ts';
-import type { Command, CommandRunner } from '../testing/golden-command.ts';
-import { ExpectedError, unknownCommand } from '../testing/golden-command.ts';
-import { runGoldenScripts } from '../testing/golden-script.ts';
-import { renderHistory } from './check/check-command.ts';
-import { checkHistory } from './check/check-history.ts';
+import { MODEL_NAMES } from '../../checker/isolation/models.ts';
+import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
+import type { Command, CommandRunner } from '../../testing/golden-command.ts';
+import { ExpectedError, unknownCommand } from '../../testing/golden-command.ts';
+import { runGoldenScripts } from '../../testing/golden-script.ts';
+import { renderHistory } from './check-command.ts';
+import { checkHistory } from './check-history.ts';
 
 /** `5-9 fail txn [[:r x nil]]`: begin, end, outcome, kind and value of an operation. */
 const OPERATION = /^(\d+)-(\d+) (?:(ok|fail|info) )?(?:([a-z-]+) )?(.+)$/;
@@ -44,4 +44,4 @@ class CheckScript implements CommandRunner {
   }
 }
 
-runGoldenScripts(new URL('testdata/check/', import.meta.url), () => new CheckScript());
+runGoldenScripts(new URL('testdata/', import.meta.url), () => new CheckScript());

@@ -1,5 +1,5 @@
-import type { RunSummary } from '../../runner/store/report.ts';
-import type { LineRun } from './memory-lines.ts';
+import type { LineRun } from '../../commands/reproduce/memory-lines.ts';
+import type { RunSummary } from './run-report.ts';
 
 /** Result of a reproduction: one JSON value that its renderings start from. */
 

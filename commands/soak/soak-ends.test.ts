@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { callsIn, type FakeRun, fakeWorker } from '../testing/fake-worker.ts';
-import { diskFullFor } from '../testing/full-disk.ts';
-import { PROGRAM } from '../testing/program.ts';
-import type { SeedResult } from './soak/soak-ledger.ts';
-import type { SoakReport } from './soak/soak-report.ts';
+import { callsIn, type FakeRun, fakeWorker } from '../../testing/fake-worker.ts';
+import { diskFullFor } from '../../testing/full-disk.ts';
+import { PROGRAM } from '../../testing/program.ts';
+import type { SeedResult } from './soak-ledger.ts';
+import type { SoakReport } from './soak-report.ts';
 
 /**
  * The real program, ended in every way that a night has in store. Only its workers are scripted:

@@ -1,7 +1,7 @@
-import type { ServerReproduction } from '../../commands/reproduce/on-server.ts';
-import { bytes } from '../wording.ts';
-import { renderIncident } from './incident-text.ts';
-import { painted, type TextOptions } from './terminal.ts';
+import { painted, type TextOptions } from '../../reports/text/terminal.ts';
+import { bytes } from '../../reports/wording.ts';
+import { renderIncident } from '../explain/incident-text.ts';
+import type { ServerReproduction } from './on-server.ts';
 
 const ENDINGS: Readonly<Record<ServerReproduction['ending'], string>> = {
   answered: 'answers the verification under every quota',

@@ -1,5 +1,5 @@
-import type { MutantsReport } from '../../commands/mutants/mutants-report.ts';
-import { counted } from '../wording.ts';
+import { counted } from '../../reports/wording.ts';
+import type { MutantsReport } from './mutants-report.ts';
 import { MUTANT_COLUMNS, mutantCells } from './mutants-text.ts';
 
 export interface MutantNotes {

@@ -1,9 +1,9 @@
-import type { Explanation, Incident, LogExtent } from '../../commands/explain/incident.ts';
-import { groupBy } from '../group-by.ts';
-import { bytes, count, counted } from '../wording.ts';
-import { framed } from './framed.ts';
-import { printable } from './printable.ts';
-import { shortened } from './terminal.ts';
+import { groupBy } from '../../reports/group-by.ts';
+import { framed } from '../../reports/text/framed.ts';
+import { printable } from '../../reports/text/printable.ts';
+import { shortened } from '../../reports/text/terminal.ts';
+import { bytes, count, counted } from '../../reports/wording.ts';
+import type { Explanation, Incident, LogExtent } from './incident.ts';
 
 /** Up to so many incidents are told one by one. */
 const FEW = 5;

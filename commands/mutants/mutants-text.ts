@@ -1,9 +1,15 @@
-import type { MutantResult, MutantRun } from '../../commands/mutants/mutants.ts';
-import type { MutantsReport } from '../../commands/mutants/mutants-report.ts';
-import { span } from '../virtual-time.ts';
-import { counted } from '../wording.ts';
-import { framed } from './framed.ts';
-import { joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
+import { framed } from '../../reports/text/framed.ts';
+import {
+  joined,
+  oneLine,
+  painted,
+  shortened,
+  type TextOptions,
+} from '../../reports/text/terminal.ts';
+import { span } from '../../reports/virtual-time.ts';
+import { counted } from '../../reports/wording.ts';
+import type { MutantResult, MutantRun } from './mutants.ts';
+import type { MutantsReport } from './mutants-report.ts';
 
 /** The columns of the kill matrix; `docs/mutants.md` has the same. */
 export const MUTANT_COLUMNS = [

@@ -1,5 +1,5 @@
-import type { BlindReport } from '../../commands/mutants/blind.ts';
-import { counted } from '../wording.ts';
+import { counted } from '../../reports/wording.ts';
+import type { BlindReport } from './blind.ts';
 
 /** The part of a page about seeded defects that `mutants --blind` writes. */
 const PART = /\n## Without a recipe\n.*?(?=\n## |$)/s;

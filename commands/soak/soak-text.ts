@@ -1,8 +1,14 @@
-import type { FailureGroup, SoakReport } from '../../commands/soak/soak-report.ts';
-import { span } from '../virtual-time.ts';
-import { count, counted, factor, signed } from '../wording.ts';
-import { noReturnInWords, sizeInWords } from './run-size.ts';
-import { joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
+import { noReturnInWords, sizeInWords } from '../../reports/text/run-size.ts';
+import {
+  joined,
+  oneLine,
+  painted,
+  shortened,
+  type TextOptions,
+} from '../../reports/text/terminal.ts';
+import { span } from '../../reports/virtual-time.ts';
+import { count, counted, factor, signed } from '../../reports/wording.ts';
+import type { FailureGroup, SoakReport } from './soak-report.ts';
 
 /** Distinct failures that are shown; the rest is in `summary.json`. */
 const FAILURES_SHOWN = 10;

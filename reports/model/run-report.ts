@@ -81,7 +81,7 @@ export interface NextCommand {
 export interface RunSummary {
   readonly schema: 'wavetank.run/1';
   readonly verdict: VerdictKind;
-  /** The exit code of the process, see {@link import('./exit-code.ts').EXIT}. */
+  /** The exit code of the process, see {@link import('../../runner/store/exit-code.ts').EXIT}. */
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. Never empty. */
   readonly cause: string;

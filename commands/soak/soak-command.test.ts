@@ -5,18 +5,18 @@ import { execa } from 'execa';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { NEMESES } from '../nemesis/index.ts';
-import { resolveOptions } from '../runner/settings/options.ts';
-import { replayCommand } from '../runner/settings/replay-command.ts';
-import { PROGRAM } from '../testing/program.ts';
-import { parseSettings } from './flags/parse-flags.ts';
-import { buildProgram } from './program.ts';
-import { optionsOfSeed } from './soak/draw-run.ts';
-import { type ResolvedSoak, resolveSoak } from './soak/resolve-soak.ts';
-import { SoakFolder } from './soak/soak-folder.ts';
-import type { SoakFlags } from './soak/soak-options.ts';
-import type { SoakReport } from './soak/soak-report.ts';
-import { ANY_RUNS, SHORT_RUNS } from './soak/swarm-run-time.ts';
+import { NEMESES } from '../../nemesis/index.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import { replayCommand } from '../../runner/settings/replay-command.ts';
+import { PROGRAM } from '../../testing/program.ts';
+import { parseSettings } from '../flags/parse-flags.ts';
+import { buildProgram } from '../program.ts';
+import { optionsOfSeed } from './draw-run.ts';
+import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
+import { SoakFolder } from './soak-folder.ts';
+import type { SoakFlags } from './soak-options.ts';
+import type { SoakReport } from './soak-report.ts';
+import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -171,7 +171,7 @@ describe('the plan of a soak', () => {
 });
 
 test('the nightly workflow gives a command line that is understood', async () => {
-  const file = new URL('../.github/workflows/nightly.yml', import.meta.url);
+  const file = new URL('../../.github/workflows/nightly.yml', import.meta.url);
   const { jobs } = parse(readFileSync(file, 'utf8'));
   const steps: readonly { readonly run?: string }[] = jobs.soak.steps;
   const [line = ''] = steps.flatMap(

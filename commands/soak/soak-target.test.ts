@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openSession } from '../runner/target/pulse.ts';
-import { wavetankIn } from '../testing/command-line.ts';
-import { PROGRAM } from '../testing/program.ts';
-import { type StrangeServers, startStrange } from '../testing/servers/strange-mariadb.ts';
+import { openSession } from '../../runner/target/pulse.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { PROGRAM } from '../../testing/program.ts';
+import { type StrangeServers, startStrange } from '../../testing/servers/strange-mariadb.ts';
 
 let servers: StrangeServers;
 const home = mkdtempSync(join(tmpdir(), 'wavetank-soak-target-'));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Explanation, Incident } from '../../commands/explain/incident.ts';
+import type { Explanation, Incident } from './incident.ts';
 import { renderExplanation } from './incident-text.ts';
 
 const LOG = { file: 'tidb.log', from: '10:00', to: '11:00', unread: 0, firstUnread: '' };

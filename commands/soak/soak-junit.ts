@@ -1,6 +1,6 @@
-import type { SeedResult } from '../../commands/soak/soak-ledger.ts';
-import type { SoakReport } from '../../commands/soak/soak-report.ts';
-import { renderSuite } from './junit.ts';
+import { renderSuite } from '../../reports/ci/junit.ts';
+import type { SeedResult } from './soak-ledger.ts';
+import type { SoakReport } from './soak-report.ts';
 
 /** A soak as JUnit XML: one test case a seed. */
 export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {

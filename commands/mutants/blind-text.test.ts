@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { BlindReport } from '../../commands/mutants/blind.ts';
+import type { BlindReport } from './blind.ts';
 import { blindMarkdown, blindPartOf, renderBlindText, withBlindPart } from './blind-text.ts';
 
 const finding = { seed: '3', case: 'bank', check: 'txn.lock' };

@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { createConnection } from 'mysql2/promise';
 import { describe, expect, test } from 'vitest';
-import { wavetankIn } from '../testing/command-line.ts';
-import { PROGRAM } from '../testing/program.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { PROGRAM } from '../../testing/program.ts';
 
 function wavetank(...args: string[]) {
   return execa(process.execPath, [PROGRAM, ...args], { reject: false });
