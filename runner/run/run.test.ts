@@ -129,7 +129,7 @@ describe('a replay', () => {
     const record = folder.readRecord();
     folder.writeJson('run.json', { ...record, versions: { wavetank: '0.1.0', node: 'v20' } });
     await expect(replay(folder, SILENT, () => false)).rejects.toThrow(
-      /has trace version 1, this program makes 3: .*: npx wavetank run ledger .*--seed=7/,
+      /has trace version 1, this program makes 4: .*: npx wavetank run ledger .*--seed=7/,
     );
   });
 });

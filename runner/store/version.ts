@@ -13,7 +13,7 @@ export function wavetankVersion(): string {
  * Counts the changes after which the same options give another run, and with it another hash. Runs
  * that were kept before it was written down have the first.
  */
-export const TRACE_VERSION = 3;
+export const TRACE_VERSION = 4;
 
 /** Versions of this process: others may behave differently on the same seed. */
 export function versions(): Versions {
