@@ -72,6 +72,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
     progress.done();
     interrupt.dispose();
   });
+  for (const warning of report.summary.warnings ?? []) warn(warning);
   printResult(flags, report.summary, (look) => renderText(report, look));
   tellGithub(githubNoteOfRun(report));
   addToIndex(out, report.summary.runDir, warn);

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { ShrinkReport } from '../commands/shrink/shrink-report.ts';
+import type { ShrinkReport } from '../reports/model/shrink-report.ts';
 import { packageRoot } from '../reports/template.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 

@@ -63,7 +63,7 @@ export interface Simulated {
 export interface Kept extends Omit<Simulated, 'history' | 'plan'> {
   /** Folder with the history, the plan, the logs and `run.json`. */
   readonly folder: string;
-  /** Path of the report for a browser. */
+  /** Path of the HTML report; empty if it could not be written. */
   readonly report: string;
 }
 
@@ -88,6 +88,7 @@ export async function run(request: RunRequest = {}): Promise<Kept> {
   const stopping = (): boolean => request.signal?.aborted === true;
   const asked = await read(request);
   const { summary, checks } = await runAndKeep({ ...asked, stopping, progress: SILENT });
+  for (const warning of summary.warnings ?? []) process.emitWarning(warning, 'WavetankWarning');
   addToIndex(asked.out, summary.runDir, SILENT.say);
   const { cause } = compose(checks);
   const { verdict, seed, hash, runDir: folder, report } = summary;

@@ -1,9 +1,9 @@
 import type { Op } from '../checker/history.ts';
-import type { ContributionInWords, ShrinkReport } from '../commands/shrink/shrink-report.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
 import type { Reproduction } from './model/reproduction.ts';
 import type { MemoryReport, OperationSeries, RunReport, Violation } from './model/run-report.ts';
+import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';
 import { operationWords } from './text/operation-words.ts';
 
@@ -23,7 +23,7 @@ export interface PageData {
 /** The result of shrinking a run, in words where a page has no other use for it. */
 export interface ShrunkRun
   extends Pick<ShrinkReport, 'before' | 'after' | 'contributions' | 'noReturn' | 'command'> {
-  readonly words: readonly ContributionInWords[];
+  readonly words: readonly ContributionRow[];
 }
 
 /** Background of every chart: the times of faults, and that of the first violation. */

@@ -162,7 +162,7 @@ class MutantRuns {
     const run = { seed, bugs, command, ...finding(end) };
     const expected = bugs.length === recipe.bugs.length ? 'invalid' : 'valid';
     const isKept = keep && run.verdict === 'invalid' && end.kind === 'judged';
-    if (isKept) return { ...run, report: end.summary.report };
+    if (isKept) return end.summary.report === '' ? run : { ...run, report: end.summary.report };
     if (run.verdict === expected) rmSync(place, { recursive: true, force: true });
     return run;
   }

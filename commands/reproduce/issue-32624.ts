@@ -1,6 +1,6 @@
+import type { MemoryLineKind } from '../../reports/model/reproduction.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import type { MemoryLineKind } from './memory-lines.ts';
 
 /**
  * TiDB issue 32624, "session panic due to Out Of Memory Quota": how it was run, and what its log

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { kindOf } from '../../runner/report/memory-line-kinds.ts';
 import { BREACH_LOG as LOG } from '../../testing/samples/sample-breach.ts';
-import { fieldOf, kindOf, runsOf } from './memory-lines.ts';
+import { fieldOf, runsOf } from './memory-lines.ts';
 import { missingKinds } from './reproduce.ts';
 
 describe('the lines of a breach', () => {

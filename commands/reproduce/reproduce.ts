@@ -1,6 +1,11 @@
 import { join } from 'node:path';
 import pLimit from 'p-limit';
-import type { ColumnResult, Reproduction } from '../../reports/model/reproduction.ts';
+import type {
+  ColumnResult,
+  MemoryLineKind,
+  Reproduction,
+} from '../../reports/model/reproduction.ts';
+import { labelOfKind } from '../../runner/report/memory-line-kinds.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
@@ -8,7 +13,7 @@ import { keepStderr, runInWorker } from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { COLUMNS, type Column, ISSUE_LOG, ISSUE_RUN } from './issue-32624.ts';
-import { type MemoryLineKind, runsOf, wordsOf } from './memory-lines.ts';
+import { runsOf } from './memory-lines.ts';
 import { reportOf } from './write-reproduction.ts';
 
 /**
@@ -60,7 +65,7 @@ export async function reproduce(request: ReproduceRequest): Promise<Reproduction
   const reproduced = differences.length === 0;
   const issueLog = ISSUE_LOG.map(([kind, detail]) => {
     const found = !missing.includes(kind) && first.lines.some((line) => line.kind === kind);
-    return { kind, words: wordsOf(kind), count: 1, detail, found };
+    return { kind, words: labelOfKind(kind), count: 1, detail, found };
   });
   const { seed, issue } = request;
   const schema = 'wavetank.reproduce/1';

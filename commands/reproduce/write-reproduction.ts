@@ -36,7 +36,7 @@ function pictureOf(folder: string, summary: RunSummary | undefined): Reproductio
   if (summary === undefined || run === undefined) return null;
   const { memory, firstViolation } = run;
   return {
-    link: relative(folder, summary.report),
+    link: relative(folder, summary.report || summary.runDir),
     untilUs: Math.max(0, ...run.phases.map((phase) => phase.untilUs)),
     faults: run.faults.map(({ atUs, untilUs, tookEffect }) => ({ atUs, untilUs, tookEffect })),
     ...(firstViolation === undefined ? {} : { firstViolation: { atUs: firstViolation.atUs } }),

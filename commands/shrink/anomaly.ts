@@ -1,7 +1,7 @@
 import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { Anomaly } from '../../reports/model/shrink-report.ts';
 import { ruleIn } from '../../runner/run/run-checks.ts';
 import type { Failure, TrialAnswer } from '../../runner/run/trial.ts';
-import type { Anomaly } from './shrink-report.ts';
 
 /** The check and rule that decided the verdict of an invalid run; undefined for any other. */
 export function anomalyOf({ verdict, cause, checks }: RunSummary): Anomaly | undefined {

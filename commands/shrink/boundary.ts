@@ -1,8 +1,4 @@
-/** Two neighbouring values: one at which a run fails, and the next at which it does not. */
-export interface Boundary {
-  readonly breaksAt: number;
-  readonly holdsAt: number;
-}
+import type { Boundary } from '../../reports/model/shrink-report.ts';
 
 /**
  * Looks for a boundary between a value at which a run holds and one at which it fails, two values

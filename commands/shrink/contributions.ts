@@ -1,9 +1,9 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { Anomaly, Boundary, Contribution, Limit } from '../../reports/model/shrink-report.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { nameOf, sightingOf } from './anomaly.ts';
-import { type Boundary, boundaryBetween } from './boundary.ts';
+import { boundaryBetween } from './boundary.ts';
 import type { PlannedOptions } from './failing-run.ts';
-import type { Anomaly, Contribution, Limit } from './shrink-report.ts';
 
 /** Gives the result of a run; undefined if there is no time left to see. */
 type AnswerTo = (options: PlannedOptions) => Promise<TrialAnswer | undefined>;

@@ -1,7 +1,7 @@
+import type { Anomaly, PointOfNoReturn } from '../../reports/model/shrink-report.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import { sightingOf } from './anomaly.ts';
 import type { FailingRun } from './failing-run.ts';
-import type { Anomaly, PointOfNoReturn } from './shrink-report.ts';
 
 /** Branches tried from each moment: all of them must fail for it to be too late. */
 const BRANCHES = 4;

@@ -1,8 +1,8 @@
 import { kindNamed } from '../../cases/index.ts';
+import type { RunSize } from '../../reports/model/shrink-report.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { CaseOverrides } from '../../runner/settings/options.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
-import type { RunSize } from './shrink-report.ts';
 
 /** Options that make a load large, with their least values. */
 const LEAST = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } as const;

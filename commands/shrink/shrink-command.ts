@@ -1,8 +1,10 @@
 import { availableParallelism } from 'node:os';
+import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { framed } from '../../reports/text/framed.ts';
-import { noReturnInWords, sizeInWords } from '../../reports/text/run-size.ts';
+import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
+import { contributionRow } from '../../runner/report/contribution-row.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
@@ -12,7 +14,6 @@ import { runNamed } from '../flags/resolve.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, warn } from '../shared/outcome.ts';
 import { nameOf } from './anomaly.ts';
-import { contributionInWords, type ShrinkReport } from './shrink-report.ts';
 
 /** A shrink that is over sooner finds nothing. */
 const BUDGET_MIN_MS = 2000;
@@ -41,9 +42,9 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
     jobs,
     program: ownProgram(),
     stop,
-    tell: say,
+    tell: warn,
     smaller: (found) => {
-      const size = sizeInWords(sizeOfRun(found));
+      const size = formatRunSize(sizeOfRun(found));
       // Only its times were shortened, by less than is shown.
       if (size === shownSize) return;
       shownSize = size;
@@ -64,7 +65,7 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
 
 function renderShrinkText(report: ShrinkReport): string {
   const { before, after, contributions, trials, wallSeconds, ending, command } = report;
-  const words = contributions.map(contributionInWords);
+  const words = contributions.map(contributionRow);
   const rows = words.map(({ part, without, breaksAt }) => [part, without, breaksAt.join('\n')]);
   const why = {
     complete: 'nothing that was tried can be left out',
@@ -73,9 +74,9 @@ function renderShrinkText(report: ShrinkReport): string {
   };
   return `${[
     `${nameOf(report)} still fails`,
-    `before: ${sizeInWords(before)}`,
-    `now:    ${sizeInWords(after)}`,
-    ...noReturnInWords(report),
+    `before: ${formatRunSize(before)}`,
+    `now:    ${formatRunSize(after)}`,
+    ...describeNoReturn(report),
     ...(rows.length === 0 ? [] : [framed(['what is left', 'without it', 'breaks at'], rows)]),
     `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`,
     `run it: ${command}`,

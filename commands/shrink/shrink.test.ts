@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
+import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
-import type { ShrinkReport } from './shrink-report.ts';
 
 /** A busy machine takes its time. */
 const PATIENCE_MS = 240_000;

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { RunReport } from '../../reports/model/run-report.ts';
+import type { Anomaly, ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { render } from '../../runner/report/render.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -7,15 +8,14 @@ import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { repeatableRecord } from '../../runner/store/repeatable-record.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
+import { writeShrinkReport, writeShrunkRun } from '../../runner/store/shrunk-files.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { anomalyOf } from './anomaly.ts';
 import { contributionsTo } from './contributions.ts';
 import type { FailingRun, FirstFailing } from './failing-run.ts';
-import { keepShrinkReport, keepShrunk } from './keep-shrunk.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { reduce } from './reduce.ts';
 import { sizeOfRun } from './reduce-load.ts';
-import type { Anomaly, ShrinkReport } from './shrink-report.ts';
 import { Trials } from './trials.ts';
 
 /**
@@ -85,7 +85,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | und
     if (best === start && (await trials.firstFailing([start.options], explaining)) === undefined) {
       return undefined;
     }
-    const paths = keepShrunk(folder.path, best.options);
+    const paths = writeShrunkRun(folder.path, best.options);
     const noReturn = await pointOfNoReturn(best, anomaly, (branch) =>
       trials.answerTo(best.options, branching, branch),
     );
@@ -105,9 +105,10 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | und
       wallSeconds: (performance.now() - startedMs) / 1000,
       ...paths,
     };
-    keepShrinkReport(report);
+    writeShrinkReport(report);
     const kept = reportOf(folder);
-    if (kept !== undefined) render(folder, kept, tell);
+    if (kept !== undefined)
+      render(folder, kept).summary.warnings?.forEach((text) => void tell(text));
     return report;
   } finally {
     await trials.close();

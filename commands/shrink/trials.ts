@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
+import type { Anomaly } from '../../reports/model/shrink-report.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import type { WorkerTask } from '../../runner/worker/task.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { sightingOf } from './anomaly.ts';
 import type { FailingRun, PlannedOptions } from './failing-run.ts';
-import type { Anomaly } from './shrink-report.ts';
 
 /** A trial that has not ended by then is taken for one that does not fail; wall ms. */
 const PATIENCE_MS = 20_000;

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { githubNoteOfSoak } from '../../reports/ci/github.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
@@ -40,7 +41,7 @@ export function keepSoakReport({ folder, end, seeds, range, out }: EndedSoak): S
     if (!(error instanceof StoreError)) throw error;
     tell(error.message);
   }
-  return report;
+  return existsSync(report.index) ? report : { ...report, index: '' };
 }
 
 /** Prints it, and gives the exit code: that of the worst seed. */

@@ -7,6 +7,7 @@ import { findingOnDisk } from '../../runner/worker/finding-on-disk.ts';
 import { keepStderr, type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-process.ts';
+import { warn } from '../shared/outcome.ts';
 import { optionsOfSeed } from './draw-run.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import type { Reach, SeedResult } from './soak-ledger.ts';
@@ -63,6 +64,8 @@ export async function runSeed(seed: string, request: SeedRequest): Promise<SeedE
   if (end.kind !== 'judged') keepStderr(out, end.stderr);
   const first = findingOfRun(end);
   const summary = end.kind === 'judged' ? end.summary : undefined;
+  if (first.outcome !== 'valid')
+    for (const text of summary?.warnings ?? []) warn(`seed ${seed}: ${text}`);
   if (!plan.checkDeterminism || summary === undefined || summary.hash === '') {
     return result(options, first, summary, out, false);
   }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { RunFolder } from '../../runner/store/run-folder.ts';
+import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { readShrinkReport } from '../shrink/keep-shrunk.ts';
 import { shrink } from '../shrink/shrink.ts';
 import type { SoakFolder } from './soak-folder.ts';
 import type { SeedResult } from './soak-ledger.ts';

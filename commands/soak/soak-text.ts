@@ -1,4 +1,4 @@
-import { noReturnInWords, sizeInWords } from '../../reports/text/run-size.ts';
+import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
   joined,
   oneLine,
@@ -27,7 +27,8 @@ export function renderSoakText(report: SoakReport, options: TextOptions): string
   const hidden = failures.length - shown.length;
   if (hidden > 0)
     shown.push(`and ${counted(hidden, 'more kind')} in ${report.folder}/summary.json`);
-  const last = [painted(options, verdict, signed(verdict)), cause, `report: ${index}`];
+  const last = [painted(options, verdict, signed(verdict)), cause];
+  if (index !== '') last.push(`report: ${index}`);
   if (resume !== '') last.push(`resume: ${resume}`);
   else if (failures[0]?.command) last.push(`run it again: ${failures[0].command}`);
   return `${joined([figures(report), shown.join('\n'), last.join('\n')], '\n\n')}\n`;
@@ -108,8 +109,8 @@ function failure(group: FailureGroup, options: TextOptions): string {
   const lines = [
     `${head}  ${check}: ${shortened(oneLine(cause))}`,
     seededDefects && `seeded defect: ${seededDefects.join(', ')}`,
-    smallest && `smallest, ${sizeInWords(smallest.after)}: ${smallest.command}`,
-    ...(smallest ? noReturnInWords(smallest) : []),
+    smallest && `smallest, ${formatRunSize(smallest.after)}: ${smallest.command}`,
+    ...(smallest ? describeNoReturn(smallest) : []),
     `seed ${first}${seeds}: ${command}`,
     report && `report: ${report}`,
     also && `seen elsewhere as ${shortened(also.join('; '))}`,

@@ -1,7 +1,29 @@
-import type { LineRun } from '../../commands/reproduce/memory-lines.ts';
 import type { RunSummary } from './run-report.ts';
 
 /** Result of a reproduction: one JSON value that its renderings start from. */
+
+export type MemoryLineKind =
+  | 'cop-process'
+  | 'destroy-token'
+  | 'delegate'
+  | 'spill-rows'
+  | 'spill-groups'
+  | 'expensive'
+  | 'panic'
+  | 'kill'
+  | 'failed';
+
+/** Consecutive log lines of one kind. */
+export interface LineRun {
+  readonly kind: MemoryLineKind;
+  /** Label in tables. */
+  readonly words: string;
+  readonly count: number;
+  /** The first line, verbatim. */
+  readonly first: string;
+  /** Summary of their fields, such as the remaining tokens or the peak memory. */
+  readonly detail: string;
+}
 
 export interface ColumnResult {
   readonly title: string;

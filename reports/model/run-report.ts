@@ -111,8 +111,10 @@ export interface RunSummary {
   readonly checks: readonly Pick<CheckResult, 'name' | 'verdict' | 'cause'>[];
   /** Folder of the run. */
   readonly runDir: string;
-  /** Path of the HTML report. */
+  /** Path of the HTML report; empty if it could not be written. */
   readonly report: string;
+  /** One message for each report file that could not be rendered. */
+  readonly warnings?: readonly string[];
 }
 
 /** A rule of the cluster that was broken on purpose. */

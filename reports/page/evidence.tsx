@@ -4,7 +4,7 @@ import type { ChainEntry } from '../../checker/ledger/chain-excerpt.ts';
 import { courseEndUs, drawScene, shrunkLanes } from '../drawing/timeline-lanes.ts';
 import type { Scene } from '../model/run-report.ts';
 import type { PageData, PageOperation, ShrunkRun } from '../page-data.ts';
-import { noReturnInWords, sizeInWords } from '../text/run-size.ts';
+import { describeNoReturn, formatRunSize } from '../text/shrink-text.ts';
 import { clockMs, span } from '../virtual-time.ts';
 import { MemoryCloseUp } from './charts/memory.tsx';
 import { Timeline } from './charts/timeline.tsx';
@@ -139,10 +139,10 @@ export function Smallest(shrunk: ShrunkRun): JSX.Element {
     ['breaks at', 'wide', ({ breaksAt }) => breaksAt.join('; ')],
   ];
   return (
-    <Section id="smallest" title="Smallest failure" hint={`of ${sizeInWords(before)}`}>
+    <Section id="smallest" title="Smallest failure" hint={`of ${formatRunSize(before)}`}>
       <p>
-        It still fails with {sizeInWords(after)}.
-        {noReturnInWords(shrunk).map((words) => ` ${words}`)}
+        It still fails with {formatRunSize(after)}.
+        {describeNoReturn(shrunk).map((words) => ` ${words}`)}
       </p>
       <Timeline view={view} lanes={shrunkLanes(shrunk)} label="timeline of the smallest failure" />
       <div class="scroll">{words.length > 0 && <Table columns={columns} rows={words} />}</div>

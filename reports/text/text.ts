@@ -40,7 +40,7 @@ export function lastLines(report: RunReport, options: TextOptions): string {
   return [
     painted(options, verdict, signed(verdict)),
     oneLine(report.headline?.sentence ?? cause),
-    `report: ${report.summary.report}`,
+    ...(report.summary.report === '' ? [] : [`report: ${report.summary.report}`]),
     ...report.commands.map(({ purpose, command }) => `${purpose}: ${command}`),
   ].join('\n');
 }

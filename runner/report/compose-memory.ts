@@ -5,11 +5,11 @@ import { LEDGER_F, type ReadingValue } from '../../checker/ledger/ledger-ops.ts'
 import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
-import { kindOf } from '../../commands/reproduce/memory-lines.ts';
 import type { MemoryReport, TrackedBytes, WorstStatement } from '../../reports/model/run-report.ts';
 import { counted } from '../../reports/wording.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
+import { kindOf } from './memory-line-kinds.ts';
 
 /** Actions shown at most: of the worst statement, and of the whole run. */
 const ACTIONS = 2_000;

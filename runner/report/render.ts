@@ -1,35 +1,52 @@
-import { readShrinkReport } from '../../commands/shrink/keep-shrunk.ts';
-import { contributionInWords } from '../../commands/shrink/shrink-report.ts';
+import { existsSync } from 'node:fs';
 import { renderJunit } from '../../reports/ci/junit.ts';
 import { renderHtml } from '../../reports/html.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrunkRun } from '../../reports/page-data.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
+import { readShrinkReport } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
+import { contributionRow } from './contribution-row.ts';
 
 /**
- * Saves a report, and renders it into its folder. A rendering that fails is told, not thrown: the
- * verdict stands, and everything can be rendered again from `report.json`. A full disk is thrown.
+ * Saves a report and renders it into its folder. A rendering error does not change the verdict: it
+ * becomes a warning in the summary, both on disk and in the returned report. Throws a `StoreError`
+ * if the folder cannot be written.
  */
-export function render(folder: RunFolder, report: RunReport, tell: (text: string) => void): void {
+export function render(folder: RunFolder, given: RunReport): RunReport {
+  const { warnings: _earlier, ...summary } = given.summary;
+  const report = { ...given, summary };
   folder.write(FILES.report, JSON.stringify(report));
-  const renderings = [
-    [FILES.html, () => renderHtml(report, undefined, shrunkRun(folder))],
-    [FILES.junit, () => renderJunit(report)],
-  ] as const;
-  for (const [file, toText] of renderings) {
-    try {
-      folder.write(file, toText());
-    } catch (error) {
-      if (error instanceof StoreError) throw error;
-      tell(
-        `${file} could not be written: ${error instanceof Error ? error.message : String(error)}`,
-      );
-    }
+  const warnings = [
+    ...tryWrite(folder, FILES.html, () => renderHtml(report, undefined, shrunkRun(folder))),
+    ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),
+  ];
+  if (warnings.length === 0) return report;
+  const degraded = withExistingPage(folder, { ...report, summary: { ...summary, warnings } });
+  folder.write(FILES.report, JSON.stringify(degraded));
+  folder.writeJson(FILES.run, { ...folder.readRecord(), summary: degraded.summary });
+  return degraded;
+}
+
+/** Clears the path of the HTML report unless the file exists, so that no output names it. */
+export function withExistingPage(folder: RunFolder, report: RunReport): RunReport {
+  if (existsSync(folder.file(FILES.html))) return report;
+  return { ...report, summary: { ...report.summary, report: '' } };
+}
+
+/** Returns a warning if rendering fails. */
+function tryWrite(folder: RunFolder, file: string, toText: () => string): string[] {
+  try {
+    folder.write(file, toText());
+    return [];
+  } catch (error) {
+    if (error instanceof StoreError) throw error;
+    const reason = error instanceof Error ? error.message : String(error);
+    return [`${file} could not be written: ${reason}`];
   }
 }
 
 function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
   const found = readShrinkReport(path);
-  return found && { ...found, words: found.contributions.map(contributionInWords) };
+  return found && { ...found, words: found.contributions.map(contributionRow) };
 }

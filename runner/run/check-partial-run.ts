@@ -2,7 +2,7 @@ import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
-import { render } from '../report/render.ts';
+import { render, withExistingPage } from '../report/render.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
@@ -46,17 +46,17 @@ export async function checkPartialRun(
     find: (indices) => operations(folder, new Set(indices)),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
-  keep(folder, report);
-  return report;
+  return keep(folder, report);
 }
 
 /** Writes the report if it can: a full disk may have ended the run, but the violation counts. */
-function keep(folder: RunFolder, report: RunReport): void {
+function keep(folder: RunFolder, report: RunReport): RunReport {
   try {
     folder.writeJson(FILES.run, { ...folder.readRecord(), summary: report.summary });
-    render(folder, report, () => {});
+    return render(folder, report);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
+    return withExistingPage(folder, report);
   }
 }
 

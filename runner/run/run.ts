@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
-import { render } from '../report/render.ts';
+import { render, withExistingPage } from '../report/render.ts';
 import { retrace, suspectsOf } from '../report/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
@@ -83,7 +83,6 @@ export function drain(): Promise<void> {
  * a violation counts, whether there is room for it or not.
  */
 export async function run(request: RunRequest): Promise<RunReport> {
-  const { progress } = request;
   const startedMs = performance.now();
   const loaded = await loadDefinitions(request.options, request.given);
   const { options } = loaded;
@@ -128,13 +127,11 @@ export async function run(request: RunRequest): Promise<RunReport> {
     if (input.evidence !== undefined) folder.writeCheckpoints(input.evidence.checkpoints);
     folder.writeJson(FILES.metrics, report.series);
   });
-  const tell = (text: string): void => progress.say(text);
-  await keep(() => render(folder, report, tell));
+  const save = async (draft: RunReport): Promise<RunReport> =>
+    (await keep(() => render(folder, draft))) ?? withExistingPage(folder, draft);
+  const saved = await save(report);
   const retraced = await retraceFailure(report, loaded, request);
-  if (retraced === undefined) return report;
-  const whole = { ...report, retraced };
-  await keep(() => render(folder, whole, tell));
-  return whole;
+  return retraced === undefined ? saved : save({ ...report, retraced });
 }
 
 /** Runs a failure again to listen to its transactions, if that takes no longer than a minute. */
@@ -170,13 +167,14 @@ async function rescue(folder: RunFolder, error: unknown, request: RunRequest): P
 /** Writes one more part of a finished run; only the first failure is told. */
 function keeper(verdict: VerdictKind, request: RunRequest) {
   let told = false;
-  return async (write: () => Promise<void> | void): Promise<void> => {
+  return async <T>(write: () => Promise<T> | T): Promise<T | undefined> => {
     try {
-      await write();
+      return await write();
     } catch (error) {
       if (verdict !== 'invalid' || !(error instanceof StoreError)) throw error;
       if (!told) request.unwritable?.(error);
       told = true;
+      return undefined;
     }
   };
 }

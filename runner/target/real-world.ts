@@ -1,9 +1,9 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { type CheckResult, valid } from '../../checker/checker.ts';
 import { incidentsIn } from '../../commands/explain/incidents.ts';
-import { kindOf } from '../../commands/reproduce/memory-lines.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
+import { kindOf } from '../report/memory-line-kinds.ts';
 import type { SeenOutage } from '../run/outages.ts';
 import type { World } from '../run/world.ts';
 import type { Address } from '../settings/address.ts';

@@ -1,22 +1,23 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { quoted } from '../../runner/settings/replay-command.ts';
-import { writeConfig, writePlan } from '../../runner/settings/write-yaml.ts';
-import { makeFolder } from '../../runner/store/make-folder.ts';
-import { replaceFile } from '../../runner/store/replace-file.ts';
-import { StoreError } from '../../runner/store/store-error.ts';
-import type { PlannedOptions } from './failing-run.ts';
-import type { ShrinkReport } from './shrink-report.ts';
+import type { Plan } from '../../nemesis/plan.ts';
+import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { quoted } from '../settings/replay-command.ts';
+import { writeConfig, writePlan } from '../settings/write-yaml.ts';
+import { makeFolder } from './make-folder.ts';
+import { replaceFile } from './replace-file.ts';
+import { StoreError } from './store-error.ts';
 
-/** Folder of the shrunk run, inside that of the run it was made from, and its files. */
+/** Subfolder of the original run that holds the shrunk run, and its files. */
 const SHRUNK = 'shrunk';
 const FILES = { plan: 'plan.yaml', config: 'config.yaml', report: 'shrink.json' } as const;
 
-/** Where the shrunk run of a run lies, and how it is run. */
+/** The files of a shrunk run, and the command that runs it. */
 export type ShrunkPaths = Pick<ShrinkReport, 'plan' | 'config' | 'command'>;
 
 /** Writes the plan and the configuration of a shrunk run. */
-export function keepShrunk(runDir: string, options: PlannedOptions): ShrunkPaths {
+export function writeShrunkRun(runDir: string, options: RunOptions & { plan: Plan }): ShrunkPaths {
   const folder = resolve(runDir, SHRUNK);
   const [plan, config] = [join(folder, FILES.plan), join(folder, FILES.config)];
   StoreError.guard(folder, () => makeFolder(folder));
@@ -26,14 +27,14 @@ export function keepShrunk(runDir: string, options: PlannedOptions): ShrunkPaths
   return { plan, config, command: words.map(quoted).join(' ') };
 }
 
-/** The report on the shrinking of a run, if that was done. */
+/** The shrink report of a run; undefined if the run was never shrunk. */
 export function readShrinkReport(runDir: string): ShrinkReport | undefined {
   const file = join(runDir, SHRUNK, FILES.report);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as ShrinkReport) : undefined;
 }
 
-/** Writes the report beside the files of the shrunk run. */
-export function keepShrinkReport(report: ShrinkReport): void {
+/** Writes the report next to the files of the shrunk run. */
+export function writeShrinkReport(report: ShrinkReport): void {
   const file = resolve(report.plan, '..', FILES.report);
   replaceFile(file, `${JSON.stringify(report, null, 2)}\n`);
 }

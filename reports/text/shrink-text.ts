@@ -1,9 +1,9 @@
-import type { RunSize, ShrinkReport } from '../../commands/shrink/shrink-report.ts';
+import type { RunSize, ShrinkReport } from '../model/shrink-report.ts';
 import { span } from '../virtual-time.ts';
 import { counted } from '../wording.ts';
 
 /** `2 faults, 3 clients, 8 nodes, 31 operations in 1.4 s`. */
-export function sizeInWords({ faults, clients, nodes, operations, seconds }: RunSize): string {
+export function formatRunSize({ faults, clients, nodes, operations, seconds }: RunSize): string {
   return [
     counted(faults, 'fault'),
     counted(clients, 'client'),
@@ -13,7 +13,7 @@ export function sizeInWords({ faults, clients, nodes, operations, seconds }: Run
 }
 
 /** From when on a shrunk run was sure to fail, in a sentence; none if it was not looked for. */
-export function noReturnInWords({
+export function describeNoReturn({
   after: { seconds },
   noReturn,
 }: Pick<ShrinkReport, 'after' | 'noReturn'>): string[] {

@@ -1,0 +1,81 @@
+import type { PlannedFault } from '../../nemesis/fault.ts';
+
+/** The failure that shrinking must preserve. */
+export interface Anomaly {
+  readonly check: string;
+  /** The cluster invariant that was violated; empty for other checks. */
+  readonly rule: string;
+}
+
+/** Output of `shrink --json`, also saved with the shrunk run. */
+export interface ShrinkReport extends Anomaly {
+  readonly schema: 'wavetank.shrink/1';
+  /** Folder of the original run. */
+  readonly run: string;
+  /** `complete`: no further reduction still fails. */
+  readonly ending: 'complete' | 'time' | 'stopped';
+  readonly before: RunSize;
+  readonly after: RunSize;
+  /** How each remaining fault and seeded defect contributes to the failure. */
+  readonly contributions: readonly Contribution[];
+  /** When the failure became inevitable; absent if it has no timestamp or the budget ran out. */
+  readonly noReturn?: PointOfNoReturn;
+  /** Number of trial runs. */
+  readonly trials: number;
+  readonly wallSeconds: number;
+  /** Files of the shrunk run. */
+  readonly plan: string;
+  readonly config: string;
+  /** Shell command that runs it from any folder. */
+  readonly command: string;
+}
+
+export interface RunSize {
+  readonly faults: number;
+  readonly clients: number;
+  readonly nodes: number;
+  readonly operations: number;
+  /** Length of the safety phase in virtual time. */
+  readonly seconds: number;
+}
+
+/** How one fault or seeded defect contributes to a failure. */
+export interface Contribution {
+  /** A fault, or the name of a seeded defect. */
+  readonly part: PlannedFault | string;
+  /** Result of the run without it: `valid`, another failure, or `not tried`. */
+  readonly without: string;
+  /** Thresholds of its parameters; parameters that make no difference are omitted. */
+  readonly limits: readonly Limit[];
+}
+
+/** Two adjacent values: the run fails at one and passes at the other. */
+export interface Boundary {
+  readonly breaksAt: number;
+  readonly holdsAt: number;
+}
+
+/** The threshold at which a parameter of a fault makes the run fail. */
+export interface Limit extends Boundary {
+  /** `length`, or a parameter of the fault. */
+  readonly of: string;
+}
+
+/** When a failure became inevitable; virtual µs from the start of the safety phase. */
+export interface PointOfNoReturn {
+  /** Every branch re-randomized at this time failed. 0: every branch fails from the start. */
+  readonly lostAtUs: number;
+  /** The latest time at which a re-randomized branch passed; absent if none did. */
+  readonly openAtUs?: number;
+  /** Branches tried at each time. */
+  readonly branches: number;
+  /** Branches that failed at `openAtUs`. */
+  readonly failed: number;
+}
+
+/** A contribution, formatted for a table. */
+export interface ContributionRow {
+  readonly part: string;
+  readonly without: string;
+  readonly breaksAt: readonly string[];
+}
