@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { MissingProgramsReporter } from './testing/missing-programs.ts';
 
 /** Where a machine that counts the tests wants vitest's JSON report. */
 const { TEST_REPORT } = process.env;
@@ -50,7 +51,12 @@ export default defineConfig({
     // Generous: a busy machine is no failure.
     testTimeout: 300_000,
     hookTimeout: 120_000,
-    reporters: TEST_REPORT === undefined ? ['default'] : ['default', 'json'],
+    runner: 'testing/skipping-runner.ts',
+    reporters: [
+      'default',
+      ...(TEST_REPORT === undefined ? [] : ['json']),
+      new MissingProgramsReporter(),
+    ],
     ...(TEST_REPORT === undefined ? {} : { outputFile: { json: TEST_REPORT } }),
   },
 });

@@ -8,7 +8,7 @@ on:
 permissions:
   contents: read
 
-# A newer push makes the older run pointless.
+# A newer push supersedes the run in progress.
 concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
@@ -16,9 +16,9 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     strategy:
-      # The oldest Node that is promised, and the lines that are looked after.
+      # The oldest supported Node version, and the maintained release lines.
       matrix:
         node: ['20.19', '22', '24', '26']
     steps:
@@ -27,6 +27,11 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server redis-server
+      # CI is set, so npm test installs the other programs that it needs.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
+          init-shell: none
+      - run: echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
       - run: npm ci
       - run: npm test

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { mariadbShell } from '../../testing/servers/mariadb-shell.ts';
+import { install, installPackage, systemProgram } from '../../testing/servers/system-package.ts';
 import { HURRY_US } from './hurry.ts';
 import { liveWorld, type Serving, serve } from './serve.ts';
 
@@ -72,23 +73,23 @@ test('the mariadb shell reads back the output of mariadb-dump', async () => {
   expect(read).toBe("id\tname\tsales\n1\ta'b\t1.50\n2\tü\tNULL\n");
 });
 
-test('sysbench prepares its table, changes it and reads it', async ({ skip }) => {
-  skip(!works('sysbench', '--version'), 'sysbench is missing: apt-get install sysbench');
+test('sysbench prepares its table, changes it and reads it', async () => {
+  const program = systemProgram('sysbench', 'sysbench');
   const where = ['--db-driver=mysql', '--mysql-host=127.0.0.1', `--mysql-port=${serving.port}`];
   const login = ['--mysql-user=root', '--mysql-password=p', '--mysql-db=test'];
   const size = ['--tables=1', '--table-size=20', '--threads=2', '--events=10', '--time=60'];
   const sysbench = (command: string) =>
-    lines('sysbench', ...where, ...login, ...size, 'oltp_read_write', command);
+    lines(program, ...where, ...login, ...size, 'oltp_read_write', command);
   await sysbench('prepare');
   const report = (await sysbench('run')).join('\n');
   expect(report).toMatch(/total number of events: +10\n/);
   expect(report).toMatch(/reconnects: +0 /);
 });
 
-test('PyMySQL and SQLAlchemy', async ({ skip }) => {
+test('PyMySQL and SQLAlchemy', async () => {
   const python = '/usr/bin/python3';
   const missing = !works(python, '-c', 'import pymysql, sqlalchemy');
-  skip(missing, 'SQLAlchemy is missing: apt-get install python3-pymysql python3-sqlalchemy');
+  if (missing) installPackage('python3-pymysql python3-sqlalchemy');
   expect(await lines(python, join(PROGRAMS, 'shop.py'), String(serving.port))).toEqual([
     `${VERSION} ü' None`,
     '1 north 1.50 True',
@@ -101,13 +102,16 @@ test('PyMySQL and SQLAlchemy', async ({ skip }) => {
   ]);
 });
 
-test('Connector/J', { timeout: TIME_LIMIT_MS }, async ({ skip }) => {
-  const driver = connectorJ();
-  const fetch = 'mvn dependency:get -Dartifact=com.mysql:mysql-connector-j:9.1.0';
-  if (driver === undefined || !works('java', '-version')) skip(`Connector/J is missing: ${fetch}`);
+test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
+  // Running a source file takes a JDK, not only a runtime.
+  systemProgram('javac', 'default-jdk-headless');
+  if (connectorJ() === undefined) {
+    const driver = ['-Dartifact=com.mysql:mysql-connector-j:9.1.0', '-Dtransitive=false'];
+    install([systemProgram('mvn', 'maven'), 'dependency:get', ...driver]);
+  }
   const program = join(PROGRAMS, 'Shop.java');
   // It ends before an optimising compiler pays.
-  const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', driver ?? ''];
+  const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', connectorJ() ?? ''];
   expect(await lines('java', ...flags, program, String(serving.port))).toEqual([
     VERSION,
     'generated 1',
@@ -134,11 +138,11 @@ function connectorJ(): string | undefined {
     .findLast((jar) => existsSync(jar));
 }
 
-test("Go's driver", { timeout: TIME_LIMIT_MS }, async ({ skip }) => {
+test("Go's driver", { timeout: TIME_LIMIT_MS }, async () => {
   const folder = join(PROGRAMS, 'go');
-  const fetch = `cd ${folder} && go mod download`;
-  skip(!works('go', '-C', folder, 'mod', 'verify'), `Go's driver is missing: ${fetch}`);
-  expect(await lines('go', '-C', folder, 'run', '.', String(serving.port))).toEqual([
+  const go = systemProgram('go', 'golang-go');
+  // Go downloads the driver into the user's module cache.
+  expect(await lines(go, '-C', folder, 'run', '.', String(serving.port))).toEqual([
     VERSION,
     'generated 1',
     'found 1',

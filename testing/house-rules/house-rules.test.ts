@@ -178,6 +178,7 @@ describe('plain code', () => {
     const code = left.map((call) => `${call}('a', f);`).join('\n');
     expect(lines(everyTestRuns, code, 'a.test.ts')).toEqual([1, 2, 3, 4, 5]);
     expect(lines(everyTestRuns, "test.each([1])('a', f); options.only;", 'a.test.ts')).toEqual([]);
+    expect(lines(everyTestRuns, "test('a', ({ skip }) => skip());", 'a.test.ts')).toEqual([1]);
   });
 });
 

@@ -42,13 +42,14 @@ export const noPrinting: Rule = {
   },
 };
 
-/** A test that is left out passes without having looked. */
+/** A skipped test checks nothing. The one exception is `testing/skipping-runner.ts`. */
 export const everyTestRuns: Rule = {
   title: 'no test is singled out or skipped',
   applies: isTest,
   check(source) {
     const found: Offence[] = [];
     for (const node of nodes(source)) {
+      if (isSkipFixture(node)) found.push(offenceAt(source, node, 'the `skip` of a test context'));
       if (!ts.isPropertyAccessExpression(node)) continue;
       const left = /^(only|skip|skipIf|runIf|todo|fails)$/.test(node.name.text);
       if (!left || !/^(test|it|describe|suite)\b/.test(node.expression.getText())) continue;
@@ -57,6 +58,12 @@ export const everyTestRuns: Rule = {
     return found;
   },
 };
+
+/** `test('…', ({ skip }) => …)`. */
+function isSkipFixture(node: ts.Node): boolean {
+  if (!ts.isBindingElement(node) || !ts.isParameter(node.parent.parent)) return false;
+  return (node.propertyName ?? node.name).getText() === 'skip';
+}
 
 function escapeOf(node: ts.Node): string | undefined {
   if (node.kind === ts.SyntaxKind.AnyKeyword) return '`any`; instead: `unknown`, or the type';

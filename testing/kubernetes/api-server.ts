@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KubeConfig, KubernetesObjectApi } from '@kubernetes/client-node';
 import { Guard } from '../../runner/target/processes/guard.ts';
 import { freePorts } from '../../runner/target/processes/started-servers.ts';
-import { findProgram } from '../servers/system-package.ts';
+import { findProgram, install } from '../servers/system-package.ts';
 import type { Certificate } from './kubelet.ts';
 
 const START_LIMIT_MS = 120_000;
@@ -98,11 +98,6 @@ function programOf(name: string): string {
   const known = findProgram(name) ?? (existsSync(path) ? path : undefined);
   if (known !== undefined) return known;
   const packages = ['-c', 'conda-forge', 'kubernetes-server', 'etcd'];
-  try {
-    execFileSync('micromamba', ['create', '-y', '-p', PACKAGES, ...packages], { stdio: 'pipe' });
-  } catch (error) {
-    const message = `a test needs ${name}, and micromamba cannot install it: install it by hand`;
-    throw new Error(message, { cause: error });
-  }
+  install(['micromamba', 'create', '-y', '-p', PACKAGES, ...packages]);
   return path;
 }

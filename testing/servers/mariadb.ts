@@ -24,7 +24,7 @@ export interface MariaDb {
   stop(): Promise<void>;
 }
 
-/** Starts a server, installing Debian's package first where there is none. Never skips. */
+/** Starts a server. See `system-package.ts` for what happens if MariaDB is not installed. */
 export async function startMariaDb(): Promise<MariaDb> {
   const folder = mkdtempSync(join(tmpdir(), 'wavetank-mariadb-'));
   const socket = join(folder, 'socket');

@@ -1,0 +1,47 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, inject, test } from 'vitest';
+import { packageRoot } from '../reports/template.ts';
+
+const ROOT = packageRoot();
+const path = (file: string): string => JSON.stringify(join(ROOT, file));
+
+const CONFIG = `
+  import { MissingProgramsReporter } from ${path('testing/missing-programs.ts')};
+  export default { test: {
+    runner: ${path('testing/skipping-runner.ts')},
+    reporters: ['default', new MissingProgramsReporter()],
+    globals: true,
+    isolate: false,
+    maxWorkers: 1,
+  } };`;
+
+const NEED = `
+  import { MissingProgram } from ${path('testing/servers/system-package.ts')};
+  const need = (name) => { throw new MissingProgram('install ' + name); };`;
+
+const FILES = {
+  'vitest.config.mjs': CONFIG,
+  'whole-file.test.js': `${NEED}
+    let server;
+    beforeAll(() => { server = need('server'); });
+    afterAll(() => server.stop());
+    test('needs a server', () => {});`,
+  'mixed.test.js': `${NEED}
+    test('needs a client', () => need('client'));
+    test('passes', () => {});
+    test('fails', () => { throw new Error('a real failure'); });`,
+};
+
+test('only tests that lack a program are skipped, and the run ends with what to install', async () => {
+  const folder = join(inject('programs'), 'missing-programs');
+  mkdirSync(folder);
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
+  const vitest = join(ROOT, 'node_modules', 'vitest', 'vitest.mjs');
+  const options = { cwd: folder, reject: false, env: { NO_COLOR: '1', GITHUB_ACTIONS: '' } };
+  const { stdout } = await execa(process.execPath, [vitest, 'run'], options);
+  expect(stdout).toMatch(/Test Files +1 failed \| 1 skipped/);
+  expect(stdout).toMatch(/Tests +1 failed \| 1 passed \| 2 skipped/);
+  expect(stdout).toMatch(/To run them, install:\n {2}install client\n {2}install server$/);
+});
