@@ -1,6 +1,6 @@
 import type { RaftMessage } from '../raft/index.ts';
 import type { RaftCommand } from './command.ts';
-import type { RegionInfo } from './request.ts';
+import type { PeerInfo, RegionInfo } from './request.ts';
 
 /** A message of one region's Raft, with the data that the receiving store needs to place it. */
 export interface RegionMessage {
@@ -21,12 +21,25 @@ export interface GcPeerMessage {
 }
 
 /**
+ * "Am I still a member?": sent by a peer that has been without a leader for a long time. A learner
+ * never campaigns, so nothing else tells it that it was removed (TiKV `MsgCheckStalePeer`).
+ */
+export interface CheckStalePeerMessage {
+  readonly kind: 'check-stale-peer';
+  readonly peer: PeerInfo;
+  /** The newest state of the region that the peer, or a store that forwards the message, knows. */
+  readonly region: RegionInfo;
+}
+
+export type StoreMessage = RegionMessage | GcPeerMessage | CheckStalePeerMessage;
+
+/**
  * All that one store has to say to another at a time: regions share their messages, as TiKV's
  * `BatchRaftMessage`, so the cost of the network does not grow with idle regions.
  */
 export interface BatchRaftMessage {
   readonly kind: 'batch-raft';
-  readonly messages: readonly (RegionMessage | GcPeerMessage)[];
+  readonly messages: readonly StoreMessage[];
 }
 
 /** Enough to tell batches apart in the trace. */
@@ -34,7 +47,7 @@ export function digestOf(messages: BatchRaftMessage['messages']): number {
   let digest = messages.length;
   for (const message of messages) {
     digest = Math.imul(digest, 31) + message.region.id;
-    if (message.kind === 'gc-peer') continue;
+    if (message.kind !== 'raft') continue;
     const { term, index, commit, entries } = message.message;
     digest = Math.imul(digest, 31) + term + index * 7 + commit * 13 + entries.length;
   }
