@@ -94,6 +94,18 @@ describe('an injector', () => {
     expect(host.calls.length).toBeGreaterThan(500);
   });
 
+  test('does not time out a heal while another fault is running', () => {
+    const host = stores();
+    const faults = [kill(10, 20, 'tikv-0'), kill(10, 900 * SECOND_US, 'tikv-1')];
+    const injector = new Injector(simulatedSite(host), { faults }, 0);
+    host.advanceTo(15);
+    host.deaf = true;
+    host.advanceTo(1000 * SECOND_US);
+    host.deaf = false;
+    host.advanceTo(1010 * SECOND_US);
+    expect(injector.records()).toMatchObject([{ healed: true }, { healed: true }]);
+  });
+
   test('heals a fault late if it could not be healed in time', () => {
     const host = stores();
     const injector = new Injector(simulatedSite(host), { faults: [kill(10, 20, 'tikv-0')] }, 0);

@@ -194,8 +194,13 @@ export class Injector {
     if (armed.isOver()) {
       for (const other of this.sharing(armed, 'ending')) this.close(other, true);
       this.close(course, true);
-    } else if (nowUs >= patientUntilUs || armed.isHopeless?.()) this.close(course, false);
-    else this.site.at(nowUs + AGAIN_US, () => this.heal(course, patientUntilUs));
+      return;
+    }
+    // Another fault can block the heal (a scale-in needs PD), so the timeout restarts while one runs.
+    const isBlocked = [...this.active].some(({ stage }) => stage === 'running');
+    const deadlineUs = isBlocked ? nowUs + HEAL_PATIENCE_US : patientUntilUs;
+    if (nowUs >= deadlineUs || armed.isHopeless?.()) this.close(course, false);
+    else this.site.at(nowUs + AGAIN_US, () => this.heal(course, deadlineUs));
   }
 
   private close(course: Course, healed: boolean): void {
