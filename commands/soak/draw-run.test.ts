@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CASES } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
+import { trial } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
@@ -42,6 +43,15 @@ describe('a soak of all cases', () => {
     const excused = Object.keys(NOT_DRAWN).filter((name) => name !== 'seed');
     expect(fixed.sort()).toEqual(excused.sort());
   });
+
+  test.each(['1000254', '700786'])(
+    'generates a server memory limit that a single query fits under (seed %s)',
+    async (seed) => {
+      const options = optionsOfSeed(seed, ANY);
+      expect(options.memory?.serverMemoryLimit).toBeDefined();
+      expect(await trial(options, () => false)).toMatchObject({ verdict: 'valid' });
+    },
+  );
 
   test('keeps what is pinned', () => {
     const pins: Settings = { tikv: 7, profile: 'v6.5.0', txnMode: 'optimistic', nemeses: ['loss'] };

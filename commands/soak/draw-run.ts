@@ -1,5 +1,4 @@
 import { type CaseName, PRIMARY_KEYS, VERIFY_FROM } from '../../cases/index.ts';
-import { formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
@@ -149,7 +148,7 @@ function drawAny(
   if (drawn.txnMode === 'optimistic') {
     drawn.readLock = pick(stream('read-lock'), ['none', 'for-update']);
   }
-  if (turn === 'memory') Object.assign(drawn, drawMemory(stream, drawn));
+  if (turn === 'memory') Object.assign(drawn, drawMemory(stream, drawn, pins));
   else Object.assign(drawn, { memoryMix: undefined, serverMemoryLimit: undefined });
   // A verification that is always denied shows nothing.
   const least = Math.ceil((drawn.accounts ?? 0) / 2) * 1024;
@@ -164,7 +163,11 @@ function drawAny(
  * of a statement, or by the limit of the node. Half of the tables have several regions, whose
  * answers wait for their reader.
  */
-function drawMemory(stream: (label: string) => Rng, { profile, ...drawn }: Drawn): Drawn {
+function drawMemory(
+  stream: (label: string) => Rng,
+  { profile, ...drawn }: Drawn,
+  pins: Settings,
+): Drawn {
   const scale = pick(stream('regions'), [1024, drawn.scaleDenominator]);
   const memory: Drawn = {
     accounts: anySize(stream('rows'), 1000, 3000),
@@ -177,11 +180,16 @@ function drawMemory(stream: (label: string) => Rng, { profile, ...drawn }: Drawn
   };
   const { serverLimit } = PROFILES[profile ?? 'v8.5.0'].memory;
   if (serverLimit !== 'none' && stream('limit').chance(2, 5)) {
-    const limit = pick(stream('server'), [formatByteSize(1.5 * MEBIBYTE), '10%']);
-    // Two large readings come over it, and a verification fits in.
-    const accounts = 2500;
-    const node = { scaleDenominator: 1024, memQuotaBytes: undefined, serverMemoryLimit: limit };
-    return { ...memory, accounts, ...node };
+    const isSerial = (pins.executorConcurrency ?? memory.executorConcurrency) === 1;
+    return {
+      ...memory,
+      accounts: 2500,
+      scaleDenominator: 1024,
+      // The limit applies per node, so the queries have to share one.
+      tidb: 1,
+      memQuotaBytes: undefined,
+      serverMemoryLimit: pick(stream('server'), SERVER_LIMITS[isSerial ? 'serial' : 'parallel']),
+    };
   }
   const quota = pick(stream('quota'), [undefined, 0.5, 0.5, 1, 2]);
   const tmp = pick(stream('tmp'), [undefined, undefined, 2 ** 16, 2 ** 20]);
@@ -192,6 +200,13 @@ function drawMemory(stream: (label: string) => Rng, { profile, ...drawn }: Drawn
     serverMemoryLimit: undefined,
   };
 }
+
+/**
+ * Server memory limits that one query over 2,500 accounts stays under and concurrent ones exceed. A
+ * limit below the need of one query cancels every verification. With the idle heap, that need is
+ * 1 MiB with one executor worker and 2 MiB with several, each of which has its own hash table.
+ */
+const SERVER_LIMITS = { serial: ['1280KB', '8%'], parallel: ['2304KB', '14%'] } as const;
 
 const PROFILES_DRAWN = [
   ...(['v8.5.0', 'v8.5.0', 'v8.5.0'] as const),
