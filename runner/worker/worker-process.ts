@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { setLongTimeout } from './long-timer.ts';
 import type { FromWorker, ToWorker, Unwritable, WorkerAnswer, WorkerTask } from './task.ts';
 
 /** Command that starts a worker: the program and the arguments before its own. */
@@ -86,7 +87,7 @@ export class WorkerProcess {
       this.send('stop');
       killer ??= setTimeout(this.kill, graceMs);
     };
-    const timer = setTimeout(() => {
+    const cancelTimeout = setLongTimeout(() => {
       late = true;
       end();
     }, timeoutMs);
@@ -104,7 +105,7 @@ export class WorkerProcess {
     if (stop.aborted) end();
     if (kill?.aborted) this.kill();
     const result = await Promise.race([answer, this.gone]);
-    clearTimeout(timer);
+    cancelTimeout();
     clearTimeout(killer);
     stop.removeEventListener('abort', end);
     kill?.removeEventListener('abort', this.kill);
