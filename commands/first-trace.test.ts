@@ -8,7 +8,7 @@ import { outOf, resolve } from './flags/resolve.ts';
 import { readMoment } from './serve/moment.ts';
 import { readStore } from './soak/read-store.ts';
 import { resolveSoak } from './soak/resolve-soak.ts';
-import { SoakLedger } from './soak/soak-ledger.ts';
+import { ResultsLog } from './soak/results-log.ts';
 
 /** A store that version 0.1.0 wrote before runs had a trace version, unchanged since. */
 const FOLDER = fileURLToPath(new URL('../testing/first-trace/', import.meta.url));
@@ -38,7 +38,7 @@ describe('a store written before traces had a version', () => {
   test('goes on: a soak has its plan and its results', async () => {
     const { folder, seeds } = await resolveSoak(undefined, { resume: 'last', out: OUT });
     expect(seeds).toEqual(['3', '4', '5']);
-    const ledger = new SoakLedger(folder.file('ledger.ndjson'));
+    const ledger = new ResultsLog(folder.file('ledger.ndjson'));
     ledger.close();
     expect(ledger.results.map(({ outcome }) => outcome)).toEqual(['valid', 'invalid', 'valid']);
   });

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { drawSettings } from '../commands/soak/swarm.ts';
+import { generateSettings } from '../commands/soak/swarm.ts';
 import { NEMESES } from '../nemesis/index.ts';
 import { bundleForBrowser } from '../reports/browser-script.ts';
 import { drain } from '../runner/run/run.ts';
@@ -44,7 +44,7 @@ test('a process gives each seed of a soak its trace, whichever seeds it had befo
   const pins = { preset: 'oom', scaleDenominator: 1024, accounts: 20, concurrency: 5 } as const;
   const swarm = { pins, nemeses: NEMESES.map(({ name }) => name), runTime };
   const traceOf = async (seed: string): Promise<string> =>
-    (await runInMemory(drawSettings(seed, swarm), drain)).result.hash;
+    (await runInMemory(generateSettings(seed, swarm), drain)).result.hash;
   const first = new Map<string, string>();
   for (const seed of ['1', '2', '3', '4']) first.set(seed, await traceOf(seed));
   expect(new Set(first.values()).size).toBe(first.size);

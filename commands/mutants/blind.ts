@@ -5,9 +5,9 @@ import type { Versions } from '../../reports/model/run-report.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { ALL_CASES, optionsOfSeed } from '../soak/draw-run.ts';
+import { ALL_CASES, optionsOfSeed } from '../soak/generate-run.ts';
 import type { SoakPlan } from '../soak/soak-folder.ts';
-import { DRAWS } from '../soak/swarm.ts';
+import { GENERATOR_VERSION } from '../soak/swarm.ts';
 import { ANY_RUNS } from '../soak/swarm-run-time.ts';
 
 /**
@@ -27,7 +27,12 @@ const GRACE_MS = 1000;
 /** The soak that is measured: the ordinary one. */
 const PLAN: SoakPlan = {
   case: ALL_CASES,
-  swarm: { pins: {}, nemeses: NEMESES.map(({ name }) => name), runTime: ANY_RUNS, draws: DRAWS },
+  swarm: {
+    pins: {},
+    nemeses: NEMESES.map(({ name }) => name),
+    runTime: ANY_RUNS,
+    draws: GENERATOR_VERSION,
+  },
   checkDeterminism: false,
 };
 

@@ -5,8 +5,8 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { mergeSoaks } from './merge-soaks.ts';
+import type { SeedResult } from './results-log.ts';
 import { SOAK_FILES, SoakFolder, type SoakPlan } from './soak-folder.ts';
-import type { SeedResult } from './soak-ledger.ts';
 import { SHARD, seedsOf } from './soak-seeds.ts';
 import { SHORT_RUNS } from './swarm-run-time.ts';
 
@@ -23,7 +23,7 @@ afterEach(() => rmSync(out, { recursive: true }));
 function part(shard: string, ending: string, results: readonly SeedResult[], plan = PLAN): string {
   const path = join(out, shard.replace('/', '-of-'));
   const folder = SoakFolder.create(out, path, plan, '1..4', SHARD.parse(shard));
-  folder.write(SOAK_FILES.ledger, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
+  folder.write(SOAK_FILES.results, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
   if (ending !== '') folder.write(SOAK_FILES.summary, JSON.stringify({ ending }));
   return path;
 }

@@ -3,9 +3,9 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { adopt, adoptRuns, differenceOf } from './plan-files.ts';
+import { readResultsLog, sortBySeed, worstPerSeed } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
-import { inOrder, oneForEachSeed, readLedger } from './soak-ledger.ts';
 import type { SoakReport } from './soak-report.ts';
 import { formatShard } from './soak-seeds.ts';
 
@@ -32,19 +32,19 @@ export function mergeSoaks(
   const parts = folders.map((folder) => SoakFolder.open(folder));
   const [first] = parts;
   if (first === undefined) throw new UsageError('soak merge: name the folders of the parts');
-  for (const part of parts) demandSamePlan(first, part);
+  for (const part of parts) assertSamePlan(first, part);
   if (path !== undefined && existsSync(path)) {
     throw new UsageError(`--folder: ${path} already exists: name a new folder`);
   }
   const ranges = new Set(parts.map(({ record }) => record.seeds));
   const whole = SoakFolder.create(out, path, first.record.plan, [...ranges].join(','));
   const found = parts.flatMap((part) =>
-    adopt(readLedger(part.file(SOAK_FILES.ledger)), part.plan, whole.plan),
+    adopt(readResultsLog(part.file(SOAK_FILES.results)), part.plan, whole.plan),
   );
-  const results = inOrder(oneForEachSeed(found));
-  whole.write(SOAK_FILES.ledger, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
+  const results = sortBySeed(worstPerSeed(found));
+  whole.write(SOAK_FILES.results, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
   for (const part of parts) copyRuns(part, whole);
-  const missing = missingParts(parts);
+  const missing = missingShards(parts);
   const endings = missing.length > 0 ? ['stopped' as const] : parts.map(endingOf);
   const ending = ENDINGS.findLast((each) => endings.includes(each)) ?? 'stopped';
   const wallSeconds = Math.max(0, ...results.map(({ soakSeconds }) => soakSeconds));
@@ -62,7 +62,7 @@ function endingOf(part: SoakFolder): SoakEnding {
   return (JSON.parse(readFileSync(path, 'utf8')) as SoakReport).ending;
 }
 
-function demandSamePlan(first: SoakFolder, part: SoakFolder): void {
+function assertSamePlan(first: SoakFolder, part: SoakFolder): void {
   const difference = differenceOf(part.record.plan, first.record.plan);
   if (difference === undefined) return;
   throw new UsageError(
@@ -74,12 +74,12 @@ function demandSamePlan(first: SoakFolder, part: SoakFolder): void {
 function copyRuns(part: SoakFolder, whole: SoakFolder): void {
   const [from, to] = [part.file(SOAK_FILES.runs), whole.file(SOAK_FILES.runs)];
   if (existsSync(from)) StoreError.guard(to, () => cpSync(from, to, { recursive: true }));
-  const runs = part.keptSeeds().flatMap((seed) => runsIn(whole.runsOf(seed)));
+  const runs = part.savedSeeds().flatMap((seed) => runsIn(whole.runsOf(seed)));
   adoptRuns(runs, part.plan, whole.plan);
 }
 
 /** Parts that are absent, though the others say that they exist. */
-function missingParts(parts: readonly SoakFolder[]): string[] {
+function missingShards(parts: readonly SoakFolder[]): string[] {
   const shards = parts.flatMap(({ record: { shard } }) => (shard === undefined ? [] : [shard]));
   const there = new Set(shards.map(formatShard));
   const [first] = shards;

@@ -26,7 +26,7 @@ export function readStore(out: string, elsewhere: readonly string[] = []): Store
   const paths = new Set([...SoakFolder.all(out), ...elsewhere].map((path) => resolve(path)));
   const soaks = [...paths].flatMap((path) => readable(() => SoakFolder.open(path)));
   const kept = soaks.flatMap((soak) =>
-    soak.keptRuns().flatMap((path) => indexRun(out, path, basename(soak.path))),
+    soak.savedRunFolders().flatMap((path) => indexRun(out, path, basename(soak.path))),
   );
   const runs = runsIn(out).flatMap((path) => indexRun(out, path, ''));
   return {

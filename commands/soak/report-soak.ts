@@ -29,7 +29,7 @@ export interface EndedSoak {
  * Writes the summary of a soak, its JUnit file and the index of the store. Only reports a file that
  * cannot be written: the result is printed, and the ledger has it.
  */
-export function keepSoakReport({ folder, end, seeds, range, out }: EndedSoak): SoakReport {
+export function saveSoakReport({ folder, end, seeds, range, out }: EndedSoak): SoakReport {
   const report = composeSoakReport({ folder, end, seeds, range, index: join(out, INDEX) });
   const tell = (text: string): boolean => process.stderr.write(`wavetank: ${text}\n`);
   try {
@@ -58,5 +58,5 @@ export async function mergeCommand(folders: readonly string[], flags: MergeFlags
   for (const part of missing) process.stderr.write(`wavetank: part ${part} is missing\n`);
   const { seeds: range } = folder.record;
   const seeds = SEED_RANGE.parse(range) ?? [];
-  return printSoakReport(keepSoakReport({ folder, end, seeds, range, out }), flags);
+  return printSoakReport(saveSoakReport({ folder, end, seeds, range, out }), flags);
 }

@@ -16,13 +16,13 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';
 import { DEFAULT_CASE } from '../shared/outcome.ts';
-import { ALL_CASES, LATER_NEMESES } from './draw-run.ts';
+import { ALL_CASES, LATER_NEMESES } from './generate-run.ts';
 import { differenceOf, fromProject } from './plan-files.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 import { SEED_RANGE, SHARD, type Shard, seedsOf } from './soak-seeds.ts';
-import { DRAWS, isDrawn, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
+import { GENERATOR_VERSION, isGenerated, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
 import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from './swarm-run-time.ts';
 
 export interface ResolvedSoak {
@@ -40,7 +40,7 @@ export interface ResolvedSoak {
   readonly forMs: number | undefined;
   readonly out: string;
   /** Keys of the configuration file in this folder that the soak draws instead. */
-  readonly drawn: readonly string[];
+  readonly generated: readonly string[];
 }
 
 /** Finds or makes the folder of a soak. Throws a `UsageError` before anything is written. */
@@ -61,7 +61,7 @@ export async function resolveSoak(
   const {
     folder,
     out,
-    drawn = [],
+    generated = [],
   } = flags.resume === undefined
     ? await fromFlags(caseName, flags, part, say)
     : await resumed(flags.resume, caseName, flags);
@@ -70,7 +70,7 @@ export async function resolveSoak(
   const { target } = folder.record.plan.swarm.pins;
   // Real servers are there once.
   const jobs = workers ?? (target === undefined ? SOAK_DEFAULTS.jobs : 1);
-  return { folder, seeds, range, jobs, queue, target, timeoutMs, forMs, out, drawn };
+  return { folder, seeds, range, jobs, queue, target, timeoutMs, forMs, out, generated };
 }
 
 const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
@@ -78,7 +78,7 @@ const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
 interface Place {
   readonly folder: SoakFolder;
   readonly out: string;
-  readonly drawn?: readonly string[];
+  readonly generated?: readonly string[];
 }
 
 /** A new soak, or the one in the folder named, if that has the same plan. */
@@ -93,17 +93,17 @@ async function fromFlags(
   const { folder: path, seeds = usual } = flags;
   if (path !== undefined) folderAt('--folder', path);
   if (path === undefined || !SoakFolder.isOne(path)) {
-    const { plan, out, drawn } = await planOf(caseName, flags, DRAWS, say);
-    return { folder: SoakFolder.create(out, path, plan, seeds, shard), out, drawn };
+    const { plan, out, generated } = await planOf(caseName, flags, GENERATOR_VERSION, say);
+    return { folder: SoakFolder.create(out, path, plan, seeds, shard), out, generated };
   }
   const folder = SoakFolder.open(path);
   // The same flags go on with a soak of 0.1.0 as they began it.
   const { plan, out } = await planOf(caseName, flags, folder.record.plan.swarm.draws, say);
-  demandSamePlan(folder, plan);
+  assertSamePlan(folder, plan);
   return { folder, out };
 }
 
-function demandSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
+function assertSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
   const difference = differenceOf(record.plan, plan);
   if (difference === undefined) return;
   throw new UsageError(
@@ -141,7 +141,7 @@ async function planOf(
   flags: SoakFlags,
   draws: Swarm['draws'],
   say: (text: string) => void,
-): Promise<{ readonly plan: SoakPlan; readonly out: string; readonly drawn: string[] }> {
+): Promise<{ readonly plan: SoakPlan; readonly out: string; readonly generated: string[] }> {
   const { runTime, ...rest } = flags;
   const file = await readConfig(flags.config);
   const anyCase = draws === undefined ? DEFAULT_CASE : ALL_CASES;
@@ -149,9 +149,9 @@ async function planOf(
   const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE || draws === undefined;
   const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? anyCase);
   const { target: _, ...inFile } = file.settings;
-  const ofFile = flags.config === undefined ? withoutDrawn(inFile, named) : inFile;
+  const ofFile = flags.config === undefined ? withoutGenerated(inFile, named) : inFile;
   const flagged = parseSettings(rest);
-  const target = wholeTarget(flagged.target);
+  const target = absoluteTarget(flagged.target);
   const settings = located({
     ...settingsFor(target, ofFile),
     ...flagged,
@@ -167,18 +167,22 @@ async function planOf(
   const simulated = named === ALL_CASES ? ANY_RUNS : SOAK_DEFAULTS.runTime;
   const usual = isReal ? REAL_RUNS : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
-  const all = drawable(flags, pins).filter(
+  const all = eligibleNemeses(flags, pins).filter(
     (name) => draws !== undefined || !LATER_NEMESES.includes(name),
   );
   const onServers = isReal ? await realServers(options, all, flags, say) : { nemeses: all };
   const swarm = { pins, ...onServers, runTime: range, ...(draws === undefined ? {} : { draws }) };
   const checkDeterminism = flags.checkDeterminism === true;
-  const drawn = flags.config === undefined ? drawnKeys(file.settings, ofFile) : [];
-  return { plan: fromProject({ case: named, swarm, checkDeterminism }, process.cwd()), out, drawn };
+  const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
+  return {
+    plan: fromProject({ case: named, swarm, checkDeterminism }, process.cwd()),
+    out,
+    generated,
+  };
 }
 
 /** A file by its whole path, as a soak may go on from another folder; undefined: the simulation. */
-function wholeTarget(target: string | undefined): string | undefined {
+function absoluteTarget(target: string | undefined): string | undefined {
   if (target === undefined || target === DEFAULTS.target) return undefined;
   return target.replace(/^processes:(.+)$/, (_, file: string) => `processes:${resolvePath(file)}`);
 }
@@ -195,7 +199,7 @@ async function realServers(
     const flag = simulated === 'queue' ? simulated : 'check-determinism';
     throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
   }
-  const { possibleOn } = await import('./draw-on-target.ts');
+  const { possibleOn } = await import('./generate-on-target.ts');
   const { openWorld } = await import('../../runner/target/open-world.ts');
   const { target = '', passwordFile, ...rest } = options;
   // Servers that are started for this may take a minute.
@@ -213,22 +217,24 @@ async function realServers(
   return { nemeses: possibleOn(onServers, nemeses), product: world.version.product };
 }
 
-function withoutDrawn(settings: Settings, caseName: string): Settings {
-  const drawn =
-    caseName === ALL_CASES ? SETTING_LIST.map(([name]) => name).filter(isDrawn) : SWARM_DIMENSIONS;
-  const kept = Object.entries(settings).filter(([name]) => !drawn.some((one) => one === name));
+function withoutGenerated(settings: Settings, caseName: string): Settings {
+  const generated =
+    caseName === ALL_CASES
+      ? SETTING_LIST.map(([name]) => name).filter(isGenerated)
+      : SWARM_DIMENSIONS;
+  const kept = Object.entries(settings).filter(([name]) => !generated.some((one) => one === name));
   return Object.fromEntries(kept);
 }
 
 /** Keys of a file whose values are not the defaults, and that a soak does without. */
-function drawnKeys(all: Settings, kept: Settings): string[] {
+function overriddenKeys(all: Settings, kept: Settings): string[] {
   const defaults: Readonly<Record<string, unknown>> = DEFAULTS;
-  const isDrawn = (name: SettingName): boolean =>
+  const isGenerated = (name: SettingName): boolean =>
     name in all && !(name in kept) && JSON.stringify(all[name]) !== JSON.stringify(defaults[name]);
-  return SETTING_LIST.filter(([name]) => isDrawn(name)).map(([, { key }]) => key.join('.'));
+  return SETTING_LIST.filter(([name]) => isGenerated(name)).map(([, { key }]) => key.join('.'));
 }
 
-function drawable({ excludeNemesis }: SoakFlags, pins: Settings): string[] {
+function eligibleNemeses({ excludeNemesis }: SoakFlags, pins: Settings): string[] {
   const excluded = splitList(excludeNemesis ?? '');
   if (excluded.length > 0 && pins.nemeses !== undefined) {
     throw new UsageError('--exclude-nemesis and --nemesis exclude each other: leave one out');

@@ -8,9 +8,9 @@ import { keepStderr, type RunEnd, runInWorker } from '../../runner/worker/run-in
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { warn } from '../shared/outcome.ts';
-import { optionsOfSeed } from './draw-run.ts';
+import { optionsOfSeed } from './generate-run.ts';
+import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakPlan } from './soak-folder.ts';
-import type { Reach, SeedResult } from './soak-ledger.ts';
 import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
 import { sightingIn } from './soak-signature.ts';
 
@@ -21,7 +21,7 @@ export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
 type Finding = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'also'>;
 
 /** An order to run one seed of a soak. */
-export interface SeedOrder {
+export interface SeedRequest {
   readonly plan: SoakPlan;
   readonly limits: TaskLimits;
   /** Folder for the runs of this seed alone. */
@@ -33,7 +33,7 @@ export interface SeedOrder {
 /** Runs seeds, by worker processes here or on other machines. */
 export interface SeedRunner {
   /** Undefined if it was stopped before there was a result. */
-  run(seed: string, order: SeedOrder): Promise<SeedEnd | undefined>;
+  run(seed: string, order: SeedRequest): Promise<SeedEnd | undefined>;
   /** Call when no seed is under way. */
   close(): Promise<void>;
 }
@@ -44,19 +44,22 @@ export function localSeeds(program: WorkerProgram): SeedRunner {
   return { run: (seed, order) => runSeed(seed, { ...order, pool }), close: () => pool.close() };
 }
 
-type SeedRequest = Omit<SeedOrder, 'keepPassing'> & { readonly pool: WorkerPool };
+type PooledSeedRequest = Omit<SeedRequest, 'keepPassing'> & { readonly pool: WorkerPool };
 
 /**
  * Runs a seed with the settings that it draws, and again if determinism is checked. Undefined if it
  * was stopped before there was a result.
  *
  * ```
- *   seed ──▶ draw-run.ts: its run ──▶ a worker ──▶ judged, crashed, hung, killed
+ *   seed ──▶ generate-run.ts: its run ──▶ a worker ──▶ judged, crashed, hung, killed
  *                                         │ --check-determinism
  *                                         └▶ a worker ──▶ the same trace?
  * ```
  */
-export async function runSeed(seed: string, request: SeedRequest): Promise<SeedEnd | undefined> {
+export async function runSeed(
+  seed: string,
+  request: PooledSeedRequest,
+): Promise<SeedEnd | undefined> {
   const { plan, pool, limits, out } = request;
   const options = optionsOfSeed(seed, plan);
   const end = await runInWorker(pool, options, out, limits);
@@ -78,7 +81,7 @@ export async function runSeed(seed: string, request: SeedRequest): Promise<SeedE
 }
 
 /** A result of an earlier session that had no time to write it into the ledger. */
-export async function foundBefore(out: string): Promise<SeedEnd | undefined> {
+export async function recoverFinding(out: string): Promise<SeedEnd | undefined> {
   const found = await findingOnDisk(out);
   if (found === undefined) return undefined;
   const { options, summary } = found;
@@ -86,7 +89,7 @@ export async function foundBefore(out: string): Promise<SeedEnd | undefined> {
 }
 
 /** Result of a seed whose worker left no run. */
-export function endWithoutRun(
+export function resultWithoutRun(
   seed: string,
   plan: SoakPlan,
   out: string,
@@ -143,7 +146,7 @@ function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach
  */
 async function replayed(
   { runDir, verdict }: RunSummary,
-  { pool, limits }: SeedRequest,
+  { pool, limits }: PooledSeedRequest,
 ): Promise<(Finding & { readonly compared: boolean }) | undefined> {
   const end = await pool.perform({ replay: runDir }, limits, verdict !== 'valid');
   if (end.kind === 'stopped') return undefined;

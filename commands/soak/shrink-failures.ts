@@ -3,8 +3,8 @@ import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { shrink } from '../shrink/shrink.ts';
+import type { SeedResult } from './results-log.ts';
 import type { SoakFolder } from './soak-folder.ts';
-import type { SeedResult } from './soak-ledger.ts';
 import { failuresOf } from './soak-report.ts';
 
 /** Wall time for one failure, and how many a soak shrinks: it ends at most ten minutes later. */

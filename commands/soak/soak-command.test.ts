@@ -11,7 +11,7 @@ import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { PROGRAM } from '../../testing/program.ts';
 import { parseSettings } from '../flags/parse-flags.ts';
 import { buildProgram } from '../program.ts';
-import { optionsOfSeed } from './draw-run.ts';
+import { optionsOfSeed } from './generate-run.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import { SoakFolder } from './soak-folder.ts';
 import type { SoakFlags } from './soak-options.ts';
@@ -124,13 +124,13 @@ describe('the plan of a soak', () => {
   });
 
   test('tells which keys of the file in this folder it draws instead', async () => {
-    expect((await resolved(`--out ${folder}`)).drawn).toEqual([]);
+    expect((await resolved(`--out ${folder}`)).generated).toEqual([]);
     const away = process.cwd();
     process.chdir(folder);
     writeFileSync('harness.config.yaml', 'nemesis: loss\ncluster: { tikv: 5, pd: 3 }\n');
-    const { drawn } = await resolved('');
+    const { generated } = await resolved('');
     process.chdir(away);
-    expect(drawn).toEqual(['nemesis', 'cluster.tikv']);
+    expect(generated).toEqual(['nemesis', 'cluster.tikv']);
   });
 
   test('goes on in the same folder with the same flags, and is refused with others', async () => {
@@ -214,9 +214,9 @@ function flagValue(flag: string): [name: string, value: string] {
 }
 
 /** Each process compiles the sources anew, and a busy machine takes its time. */
-const PATIENCE_MS = 240_000;
+const TIMEOUT_MS = 240_000;
 
-describe('a soak from the command line', { timeout: PATIENCE_MS }, () => {
+describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
   const SHORT = ['--run-time', '5s', '--nemesis', 'none', '--preset', 'oom', '--scale', '1/1024'];
   const SMALL = ['--accounts', '3', '--concurrency', '2', '--interval', '1s', '--jobs', '2'];
 

@@ -4,8 +4,8 @@ import { withPasteable } from '../flags/pasteable.ts';
 import { DEFAULT_CONFIG } from '../flags/resolve.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { sayFor } from '../shared/outcome.ts';
-import { ALL_CASES } from './draw-run.ts';
-import { keepSoakReport, printSoakReport } from './report-soak.ts';
+import { ALL_CASES } from './generate-run.ts';
+import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import { localSeeds, type SeedRunner } from './run-seed.ts';
 import { soak } from './soak.ts';
@@ -52,13 +52,13 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     await undoLeftovers((text) => progress.say(text));
   }
   // The findings are on disk before anything else is tried.
-  let report = keepSoakReport({ folder, end, seeds, range, out });
+  let report = saveSoakReport({ folder, end, seeds, range, out });
   if (flags.shrink !== false && end.ending !== 'failed' && target === undefined) {
     const { shrinkFailures } = await import('./shrink-failures.ts');
     const say = (text: string): void => progress.say(text);
     const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
     const shrunk = await shrinkFailures({ ...limits, folder, results: end.results, say });
-    if (shrunk > 0) report = keepSoakReport({ folder, end, seeds, range, out });
+    if (shrunk > 0) report = saveSoakReport({ folder, end, seeds, range, out });
   }
   interrupt.dispose();
   return printSoakReport(report, flags);
@@ -79,14 +79,14 @@ async function runnerOf(
 }
 
 function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
-  const { folder, range, jobs, queue, drawn } = resolved;
+  const { folder, range, jobs, queue, generated } = resolved;
   const { plan, versions: then } = folder.record;
   const place = queue === undefined ? `${jobs} at a time` : 'on other machines';
   const name = plan.case === ALL_CASES ? 'all cases' : plan.case;
   progress.say(`${name}, seeds ${range}, ${place}, in ${folder.path}`);
-  if (drawn.length > 0) {
+  if (generated.length > 0) {
     progress.say(
-      `each seed draws its own ${drawn.join(', ')}; to keep those of ${DEFAULT_CONFIG}: ` +
+      `each seed draws its own ${generated.join(', ')}; to keep those of ${DEFAULT_CONFIG}: ` +
         `--config ${DEFAULT_CONFIG}`,
     );
   }

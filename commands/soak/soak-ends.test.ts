@@ -8,7 +8,7 @@ import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { callsIn, type FakeRun, fakeWorker } from '../../testing/fake-worker.ts';
 import { diskFullFor } from '../../testing/full-disk.ts';
 import { PROGRAM } from '../../testing/program.ts';
-import type { SeedResult } from './soak-ledger.ts';
+import type { SeedResult } from './results-log.ts';
 import type { SoakReport } from './soak-report.ts';
 
 /**

@@ -14,7 +14,7 @@ export const SOAK_FILES = {
   /** Seeds and settings of the soak. */
   record: 'soak.json',
   /** One line of JSON for each finished seed. */
-  ledger: 'ledger.ndjson',
+  results: 'ledger.ndjson',
   /** Marks the process that works on the soak. */
   lock: 'soak.pid',
   /** A run folder for each seed that failed. */
@@ -145,8 +145,8 @@ export class SoakFolder {
   }
 
   /** Folders of all runs that are kept. */
-  keptRuns(): string[] {
-    return this.keptSeeds().flatMap((seed) => runsIn(this.runsOf(seed)));
+  savedRunFolders(): string[] {
+    return this.savedSeeds().flatMap((seed) => runsIn(this.runsOf(seed)));
   }
 
   /** A path inside this folder, as it is written down: the folder may be moved. */
@@ -155,12 +155,12 @@ export class SoakFolder {
   }
 
   /** Removes the files that the runs of a seed left. */
-  forget(seed: string): void {
+  removeRuns(seed: string): void {
     const path = this.runsOf(seed);
     StoreError.guard(path, () => rmSync(path, { recursive: true, force: true }));
   }
 
-  keptSeeds(): string[] {
+  savedSeeds(): string[] {
     const runs = this.file(SOAK_FILES.runs);
     return existsSync(runs) ? readdirSync(runs) : [];
   }

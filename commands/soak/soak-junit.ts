@@ -1,5 +1,5 @@
 import { renderSuite } from '../../reports/ci/junit.ts';
-import type { SeedResult } from './soak-ledger.ts';
+import type { SeedResult } from './results-log.ts';
 import type { SoakReport } from './soak-report.ts';
 
 /** A soak as JUnit XML: one test case a seed. */

@@ -11,7 +11,7 @@ import {
   withOutput,
 } from '../flags/setting-options.ts';
 import type { OutputFlags } from '../shared/outcome.ts';
-import { isDrawn, SWARM_DIMENSIONS } from './swarm.ts';
+import { isGenerated, SWARM_DIMENSIONS } from './swarm.ts';
 import { ANY_RUNS, formatRunTime, REAL_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
 export type SoakFlags = RawFlags &
@@ -36,7 +36,7 @@ export const SOAK_DEFAULTS = {
 } as const;
 
 /** Settings of a run that a soak decides in another way. */
-const OTHERWISE: readonly SettingName[] = ['seed', 'runTimeUs'];
+const OWN_FLAGS: readonly SettingName[] = ['seed', 'runTimeUs'];
 
 export function withSoakOptions(command: Command): Command {
   command
@@ -62,11 +62,12 @@ export function withSoakOptions(command: Command): Command {
       `time with faults, a value or a range (default: ${formatRunTime(ANY_RUNS)}; ` +
         `${formatRunTime(SHORT_RUNS)} for one case; ${formatRunTime(REAL_RUNS)} with --target)`,
     );
-  const drawn: readonly SettingName[] = SWARM_DIMENSIONS;
+  const generated: readonly SettingName[] = SWARM_DIMENSIONS;
   for (const [name, setting] of SETTING_LIST) {
-    if (OTHERWISE.includes(name)) continue;
-    const lead = isDrawn(name) ? 'drawn for each seed; if a case is named: ' : '';
-    const text = () => (drawn.includes(name) ? 'drawn for each seed' : lead + defaultOf(name));
+    if (OWN_FLAGS.includes(name)) continue;
+    const lead = isGenerated(name) ? 'generated for each seed; if a case is named: ' : '';
+    const text = () =>
+      generated.includes(name) ? 'generated for each seed' : lead + defaultOf(name);
     command.addOption(settingOption(setting, text));
   }
   return withOutput(withConfig(command, 'settings for all seeds; flags override them'));

@@ -2,7 +2,7 @@ import { printable } from '../../reports/text/printable.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { count } from '../../reports/wording.ts';
 import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
-import type { SeedResult } from './soak-ledger.ts';
+import type { SeedResult } from './results-log.ts';
 import { OUTCOMES, type Outcome } from './soak-outcome.ts';
 
 /** A terminal line is rewritten this often; wall ms. */

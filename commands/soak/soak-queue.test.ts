@@ -11,9 +11,9 @@ import { RedisServer } from '../../testing/servers/redis.ts';
 import { bundle } from '../../tools/build/bundle.ts';
 import { QueuedSeeds } from './queue/queued-seeds.ts';
 import { serveQueue } from './queue/serve-queue.ts';
+import { readResultsLog, sortBySeed } from './results-log.ts';
 import { soak } from './soak.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
-import { inOrder, readLedger } from './soak-ledger.ts';
 import { SILENT_SOAK } from './soak-progress.ts';
 import { SHORT_RUNS } from './swarm-run-time.ts';
 
@@ -82,7 +82,7 @@ test('each seed has one result, though a machine is killed and Redis restarted',
   const { ending, results } = await running;
   expect(ending).toBe('complete');
   expect(results.map(({ seed }) => Number(seed))).toEqual(seeds.map(Number));
-  expect(inOrder(readLedger(whole.file('ledger.ndjson')))).toEqual(results);
+  expect(sortBySeed(readResultsLog(whole.file('ledger.ndjson')))).toEqual(results);
   expect(begun('second')).toContain('5');
   const failed = results.filter(({ outcome }) => outcome !== 'valid');
   expect(failed.map(({ seed, outcome }) => [seed, outcome])).toEqual([['9', 'invalid']]);

@@ -8,9 +8,9 @@ import { quoted } from '../../runner/settings/replay-command.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
+import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { SOAK_FILES, type SoakFolder, type SoakPlan } from './soak-folder.ts';
-import type { Reach, SeedResult } from './soak-ledger.ts';
 import {
   exitCodeOfOutcome,
   OUTCOMES,
@@ -57,7 +57,7 @@ export interface SoakReport {
   readonly bound: FailureBound;
   /** How much was searched, as far as the ledger tells. */
   readonly searched: Searched;
-  /** In how many seeds each nemesis was drawn; `none` counts the seeds without any. */
+  /** In how many seeds each nemesis was generated; `none` counts the seeds without any. */
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
   readonly folder: string;
@@ -101,7 +101,7 @@ export interface FailureGroup {
 
 /** Bound on the share of all seeds that fail, given those that were run. */
 export interface FailureBound {
-  /** Seeds about which there is a judgement: valid, or a failure. */
+  /** Seeds about which there is a verdictOfSoak: valid, or a failure. */
   readonly judged: number;
   readonly failures: number;
   /**
@@ -133,7 +133,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const failures = failuresOf(results, plan).map((group) => failureGroup(group, folder));
   return {
     schema: 'wavetank.soak/1',
-    ...judgement(worst, end, failures),
+    ...verdictOfSoak(worst, end, failures),
     case: labelOf(plan.case),
     startedAt,
     ending,
@@ -158,9 +158,13 @@ function resumeCommand({ path }: Pick<SoakFolder, 'path'>): string {
   return `npx wavetank soak --resume ${quoted(resolve(path))}`;
 }
 
-type Judgement = Pick<SoakReport, 'verdict' | 'exitCode' | 'cause'>;
+type SoakVerdict = Pick<SoakReport, 'verdict' | 'exitCode' | 'cause'>;
 
-function judgement(worst: Outcome, end: SoakEnd, failures: readonly FailureGroup[]): Judgement {
+function verdictOfSoak(
+  worst: Outcome,
+  end: SoakEnd,
+  failures: readonly FailureGroup[],
+): SoakVerdict {
   const { results, ending } = end;
   const stopped =
     ending === 'stopped'

@@ -74,14 +74,14 @@ function searched({ searched }: SoakReport): [string, string][] {
   return [['searched', `${line}; ${kinds.map(([name, n]) => `${name} ${count(n)}`).join(', ')}`]];
 }
 
-function nemeses({ nemeses: { none = 0, ...drawn } }: SoakReport): string {
-  const kinds = Object.entries(drawn).sort(([, a], [, b]) => a - b);
+function nemeses({ nemeses: { none = 0, ...generated } }: SoakReport): string {
+  const kinds = Object.entries(generated).sort(([, a], [, b]) => a - b);
   const without = `none in ${counted(none, 'seed')}`;
   const [rarest] = kinds;
   if (rarest === undefined) return without;
   const [name, n] = rarest;
   const rare = `the rarest ${name} in ${counted(n, 'seed')}`;
-  const some = `${counted(kinds.length, 'kind')} drawn, ${rare}`;
+  const some = `${counted(kinds.length, 'kind')} generated, ${rare}`;
   return none === 0 ? some : `${without}; ${some}`;
 }
 

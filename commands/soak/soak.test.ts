@@ -13,12 +13,12 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { type Call, callsIn, type FakeRun, fakeWorker } from '../../testing/fake-worker.ts';
+import type { SeedResult } from './results-log.ts';
 import { localSeeds } from './run-seed.ts';
 import { type SoakEnd, type SoakRequest, soak } from './soak.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
-import type { SeedResult } from './soak-ledger.ts';
 import { SILENT_SOAK } from './soak-progress.ts';
-import { drawSettings } from './swarm.ts';
+import { generateSettings } from './swarm.ts';
 import { SHORT_RUNS } from './swarm-run-time.ts';
 
 const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS };
@@ -81,7 +81,7 @@ test('of many runs that fail in the same way, the first are kept', async () => {
   const { results } = await soakOf(folder, runs as Record<string, FakeRun>);
   expect(results.map(({ outcome }) => outcome)).toEqual(Array(25).fill('invalid'));
   expect(results.filter(({ runDir }) => runDir !== '')).toHaveLength(20);
-  expect(folder.keptSeeds()).toHaveLength(20);
+  expect(folder.savedSeeds()).toHaveLength(20);
 });
 
 describe('any end of a worker is a result, and costs no other seed its own', () => {
@@ -159,9 +159,9 @@ describe('a soak', () => {
   test('hands a worker the whole draw of a seed, with the pinned settings', async () => {
     const folder = newFolder({ swarm: { ...SWARM, pins: { tikv: 4 } } });
     await soakOf(folder, { 7: 'valid' });
-    const drawn = drawSettings('7', folder.record.plan.swarm);
-    expect(drawn.tikv).toBe(4);
-    expect(calls().map(({ run }) => run)).toEqual([resolveOptions('ledger', drawn, () => '7')]);
+    const generated = generateSettings('7', folder.record.plan.swarm);
+    expect(generated.tikv).toBe(4);
+    expect(calls().map(({ run }) => run)).toEqual([resolveOptions('ledger', generated, () => '7')]);
   });
 
   test('gives seed after seed to the same processes', async () => {
@@ -204,7 +204,7 @@ describe('a soak', () => {
   test('keeps those that pass too, if asked', async () => {
     const folder = newFolder();
     await soakOf(folder, { 1: 'valid' }, { keepPassing: true });
-    expect(folder.keptRuns()).toHaveLength(1);
+    expect(folder.savedRunFolders()).toHaveLength(1);
   });
 
   test('runs no more workers at a time than it may', async () => {
@@ -295,7 +295,7 @@ describe('a soak that goes on', () => {
     const [found] = results;
     expect(results).toHaveLength(1);
     expect(found).toMatchObject({ seed: '1', outcome: 'invalid', cause: 'summed to 1, not 0' });
-    expect(folder.keptRuns()).toEqual([folder.file(found?.runDir ?? '')]);
+    expect(folder.savedRunFolders()).toEqual([folder.file(found?.runDir ?? '')]);
   });
 });
 
@@ -311,7 +311,7 @@ describe('a soak that is stopped', () => {
     const end = await running;
     expect(end.ending).toBe('stopped');
     expect(ledgerSeeds(folder).sort()).toEqual(['1', '2']);
-    expect(folder.keptRuns()).toHaveLength(1);
+    expect(folder.savedRunFolders()).toHaveLength(1);
     writeFileSync(join(out, 'go'), '');
     const again = await soakOf(folder, { ...runs, 3: 'valid' });
     expect(again.ending).toBe('complete');

@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { StoreError } from '../../runner/store/store-error.ts';
-import { foundBefore, type SeedEnd, type SeedRunner } from './run-seed.ts';
-import { claim } from './soak-claim.ts';
+import { lockFolder } from './folder-lock.ts';
+import { ResultsLog, type SeedResult, sortBySeed } from './results-log.ts';
+import { recoverFinding, type SeedEnd, type SeedRunner } from './run-seed.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
-import { inOrder, type SeedResult, SoakLedger } from './soak-ledger.ts';
 import type { SoakProgress } from './soak-progress.ts';
 import { signatureOf } from './soak-signature.ts';
 
@@ -17,10 +17,10 @@ import { signatureOf } from './soak-signature.ts';
  * 1. Runs are in worker processes, because the thing under test may exhaust memory, never return or
  *    take the engine down with it, and none of that may cost the result of another seed.
  *    A process takes seed after seed (`worker-pool.ts`), because its code is compiled by then.
- * 2. A result is on disk before the next seed starts (`soak-ledger.ts`), so a soak that was
+ * 2. A result is on disk before the next seed starts (`soak-log.ts`), so a soak that was
  *    stopped, killed or unplugged goes on with the seeds that have no result yet.
  * 3. Runs that pass are counted and removed; runs that fail are kept whole.
- * 4. `soak-report.ts` makes a summary of the ledger: the failures, grouped by signature
+ * 4. `soak-report.ts` makes a summary of the log: the failures, grouped by signature
  *    (`soak-signature.ts`), or a bound on their rate if there are none.
  */
 
@@ -61,7 +61,7 @@ export interface SoakRequest {
 export type SoakEnding = 'complete' | 'failure' | 'time' | 'stopped' | 'failed';
 
 /** Runs of one failure that are kept whole; a command repeats the others. */
-const ALIKE_MAX = 20;
+const SAVED_PER_FAILURE = 20;
 
 export interface SoakEnd {
   readonly ending: SoakEnding;
@@ -80,10 +80,10 @@ export interface SoakEnd {
 export async function soak(request: SoakRequest): Promise<SoakEnd> {
   const { folder } = request;
   const taken = new AbortController();
-  const release = await claim(folder.file(SOAK_FILES.lock), () => taken.abort());
+  const release = await lockFolder(folder.file(SOAK_FILES.lock), () => taken.abort());
   try {
-    const ledger = new SoakLedger(folder.file(SOAK_FILES.ledger));
-    return await new Soak(request, ledger, taken.signal).run();
+    const log = new ResultsLog(folder.file(SOAK_FILES.results));
+    return await new Soak(request, log, taken.signal).run();
   } finally {
     release();
   }
@@ -96,17 +96,17 @@ class Soak {
   /** Ends the workers: because the person has had enough, or the soak itself cannot go on. */
   private readonly end = new AbortController();
   /** Failed runs of this session, by their failure. */
-  private readonly runsKept = new Map<string, number>();
+  private readonly savedRuns = new Map<string, number>();
   private failure: { readonly error: unknown } | undefined = undefined;
 
   /** @param taken aborted if another soak took the folder while this process stood still */
   constructor(
     private readonly request: SoakRequest,
-    private readonly ledger: SoakLedger,
+    private readonly log: ResultsLog,
     taken: AbortSignal,
   ) {
     this.startedMs = request.now();
-    this.earlierSeconds = Math.max(0, ...ledger.results.map(({ soakSeconds }) => soakSeconds));
+    this.earlierSeconds = Math.max(0, ...log.results.map(({ soakSeconds }) => soakSeconds));
     // Each worker listens.
     setMaxListeners(0, this.end.signal, ...(request.kill === undefined ? [] : [request.kill]));
     if (request.stop.aborted) this.end.abort();
@@ -118,13 +118,13 @@ class Soak {
 
   async run(): Promise<SoakEnd> {
     const { seeds, jobs, progress } = this.request;
-    await this.takeUp().catch((error: unknown) => this.fail(error));
-    const done = new Set(this.ledger.results.map(({ seed }) => seed));
+    await this.recoverResults().catch((error: unknown) => this.fail(error));
+    const done = new Set(this.log.results.map(({ seed }) => seed));
     const left = seeds.filter((seed) => !done.has(seed));
-    progress.begin(this.ledger.results, left.length);
+    progress.begin(this.log.results, left.length);
     // One queue for all: a promise for each of a million seeds would take a gigabyte.
     const queue = left.values();
-    await Promise.all(Array.from({ length: jobs }, () => this.workOff(queue)));
+    await Promise.all(Array.from({ length: jobs }, () => this.runQueue(queue)));
     await this.request.runner.close();
     progress.done();
     const closed = this.close();
@@ -132,26 +132,26 @@ class Soak {
   }
 
   /** Takes up results that earlier sessions did not write down; removes their unfinished runs. */
-  private async takeUp(): Promise<void> {
+  private async recoverResults(): Promise<void> {
     const { folder } = this.request;
-    const done = new Map(this.ledger.results.map(({ seed, runDir }) => [seed, runDir]));
-    for (const seed of folder.keptSeeds()) {
-      if (done.get(seed) === '') folder.forget(seed);
+    const done = new Map(this.log.results.map(({ seed, runDir }) => [seed, runDir]));
+    for (const seed of folder.savedSeeds()) {
+      if (done.get(seed) === '') folder.removeRuns(seed);
       if (done.has(seed)) continue;
-      const found = await foundBefore(folder.runsOf(seed));
-      if (found === undefined) folder.forget(seed);
-      else this.ledger.add(this.kept(found));
+      const found = await recoverFinding(folder.runsOf(seed));
+      if (found === undefined) folder.removeRuns(seed);
+      else this.log.add(this.kept(found));
     }
   }
 
   /** Writes the results that a full disk has not taken so far, if it takes them now. */
   private close(): Pick<SoakEnd, 'results' | 'wallSeconds'> {
     try {
-      this.ledger.close();
+      this.log.close();
     } catch (error) {
       this.fail(error);
     }
-    return { results: inOrder(this.ledger.results), wallSeconds: this.soakSeconds() };
+    return { results: sortBySeed(this.log.results), wallSeconds: this.soakSeconds() };
   }
 
   private ending(seeds: number): Pick<SoakEnd, 'ending' | 'trouble'> {
@@ -160,9 +160,9 @@ class Soak {
       return { ending: 'failed', trouble: failure.error.message };
     }
     if (failure !== undefined) throw failure.error;
-    if (this.ledger.results.length >= seeds) return { ending: 'complete' };
+    if (this.log.results.length >= seeds) return { ending: 'complete' };
     if (this.request.stop.aborted) return { ending: 'stopped' };
-    return { ending: this.hasEnough() ? 'failure' : 'time' };
+    return { ending: this.hasFirstFailure() ? 'failure' : 'time' };
   }
 
   /** The first failure counts; workers end. */
@@ -171,9 +171,9 @@ class Soak {
     this.end.abort();
   }
 
-  private async workOff(queue: Iterable<string>): Promise<void> {
+  private async runQueue(queue: Iterable<string>): Promise<void> {
     for (const seed of queue) {
-      if (this.end.signal.aborted || this.timeIsOver() || this.hasEnough()) return;
+      if (this.end.signal.aborted || this.isPastDeadline() || this.hasFirstFailure()) return;
       await this.oneSeed(seed);
     }
   }
@@ -183,20 +183,20 @@ class Soak {
     progress.started();
     try {
       const result = await this.resultOf(seed);
-      if (result !== undefined) this.ledger.add(result);
-      if (result?.runDir === '') this.request.folder.forget(seed);
+      if (result !== undefined) this.log.add(result);
+      if (result?.runDir === '') this.request.folder.removeRuns(seed);
       progress.ended(result);
     } catch (error) {
       this.fail(error);
     }
   }
 
-  private hasEnough(): boolean {
+  private hasFirstFailure(): boolean {
     const { untilFailure = false } = this.request;
-    return untilFailure && this.ledger.results.some(({ verdict }) => verdict === 'invalid');
+    return untilFailure && this.log.results.some(({ verdict }) => verdict === 'invalid');
   }
 
-  private timeIsOver(): boolean {
+  private isPastDeadline(): boolean {
     const { forMs, now } = this.request;
     return forMs !== undefined && now() - this.startedMs >= forMs;
   }
@@ -213,20 +213,20 @@ class Soak {
     const { plan } = folder;
     const end = await runner.run(seed, { plan, limits, keepPassing, out: folder.runsOf(seed) });
     if (end === undefined) {
-      folder.forget(seed);
+      folder.removeRuns(seed);
       return undefined;
     }
     const result = this.kept(end);
-    return keepPassing || this.isNews(result) ? result : { ...result, runDir: '' };
+    return keepPassing || this.shouldSave(result) ? result : { ...result, runDir: '' };
   }
 
   /** Whether few runs with this failure are kept so far: a case that always fails fills no disk. */
-  private isNews({ outcome, check, cause }: SeedResult): boolean {
+  private shouldSave({ outcome, check, cause }: SeedResult): boolean {
     if (outcome === 'valid') return false;
     const failure = signatureOf(check, cause);
-    const alike = this.runsKept.get(failure) ?? 0;
-    this.runsKept.set(failure, alike + 1);
-    return alike < ALIKE_MAX;
+    const alike = this.savedRuns.get(failure) ?? 0;
+    this.savedRuns.set(failure, alike + 1);
+    return alike < SAVED_PER_FAILURE;
   }
 
   private kept(end: SeedEnd): SeedResult {

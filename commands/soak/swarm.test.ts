@@ -4,7 +4,7 @@ import { NEMESES } from '../../nemesis/index.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { drawSettings, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
+import { generateSettings, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
 
 const NAMES = ['kill', 'pause', 'partition', 'skew', 'corrupt', 'shuffle'];
 const SWARM: Swarm = {
@@ -49,12 +49,12 @@ function without(settings: Settings, names: readonly string[]): object {
 }
 
 describe('the draw of a seed', () => {
-  test('is the same each time, and depends on nothing that was drawn before', () => {
+  test('is the same each time, and depends on nothing that was generated before', () => {
     fc.assert(
       fc.property(SEED, SEED, (seed, other) => {
-        const first = drawSettings(seed, SWARM);
-        drawSettings(other, SWARM);
-        expect(drawSettings(seed, SWARM)).toEqual(first);
+        const first = generateSettings(seed, SWARM);
+        generateSettings(other, SWARM);
+        expect(generateSettings(seed, SWARM)).toEqual(first);
         expect(first.seed).toBe(seed);
       }),
       { seed: 1 },
@@ -64,8 +64,8 @@ describe('the draw of a seed', () => {
   test('has the pinned settings as they are pinned, and all others as if none were', () => {
     fc.assert(
       fc.property(SEED, PINNED, (seed, names) => {
-        const free = drawSettings(seed, SWARM);
-        const pinned = drawSettings(seed, { ...SWARM, pins: pinsOf(names) });
+        const free = generateSettings(seed, SWARM);
+        const pinned = generateSettings(seed, { ...SWARM, pins: pinsOf(names) });
         expect(pinned).toMatchObject(pinsOf(names));
         expect(without(pinned, names)).toEqual(without(free, names));
       }),
@@ -77,8 +77,8 @@ describe('the draw of a seed', () => {
     fc.assert(
       fc.property(SEED, fc.constantFrom(...NAMES), (seed, excluded) => {
         const nemeses = NAMES.filter((name) => name !== excluded);
-        const { nemeses: all = [], ...rest } = drawSettings(seed, SWARM);
-        const { nemeses: left = [], ...others } = drawSettings(seed, { ...SWARM, nemeses });
+        const { nemeses: all = [], ...rest } = generateSettings(seed, SWARM);
+        const { nemeses: left = [], ...others } = generateSettings(seed, { ...SWARM, nemeses });
         expect(others).toEqual(rest);
         expect(left).not.toContain(excluded);
         if (all.length !== 1) expect(left).toEqual(all.filter((name) => name !== excluded));
@@ -91,7 +91,7 @@ describe('the draw of a seed', () => {
     fc.assert(
       fc.property(SEED, (seed) => {
         const turned = { ...SWARM, nemeses: NAMES.toReversed() };
-        expect(drawSettings(seed, turned)).toEqual(drawSettings(seed, SWARM));
+        expect(generateSettings(seed, turned)).toEqual(generateSettings(seed, SWARM));
       }),
       { seed: 4 },
     );
@@ -99,26 +99,26 @@ describe('the draw of a seed', () => {
 
   test('has a run time inside the range, both ends included', () => {
     const runTime = { fromUs: 5 * SECOND_US, toUs: 7 * SECOND_US };
-    const seen = seeds(100).map((seed) => drawSettings(seed, { ...SWARM, runTime }).runTimeUs);
+    const seen = seeds(100).map((seed) => generateSettings(seed, { ...SWARM, runTime }).runTimeUs);
     expect(new Set(seen)).toEqual(new Set([5, 6, 7].map((s) => s * SECOND_US)));
   });
 
   test('is one that can run, with every nemesis there is', () => {
     const swarm = { ...SWARM, nemeses: NEMESES.map(({ name }) => name) };
     for (const seed of seeds(500)) {
-      const options = resolveOptions('ledger', drawSettings(seed, swarm), () => 'none');
+      const options = resolveOptions('ledger', generateSettings(seed, swarm), () => 'none');
       expect(options.seed).toBe(seed);
     }
   });
 
   test('has as many members of PD as pinned nemeses need', () => {
     const pins: Settings = { nemeses: ['kill_pd_nonleader_5min'] };
-    for (const seed of seeds(50)) expect(drawSettings(seed, { ...SWARM, pins }).pd).toBe(3);
+    for (const seed of seeds(50)) expect(generateSettings(seed, { ...SWARM, pins }).pd).toBe(3);
   });
 });
 
 describe('a thousand draws', () => {
-  const draws = seeds(1000).map((seed) => drawSettings(seed, SWARM));
+  const draws = seeds(1000).map((seed) => generateSettings(seed, SWARM));
 
   test('control memory in every way, of the version that has all of it only', () => {
     const seen = (name: keyof Settings): Set<unknown> =>
@@ -131,9 +131,9 @@ describe('a thousand draws', () => {
       expect(seen(name)).toContain(undefined);
       expect(seen(name).size).toBeGreaterThan(3);
     }
-    const older = drawSettings('1', { ...SWARM, pins: { profile: 'v6.5.0' } });
+    const older = generateSettings('1', { ...SWARM, pins: { profile: 'v6.5.0' } });
     expect(older.oomAction).toBeUndefined();
-    expect(older.tikv).toBe(drawSettings('1', SWARM).tikv);
+    expect(older.tikv).toBe(generateSettings('1', SWARM).tikv);
   });
 
   test('see every value of every dimension, and leave things to the preset too', () => {

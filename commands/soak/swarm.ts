@@ -26,8 +26,8 @@ export const SWARM_DIMENSIONS = [
 ] as const satisfies readonly (keyof Settings)[];
 
 /** Settings that no seed draws, with the reason. */
-export const NOT_DRAWN: Readonly<Partial<Record<SettingName, string>>> = {
-  seed: 'it is what the others are drawn from',
+export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
+  seed: 'it is what the others are generated from',
   bugs: 'they are switched on to test Wavetank itself',
   target: 'all seeds run on the same servers',
   passwordFile: 'it belongs to real servers',
@@ -37,61 +37,61 @@ export const NOT_DRAWN: Readonly<Partial<Record<SettingName, string>>> = {
 };
 
 /** Whether seeds of all cases draw a setting. */
-export function isDrawn(name: SettingName): boolean {
-  return NOT_DRAWN[name] === undefined;
+export function isGenerated(name: SettingName): boolean {
+  return NOT_GENERATED[name] === undefined;
 }
 
 /** Choices of a swarm. Plain JSON: a soak keeps them, so that it draws the same when resumed. */
 export interface Swarm {
   /** Settings that are the same for every seed. */
   readonly pins: Settings;
-  /** Nemeses that may be drawn. */
+  /** Nemeses that may be generated. */
   readonly nemeses: readonly string[];
   readonly runTime: RunTimeRange;
   /** Of the servers that `pins.target` names. */
   readonly product?: ServerVersion['product'];
-  /** Which way of drawing it is, see `draw-run.ts`; absent in soaks of 0.1.0. */
-  readonly draws?: typeof DRAWS;
+  /** Which way of drawing it is, see `generate-run.ts`; absent in soaks of 0.1.0. */
+  readonly draws?: typeof GENERATOR_VERSION;
 }
 
 /** Soaks that begin now draw the second way. */
-export const DRAWS = 2;
+export const GENERATOR_VERSION = 2;
 
 /** Half of the seeds verify as tipocket does, of the leaders alone. */
-const VERIFIED = [
+const VERIFY_FROM_WEIGHTED = [
   ...(['leader', 'leader', 'leader', 'leader'] as const),
   ...(['follower', 'leader-and-follower', 'stale', 'stale'] as const),
 ];
 
 /** The settings of one seed: its draw, under the pins. A dimension left out is the preset’s. */
-export function drawSettings(seed: string, swarm: Swarm): Settings {
-  const drawn: { -readonly [K in keyof Settings]: Settings[K] } = {};
+export function generateSettings(seed: string, swarm: Swarm): Settings {
+  const generated: { -readonly [K in keyof Settings]: Settings[K] } = {};
   const stream = (label: string): Rng => new Rng(seed, `swarm/${label}`);
-  drawn.tidb = pick(stream('tidb'), [1, 2]);
-  drawn.tikv = pick(stream('tikv'), [3, 4, 5]);
-  drawn.pd = pick(stream('pd'), [1, 3, 3, 3]);
+  generated.tidb = pick(stream('tidb'), [1, 2]);
+  generated.tikv = pick(stream('tikv'), [3, 4, 5]);
+  generated.pd = pick(stream('pd'), [1, 3, 3, 3]);
   // Nemeses that are pinned stay, and get the members they need.
-  if ((swarm.pins.nemeses ?? []).some((name) => leastPd(name) > 1)) drawn.pd = 3;
-  const members = swarm.pins.pd ?? drawn.pd;
-  drawn.nemeses = drawNemeses(
+  if ((swarm.pins.nemeses ?? []).some((name) => minPdMembers(name) > 1)) generated.pd = 3;
+  const members = swarm.pins.pd ?? generated.pd;
+  generated.nemeses = generateNemeses(
     stream,
-    swarm.nemeses.filter((name) => leastPd(name) <= members),
+    swarm.nemeses.filter((name) => minPdMembers(name) <= members),
   );
-  drawn.nemesisMode = pick(stream('nemesis-mode'), ['round-robin', 'round-robin', 'overlap']);
-  drawn.preset = pick(stream('preset'), ['oom', 'hot']);
-  drawn.txnMode = pick(stream('txn-mode'), ['pessimistic', 'pessimistic', 'optimistic']);
-  drawn.verifyFrom = pick(stream('verify-from'), VERIFIED);
-  drawn.concurrency = pick(stream('concurrency'), [1, 2, 3, 5, 8, 13, 21]);
-  drawn.intervalUs = pick(stream('interval'), [1, 2, 5, 10, 30]) * SECOND_US;
-  drawn.runTimeUs = drawRunTime(stream('run-time'), swarm.runTime);
+  generated.nemesisMode = pick(stream('nemesis-mode'), ['round-robin', 'round-robin', 'overlap']);
+  generated.preset = pick(stream('preset'), ['oom', 'hot']);
+  generated.txnMode = pick(stream('txn-mode'), ['pessimistic', 'pessimistic', 'optimistic']);
+  generated.verifyFrom = pick(stream('verify-from'), VERIFY_FROM_WEIGHTED);
+  generated.concurrency = pick(stream('concurrency'), [1, 2, 3, 5, 8, 13, 21]);
+  generated.intervalUs = pick(stream('interval'), [1, 2, 5, 10, 30]) * SECOND_US;
+  generated.runTimeUs = generateRunTime(stream('run-time'), swarm.runTime);
   const accounts = pick(stream('accounts'), [undefined, undefined, 2, 3, 7, 20, 60, 200]);
-  if (accounts !== undefined) drawn.accounts = accounts;
+  if (accounts !== undefined) generated.accounts = accounts;
   const scale = pick(stream('scale'), [undefined, 16, 64, 64, 256, 1024]);
-  if (scale !== undefined) drawn.scaleDenominator = scale;
-  return { ...drawn, ...drawMemory(stream, drawn, swarm.pins), ...swarm.pins, seed };
+  if (scale !== undefined) generated.scaleDenominator = scale;
+  return { ...generated, ...generateMemory(stream, generated, swarm.pins), ...swarm.pins, seed };
 }
 
-function leastPd(nemesis: string): number {
+function minPdMembers(nemesis: string): number {
   return findNemesis(nemesis)?.leastPd ?? 1;
 }
 
@@ -103,31 +103,31 @@ const KIBIBYTE = 2 ** 10;
  * can live with it even where nothing may be spilled: one that is always denied shows nothing.
  * Readers draw smaller ones of their own.
  */
-function drawMemory(
+function generateMemory(
   stream: (label: string) => Rng,
   { preset = 'oom', scaleDenominator = PRESET_SCALES[preset], accounts }: Settings,
   { profile }: Settings,
 ): Settings {
   if (profile !== undefined && profile !== 'v8.5.0') return {};
-  const drawn: { -readonly [K in keyof Settings]: Settings[K] } = {};
+  const generated: { -readonly [K in keyof Settings]: Settings[K] } = {};
   const accountCount = accounts ?? LEDGER_PRESETS[preset](scaleDenominator).accounts;
   const needed = MEBIBYTE + accountCount * KIBIBYTE;
   const quota = pick(stream('mem-quota'), [undefined, undefined, 1, 1, 2, 8]);
-  if (quota !== undefined) drawn.memQuotaBytes = quota * needed;
-  drawn.oomAction = pick(stream('oom-action'), ['cancel', 'cancel', 'cancel', 'log']);
-  drawn.executorConcurrency = pick(stream('executor-concurrency'), [1, 1, 2, 5, 5, 16]);
-  drawn.tmpStorage = pick(stream('tmp-storage'), ['on', 'on', 'on', 'on', 'off']);
+  if (quota !== undefined) generated.memQuotaBytes = quota * needed;
+  generated.oomAction = pick(stream('oom-action'), ['cancel', 'cancel', 'cancel', 'log']);
+  generated.executorConcurrency = pick(stream('executor-concurrency'), [1, 1, 2, 5, 5, 16]);
+  generated.tmpStorage = pick(stream('tmp-storage'), ['on', 'on', 'on', 'on', 'off']);
   const tmp = pick(stream('tmp-storage-quota'), [undefined, undefined, undefined, 1, 4, 16]);
-  if (tmp !== undefined) drawn.tmpStorageQuotaBytes = tmp * MEBIBYTE;
+  if (tmp !== undefined) generated.tmpStorageQuotaBytes = tmp * MEBIBYTE;
   const limit = pick(stream('server-memory-limit'), [undefined, undefined, '0', '40%', '10%']);
-  if (limit !== undefined) drawn.serverMemoryLimit = limit;
-  const mix = drawMix(stream('memory-mix'));
-  if (mix !== undefined) drawn.memoryMix = mix;
-  return drawn;
+  if (limit !== undefined) generated.serverMemoryLimit = limit;
+  const mix = generateMix(stream('memory-mix'));
+  if (mix !== undefined) generated.memoryMix = mix;
+  return generated;
 }
 
 /** Two seeds of three have readers. */
-function drawMix(rng: Rng): MemoryMix | undefined {
+function generateMix(rng: Rng): MemoryMix | undefined {
   const has = rng.chance(2, 3);
   const weight = (): number => pick(rng, [0, 0, 1, 1, 3]);
   const mix = { sort: weight(), join: weight(), aggregate: weight(), distinct: weight() };
@@ -141,18 +141,21 @@ function drawMix(rng: Rng): MemoryMix | undefined {
  * Of some forty nemeses a few are three and many are ten: with more at once nothing works for so
  * long that nothing can be seen to be wrong.
  */
-function drawNemeses(stream: (label: string) => Rng, names: readonly string[]): readonly string[] {
+function generateNemeses(
+  stream: (label: string) => Rng,
+  names: readonly string[],
+): readonly string[] {
   const rank = (name: string): number => stream(`nemesis-rank/${name}`).nextU32();
   const ranks = new Map(names.map((name) => [name, rank(name)]));
   const order = [...names].sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
   const mix = pick(stream('nemesis-mix'), ['none', 'one', 'one', 'few', 'few', 'few', 'many']);
   if (mix === 'none') return [];
   const inTwelve = { one: 0, few: 1, many: 3 }[mix];
-  const drawn = order.filter((name) => stream(`nemesis/${name}`).chance(inTwelve, 12));
-  return drawn.length > 0 ? drawn : order.slice(0, 1);
+  const generated = order.filter((name) => stream(`nemesis/${name}`).chance(inTwelve, 12));
+  return generated.length > 0 ? generated : order.slice(0, 1);
 }
 
-function drawRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange): number {
+function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange): number {
   const seconds = Math.floor((toUs - fromUs) / SECOND_US);
   return fromUs + rng.nextInt(seconds + 1) * SECOND_US;
 }

@@ -1,5 +1,5 @@
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import type { SeedResult } from '../../commands/soak/soak-ledger.ts';
+import type { SeedResult } from '../../commands/soak/results-log.ts';
 import { verdictOfOutcome } from '../../commands/soak/soak-outcome.ts';
 import { composeSoakReport, type SoakReport } from '../../commands/soak/soak-report.ts';
 import { SHORT_RUNS } from '../../commands/soak/swarm-run-time.ts';

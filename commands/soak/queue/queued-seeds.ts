@@ -7,25 +7,25 @@ import type { Redis } from 'ioredis';
 import { UsageError } from '../../../runner/settings/usage-error.ts';
 import { runsIn } from '../../../runner/store/run-folder.ts';
 import { adopt, adoptRuns, inProject } from '../plan-files.ts';
-import { endWithoutRun, type SeedEnd, type SeedOrder, type SeedRunner } from '../run-seed.ts';
+import { resultWithoutRun, type SeedEnd, type SeedRequest, type SeedRunner } from '../run-seed.ts';
 import type { SoakPlan, SoakRecord } from '../soak-folder.ts';
-import { placeOf } from './redis-address.ts';
-import { connect, greet, QUEUE, type SeedAnswer, type SeedJob, unpackFiles } from './seed-job.ts';
+import { withoutCredentials } from './redis-address.ts';
+import { connect, ping, QUEUE, type SeedJob, type SeedResponse, unpackFiles } from './seed-job.ts';
 
 /** Events carry whole results, and one that is gone before it is read costs a look. */
 const EVENTS_KEPT = 10;
 /** Seeds in the queue at a time: more than there are workers, few enough for Redis. */
 export const SEEDS_QUEUED = 500;
 /** Time between two looks at a seed of which no event arrives; wall ms. */
-const LOOK_MS = 5000;
+const POLL_MS = 5000;
 /** Attempts at a seed: a machine may have no space left; then others try. */
 const ATTEMPTS = 3;
 /** Time that a server has to start; wall ms. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 /** Has seeds run by the workers that take them from a queue. */
 export class QueuedSeeds implements SeedRunner {
-  private readonly queue: Queue<SeedJob, SeedAnswer>;
+  private readonly queue: Queue<SeedJob, SeedResponse>;
   private readonly events: QueueEvents;
   /** Names the soak; the same when it goes on. */
   private readonly soak: string;
@@ -68,18 +68,20 @@ export class QueuedSeeds implements SeedRunner {
     forMs = Number.POSITIVE_INFINITY,
   ): Promise<QueuedSeeds> {
     const redis = connect(url);
-    const silence = setTimeout(PATIENCE_MS, 'silence', { ref: false });
-    const answer = await Promise.race([greet(redis, url), silence]);
+    const silence = setTimeout(TIMEOUT_MS, 'silence', { ref: false });
+    const answer = await Promise.race([ping(redis, url), silence]);
     if (answer === undefined) return new QueuedSeeds(redis, record, forMs);
     redis.disconnect();
-    throw new UsageError(`--queue: no answer from ${placeOf(url)}; is redis-server running there?`);
+    throw new UsageError(
+      `--queue: no answer from ${withoutCredentials(url)}; is redis-server running there?`,
+    );
   }
 
   workers(): Promise<number> {
     return this.queue.getWorkersCount();
   }
 
-  async run(seed: string, order: SeedOrder): Promise<SeedEnd | undefined> {
+  async run(seed: string, order: SeedRequest): Promise<SeedEnd | undefined> {
     const { plan } = this;
     const { limits, keepPassing } = order;
     const { timeoutMs, stop } = limits;
@@ -87,9 +89,9 @@ export class QueuedSeeds implements SeedRunner {
     this.stopped ??= once(stop, 'abort').then(() => undefined);
     while (!stop.aborted) {
       const data = { seed, plan, timeoutMs, keepPassing };
-      const job = await Promise.race([this.lookAfter(jobId, data), this.stopped]);
+      const job = await Promise.race([this.poll(jobId, data), this.stopped]);
       if (job !== undefined) return this.take(job, order);
-      if (performance.now() > this.untilMs && (await this.takeBack(jobId))) return undefined;
+      if (performance.now() > this.untilMs && (await this.withdraw(jobId))) return undefined;
     }
     return undefined;
   }
@@ -97,7 +99,7 @@ export class QueuedSeeds implements SeedRunner {
   /** Ends the connections, be the server there or not. Removes the seeds that no worker took. */
   async close(): Promise<void> {
     if (this.redis.status === 'ready') {
-      for (const jobId of this.waiting.keys()) await this.takeBack(jobId);
+      for (const jobId of this.waiting.keys()) await this.withdraw(jobId);
     }
     await this.events.close();
     await this.queue.close();
@@ -105,23 +107,26 @@ export class QueuedSeeds implements SeedRunner {
   }
 
   /** Puts the job there if it is not, waits for news, and gives it if it has ended. */
-  private async lookAfter(jobId: string, data: SeedJob): Promise<Job | undefined> {
+  private async poll(jobId: string, data: SeedJob): Promise<Job | undefined> {
     const news = new Promise<void>((resolve) => this.waiting.set(jobId, resolve));
     await this.queue.add('seed', data, { jobId, attempts: ATTEMPTS });
     let job = await this.queue.getJob(jobId);
     if (job?.finishedOn === undefined) {
-      await Promise.race([news, setTimeout(LOOK_MS, undefined, { ref: false })]);
+      await Promise.race([news, setTimeout(POLL_MS, undefined, { ref: false })]);
       job = await this.queue.getJob(jobId);
     }
     return job?.finishedOn === undefined ? undefined : job;
   }
 
-  private async take(job: Job<SeedJob, SeedAnswer>, { plan, out }: SeedOrder): Promise<SeedEnd> {
+  private async take(
+    job: Job<SeedJob, SeedResponse>,
+    { plan, out }: SeedRequest,
+  ): Promise<SeedEnd> {
     const { data, failedReason, returnvalue } = job;
     this.waiting.delete(job.id ?? '');
     if (failedReason) {
       const outcome = failedReason.includes('stalled') ? 'killed' : 'crashed';
-      return endWithoutRun(data.seed, plan, out, outcome, failedReason);
+      return resultWithoutRun(data.seed, plan, out, outcome, failedReason);
     }
     const { end, files, project } = returnvalue;
     const there = inProject(this.plan, project);
@@ -133,7 +138,7 @@ export class QueuedSeeds implements SeedRunner {
   }
 
   /** Whether no worker had begun the seed. If one had, the caller waits for its answer. */
-  private async takeBack(jobId: string): Promise<boolean> {
+  private async withdraw(jobId: string): Promise<boolean> {
     const job = await this.queue.getJob(jobId);
     return (await job?.getState()) === 'waiting' && (await this.queue.remove(jobId)) === 1;
   }

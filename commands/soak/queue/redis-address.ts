@@ -6,7 +6,7 @@ export const REDIS_ADDRESS: Scalar<string> = {
 };
 
 /** The address without a password, for a person. */
-export function placeOf(address: string): string {
+export function withoutCredentials(address: string): string {
   const { protocol, host } = new URL(address);
   return `${protocol}//${host}`;
 }

@@ -7,7 +7,7 @@ import { StoreError } from '../../../runner/store/store-error.ts';
 import { TRACE_VERSION } from '../../../runner/store/version.ts';
 import type { SeedEnd } from '../run-seed.ts';
 import type { SoakPlan } from '../soak-folder.ts';
-import { placeOf } from './redis-address.ts';
+import { withoutCredentials } from './redis-address.ts';
 
 /**
  * Seeds for workers on any number of machines, through BullMQ on Redis.
@@ -37,7 +37,7 @@ export interface SeedJob {
   readonly keepPassing: boolean;
 }
 
-export interface SeedAnswer {
+export interface SeedResponse {
   /** `runDir` is relative to the folder of the files. */
   readonly end: SeedEnd;
   readonly files: readonly PackedFile[];
@@ -54,14 +54,14 @@ export function connect(url: string): Redis {
 }
 
 /** Waits until the server answers. Throws a `UsageError` if it refuses the name or password. */
-export async function greet(redis: Redis, url: string): Promise<void> {
+export async function ping(redis: Redis, url: string): Promise<void> {
   try {
     await redis.ping();
   } catch (error) {
     redis.disconnect();
     const answer = error instanceof Error ? error.message : String(error);
     throw new UsageError(
-      `--queue: ${placeOf(url)} refuses the connection (${answer}); ` +
+      `--queue: ${withoutCredentials(url)} refuses the connection (${answer}); ` +
         'give its password as in redis://:password@host:6379',
     );
   }

@@ -9,7 +9,7 @@ import { WorkerPool } from '../../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../../runner/worker/worker-process.ts';
 import { filesOf, inProject } from '../plan-files.ts';
 import { runSeed } from '../run-seed.ts';
-import { connect, greet, packFiles, QUEUE, type SeedAnswer, type SeedJob } from './seed-job.ts';
+import { connect, packFiles, ping, QUEUE, type SeedJob, type SeedResponse } from './seed-job.ts';
 
 /** A worker that gives no sign of life for so long has lost its seed to another; wall ms. */
 const LOCK_MS = 10_000;
@@ -36,12 +36,12 @@ export async function serveQueue(service: QueueService): Promise<void> {
   const { url, jobs, program, stop, lockMs = LOCK_MS } = service;
   const redis = connect(url);
   const stopped = stop.aborted ? Promise.resolve() : once(stop, 'abort');
-  await Promise.race([greet(redis, url), stopped]);
+  await Promise.race([ping(redis, url), stopped]);
   if (stop.aborted) return redis.disconnect();
   const pool = new WorkerPool(program);
   const project = process.cwd();
   const trouble = new AbortController();
-  const worker = new Worker<SeedJob, SeedAnswer>(QUEUE, (job, token) => answer(job, token), {
+  const worker = new Worker<SeedJob, SeedResponse>(QUEUE, (job, token) => answer(job, token), {
     connection: redis,
     concurrency: jobs,
     lockDuration: lockMs,
@@ -51,7 +51,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
   });
   worker.on('error', () => {});
 
-  async function answer(job: Job<SeedJob, SeedAnswer>, token?: string): Promise<SeedAnswer> {
+  async function answer(job: Job<SeedJob, SeedResponse>, token?: string): Promise<SeedResponse> {
     const { seed, timeoutMs, keepPassing } = job.data;
     const plan = inProject(job.data.plan, project);
     const missing = filesOf(plan).find((file) => !isThere(file));

@@ -39,7 +39,7 @@ export interface SeedResult {
   /** Of the run alone, as the worker measured it. */
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;
-  /** Nemeses that were drawn. */
+  /** Nemeses that were generated. */
   readonly nemeses: readonly string[];
   /** Events of the run; absent if it came to no end, and in soaks of 0.1.0. */
   readonly reach?: Reach;
@@ -51,14 +51,14 @@ export interface SeedResult {
  * The ledger of a soak: one JSON line for each seed that has a result, appended as results come and
  * handed to the operating system at once, so that no end of the soak loses one.
  */
-export class SoakLedger {
+export class ResultsLog {
   /** The results, those of earlier sessions first. */
   readonly results: SeedResult[];
   private readonly file: AppendFile;
 
   /** Opens a ledger, old or new. Throws a `UsageError` for a file that is none. */
   constructor(path: string) {
-    this.results = readLedger(path);
+    this.results = readResultsLog(path);
     this.file = new AppendFile(path);
   }
 
@@ -74,17 +74,17 @@ export class SoakLedger {
 }
 
 /** Reads the results, each seed's once; the last line is cut away if a kill tore it. */
-export function readLedger(path: string): SeedResult[] {
+export function readResultsLog(path: string): SeedResult[] {
   if (!existsSync(path)) return [];
   const bytes = readFileSync(path);
   const whole = bytes.lastIndexOf('\n') + 1;
   if (whole < bytes.length) StoreError.guard(path, () => truncateSync(path, whole));
   const lines = bytes.subarray(0, whole).toString('utf8').split('\n').slice(0, -1);
-  return oneForEachSeed(lines.map((line, index) => parseLine(`${path}:${index + 1}`, line)));
+  return worstPerSeed(lines.map((line, index) => parseLine(`${path}:${index + 1}`, line)));
 }
 
 /** Of several results of a seed the worst stays, in the place of the first. */
-export function oneForEachSeed(results: readonly SeedResult[]): SeedResult[] {
+export function worstPerSeed(results: readonly SeedResult[]): SeedResult[] {
   const bySeed = new Map<string, SeedResult>();
   for (const result of results) {
     const known = bySeed.get(result.seed);
@@ -96,7 +96,7 @@ export function oneForEachSeed(results: readonly SeedResult[]): SeedResult[] {
 }
 
 /** In the order of seeds: results come as workers end, which differs from soak to soak. */
-export function inOrder(results: readonly SeedResult[]): SeedResult[] {
+export function sortBySeed(results: readonly SeedResult[]): SeedResult[] {
   return results.toSorted(
     ({ seed: a }, { seed: b }) => a.length - b.length || (a < b ? -1 : Number(a > b)),
   );

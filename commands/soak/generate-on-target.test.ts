@@ -4,9 +4,9 @@ import { NEMESES } from '../../nemesis/index.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { serversNamed } from '../../runner/target/named-servers.ts';
-import { possibleOn } from './draw-on-target.ts';
-import { ALL_CASES, optionsOfSeed } from './draw-run.ts';
-import { DRAWS, type Swarm } from './swarm.ts';
+import { possibleOn } from './generate-on-target.ts';
+import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { GENERATOR_VERSION, type Swarm } from './swarm.ts';
 import { REAL_RUNS } from './swarm-run-time.ts';
 
 const target = `processes:${fileURLToPath(new URL('../../examples/galera.yaml', import.meta.url))}`;
@@ -30,16 +30,16 @@ test('each seed has a run that the servers can have', () => {
     pins: { target },
     nemeses,
     runTime: REAL_RUNS,
-    draws: DRAWS,
+    draws: GENERATOR_VERSION,
     product: 'MariaDB',
   };
   const plan = { case: ALL_CASES, swarm, checkDeterminism: false } as const;
-  const drawn = Array.from({ length: 100 }, (_, seed) => optionsOfSeed(String(seed), plan));
-  for (const run of drawn) {
+  const generated = Array.from({ length: 100 }, (_, seed) => optionsOfSeed(String(seed), plan));
+  for (const run of generated) {
     expect(run.topology).toEqual(topology);
     expect(run.caseOverrides).not.toHaveProperty('txnMode');
     expect(() => demandPossible(decidePlan(run))).not.toThrow();
   }
-  expect(new Set(drawn.map((run) => run.case)).size).toBeGreaterThan(8);
-  expect(new Set(drawn.flatMap((run) => run.nemeses))).toEqual(new Set(nemeses));
+  expect(new Set(generated.map((run) => run.case)).size).toBeGreaterThan(8);
+  expect(new Set(generated.flatMap((run) => run.nemeses))).toEqual(new Set(nemeses));
 });

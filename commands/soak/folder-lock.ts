@@ -21,15 +21,15 @@ export interface Holder {
 }
 
 /** Wall time between two signs of life, and how long a holder may be silent, in ms. */
-export interface Pulse {
+export interface Heartbeat {
   readonly everyMs: number;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
-const PULSE: Pulse = { everyMs: 5000, patienceMs: 20_000 };
+const HEARTBEAT: Heartbeat = { everyMs: 5000, timeoutMs: 20_000 };
 
 /** Reading the file of another process this often shows whether it changes; wall ms. */
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 /**
  * Claims a folder by this file; gives the function that gives it back. Throws a `UsageError` if
@@ -37,23 +37,23 @@ const LOOK_MS = 250;
  *
  * @param lost called if another soak took the folder, because this process had stood still
  */
-export async function claim(
+export async function lockFolder(
   path: string,
   lost: () => void,
   me: Holder = { pid: process.pid, place: thisPlace() },
-  pulse: Pulse = PULSE,
+  heartbeat: Heartbeat = HEARTBEAT,
 ): Promise<() => void> {
   const signature = `${me.pid}\n${me.place}\n`;
   let beat = 0;
   // Always as long: a sign of life needs no space on a full disk.
   const text = (): string => `${signature}${String(beat).padStart(12)}\n`;
-  while (!create(path, text())) await removeIfAbandoned(path, me, pulse);
+  while (!create(path, text())) await removeIfAbandoned(path, me, heartbeat);
   const isMine = (): boolean => read(path).startsWith(signature);
   const timer = setInterval(() => {
     beat++;
     if (isMine()) writeFileSync(path, text(), { flag: 'r+' });
     else lost();
-  }, pulse.everyMs);
+  }, heartbeat.everyMs);
   timer.unref();
   return () => {
     clearInterval(timer);
@@ -62,15 +62,19 @@ export async function claim(
 }
 
 /** Throws a `UsageError` if the holder is alive. Afterwards the file may be another one. */
-async function removeIfAbandoned(path: string, me: Holder, { patienceMs }: Pulse): Promise<void> {
+async function removeIfAbandoned(
+  path: string,
+  me: Holder,
+  { timeoutMs }: Heartbeat,
+): Promise<void> {
   const text = read(path);
   const [pid = '', place = me.place] = text.split('\n').filter((line) => line !== '');
   if (text !== '' && place === me.place) {
     if (!isAlive(Number(pid), me)) return remove(path, text);
     throw new UsageError(`${path}: process ${pid} is running a soak in this folder: stop it first`);
   }
-  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += LOOK_MS) {
-    await setTimeout(LOOK_MS);
+  for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += POLL_MS) {
+    await setTimeout(POLL_MS);
     const now = read(path);
     if (now === text) continue;
     if (now === '' || text === '') return;

@@ -16,15 +16,15 @@ const SIMULATED: readonly SettingName[] = [
 /** The run of a seed on real servers: its draw, without what has no meaning there. */
 export function onTarget(
   seed: string,
-  drawn: { readonly case: string; readonly settings: Settings },
+  generated: { readonly case: string; readonly settings: Settings },
   { pins, product }: Swarm,
 ): RunOptions {
   const { target = '' } = pins;
   const without = [...SIMULATED, ...(product === 'TiDB' ? [] : TIDB_ONLY)];
-  const settings = Object.entries(settingsFor(target, drawn.settings)).filter(
+  const settings = Object.entries(settingsFor(target, generated.settings)).filter(
     ([name]) => name in pins || !without.some((one) => one === name),
   );
-  const options = resolveOptions(drawn.case, Object.fromEntries(settings), () => seed);
+  const options = resolveOptions(generated.case, Object.fromEntries(settings), () => seed);
   const topology = serversNamed(target)?.topology;
   return topology === undefined ? options : { ...options, topology };
 }

@@ -4,9 +4,9 @@ import { Rng } from '../../cluster/sim/rng.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { onTarget } from './draw-on-target.ts';
+import { onTarget } from './generate-on-target.ts';
 import type { SoakPlan } from './soak-folder.ts';
-import { drawSettings, MEBIBYTE, pick, type Swarm } from './swarm.ts';
+import { generateSettings, MEBIBYTE, pick, type Swarm } from './swarm.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 
 /** Stands for the case of a soak that runs them all. */
@@ -17,7 +17,7 @@ export const ALL_CASES = 'all';
  * is a prime number of turns, so that each machine gets all of them when every n-th seed is its
  * own. The ledger has most settings: half of its runs post, half read a table with little memory.
  */
-const TURNS: readonly (CaseName | 'posting' | 'memory')[] = [
+const CASE_ROTATION: readonly (CaseName | 'posting' | 'memory')[] = [
   ...(['bank', 'posting', 'list-append', 'memory', 'register', 'posting'] as const),
   ...(['rw-register', 'long-fork', 'memory', 'bank2', 'posting', 'monotonic'] as const),
   ...(['memory', 'pbank', 'posting', 'sequential', 'memory'] as const),
@@ -28,45 +28,47 @@ const ACCOUNTS_READ = 20_000;
 /** Most verifications of a ledger. */
 const VERIFICATIONS = 200;
 /** PD's shuffling schedulers work every 10 ms: they are left out of runs longer than this. */
-const SHUFFLED_US = 120 * SECOND_US;
+const SCHEDULER_RUN_MAX_US = 120 * SECOND_US;
 
 /** A row costs time in proportion to the scale: more clients than this by it would only wait. */
-const ROWS_EACH = 8192;
+const CLIENTS_AT_FULL_SCALE = 8192;
 
 /** Postings for each account: a run with few of them meets as often in less time. */
-const POSTINGS_EACH = 50;
+const POSTINGS_PER_ACCOUNT = 50;
 
 const MS_US = 1000;
 
 /** Pauses of clients within a transaction, … */
-const THINKING = [0, 0, 20 * MS_US, 400 * MS_US];
+const THINK_TIMES = [0, 0, 20 * MS_US, 400 * MS_US];
 /** … and in long runs such as come near the life of a lock, or outlast it. */
-const LIVES = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_US];
-const LONG_US = 120 * SECOND_US;
+const THINK_TIMES_NEAR_LOCK_TTL = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_US];
+const LONG_RUN_US = 120 * SECOND_US;
 
 /** Nemeses that soaks of 0.1.0 did not know. */
 export const LATER_NEMESES: readonly string[] = ['far_node', 'reset', 'storm', 'region-shuffle'];
 
 export function optionsOfSeed(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
-  const drawn =
-    name === ALL_CASES ? drawAny(seed, swarm) : { case: name, settings: drawKnown(seed, swarm) };
-  if (swarm.pins.target !== undefined) return onTarget(seed, drawn, swarm);
-  return resolveOptions(drawn.case, drawn.settings, () => seed);
+  const generated =
+    name === ALL_CASES
+      ? generateAnyCase(seed, swarm)
+      : { case: name, settings: generateForCase(seed, swarm) };
+  if (swarm.pins.target !== undefined) return onTarget(seed, generated, swarm);
+  return resolveOptions(generated.case, generated.settings, () => seed);
 }
 
 /** The settings of one case. Soaks of 0.1.0 go on with the draw that they began with. */
-function drawKnown(seed: string, swarm: Swarm): Settings {
-  const settings = drawSettings(seed, swarm);
+function generateForCase(seed: string, swarm: Swarm): Settings {
+  const settings = generateSettings(seed, swarm);
   return swarm.draws === undefined
     ? settings
-    : { ...settings, ...drawFaults(seed, settings, swarm) };
+    : { ...settings, ...generateFaults(seed, settings, swarm) };
 }
 
 /**
  * Storms in three of four seeds, some of them with other nemeses that go on beside. Those alone
  * last for minutes: in a short run they mostly begin, and do not end, while clients work.
  */
-function drawFaults(
+function generateFaults(
   seed: string,
   { nemeses = [], runTimeUs = 0 }: Settings,
   { pins, nemeses: all }: Swarm,
@@ -75,7 +77,7 @@ function drawFaults(
   const isLeftOut = (name: string): boolean =>
     name === 'storm' ||
     name === 'region-shuffle' ||
-    (runTimeUs > SHUFFLED_US && name.endsWith('-scheduler'));
+    (runTimeUs > SCHEDULER_RUN_MAX_US && name.endsWith('-scheduler'));
   const others = nemeses.filter((name) => !isLeftOut(name));
   const rng = new Rng(seed, 'draw/faults');
   const mix = pick(rng, [
@@ -91,42 +93,49 @@ function drawFaults(
 }
 
 /** A setting that is undefined is left to the version or the preset. */
-type Drawn = { -readonly [K in keyof Settings]: Settings[K] | undefined };
+type Generated = { -readonly [K in keyof Settings]: Settings[K] | undefined };
 
 /** Case and settings: a cluster of any kind, and so much work that the run takes about a second. */
-function drawAny(
+function generateAnyCase(
   seed: string,
   swarm: Swarm,
 ): { readonly case: CaseName; readonly settings: Settings } {
   const stream = (label: string): Rng => new Rng(seed, `draw/${label}`);
   const { pins } = swarm;
-  const due = TURNS[Number(BigInt(seed) % BigInt(TURNS.length))] ?? 'posting';
+  const due = CASE_ROTATION[Number(BigInt(seed) % BigInt(CASE_ROTATION.length))] ?? 'posting';
   const profile =
-    pins.profile ?? (due === 'memory' ? 'v8.5.0' : pick(stream('profile'), PROFILES_DRAWN));
+    pins.profile ?? (due === 'memory' ? 'v8.5.0' : pick(stream('profile'), WEIGHTED_PROFILES));
   // Before v7.6 each statement over its quota ends in a panic: known, and no news every night.
   const cancels = PROFILES[profile].memory.quotaError === 'typed';
   const turn = due === 'memory' && !cancels ? 'posting' : due;
   const isLedger = turn === 'posting' || turn === 'memory';
-  const base = drawSettings(seed, { ...swarm, pins: { ...pins, profile } });
-  const runTimeUs = drawRunTime(stream('run-time'), swarm.runTime, turn === 'memory');
-  const accounts = anySize(stream('accounts'), 4, isLedger ? 1000 : 300);
+  const base = generateSettings(seed, { ...swarm, pins: { ...pins, profile } });
+  const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, turn === 'memory');
+  const accounts = logUniform(stream('accounts'), 4, isLedger ? 1000 : 300);
   // Each posting reads the chain of its accounts, which grows with every one of them.
-  const most = isLedger ? POSTINGS_EACH * accounts : Number.POSITIVE_INFINITY;
-  const work = Math.min(most, anySize(stream('work'), 100, 900));
+  const most = isLedger ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
+  const work = Math.min(most, logUniform(stream('work'), 100, 900));
   const scale = pick(stream('scale'), [1, 16, 64, 128, cancels ? 1024 : 128]);
   const longest = Math.min(runTimeUs / 8, 30 * SECOND_US);
-  const drawn: Drawn = {
+  const generated: Generated = {
     ...base,
-    ...drawFaults(seed, { ...base, runTimeUs }, swarm),
+    ...generateFaults(seed, { ...base, runTimeUs }, swarm),
     profile,
     runTimeUs,
     seed,
     tidb: pick(stream('tidb'), [1, 2, 2, 3]),
     preset: pick(stream('preset'), ['hot', 'hot', 'oom']),
     scaleDenominator: scale,
-    concurrency: Math.min(anySize(stream('concurrency'), 2, 60), Math.ceil(ROWS_EACH / scale)),
+    concurrency: Math.min(
+      logUniform(stream('concurrency'), 2, 60),
+      Math.ceil(CLIENTS_AT_FULL_SCALE / scale),
+    ),
     transfersPerSecond: Math.max(1, Math.round((work * SECOND_US) / runTimeUs)),
-    thinkUs: pick(stream('think'), [...THINKING, ...(runTimeUs < LONG_US ? [] : LIVES), longest]),
+    thinkUs: pick(stream('think'), [
+      ...THINK_TIMES,
+      ...(runTimeUs < LONG_RUN_US ? [] : THINK_TIMES_NEAR_LOCK_TTL),
+      longest,
+    ]),
     txnMode: pick(stream('txn-mode'), ['pessimistic', 'pessimistic', 'pessimistic', 'optimistic']),
     asyncCommit: pick(stream('async-commit'), ['on', 'off']),
     onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
@@ -135,26 +144,26 @@ function drawAny(
     intervalUs:
       MS_US *
       Math.max(
-        anySize(stream('interval'), 5, 5000),
+        logUniform(stream('interval'), 5, 5000),
         Math.ceil((runTimeUs / MS_US) * Math.max(accounts / ACCOUNTS_READ, 1 / VERIFICATIONS)),
       ),
     primaryKey: pick(stream('primary-key'), PRIMARY_KEYS),
     verifyFrom: pick(stream('verify-from'), VERIFY_FROM),
-    keyCount: anySize(stream('key-count'), 2, 24),
-    maxTxnLength: anySize(stream('max-txn-length'), 1, 8),
-    maxWritesPerKey: anySize(stream('max-writes-per-key'), 8, 256),
+    keyCount: logUniform(stream('key-count'), 2, 24),
+    maxTxnLength: logUniform(stream('max-txn-length'), 1, 8),
+    maxWritesPerKey: logUniform(stream('max-writes-per-key'), 8, 256),
   };
   // With a lock at the end only, transactions may also read without one.
-  if (drawn.txnMode === 'optimistic') {
-    drawn.readLock = pick(stream('read-lock'), ['none', 'for-update']);
+  if (generated.txnMode === 'optimistic') {
+    generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
   }
-  if (turn === 'memory') Object.assign(drawn, drawMemory(stream, drawn, pins));
-  else Object.assign(drawn, { memoryMix: undefined, serverMemoryLimit: undefined });
+  if (turn === 'memory') Object.assign(generated, generateMemory(stream, generated, pins));
+  else Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined });
   // A verification that is always denied shows nothing.
-  const least = Math.ceil((drawn.accounts ?? 0) / 2) * 1024;
-  const quota = drawn.memQuotaBytes ?? 2 ** 30 / (drawn.scaleDenominator ?? 1);
-  if (isLedger && quota < least) drawn.memQuotaBytes = least;
-  const set = Object.entries({ ...drawn, ...pins }).filter(([, value]) => value !== undefined);
+  const least = Math.ceil((generated.accounts ?? 0) / 2) * 1024;
+  const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
+  if (isLedger && quota < least) generated.memQuotaBytes = least;
+  const set = Object.entries({ ...generated, ...pins }).filter(([, value]) => value !== undefined);
   return { case: isLedger ? 'ledger' : turn, settings: Object.fromEntries(set) };
 }
 
@@ -163,18 +172,18 @@ function drawAny(
  * of a statement, or by the limit of the node. Half of the tables have several regions, whose
  * answers wait for their reader.
  */
-function drawMemory(
+function generateMemory(
   stream: (label: string) => Rng,
-  { profile, ...drawn }: Drawn,
+  { profile, ...generated }: Generated,
   pins: Settings,
-): Drawn {
-  const scale = pick(stream('regions'), [1024, drawn.scaleDenominator]);
-  const memory: Drawn = {
-    accounts: anySize(stream('rows'), 1000, 3000),
-    concurrency: Math.min(drawn.concurrency ?? 1, 5),
+): Generated {
+  const scale = pick(stream('regions'), [1024, generated.scaleDenominator]);
+  const memory: Generated = {
+    accounts: logUniform(stream('rows'), 1000, 3000),
+    concurrency: Math.min(generated.concurrency ?? 1, 5),
     intervalUs: SECOND_US / 2,
-    transfersPerSecond: Math.min(drawn.transfersPerSecond ?? 1, 60),
-    memoryMix: drawn.memoryMix ?? { sort: 1, join: 1, aggregate: 1, distinct: 1 },
+    transfersPerSecond: Math.min(generated.transfersPerSecond ?? 1, 60),
+    memoryMix: generated.memoryMix ?? { sort: 1, join: 1, aggregate: 1, distinct: 1 },
     executorConcurrency: pick(stream('executors'), [1, 2, 2, 5]),
     scaleDenominator: scale,
   };
@@ -208,7 +217,7 @@ function drawMemory(
  */
 const SERVER_LIMITS = { serial: ['1280KB', '8%'], parallel: ['2304KB', '14%'] } as const;
 
-const PROFILES_DRAWN = [
+const WEIGHTED_PROFILES = [
   ...(['v8.5.0', 'v8.5.0', 'v8.5.0'] as const),
   ...(['v6.5.0', 'v5.5.0-nightly'] as const),
 ] as const;
@@ -217,18 +226,18 @@ const PROFILES_DRAWN = [
  * Half of the runs are short: as much is done in them, so that transactions meet. In long ones
  * elections, leases and time-outs take their course. Readers work all the time, and need no more.
  */
-function drawRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, readers: boolean): number {
+function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, readers: boolean): number {
   const isShort = rng.chance(1, 2) || readers;
-  const drawnUs = anySize(
+  const generatedUs = logUniform(
     rng,
     fromUs,
     isShort ? Math.min(toUs, (readers ? 4 : 16) * fromUs) : toUs,
   );
-  return Math.max(fromUs, drawnUs - (drawnUs % SECOND_US));
+  return Math.max(fromUs, generatedUs - (generatedUs % SECOND_US));
 }
 
 /** A whole number between the two: each doubling is as likely as the next. */
-function anySize(rng: Rng, from: number, to: number): number {
+function logUniform(rng: Rng, from: number, to: number): number {
   let doublings = 0;
   while (from * 2 ** (doublings + 1) <= to) doublings++;
   const least = from * 2 ** rng.nextInt(doublings + 1);

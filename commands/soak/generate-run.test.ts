@@ -7,11 +7,15 @@ import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { changedSettings, shownSettings } from '../../runner/settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../../runner/settings/settings.ts';
-import { ALL_CASES, optionsOfSeed } from './draw-run.ts';
-import { DRAWS, drawSettings, NOT_DRAWN } from './swarm.ts';
+import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { GENERATOR_VERSION, generateSettings, NOT_GENERATED } from './swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
-const SWARM = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: DRAWS } as const;
+const SWARM = {
+  pins: {},
+  nemeses: NEMESES.map(({ name }) => name),
+  draws: GENERATOR_VERSION,
+} as const;
 const ANY = {
   case: ALL_CASES,
   checkDeterminism: false,
@@ -40,7 +44,7 @@ describe('a soak of all cases', () => {
     const fixed = SETTING_LIST.map(([name]) => name).filter(
       (name) => (seen.get(name)?.size ?? 0) < 2,
     );
-    const excused = Object.keys(NOT_DRAWN).filter((name) => name !== 'seed');
+    const excused = Object.keys(NOT_GENERATED).filter((name) => name !== 'seed');
     expect(fixed.sort()).toEqual(excused.sort());
   });
 
@@ -76,7 +80,7 @@ test('a soak of 0.1.0 goes on with the draw that it began with', () => {
   const nemeses = ['random_kill', 'loss', 'pause', 'kill_pd_nonleader_5min'];
   const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
   const options = optionsOfSeed('7', { ...LEDGER, swarm });
-  expect(options).toEqual(resolveOptions('ledger', drawSettings('7', swarm), () => ''));
+  expect(options).toEqual(resolveOptions('ledger', generateSettings('7', swarm), () => ''));
   expect(changedSettings(options).map(({ flag, value }) => `${flag} ${value}`)).toEqual([
     'run-time 47s',
     'nemesis pause',
