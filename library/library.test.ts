@@ -180,7 +180,7 @@ describe('a nemesis in the project of a user', () => {
     [
       'a fault that there is not',
       `${untilUs} return { faults: [{ atUs: startUs, untilUs, fault: 'kil', target: 'pd-0' }], untilUs }`,
-      /^wavetank: nemesis mine, kil of pd-0: unknown fault "kil", expected one of kill, /,
+      /^wavetank: no plan: nemesis mine, kil of pd-0: unknown fault "kil", expected one of kill, /,
     ],
     [
       'a node that there is not',

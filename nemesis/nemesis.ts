@@ -1,4 +1,4 @@
-import type { PlannedFault } from './fault.ts';
+import type { UncheckedFault } from './fault.ts';
 import type { Topology } from './targets.ts';
 
 /** Where a nemesis gets its chances from: a stream of its own, so no other draw shifts with it. */
@@ -26,7 +26,7 @@ export interface Round {
 }
 
 /** A fault whose nemesis goes without saying. */
-export interface FaultOfRound extends Omit<PlannedFault, 'nemesis' | 'parameters'> {
+export interface FaultOfRound extends Omit<UncheckedFault, 'nemesis' | 'parameters'> {
   /**
    * Absent for a kill. TypeScript gives each fault of a list the parameters of all others, as
    * undefined.

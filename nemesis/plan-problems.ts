@@ -1,7 +1,6 @@
-import type { PlannedFault } from './fault.ts';
-import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
+import type { UncheckedFault } from './fault.ts';
+import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
 import { isMoment, MOMENTS, THERE } from './moments.ts';
-import type { Plan } from './plan.ts';
 import type { Topology } from './targets.ts';
 
 /**
@@ -21,15 +20,18 @@ type Report = (field: PlanProblem['field'], message: string) => void;
  * does the same thing twice at once to one target. Different nemeses may: it is over when both are.
  * PD runs several schedulers side by side.
  */
-export function planProblems(plan: Plan, topology: Topology, lengthUs: number): PlanProblem[] {
+export function planProblems(
+  plan: { readonly faults: readonly UncheckedFault[] },
+  topology: Topology,
+  lengthUs: number,
+): PlanProblem[] {
   const repeated = repeatedTooEarly(plan.faults);
   const problems: PlanProblem[] = [];
   for (const [index, planned] of plan.faults.entries()) {
     const report: Report = (field, message) => problems.push({ index, field, message });
     const { fault, target, atUs, untilUs } = planned;
-    const known = Object.keys(FAULT_KINDS).join(', ');
     if (isFaultName(fault)) checkKind(planned, FAULT_KINDS[fault], topology, report);
-    else report('fault', `unknown fault "${fault}", expected one of ${known}`);
+    else report('fault', unknownFault(fault));
     if (untilUs <= atUs) report('until', 'expected a moment after "at"');
     if (atUs >= lengthUs) report('at', 'the fault begins after the run time is over');
     if (repeated.has(planned)) report('at', `${target} is still under an earlier ${fault}`);
@@ -41,9 +43,9 @@ export function planProblems(plan: Plan, topology: Topology, lengthUs: number): 
  * Faults that begin while the same one, of the same nemesis, still lasts. When those begin that
  * wait for an event, nobody knows.
  */
-export function repeatedTooEarly(faults: readonly PlannedFault[]): ReadonlySet<PlannedFault> {
+export function repeatedTooEarly(faults: readonly UncheckedFault[]): ReadonlySet<UncheckedFault> {
   const endsUs = new Map<string, number>();
-  const early = new Set<PlannedFault>();
+  const early = new Set<UncheckedFault>();
   const timed = faults.filter(({ after }) => after === undefined);
   for (const fault of timed.sort((a, b) => a.atUs - b.atUs)) {
     const { scheduler = '' } = fault.parameters;
@@ -55,7 +57,7 @@ export function repeatedTooEarly(faults: readonly PlannedFault[]): ReadonlySet<P
   return early;
 }
 
-function checkKind(planned: PlannedFault, kind: FaultKind, topology: Topology, report: Report) {
+function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology, report: Report) {
   const { fault, target, after, parameters } = planned;
   const names = kind.target.names(topology);
   const aims = kind.target.asOne === true ? target.split(',') : [target];

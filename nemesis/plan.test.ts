@@ -184,7 +184,11 @@ describe('nemeses that overlap', () => {
 
 describe('a plan made by hand', () => {
   test('is told which parameters a fault needs, and which it does not know', () => {
-    const fault = (kind: string, parameters: PlannedFault['parameters'], target = 'tikv-0') => ({
+    const fault = (
+      kind: PlannedFault['fault'],
+      parameters: PlannedFault['parameters'],
+      target = 'tikv-0',
+    ) => ({
       ...kill(0, 10, target),
       fault: kind,
       parameters,

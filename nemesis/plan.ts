@@ -1,4 +1,5 @@
 import type { PlannedFault } from './fault.ts';
+import { isFaultName, unknownFault } from './fault-kinds.ts';
 import type { Nemesis, RandomSource } from './nemesis.ts';
 import { SECOND_US } from './round.ts';
 import type { Topology } from './targets.ts';
@@ -74,11 +75,15 @@ function inTurn(nemeses: readonly Nemesis[], request: PlanRequest): PlannedFault
       throw new Error(`nemesis ${name} takes no time: "untilUs" must be later than "startUs"`);
     }
     for (const { parameters = {}, ...fault } of made.faults) {
+      const kind = fault.fault;
+      if (!isFaultName(kind)) {
+        throw new Error(`nemesis ${name}, ${kind} of ${fault.target}: ${unknownFault(kind)}`);
+      }
       const given: Record<string, number | string> = {};
       for (const [key, value] of Object.entries(parameters)) {
         if (value !== undefined) given[key] = value;
       }
-      faults.push({ ...fault, parameters: given, nemesis: name });
+      faults.push({ ...fault, fault: kind, parameters: given, nemesis: name });
     }
     startUs = made.untilUs;
     if (mode === 'overlap') startUs += stream(`${label}/rest`).nextInt(REST_SECONDS) * SECOND_US;

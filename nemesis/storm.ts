@@ -1,4 +1,4 @@
-import type { AwaitedEvent, PlannedFault } from './fault.ts';
+import type { AwaitedEvent, UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
 import { type MOMENTS, THERE } from './moments.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
@@ -20,10 +20,8 @@ const PATIENCE: Readonly<Record<keyof typeof MOMENTS, number>> = {
 /** Steps of a transaction take less than a millisecond, and come by the hundred. */
 const STEPS = ['lock', 'prewrite', 'commit'] as const;
 const EVENTS = [...(Object.keys(PATIENCE) as (keyof typeof PATIENCE)[]), ...STEPS, ...STEPS];
-/** So often does a brief fault strike at the same step, … */
+/** How many times a brief fault is injected at the same transaction step. */
 const REPEATS = 8;
-/** … but for those after which a store is without its regions for long. */
-const LASTING: ReadonlySet<string> = new Set(['kill', 'power_cut']);
 
 /**
  * Rounds of a few other nemeses, each pressed into moments. Most defects take two things at once: a
@@ -67,7 +65,7 @@ export function stormOf(arsenal: readonly Nemesis[], climate: readonly Nemesis[]
         const lengthUs = Math.min(anySize(random, 10_000, 32 * SECOND_US), spanUs);
         for (const aimed of aimedAt(aim, round, topology)) {
           const fault = pressed(aimed, round, fromUs, lengthUs);
-          const isBrief = isStep && lengthUs < BRIEF_US && !LASTING.has(fault.fault);
+          const isBrief = isStep && lengthUs < BRIEF_US && !takesNodeDown(fault);
           if (after === undefined) faults.push(fault);
           else faults.push(...strikesAt(after, fault, isBrief ? REPEATS : 1));
         }
@@ -80,8 +78,13 @@ export function stormOf(arsenal: readonly Nemesis[], climate: readonly Nemesis[]
   };
 }
 
+/** After such a fault a store needs a long time to lead regions again, so it is not repeated. */
+function takesNodeDown({ fault }: UncheckedFault): boolean {
+  return isFaultName(fault) && FAULT_KINDS[fault].impact === 'down';
+}
+
 /** The fault at every n-th event, so many times. */
-function strikesAt(after: AwaitedEvent, fault: PlannedFault, times: number): PlannedFault[] {
+function strikesAt(after: AwaitedEvent, fault: UncheckedFault, times: number): UncheckedFault[] {
   return Array.from({ length: times }, (_, i) => ({
     ...fault,
     after: { ...after, nth: (i + 1) * after.nth },
@@ -97,7 +100,7 @@ function pressed(
   round: readonly FaultOfRound[],
   fromUs: number,
   lengthUs: number,
-): PlannedFault {
+): UncheckedFault {
   const endUs = Math.max(...round.map(({ untilUs }) => untilUs));
   const at = (us: number): number => fromUs + Math.floor((us / endUs) * lengthUs);
   const atUs = at(fault.atUs);
@@ -107,7 +110,7 @@ function pressed(
     untilUs: Math.max(at(fault.untilUs), atUs + 1000),
     nemesis: 'storm',
     parameters: {
-      ...(parameters as PlannedFault['parameters']),
+      ...(parameters as UncheckedFault['parameters']),
       ...('percent' in parameters && lengthUs < BRIEF_US && { percent: 100 }),
     },
   };

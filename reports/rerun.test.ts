@@ -15,7 +15,7 @@ import { renderHtml } from './html.ts';
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-rerun-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const KILL = { nemesis: 'random_kill', fault: 'kill', target: 'tikv-0', parameters: {} };
+const KILL = { nemesis: 'random_kill', fault: 'kill' as const, target: 'tikv-0', parameters: {} };
 const PLAN = { faults: [{ ...KILL, atUs: SECOND_US / 5, untilUs: SECOND_US / 2 }] };
 const OPTIONS: RunOptions = {
   ...resolveOptions(

@@ -1,6 +1,6 @@
 import type { Moment } from '../cluster/shared/moment.ts';
 import type { NodeKind } from '../cluster/shared/node-kind.ts';
-import { type Clock, Disk, type Faulty, type LinkFault, World } from '../cluster/sim/index.ts';
+import { Disk, World } from '../cluster/sim/index.ts';
 import type {
   FaultSurface,
   NodeInfo,
@@ -78,14 +78,6 @@ export class BareSurface implements FaultSurface {
 
   isPaused(id: number): boolean {
     return this.world.isPaused(id);
-  }
-
-  link(from: number, to: number): Faulty<LinkFault> & { readonly blocked: boolean } {
-    return this.world.network.link(from, to);
-  }
-
-  clock(id: number): Clock {
-    return this.world.clocks.of(id);
   }
 
   disk(id: number): Disk | undefined {

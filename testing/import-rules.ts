@@ -63,7 +63,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   nemesis: { from: NEMESIS, may: [], mayKnow: [CLUSTER] },
   reports: {
     from: REPORTS,
-    may: ['^(?!\\w+/)', 'node_modules/'],
+    may: ['^(?!\\w+/)', 'node_modules/', '^nemesis/fault-kinds\\.ts$'],
     mayKnow: [RUNNER, COMMANDS, CHECKER, NEMESIS],
   },
 };

@@ -35,7 +35,7 @@ function endings(fault: 'kill' | 'power_cut'): Plan {
     const atUs = store * 7 * SECOND_US;
     const cutUs = atUs + SECOND_US;
     return [
-      { ...aimed, fault: 'stall_disk', atUs, untilUs: cutUs + SECOND_US },
+      { ...aimed, fault: 'stall_disk' as const, atUs, untilUs: cutUs + SECOND_US },
       { ...aimed, fault, atUs: cutUs, untilUs: cutUs + 5 * SECOND_US },
     ];
   });
@@ -60,7 +60,7 @@ test('a store that acknowledges too early is found out, whatever becomes of it',
 
 test('a member of PD whose power fails while its disk hangs finds its log whole', async () => {
   const aimed = { nemesis: 'hand', target: 'pd-0', parameters: {} };
-  const faults = [
+  const faults: Plan['faults'] = [
     { ...aimed, fault: 'stall_disk', atUs: 0, untilUs: 2 * SECOND_US },
     { ...aimed, fault: 'power_cut', atUs: SECOND_US, untilUs: 8 * SECOND_US },
   ];

@@ -44,8 +44,7 @@
  * Left out: bandwidth and memory; calls of one connection overtake each other freely.
  */
 export { Channel } from './channel.ts';
-export type { Clock, ClockFault } from './clock.ts';
-export { Cpu } from './cpu.ts';
+export type { Cpu } from './cpu.ts';
 export { Disk, type DiskFault, type DiskProfile } from './disk.ts';
 export type { FaultInForce, Faulty } from './faulty.ts';
 export type { LinkFault } from './link-fault.ts';

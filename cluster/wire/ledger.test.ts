@@ -22,7 +22,7 @@ const PLAN: Plan = {
 };
 
 function kill(target: string, atUs: number, untilUs: number) {
-  return { atUs, untilUs, nemesis: 'random_kill', fault: 'kill', target, parameters: {} };
+  return { atUs, untilUs, nemesis: 'random_kill', fault: 'kill' as const, target, parameters: {} };
 }
 
 async function throughMysql2() {

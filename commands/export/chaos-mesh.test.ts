@@ -6,7 +6,7 @@ import { toChaosMesh } from './chaos-mesh.ts';
 
 const WHERE = ofVersion1('chaos', 'basic');
 
-function planned(fault: string, target: string, parameters = {}): PlannedFault {
+function planned(fault: PlannedFault['fault'], target: string, parameters = {}): PlannedFault {
   return { atUs: 5e6, untilUs: 65e6, nemesis: 'by-hand', fault, target, parameters };
 }
 

@@ -76,7 +76,7 @@ export function adversityOf({ settings, faults }: MutantRecipe): string {
 
 /** Several faults of one kind at once, the same for each target. */
 export function faults(
-  kind: string,
+  kind: PlannedFault['fault'],
   targets: readonly string[],
   when: readonly [from: number, until: number],
   parameters: PlannedFault['parameters'] = {},
@@ -89,7 +89,7 @@ export function faults(
  * is a nemesis of its own, so that several may run at once.
  */
 export function fault(
-  kind: string,
+  kind: PlannedFault['fault'],
   target: string,
   [from, until]: readonly [from: number, until: number],
   parameters: PlannedFault['parameters'] = {},

@@ -29,7 +29,7 @@ const KILL = {
   atUs: SECOND_US / 5,
   untilUs: 2 * SECOND_US,
   nemesis: 'by-hand',
-  fault: 'kill',
+  fault: 'kill' as const,
   target: 'tikv-0',
   parameters: {},
 };

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import { REGION_OPERATIONS } from '../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../nemesis/inject/index.ts';
 import { PdApi } from '../../runner/target/pd/pd-api.ts';
@@ -71,7 +72,7 @@ describe('PD’s HTTP API of a served cluster', () => {
 });
 
 /** A fault injected through PD's API. */
-function armed(fault: string, parameters: Record<string, string | number>): ArmedFault {
+function armed(fault: FaultName, parameters: Record<string, string | number>): ArmedFault {
   const planned = { nemesis: 'hand', fault, target: 'pd', parameters, atUs: 0, untilUs: 1 };
   return PD_FAULTS[fault]?.(api, planned) as ArmedFault;
 }

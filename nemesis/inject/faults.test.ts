@@ -14,7 +14,7 @@ const CLIENT = 0;
 const [TIDB, TIKV0, TIKV1, PD] = [1, 2, 3, 4] as const;
 
 function fault(
-  kind: string,
+  kind: PlannedFault['fault'],
   target: string,
   parameters: PlannedFault['parameters'] = {},
 ): PlannedFault {
@@ -37,13 +37,15 @@ function during<T>(planned: PlannedFault, look: (host: BareHost) => T) {
 
 /** Ways that are blocked, as `from>to`. */
 function blocked(host: BareHost): string[] {
-  return ways((from, to) => host.link(from, to).blocked);
+  return ways((from, to) => host.world.network.link(from, to).blocked);
 }
 
 /** Ways on which a fault of a kind lies. */
 function under(kind: string): (host: BareHost) => string[] {
   return (host) =>
-    ways((from, to) => host.link(from, to).inForce.some(({ fault }) => fault.kind === kind));
+    ways((from, to) =>
+      host.world.network.link(from, to).inForce.some(({ fault }) => fault.kind === kind),
+    );
 }
 
 function ways(holds: (from: number, to: number) => boolean): string[] {
@@ -73,7 +75,7 @@ describe('a partition', () => {
 });
 
 describe('a link', () => {
-  test.each(['loss', 'corrupt', 'duplicate', 'reorder'])(
+  test.each(['loss', 'corrupt', 'duplicate', 'reorder'] as const)(
     'has %s on all that a node sends, also to the client',
     (kind) => {
       const parameters = { percent: 40, correlation: 25 };
@@ -117,14 +119,14 @@ describe('a process', () => {
 describe('a clock and a disk', () => {
   test('are skewed, and said by how much', () => {
     const skew = fault('skew', 'pd-0', { offsetUs: -150_000 });
-    const { meanwhile, effect } = during(skew, (host) => host.clock(PD).skewUs);
+    const { meanwhile, effect } = during(skew, (host) => host.world.clocks.of(PD).skewUs);
     expect([meanwhile, effect]).toEqual([-150_000, 'the clock was 150 ms behind when it ended']);
   });
 
   test('strobe', () => {
     const strobe = fault('strobe', 'pd-0', { offsetUs: 5000, periodUs: 3 });
     // At 15 µs it has been off from 10 to 13, right until 16.
-    expect(during(strobe, (host) => host.clock(PD).skewUs).meanwhile).toBe(0);
+    expect(during(strobe, (host) => host.world.clocks.of(PD).skewUs).meanwhile).toBe(0);
   });
 
   test('are slow, or do not answer at all', () => {
@@ -171,9 +173,9 @@ describe('every nemesis', () => {
       );
       const ids = [host.clientId, ...host.nodes().map(({ id }) => id)];
       for (const from of ids) {
-        expect([host.isPaused(from), host.clock(from).skewUs]).toEqual([false, 0]);
+        expect([host.isPaused(from), host.world.clocks.of(from).skewUs]).toEqual([false, 0]);
         expect(host.disk(from)?.inForce ?? []).toEqual([]);
-        for (const to of ids) expect(host.link(from, to).inForce).toEqual([]);
+        for (const to of ids) expect(host.world.network.link(from, to).inForce).toEqual([]);
       }
     },
   );

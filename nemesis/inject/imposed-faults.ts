@@ -96,7 +96,7 @@ function everyoneBut(host: FaultHost, id: number): number[] {
 
 function onWays(host: FaultHost, label: string, ways: readonly Way[], fault: LinkFault) {
   const [verb, noun] = EFFECTS[fault.kind];
-  const links = ways.map(([from, to]) => host.link(from, to));
+  const links = ways.map(([from, to]) => host.world.network.link(from, to));
   return imposed(fault, label, links, (hits) => `${verb} ${counted(hits, noun)}`);
 }
 
@@ -114,7 +114,7 @@ const EFFECTS: Readonly<Record<LinkFault['kind'], readonly [verb: string, noun: 
 
 /** A wall clock is off by a constant; as a strobe, it jumps there and back. */
 export const onClock: FaultHandler = onNode(({ id, name }, host, planned, label) => {
-  const clock = host.clock(id);
+  const clock = host.world.clocks.of(id);
   const offsetUs = wholeOf(planned, 'offsetUs');
   const strobeUs = planned.fault === 'strobe' ? wholeOf(planned, 'periodUs') : 0;
   const effect = (): string => {

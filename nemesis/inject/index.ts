@@ -6,7 +6,7 @@
 
 import type { Moment } from '../../cluster/shared/moment.ts';
 import type { PlannedFault } from '../fault.ts';
-import { type FaultName, isFaultName } from '../fault-kinds.ts';
+import type { FaultName } from '../fault-kinds.ts';
 import { processFault, regionOperation, scaleOut, scheduler } from './cluster-faults.ts';
 import {
   type ArmedFault,
@@ -67,10 +67,6 @@ export function simulatedSite(host: FaultHost): FaultSite {
         const node = host.nodes().find((one) => one.id === id);
         if (node !== undefined) listener(event, node.name);
       }),
-    arm(planned, label) {
-      const { fault } = planned;
-      if (!isFaultName(fault)) throw new Error(`no handler for fault ${fault}`);
-      return HANDLERS[fault](host, planned, label);
-    },
+    arm: (planned, label) => HANDLERS[planned.fault](host, planned, label),
   };
 }

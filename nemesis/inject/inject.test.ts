@@ -7,7 +7,7 @@ import { Injector } from './inject.ts';
 const SECOND_US = 1_000_000;
 
 function planned(
-  fault: string,
+  fault: PlannedFault['fault'],
   target: string,
   atUs: number,
   untilUs: number,

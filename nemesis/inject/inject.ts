@@ -1,5 +1,5 @@
 import type { FaultRecord, PlannedFault } from '../fault.ts';
-import { FAULT_KINDS, type FaultKind, isFaultName } from '../fault-kinds.ts';
+import { FAULT_KINDS } from '../fault-kinds.ts';
 import { THERE } from '../moments.ts';
 import type { Plan } from '../plan.ts';
 import { SECOND_US } from '../round.ts';
@@ -237,8 +237,7 @@ export class Injector {
 }
 
 function isMild({ planned: { fault } }: Course): boolean {
-  const kind: FaultKind | undefined = isFaultName(fault) ? FAULT_KINDS[fault] : undefined;
-  return kind?.isMild === true;
+  return FAULT_KINDS[fault].impact === 'mild';
 }
 
 function told(armed: ArmedFault | undefined): string {

@@ -1,4 +1,5 @@
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { FAULT_KINDS, isFaultName } from '../../nemesis/fault-kinds.ts';
 import { groupBy } from '../group-by.ts';
 import type { Outage, RunReport, Scene } from '../model/run-report.ts';
 import type { PageOperation, ShrunkRun } from '../page-data.ts';
@@ -26,9 +27,6 @@ export interface Lane {
 export interface TimelineSource extends Pick<RunReport, 'nodes' | 'faults' | 'outages' | 'phases'> {
   readonly operations: readonly PageOperation[];
 }
-
-/** Faults that take a node's process away; every other fault leaves it running. */
-const DOWN_FAULTS: ReadonlySet<string> = new Set(['kill', 'power_cut']);
 
 /**
  * A lane for each node in the report's order; then `cluster` for faults whose target is not a node,
@@ -64,7 +62,8 @@ function faultSpan(fault: FaultRecord): LaneSpan {
   const title = `${nemesis}: ${kind} ${hit}`;
   const told = hinted(title, { fromUs, untilUs }, state, fault.effect, fault.note);
   if (!tookEffect) return { ...told, label: `${kind} (no effect)`, look: 'missed' };
-  return { ...told, label: kind, look: DOWN_FAULTS.has(kind) ? 'down' : 'fault' };
+  const isDown = isFaultName(kind) && FAULT_KINDS[kind].impact === 'down';
+  return { ...told, label: kind, look: isDown ? 'down' : 'fault' };
 }
 
 function outageSpan({ why, waitedUs, fault, ...time }: Outage): LaneSpan {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import { withCircumstance } from './run-checks.ts';
+import { withCircumstance } from './circumstance.ts';
 
 const SECOND_US = 1_000_000;
 
@@ -23,23 +23,23 @@ function fault(kind: string, hit: string, from: number, until: number): FaultRec
 describe('a sentence about a node', () => {
   const issued = 'pd-0 issued a timestamp 10.0 s older than one already issued';
 
-  test('tells of the fault that the node is back from', () => {
-    const told = withCircumstance(issued, [fault('pause', 'pd-0', 5, 15)], 16 * SECOND_US);
-    expect(told).toBe(
+  test('mentions the fault that the node has recovered from', () => {
+    const sentence = withCircumstance(issued, [fault('pause', 'pd-0', 5, 15)], 16 * SECOND_US);
+    expect(sentence).toBe(
       'pd-0, back from a pause of 10 s, issued a timestamp 10.0 s older than one already issued',
     );
   });
 
-  test('tells of the fault in force before one that is over', () => {
+  test('prefers an active fault to one that has ended', () => {
     const faults = [fault('skew', 'pd-0', 10, 20), fault('pause', 'pd-0', 5, 9)];
     expect(withCircumstance(issued, faults, 12 * SECOND_US)).toContain(
-      'pd-0, with a wrong clock for 2 s, issued',
+      'pd-0, with a skewed clock for 2 s, issued',
     );
   });
 
-  test('tells of a fault that began a moment ago, and of one that hit other nodes, too', () => {
+  test('mentions a fault that has just begun, and one that also hit other nodes', () => {
     const cut = fault('partition', 'pd-1,pd-0', 10, 20);
-    expect(withCircumstance(issued, [cut], 10_001_000)).toContain('pd-0, cut off for 1 ms,');
+    expect(withCircumstance(issued, [cut], 10_001_000)).toContain('pd-0, partitioned for 1 ms,');
   });
 
   test.each([

@@ -26,7 +26,7 @@ async function watched(
   const ops: Op[] = [];
   const phases = new Set<string>();
   let stop = false;
-  const kill = { nemesis: 'hand', fault: 'kill', target: 'tikv-0', parameters: {} };
+  const kill = { nemesis: 'hand', fault: 'kill' as const, target: 'tikv-0', parameters: {} };
   const result = await simulate({
     ...simulated(world),
     version: 'v8.5.0',

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { AwaitedEvent, PlannedFault } from '../../nemesis/fault.ts';
+import type { AwaitedEvent, PlannedFault, UncheckedFault } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/fault-kinds.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
@@ -57,7 +57,7 @@ const FILE = z.strictObject({
 export function readPlan(file: string, text: string, topology: Topology, lengthUs: number): Plan {
   const { value, locate } = readCheckedYaml(file, text, FILE);
   // By their text: a fault that was copied and left as it is asks for nothing more.
-  const byText = new Map<string, { readonly fault: PlannedFault; readonly index: number }>();
+  const byText = new Map<string, { readonly fault: UncheckedFault; readonly index: number }>();
   let count = 0;
   for (const [index, written] of value.faults.entries()) {
     count += timesOf(written, lengthUs) * splitList(written.target).length;
@@ -81,7 +81,8 @@ export function readPlan(file: string, text: string, topology: Topology, lengthU
     })),
   ];
   if (problems.length === 0) {
-    return { faults: plan.faults.sort((a, b) => a.atUs - b.atUs || a.untilUs - b.untilUs) };
+    const faults = plan.faults.filter((each): each is PlannedFault => isFaultName(each.fault));
+    return { faults: faults.sort((a, b) => a.atUs - b.atUs || a.untilUs - b.untilUs) };
   }
   const lines = problems.map(({ index, field, message }) =>
     locate(['faults', index, field], message),
@@ -101,7 +102,7 @@ function timesOf({ at, atUs = 0, every }: WrittenFault, lengthUs: number): numbe
 }
 
 /** One fault for each target and each time; none if its times are missing. */
-function faultsOf(written: WrittenFault, lengthUs: number): PlannedFault[] {
+function faultsOf(written: WrittenFault, lengthUs: number): UncheckedFault[] {
   const { fault, nemesis = 'by_hand', every = 0 } = written;
   // Whether there is such an event is judged with the rest of the fault.
   const { event, nth = 1 } = written.after ?? {};

@@ -28,7 +28,11 @@ beforeAll(async () => {
 }, 60_000);
 afterAll(() => servers.stop());
 
-function planOf(fault: string, from: number, until: number): Plan['faults'][number] {
+function planOf(
+  fault: Plan['faults'][number]['fault'],
+  from: number,
+  until: number,
+): Plan['faults'][number] {
   const times = { atUs: from * SECOND_US, untilUs: until * SECOND_US };
   return { ...times, fault, target: NAME, nemesis: 'by_hand', parameters: {} };
 }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { isFaultName } from '../../../nemesis/fault-kinds.ts';
 import { pages } from '../../../tools/manual/tables.ts';
 import { demandCommands, fillAll, readRunningFile, runningServers } from './running-file.ts';
 
@@ -23,7 +24,7 @@ const DELAY = `${RUNNING}    faults:
         do: tc qdisc add dev eth0 root netem delay {latency} {jitter} {correlation}%
         undo: tc qdisc del dev eth0 root`;
 
-function planned(fault: string, target: string, parameters = {}): PlannedFault {
+function planned(fault: PlannedFault['fault'], target: string, parameters = {}): PlannedFault {
   return { atUs: 0, untilUs: 1, nemesis: 'by_hand', fault, target, parameters };
 }
 
@@ -73,7 +74,9 @@ test('the files in the manual can be read, and their faults done', () => {
     const file = readRunningFile(path);
     if (file === undefined) throw new Error('the file starts its servers');
     const faults = runningServers(file).flatMap((server) =>
-      Object.keys(server.faults).map((fault) => planned(fault, server.name)),
+      Object.keys(server.faults)
+        .filter(isFaultName)
+        .map((fault) => planned(fault, server.name)),
     );
     expect(faults).not.toEqual([]);
     expect(() => demandCommands({ faults }, file)).not.toThrow();

@@ -44,7 +44,13 @@ afterAll(async () => {
   vi.unstubAllEnvs();
 });
 
-function fault(name: string, target: string, atS: number, untilS: number, parameters = {}) {
+function fault(
+  name: PlannedFault['fault'],
+  target: string,
+  atS: number,
+  untilS: number,
+  parameters = {},
+) {
   const times = { atUs: atS * SECOND, untilUs: untilS * SECOND };
   return { ...times, nemesis: 'by-hand', fault: name, target, parameters } satisfies PlannedFault;
 }

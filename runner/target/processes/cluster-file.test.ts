@@ -26,7 +26,7 @@ function read(text: string) {
 
 const THREE = 'servers:\n  galera: { count: 3, ports: [sql], command: "mariadbd --port={sql}" }\n';
 
-function planOf(fault: string, parameters = {}): Plan {
+function planOf(fault: Plan['faults'][number]['fault'], parameters = {}): Plan {
   const { name: nemesis } = nemesisOf('random_kill');
   return { faults: [{ atUs: 1, untilUs: 2, nemesis, fault, target: 'galera-1', parameters }] };
 }
