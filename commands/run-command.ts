@@ -79,7 +79,10 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   return report.summary.exitCode;
 }
 
-/** `wavetank replay`: the same run again. Exit code 0 if the trace is the same, 1 if it is not. */
+/**
+ * `wavetank replay`. Exit code 0 if the trace is the same, 1 if it is not. For a run of another
+ * trace version, the outcome decides instead.
+ */
 export async function replayCommand(run: string, flags: OutputFlags & OutFlags): Promise<number> {
   const folder = await runNamed(run, flags);
   // Mistakes are answered before the simulator is loaded.
@@ -91,15 +94,20 @@ export async function replayCommand(run: string, flags: OutputFlags & OutFlags):
   interrupt.dispose();
   for (const warning of result.warnings) progress.say(`warning: ${warning}`);
   const interrupted = interrupt.asked;
-  const { same, original, hash, events, difference } = result;
+  const { same, original, hash, events, difference, otherVersion } = result;
   printResult(flags, replayAnswer(result, interrupted), () => {
     if (interrupted) return 'interrupted: the rest of the trace was not compared\n';
+    if (otherVersion !== undefined) {
+      const { reproduced, recorded, current, outcome } = otherVersion;
+      const versions = `saved with trace version ${recorded}, run with ${current}`;
+      return `${reproduced ? 'reproduced' : 'not reproduced'} (${versions})\n${outcome}\n`;
+    }
     return same
       ? `same: hash ${hash} after ${events} events, as in ${folder.path} (${original.verdict})\n`
       : `different: hash ${hash}, but ${folder.path} has ${original.hash}\n${difference}\n`;
   });
   if (interrupted) return EXIT.unknown;
-  return same ? EXIT.valid : EXIT.invalid;
+  return (otherVersion?.reproduced ?? same) ? EXIT.valid : EXIT.invalid;
 }
 
 /** `wavetank plan`: prints the faults of a run on standard output, without running anything. */

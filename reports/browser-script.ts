@@ -4,6 +4,7 @@
  */
 import { isBuiltin } from 'node:module';
 import { build, type Plugin } from 'esbuild';
+import { packageRoot } from './template.ts';
 
 /** Refuses every import of Node's own modules, and names the importing file. */
 const NO_BUILTINS: Plugin = {
@@ -20,7 +21,17 @@ const NO_BUILTINS: Plugin = {
  * the global variable `wavetank`. Rejects if anything in it imports a module of Node's own.
  */
 export async function bundleForBrowser(entry: string, minify = false): Promise<string> {
-  const { outputFiles } = await build({
+  return (await buildForBrowser(entry, minify)).script;
+}
+
+/** Like `bundleForBrowser`, and also lists the source files, relative to the package. */
+export async function buildForBrowser(
+  entry: string,
+  minify: boolean,
+): Promise<{ script: string; inputs: string[] }> {
+  const { outputFiles, metafile } = await build({
+    metafile: true,
+    absWorkingDir: packageRoot(),
     entryPoints: [entry],
     bundle: true,
     minify,
@@ -34,5 +45,5 @@ export async function bundleForBrowser(entry: string, minify = false): Promise<s
   });
   const script = outputFiles[0]?.text;
   if (script === undefined) throw new Error(`${entry} gave no script`);
-  return script;
+  return { script, inputs: Object.keys(metafile.inputs) };
 }

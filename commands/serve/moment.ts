@@ -14,6 +14,8 @@ export interface Moment {
   readonly folder?: RunFolder;
   /** Virtual µs from the start of the run. */
   readonly atUs: number;
+  /** The time is that of the run's first violation. */
+  readonly isFailure?: true;
 }
 
 /**
@@ -26,7 +28,8 @@ export function readMoment(out: string, text: string): Moment {
   const at = text.lastIndexOf('@');
   const time = text.slice(at + 1);
   const folder = at < 0 ? undefined : RunFolder.find(out, text.slice(0, at));
-  if (folder !== undefined && time === FAILURE) return { folder, atUs: failureUs(folder) };
+  if (folder !== undefined && time === FAILURE)
+    return { folder, atUs: failureUs(folder), isFailure: true };
   const atUs = clockUs(time) ?? parseDuration(time);
   if (atUs === undefined) throw new UsageError(`--at: expected ${EXPECTED}, got "${text}"`);
   return { ...(folder && { folder }), atUs };

@@ -3,6 +3,7 @@ import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { assemble } from '../../runner/run/assemble.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { Progress } from '../../runner/run/progress.ts';
+import { rerun } from '../../runner/run/rerun.ts';
 import { drain } from '../../runner/run/run.ts';
 import type { Violation } from '../../runner/run/run-checks.ts';
 import { Halted, simulate } from '../../runner/run/simulate.ts';
@@ -10,11 +11,33 @@ import { UNWATCHED } from '../../runner/run/simulation.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
+import { describeTraceChange, type StoredRun } from '../../runner/store/stored-run.ts';
+import type { Moment } from './moment.ts';
 import type { ServedWorld } from './serve.ts';
 
 export interface Past extends ServedWorld {
   /** The assertion that ended the run there, if one did. */
   readonly violation: Violation | undefined;
+}
+
+/**
+ * The virtual time to open. A failed run of another trace version is first run to its end, to see
+ * whether it still fails, and when. Throws a `UsageError` if `failure` no longer exists.
+ */
+export async function timeInRun(
+  { options, summary, traceChange }: Omit<StoredRun, 'versions'>,
+  { atUs, isFailure }: Moment,
+  progress: Progress,
+): Promise<number> {
+  if (traceChange === undefined) return atUs;
+  progress.say(describeTraceChange(traceChange));
+  if (summary?.verdict !== 'invalid') return atUs;
+  const { outcome, violationAtUs } = await rerun({ options, summary }, progress, () => false);
+  if (isFailure && violationAtUs === undefined) {
+    throw new UsageError(`--at: ${outcome}; give a time instead of "failure"`);
+  }
+  progress.say(outcome);
+  return isFailure ? (violationAtUs ?? atUs) : atUs;
 }
 
 /**

@@ -22,11 +22,22 @@ export interface PdServer {
   stop(): void;
 }
 
-/** Opens PD's HTTP port on a cluster. Throws a `UsageError` when the port cannot be had. */
-export async function servePd(cluster: SimulatedCluster, where: HostAndPort): Promise<PdServer> {
+/** Lets virtual time pass until a request has its response. */
+type During = (request: Promise<PdAnswer>) => Promise<PdAnswer>;
+
+/**
+ * Opens PD's HTTP port on a cluster. Throws a `UsageError` if it cannot listen there.
+ *
+ * @param during needed for a cluster that is paused between requests
+ */
+export async function servePd(
+  cluster: SimulatedCluster,
+  where: HostAndPort,
+  during: During = (request) => request,
+): Promise<PdServer> {
   const { host, port } = where;
   const server = createServer(async (request, response) => {
-    const [status, body] = await answer(cluster, request);
+    const [status, body] = await answer(cluster, request, during);
     response.writeHead(status, { 'content-type': 'application/json; charset=UTF-8' });
     response.end(`${JSON.stringify(body)}\n`);
   });
@@ -42,7 +53,11 @@ export async function servePd(cluster: SimulatedCluster, where: HostAndPort): Pr
   };
 }
 
-async function answer(cluster: SimulatedCluster, request: IncomingMessage): Promise<PdAnswer> {
+async function answer(
+  cluster: SimulatedCluster,
+  request: IncomingMessage,
+  during: During,
+): Promise<PdAnswer> {
   const { method = '', url = '' } = request;
   const [path = ''] = url.split('?');
   let text = '';
@@ -51,10 +66,14 @@ async function answer(cluster: SimulatedCluster, request: IncomingMessage): Prom
   const body = parsed(text);
   if (body === undefined) return [400, 'expected a JSON object'];
   const question = `${method} ${path.slice(ROOT.length)}`;
-  // Inside the world, as the requests of PD's own clients arrive there.
-  return new Promise((resolve) => {
-    cluster.at(cluster.nowUs(), () => resolve(answerPd(cluster, question, body)));
-  });
+  // A read takes no virtual time, so that it does not change a paused cluster.
+  if (method === 'GET') return answerPd(cluster, question, body);
+  // A change happens inside an event, like the requests of PD's own clients.
+  return during(
+    new Promise((resolve) => {
+      cluster.at(cluster.nowUs(), () => resolve(answerPd(cluster, question, body)));
+    }),
+  );
 }
 
 function parsed(text: string): Body | undefined {

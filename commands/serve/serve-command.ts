@@ -10,8 +10,8 @@ import { durationOf, oneOf, wholeNumber } from '../../runner/settings/scalar.ts'
 import { SETTINGS } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { repeatableRecord } from '../../runner/store/repeatable-record.ts';
 import type { RunFolder } from '../../runner/store/run-folder.ts';
+import { readStoredRun, type StoredRun } from '../../runner/store/stored-run.ts';
 import { camelCased, parseFlag, parseSettings } from '../flags/parse-flags.ts';
 import { outOf, resolve } from '../flags/resolve.ts';
 import { warn } from '../shared/outcome.ts';
@@ -66,7 +66,8 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
   });
   let pd: PdServer | undefined;
   try {
-    if (pdPort !== undefined) pd = await servePd(serving.cluster, { host, port: pdPort });
+    const during = serving.during.bind(serving);
+    if (pdPort !== undefined) pd = await servePd(serving.cluster, { host, port: pdPort }, during);
 
     const { profile, tidb, tikv, pd: members, seed } = subject.options;
     const cluster = `${profile} with ${tidb} TiDB, ${tikv} TiKV, ${members} PD, seed ${seed}${subject.when}`;
@@ -123,15 +124,19 @@ async function live(flags: ServeFlags): Promise<Subject> {
 async function past(flags: ServeFlags, at: string): Promise<Subject> {
   if (flags.config !== undefined)
     throw new UsageError('--config and --at exclude each other: leave one out');
-  const { folder, atUs } = readMoment(await outOf(flags), at);
-  const options = await optionsOfRun(folder, flags);
-  const { pastOf } = await import('./past.ts');
+  const moment = readMoment(await outOf(flags), at);
+  const { folder } = moment;
+  const run = folder === undefined ? await describedRun(flags) : await savedRun(folder, flags);
+  const { options } = run;
+  const { pastOf, timeInRun } = await import('./past.ts');
+  const progress = progressOn(process.stderr);
+  const atUs = await timeInRun(run, moment, progress);
   let violation = '';
   return {
     options,
     when: `, as at ${clockMs(atUs)}`,
     async world() {
-      const found = await pastOf(options, atUs, progressOn(process.stderr));
+      const found = await pastOf(options, atUs, progress);
       const { rule, message } = found.violation ?? {};
       if (rule !== undefined) violation = `${rule} was violated here: ${message}`;
       return found;
@@ -144,16 +149,18 @@ async function past(flags: ServeFlags, at: string): Promise<Subject> {
   };
 }
 
-/** Those of a kept run, or else of the one that the flags describe. */
-async function optionsOfRun(folder: RunFolder | undefined, flags: ServeFlags): Promise<RunOptions> {
+/** The run that the flags describe. */
+async function describedRun(flags: ServeFlags): Promise<{ readonly options: RunOptions }> {
+  if (parseSettings(flags).seed !== undefined)
+    return resolve(undefined, { ...flags, config: false });
+  throw new UsageError('--at: name the run, as in last@1h, or give its --seed');
+}
+
+/** A saved run; flags cannot change its settings. */
+function savedRun(folder: RunFolder, flags: ServeFlags): Promise<StoredRun> {
   const { out: _out, ...given } = parseSettings(flags);
-  if (folder === undefined) {
-    if (given.seed !== undefined)
-      return (await resolve(undefined, { ...flags, config: false })).options;
-    throw new UsageError('--at: name the run, as in last@1h, or give its --seed');
-  }
   const [name] = Object.keys(given) as (keyof typeof given)[];
   const flag = name === undefined ? flags.plan && 'plan' : SETTINGS[name].flag;
-  if (flag === undefined) return repeatableRecord(folder).options;
+  if (flag === undefined) return readStoredRun(folder);
   throw new UsageError(`--${flag}: ${folder.path} has its own value: leave the flag out`);
 }

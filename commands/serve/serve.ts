@@ -139,6 +139,11 @@ export class Serving {
     this.ended = this.clock.run();
   }
 
+  /** Lets virtual time pass while a request is pending, even in a paused cluster. */
+  during<T>(request: Promise<T>): Promise<T> {
+    return this.clock.during(request);
+  }
+
   /** Closes every connection and the port. Rejects when the world is broken. */
   async stop(): Promise<void> {
     this.clock.stop();

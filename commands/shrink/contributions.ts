@@ -1,7 +1,7 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Anomaly, Boundary, Contribution, Limit } from '../../reports/model/shrink-report.ts';
+import { anomalyName, findFailure } from '../../runner/run/anomaly.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
-import { nameOf, sightingOf } from './anomaly.ts';
 import { boundaryBetween } from './boundary.ts';
 import type { PlannedOptions } from './failing-run.ts';
 
@@ -46,7 +46,7 @@ export async function contributionsTo(
     const failsWith = async (changed: PlannedFault): Promise<boolean | undefined> => {
       const changedPlan = plan.faults.map((fault) => (fault === part ? changed : fault));
       const answer = await answerTo({ ...options, plan: { faults: changedPlan } });
-      return answer && sightingOf(anomaly, answer) !== undefined;
+      return answer && findFailure(anomaly, answer) !== undefined;
     };
     return { part, without, limits: await limitsOf(part, failsWith) };
   });
@@ -54,9 +54,9 @@ export async function contributionsTo(
 }
 
 function inWords(answer: TrialAnswer, anomaly: Anomaly): string {
-  if (sightingOf(anomaly, answer) !== undefined) return 'fails as well';
+  if (findFailure(anomaly, answer) !== undefined) return 'fails as well';
   const [other] = answer.failures;
-  return other === undefined ? answer.verdict : `${nameOf(other)} fails instead`;
+  return other === undefined ? answer.verdict : `${anomalyName(other)} fails instead`;
 }
 
 async function limitsOf(

@@ -1,6 +1,6 @@
 import type { Anomaly, PointOfNoReturn } from '../../reports/model/shrink-report.ts';
+import { findFailure } from '../../runner/run/anomaly.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
-import { sightingOf } from './anomaly.ts';
 import type { FailingRun } from './failing-run.ts';
 
 /** Branches tried from each moment: all of them must fail for it to be too late. */
@@ -23,7 +23,7 @@ export async function pointOfNoReturn(
     const salts = Array.from({ length: BRANCHES }, (_, i) => i + 1);
     const answers = await Promise.all(salts.map((salt) => answerTo({ atUs, salt })));
     if (answers.includes(undefined)) return undefined;
-    return answers.filter((answer) => answer && sightingOf(anomaly, answer)).length;
+    return answers.filter((answer) => answer && findFailure(anomaly, answer)).length;
   };
   let failed = await failedFrom(0);
   if (failed === undefined) return undefined;

@@ -5,6 +5,8 @@ import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.
 import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import { contributionRow } from '../../runner/report/contribution-row.ts';
+import { anomalyName } from '../../runner/run/anomaly.ts';
+import { formatDuration } from '../../runner/settings/duration.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
@@ -13,12 +15,12 @@ import { parseFlag, wallMs } from '../flags/parse-flags.ts';
 import { runNamed } from '../flags/resolve.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, warn } from '../shared/outcome.ts';
-import { nameOf } from './anomaly.ts';
+import type { NotReproduced } from './shrink.ts';
 
-/** A shrink that is over sooner finds nothing. */
+/** A shorter budget is used up by starting the workers. */
 const BUDGET_MIN_MS = 2000;
 
-/** `wavetank shrink`: the smallest run that still fails. Exit code 3 if the run does not. */
+/** `wavetank shrink`: the smallest run that still fails. Exit code 3 if it does not fail again. */
 export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
   const budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS) ?? BUDGET_MS;
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? availableParallelism();
@@ -28,14 +30,15 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
   const startedMs = performance.now();
   let shownSize = '';
   const elapsedMs = (): number => performance.now() - startedMs;
-  const farewell = 'ending, and keeping the smallest run so far (again: end at once)';
+  const farewell =
+    'stopping, and saving the smallest run so far (press Ctrl-C again to stop at once)';
   const state = () => ({
-    parts: [shownSize === '' ? 'running it again' : `looking for less than ${shownSize}`],
+    parts: [shownSize === '' ? 'running it again' : `smallest so far: ${shownSize}`],
     done: Math.min(1, elapsedMs() / budgetMs),
   });
   const work = new LongWork(flags, state, farewell);
   const { say, stop } = work;
-  say(`shrinking ${folder.path}, for at most ${budgetMs / 1000} s`);
+  say(`shrinking ${folder.path}, for at most ${formatDuration(budgetMs * 1000)}`);
   const report = await shrink({
     folder,
     budgetMs,
@@ -45,40 +48,53 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
     tell: warn,
     smaller: (found) => {
       const size = formatRunSize(sizeOfRun(found));
-      // Only its times were shortened, by less than is shown.
+      // The reduction is too small to show at this precision.
       if (size === shownSize) return;
       shownSize = size;
       const seconds = Math.round(elapsedMs() / 1000);
       say(`${String(seconds).padStart(3)} s  fails with ${size}`);
     },
   }).finally(() => work.end());
-  if (report === undefined) {
-    const why = stop.aborted
-      ? 'was not run again: nothing was kept'
-      : `did not fail again within ${budgetMs / 1000} s: try a longer --budget`;
-    warn(` ${folder.path} ${why}`);
+  if ('anomaly' in report) {
+    warn(`${folder.path}: ${whyNotShrunk(report, stop.aborted, budgetMs)}`);
     return EXIT.unknown;
   }
   printResult(flags, report, () => renderShrinkText(report));
   return EXIT.valid;
 }
 
+function whyNotShrunk(
+  { anomaly, result }: NotReproduced,
+  isStopped: boolean,
+  budgetMs: number,
+): string {
+  if (result === undefined) {
+    if (isStopped) return 'interrupted before any run failed: nothing was saved';
+    return `no run failed within ${formatDuration(budgetMs * 1000)}: try a longer --budget`;
+  }
+  const [other] = result.failures;
+  const instead =
+    other === undefined ? `the run is ${result.verdict}` : `${anomalyName(other)} fails instead`;
+  return `${anomalyName(anomaly)} does not fail again: ${instead}`;
+}
+
 function renderShrinkText(report: ShrinkReport): string {
-  const { before, after, contributions, trials, wallSeconds, ending, command } = report;
+  const { before, after, contributions, trials, timedOut, wallSeconds, ending, command } = report;
   const words = contributions.map(contributionRow);
   const rows = words.map(({ part, without, breaksAt }) => [part, without, breaksAt.join('\n')]);
   const why = {
-    complete: 'nothing that was tried can be left out',
-    time: 'its time was over: a longer --budget may find less',
-    stopped: 'it was stopped',
+    complete: 'no further reduction fails',
+    time: 'the budget ran out: a longer --budget may find a smaller run',
+    stopped: 'interrupted',
   };
   return `${[
-    `${nameOf(report)} still fails`,
+    `${anomalyName(report)} still fails`,
     `before: ${formatRunSize(before)}`,
     `now:    ${formatRunSize(after)}`,
     ...describeNoReturn(report),
-    ...(rows.length === 0 ? [] : [framed(['what is left', 'without it', 'breaks at'], rows)]),
+    ...(rows.length === 0 ? [] : [framed(['remaining', 'without it', 'threshold'], rows)]),
     `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`,
+    ...(timedOut === undefined ? [] : [`${counted(timedOut, 'trial')} timed out`]),
     `run it: ${command}`,
   ].join('\n')}\n`;
 }

@@ -59,7 +59,7 @@ test(
     const record = join(home, report.run, 'run.json');
     writeFileSync(record, readFileSync(record, 'utf8').replace(/"bugs": \[[^\]]*\]/, '"bugs": []'));
     const sound = await wavetank('shrink', report.run, '--budget=20s', '--quiet');
-    expect(sound.stderr).toMatch(/ did not fail again within 20 s: try a longer --budget$/);
+    expect(sound.stderr).toMatch(/: [\w.-]+ does not fail again: the run is valid$/);
     expect(sound.exitCode).toBe(3);
 
     const refused = await wavetankIn(home, 'shrink', 'last', '--no-config');

@@ -2,15 +2,21 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { Anomaly, ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { render } from '../../runner/report/render.ts';
+import { anomalyOf } from '../../runner/run/anomaly.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
+import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import { repeatableRecord } from '../../runner/store/repeatable-record.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import { writeShrinkReport, writeShrunkRun } from '../../runner/store/shrunk-files.ts';
+import {
+  describeTraceChange,
+  readStoredRun,
+  type TraceChange,
+} from '../../runner/store/stored-run.ts';
+import { setLongTimeout } from '../../runner/worker/long-timer.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { anomalyOf } from './anomaly.ts';
 import { contributionsTo } from './contributions.ts';
 import type { FailingRun, FirstFailing } from './failing-run.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
@@ -19,78 +25,97 @@ import { sizeOfRun } from './reduce-load.ts';
 import { Trials } from './trials.ts';
 
 /**
- * The smallest run that fails as a kept one did.
+ * Finds the smallest run that fails in the same way as a saved one.
  *
  * ```
- *   kept run ──▶ reduce.ts: something left out ──▶ trials.ts: does it still fail? ──▶ a plan,
- *                    ▲                                  │ yes: on from there          a config,
+ *   saved run ──▶ reduce.ts: remove something ──▶ trials.ts: does it still fail? ──▶ a plan,
+ *                    ▲                                  │ yes: continue from it       a config,
  *                    └──────────────────────────────────┘                             a table
  * ```
  *
- * 1. The run is ended just after its first violation, so that all other trials are short.
- * 2. `reductions.ts` proposes smaller runs, the simplest first: fewer faults, clients and rows,
- *    less time, fewer nodes, fewer operations. One that fails is the new best, and it begins again.
- * 3. `point-of-no-return.ts` looks for the moment from which on it fails in any course of events.
- * 4. `contributions.ts` leaves out each remaining part, and looks for the values from which on its
- *    numbers matter.
- * 5. Only a run with the same anomaly counts as failing: the same check, and the same assertion if
- *    the check is about those of the cluster.
+ * 1. The run is cut off just after its first violation, so that all later trials are short.
+ * 2. `reductions.ts` proposes smaller runs, simplest first: fewer faults, clients and rows, less
+ *    time, fewer nodes, fewer operations. One that fails is the new best, and the search restarts.
+ * 3. `point-of-no-return.ts` finds the time at which the failure became inevitable.
+ * 4. `contributions.ts` removes each remaining fault and seeded defect in turn, and finds the
+ *    thresholds of the faults' parameters.
+ *
+ * Only a run with the same anomaly counts as failing: see `runner/run/anomaly.ts`.
  */
 
-/** Of its time a part is kept for the point of no return, and then for the table. */
+/** Shares of the budget after which reduction ends, and after which the table is started. */
 const SHARE_OF_REDUCTION = 0.65;
 const SHARE_BEFORE_TABLE = 0.85;
-/** The faults are in the plan. */
+/** Share of the budget that repeating a run of another trace version may take. */
+const SHARE_OF_FIRST_RUN = 0.2;
+/** The faults come from the plan. */
 const NO_NEMESES = { nemeses: [], nemesisMode: DEFAULTS.nemesisMode } as const;
-/** Workers need a moment to end; wall ms. */
+/** Time reserved for the workers to exit; wall ms. */
 const MARGIN_MS = 1000;
+/**
+ * A candidate that hangs must not use up the budget. It is abandoned after this many times the wall
+ * time of the saved run, but no earlier than the minimum; wall ms.
+ */
+const TRIAL_TIMEOUT = { factor: 5, minimumMs: 20_000 } as const;
 
-/** The run to shrink, the time for it, and the workers. */
 interface ShrinkRequest {
   readonly folder: RunFolder;
   /** Wall time, in ms. */
   readonly budgetMs: number;
-  /** Workers at a time. */
+  /** Number of worker processes. */
   readonly jobs: number;
   readonly program: WorkerProgram;
-  /** Aborted when the person has had enough: the smallest run so far is kept. */
+  /** Aborted on interruption: the smallest run so far is saved. */
   readonly stop: AbortSignal;
-  /** Told of each smaller run that still fails. */
+  /** Called with each smaller run that still fails. */
   readonly smaller: (run: FailingRun) => void;
-  /** Told why the page of the run could not show the result. */
+  /** Called with warnings. */
   readonly tell: (text: string) => void;
 }
 
+/** The saved run itself did not fail again. */
+export interface NotReproduced {
+  readonly anomaly: Anomaly;
+  /** Its new result; absent if it did not finish in time. */
+  readonly result?: TrialAnswer;
+}
+
 /**
- * Shrinks a kept run and keeps the result in its folder. Undefined if the run does not fail again.
- * Throws a `UsageError` for a run that did not fail, or cannot be run again.
+ * Shrinks a saved run and writes the result into its folder. Throws a `UsageError` for a run that
+ * did not fail, or that cannot be run again.
  */
-export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | undefined> {
+export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
   const { folder, budgetMs, stop, smaller, tell } = request;
   const startedMs = performance.now();
-  const { start, anomaly } = await failureIn(folder);
-  const trials = new Trials({ ...request, anomaly });
+  const { start, anomaly, wallSeconds, traceChange } = await failureIn(folder);
+  if (traceChange !== undefined) tell(describeTraceChange(traceChange));
+  const timeoutMs = Math.max(TRIAL_TIMEOUT.minimumMs, TRIAL_TIMEOUT.factor * wallSeconds * 1000);
+  const trials = new Trials({ ...request, anomaly, timeoutMs });
   const time = budgetMs - MARGIN_MS;
-  const reducing = timeLimit(stop, time * SHARE_OF_REDUCTION);
-  const branching = timeLimit(stop, time * SHARE_BEFORE_TABLE);
-  const explaining = timeLimit(stop, time);
+  const limits = new TimeLimits(stop);
+  const reducing = limits.after(time * SHARE_OF_REDUCTION);
+  const branching = limits.after(time * SHARE_BEFORE_TABLE);
+  const explaining = limits.after(time);
   const firstFailing: FirstFailing = async (candidates) => {
     const found = await trials.firstFailing(candidates, reducing);
     if (found !== undefined) smaller(found);
     return found;
   };
   try {
-    const best = await reduce(start, firstFailing);
+    // After an upgrade the failure may be gone or elsewhere: look first, if that is cheap.
+    const looksFirst = traceChange !== undefined && wallSeconds * 1000 < time * SHARE_OF_FIRST_RUN;
+    const first = looksFirst ? await confirm(trials, start, anomaly, explaining) : start;
+    if ('anomaly' in first) return first;
+    const reduced = await reduce(first, firstFailing);
     const ending = stop.aborted ? 'stopped' : reducing.aborted ? 'time' : 'complete';
-    if (best === start && (await trials.firstFailing([start.options], explaining)) === undefined) {
-      return undefined;
-    }
+    const best = reduced === start ? await confirm(trials, start, anomaly, explaining) : reduced;
+    if ('anomaly' in best) return best;
     const paths = writeShrunkRun(folder.path, best.options);
     const noReturn = await pointOfNoReturn(best, anomaly, (branch) =>
-      trials.answerTo(best.options, branching, branch),
+      trials.run(best.options, branching, branch),
     );
     const contributions = await contributionsTo(best.options, anomaly, (options) =>
-      trials.answerTo(options, explaining),
+      trials.run(options, explaining),
     );
     const report: ShrinkReport = {
       schema: 'wavetank.shrink/1',
@@ -102,31 +127,47 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | und
       contributions,
       ...(noReturn === undefined ? {} : { noReturn }),
       trials: trials.count,
+      ...(trials.timedOut === 0 ? {} : { timedOut: trials.timedOut }),
       wallSeconds: (performance.now() - startedMs) / 1000,
       ...paths,
     };
     writeShrinkReport(report);
-    const kept = reportOf(folder);
-    if (kept !== undefined)
-      render(folder, kept).summary.warnings?.forEach((text) => void tell(text));
+    // An older page embeds the only simulator that can repeat its run, so it is left alone.
+    const saved = traceChange === undefined ? reportOf(folder) : undefined;
+    for (const warning of (saved && render(folder, saved).summary.warnings) ?? []) tell(warning);
     return report;
   } finally {
+    limits.cancel();
     await trials.close();
   }
 }
 
-/** A kept run that failed, and how. */
-interface KeptFailure {
-  readonly start: FailingRun;
-  readonly anomaly: Anomaly;
+/** Runs the saved run itself, however long it takes within the budget. */
+async function confirm(
+  trials: Trials,
+  { options }: FailingRun,
+  anomaly: Anomaly,
+  stop: AbortSignal,
+): Promise<FailingRun | NotReproduced> {
+  const result = await trials.runToEnd(options, stop);
+  if (result === undefined) return { anomaly };
+  return trials.failingRun(options, result) ?? { anomaly, result };
 }
 
-/** The run as it is kept, its faults spelt out. */
-async function failureIn(folder: RunFolder): Promise<KeptFailure> {
-  const { options, summary } = repeatableRecord(folder);
+/** A saved run that failed. */
+interface SavedFailure {
+  readonly start: FailingRun;
+  readonly anomaly: Anomaly;
+  readonly wallSeconds: number;
+  readonly traceChange: TraceChange | undefined;
+}
+
+/** Reads a saved run, and turns its nemeses into an explicit plan. */
+async function failureIn(folder: RunFolder): Promise<SavedFailure> {
+  const { options, summary, traceChange } = await readStoredRun(folder);
   if (options.target !== undefined) {
     throw new UsageError(
-      `${folder.path}: the run took place on ${options.target}, where nothing happens twice: ` +
+      `${folder.path}: the run used real servers (${options.target}): ` +
         'only runs of the simulated cluster can be shrunk',
     );
   }
@@ -137,8 +178,8 @@ async function failureIn(folder: RunFolder): Promise<KeptFailure> {
   }
   const { ok, fail, info } = summary.operations;
   const loaded = await loadDefinitions(options);
-  const brokeAtUs = momentOf(folder, anomaly);
-  // Spelt out, since only the definition of a case knows how many clients it has.
+  const brokeAtUs = violationTime(folder, anomaly);
+  // Made explicit, because only the definition of a case knows its default number of clients.
   const { concurrency } = loaded.kind.defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
   const start: FailingRun = {
@@ -146,29 +187,39 @@ async function failureIn(folder: RunFolder): Promise<KeptFailure> {
     operations: ok + fail + info,
     ...(brokeAtUs === undefined ? {} : { brokeAtUs }),
   };
-  return { start, anomaly };
+  return { start, anomaly, wallSeconds: summary.wallSeconds, traceChange };
 }
 
-/** When a kept run failed, in virtual µs from the start of the safety phase. */
-function momentOf(folder: RunFolder, { check }: Anomaly): number | undefined {
+/** When a saved run failed, in virtual µs from the start of the safety phase. */
+function violationTime(folder: RunFolder, { check }: Anomaly): number | undefined {
   const { checks = [], phases = [] } = reportOf(folder) ?? {};
   const atUs = checks.find(({ name }) => name === check)?.atUs;
   const safety = phases.find(({ name }) => name === 'safety');
   return atUs === undefined || safety === undefined ? undefined : atUs - safety.fromUs;
 }
 
-/** The report of a kept run; none if it was killed before its end. */
+/** The report of a saved run; undefined if the run was killed. */
 function reportOf(folder: RunFolder): RunReport | undefined {
   const file = folder.file(FILES.report);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as RunReport) : undefined;
 }
 
-/** A signal that is aborted after so much wall time, or as soon as `stop` is. */
-function timeLimit(stop: AbortSignal, ms: number): AbortSignal {
-  const limit = new AbortController();
-  const end = (): void => limit.abort();
-  setTimeout(end, ms).unref();
-  stop.addEventListener('abort', end, { once: true });
-  if (stop.aborted) end();
-  return limit.signal;
+/** Signals that are aborted after a wall time, or as soon as `stop` is. */
+class TimeLimits {
+  private readonly cancels: (() => void)[] = [];
+
+  constructor(private readonly stop: AbortSignal) {}
+
+  after(ms: number): AbortSignal {
+    const limit = new AbortController();
+    const abort = (): void => limit.abort();
+    this.cancels.push(setLongTimeout(abort, ms));
+    this.stop.addEventListener('abort', abort, { once: true });
+    if (this.stop.aborted) abort();
+    return limit.signal;
+  }
+
+  cancel(): void {
+    for (const cancel of this.cancels) cancel();
+  }
 }

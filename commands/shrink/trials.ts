@@ -1,29 +1,32 @@
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
 import type { Anomaly } from '../../reports/model/shrink-report.ts';
+import { findFailure } from '../../runner/run/anomaly.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import type { WorkerTask } from '../../runner/worker/task.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { sightingOf } from './anomaly.ts';
 import type { FailingRun, PlannedOptions } from './failing-run.ts';
 
-/** A trial that has not ended by then is taken for one that does not fail; wall ms. */
-const PATIENCE_MS = 20_000;
-/** A worker that was told to end and does not is killed after so long; wall ms. */
+/** A worker that ignores the request to stop is killed after this time; wall ms. */
 const GRACE_MS = 1000;
 
-/** The workers, their number at a time, and the anomaly to look for. */
 export interface TrialsRequest {
   readonly program: WorkerProgram;
+  /** Number of worker processes. */
   readonly jobs: number;
+  /** The anomaly to look for. */
   readonly anomaly: Anomaly;
+  /** Wall time after which a candidate is abandoned; ms. */
+  readonly timeoutMs: number;
 }
 
-/** Tries runs in warm workers, each run once. */
+/** Runs trials in warm workers, and caches their results. */
 export class Trials {
-  /** Runs that were tried to their end. */
+  /** Trials that finished. */
   count = 0;
+  /** Trials that were abandoned at their timeout. */
+  timedOut = 0;
   private readonly pool: WorkerPool;
   private readonly limit: LimitFunction;
   private readonly known = new Map<string, TrialAnswer>();
@@ -33,18 +36,22 @@ export class Trials {
     this.limit = pLimit(request.jobs);
   }
 
-  /** Result of a run; undefined if it did not come to its end before `stop`. */
-  async answerTo(
+  /** The result of a candidate; undefined if it timed out, or did not finish before `stop`. */
+  run(
     options: PlannedOptions,
     stop: AbortSignal,
     branch?: Branch,
   ): Promise<TrialAnswer | undefined> {
     const task = { trial: options, ...(branch === undefined ? {} : { branch }) };
-    const key = JSON.stringify(task);
-    return this.known.get(key) ?? this.limit(() => this.inWorker(task, key, stop));
+    return this.cached(task, stop, this.request.timeoutMs);
   }
 
-  /** See {@link import('./failing-run.ts').FirstFailing}: the others end when one is found. */
+  /** Like `run`, without the timeout. */
+  runToEnd(options: PlannedOptions, stop: AbortSignal): Promise<TrialAnswer | undefined> {
+    return this.cached({ trial: options }, stop, Number.POSITIVE_INFINITY);
+  }
+
+  /** See {@link import('./failing-run.ts').FirstFailing}: later trials stop when one fails. */
   async firstFailing(
     candidates: readonly PlannedOptions[],
     stop: AbortSignal,
@@ -58,8 +65,8 @@ export class Trials {
     if (stop.aborted) endAll();
     let first: { readonly run: FailingRun; readonly at: number } | undefined;
     const attempts = candidates.map(async (options, at) => {
-      const answer = await this.answerTo(options, (ends[at] as AbortController).signal);
-      const run = answer && this.failing(options, answer);
+      const answer = await this.run(options, (ends[at] as AbortController).signal);
+      const run = answer && this.failingRun(options, answer);
       if (run === undefined || (first !== undefined && first.at < at)) return;
       first = { run, at };
       endFrom(at + 1);
@@ -69,32 +76,47 @@ export class Trials {
     return first?.run;
   }
 
-  /** Ends the workers. Call when no trial is under way. */
+  /** Stops the workers. Call when no trial is running. */
   close(): Promise<void> {
     return this.pool.close();
   }
 
-  private failing(options: PlannedOptions, answer: TrialAnswer): FailingRun | undefined {
-    const sighting = sightingOf(this.request.anomaly, answer);
-    if (sighting === undefined) return undefined;
-    const { operations } = answer;
-    const { atUs } = sighting;
+  /** The run of a trial, if it has the anomaly. */
+  failingRun(options: PlannedOptions, result: TrialAnswer): FailingRun | undefined {
+    const failure = findFailure(this.request.anomaly, result);
+    if (failure === undefined) return undefined;
+    const { operations } = result;
+    const { atUs } = failure;
     return { options, operations, ...(atUs === undefined ? {} : { brokeAtUs: atUs }) };
+  }
+
+  private async cached(
+    task: WorkerTask,
+    stop: AbortSignal,
+    timeoutMs: number,
+  ): Promise<TrialAnswer | undefined> {
+    const key = JSON.stringify(task);
+    const result =
+      this.known.get(key) ?? (await this.limit(() => this.inWorker(task, stop, timeoutMs)));
+    if (result !== undefined) this.known.set(key, result);
+    return result;
   }
 
   private async inWorker(
     task: WorkerTask,
-    key: string,
     stop: AbortSignal,
+    timeoutMs: number,
   ): Promise<TrialAnswer | undefined> {
     if (stop.aborted) return undefined;
     setMaxListeners(0, stop);
-    const limits = { timeoutMs: PATIENCE_MS, graceMs: GRACE_MS, stop };
-    const end = await this.pool.perform(task, limits);
+    const end = await this.pool.perform(task, { timeoutMs, graceMs: GRACE_MS, stop });
+    if (end.kind === 'hung') this.timedOut++;
     if (end.kind !== 'answered' || end.answer.schema !== 'wavetank.trial/1') return undefined;
-    if (end.answer.interrupted) return undefined;
+    if (end.answer.interrupted) {
+      if (end.late) this.timedOut++;
+      return undefined;
+    }
     this.count++;
-    this.known.set(key, end.answer);
     return end.answer;
   }
 }

@@ -22,6 +22,8 @@ export interface ShrinkReport extends Anomaly {
   readonly noReturn?: PointOfNoReturn;
   /** Number of trial runs. */
   readonly trials: number;
+  /** Trials that were abandoned because they took too long; absent if there were none. */
+  readonly timedOut?: number;
   readonly wallSeconds: number;
   /** Files of the shrunk run. */
   readonly plan: string;

@@ -3,59 +3,88 @@ import type { RunSummary } from '../../reports/model/run-report.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { UsageError } from '../settings/usage-error.ts';
-import { repeatableRecord } from '../store/repeatable-record.ts';
 import type { RunFolder } from '../store/run-folder.ts';
+import { describeTraceChange, readStoredRun, type TraceChange } from '../store/stored-run.ts';
 import { versions } from '../store/version.ts';
 import { assemble } from './assemble.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
+import { type Recurrence, rerun } from './rerun.ts';
 import { drain } from './run.ts';
 import { simulateOnNode } from './simulate-on-node.ts';
 import { UNWATCHED } from './simulation.ts';
 
 export interface ReplayResult {
+  /** Whether the trace hashes are equal. */
   readonly same: boolean;
-  /** The summary of the original run, from its folder. */
+  /** The summary of the original run. */
   readonly original: RunSummary;
   readonly hash: string;
   readonly events: number;
-  /** Empty if the runs are the same; else where they parted, as one sentence. */
+  /** Where the traces diverge, as one sentence; empty if they are the same. */
   readonly difference: string;
   /** Changes since the original run that may explain a difference. */
   readonly warnings: readonly string[];
+  /** Only for a run of another trace version. */
+  readonly otherVersion?: TraceChange & Recurrence;
 }
 
-/** Advice for the author of a case whose runs differ. */
+/** Hint for the author of a nondeterministic case. */
 const NOT_BY_SEED = 'the case may use Date.now(), Math.random() or a file instead of `random`';
 
 /** Output of `replay --json`. */
 export interface ReplayAnswer {
   readonly schema: 'wavetank.replay/1';
+  /** Whether the trace hashes are equal. */
   readonly same: boolean;
   readonly hash: string;
   readonly events: number;
+  /** Where the traces diverge; empty if they are the same. */
   readonly difference: string;
-  /** Whether it was ended before its time: then the traces were not compared to their end. */
+  /** An interrupted replay did not compare the traces to their end. */
   readonly interrupted: boolean;
+  /**
+   * Only for a run of another trace version: the `recorded` and `current` versions, the new
+   * `verdict`, whether the result was `reproduced`, and that `outcome` as a sentence.
+   */
+  readonly otherVersion?: TraceChange & Recurrence;
 }
 
 export function replayAnswer(result: ReplayResult, interrupted: boolean): ReplayAnswer {
-  const { same, hash, events, difference } = result;
-  return { schema: 'wavetank.replay/1', same, hash, events, difference, interrupted };
+  const { same, hash, events, difference, otherVersion } = result;
+  const schema = 'wavetank.replay/1';
+  return {
+    schema,
+    same,
+    hash,
+    events,
+    difference,
+    interrupted,
+    ...(otherVersion && { otherVersion }),
+  };
 }
 
 /**
- * Runs a kept run again and compares traces. An interrupted run is repeated up to where it was
- * interrupted. Nothing is written. Throws a `UsageError` for a run that never came to an end, or
- * has another trace version.
+ * Runs a saved run again, in memory, and compares the traces. An interrupted run is repeated up to
+ * its interruption. For a run of another trace version, the outcomes are compared instead. Throws a
+ * `UsageError` for a run that did not finish.
  */
 export async function replay(
   folder: RunFolder,
   progress: Progress,
   stopping: () => boolean,
 ): Promise<ReplayResult> {
-  const record = repeatableRecord(folder);
-  const original = record.summary;
+  const record = await readStoredRun(folder);
+  const { summary: original, traceChange } = record;
+  if (original !== undefined && traceChange !== undefined) {
+    progress.say(describeTraceChange(traceChange));
+    const saved = { options: record.options, summary: original };
+    const { hash, events, reproduced, verdict, outcome } = await rerun(saved, progress, stopping);
+    const same = hash === original.hash;
+    const difference = same ? '' : 'the trace versions differ';
+    const otherVersion = { ...traceChange, reproduced, verdict, outcome };
+    return { same, original, hash, events, difference, warnings: [], otherVersion };
+  }
   if (original === undefined || original.hash === '') {
     throw new UsageError(`${folder.path}: the run did not finish, so there is no trace to compare`);
   }

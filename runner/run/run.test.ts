@@ -122,14 +122,4 @@ describe('a replay', () => {
       difference: 'the traces have no checkpoint in common',
     });
   });
-
-  test('of a run that another version of the trace made is refused, and says so', async () => {
-    const { summary } = await runHere();
-    const folder = new RunFolder(summary.runDir);
-    const record = folder.readRecord();
-    folder.writeJson('run.json', { ...record, versions: { wavetank: '0.1.0', node: 'v20' } });
-    await expect(replay(folder, SILENT, () => false)).rejects.toThrow(
-      /has trace version 1, this program makes 4: .*: npx wavetank run ledger .*--seed=7/,
-    );
-  });
 });

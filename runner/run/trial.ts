@@ -1,41 +1,32 @@
-import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
-import { compose } from '../../checker/checker.ts';
+import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { type Failure, failuresIn } from './anomaly.ts';
 import { assemble } from './assemble.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import { drain } from './run.ts';
-import { ruleIn } from './run-checks.ts';
 import { simulateOnNode } from './simulate-on-node.ts';
 import { type SimulationInput, UNWATCHED } from './simulation.ts';
 
-/** Result of a run of which nothing is kept: it was made to see whether it fails. */
+/** Result of a trial: an in-memory run that only shows whether it fails. */
 export interface TrialAnswer {
   readonly schema: 'wavetank.trial/1';
   readonly verdict: VerdictKind;
-  /** Every check that did not hold, the one that decides first. */
+  /** Every failed check, starting with the one that decides the verdict. */
   readonly failures: readonly Failure[];
-  /** Operations of the load, of any outcome. */
+  /** Operations of the workload, whatever their outcome. */
   readonly operations: number;
-  /** CPU time that it took. */
+  /** CPU time of the trial. */
   readonly cpuSeconds?: number;
-  /** Whether it was ended before its time: then it says nothing. */
+  /** An interrupted trial is inconclusive. */
   readonly interrupted: boolean;
 }
 
-export interface Failure {
-  readonly check: string;
-  /** The assertion that was violated, if the check is about those; else empty. */
-  readonly rule: string;
-  /** When the first bad thing happened, in virtual µs from the start of the safety phase. */
-  readonly atUs?: number;
-}
-
-/** A run that is the same as another up to a moment, and then has chances of its own. */
+/** A run that follows another up to a point in time, and is re-randomized there. */
 export interface Branch {
   /** Virtual µs from the start of the safety phase. */
   readonly atUs: number;
-  /** Tells apart several branches from one moment. */
+  /** Distinguishes the branches of one point in time. */
   readonly salt: number;
 }
 
@@ -70,7 +61,7 @@ export async function trial(
   };
 }
 
-/** Draws the clients' actions and the messages' latencies anew from that moment on. */
+/** Reseeds the clients' actions and the network's latencies at the branch point. */
 function branching(
   input: ReturnType<typeof assemble>,
   seed: string,
@@ -91,16 +82,4 @@ function branching(
         for (const stream of streams) stream.turn(salt);
       }),
   };
-}
-
-function failuresIn(checks: readonly CheckResult[], startUs: number): Failure[] {
-  const { check: deciding } = compose(checks);
-  return checks
-    .filter(({ verdict }) => verdict === 'invalid')
-    .sort((a, b) => Number(b.name === deciding) - Number(a.name === deciding))
-    .map(({ name, cause, atUs }) => ({
-      check: name,
-      rule: ruleIn(name, cause),
-      ...(atUs === undefined ? {} : { atUs: atUs - startUs }),
-    }));
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
-import { bundleForBrowser } from '../../reports/browser-script.ts';
+import { buildForBrowser } from '../../reports/browser-script.ts';
 import {
   PAGES,
   type PageName,
@@ -10,8 +10,11 @@ import {
   simulationPath,
   templatePath,
 } from '../../reports/template.ts';
+import { licenceNotices } from './licences.ts';
 
-/** The page may run its own script and style, nothing else; no request can leave it. */
+const UPLOT_STYLE = 'node_modules/uplot/dist/uPlot.min.css';
+
+/** Allows only the page's inline script and style, and no network request. */
 const CONTENT_SECURITY_POLICY = [
   "default-src 'none'",
   "script-src 'unsafe-inline'",
@@ -20,11 +23,15 @@ const CONTENT_SECURITY_POLICY = [
 ].join('; ');
 
 /**
- * Bundles the browser side of a page (`reports/page/`) with its libraries into one file with three
- * marks for title, plain words and data. Runs when the package is built; a report is then a matter
- * of filling in the marks.
+ * Bundles the browser side of a page (`reports/page/`) with its libraries into one file with
+ * placeholders for its content. Runs at build time; writing a report only fills the placeholders.
+ *
+ * @param embedded source files of other code that the page will carry, for their licence notices
  */
-export async function buildPage(name: PageName = 'report'): Promise<string> {
+export async function buildPage(
+  name: PageName = 'report',
+  embedded: readonly string[] = [],
+): Promise<string> {
   const root = packageRoot();
   const page = join(root, 'reports', 'page');
   const bundle = await build({
@@ -37,12 +44,17 @@ export async function buildPage(name: PageName = 'report'): Promise<string> {
     target: 'es2022',
     charset: 'utf8',
     logLevel: 'error',
+    metafile: true,
+    absWorkingDir: root,
   });
   const script = bundle.outputFiles[0]?.text ?? '';
-  const style = [join(root, 'node_modules/uplot/dist/uPlot.min.css'), join(page, 'style.css')]
+  const style = [join(root, UPLOT_STYLE), join(page, 'style.css')]
     .map((path) => readFileSync(path, 'utf8'))
     .join('\n');
-  return assemble(closeSafe(script, 'script'), closeSafe(style, 'style'));
+  // Every page has uPlot's style sheet, even one without charts.
+  const inputs = [...Object.keys(bundle.metafile.inputs), UPLOT_STYLE, ...embedded];
+  const notices = closeSafe(licenceNotices(root, inputs), 'script');
+  return assemble(closeSafe(script, 'script'), closeSafe(style, 'style'), notices);
 }
 
 /** A closing tag inside the text would end the element early: `\/` means the same to JS and CSS. */
@@ -51,10 +63,10 @@ function closeSafe(text: string, element: string): string {
 }
 
 /**
- * The last tags of a page are those that HTML lets out, because the index of a store grows at its
- * end. A module runs when all of the page is there.
+ * The optional closing tags are omitted, because runs are appended to the index page. A module script
+ * runs only after the whole page is parsed.
  */
-function assemble(script: string, style: string): string {
+function assemble(script: string, style: string, notices: string): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -63,6 +75,9 @@ function assemble(script: string, style: string): string {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <title>%WAVETANK_TITLE%</title>
+<script type="text/plain" id="licences">
+This page includes third-party software under the following licences.
+${notices}</script>
 <style>${style}</style>
 </head>
 <body>
@@ -73,13 +88,13 @@ function assemble(script: string, style: string): string {
 `;
 }
 
-/** Writes all pages, and the simulation that a report runs. */
+/** Writes all pages, and the simulator that a report can embed. */
 export async function buildPages(): Promise<void> {
-  for (const name of Object.keys(PAGES) as PageName[]) {
-    const path = templatePath(name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, await buildPage(name));
-  }
   const worker = join(packageRoot(), 'runner', 'run', 'page-worker.ts');
-  writeFileSync(simulationPath(), pack(await bundleForBrowser(worker, true)));
+  const { script, inputs } = await buildForBrowser(worker, true);
+  mkdirSync(dirname(simulationPath()), { recursive: true });
+  writeFileSync(simulationPath(), pack(script));
+  for (const name of Object.keys(PAGES) as PageName[]) {
+    writeFileSync(templatePath(name), await buildPage(name, name === 'report' ? inputs : []));
+  }
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run build`, which npm also runs when it installs the package: the pages of reports, the
- * program and the library as few files, and the types of the library.
+ * `npm run build`, which npm also runs on installation: builds the HTML templates, the bundle of the
+ * program and the library, and the library's type declarations.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { packageRoot } from '../../reports/template.ts';
 const ROOT = packageRoot();
 const DIST = join(ROOT, 'dist');
 
-// Before the first use in a checkout, npx links it into its own cache, and has it prepared again.
+// On first use in a checkout, npx links it into its cache and runs `prepare` again.
 const { npm_command: command } = process.env;
 const isLinked = command === 'exec' && existsSync(join(DIST, 'bundle', 'cli.js'));
 
@@ -20,7 +20,7 @@ if (!isLinked) {
   const entries = { cli: 'cli.ts', library: 'library/index.ts' };
   await Promise.all([buildPages(), bundle(entries, join(DIST, 'bundle'))]);
   writeTypes(ROOT, join(DIST, 'types'));
-  // A loader of TypeScript would slow the benchmarks down.
+  // A TypeScript loader would distort the benchmarks.
   if (process.argv[2] === 'bench')
     await bundle({ index: 'tools/bench/index.ts' }, join(DIST, 'bench'));
 }

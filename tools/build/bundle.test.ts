@@ -31,15 +31,15 @@ async function wavetank(...args: string[]) {
   return execa(process.execPath, [PROGRAM, ...args], options);
 }
 
-describe('the program as few files', () => {
-  test('has all packages inside: installing it installs nothing else', () => {
+describe('the bundled program', () => {
+  test('contains all its packages, so it has no dependencies', () => {
     const manifest = JSON.parse(
       readFileSync(join(packageRoot(), 'package.json'), 'utf8'),
     ) as object;
     expect(manifest).not.toHaveProperty('dependencies');
   });
 
-  test('answers help and mistakes', async () => {
+  test('prints help and usage errors', async () => {
     const help = await wavetank('--help');
     expect(help.stdout).toContain('wavetank reproduce 32624');
     const mistake = await wavetank('rum');
@@ -59,7 +59,7 @@ describe('the program as few files', () => {
     expect([...packages]).toEqual(['commander']);
   });
 
-  test('has shells complete its commands and flags', async () => {
+  test('prints shell completions for its commands and flags', async () => {
     const { stdout: script } = await wavetankIn(folder, 'completion', 'bash');
     const ask = 'COMP_WORDS=(wavetank run --mem-); COMP_CWORD=2; _wavetank; echo $COMPREPLY';
     const { stdout } = await execa('bash', ['-c', `${script}\n${ask}`]);
@@ -68,7 +68,7 @@ describe('the program as few files', () => {
     expect(unknown).toMatchObject({ exitCode: 2 });
   });
 
-  test('runs a case with the trace that the modules give, and leaves its folder', async () => {
+  test('gives the same trace as the unbundled modules, and writes a run folder', async () => {
     const small = ['--accounts=3', '--concurrency=1', '--scale=1/1024'];
     const flags = ['--run-time=2s', '--nemesis=short_kill_tikv_1node', ...small, '--seed=7'];
     const run = await wavetank('run', 'ledger', ...flags, '--json', '--no-config');

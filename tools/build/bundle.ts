@@ -1,46 +1,20 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { packageRoot } from '../../reports/template.ts';
+import { licenceNotices } from './licences.ts';
 
-const PACKAGE = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
-const LICENCE = /^(licen[cs]e|copying|notice)/i;
-
-/**
- * The licences of all packages that files come from, as one text. Licences ask that they travel
- * along with each copy, and a bundle is one.
- *
- * @param files paths from `root`, with `/`
- */
-function noticesOf(root: string, files: readonly string[]): string {
-  const folders = files.map((file) => PACKAGE.exec(file)?.[1] ?? '').filter((path) => path !== '');
-  return [...new Set(folders)]
-    .sort()
-    .map((folder) => notice(join(root, folder)))
-    .join('\n');
-}
-
-function notice(folder: string): string {
-  type Manifest = Readonly<{ name: string; version: string; license?: string }>;
-  const manifest: Manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  const { name, version, license = 'see below' } = manifest;
-  const texts = readdirSync(folder)
-    .filter((file) => LICENCE.test(file))
-    .map((file) => readFileSync(join(folder, file), 'utf8').trim());
-  return `${'-'.repeat(80)}\n${name} ${version}, licence: ${license}\n\n${texts.join('\n\n')}\n`;
-}
-
-/** CommonJS packages ask for Node's own modules by `require`, which a module has not of itself. */
+/** CommonJS packages load Node's built-in modules with `require`, which an ES module lacks. */
 const REQUIRE =
   "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
 
-/** Packages whose code is in the pages of reports. */
+/** Packages that are bundled into the HTML pages. */
 const IN_PAGES = ['node_modules/preact/', 'node_modules/uplot/'];
 
 /**
- * The bundler makes a file for each set of entries that share modules: a run would open eighty.
- * The command line stays in one piece if all that is loaded later imports it, and so does the
- * simulator for the parts of the runner.
+ * esbuild emits a chunk for each set of entry points that share modules, so a run would open eighty
+ * files. The command line stays in one chunk if every dynamic import also imports it. The same
+ * holds for the simulator and the dynamic imports that need it.
  */
 const FEW_FILES: Plugin = {
   name: 'entry',
@@ -62,8 +36,8 @@ const FEW_FILES: Plugin = {
 };
 
 /**
- * Our modules load one of Node's when they first use it. An `import` loads it at once, with all
- * its parts that Node itself puts off. The proxy is a prototype, since the bundler copies the rest.
+ * Loads Node's built-in modules on first use. An `import` would load them at startup, including the
+ * parts that Node itself loads lazily. The proxy is a prototype because esbuild copies own keys.
  */
 const LAZY_BUILT_INS: Plugin = {
   name: 'lazy',
@@ -82,13 +56,12 @@ const LAZY_BUILT_INS: Plugin = {
 };
 
 /**
- * The program and the library as few files: Node opens and links some six hundred modules
- * for longer than a short run lasts, and a soak starts a worker for each seed. The modules of a
- * command stay in files of their own, so that help and mistakes are answered at once. Function
- * names and the program's text stay as they are, so that the trace of a crash can be read. The
- * licences of the bundled packages lie beside the files.
+ * Bundles the program and the library into a few files: loading some six hundred modules takes Node
+ * longer than a short run. Each command has its own chunk, so that help and usage errors appear at
+ * once. Nothing is minified, so that stack traces stay readable. `LICENCES.txt` has the licences of
+ * the bundled packages.
  *
- * @param entries the files that others start or import, by their names in `folder`
+ * @param entries entry points, by their names in `folder`
  */
 export async function bundle(entries: Record<string, string>, folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
@@ -102,7 +75,7 @@ export async function bundle(entries: Record<string, string>, folder: string): P
     target: 'node20',
     banner: { js: REQUIRE },
     plugins: [FEW_FILES, LAZY_BUILT_INS],
-    // Its other build is CommonJS, of which nothing can be left out.
+    // Its Node build is CommonJS, which cannot be tree-shaken.
     alias: { yaml: './node_modules/yaml/browser/index.js' },
     logLevel: 'error',
     metafile: true,
@@ -110,25 +83,23 @@ export async function bundle(entries: Record<string, string>, folder: string): P
   });
   for (const output of Object.keys(metafile.outputs)) {
     const path = join(packageRoot(), output);
-    writeFileSync(path, inAscii(withConstants(readFileSync(path, 'utf8'))));
+    writeFileSync(path, escapeNonAscii(restoreConstants(readFileSync(path, 'utf8'))));
   }
   const files = [...Object.keys(metafile.inputs), ...IN_PAGES];
-  const unicode = join(packageRoot(), 'cluster/shared/collations/unicode-licence.txt');
-  const notices = noticesOf(packageRoot(), files) + readFileSync(unicode, 'utf8');
-  writeFileSync(join(folder, 'LICENCES.txt'), notices);
+  writeFileSync(join(folder, 'LICENCES.txt'), licenceNotices(packageRoot(), files));
 }
 
-/** One `µ` in a comment or a pattern has Node decode the whole file, into two bytes a letter. */
-function inAscii(text: string): string {
+/** A single non-ASCII character makes Node store the whole source at two bytes a character. */
+function escapeNonAscii(text: string): string {
   const hex = (letter: string): string => letter.charCodeAt(0).toString(16).padStart(4, '0');
   return text.replace(/[\u0080-\uffff]/g, (letter) => `\\u${hex(letter)}`);
 }
 
 /**
- * The bundler declares constants of modules as variables, which Node cannot compile into the code
- * that uses them: reading a history then takes a sixth longer. Only our own modules are changed.
+ * esbuild turns top-level `const` into `var`, which V8 cannot inline: reading a history then takes
+ * a sixth longer. This restores `const` in our own modules.
  */
-function withConstants(text: string): string {
+function restoreConstants(text: string): string {
   return text
     .split(/^(?=\/\/ \S+\.[cm]?[jt]s$)/m)
     .map((part) =>

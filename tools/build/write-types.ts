@@ -10,16 +10,15 @@ const FLAG_FILE = 'library/run-flags.ts';
 const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
 
 /**
- * Writes the declarations of the library, and of the files that they mention: TypeScript reads them
- * in the projects of users. Each file is translated by itself, which takes no knowledge of the
- * rest.
+ * Writes the type declarations of the library and of every file that they import. Each file is
+ * transpiled in isolation, so exports need explicit types.
  *
  * @param root the folder of the sources
  */
 export function writeTypes(root: string, folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   const files = new Set([ENTRY]);
-  // A set also gives what is added while it is walked.
+  // Iteration over a set also visits the entries that are added meanwhile.
   for (const file of files) {
     const source = readFileSync(join(root, file), 'utf8');
     const text = file === FLAG_FILE ? flagInterface() : declarationsOf(file, source);
@@ -40,13 +39,13 @@ function declarationsOf(fileName: string, text: string): string {
   if (problem === undefined) return outputText;
   const message = ts.flattenDiagnosticMessageText(problem.messageText, ' ');
   const { line = 0 } = problem.file?.getLineAndCharacterOfPosition(problem.start ?? 0) ?? {};
-  throw new Error(`${fileName}:${line + 1}: the library needs a written type here: ${message}`);
+  throw new Error(`${fileName}:${line + 1}: the library needs an explicit type here: ${message}`);
 }
 
-/** Columns of a line of code, less its indent. */
+/** Line width without the indentation. */
 const WIDTH = 94;
 
-/** The type `RunFlags` for users, whose editors show the help of each setting. */
+/** Generates `RunFlags` with doc comments, so that editors show the help of each setting. */
 function flagInterface(): string {
   const members = SETTING_LIST.map(([name, { flag, help, many }]) => {
     const otherwise = defaultOf(name);

@@ -1,0 +1,160 @@
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { decidePlan } from '../runner/settings/decide-plan.ts';
+import { SECOND_US } from '../runner/settings/duration.ts';
+import { RunFolder } from '../runner/store/run-folder.ts';
+import { readStoredRun } from '../runner/store/stored-run.ts';
+import { TRACE_VERSION } from '../runner/store/version.ts';
+import { wavetankIn } from '../testing/command-line.ts';
+import { PROGRAM } from '../testing/program.ts';
+import { outOf, resolve } from './flags/resolve.ts';
+import { readStore } from './soak/read-store.ts';
+import { resolveSoak } from './soak/resolve-soak.ts';
+import { ResultsLog } from './soak/results-log.ts';
+
+/** A store that version 0.1.0 wrote before runs had a trace version, unchanged since. */
+const FOLDER = fileURLToPath(new URL('../testing/first-trace/', import.meta.url));
+const CONFIG = `${FOLDER}harness.config.yaml`;
+const OUT = `${FOLDER}kept`;
+
+describe('a store written before traces had a version', () => {
+  test('is read whole: a configuration, and plans in both forms', async () => {
+    const { options, out } = await resolve(undefined, { config: CONFIG, seed: '3' });
+    expect(out).toBe(await outOf({ config: CONFIG }));
+    expect(options).toEqual(RunFolder.find(OUT, 'last').readRecord().options);
+    for (const [file, count] of [
+      ['plan.yaml', 24],
+      ['plan.json', 8],
+    ] as const) {
+      const flags = { config: false, runTime: '5m', plan: FOLDER + file } as const;
+      expect((await resolve(undefined, flags)).options.plan?.faults).toHaveLength(count);
+    }
+  });
+
+  test('is listed whole: a failed run and a failed soak', () => {
+    const { runs, soaks } = readStore(OUT);
+    expect(runs).toMatchObject([{ seed: '3', verdict: 'invalid', simulatedSeconds: 33.1 }]);
+    expect(soaks).toMatchObject([{ seeds: '3..5', verdict: 'invalid', failures: [{ seed: '4' }] }]);
+  });
+
+  test('can be resumed: a soak has its plan and its results', async () => {
+    const { folder, seeds } = await resolveSoak(undefined, { resume: 'last', out: OUT });
+    expect(seeds).toEqual(['3', '4', '5']);
+    const ledger = new ResultsLog(folder.file('ledger.ndjson'));
+    ledger.close();
+    expect(ledger.results.map(({ outcome }) => outcome)).toEqual(['valid', 'invalid', 'valid']);
+  });
+
+  test('is run again, and replay says whether the same check fails', async () => {
+    const { stdout, stderr } = await wavetankIn(FOLDER, 'replay', 'last', '--json');
+    expect(stderr).toMatch(
+      /^the run has trace version 1 and this program has \d+: using its saved/,
+    );
+    expect(JSON.parse(stdout)).toMatchObject({
+      same: false,
+      otherVersion: {
+        recorded: 1,
+        current: TRACE_VERSION,
+        verdict: 'invalid',
+        outcome: expect.stringMatching(/^ledger\.[\w-]+ (fails|does not fail) again: /),
+      },
+    });
+  });
+});
+
+describe('a store written by version 0.2.0', () => {
+  const FAILED = 'kept/bank/20261226T062335Z-1';
+  const VALID = 'kept/ledger/20261226T062338Z-2';
+  const NOTE = /the run has trace version 3 and this program has \d+: using its saved settings/;
+
+  let home = '';
+  beforeEach(() => {
+    home = mkdtempSync(join(tmpdir(), 'wavetank-old-store-'));
+    cpSync(fileURLToPath(new URL('../testing/third-trace/', import.meta.url)), home, {
+      recursive: true,
+    });
+  });
+  afterEach(() => rmSync(home, { recursive: true }));
+
+  function wavetank(...args: string[]) {
+    return execa(process.execPath, [PROGRAM, ...args], { cwd: home, reject: false });
+  }
+
+  /** Simulates an upgrade that fixes the bug. */
+  function removeSeededDefect(): void {
+    const folder = new RunFolder(join(home, FAILED));
+    const record = folder.readRecord();
+    folder.writeJson('run.json', { ...record, options: { ...record.options, bugs: [] } });
+  }
+
+  test('is listed whole', () => {
+    const { runs, soaks } = readStore(join(home, 'kept'));
+    expect(runs.map(({ verdict }) => verdict).sort()).toEqual(['invalid', 'valid']);
+    expect(soaks).toMatchObject([{ seeds: '1..2', verdict: 'valid' }]);
+  });
+
+  test('runs the saved plan, not the one that the seed generates today', async () => {
+    const folder = new RunFolder(join(home, VALID));
+    folder.write('plan.yaml', 'faults: [{ at: 3s, until: 4s, fault: kill, target: pd-2 }]');
+    const { options } = await readStoredRun(folder);
+    expect(decidePlan(options).faults).toMatchObject([{ atUs: 3 * SECOND_US, target: 'pd-2' }]);
+  });
+
+  test('replay exits 0 if the same check fails again, or a valid run stays valid', async () => {
+    const failed = await wavetankIn(home, 'replay', FAILED);
+    expect(failed).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(NOTE) });
+    expect(failed.stdout).toMatch(
+      /^reproduced \(saved with trace version 3, .*\nbank\.balances fails again: /,
+    );
+    const valid = await wavetankIn(home, 'replay', VALID, '--quiet');
+    expect([valid.exitCode, valid.stdout]).toEqual([0, expect.stringMatching(/is still valid$/)]);
+  });
+
+  test('replay, shrink and serve say so if the check no longer fails', async () => {
+    removeSeededDefect();
+    const gone = expect.stringContaining('bank.balances does not fail again: the run is valid');
+    expect(await wavetankIn(home, 'replay', FAILED)).toMatchObject({ exitCode: 1, stdout: gone });
+    const served = await wavetankIn(home, 'serve', '--port=0', `--at=${FAILED}@failure`);
+    expect(served).toMatchObject({ exitCode: 2, stderr: gone });
+    const shrunk = await wavetank('shrink', FAILED, '--jobs=1', '--budget=2m');
+    expect(shrunk).toMatchObject({ exitCode: 3, stderr: gone });
+  });
+
+  test('shrink finds a smaller run, also with a budget of a month', async () => {
+    const { stdout, stderr } = await wavetank(
+      'shrink',
+      FAILED,
+      '--json',
+      '--quiet',
+      '--budget=30d',
+    );
+    expect(stderr.split('\n')).toEqual([expect.stringMatching(NOTE)]);
+    expect(JSON.parse(stdout)).toMatchObject({
+      check: 'bank.balances',
+      ending: 'complete',
+      before: { faults: 8 },
+      after: { faults: 0 },
+    });
+  });
+
+  test('serve opens the new time of the failure, and PD responds while time is paused', async () => {
+    const server = wavetank('serve', '--port=0', '--pd-port=0', `--at=${FAILED}@failure`);
+    try {
+      const [banner] = await once(server.stdout, 'data');
+      const [api] = /http:\S+/.exec(String(banner)) ?? [];
+      expect(await (await fetch(`${api}/stores`)).json()).toMatchObject({ count: 3 });
+      const body = JSON.stringify({ name: 'shuffle-leader-scheduler' });
+      expect((await fetch(`${api}/schedulers`, { method: 'POST', body })).status).toBe(200);
+    } finally {
+      server.kill('SIGTERM');
+    }
+    const { stderr } = await server;
+    expect(stderr).toMatch(NOTE);
+    expect(stderr).toContain('bank.balances fails again');
+  });
+});

@@ -1,0 +1,46 @@
+import type { RunSummary, Versions } from '../../reports/model/run-report.ts';
+import { type RunOptions, topologyFor } from '../settings/options.ts';
+import { readText } from '../settings/read-text.ts';
+import { FILES, type RunFolder } from './run-folder.ts';
+import { TRACE_VERSION } from './version.ts';
+
+/** A saved run, ready to be run again. */
+export interface StoredRun {
+  readonly options: RunOptions;
+  /** Absent if the process was killed. */
+  readonly summary?: RunSummary;
+  readonly versions: Versions;
+  /** Present if the run has another trace version, so that its events cannot be repeated. */
+  readonly traceChange?: TraceChange;
+}
+
+/** The trace versions of a saved run and of this program. */
+export interface TraceChange {
+  readonly recorded: number;
+  readonly current: number;
+}
+
+/**
+ * Reads a saved run. Another trace version may generate other faults from the same seed, so such a
+ * run gets its saved plan. Throws a `UsageError` if a file is missing or malformed.
+ */
+export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
+  const record = folder.readRecord();
+  const { options } = record;
+  const { trace: recorded = 1 } = record.versions;
+  if (recorded === TRACE_VERSION || options.target !== undefined) return record;
+  const traceChange = { recorded, current: TRACE_VERSION };
+  if (options.plan !== undefined) return { ...record, traceChange };
+  const { readPlan } = await import('../settings/plan-file.ts');
+  const file = folder.file(FILES.plan);
+  const text = readText('the saved plan', file);
+  const plan = readPlan(file, text, topologyFor(options), options.runTimeUs);
+  return { ...record, options: { ...options, plan }, traceChange };
+}
+
+export function describeTraceChange({ recorded, current }: TraceChange): string {
+  return (
+    `the run has trace version ${recorded} and this program has ${current}: ` +
+    'using its saved settings and plan, but the events may differ'
+  );
+}

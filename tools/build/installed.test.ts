@@ -1,0 +1,148 @@
+/** Installs the packed tarball, as a user would. Needs a current `npm run build`. */
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import { createConnection } from 'mysql2/promise';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { buildProgram } from '../../commands/program.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
+import { packageRoot } from '../../reports/template.ts';
+import { freePorts } from '../../runner/target/processes/started-servers.ts';
+import { withPage } from '../../testing/browser.ts';
+import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
+import { RedisServer } from '../../testing/servers/redis.ts';
+
+const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock --concurrency=4';
+
+const home = mkdtempSync(join(tmpdir(), 'wavetank-installed-'));
+let failed: RunSummary;
+
+/** Runs the installed command. */
+function wavetank(line: string) {
+  const program = join(home, 'node_modules', '.bin', 'wavetank');
+  return execa(program, line.split(' '), { cwd: home, reject: false, env: { GITHUB_ACTIONS: '' } });
+}
+
+function soakFolder(): string {
+  return join('night', 'soak', ...readdirSync(join(home, 'night', 'soak')));
+}
+
+beforeAll(async () => {
+  const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', home];
+  const { stdout } = await execa('npm', pack, { cwd: packageRoot() });
+  const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
+  writeFileSync(join(home, 'package.json'), '{}');
+  await execa('npm', ['install', '--offline', '--no-audit', `./${filename}`], { cwd: home });
+  writeFileSync(join(home, 'tidb.log'), BREACH_LOG.join('\n'));
+  writeFileSync(
+    join(home, 'plan.yaml'),
+    'faults: [{ at: 1s, until: 9s, fault: kill, target: pd-0 }]',
+  );
+  const run = await wavetank(`run ${FAILING} --seed=1 --json --quiet`);
+  expect([run.exitCode, run.stderr]).toEqual([1, '']);
+  failed = JSON.parse(run.stdout);
+});
+afterAll(() => rmSync(home, { recursive: true }));
+
+/** Command line, exit code and a part of the output. `RUN` and `SOAK` stand for folders. */
+const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
+  ['plan bank --seed=1 --run-time=1m', 0, 'fault: kill'],
+  ['replay RUN', 0, /^same: hash/],
+  ['check RUN', 1, '✗ invalid'],
+  ['shrink RUN --budget=2m', 0, 'bank.balances still fails'],
+  [`soak ${FAILING} --seeds=1..1 --out=night`, 1, /report: night\/soak\/\S+report\.html/],
+  ['soak merge SOAK --out=merged', 1, 'report: merged/index.html'],
+  ['mutants txn.pointGetSkipsLock', 0, 'killed'],
+  ['reproduce 32624 --run-time=1s --scale=1/1024', 1, 'not reproduced'],
+  ['explain tidb.log', 0, 'quota'],
+  ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],
+  ['list cases', 0, 'ledger'],
+  ['completion bash', 0, 'complete -o default'],
+];
+
+describe('an installed copy', () => {
+  test('writes a failure report that opens in a browser and repeats its run', async () => {
+    await withPage(async (page) => {
+      const errors: Error[] = [];
+      page.on('pageerror', (error) => errors.push(error));
+      await page.goto(pathToFileURL(join(home, failed.report)).href);
+      expect(await page.locator('h1').first().textContent()).toContain('invalid');
+      await page.click('#rerun button');
+      expect(await page.locator('#rerun li').first().getAttribute('data-hash')).toBe(failed.hash);
+      expect(errors).toEqual([]);
+    });
+  });
+
+  test.each(COMMANDS)('runs %s', async (line, exitCode, output) => {
+    const ended = await wavetank(line.replace('RUN', failed.runDir).replace('SOAK', soakFolder));
+    expect(ended.stderr).not.toMatch(/internal error|could not be written/);
+    expect(ended.stdout).toMatch(output);
+    expect(ended.exitCode).toBe(exitCode);
+    for (const [, path = ''] of ended.stdout.matchAll(/report: (\S+)/g)) {
+      expect(existsSync(join(home, path)), path).toBe(true);
+    }
+  });
+
+  test('serves the cluster at the failure', async () => {
+    const server = wavetank(`serve --port=0 --at=${failed.runDir}@failure`);
+    try {
+      const [banner] = await once(server.stdout, 'data');
+      const port = Number(/-P (\d+)/.exec(String(banner))?.[1]);
+      const connection = await createConnection({ host: '127.0.0.1', port, user: 'root' });
+      expect((await connection.query('SELECT 1 AS one'))[0]).toEqual([{ one: 1 }]);
+      await connection.end();
+    } finally {
+      server.kill('SIGTERM');
+    }
+    expect((await server).exitCode).toBe(0);
+  });
+
+  test('runs the seeds of a queue as a worker', async () => {
+    const [port = 0] = await freePorts(1);
+    const redis = new RedisServer(home, port);
+    await redis.start();
+    const queue = `--queue=redis://127.0.0.1:${port}`;
+    const worker = wavetank(`worker ${queue} --jobs=1`);
+    const soak = await wavetank(`soak ${FAILING} --seeds=1..1 ${queue} --out=queued`);
+    worker.kill('SIGTERM');
+    await worker;
+    await redis.stop();
+    expect(soak.exitCode).toBe(1);
+  });
+
+  test('has no command that these tests leave out', () => {
+    const tested = ['run', 'serve', 'worker', ...COMMANDS.map(([line]) => line.split(' ')[0])];
+    const commands = buildProgram(() => {}).commands.map((command) => command.name());
+    expect(commands.filter((name) => !tested.includes(name))).toEqual([]);
+  });
+
+  test.each(['page', 'store', 'reproduction'])('has the licence notices in %s.html', (name) => {
+    const page = readFileSync(
+      join(home, `node_modules/wavetank/dist/reports/${name}.html`),
+      'utf8',
+    );
+    expect(page).toMatch(/^preact [\d.]+, licence: MIT\n[^=]+Copyright[^=]+Permission is hereby/m);
+    expect(page).toMatch(/^uplot [\d.]+, licence: MIT\n[^=]+Copyright[^=]+Permission is hereby/m);
+  });
+});
+
+describe('an installation that has lost its templates', () => {
+  beforeAll(() => {
+    const reports = join(home, 'node_modules/wavetank/dist/reports');
+    renameSync(reports, `${reports}-lost`);
+    return () => renameSync(`${reports}-lost`, reports);
+  });
+
+  test.each([`run ${FAILING} --seed=1`, `soak ${FAILING} --seeds=1..1`])(
+    'warns under --quiet and names no report: %s',
+    async (line) => {
+      const { exitCode, stdout, stderr } = await wavetank(`${line} --quiet --out=broken`);
+      expect(exitCode).toBe(1);
+      expect(stderr).toContain('report.html could not be written');
+      expect(stdout).not.toContain('.html');
+    },
+  );
+});
