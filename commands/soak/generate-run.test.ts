@@ -48,8 +48,8 @@ describe('a soak of all cases', () => {
     expect(fixed.sort()).toEqual(excused.sort());
   });
 
-  test.each(['1000254', '700786'])(
-    'generates a server memory limit that a single query fits under (seed %s)',
+  test.each(['1000254', '700786', '5380'])(
+    'generates memory limits that a single query fits under (seed %s)',
     async (seed) => {
       const options = optionsOfSeed(seed, ANY);
       expect(options.memory?.serverMemoryLimit).toBeDefined();

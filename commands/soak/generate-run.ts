@@ -159,8 +159,7 @@ function generateAnyCase(
   }
   if (turn === 'memory') Object.assign(generated, generateMemory(stream, generated, pins));
   else Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined });
-  // A verification that is always denied shows nothing.
-  const least = Math.ceil((generated.accounts ?? 0) / 2) * 1024;
+  const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
   if (isLedger && quota < least) generated.memQuotaBytes = least;
   const set = Object.entries({ ...generated, ...pins }).filter(([, value]) => value !== undefined);
@@ -216,6 +215,15 @@ function generateMemory(
  * 1 MiB with one executor worker and 2 MiB with several, each of which has its own hash table.
  */
 const SERVER_LIMITS = { serial: ['1280KB', '8%'], parallel: ['2304KB', '14%'] } as const;
+
+/**
+ * The smallest quota under which a verification completes; one that is always cancelled tests
+ * nothing. It needs a little over 0.5 KiB per account, and must fit entirely if it cannot spill.
+ */
+function minQuotaBytes({ accounts = 0, tmpStorage, tmpStorageQuotaBytes }: Generated): number {
+  const canSpill = tmpStorage !== 'off' && (tmpStorageQuotaBytes ?? MEBIBYTE) >= MEBIBYTE;
+  return (canSpill ? Math.ceil(accounts / 2) : accounts) * 1024;
+}
 
 const WEIGHTED_PROFILES = [
   ...(['v8.5.0', 'v8.5.0', 'v8.5.0'] as const),
