@@ -3,10 +3,12 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { freePorts } from '../../runner/target/processes/started-servers.ts';
 import { callsIn, type FakeRun, fakeWorker } from '../../testing/fake-worker.ts';
+import { PROGRAM } from '../../testing/program.ts';
 import { RedisServer } from '../../testing/servers/redis.ts';
 import { bundle } from '../../tools/build/bundle.ts';
 import { QueuedSeeds } from './queue/queued-seeds.ts';
@@ -140,4 +142,22 @@ test('a wrong password for Redis ends a soak and a worker at once', async () => 
   const { signal: stop } = new AbortController();
   await expect(serveQueue({ ...service, stop })).rejects.toThrow(refusal);
   await guarded.stop();
+});
+
+test('a worker exits on SIGTERM while Redis is unreachable', { timeout: 60_000 }, async () => {
+  const place = join(folder, 'unreachable');
+  mkdirSync(place);
+  const [port = 0] = await freePorts(1);
+  const server = new RedisServer(place, port);
+  await server.start();
+  const url = `redis://127.0.0.1:${port}`;
+  const runner = await QueuedSeeds.open(url, SoakFolder.create(place, undefined, PLAN, '1').record);
+  const options = { reject: false, forceKillAfterDelay: 30_000 } as const;
+  const worker = execa(process.execPath, [PROGRAM, 'worker', '--queue', url], options);
+  while ((await runner.workers()) === 0) await setTimeout(20);
+  await runner.close();
+  await server.stop();
+  await setTimeout(300);
+  worker.kill();
+  expect((await worker).exitCode).toBe(0);
 });

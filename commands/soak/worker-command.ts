@@ -8,6 +8,9 @@ import { Interrupt } from '../shared/interrupt.ts';
 import { sayFor } from '../shared/outcome.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 
+/** Time for the last output to be written; wall ms. */
+const EXIT_DELAY_MS = 500;
+
 /**
  * `wavetank worker`: runs seeds from a queue until it is interrupted. Without one it is a process
  * of `soak`, `mutants` or `reproduce`, and runs the seeds that these give it.
@@ -35,7 +38,12 @@ async function takeFrom(url: string, flags: WorkerFlags): Promise<number> {
     stop.abort();
   });
   const done = (seed: string, outcome: string): void => say(`seed ${seed} ${outcome}`);
-  await serveQueue({ url, jobs, program: ownProgram(), stop: stop.signal, done });
-  interrupt.dispose();
+  try {
+    await serveQueue({ url, jobs, program: ownProgram(), stop: stop.signal, done });
+  } finally {
+    interrupt.dispose();
+    // While Redis is unreachable, BullMQ keeps retry timers that would keep the process alive.
+    setTimeout(() => process.exit(), EXIT_DELAY_MS).unref();
+  }
   return EXIT.valid;
 }

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { isThere } from '../../../runner/settings/read-text.ts';
 import { UsageError } from '../../../runner/settings/usage-error.ts';
@@ -17,6 +18,9 @@ const LOCK_MS = 10_000;
 const GRACE_MS = 10_000;
 /** Workers lost with one seed before it is given up: the seed may be what ends them. */
 const LOSSES_MAX = 3;
+
+/** Time that Redis gets to take the last results when the worker stops; wall ms. */
+const CLOSE_MS = 3000;
 
 export interface QueueService {
   readonly url: string;
@@ -41,34 +45,42 @@ export async function serveQueue(service: QueueService): Promise<void> {
   const pool = new WorkerPool(program);
   const project = process.cwd();
   const trouble = new AbortController();
-  const worker = new Worker<SeedJob, SeedResponse>(QUEUE, (job, token) => answer(job, token), {
+  const running = new Set<Promise<unknown>>();
+  const worker = new Worker<SeedJob, SeedResponse>(QUEUE, (job, token) => handle(job, token), {
     connection: redis,
     concurrency: jobs,
     lockDuration: lockMs,
     stalledInterval: lockMs / 2,
-    // That many more are forgiven after the first.
+    // BullMQ does not count the first stall.
     maxStalledCount: LOSSES_MAX - 1,
   });
   worker.on('error', () => {});
 
-  async function answer(job: Job<SeedJob, SeedResponse>, token?: string): Promise<SeedResponse> {
-    const { seed, timeoutMs, keepPassing } = job.data;
-    const plan = inProject(job.data.plan, project);
+  async function handle(job: Job<SeedJob, SeedResponse>, token?: string): Promise<SeedResponse> {
+    const run = runJob(job.data);
+    running.add(run);
+    const response = await run.finally(() => running.delete(run));
+    if (response !== undefined) return response;
+    await job.moveToWait(token);
+    throw new WaitingError();
+  }
+
+  /** Undefined if the seed is left to another worker. */
+  async function runJob(job: SeedJob): Promise<SeedResponse | undefined> {
+    const { seed, timeoutMs, keepPassing } = job;
+    const plan = inProject(job.plan, project);
     const missing = filesOf(plan).find((file) => !isThere(file));
     if (missing !== undefined) {
-      const remedy = 'start the worker in a copy of the project';
-      trouble.abort(new UsageError(`no file ${missing}: ${remedy}`));
-      await job.moveToWait(token);
-      throw new WaitingError();
+      trouble.abort(
+        new UsageError(`no file ${missing}: start the worker in a copy of the project`),
+      );
+      return undefined;
     }
     const out = mkdtempSync(join(tmpdir(), 'wavetank-seed-'));
     try {
       const limits = { timeoutMs, graceMs: GRACE_MS, stop };
       const end = await runSeed(seed, { plan, pool, limits, out });
-      if (end === undefined) {
-        await job.moveToWait(token);
-        throw new WaitingError();
-      }
+      if (end === undefined) return undefined;
       service.done(seed, end.outcome);
       const kept = keepPassing || end.outcome !== 'valid';
       const files = kept && existsSync(out) ? packFiles(out) : [];
@@ -79,7 +91,12 @@ export async function serveQueue(service: QueueService): Promise<void> {
   }
 
   await Promise.race([stopped, once(trouble.signal, 'abort')]);
-  await worker.close();
+  const closed = worker.close();
+  await Promise.allSettled(running);
+  // Closing waits for Redis. Without it, the locks expire and other workers repeat these seeds.
+  const timer = new AbortController();
+  await Promise.race([closed, setTimeout(CLOSE_MS, undefined, { signal: timer.signal })]);
+  timer.abort();
   await pool.close();
   redis.disconnect();
   trouble.signal.throwIfAborted();
