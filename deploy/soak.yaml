@@ -1,10 +1,10 @@
-# A soak on Kubernetes: Redis, the soak itself, and as many workers as there is room for.
+# A soak on Kubernetes: Redis, the soak coordinator, and any number of workers.
 #
-#   docker build -t wavetank .                          where the cluster finds images
+#   docker build -t wavetank .                          push it to a registry that the cluster uses
 #   kubectl apply -f deploy/soak.yaml
 #   kubectl scale deployment/wavetank-worker --replicas 20
 #   kubectl logs -f job/wavetank-soak                   ends with the summary
-#   kubectl delete job wavetank-soak                    before the next, with other seeds and --folder
+#   kubectl delete job wavetank-soak                    before the next soak; change --seeds and --folder
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -47,11 +47,11 @@ kind: Job
 metadata:
   name: wavetank-soak
 spec:
-  # A pod that is moved goes on where the last one was; a verdict is not tried again.
+  # A rescheduled pod resumes the soak. A soak that exits with a verdict is not retried.
   backoffLimit: 20
   podFailurePolicy:
     rules:
-      # A drained node ends the soak as Ctrl-C does: the next pod goes on, and nothing is counted.
+      # A node drain interrupts the soak like Ctrl-C; it does not count towards backoffLimit.
       - action: Ignore
         onPodConditions: [{ type: DisruptionTarget, status: 'True' }]
       - action: FailJob
@@ -61,9 +61,9 @@ spec:
       restartPolicy: Never
       terminationGracePeriodSeconds: 60
       securityContext: { fsGroup: 1000 }
-      # The soak would give up if the image of Redis took long to arrive.
+      # The soak waits only 30 s for Redis, and pulling its image can take longer.
       initContainers:
-        - name: redis-is-there
+        - name: wait-for-redis
           image: redis:7
           command: [sh, -c, 'until redis-cli -h wavetank-redis ping; do sleep 1; done']
       containers:
@@ -75,6 +75,7 @@ spec:
             - --queue=redis://wavetank-redis:6379
             - --seeds=1..100000
             - --for=8h
+            - --max-inconclusive=0.1%
             - --out=/store
             - --folder=/store/soak/night
           volumeMounts:

@@ -49,3 +49,9 @@ test('failures are counted for each of the last 14 days', () => {
   const runs = days.map((day) => run('invalid', 'lost', `2026-${day}:00:00.000Z`));
   expect(causesOf(runs)[0]?.daily).toEqual([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 2]);
 });
+
+test('the history ends with the latest soak, even if that saved no run', () => {
+  const failure = run('invalid', 'lost', '2026-12-18T02:00:00.000Z');
+  const soak = run('valid', '', '2026-12-20T02:00:00.000Z');
+  expect(causesOf([failure], [soak])[0]?.daily.slice(-3)).toEqual([1, 0, 0]);
+});

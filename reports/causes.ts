@@ -1,5 +1,5 @@
 import { groupBy } from './group-by.ts';
-import type { IndexedRun } from './model/store-index.ts';
+import type { Indexed, IndexedRun } from './model/store-index.ts';
 
 /** Runs that failed by one defect, as far as the checks tell. */
 export interface Cause {
@@ -17,11 +17,12 @@ const DAYS = 14;
 const DAY_MS = 86_400_000;
 
 /** Failures by their defect: the invalid first, then the most frequent. Runs are newest first. */
-export function causesOf(runs: readonly IndexedRun[]): Cause[] {
+export function causesOf(runs: readonly IndexedRun[], soaks: readonly Indexed[] = []): Cause[] {
   const defects = defectsOf(runs);
   const failed = runs.filter(({ signature }) => signature !== '');
   const byDefect = groupBy(failed, (run) => `${run.verdict} ${defects.get(run.signature)}`);
-  const lastDay = dayOf(runs[0]);
+  // A soak in which every seed passed saves no run, but its day still belongs to the history.
+  const lastDay = Math.max(...[...runs.slice(0, 1), ...soaks.slice(0, 1)].map(dayOf));
   const causes = [...byDefect.values()].map((alike) => causeOf(alike, lastDay));
   const rank = ({ latest }: Cause): number => (latest.verdict === 'invalid' ? 0 : 1);
   return causes.sort((a, b) => rank(a) - rank(b) || b.count - a.count);
@@ -35,8 +36,8 @@ function causeOf(alike: readonly IndexedRun[], lastDay: number): Cause {
   return { latest, smallest, first, count: alike.length, daily };
 }
 
-function dayOf(run: IndexedRun | undefined): number {
-  return Math.floor(Date.parse(run?.startedAt ?? '') / DAY_MS);
+function dayOf({ startedAt }: Indexed): number {
+  return Math.floor(Date.parse(startedAt) / DAY_MS);
 }
 
 /** How a run failed, and in what other ways. */

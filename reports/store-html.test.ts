@@ -51,6 +51,7 @@ const SOAK: IndexedSoak = {
   verdict: 'invalid',
   cause: '3 of 1000 seeds are not valid, in 1 way',
   seeds: '1..1000',
+  unsavedSeeds: 999,
   simulatedSeconds: 90_000,
   wallSeconds: 3000,
   summary: 'soak/x/summary.txt',
@@ -132,7 +133,7 @@ describe('the index of a store', () => {
       const rows = await page.locator('#runs tbody tr').allTextContents();
       expect(rows).toHaveLength(6);
       expect(rows[0]).toContain(`51ledger, hot, random_kill1 min 30 s3.2 s${HOSTILE}`);
-      expect(await page.getByText('6 runs, 1 soak').isVisible()).toBe(true);
+      expect(await page.getByText('1,005 runs, 1 soak').isVisible()).toBe(true);
     });
   });
 

@@ -54,8 +54,8 @@ describe('merged parts are one soak', () => {
     ];
     mkdirSync(join(parts[0] ?? '', runDir), { recursive: true });
     writeFileSync(join(parts[0] ?? '', runDir, 'run.json'), '{}');
-    const { folder, end, missing } = mergeSoaks(parts, out, undefined);
-    expect(missing).toEqual([]);
+    const { folder, end } = mergeSoaks(parts, out, undefined);
+    expect(end.missing).toEqual([]);
     expect(end.results.map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
       '1 valid',
       '2 valid',
@@ -85,10 +85,16 @@ describe('merged parts are one soak', () => {
     expect(JSON.parse(moved)).toEqual({ case: here });
   });
 
+  test('also with the 200,000 seeds of a night', () => {
+    const results = Array.from({ length: 200_000 }, (_, i) => ({ seed: `${i}`, soakSeconds: i }));
+    const { end } = mergeSoaks([part('1/1', 'time', results as SeedResult[])], out, undefined);
+    expect([end.results.length, end.wallSeconds]).toEqual([200_000, 199_999]);
+  });
+
   test('that was stopped if a part is missing, or was cut off', () => {
     const first = part('1/3', 'complete', [sampleResult('1')]);
     const merged = mergeSoaks([first], out, undefined);
-    expect([merged.end.ending, merged.missing]).toEqual(['stopped', ['2/3', '3/3']]);
+    expect([merged.end.ending, merged.end.missing]).toEqual(['stopped', ['2/3', '3/3']]);
     const cut = part('1/1', '', [sampleResult('1')]);
     expect(mergeSoaks([cut], out, undefined).end.ending).toBe('stopped');
   });

@@ -1,9 +1,15 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import { runsIn } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
-import { adopt, adoptRuns, differenceOf } from './plan-files.ts';
-import { readResultsLog, sortBySeed, worstPerSeed } from './results-log.ts';
+import { differenceOf, sourceRenames } from './plan-files.ts';
+import { relocateRun, renamePaths } from './relocate-run.ts';
+import {
+  elapsedSeconds,
+  readResultsLog,
+  sortBySeed,
+  worstPerSeed,
+  writeResultsLog,
+} from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';
@@ -13,8 +19,6 @@ import { formatShard } from './soak-seeds.ts';
 export interface MergedSoak {
   readonly folder: SoakFolder;
   readonly end: SoakEnd;
-  /** Parts that are in none of the folders: `3/8`. */
-  readonly missing: readonly string[];
 }
 
 /**
@@ -38,22 +42,23 @@ export function mergeSoaks(
   }
   const ranges = new Set(parts.map(({ record }) => record.seeds));
   const whole = SoakFolder.create(out, path, first.record.plan, [...ranges].join(','));
-  const found = parts.flatMap((part) =>
-    adopt(readResultsLog(part.file(SOAK_FILES.results)), part.plan, whole.plan),
-  );
+  const found = parts.flatMap((part) => {
+    const sources = sourceRenames(part.plan, whole.plan);
+    return readResultsLog(part.file(SOAK_FILES.results)).map((one) => renamePaths(one, sources));
+  });
   const results = sortBySeed(worstPerSeed(found));
-  whole.write(SOAK_FILES.results, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
+  writeResultsLog(whole.file(SOAK_FILES.results), results);
   for (const part of parts) copyRuns(part, whole);
   const missing = missingShards(parts);
   const endings = missing.length > 0 ? ['stopped' as const] : parts.map(endingOf);
   const ending = ENDINGS.findLast((each) => endings.includes(each)) ?? 'stopped';
-  const wallSeconds = Math.max(0, ...results.map(({ soakSeconds }) => soakSeconds));
-  const trouble = 'a part says why in its summary.txt';
-  return { folder: whole, end: { ending, results, wallSeconds, trouble }, missing };
+  const trouble = 'see summary.txt of the shard';
+  const end = { ending, results, wallSeconds: elapsedSeconds(results), trouble, missing };
+  return { folder: whole, end };
 }
 
 /** From best to worst. */
-const ENDINGS: readonly SoakEnding[] = ['complete', 'time', 'stopped', 'failed'];
+const ENDINGS: readonly SoakEnding[] = ['complete', 'time', 'failure', 'stopped', 'failed'];
 
 /** A part without a summary was cut off. */
 function endingOf(part: SoakFolder): SoakEnding {
@@ -74,8 +79,8 @@ function assertSamePlan(first: SoakFolder, part: SoakFolder): void {
 function copyRuns(part: SoakFolder, whole: SoakFolder): void {
   const [from, to] = [part.file(SOAK_FILES.runs), whole.file(SOAK_FILES.runs)];
   if (existsSync(from)) StoreError.guard(to, () => cpSync(from, to, { recursive: true }));
-  const runs = part.savedSeeds().flatMap((seed) => runsIn(whole.runsOf(seed)));
-  adoptRuns(runs, part.plan, whole.plan);
+  const sources = sourceRenames(part.plan, whole.plan);
+  for (const run of part.savedRunFolders()) relocateRun(whole.file(part.relative(run)), sources);
 }
 
 /** Parts that are absent, though the others say that they exist. */

@@ -1,12 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
-import { replaceFile } from '../../runner/store/replace-file.ts';
-import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
+import type { Renames } from './relocate-run.ts';
 import type { SoakPlan } from './soak-folder.ts';
-
-/** Files of a run in which its case and its nemeses are named. */
-const NAMING = [FILES.run, FILES.report, FILES.html, FILES.junit];
 
 /**
  * The plan of a soak names its own cases and nemeses from the folder of their project, which is
@@ -37,26 +32,10 @@ export function filesOf({ case: name, swarm }: SoakPlan): string[] {
   return [name, ...(swarm.pins.nemeses ?? [])].filter(isCodeFile);
 }
 
-/** A result of another machine, which names the files of the plan as they are called here. */
-export function adopt<Result>(result: Result, there: SoakPlan, here: SoakPlan): Result {
-  return JSON.parse(renamed(JSON.stringify(result), there, here)) as Result;
-}
-
-/** Has runs of another machine name the files of this one, so that they can be repeated here. */
-export function adoptRuns(runs: readonly string[], there: SoakPlan, here: SoakPlan): void {
-  for (const run of runs) {
-    for (const name of NAMING) {
-      const path = new RunFolder(run).file(name);
-      const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
-      const changed = renamed(text, there, here);
-      if (changed !== text) replaceFile(path, changed);
-    }
-  }
-}
-
-function renamed(text: string, there: SoakPlan, here: SoakPlan): string {
-  const names = filesOf(here);
-  return filesOf(there).reduce((all, file, i) => all.replaceAll(file, names[i] ?? file), text);
+/** Maps the source files of a plan on another machine to their paths on this one. */
+export function sourceRenames(there: SoakPlan, here: SoakPlan): Renames {
+  const local = filesOf(here);
+  return new Map(filesOf(there).map((file, i) => [file, local[i] ?? file]));
 }
 
 function withFiles(plan: SoakPlan, rename: (file: string) => string): SoakPlan {

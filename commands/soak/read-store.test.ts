@@ -63,6 +63,7 @@ test('a soak has the content of its summary, and links into its folder', () => {
   expect(indexed).toMatchObject({
     verdict: 'invalid',
     seeds: '1..12',
+    unsavedSeeds: 12,
     outcomes: [
       ['valid', 8],
       ['hung', 1],

@@ -77,7 +77,8 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
   });
 }
 
-function indexSoak(out: string, { path, record }: SoakFolder): IndexedSoak {
+function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
+  const { path, record } = soak;
   const [report] = readable(() => readReport(path));
   const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
   return {
@@ -85,6 +86,7 @@ function indexSoak(out: string, { path, record }: SoakFolder): IndexedSoak {
     startedAt: record.startedAt,
     case: labelOf(record.plan.case),
     outcomes,
+    unsavedSeeds: Math.max(0, (report?.seeds.done ?? 0) - soak.savedRunFolders().length),
     verdict: report?.verdict ?? 'unknown',
     cause: report?.cause ?? UNFINISHED,
     simulatedSeconds: report?.simulatedSeconds ?? 0,

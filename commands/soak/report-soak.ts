@@ -1,18 +1,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { githubNoteOfSoak } from '../../reports/ci/github.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
+import { parseFlag } from '../flags/parse-flags.ts';
 import { outOf } from '../flags/resolve.ts';
 import { tellGithub } from '../shared/github-output.ts';
-import { type OutputFlags, printResult } from '../shared/outcome.ts';
+import { type OutputFlags, printResult, warn } from '../shared/outcome.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 import type { SoakEnd } from './soak.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
+import { githubNoteOfSoak } from './soak-github.ts';
 import { renderSoakJunit } from './soak-junit.ts';
 import type { MergeFlags } from './soak-options.ts';
 import { composeSoakReport, type SoakReport } from './soak-report.ts';
 import { SEED_RANGE } from './soak-seeds.ts';
 import { renderSoakText } from './soak-text.ts';
+import { MAX_INCONCLUSIVE } from './tolerance.ts';
 import { INDEX, writeIndex } from './write-index.ts';
 
 export interface EndedSoak {
@@ -23,23 +25,25 @@ export interface EndedSoak {
   readonly range: string;
   /** The store. */
   readonly out: string;
+  /** Percentage of inconclusive seeds that is tolerated. */
+  readonly maxInconclusive: number | undefined;
 }
 
 /**
  * Writes the summary of a soak, its JUnit file and the index of the store. Only reports a file that
  * cannot be written: the result is printed, and the ledger has it.
  */
-export function saveSoakReport({ folder, end, seeds, range, out }: EndedSoak): SoakReport {
-  const report = composeSoakReport({ folder, end, seeds, range, index: join(out, INDEX) });
-  const tell = (text: string): boolean => process.stderr.write(`wavetank: ${text}\n`);
+export function saveSoakReport(ended: EndedSoak): SoakReport {
+  const { folder, end, out } = ended;
+  const report = composeSoakReport({ ...ended, index: join(out, INDEX) });
   try {
     folder.write(SOAK_FILES.summary, `${JSON.stringify(report, null, 2)}\n`);
     folder.write(SOAK_FILES.junit, renderSoakJunit(report, end.results));
     folder.write(SOAK_FILES.text, renderSoakText(report, { colour: false }));
-    writeIndex(out, [folder.path], tell);
+    writeIndex(out, [folder.path], warn);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
-    tell(error.message);
+    warn(error.message);
   }
   return existsSync(report.index) ? report : { ...report, index: '' };
 }
@@ -54,9 +58,11 @@ export function printSoakReport(report: SoakReport, flags: OutputFlags): number 
 /** `wavetank soak merge`: one ledger, one summary; the worst seed of all gives the exit code. */
 export async function mergeCommand(folders: readonly string[], flags: MergeFlags): Promise<number> {
   const out = await outOf({ ...flags });
-  const { folder, end, missing } = mergeSoaks(folders, out, flags.folder);
-  for (const part of missing) process.stderr.write(`wavetank: part ${part} is missing\n`);
+  const maxInconclusive = parseFlag('max-inconclusive', MAX_INCONCLUSIVE, flags.maxInconclusive);
+  const { folder, end } = mergeSoaks(folders, out, flags.folder);
+  for (const shard of end.missing ?? []) warn(`shard ${shard} is missing`);
   const { seeds: range } = folder.record;
   const seeds = SEED_RANGE.parse(range) ?? [];
-  return printSoakReport(saveSoakReport({ folder, end, seeds, range, out }), flags);
+  const report = saveSoakReport({ folder, end, seeds, range, out, maxInconclusive });
+  return printSoakReport(report, flags);
 }

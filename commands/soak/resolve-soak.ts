@@ -24,6 +24,7 @@ import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 import { SEED_RANGE, SHARD, type Shard, seedsOf } from './soak-seeds.ts';
 import { GENERATOR_VERSION, isGenerated, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
 import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from './swarm-run-time.ts';
+import { MAX_INCONCLUSIVE } from './tolerance.ts';
 
 export interface ResolvedSoak {
   readonly folder: SoakFolder;
@@ -38,6 +39,8 @@ export interface ResolvedSoak {
   readonly target: string | undefined;
   readonly timeoutMs: number;
   readonly forMs: number | undefined;
+  /** Percentage of inconclusive seeds that is tolerated. */
+  readonly maxInconclusive: number | undefined;
   readonly out: string;
   /** Keys of the configuration file in this folder that the soak draws instead. */
   readonly generated: readonly string[];
@@ -56,6 +59,7 @@ export async function resolveSoak(
   }
   const timeoutMs = wallMs('timeout', flags.timeout) ?? SOAK_DEFAULTS.timeoutMs;
   const forMs = wallMs('for', flags.for);
+  const maxInconclusive = parseFlag('max-inconclusive', MAX_INCONCLUSIVE, flags.maxInconclusive);
   const given = parseFlag('seeds', SEED_RANGE, flags.seeds);
   const part = parseFlag('shard', SHARD, flags.shard);
   const {
@@ -70,7 +74,19 @@ export async function resolveSoak(
   const { target } = folder.record.plan.swarm.pins;
   // Real servers are there once.
   const jobs = workers ?? (target === undefined ? SOAK_DEFAULTS.jobs : 1);
-  return { folder, seeds, range, jobs, queue, target, timeoutMs, forMs, out, generated };
+  return {
+    folder,
+    seeds,
+    range,
+    jobs,
+    queue,
+    target,
+    timeoutMs,
+    forMs,
+    maxInconclusive,
+    out,
+    generated,
+  };
 }
 
 const NEMESIS_NAMES = NEMESES.map(({ name }) => name);

@@ -79,8 +79,27 @@ export function readResultsLog(path: string): SeedResult[] {
   const bytes = readFileSync(path);
   const whole = bytes.lastIndexOf('\n') + 1;
   if (whole < bytes.length) StoreError.guard(path, () => truncateSync(path, whole));
-  const lines = bytes.subarray(0, whole).toString('utf8').split('\n').slice(0, -1);
-  return worstPerSeed(lines.map((line, index) => parseLine(`${path}:${index + 1}`, line)));
+  const results: SeedResult[] = [];
+  // Line by line: the log of a million seeds is longer than the longest string.
+  for (let start = 0; start < whole; ) {
+    const end = bytes.indexOf('\n', start);
+    results.push(parseLine(`${path}:${results.length + 1}`, bytes.toString('utf8', start, end)));
+    start = end + 1;
+  }
+  return worstPerSeed(results);
+}
+
+/** Writes the log of a merged soak. */
+export function writeResultsLog(path: string, results: readonly SeedResult[]): void {
+  const file = new AppendFile(path);
+  for (const result of results) file.append(`${JSON.stringify(result)}\n`);
+  file.close();
+}
+
+/** Wall time of the soak at its latest result. */
+export function elapsedSeconds(results: readonly SeedResult[]): number {
+  // Not `Math.max(...)`: the seeds of one night exceed the limit on arguments.
+  return results.reduce((latest, { soakSeconds }) => Math.max(latest, soakSeconds), 0);
 }
 
 /** Of several results of a seed the worst stays, in the place of the first. */

@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -61,6 +62,8 @@ describe('bad input is answered with one clear line', () => {
       '--queue redis://r:1 --jobs 2',
       /--jobs does not work with --queue: pass it to each `wavetank worker`/,
     ],
+    ['--max-inconclusive 0.1', /--max-inconclusive: expected a percentage below 100%, such as/],
+    ['--max-inconclusive 100%', /--max-inconclusive: expected a percentage below 100%/],
     ['--jobs 0', /--jobs: expected a whole number from 1 to 1024, got "0"/],
     ['--for ever', /--for: expected a duration such as 90s, 1h30m or 250ms, got "ever"/],
     ['--timeout 5', /--timeout: expected a duration/],
@@ -172,18 +175,19 @@ describe('the plan of a soak', () => {
 
 test('the nightly workflow gives a command line that is understood', async () => {
   const file = new URL('../../.github/workflows/nightly.yml', import.meta.url);
-  const { jobs } = parse(readFileSync(file, 'utf8'));
+  const { env, jobs } = parse(readFileSync(file, 'utf8'));
   const steps: readonly { readonly run?: string }[] = jobs.soak.steps;
   const [line = ''] = steps.flatMap(
     ({ run = '' }) => /^npx wavetank soak (.*)/s.exec(run)?.[1] ?? [],
   );
-  const given = { NIGHT: '7', SHARD: '2/4', TIME: '4h' };
+  const given = { NIGHT: '7', SHARD: '2/4', TIME: '4h', MAX_INCONCLUSIVE: env.MAX_INCONCLUSIVE };
   const filled = Object.entries(given).reduce(
     (text, [name, value]) => text.replaceAll(new RegExp(`\\$\\{?${name}\\b\\}?`, 'g'), value),
     line.replaceAll('"', '').replace(/store\S+/, join(folder, 'nightly')),
   );
   const nightly = await here(filled.replaceAll('\n', ' '));
   expect(nightly).toMatchObject({ range: '7000000..7999999', forMs: 4 * 3600 * 1000 });
+  expect(nightly.maxInconclusive).toBe(0.1);
   expect(nightly.seeds.slice(0, 2)).toEqual(['7000001', '7000005']);
   expect(nightly.folder.record.plan).toMatchObject({ case: 'all', checkDeterminism: true });
 });
@@ -243,7 +247,27 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     ]);
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');
-    expect(text).toMatch(/✓ valid\neach seed with a result is valid, 1 in all\n/);
+    expect(text).toMatch(/✓ valid\n1 passed, 0 failed, 0 inconclusive\n/);
+  });
+
+  test('merged from shards has commands that work after the shards are gone', async () => {
+    const failing = ['bank', '--run-time=1s', '--nemesis=none', '--bug=txn.commitsAtStart'];
+    const shard = ['--seeds=1', '--shard=1/1', '--folder=shard-1', '--jobs=1', '--no-config'];
+    await wavetank('soak', ...failing, ...shard);
+    const merge = await wavetank('soak', 'merge', 'shard-1', "--folder=it's merged", '--json');
+    rmSync(join(folder, 'shard-1'), { recursive: true });
+    const [{ report = '', smallest } = {}] = (JSON.parse(merge.stdout) as SoakReport).failures;
+    const page = readFileSync(join(folder, report), 'utf8');
+    const packed = Buffer.from(/id="data">([^<]*)/.exec(page)?.[1] ?? '', 'base64');
+    const data = gunzipSync(new Uint8Array(packed)).toString('utf8');
+    expect(`${page}${data}${merge.stdout}`).not.toContain('shard-1');
+    const replay = JSON.parse(/"npx wavetank replay [^"]*"/.exec(data)?.[0] ?? '') as string;
+    const inShell = (command = '') => {
+      const line = command.replace('npx wavetank', `'${process.execPath}' '${PROGRAM}'`);
+      return execa('sh', ['-c', line], { cwd: folder, reject: false });
+    };
+    expect((await inShell(replay)).stdout).toMatch(/^same: hash/);
+    expect((await inShell(smallest?.command)).stdout).toContain('✗ invalid');
   });
 
   test('has workers that end when it is gone, whatever the reason', async () => {
@@ -273,7 +297,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;
     expect(stderr).toMatch(/stopping the workers; results are kept/);
-    expect(stdout).toMatch(/\? unknown\nno seed has a result, then it was stopped\n/);
+    expect(stdout).toMatch(/\? unknown\nno seed finished; the soak was interrupted\n/);
     expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/store\/soak\/\w+$/);
     expect(exitCode).toBe(3);
     expect(runs()).toEqual([]);

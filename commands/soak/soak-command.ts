@@ -18,7 +18,7 @@ const HEAL_MS = 60_000;
 /** `wavetank soak`: many seeds in worker processes. The worst gives the exit code. */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
   const resolved = await resolveSoak(caseName, flags, sayFor(flags));
-  const { folder, seeds, range, out, target, timeoutMs, forMs } = resolved;
+  const { folder, seeds, target, timeoutMs, forMs } = resolved;
   const now = (): number => performance.now();
   const progress =
     flags.quiet === true ? SILENT_SOAK : soakProgressOn(withPasteable(process.stderr), now, forMs);
@@ -52,13 +52,13 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     await undoLeftovers((text) => progress.say(text));
   }
   // The findings are on disk before anything else is tried.
-  let report = saveSoakReport({ folder, end, seeds, range, out });
+  let report = saveSoakReport({ ...resolved, end });
   if (flags.shrink !== false && end.ending !== 'failed' && target === undefined) {
     const { shrinkFailures } = await import('./shrink-failures.ts');
     const say = (text: string): void => progress.say(text);
     const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
     const shrunk = await shrinkFailures({ ...limits, folder, results: end.results, say });
-    if (shrunk > 0) report = saveSoakReport({ folder, end, seeds, range, out });
+    if (shrunk > 0) report = saveSoakReport({ ...resolved, end });
   }
   interrupt.dispose();
   return printSoakReport(report, flags);

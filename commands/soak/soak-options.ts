@@ -17,7 +17,7 @@ import { ANY_RUNS, formatRunTime, REAL_RUNS, SHORT_RUNS } from './swarm-run-time
 export type SoakFlags = RawFlags &
   OutputFlags &
   Texts<'seeds' | 'shard' | 'queue' | 'runTime' | 'excludeNemesis' | 'jobs' | 'for' | 'timeout'> &
-  Texts<'folder' | 'resume' | 'target' | 'nemesis'> & {
+  Texts<'folder' | 'resume' | 'target' | 'nemesis' | 'maxInconclusive'> & {
     readonly config?: string | false;
     readonly untilFailure?: true;
     readonly checkDeterminism?: true;
@@ -50,6 +50,10 @@ export function withSoakOptions(command: Command): Command {
     .addOption(jobsOption())
     .option('--for <duration>', 'start no new seed after this wall time')
     .option('--until-failure', 'start no new seed after the first failure')
+    .option(
+      '--max-inconclusive <percent>',
+      'exit 0 if at most this share of the seeds is unknown, such as 0.1%, and none failed (default: 0%)',
+    )
     .option('--check-determinism', 'run each seed twice and compare the traces')
     .addOption(timeoutOption('seed', SOAK_DEFAULTS.timeoutMs))
     .option('--keep-passing', 'also keep the folders of valid runs')
@@ -74,10 +78,13 @@ export function withSoakOptions(command: Command): Command {
 }
 
 /** Flags of `soak merge`; they are those of `soak` that have a meaning here. */
-export type MergeFlags = OutputFlags & Texts<'out' | 'folder'>;
+export type MergeFlags = OutputFlags & Texts<'out' | 'folder' | 'maxInconclusive'>;
 
 export function describeMerge(command: Command): Command {
   return command
     .description('merge the parts of a soak that ran with --shard into one')
-    .addHelpText('after', '\nFlags of soak that also work here: --folder, --out, --json, --quiet');
+    .addHelpText(
+      'after',
+      '\nFlags of soak that also work here: --folder, --max-inconclusive, --out, --json, --quiet',
+    );
 }

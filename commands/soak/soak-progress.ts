@@ -1,4 +1,4 @@
-import { printable } from '../../reports/text/printable.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { count } from '../../reports/wording.ts';
 import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
@@ -129,6 +129,6 @@ class Line implements SoakProgress {
 
 /** One line for a seed that is not valid, and the command that shows it again. */
 function describeResult({ seed, outcome, check, cause, command }: SeedResult): string {
-  const why = `seed ${seed} ${outcome}: ${check}: ${printable(cause.replace(/\s+/g, ' '))}`;
+  const why = `seed ${seed} ${outcome}: ${oneLine(`${check}: ${cause}`)}`;
   return `${why}\n  run it again: ${command}`;
 }

@@ -89,6 +89,38 @@ describe('the report of a soak', () => {
     expect(sampleSoakReport(outcomesOf('valid'), { ending: 'time' }).exitCode).toBe(0);
   });
 
+  test.each<[number, Outcome[], string, number]>([
+    [1, ['unknown'], 'valid', 0],
+    [1, ['unknown', 'unknown'], 'unknown', 3],
+    [0, ['unknown'], 'unknown', 3],
+    [50, ['unknown', 'invalid'], 'invalid', 1],
+    [50, ['mismatch'], 'invalid', 1],
+    [50, ['no-progress'], 'invalid', 4],
+    [50, ['unknown', 'crashed'], 'unknown', 5],
+    [50, ['hung'], 'unknown', 5],
+    [50, ['killed'], 'unknown', 5],
+  ])(
+    'with %i percent tolerated, 99 valid seeds and %j is %s',
+    (percent, others, verdict, exitCode) => {
+      const results = outcomesOf(...new Array<Outcome>(99).fill('valid'), ...others);
+      const report = sampleSoakReport(results, { maxInconclusive: percent });
+      expect(report).toMatchObject({ verdict, exitCode });
+    },
+  );
+
+  test('lists the tolerated seeds, and tolerates neither an interrupt nor a soak without a pass', () => {
+    const results = outcomesOf('valid', 'unknown', 'valid', 'unknown');
+    expect(sampleSoakReport(results, { maxInconclusive: 50 })).toMatchObject({
+      cause:
+        '2 passed, 0 failed, 2 inconclusive (1 distinct cause); within the limit of 50% inconclusive',
+      tolerance: { percent: 50, allowed: 2, seeds: ['2', '4'], exceeded: false },
+    });
+    const interrupted = sampleSoakReport(results, { maxInconclusive: 50, ending: 'stopped' });
+    expect(interrupted.exitCode).toBe(3);
+    expect(interrupted.resume).toMatch(/ --max-inconclusive 50%$/);
+    expect(sampleSoakReport(outcomesOf('unknown'), { maxInconclusive: 99.9 }).exitCode).toBe(3);
+  });
+
   test('bounds the rate of failures only when there was none, by the seeds judged', () => {
     expect(sampleSoakReport(outcomesOf('valid', 'hung', 'unknown')).bound).toEqual({
       judged: 1,

@@ -3,6 +3,8 @@ import { join, resolve } from 'node:path';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { defectsOf } from '../../reports/causes.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
+import { joined } from '../../reports/text/terminal.ts';
+import { count, counted } from '../../reports/wording.ts';
 import { labelOf } from '../../runner/settings/case-name.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -20,6 +22,7 @@ import {
 } from './soak-outcome.ts';
 import { signatureOf, signatureOfSeeded } from './soak-signature.ts';
 import type { Swarm } from './swarm.ts';
+import { type Tolerance, toleranceOf } from './tolerance.ts';
 
 /** Seeds listed with each failure. */
 const SEEDS_LISTED = 20;
@@ -49,6 +52,8 @@ export interface SoakReport {
   readonly speedMedian: number;
   /** Distinct failures, the worst first, then the most frequent. */
   readonly failures: readonly FailureGroup[];
+  /** Inconclusive seeds and their limit; present with `--max-inconclusive`. */
+  readonly tolerance?: Tolerance;
   readonly determinism: {
     readonly asked: boolean;
     readonly compared: number;
@@ -119,21 +124,25 @@ export interface SoakReportInput {
   readonly seeds: readonly string[];
   readonly range: string;
   readonly index: string;
+  /** Percentage of inconclusive seeds that is tolerated. */
+  readonly maxInconclusive?: number | undefined;
 }
 
 /** Makes a summary of the ledger. */
 export function composeSoakReport(input: SoakReportInput): SoakReport {
-  const { folder, end } = input;
+  const { folder, end, maxInconclusive } = input;
   const { results, ending } = end;
   const { plan, startedAt } = folder.record;
   const outcomes = countOutcomes(results);
-  const worst = results.reduce<Outcome>((w, { outcome }) => worseOutcome(w, outcome), 'valid');
+  const tolerance =
+    maxInconclusive === undefined ? undefined : toleranceOf(results, maxInconclusive);
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
   const failures = failuresOf(results, plan).map((group) => failureGroup(group, folder));
   return {
     schema: 'wavetank.soak/1',
-    ...verdictOfSoak(worst, end, failures),
+    ...verdictOfSoak(end, tolerance),
+    cause: causeOfSoak(end, failures.length, tolerance),
     case: labelOf(plan.case),
     startedAt,
     ending,
@@ -142,6 +151,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     wallSeconds: end.wallSeconds,
     speedMedian: median(results.flatMap(speedOf)),
     failures,
+    ...(tolerance === undefined ? {} : { tolerance }),
     determinism: { asked: plan.checkDeterminism, compared, mismatches },
     bound: boundOf(results),
     searched: searchedIn(results),
@@ -149,43 +159,56 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     folder: folder.path,
     junit: join(folder.path, SOAK_FILES.junit),
     index: input.index,
-    resume: ending === 'complete' ? '' : resumeCommand(folder),
+    resume: ending === 'complete' ? '' : resumeCommand(input),
   };
 }
 
-/** Goes on with the soak, typed in any folder. */
-function resumeCommand({ path }: Pick<SoakFolder, 'path'>): string {
-  return `npx wavetank soak --resume ${quoted(resolve(path))}`;
+/** Resumes the soak from any working directory. */
+function resumeCommand({ folder, maxInconclusive }: SoakReportInput): string {
+  const limit = maxInconclusive === undefined ? '' : ` --max-inconclusive ${maxInconclusive}%`;
+  return `npx wavetank soak --resume ${quoted(resolve(folder.path))}${limit}`;
 }
 
-type SoakVerdict = Pick<SoakReport, 'verdict' | 'exitCode' | 'cause'>;
-
+/** The worst outcome decides; a soak that did not finish is at best unknown. */
 function verdictOfSoak(
-  worst: Outcome,
-  end: SoakEnd,
-  failures: readonly FailureGroup[],
-): SoakVerdict {
-  const { results, ending } = end;
-  const stopped =
-    ending === 'stopped'
-      ? ', then it was stopped'
-      : ending === 'failed'
-        ? `, then the soak could not go on: ${end.trouble}`
-        : '';
-  const unfinished = ending === 'failed' ? EXIT.crashed : EXIT.unknown;
-  if (results.length === 0) {
-    return { verdict: 'unknown', exitCode: unfinished, cause: `no seed has a result${stopped}` };
+  { results, ending }: SoakEnd,
+  tolerance: Tolerance | undefined,
+): Pick<SoakReport, 'verdict' | 'exitCode'> {
+  const worst = results.reduce<Outcome>((w, { outcome }) => worseOutcome(w, outcome), 'valid');
+  const isTolerated = worst === 'unknown' && tolerance?.exceeded === false;
+  if (worst !== 'valid' && !isTolerated) {
+    return { verdict: verdictOfOutcome(worst), exitCode: exitCodeOfOutcome(worst) };
   }
-  const bad = results.filter(({ outcome }) => outcome !== 'valid').length;
-  const kinds = failures.length === 1 ? 'in one way' : `in ${failures.length} ways`;
-  const cause =
-    bad === 0
-      ? `each seed with a result is valid, ${results.length} in all${stopped}`
-      : `${bad} of ${results.length} seeds are not valid, ${kinds}${stopped}`;
-  const code = exitCodeOfOutcome(worst);
-  const exitCode = code === EXIT.valid && stopped !== '' ? unfinished : code;
-  if (verdictOfOutcome(worst) === 'invalid') return { verdict: 'invalid', exitCode, cause };
-  return { verdict: exitCode === EXIT.valid ? 'valid' : 'unknown', exitCode, cause };
+  if (ending === 'failed') return { verdict: 'unknown', exitCode: EXIT.crashed };
+  if (ending === 'stopped' || results.length === 0) {
+    return { verdict: 'unknown', exitCode: EXIT.unknown };
+  }
+  return { verdict: 'valid', exitCode: EXIT.valid };
+}
+
+/** `323 passed, 0 failed, 3 inconclusive (2 distinct causes)`. */
+function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefined): string {
+  const { results } = end;
+  if (results.length === 0) return joined(['no seed finished', whyIncomplete(end)], '; ');
+  const { valid, unknown } = countOutcomes(results);
+  const failed = results.filter(({ verdict }) => verdict === 'invalid').length;
+  const errors = results.length - valid - unknown - failed;
+  const counts = [
+    `${count(valid)} passed, ${count(failed)} failed, ${count(unknown)} inconclusive`,
+    errors > 0 && `, ${counted(errors, 'harness error')}`,
+    causes > 0 && ` (${counted(causes, 'distinct cause')})`,
+  ];
+  const limit =
+    tolerance !== undefined &&
+    unknown > 0 &&
+    `${tolerance.exceeded ? 'above' : 'within'} the limit of ${tolerance.percent}% inconclusive`;
+  return joined([joined(counts, ''), limit, whyIncomplete(end)], '; ');
+}
+
+function whyIncomplete({ ending, trouble, missing = [] }: SoakEnd): string {
+  if (missing.length > 0) return `missing shards: ${missing.join(', ')}`;
+  if (ending === 'failed') return `the soak was aborted: ${trouble}`;
+  return ending === 'stopped' ? 'the soak was interrupted' : '';
 }
 
 /** Seeds of this session, and those of earlier ones that are not among them. */

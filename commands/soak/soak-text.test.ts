@@ -7,12 +7,12 @@ const PLAIN = { colour: false };
 describe('the summary of a soak', () => {
   it('says in a few lines what failed, how often, and how to see it again', () => {
     expect(renderSoakText(sampleSoakReport(), PLAIN)).toMatchInlineSnapshot(`
-      "seeds        12 of 12 (1..12), ledger
-      outcomes     8 valid, 1 hung, 3 invalid
-      time         16 min 30 s tested in 12 min 34 s, median 30× wall time
-      nemeses      none in 1 seed; 1 kind generated, the rarest random_kill in 11 seeds
-      determinism  11 seeds run twice, 0 with another trace
-      bound        3 failures in 11: 27 % of the seeds fail
+      "seeds          12 of 12 (1..12), ledger
+      outcomes       8 valid, 1 hung, 3 invalid
+      time           16 min 30 s tested in 12 min 34 s, median 30× wall time
+      nemeses        none in 1 seed; 1 kind used, the rarest random_kill in 11 seeds
+      determinism    11 seeds run twice, 0 with a different trace
+      bound          3 failures in 11: 27 % of the seeds fail
 
       ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
         seed 9 (also 11): npx wavetank run ledger --seed=9
@@ -22,7 +22,7 @@ describe('the summary of a soak', () => {
         seed 12: npx wavetank run ledger --seed=12
 
       ✗ invalid
-      4 of 12 seeds are not valid, in 3 ways
+      8 passed, 3 failed, 0 inconclusive, 1 harness error (3 distinct causes)
       report: store/index.html
       run it again: npx wavetank run ledger --seed=9
       "
@@ -36,7 +36,7 @@ describe('the summary of a soak', () => {
       /0 failures in 300: with 95 % confidence fewer than 1 % of the seeds fail/,
     );
     expect(text).toMatch(
-      /✓ valid\neach seed with a result is valid, 300 in all\nreport: store\/index.html\n$/,
+      /✓ valid\n300 passed, 0 failed, 0 inconclusive\nreport: store\/index.html\n$/,
     );
   });
 
@@ -44,7 +44,7 @@ describe('the summary of a soak', () => {
     const results = [sampleResult('1')];
     const report = sampleSoakReport(results, { ending: 'stopped', seeds: ['1', '2', '3'] });
     expect(renderSoakText(report, PLAIN)).toMatch(
-      /\? unknown\n.*then it was stopped\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
+      /\? unknown\n.*the soak was interrupted\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
     );
   });
 
@@ -55,7 +55,7 @@ describe('the summary of a soak', () => {
     });
     const lines = renderSoakText(sampleSoakReport(results), PLAIN).split('\n');
     expect(lines.length).toBeLessThan(40);
-    expect(lines.some((line) => /^and 90 more kinds in /.test(line))).toBe(true);
+    expect(lines.some((line) => /^and 90 more causes in /.test(line))).toBe(true);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(220);
   });
 });

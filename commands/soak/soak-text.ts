@@ -11,7 +11,9 @@ import { count, counted, factor, signed } from '../../reports/wording.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 
 /** Distinct failures that are shown; the rest is in `summary.json`. */
-const FAILURES_SHOWN = 10;
+export const FAILURES_SHOWN = 10;
+/** Inconclusive seeds that are listed; `summary.json` has all of them. */
+const SEEDS_SHOWN = 50;
 
 /** Seeds for each one in which a rare defect shows. */
 const RARE = 1000;
@@ -24,45 +26,62 @@ const RARE = 1000;
 export function renderSoakText(report: SoakReport, options: TextOptions): string {
   const { verdict, cause, index, resume, failures } = report;
   const shown = failures.slice(0, FAILURES_SHOWN).map((group) => failure(group, options));
-  const hidden = failures.length - shown.length;
-  if (hidden > 0)
-    shown.push(`and ${counted(hidden, 'more kind')} in ${report.folder}/summary.json`);
+  shown.push(...moreFailures(report));
+  const rows = summaryRows(report).map(([name, value]) => `${name.padEnd(15)}${oneLine(value)}`);
   const last = [painted(options, verdict, signed(verdict)), cause];
   if (index !== '') last.push(`report: ${index}`);
   if (resume !== '') last.push(`resume: ${resume}`);
   else if (failures[0]?.command) last.push(`run it again: ${failures[0].command}`);
-  return `${joined([figures(report), shown.join('\n'), last.join('\n')], '\n\n')}\n`;
+  return `${joined([rows.join('\n'), shown.join('\n'), last.join('\n')], '\n\n')}\n`;
+}
+
+/** A line that counts the failures that are not shown, if there are any. */
+export function moreFailures({ failures, folder }: SoakReport): string[] {
+  const hidden = failures.length - FAILURES_SHOWN;
+  return hidden > 0 ? [`and ${counted(hidden, 'more cause')} in ${folder}/summary.json`] : [];
 }
 
 const ENDINGS = {
   complete: '',
-  time: ', as many as the time allowed',
+  time: ', until the time limit',
   failure: ', until the first failure',
-  stopped: ', then stopped',
-  failed: ', then the soak could not go on',
+  stopped: ', interrupted',
+  failed: ', aborted',
 };
 
-function figures(report: SoakReport): string {
+type Row = readonly [name: string, value: string];
+
+/** What the soak tested, for the terminal and the job summary. */
+export function summaryRows(report: SoakReport): Row[] {
   const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
   const { done, asked, range, outcomes } = report.seeds;
   const seen = Object.entries(outcomes).filter(([, n]) => n > 0);
   const speed = `median ${factor(speedMedian)} wall time`;
   const { compared, mismatches } = determinism;
-  const twice = `${counted(compared, 'seed')} run twice, ${count(mismatches)} with another trace`;
-  const rows: [string, string][] = [
+  const twice = `${counted(compared, 'seed')} run twice, ${count(mismatches)} with a different trace`;
+  return [
     ['seeds', `${count(done)} of ${count(asked)} (${range}), ${report.case}${ENDINGS[ending]}`],
     ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
+    ...inconclusive(report),
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
     ...searched(report),
     ['nemeses', nemeses(report)],
     ['determinism', determinism.asked ? twice : 'not checked (--check-determinism)'],
     ['bound', bound(report)],
   ];
-  return rows.map(([name, value]) => `${name.padEnd(13)}${value}`).join('\n');
+}
+
+function inconclusive({ tolerance }: SoakReport): Row[] {
+  if (tolerance === undefined || tolerance.seeds.length === 0) return [];
+  const { seeds, allowed, percent } = tolerance;
+  const more = seeds.length > SEEDS_SHOWN ? ', … (all in summary.json)' : '';
+  const limit = `${count(allowed)} allowed by --max-inconclusive ${percent}%`;
+  const listed = `${seeds.slice(0, SEEDS_SHOWN).join(', ')}${more}`;
+  return [['inconclusive', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
 }
 
 /** Nothing, if no seed told: soaks of 0.1.0 did not. */
-function searched({ searched }: SoakReport): [string, string][] {
+function searched({ searched }: SoakReport): Row[] {
   const { cases, operations, faults, events } = searched;
   const names = Object.keys(cases);
   if (names.length === 0) return [];
@@ -81,15 +100,15 @@ function nemeses({ nemeses: { none = 0, ...generated } }: SoakReport): string {
   if (rarest === undefined) return without;
   const [name, n] = rarest;
   const rare = `the rarest ${name} in ${counted(n, 'seed')}`;
-  const some = `${counted(kinds.length, 'kind')} generated, ${rare}`;
+  const some = `${counted(kinds.length, 'kind')} used, ${rare}`;
   return none === 0 ? some : `${without}; ${some}`;
 }
 
 function bound({ bound: { judged, failures, rateBelow } }: SoakReport): string {
-  if (judged === 0) return 'no seed was judged: nothing can be said';
+  if (judged === 0) return 'none: no seed passed or failed';
   const seen = `${counted(failures, 'failure')} in ${count(judged)}`;
   if (rateBelow === undefined) return `${seen}: ${percent(failures / judged)} of the seeds fail`;
-  const missed = `a defect that shows in 1 of ${count(RARE)} was missed with a chance of`;
+  const missed = `a defect that affects 1 seed in ${count(RARE)} would be missed with probability`;
   return (
     `${seen}: with 95 % confidence fewer than ${percent(rateBelow)} of the seeds fail; ` +
     `${missed} ${percent((1 - 1 / RARE) ** judged)}`
@@ -107,13 +126,13 @@ function failure(group: FailureGroup, options: TextOptions): string {
   const more = group.count > 6 ? ', …' : '';
   const seeds = others.length === 0 ? '' : ` (also ${others.slice(0, 5).join(', ')}${more})`;
   const lines = [
-    `${head}  ${check}: ${shortened(oneLine(cause))}`,
+    `${head}  ${oneLine(check)}: ${shortened(oneLine(cause))}`,
     seededDefects && `seeded defect: ${seededDefects.join(', ')}`,
     smallest && `smallest, ${formatRunSize(smallest.after)}: ${smallest.command}`,
     ...(smallest ? describeNoReturn(smallest) : []),
     `seed ${first}${seeds}: ${command}`,
     report && `report: ${report}`,
-    also && `seen elsewhere as ${shortened(also.join('; '))}`,
+    also && `also reported as ${shortened(oneLine(also.join('; ')))}`,
   ];
   return joined(lines, '\n  ');
 }

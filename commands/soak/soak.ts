@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { lockFolder } from './folder-lock.ts';
-import { ResultsLog, type SeedResult, sortBySeed } from './results-log.ts';
+import { elapsedSeconds, ResultsLog, type SeedResult, sortBySeed } from './results-log.ts';
 import { recoverFinding, type SeedEnd, type SeedRunner } from './run-seed.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import type { SoakProgress } from './soak-progress.ts';
@@ -67,6 +67,8 @@ export interface SoakEnd {
   readonly ending: SoakEnding;
   /** Why it failed, if it did. */
   readonly trouble?: string;
+  /** Shards that a merge did not get, such as `3/8`. */
+  readonly missing?: readonly string[];
   /** Of all sessions, in the order in which they came. */
   readonly results: readonly SeedResult[];
   /** Wall time over all sessions. */
@@ -106,7 +108,7 @@ class Soak {
     taken: AbortSignal,
   ) {
     this.startedMs = request.now();
-    this.earlierSeconds = Math.max(0, ...log.results.map(({ soakSeconds }) => soakSeconds));
+    this.earlierSeconds = elapsedSeconds(log.results);
     // Each worker listens.
     setMaxListeners(0, this.end.signal, ...(request.kill === undefined ? [] : [request.kill]));
     if (request.stop.aborted) this.end.abort();

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
-import { sampleSoakReport } from '../../testing/samples/sample-soak.ts';
-import { githubNoteOfRun, githubNoteOfSoak } from './github.ts';
+import { githubNoteOfRun } from './github.ts';
 
 test('a failed run marks its job with the headline, on one line', () => {
   const report = sampleReport({ verdict: 'invalid' });
@@ -33,12 +32,13 @@ test('a valid run marks nothing', () => {
   expect(summary).toMatch(/^### ✓ valid: ledger/);
 });
 
-test('a soak marks its job with each kind of failure once', () => {
-  const { annotations } = githubNoteOfSoak(sampleSoakReport());
-  const titles = [...annotations.matchAll(/title=([^:]*)::/g)].map(([, title]) => title);
-  expect(titles).toEqual([
-    'ledger.total-zero%2C seed 9',
-    'ledger.acked-present%2C seed 10',
-    'worker%2C seed 12',
-  ]);
+test('control characters are made visible, and a command cannot close its code block', () => {
+  const hostile = 'x\u001b[2J\n::error::injected\r\u009b';
+  const headline = { sentence: hostile, violated: hostile, rule: hostile };
+  const report = { ...sampleReport({ verdict: 'invalid' }), headline, replayCommand: 'a\n```\nb' };
+  const { summary, annotations } = githubNoteOfRun(report);
+  expect(annotations).toMatch(/::x␛\[2J%0A::error::injected␍\\u9b\n$/);
+  expect(summary.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
+  expect(summary).not.toMatch(/^::/m);
+  expect(summary).toContain('````sh\na\n```\nb\n````');
 });

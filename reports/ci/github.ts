@@ -1,75 +1,69 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { SoakReport } from '../../commands/soak/soak-report.ts';
 import type { RunReport } from '../model/run-report.ts';
+import { printable } from '../text/printable.ts';
+import { oneLine } from '../text/terminal.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 
-/** Output of a command that GitHub shows in a workflow. */
+/** The result of a command, formatted for GitHub Actions. */
 export interface GithubNote {
-  /** Markdown for the page of the job. */
+  /** Markdown for the job summary. */
   readonly summary: string;
-  /** Workflow commands, one for each failure: they mark the job; empty if there is none. */
+  /** Workflow commands that annotate the job, one line per failure. */
   readonly annotations: string;
-}
-
-interface Failure {
-  readonly title: string;
-  readonly sentence: string;
-  readonly details: readonly string[];
-  readonly command: string;
 }
 
 export function githubNoteOfRun(report: RunReport): GithubNote {
   const { summary, headline } = report;
+  const { verdict } = summary;
   const title = `${summary.case} on ${summary.profile}, seed ${summary.seed}`;
-  if (headline === undefined) return note(summary.verdict, title, summary.cause, []);
+  if (headline === undefined) {
+    return { summary: jobSummary(verdict, title, [markdown(summary.cause)]), annotations: '' };
+  }
   const { sentence, violated, rule } = headline;
-  const broken = rule && `${violatedOrNot(summary.verdict)}: ${violated}, ${rule}.`;
+  const broken = rule && `${violatedOrNot(verdict)}: ${violated}, ${rule}.`;
   const details = [broken, seededDefects(summary)].filter((line) => line !== '');
-  const failure = { title, sentence, details, command: report.replayCommand };
-  return note(summary.verdict, title, '', [failure]);
-}
-
-/** A soak for GitHub: each kind of failure with the first seed that has it. */
-export function githubNoteOfSoak({ verdict, cause, ...soak }: SoakReport): GithubNote {
-  const failures = soak.failures.map((group) => ({
-    title: `${group.check}, seed ${group.seeds[0] ?? '?'}`,
-    sentence: group.cause,
-    details: group.count === 1 ? [] : [`Seen with ${group.count} seeds.`],
-    command: group.command,
-  }));
-  return note(verdict, `soak of ${soak.case}, seeds ${soak.seeds.range}`, cause, failures);
-}
-
-function note(verdict: VerdictKind, title: string, text: string, failures: Failure[]): GithubNote {
-  const level = verdict === 'invalid' ? 'error' : 'warning';
-  const parts = [
-    `### ${signed(verdict)}: ${markdown(title)}`,
-    ...(text === '' ? [] : [markdown(text)]),
-    ...failures.flatMap(({ sentence, details, command }) => [
-      `**${markdown(sentence)}**`,
-      ...details.map(markdown),
-      `\`\`\`sh\n${command}\n\`\`\``,
-    ]),
+  const blocks = [
+    `**${markdown(sentence)}**`,
+    ...details.map(markdown),
+    shellBlock(report.replayCommand),
   ];
   return {
-    summary: `${parts.join('\n\n')}\n`,
-    annotations: failures
-      .map(({ title: name, sentence }) => `::${level} title=${property(name)}::${data(sentence)}\n`)
-      .join(''),
+    summary: jobSummary(verdict, title, blocks),
+    annotations: annotation(verdict, title, sentence),
   };
 }
 
-/** Text that must not be taken for markup. */
-function markdown(text: string): string {
-  return text.replace(/[\\`*_{}[\]<>#|]/g, '\\$&').replace(/\s+/g, ' ');
+/** A heading with the verdict, followed by Markdown blocks. */
+export function jobSummary(verdict: VerdictKind, title: string, blocks: readonly string[]): string {
+  return `${[`### ${signed(verdict)}: ${markdown(title)}`, ...blocks].join('\n\n')}\n`;
 }
 
-/** The value of a workflow command, which ends with its line. */
-function data(text: string): string {
-  return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+/** An error annotation for a failure, a warning for anything else. */
+export function annotation(verdict: VerdictKind, title: string, message: string): string {
+  const level = verdict === 'invalid' ? 'error' : 'warning';
+  return `::${level} title=${escapeProperty(title)}::${escapeData(message)}\n`;
 }
 
-/** A property of one, which ends with a comma or two colons. */
-function property(text: string): string {
-  return data(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+/** Escapes text for Markdown: one line, no markup, control characters made visible. */
+export function markdown(text: string): string {
+  return oneLine(text)
+    .replace(/[\\`*_{}[\]<>#|~&$]/g, '\\$&')
+    .replace(/\s+/g, ' ');
+}
+
+/** A code block whose fence is longer than any run of backticks in the command. */
+export function shellBlock(command: string): string {
+  const longest = Math.max(2, ...(command.match(/`+/g) ?? []).map(({ length }) => length));
+  const fence = '`'.repeat(longest + 1);
+  return `${fence}sh\n${printable(command)}\n${fence}`;
+}
+
+/** A workflow command ends at the end of its line. */
+function escapeData(text: string): string {
+  return printable(text).replaceAll('%', '%25').replaceAll('\n', '%0A');
+}
+
+/** A property also ends at a comma or two colons. */
+function escapeProperty(text: string): string {
+  return escapeData(oneLine(text)).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }

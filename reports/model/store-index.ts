@@ -40,6 +40,8 @@ export interface IndexedRun extends Indexed {
 export interface IndexedSoak extends Indexed {
   readonly seeds: string;
   readonly outcomes: readonly (readonly [outcome: string, count: number])[];
+  /** Finished seeds whose runs were not saved, and so are not among the runs of the index. */
+  readonly unsavedSeeds: number;
   readonly failures: readonly IndexedFailure[];
   readonly summary: string;
   readonly folder: string;

@@ -26,8 +26,9 @@ const VERDICTS: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 
 function Page(data: StorePageData): JSX.Element {
   const { runs, runsOmitted, soaks } = data;
-  const size = `${counted(runs.length + runsOmitted, 'run')}, ${counted(soaks.length, 'soak')}`;
-  const causes = causesOf(runs);
+  const total = soaks.reduce((sum, soak) => sum + soak.unsavedSeeds, runs.length + runsOmitted);
+  const size = `${counted(total, 'run')}, ${counted(soaks.length, 'soak')}`;
+  const causes = causesOf(runs, soaks);
   return (
     <>
       <header>
@@ -36,7 +37,7 @@ function Page(data: StorePageData): JSX.Element {
         </h1>
       </header>
       {causes.length > 0 && (
-        <Section id="causes" title="Failures by cause" hint={`${count(causes.length)} different`}>
+        <Section id="causes" title="Failures by cause" hint={`${count(causes.length)} distinct`}>
           <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
         </Section>
       )}
@@ -46,15 +47,16 @@ function Page(data: StorePageData): JSX.Element {
   );
 }
 
-function Runs({ runs, runsOmitted }: StorePageData): JSX.Element {
+function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
   const [verdict, setVerdict] = useState<VerdictKind | undefined>(undefined);
   const [words, setWords] = useState('');
   const shown = runs.filter((run) => matches(run, verdict, words));
   const of = (kind: VerdictKind): number => runs.filter((run) => run.verdict === kind).length;
+  const unsaved = soaks.reduce((sum, soak) => sum + soak.unsavedSeeds, 0);
   const toggle = (kind: VerdictKind): void => setVerdict(verdict === kind ? undefined : kind);
   const tools = (
     <>
-      {VERDICTS.map((kind) => (
+      {VERDICTS.filter((kind) => of(kind) > 0).map((kind) => (
         <button type="button" aria-pressed={verdict === kind} onClick={() => toggle(kind)}>
           {signed(kind, `${count(of(kind))} ${kind}`)}
         </button>
@@ -64,7 +66,10 @@ function Runs({ runs, runsOmitted }: StorePageData): JSX.Element {
     </>
   );
   return (
-    <Section title="Runs" tools={tools}>
+    <Section title="Saved runs" tools={tools}>
+      {unsaved > 0 && (
+        <p class="soft">Soaks counted {counted(unsaved, 'more run')} without saving them.</p>
+      )}
       <Table id="runs" class="stack" columns={RUN_COLUMNS} rows={shown} />
       {runsOmitted > 0 && <p class="soft">{count(runsOmitted)} older runs are not on this page.</p>}
     </Section>
@@ -84,7 +89,7 @@ const commitOf = ({ commit }: IndexedRun) => commit && <code> {commit}</code>;
 
 const RUN_COLUMNS: Columns<IndexedRun> = [
   ['verdict', 'tight', verdictOf],
-  ['begun', 'tight', (run) => linkTo(run, moment(run.startedAt))],
+  ['started', 'tight', (run) => linkTo(run, formatTime(run.startedAt))],
   ['seed', 'num', (run) => run.seed],
   ['configuration', '', (run) => [`${run.case}, ${run.configuration}`, soakOf(run)]],
   ['simulated', 'num tight', (run) => span(run.simulatedSeconds * 1e6)],
@@ -95,15 +100,15 @@ const RUN_COLUMNS: Columns<IndexedRun> = [
 /** Causes of the failed runs, each once, with the shortest run that shows it. */
 const CAUSE_COLUMNS: Columns<Cause> = [
   ['verdict', 'tight', ({ latest }) => verdictOf(latest)],
-  ['runs', 'num', (cause) => count(cause.count)],
+  ['saved runs', 'num', (cause) => count(cause.count)],
   ['cause', 'wide', ({ smallest: run }) => [linkTo(run, short(run.cause)), seeded(run.defects)]],
-  ['latest', 'tight', ({ latest }) => moment(latest.startedAt)],
-  ['since', 'tight', ({ first }) => [moment(first.startedAt), commitOf(first)]],
+  ['latest', 'tight', ({ latest }) => formatTime(latest.startedAt)],
+  ['first seen', 'tight', ({ first }) => [formatTime(first.startedAt), commitOf(first)]],
   ['last 14 days', 'tight', trend],
 ];
 
 /** ISO 8601 without the letters between, to the second; UTC, as the folders are named. */
-function moment(iso: string): string {
+function formatTime(iso: string): string {
   return iso.slice(0, 19).replace('T', ' ');
 }
 
@@ -114,10 +119,10 @@ function trend({ daily }: Cause): JSX.Element {
     const height = times === 0 ? 1 : Math.max(3, (20 * times) / most);
     return <rect key={day} x={day * 6} y={20 - height} width={5} height={height} />;
   });
-  const spoken = `failures on each of the last ${daily.length} days: ${daily.join(', ')}`;
+  const label = `failures on each of the last ${daily.length} days: ${daily.join(', ')}`;
   return (
-    <svg class="trend" viewBox={`0 0 ${daily.length * 6} 20`} role="img" aria-label={spoken}>
-      <title>{spoken}</title>
+    <svg class="trend" viewBox={`0 0 ${daily.length * 6} 20`} role="img" aria-label={label}>
+      <title>{label}</title>
       {bars}
     </svg>
   );

@@ -6,7 +6,8 @@ import { type Job, Queue, QueueEvents } from 'bullmq';
 import type { Redis } from 'ioredis';
 import { UsageError } from '../../../runner/settings/usage-error.ts';
 import { runsIn } from '../../../runner/store/run-folder.ts';
-import { adopt, adoptRuns, inProject } from '../plan-files.ts';
+import { inProject, sourceRenames } from '../plan-files.ts';
+import { relocateRun, renamePaths } from '../relocate-run.ts';
 import { resultWithoutRun, type SeedEnd, type SeedRequest, type SeedRunner } from '../run-seed.ts';
 import type { SoakPlan, SoakRecord } from '../soak-folder.ts';
 import { withoutCredentials } from './redis-address.ts';
@@ -129,12 +130,12 @@ export class QueuedSeeds implements SeedRunner {
       return resultWithoutRun(data.seed, plan, out, outcome, failedReason);
     }
     const { end, files, project } = returnvalue;
-    const there = inProject(this.plan, project);
+    const sources = sourceRenames(inProject(this.plan, project), plan);
     unpackFiles(out, files);
-    adoptRuns(runsIn(out), there, plan);
+    for (const run of runsIn(out)) relocateRun(run, sources);
     // From here on it is in the ledger, or taken up from its files.
     void this.queue.remove(job.id ?? '').catch(() => {});
-    return { ...adopt(end, there, plan), runDir: join(out, end.runDir) };
+    return { ...renamePaths(end, sources), runDir: join(out, end.runDir) };
   }
 
   /** Whether no worker had begun the seed. If one had, the caller waits for its answer. */

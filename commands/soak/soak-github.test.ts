@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
+import { githubNoteOfSoak } from './soak-github.ts';
+
+test('a soak annotates its job once per distinct failure, with an error only if invalid', () => {
+  const { annotations } = githubNoteOfSoak(sampleSoakReport());
+  expect(annotations.match(/^::\w+ title=[^:]*/gm)).toEqual([
+    '::error title=ledger.total-zero%2C seed 9',
+    '::error title=ledger.acked-present%2C seed 10',
+    '::warning title=worker%2C seed 12',
+  ]);
+});
+
+test('the job summary says what was tested, what failed and where the report is', () => {
+  const report = sampleSoakReport();
+  const failures = report.failures.map((group) => ({ ...group, report: 'runs/9/report.html' }));
+  const { summary } = githubNoteOfSoak({ ...report, failures });
+  expect(summary).toContain('8 passed, 3 failed, 0 inconclusive, 1 harness error');
+  expect(summary).toContain('- **time:** 16 min 30 s tested in 12 min 34 s');
+  expect(summary).toContain('**✗ invalid ×2** ledger.total-zero: summed to -298');
+  expect(summary).toContain('Seed 9, report: runs/9/report.html');
+});
+
+test('a check name or a cause cannot inject workflow commands or control characters', () => {
+  const hostile = 'x\u001b[2J\n::error::injected\r\u0007';
+  const results = [sampleResult('1', { outcome: 'invalid', check: hostile, cause: hostile })];
+  const { summary, annotations } = githubNoteOfSoak(sampleSoakReport(results));
+  expect(annotations.split('\n')).toHaveLength(2);
+  expect(summary).not.toMatch(/^::/m);
+  expect(`${summary}${annotations}`.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
+});
