@@ -1,11 +1,10 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { renderText } from '../reports/text/text.ts';
+import { count } from '../reports/wording.ts';
 import { optimiseEarly } from '../runner/run/compiler.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
-import { progressOn, SILENT } from '../runner/run/progress.ts';
+import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
@@ -16,39 +15,19 @@ import { tellGithub } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
 import { type OutputFlags, printResult, type RunFlags, warn } from './shared/outcome.ts';
 import { addToIndex } from './soak/write-index.ts';
-
-/** Tells the second process that it is one. */
-const MARK = 'WAVETANK_HAS_PARENT';
-/** From so many accounts on their import keeps a process busy for longer than a person waits. */
-const MANY_ACCOUNTS = 500_000;
-/** Time for the process to end by itself, with the exit code of its verdict; wall ms. */
-const GRACE_MS = 300;
-
-/** Gives this very command to a process of its own, and ends it when asked a second time. */
-async function listenFor(): Promise<number> {
-  const [program = '', ...args] = process.argv;
-  // A process that npx has started ends with its parent.
-  const env = { ...process.env, [MARK]: '1', npm_lifecycle_event: 'npx' };
-  const child = spawn(program, [...process.execArgv, ...args], { stdio: 'inherit', env });
-  const ask = (): boolean => child.kill('SIGINT');
-  const interrupt = new Interrupt(ask, false, () => {
-    ask();
-    setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
-  });
-  const [code] = await once(child, 'exit');
-  interrupt.dispose();
-  return code ?? EXIT.unknown;
-}
+import { attachToSupervisor, isSupervised, MANY_ACCOUNTS, supervise } from './supervised-run.ts';
 
 /** `wavetank run`: runs a case, prints the result, and returns the verdict's exit code. */
 export async function runCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
   const { options, out } = await resolve(caseName, flags);
-  // A busy process hears no signal: it needs a parent that listens.
-  const isBusy = (options.caseOverrides.accounts ?? 0) >= MANY_ACCOUNTS;
-  if (isBusy && options.target === undefined && process.env[MARK] === undefined) return listenFor();
-  const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);
+  const { accounts = 0 } = options.caseOverrides;
+  const isLarge = accounts >= MANY_ACCOUNTS && options.target === undefined;
+  if (isLarge && !isSupervised()) return supervise();
+  const shown = flags.quiet === true ? SILENT : progressOn(process.stderr);
+  const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${options.case}, seed ${options.seed}`);
-  // Mistakes and the first line do not wait for the simulator.
+  if (isLarge) progress.say(`loading ${count(accounts)} accounts`);
+  // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../runner/run/run.ts');
   optimiseEarly();
   let exitCode: number = EXIT.unknown;
@@ -79,13 +58,25 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   return report.summary.exitCode;
 }
 
+/** Tells the parent process when the setup phase is over. */
+function reportingToSupervisor(progress: Progress): Progress {
+  const loaded = attachToSupervisor();
+  return {
+    ...progress,
+    update(state) {
+      if (state.safety !== undefined) loaded();
+      progress.update(state);
+    },
+  };
+}
+
 /**
  * `wavetank replay`. Exit code 0 if the trace is the same, 1 if it is not. For a run of another
  * trace version, the outcome decides instead.
  */
 export async function replayCommand(run: string, flags: OutputFlags & OutFlags): Promise<number> {
   const folder = await runNamed(run, flags);
-  // Mistakes are answered before the simulator is loaded.
+  // Imported late, so that usage errors appear at once.
   const { replay, replayAnswer } = await import('../runner/run/replay.ts');
   optimiseEarly();
   const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);

@@ -105,15 +105,35 @@ test('Ctrl-C ends a run at its next step, and leaves a report that can be replay
   expect([again.exitCode, again.stdout.split(':')[0]]).toEqual([0, 'same']);
 });
 
-test('the second Ctrl-C ends a run at once, even while it fills ten million accounts', async () => {
-  const running = wavetank(['run', 'ledger', ...CALM.slice(0, -1), '--accounts', '10000000']);
-  await new Promise((resolve) => running.stderr?.once('data', resolve));
-  // The tables are made by then, and the import keeps the process busy.
-  await sleep(3000);
-  running.kill('SIGINT');
-  await sleep(1200);
-  running.kill('SIGINT');
-  const askedMs = Date.now();
-  expect((await running).exitCode).toBe(3);
-  expect(Date.now() - askedMs).toBeLessThan(3000);
+describe('a run that is busy loading ten million accounts', () => {
+  /** Wrapped, because awaiting the process itself would wait for its exit. */
+  async function loading() {
+    const running = wavetank(['run', 'ledger', ...CALM.slice(0, -1), '--accounts', '10000000']);
+    await new Promise((resolve) => running.stderr?.once('data', resolve));
+    // The tables exist by then, and the import blocks the event loop.
+    await sleep(2000);
+    return { running };
+  }
+
+  test('ends at once on the second Ctrl-C', async () => {
+    const { running } = await loading();
+    running.kill('SIGINT');
+    await sleep(1200);
+    running.kill('SIGINT');
+    const askedMs = Date.now();
+    expect((await running).exitCode).toBe(3);
+    expect(Date.now() - askedMs).toBeLessThan(1500);
+  });
+
+  // The result settles only when the child has closed the pipes that it shares with its parent.
+  test.each([
+    ['SIGTERM', { exitCode: 3 }],
+    ['SIGKILL', { signal: 'SIGKILL' }],
+  ] as const)('leaves no process behind after one %s', async (signal, result) => {
+    const { running } = await loading();
+    running.kill(signal);
+    const askedMs = Date.now();
+    expect(await running).toMatchObject(result);
+    expect(Date.now() - askedMs).toBeLessThan(8000);
+  });
 });

@@ -20,6 +20,12 @@ export const NEMESIS_MODES = ['round-robin', 'overlap'] as const;
 
 export type NemesisMode = (typeof NEMESIS_MODES)[number];
 
+/** The most faults that a run can keep and a report can show. */
+export const MAX_FAULTS = 100_000;
+
+/** The nemeses would generate more than `MAX_FAULTS` faults. */
+export class PlanTooLarge extends Error {}
+
 export interface PlanRequest {
   /** In the order of the command line. Empty: nothing goes wrong. */
   readonly nemeses: readonly Nemesis[];
@@ -45,9 +51,11 @@ export function makePlan(request: PlanRequest): Plan {
   const { mode, nemeses, lengthUs } = request;
   // On its own, one that is named twice acts once.
   const teams = mode === 'overlap' ? [...new Set(nemeses)].map((each) => [each]) : [nemeses];
+  let faults: PlannedFault[] = [];
+  for (const team of teams)
+    faults = faults.concat(inTurn(team, request, MAX_FAULTS - faults.length));
   return {
-    faults: teams
-      .flatMap((team) => inTurn(team, request))
+    faults: faults
       // Everything is healed when the safety phase ends.
       .map((fault) => (fault.untilUs <= lengthUs ? fault : { ...fault, untilUs: lengthUs }))
       .filter((fault) => fault.atUs < lengthUs)
@@ -59,7 +67,7 @@ export function makePlan(request: PlanRequest): Plan {
  * The nemeses take turns, one at a time, in the order given, for ever; the next begins when the
  * round of the one before is over (tipocket's `dispatchNemesis`).
  */
-function inTurn(nemeses: readonly Nemesis[], request: PlanRequest): PlannedFault[] {
+function inTurn(nemeses: readonly Nemesis[], request: PlanRequest, room: number): PlannedFault[] {
   const { mode, topology, stream, lengthUs } = request;
   const faults: PlannedFault[] = [];
   const rounds = new Map<string, number>();
@@ -85,6 +93,7 @@ function inTurn(nemeses: readonly Nemesis[], request: PlanRequest): PlannedFault
       }
       faults.push({ ...fault, fault: kind, parameters: given, nemesis: name });
     }
+    if (faults.length > room) throw new PlanTooLarge();
     startUs = made.untilUs;
     if (mode === 'overlap') startUs += stream(`${label}/rest`).nextInt(REST_SECONDS) * SECOND_US;
   }

@@ -1,7 +1,7 @@
 import { ANY_SIZE } from '../../nemesis/targets.ts';
 import { parseClusterAddress } from '../../runner/settings/address.ts';
 import { readPlan } from '../../runner/settings/plan-file.ts';
-import { readText } from '../../runner/settings/read-text.ts';
+import { FILE_LIMITS, readText } from '../../runner/settings/read-text.ts';
 import { durationOf } from '../../runner/settings/scalar.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -22,7 +22,7 @@ export interface ExportFlags {
 export async function exportCommand(flags: ExportFlags): Promise<number> {
   const { chaosMesh: file } = flags;
   const lengthUs = parseFlag('run-time', durationOf(1_000_000), flags.runTime) ?? 0;
-  const plan = readPlan(file, readText('--chaos-mesh', file), ANY_SIZE, lengthUs);
+  const plan = readPlan(file, readText('--chaos-mesh', file, FILE_LIMITS.plan), ANY_SIZE, lengthUs);
   const { yaml, unsupported } = toChaosMesh(plan, await whereOf(flags));
   const left = unsupported.map((line) => `Chaos Mesh does not support ${line}`).join('\n');
   if (unsupported.length > 0 && flags.skipUnsupported !== true) {

@@ -11,7 +11,7 @@ import {
   settingsFor,
   topologyFor,
 } from '../../runner/settings/options.ts';
-import { isThere, readText } from '../../runner/settings/read-text.ts';
+import { FILE_LIMITS, isThere, readText } from '../../runner/settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
@@ -45,7 +45,7 @@ export async function resolve(caseName: string | undefined, flags: RunFlags): Pr
   const options = await withTopology(resolveOptions(named, settings, drawSeed));
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
   if (flags.plan === undefined) return { options, out };
-  const text = readText('--plan', flags.plan);
+  const text = readText('--plan', flags.plan, FILE_LIMITS.plan);
   const { readPlan } = await import('../../runner/settings/plan-file.ts');
   const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs);
   return { options: { ...options, plan }, out };

@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { withDoubleDashes, withoutTipocketFlags } from './arguments.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { readArguments } from './arguments.ts';
+import { parseSettings } from './parse-flags.ts';
 
 function understood(line: string) {
-  return withoutTipocketFlags(withDoubleDashes(line.split(' ')));
+  return readArguments(line.split(' '));
 }
 
 describe('a command line of tipocket', () => {
@@ -21,19 +23,42 @@ describe('a command line of tipocket', () => {
     expect(ignored.slice(0, 4)).toEqual(['-client', '-delNS', '-failpoint.tidb', '-hub']);
   });
 
-  test('may have values and switches apart from their flags', () => {
+  test('may give a value as the next argument, but not to a switch', () => {
     expect(understood('run -purge -request-count 10000 -cdc.log x -round 2 ledger').args).toEqual([
       'run',
       'ledger',
     ]);
   });
 
-  test('may say the version by an image', () => {
+  test('may select the version by an image', () => {
     expect(understood('run -image-version=v6.5.0').args).toEqual(['run', '--tidb-version=v6.5.0']);
     expect(understood('run -tidb-image hub/pingcap/tidb:v8.5.0').args).toEqual([
       'run',
       '--tidb-version=v8.5.0',
     ]);
+  });
+
+  test.each([
+    ['bank -pessimistic', 'bank --txn-mode=pessimistic', ''],
+    ['bank -pessimistic=false', 'bank --txn-mode=optimistic', ''],
+    ['-long-txn bank2 -contention high -interval 2s', 'bank2', '-interval -long-txn -contention'],
+    ['ledger -interval=2s', 'ledger --interval=2s', ''],
+    ['rw-register -read-lock= -txn-mode=mixed', 'rw-register --read-lock=none', '-txn-mode=mixed'],
+    ['rw-register --read-lock=', 'rw-register --read-lock=', ''],
+    ['-cdc.enable-kafka bank', 'bank', '-cdc.enable-kafka'],
+  ])('follows or reports the flags of a case: %s', (line, args, ignored) => {
+    const found = understood(`run ${line}`);
+    expect([found.args.join(' '), found.ignored.join(' ')]).toEqual([`run ${args}`, ignored]);
+  });
+
+  test('may spell the read lock in SQL', async () => {
+    expect(parseSettings({ readLock: 'FOR UPDATE' })).toEqual({ readLock: 'for-update' });
+    const flags = ['-table-count=5', '-read-lock=FOR UPDATE', '-txn-mode=pessimistic'];
+    const planned = await wavetankIn('.', 'plan', 'list-append', ...flags, '--no-config');
+    expect(planned).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringMatching(/: -table-count$/),
+    });
   });
 
   test('ends at --', () => {

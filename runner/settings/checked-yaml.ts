@@ -1,17 +1,17 @@
-import { type Document, isMap, isNode, LineCounter, type Node, parseDocument, visit } from 'yaml';
+import { type Document, isMap, isNode } from 'yaml';
 import * as z from 'zod';
+import { clipped, listProblems, MAX_PROBLEMS, parseYaml } from './parse-yaml.ts';
 import { readScalar, type Scalar } from './scalar.ts';
-import { UsageError } from './usage-error.ts';
 
 /**
- * YAML that a person wrote, checked against a schema. Every complaint is one line that starts with
- * `file:line:column` and says what was expected, because a person will go there and change it.
+ * Validates hand-written YAML against a schema. Each problem is one line that starts with
+ * `file:line:column` and says what was expected.
  */
 
-/** A place in a document: keys of maps, indices of lists. */
+/** A location in a document: map keys and list indices. */
 type Path = readonly PropertyKey[];
 
-/** The schema of one value that stands in the file as a plain scalar. */
+/** The schema of a value that is written as a plain scalar. */
 export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
   return z.unknown().transform((value, context): T => {
     const isScalar = ['string', 'number', 'bigint', 'boolean'].includes(typeof value);
@@ -24,9 +24,9 @@ export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
 }
 
 /**
- * Reads a text as YAML; throws a `UsageError` with one line for each thing that is wrong.
+ * Parses and validates YAML. Throws a `UsageError` with one line for each problem.
  *
- * @param meant the key that a person may mean by an unknown one
+ * @param meant suggests a known key for an unknown one
  */
 export function readCheckedYaml<T>(
   file: string,
@@ -34,64 +34,20 @@ export function readCheckedYaml<T>(
   schema: z.ZodType<T>,
   meant: KeyMeant = () => undefined,
 ): CheckedYaml<T> {
-  const lineCounter = new LineCounter();
-  // Whole numbers as bigint: a seed has more digits than a double can hold.
-  const document = parseDocument(text, { lineCounter, prettyErrors: false, intAsBigInt: true });
-  const complain = (offset: number, message: string): string => {
-    const { line, col } = lineCounter.linePos(offset);
-    return `${file}:${line}:${col} ${message}`;
-  };
+  const { document, at } = parseYaml(file, text);
   const locate = (path: Path, message: string): string =>
-    complain(offsetOf(document, path), path.length === 0 ? message : `${dotted(path)}: ${message}`);
-  const unreadable = unreadableParts(document, text);
-  if (unreadable.length > 0) {
-    throw new UsageError(unreadable.map(([at, message]) => complain(at, message)).join('\n'));
-  }
+    at(offsetOf(document, path), path.length === 0 ? message : `${dotted(path)}: ${message}`);
   const result = schema.safeParse(document.toJS({ maxAliasCount: -1 }) ?? {});
   if (result.success) return { value: result.data, locate };
-  const complaints = result.error.issues
-    .flatMap((issue) => explain(issue, schema, document, meant))
+  const problems = result.error.issues.flatMap((issue) => explain(issue, schema, document, meant));
+  // Finding an offset scans the keys of its map, so only the problems that are listed are sorted.
+  const listed = problems
+    .splice(0, MAX_PROBLEMS)
     .sort((a, b) => offsetOf(document, a.path) - offsetOf(document, b.path));
-  throw new UsageError(complaints.map(({ path, message }) => locate(path, message)).join('\n'));
+  throw listProblems([...listed, ...problems], ({ path, message }) => locate(path, message));
 }
 
-/** Errors of YAML; else nodes that it accepts and no person can read: offset, and remedy. */
-function unreadableParts(document: Document, text: string): [offset: number, message: string][] {
-  if (document.errors.length > 0) {
-    const tab = text.search(/^ *\t/m);
-    if (tab >= 0) return [[tab, 'this line is indented with a tab: use spaces']];
-    return document.errors.map(({ pos, message }) => [pos[0], message]);
-  }
-  const found: [number, string][] = [];
-  /** The latest value of each name: an alias stands for the one before it. */
-  const named = new Map<string, Node>();
-  const gone = new Set<string>();
-  const keep = (_: unknown, node: Node & { readonly anchor?: string }): void => {
-    if (node.anchor !== undefined) named.set(node.anchor, node);
-  };
-  visit(document, {
-    Collection: keep,
-    Alias(_, node) {
-      const { source, range } = node;
-      const meant = named.get(source);
-      // The library would look through the whole document for each of them.
-      if (meant !== undefined) Object.assign(node, { resolve: () => meant });
-      if (meant !== undefined || gone.has(source)) return;
-      gone.add(source);
-      const remedy = `*${source} refers to &${source}, which does not exist: write out its value`;
-      found.push([range?.[0] ?? 0, remedy]);
-    },
-    Scalar(key, node) {
-      keep(key, node);
-      const { value, range } = node;
-      if (typeof value !== 'string' || !value.includes('\ufffd')) return;
-      found.push([range?.[0] ?? 0, 'the file is not in UTF-8: save it as UTF-8']);
-    },
-  });
-  return found;
-}
-
-/** The value, and a way to complain about a part of it later, when more is known. */
+/** The value, and a way to locate problems that later validation finds. */
 export interface CheckedYaml<T> {
   readonly value: T;
   /** `file:line:column path: message`. */
@@ -109,10 +65,10 @@ function explain(
   const { path } = issue;
   if (issue.code === 'unrecognized_keys') {
     const known = keysAt(schema, path).join(', ');
-    return issue.keys.map((key) => {
-      const near = meant(key);
+    return issue.keys.map((key, index) => {
+      const near = index < MAX_PROBLEMS ? meant(clipped(key)) : undefined;
       const hint = near === undefined ? `expected one of ${known}` : `did you mean ${near}?`;
-      return { path: [...path, key], message: `unknown key "${key}": ${hint}` };
+      return { path: [...path, key], message: `unknown key "${clipped(key)}": ${hint}` };
     });
   }
   if (issue.code === 'invalid_key') return issue.issues.map(({ message }) => ({ path, message }));
@@ -126,7 +82,7 @@ const TYPES: Readonly<Record<string, string>> = {
   object: 'a block of keys',
   record: 'a block of keys',
   array: 'a list',
-  string: 'a text',
+  string: 'a string',
 };
 
 function keysAt(schema: z.ZodType, path: Path): string[] {
@@ -142,7 +98,7 @@ function unwrapped(schema: unknown): unknown {
   return schema instanceof z.ZodOptional ? unwrapped(schema.unwrap()) : schema;
 }
 
-/** Where a path's key stands, or its value in a list, or the nearest thing above it. */
+/** The offset of a path's key, of its value in a list, or else of its parent. */
 function offsetOf(document: Document, path: Path): number {
   const parent = path.length <= 1 ? document.contents : document.getIn(path.slice(0, -1), true);
   const pair = isMap(parent)
@@ -154,7 +110,9 @@ function offsetOf(document: Document, path: Path): number {
 }
 
 function dotted(path: Path): string {
-  const parts = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`));
+  const parts = path.map((key) =>
+    typeof key === 'number' ? `[${key}]` : `.${clipped(String(key))}`,
+  );
   return parts.join('').replace(/^\./, '');
 }
 
@@ -162,5 +120,5 @@ function show(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object') return 'a block of keys';
-  return typeof value === 'string' ? `"${value}"` : String(value);
+  return typeof value === 'string' ? `"${clipped(value)}"` : clipped(String(value));
 }

@@ -1,19 +1,33 @@
 import { Rng } from '../../cluster/sim/rng.ts';
 import { findNemesis } from '../../nemesis/index.ts';
-import { makePlan, type Plan } from '../../nemesis/plan.ts';
+import { MAX_FAULTS, makePlan, type Plan, PlanTooLarge } from '../../nemesis/plan.ts';
+import { count } from '../../reports/wording.ts';
+import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';
+import { UsageError } from './usage-error.ts';
 
-/** The plan given by hand, or the one that nemeses, topology and seed decide. */
+/**
+ * The plan that was given, or else the one generated from the nemeses, the topology and the seed.
+ * Throws a `UsageError` if it would have too many faults.
+ */
 export function decidePlan(
   options: RunOptions,
   nemeses = options.nemeses.flatMap((name) => findNemesis(name) ?? []),
 ): Plan {
   if (options.plan !== undefined) return options.plan;
-  return makePlan({
-    nemeses,
-    mode: options.nemesisMode,
-    topology: topologyFor(options),
-    lengthUs: options.runTimeUs,
-    stream: (label) => new Rng(options.seed, label),
-  });
+  try {
+    return makePlan({
+      nemeses,
+      mode: options.nemesisMode,
+      topology: topologyFor(options),
+      lengthUs: options.runTimeUs,
+      stream: (label) => new Rng(options.seed, label),
+    });
+  } catch (error) {
+    if (!(error instanceof PlanTooLarge)) throw error;
+    throw new UsageError(
+      `--run-time=${formatDuration(options.runTimeUs)}: a plan has at most ${count(MAX_FAULTS)} ` +
+        'faults, and these nemeses would generate more: shorten the run time',
+    );
+  }
 }

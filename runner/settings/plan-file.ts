@@ -1,11 +1,12 @@
 import * as z from 'zod';
 import type { AwaitedEvent, PlannedFault, UncheckedFault } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/fault-kinds.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import { MAX_FAULTS, type Plan } from '../../nemesis/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import { readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { DURATION_EXPECTED, parseDuration, SECOND_US } from './duration.ts';
+import { clipped, listProblems } from './parse-yaml.ts';
 import { durationOf, type Scalar, someText, wholeNumber } from './scalar.ts';
 import { splitList } from './settings.ts';
 import { UsageError } from './usage-error.ts';
@@ -15,8 +16,7 @@ import { UsageError } from './usage-error.ts';
  * Every fault says all about itself, so each can be deleted, copied or moved.
  */
 
-/** Faults that a run can keep and a report can show. */
-const MOST_FAULTS = 100_000;
+const TOO_MANY = `a plan has at most ${MAX_FAULTS.toLocaleString('en')} faults`;
 
 const NAME = someText('a name');
 const TIME = scalarSchema(durationOf(0)).optional();
@@ -55,15 +55,17 @@ const FILE = z.strictObject({
  * line for each mistake, whether in the text or in the faults that it asks for.
  */
 export function readPlan(file: string, text: string, topology: Topology, lengthUs: number): Plan {
+  // Parsing that many would take many seconds.
+  const keys = text.replace(/#.*/g, '').match(/\bfault"?:/g) ?? [];
+  if (keys.length > MAX_FAULTS) throw new UsageError(`${file}: ${TOO_MANY}: remove some`);
   const { value, locate } = readCheckedYaml(file, text, FILE);
   // By their text: a fault that was copied and left as it is asks for nothing more.
   const byText = new Map<string, { readonly fault: UncheckedFault; readonly index: number }>();
   let count = 0;
   for (const [index, written] of value.faults.entries()) {
     count += timesOf(written, lengthUs) * splitList(written.target).length;
-    if (count > MOST_FAULTS) {
-      const most = MOST_FAULTS.toLocaleString('en');
-      const message = `a plan has at most ${most} faults: repeat them less often, or shorten the run time`;
+    if (count > MAX_FAULTS) {
+      const message = `${TOO_MANY}: repeat them less often, or shorten the run time`;
       throw new UsageError(locate(['faults', index], message));
     }
     for (const fault of faultsOf(written, lengthUs)) {
@@ -84,10 +86,10 @@ export function readPlan(file: string, text: string, topology: Topology, lengthU
     const faults = plan.faults.filter((each): each is PlannedFault => isFaultName(each.fault));
     return { faults: faults.sort((a, b) => a.atUs - b.atUs || a.untilUs - b.untilUs) };
   }
-  const lines = problems.map(({ index, field, message }) =>
-    locate(['faults', index, field], message),
+  const distinct = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
+  throw listProblems([...distinct.values()], ({ index, field, message }) =>
+    locate(['faults', index, field], clipped(message, 1000)),
   );
-  throw new UsageError([...new Set(lines)].join('\n'));
 }
 
 function missingTimes(fault: WrittenFault, index: number): PlanProblem[] {

@@ -1,7 +1,13 @@
-import { lstatSync, readFileSync } from 'node:fs';
+import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
 import { UsageError } from './usage-error.ts';
 
-/** Messages for people in place of the system's codes. */
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+/** Largest files that are read, in bytes. YAML takes some hundred times its size to parse. */
+export const FILE_LIMITS = { settings: 256 * KIB, plan: 32 * MIB } as const;
+
+/** Readable messages for the system's error codes. */
 const REASONS: Readonly<Record<string, (file: string) => string>> = {
   ENOENT: (file) =>
     isThere(file) ? `${file} is a link to a file that does not exist` : `no file ${file}`,
@@ -11,24 +17,47 @@ const REASONS: Readonly<Record<string, (file: string) => string>> = {
 };
 
 /**
- * The text of a file that a person named, as editors on any system save it: lines may end as on any
- * of them, and a web page may have made blanks unbreakable. Throws a `UsageError`.
+ * Reads a file that the user named, with any line endings. No-break spaces, as copied from a web
+ * page, become spaces. Throws a `UsageError`.
  *
- * @param flag that named the file: `--plan`
+ * @param flag the flag that named the file, such as `--plan`
  */
-export function readText(flag: string, file: string): string {
-  return readExactly(flag, file).replaceAll(/\r\n?/g, '\n').replaceAll('\u00a0', ' ');
+export function readText(flag: string, file: string, maxBytes?: number): string {
+  return readExactly(flag, file, maxBytes).replaceAll(/\r\n?/g, '\n').replaceAll('\u00a0', ' ');
 }
 
-/** Every character of a file that a person named, in UTF-8 or UTF-16. Throws a `UsageError`. */
-export function readExactly(flag: string, file: string): string {
-  let bytes: Uint8Array<ArrayBuffer>;
+/** Reads a file in UTF-8 or UTF-16 without changing any character. Throws a `UsageError`. */
+export function readExactly(flag: string, file: string, maxBytes = FILE_LIMITS.settings): string {
+  let bytes: Uint8Array;
   try {
-    bytes = new Uint8Array(readFileSync(file));
+    bytes = readAtMost(file, maxBytes + 1);
   } catch (error) {
     throw new UsageError(`${flag}: ${whyUnread(file, error)}`);
   }
+  if (bytes.length > maxBytes) {
+    const limit = maxBytes < MIB ? `${maxBytes / KIB} KiB` : `${maxBytes / MIB} MiB`;
+    throw new UsageError(
+      `${flag}: ${file} is larger than the limit of ${limit}: is it the right file?`,
+    );
+  }
   return new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
+
+/** Counts while reading, because a pipe has no size. */
+function readAtMost(file: string, maxBytes: number): Uint8Array {
+  const bytes = new Uint8Array(maxBytes);
+  const descriptor = openSync(file, 'r');
+  try {
+    let length = 0;
+    while (length < maxBytes) {
+      const read = readSync(descriptor, bytes, length, maxBytes - length, null);
+      if (read === 0) break;
+      length += read;
+    }
+    return bytes.subarray(0, length);
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /** Why a file could not be read, given the system's error. */
@@ -38,7 +67,7 @@ export function whyUnread(file: string, error: unknown): string {
   return REASONS[code]?.(file) ?? `cannot read ${file}: ${message}`;
 }
 
-/** Whether there is anything under this name, if only a link that leads nowhere. */
+/** Whether the path exists, even as a dangling link. */
 export function isThere(path: string): boolean {
   try {
     lstatSync(path);
@@ -48,7 +77,7 @@ export function isThere(path: string): boolean {
   }
 }
 
-/** The text begins with an ASCII character, so a zero beside it tells UTF-16 without a mark. */
+/** The text starts with an ASCII character, so a zero byte reveals UTF-16 without a BOM. */
 export function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';

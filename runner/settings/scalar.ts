@@ -69,9 +69,9 @@ export function durationOf(minUs: number): Scalar<number> {
   };
 }
 
-/** One of a few words; capitals and underscores for dashes are no reason to refuse one. */
+/** One of a few words. Case is ignored, and an underscore or a space may stand for a dash. */
 export function oneOf<const T extends string>(words: readonly T[]): Scalar<T> {
-  const simple = (word: string): string => word.toLowerCase().replaceAll('_', '-');
+  const simple = (word: string): string => word.toLowerCase().replaceAll(/[_ ]/g, '-');
   return {
     expected: `one of ${words.join(', ')}`,
     parse: (text) => words.find((word) => simple(word) === simple(text)),

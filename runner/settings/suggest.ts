@@ -4,6 +4,7 @@ import { UsageError } from './usage-error.ts';
 export function nearMatches(word: string, candidates: readonly string[]): string[] {
   const limit = Math.max(2, Math.floor(word.length / 3));
   return candidates
+    .filter(({ length }) => Math.abs(length - word.length) <= limit)
     .map((candidate) => ({ candidate, far: distance(simplify(word), simplify(candidate)) }))
     .filter(({ far }) => far <= limit)
     .sort((a, b) => a.far - b.far)

@@ -1,6 +1,6 @@
 import type { RunSummary, Versions } from '../../reports/model/run-report.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
-import { readText } from '../settings/read-text.ts';
+import { FILE_LIMITS, readText } from '../settings/read-text.ts';
 import { FILES, type RunFolder } from './run-folder.ts';
 import { TRACE_VERSION } from './version.ts';
 
@@ -33,7 +33,7 @@ export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
   if (options.plan !== undefined) return { ...record, traceChange };
   const { readPlan } = await import('../settings/plan-file.ts');
   const file = folder.file(FILES.plan);
-  const text = readText('the saved plan', file);
+  const text = readText('the saved plan', file, FILE_LIMITS.plan);
   const plan = readPlan(file, text, topologyFor(options), options.runTimeUs);
   return { ...record, options: { ...options, plan }, traceChange };
 }

@@ -1,31 +1,15 @@
 import { performance } from 'node:perf_hooks';
-import { Worker } from 'node:worker_threads';
 import { type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
 import { run } from '../run/run.ts';
 import { trial } from '../run/trial.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
+import { endWithParent } from './end-with-parent.ts';
 import type { FromWorker, ToWorker, WorkerAnswer, WorkerTask } from './task.ts';
 
-/** Time to judge and write the run after the parent has died; wall ms. */
+/** Time to check and save the run after the parent has died; wall ms. */
 const GRACE_MS = 10_000;
-const LOOK_MS = 1000;
-
-/**
- * Kills this process some time after its parent has died. A process that hangs in a loop does not
- * see the end of its parent, so a thread looks for it.
- */
-function endWithParent(): void {
-  const code = `
-    const parent = process.ppid;
-    const look = setInterval(() => {
-      if (process.ppid === parent) return;
-      clearInterval(look);
-      setTimeout(() => process.kill(process.pid, 'SIGKILL'), ${GRACE_MS});
-    }, ${LOOK_MS});`;
-  new Worker(code, { eval: true }).unref();
-}
 
 /**
  * Signals that a terminal, `timeout` or a service manager sends to a whole group of processes. The
@@ -48,7 +32,7 @@ export function workForParent(): void {
     const message = await perform(task, () => stopping || !process.connected);
     if (process.connected) process.send?.(message);
   };
-  endWithParent();
+  endWithParent(GRACE_MS);
   for (const signal of SIGNALS_OF_THE_GROUP) process.on(signal, () => {});
   process.on('message', (message: ToWorker) => {
     if (message === 'stop') stopping = true;

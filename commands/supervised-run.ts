@@ -1,0 +1,63 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { EXIT } from '../runner/store/exit-code.ts';
+import { endWithParent } from '../runner/worker/end-with-parent.ts';
+import { Interrupt } from './shared/interrupt.ts';
+import { warn } from './shared/outcome.ts';
+
+/**
+ * Loading very many accounts blocks the event loop, so the process cannot handle signals. Such a
+ * run happens in a child process, and the parent handles the signals.
+ */
+
+/** Number of accounts from which loading takes longer than a person waits for Ctrl-C. */
+export const MANY_ACCOUNTS = 500_000;
+
+/** Environment variable that marks the child. */
+const CHILD_MARK = 'WAVETANK_HAS_PARENT';
+/** Time for the child to exit with its verdict after a second signal; wall ms. */
+const EXIT_GRACE_MS = 300;
+/** Time for a child that is still loading to react to a signal, or for an orphan to end; wall ms. */
+const STOP_GRACE_MS = 3000;
+
+export function isSupervised(): boolean {
+  return process.env[CHILD_MARK] !== undefined;
+}
+
+/** Runs this command in a child process, and returns its exit code. */
+export async function supervise(): Promise<number> {
+  const [program = '', ...args] = process.argv;
+  // A process that npx has started stops when its parent dies: see `Interrupt`.
+  const env = { ...process.env, [CHILD_MARK]: '1', npm_lifecycle_event: 'npx' };
+  const stdio = ['inherit', 'inherit', 'inherit', 'ipc'] as const;
+  const child = spawn(program, [...process.execArgv, ...args], { stdio: [...stdio], env });
+  let isLoaded = false;
+  child.once('message', () => {
+    isLoaded = true;
+  });
+  const killIfLoading = (): void => {
+    if (isLoaded || !child.kill('SIGKILL')) return;
+    warn('interrupted while loading the accounts: nothing was checked');
+  };
+  const stop = (): void => {
+    child.kill('SIGINT');
+    setTimeout(killIfLoading, STOP_GRACE_MS).unref();
+  };
+  const interrupt = new Interrupt(stop, false, () => {
+    child.kill('SIGINT');
+    setTimeout(() => child.kill('SIGKILL'), EXIT_GRACE_MS);
+  });
+  const [code] = await once(child, 'exit');
+  interrupt.dispose();
+  return code ?? EXIT.unknown;
+}
+
+/** Ties the child to its parent. Returns the function to call once the accounts are loaded. */
+export function attachToSupervisor(): () => void {
+  endWithParent(STOP_GRACE_MS);
+  let isSent = false;
+  return () => {
+    if (!isSent && process.connected) process.send?.('loaded', () => {});
+    isSent = true;
+  };
+}
