@@ -3,6 +3,7 @@ import type { Costs } from '../shared/costs.ts';
 import type { Profile } from '../shared/profiles.ts';
 import type { Disk, Process } from '../sim/index.ts';
 import type { StoreStorage } from './peer-storage.ts';
+import type { FlatCopies } from './reading/flat-copies.ts';
 import type { Witness } from './witness.ts';
 
 /** Parts of a store; `storage` and `disk` outlive incarnations. */
@@ -16,4 +17,6 @@ export interface StoreContext {
   /** Nodes of PD's members. */
   readonly pdNodes: readonly number[];
   readonly witness: Witness;
+  /** Shared by all stores. Without it the fast path is off (`reading/bulk-scan.ts`). */
+  readonly flatCopies?: FlatCopies | undefined;
 }

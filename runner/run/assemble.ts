@@ -2,7 +2,7 @@ import { type Case, type CaseKind, kindNamed, ledgerOptions } from '../../cases/
 import { LedgerCase } from '../../cases/ledger/ledger.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { LoadableCluster } from '../../cluster/surface.ts';
+import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
@@ -18,7 +18,7 @@ import { simulated } from './world.ts';
  * @param kind of a case that is defined elsewhere
  */
 export function assemble(
-  options: RunOptions,
+  options: RunOptions & Pick<ClusterOptions, 'fastPath'>,
   observer: Observer,
   drain: () => Promise<void>,
   kind?: CaseKind,
@@ -43,6 +43,7 @@ export function assemble(
     bugs,
     drain,
     variables,
+    fastPath: options.fastPath,
     ...(tmpStorageQuota === undefined ? {} : { configuration: { tmpStorageQuota } }),
   });
   return {

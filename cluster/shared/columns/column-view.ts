@@ -1,5 +1,6 @@
 /** Columns that share the arrays of others: to be read only. */
 import { type Column, NumberColumn, StringColumn } from './column.ts';
+import { SharedArray, type SharedOrigin } from './shared-array.ts';
 
 export type Typed = Float64Array | Int32Array | Uint8Array | BigInt64Array;
 
@@ -15,6 +16,7 @@ export function columnView(column: Column, start: number, count: number): Column
   part.length = count;
   part.allNull = column.allNull;
   part.nullFree = column.nullFree;
+  part.shared = column.shared;
   if (column.allNull) return part;
   const end = start + count;
   if (part.kind === 'string') part.codes = (column as StringColumn).codes.subarray(start, end);
@@ -26,15 +28,28 @@ export function columnView(column: Column, start: number, count: number): Column
   return part;
 }
 
-const COPIES = new WeakSet<ArrayBufferLike>();
-
-/** A store keeps this column's rows as they are, to lend them to statement after statement. */
-export function markCopied(column: Column): void {
-  COPIES.add(valuesOf(column).buffer);
+/** Declares that the column's rows will not change, and that many responses will contain them. */
+export function share(column: Column, origin: SharedOrigin): void {
+  if (column.allNull) return;
+  const { buffer } = valuesOf(column);
+  // A column that was reallocated since it was last shared needs a new cache.
+  if (column.shared?.buffer === buffer) column.shared.origin = origin;
+  else column.shared = new SharedArray(origin, buffer, column.length);
 }
 
-export function isCopied(column: Column): boolean {
-  return column.nullFree && COPIES.has(valuesOf(column).buffer);
+/** The shared array of a column without NULLs that is a view of a store's flat copy. */
+export function sharedCopy({ shared, nullFree }: Column): SharedArray | undefined {
+  return nullFree && shared?.origin === 'flat-copy' ? shared : undefined;
+}
+
+/** The shared array of a column whose rows `[from, to)` are a whole cached aggregation result. */
+export function sharedAggregation(
+  { shared, length }: Column,
+  from: number,
+  to: number,
+): SharedArray | undefined {
+  if (shared?.origin !== 'aggregation') return undefined;
+  return from === 0 && to === length && length === shared.rows ? shared : undefined;
 }
 
 /** Whether the rows of `next` from `from` on lie in memory right behind those of a view. */

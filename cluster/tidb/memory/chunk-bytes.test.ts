@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Column, newColumn } from '../../shared/columns/column.ts';
+import { share } from '../../shared/columns/column-view.ts';
 import { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { Stored } from '../../shared/key.ts';
 import type { Chunk } from '../chunk.ts';
@@ -57,27 +58,31 @@ test('a column of variable size begins with eight bytes a cell and grows as Go d
   expect(columnBytes(decimalType(30, 2), 32, 0)).toBe(104 + 4 + 32 * 40 + 40);
 });
 
-test('any part of texts that a store lends weighs as much as its texts are long', () => {
+test('any part of texts that a store shares weighs as much as its texts are long', () => {
   const texts = Array.from({ length: 5120 }, (_, i) => 'x'.repeat((i * i) % 23));
-  const lent = chunk(
+  const shared = chunk(
     [TEXT],
     texts.map((text) => [text]),
   );
-  for (const column of lent.columns) column.nullFree = true;
+  for (const column of shared.columns) {
+    column.nullFree = true;
+    share(column, 'flat-copy');
+  }
   for (const start of [0, 1, 255, 256, 3000]) {
     for (const end of [4095, 4096, 5119, 5120]) {
       const bytes = texts.slice(start, end).join('').length + 8 * (end - start);
-      expect(rowBytes(view(lent, start, end - start), [TEXT])).toBe(bytes);
+      expect(rowBytes(view(shared, start, end - start), [TEXT])).toBe(bytes);
     }
   }
 });
 
-test('texts that are added behind lent ones weigh as much as they are long', () => {
+test('texts that are added behind shared ones weigh as much as they are long', () => {
   const column = newColumn('string', dictionary, 4000);
   for (const length of [2000, 4000]) {
     while (column.length < length) column.push('x'.repeat(length / 1000));
-    const lent = view({ columns: [column], length }, length - 2000, 2000);
-    for (const each of lent.columns) each.nullFree = true;
-    expect(rowBytes(lent, [TEXT])).toBe(2000 * (8 + length / 1000));
+    share(column, 'flat-copy');
+    const shared = view({ columns: [column], length }, length - 2000, 2000);
+    for (const each of shared.columns) each.nullFree = true;
+    expect(rowBytes(shared, [TEXT])).toBe(2000 * (8 + length / 1000));
   }
 });

@@ -1,7 +1,7 @@
 import { appendRows } from '../../shared/columns/append-rows.ts';
 import { type Column, newColumn } from '../../shared/columns/column.ts';
 import { hasNull } from '../../shared/columns/column-nulls.ts';
-import { columnView } from '../../shared/columns/column-view.ts';
+import { columnView, share } from '../../shared/columns/column-view.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
 import { encodeTuple, type KeySpace, type StorageKind } from '../../shared/key.ts';
 import { Leaf } from './leaf.ts';
@@ -84,5 +84,6 @@ function gather(
   if (column.allNull) taken.length = rows.length;
   else appendRows(taken, column, rows, 0, rows.length);
   taken.nullFree = !hasNull(taken, rows.length);
+  share(taken, 'import');
   return taken;
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { SharedArray } from '../../../shared/columns/shared-array.ts';
 import { Rng } from '../../../sim/index.ts';
 import { type CodedKeys, UniqueTable } from './unique-table.ts';
 
@@ -14,16 +15,21 @@ function tableOf(seconds: readonly (number | undefined)[]): UniqueTable {
   return table;
 }
 
-function pairsOf(table: UniqueTable, keys: CodedKeys, lent: boolean): number[][] {
-  const count = table.find(keys, lent);
+function flatCopyOf({ buffer, length }: Float64Array): SharedArray {
+  return new SharedArray('flat-copy', buffer, length);
+}
+
+function pairsOf(table: UniqueTable, keys: CodedKeys, shared?: SharedArray): number[][] {
+  const count = table.find(keys, shared);
   return [[...table.probe.subarray(0, count)], [...table.build.subarray(0, count)]];
 }
 
-test.each(['1', '2', '3'])('lent rows find the same in table after table, seed %s', (seed) => {
+test.each(['1', '2', '3'])('shared rows find the same in table after table, seed %s', (seed) => {
   const random = new Rng(seed, 'tables');
   const oneIn = (times: number) => random.nextInt(times) === 0;
   const seconds = Float64Array.from({ length: 600 }, () => random.nextInt(14) - 2);
   const [usual, other] = [0, 1].map(() => Int32Array.from(seconds, () => random.nextInt(CODES)));
+  const shared = flatCopyOf(seconds);
   const latest: (number | undefined)[] = [];
   for (let round = 0; round < 300; round++) {
     const code = random.nextInt(CODES);
@@ -35,21 +41,23 @@ test.each(['1', '2', '3'])('lent rows find the same in table after table, seed %
     const length = oneIn(8) ? 300 : 200;
     const codes = (oneIn(10) ? other : usual)?.subarray(oneIn(20) ? from + 1 : from) as Int32Array;
     const keys = { codes, seconds: seconds.subarray(from), length };
-    expect(pairsOf(table, keys, true)).toEqual(pairsOf(table, keys, false));
+    expect(pairsOf(table, keys, shared)).toEqual(pairsOf(table, keys));
   }
 });
 
-test('a lent row below its key is not looked at again until a key falls', () => {
+test('a shared row below its key is not looked at again until a key falls', () => {
   const keys = { codes: Int32Array.of(0, 0, 1), seconds: Float64Array.of(1, 2, 7), length: 3 };
-  expect(pairsOf(tableOf([2, 7]), keys, true)[0]).toEqual([1, 2]);
+  const shared = flatCopyOf(keys.seconds);
+  expect(pairsOf(tableOf([2, 7]), keys, shared)[0]).toEqual([1, 2]);
   // No store does this; it shows which rows are read.
   keys.seconds[0] = 3;
-  expect(pairsOf(tableOf([3, 7]), keys, true)[0]).toEqual([2]);
-  expect(pairsOf(tableOf([3, 6]), keys, true)[0]).toEqual([0]);
+  expect(pairsOf(tableOf([3, 7]), keys, shared)[0]).toEqual([2]);
+  expect(pairsOf(tableOf([3, 6]), keys, shared)[0]).toEqual([0]);
 });
 
-test('a lent row does not match a key with which it shares only the low bits', () => {
+test('a shared row does not match a key with which it shares only the low bits', () => {
   const seconds = Float64Array.of(130, 2.5, -126, Number.NaN, 2, 0);
   const keys = { codes: Int32Array.of(0, 0, 0, 1, 0, 1), seconds, length: seconds.length };
-  expect(pairsOf(tableOf([2, 0]), keys, true)[0]).toEqual([4, 5]);
+  const shared = flatCopyOf(seconds);
+  expect(pairsOf(tableOf([2, 0]), keys, shared)[0]).toEqual([4, 5]);
 });

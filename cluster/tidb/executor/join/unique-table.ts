@@ -1,4 +1,5 @@
 import { cached } from '../../../shared/cached.ts';
+import type { Derived, SharedArray } from '../../../shared/columns/shared-array.ts';
 import { CodeSet } from '../rows/code-set.ts';
 import { isNullWord } from '../rows/keys.ts';
 import { ensureCapacity } from '../with-room.ts';
@@ -15,19 +16,20 @@ export interface CodedKeys {
   readonly length: number;
 }
 
-/** The `rows` of a lent page that were not below `tags`, two words each: see `candidates`. */
-interface Sifted {
+/** The rows of one page of a flat copy that may still match, as of the table with these `tags`. */
+interface Candidates {
   readonly codes: Int32Array;
   readonly length: number;
   readonly tags: Int8Array;
+  /** Two words for each row: see `allCandidates`. */
   readonly rows: Int32Array;
 }
 
-/** By the array of the second keys, then by the page's place in it. */
-const SIFTED = new WeakMap<ArrayBufferLike, Map<number, Sifted>>();
+/** Cached with the array of the second keys, by the byte offset of the page. */
+const CANDIDATES: Derived<Map<number, Candidates>> = { create: () => new Map() };
 
-/** Rows that a tag can match: the code, then the row's number above its second key. */
-function candidates(codes: Int32Array, seconds: Float64Array, length: number): Int32Array {
+/** Rows whose second key fits in a tag, as two words: the code, and `row << TAG_WIDTH | key`. */
+function allCandidates(codes: Int32Array, seconds: Float64Array, length: number): Int32Array {
   const rows = new Int32Array(2 * length);
   let end = 0;
   for (let row = 0; row < length; row++) {
@@ -58,10 +60,10 @@ export class UniqueTable {
   /** By code: the row, and the low bits of its second key, which is 0 where there is none. */
   private rows = new Int32Array(0);
   private tags = new Int8Array(0);
-  /** The second keys by row, unless the tags say it all. */
+  /** The second keys by row, unless they all fit in their tags. */
   private seconds: Float64Array | undefined = undefined;
-  private small = true;
-  /** Of the tags of earlier tables: whether none of them is above this table's. */
+  private tagsAreKeys = true;
+  /** Cached results of `noTagDecreased`, by the tags of an earlier table. */
   private readonly grownFrom = new Map<Int8Array, boolean>();
 
   /** Keeps the keys, which must not change. False: one is NULL or came twice; the table is void. */
@@ -74,7 +76,7 @@ export class UniqueTable {
       const second = seconds[row] as number;
       if ((second & TAG_BITS) === second) continue;
       if (isNullWord(second)) return false;
-      this.small = false;
+      this.tagsAreKeys = false;
     }
     if (this.seen.add(codes, length, this.places) < length) return false;
     this.chunks.push(keys);
@@ -85,7 +87,7 @@ export class UniqueTable {
   layOut(length: number): void {
     this.rows = new Int32Array(this.places);
     this.tags = new Int8Array(this.places).fill(NO_ROW);
-    if (!this.small) this.seconds = new Float64Array(length);
+    if (!this.tagsAreKeys) this.seconds = new Float64Array(length);
     let first = 0;
     for (const keys of this.chunks) {
       this.enter(keys, first);
@@ -98,14 +100,17 @@ export class UniqueTable {
    * tags, which stay in the cache, rule most of them out, and in a loop that does nothing but read
    * the processor waits for many reads at once.
    *
-   * @param lent a store gives these very rows to statement after statement
+   * @param shared the array of the second keys, if both keys are views of a store's flat copy
    */
-  find(keys: CodedKeys, lent: boolean): number {
+  find(keys: CodedKeys, shared: SharedArray | undefined): number {
     const { codes, length, seconds: others = ensureCapacity(ZEROS, length) } = keys;
     this.probe = ensureCapacity(this.probe, length);
     this.build = ensureCapacity(this.build, length);
     const { probe, build, rows, seconds } = this;
-    if (lent && this.small) return this.sift(codes, others, length);
+    // Keys that had to be converted are in a scratch array, and may differ between statements.
+    if (shared !== undefined && shared.buffer === others.buffer && this.tagsAreKeys) {
+      return this.findAmongCandidates(codes, others, length, shared);
+    }
     const likely = this.tagged(codes, others, length);
     for (let i = 0; i < likely; i++) build[i] = rows[codes[probe[i] as number] as number] as number;
     let count = 0;
@@ -131,34 +136,45 @@ export class UniqueTable {
   }
 
   /**
-   * Finds the pairs where the tags say it all. A row that is below its tag matches in no table
-   * whose tags have only grown, as those of a MAX do when rows are added: it is passed over.
+   * Finds the pairs for a page of a flat copy, when the tags are the whole second keys. The tags of
+   * a MAX only grow while rows are added, so a row that is below its tag now cannot match in a later
+   * table either. It is dropped from the page's cached candidates.
    */
-  private sift(codes: Int32Array, seconds: Float64Array, length: number): number {
+  private findAmongCandidates(
+    codes: Int32Array,
+    seconds: Float64Array,
+    length: number,
+    shared: SharedArray,
+  ): number {
     const { tags, probe, build } = this;
-    const pages = cached(SIFTED, seconds.buffer, () => new Map<number, Sifted>());
+    const pages = shared.get(CANDIDATES);
     const last = pages.get(seconds.byteOffset);
-    const holds = last?.length === length && sameView(last.codes, codes) && this.grew(last.tags);
-    const rows = holds ? last.rows : candidates(codes, seconds, length);
-    let [count, end] = [0, 0];
+    const isCacheValid =
+      last?.length === length && sameView(last.codes, codes) && this.noTagDecreased(last.tags);
+    const rows = isCacheValid ? last.rows : allCandidates(codes, seconds, length);
+    let pairs = 0;
+    let keptWords = 0;
     for (let i = 0; i < rows.length; i += 2) {
       const code = rows[i] as number;
-      const word = rows[i + 1] as number;
-      const above = (word & TAG_BITS) - (tags[code] ?? NO_ROW);
-      if (above < 0) continue;
-      rows[end++] = code;
-      rows[end++] = word;
-      if (above > 0) continue;
-      probe[count] = word >> TAG_WIDTH;
-      build[count++] = code;
+      const rowAndKey = rows[i + 1] as number;
+      const second = rowAndKey & TAG_BITS;
+      const tag = tags[code] ?? NO_ROW;
+      if (second < tag) continue;
+      rows[keptWords++] = code;
+      rows[keptWords++] = rowAndKey;
+      if (second > tag) continue;
+      probe[pairs] = rowAndKey >> TAG_WIDTH;
+      build[pairs++] = code;
     }
-    const left = holds ? rows.subarray(0, end) : rows.slice(0, end);
-    pages.set(seconds.byteOffset, { codes, length, tags, rows: left });
-    for (let i = 0; i < count; i++) build[i] = this.rows[build[i] as number] as number;
-    return count;
+    // The first pass drops most rows, so their memory is released by copying the rest.
+    const kept = isCacheValid ? rows.subarray(0, keptWords) : rows.slice(0, keptWords);
+    pages.set(seconds.byteOffset, { codes, length, tags, rows: kept });
+    // A separate loop lets the processor overlap these cache misses.
+    for (let i = 0; i < pairs; i++) build[i] = this.rows[build[i] as number] as number;
+    return pairs;
   }
 
-  private grew(earlier: Int8Array): boolean {
+  private noTagDecreased(earlier: Int8Array): boolean {
     return cached(this.grownFrom, earlier, () => {
       const { tags } = this;
       let code = 0;

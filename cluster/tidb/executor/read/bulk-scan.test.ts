@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { PutWrite } from '../../../mvcc/engine.ts';
 import type { WriteType } from '../../../mvcc/records.ts';
 import { NO_BUGS } from '../../../shared/bugs.ts';
-import { isCopied } from '../../../shared/columns/column-view.ts';
+import { sharedCopy } from '../../../shared/columns/column-view.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';
 import { keySpace, makeKey, prefixEnd, type Stored } from '../../../shared/key.ts';
 import { PROFILES } from '../../../shared/profiles.ts';
@@ -12,6 +12,7 @@ import { Engine } from '../../../tikv/columns/engine.ts';
 import { ConcurrencyManager } from '../../../tikv/locks/concurrency-manager.ts';
 import type { CopProgram } from '../../../tikv/reading/cop-program.ts';
 import { type ScanResult, scan } from '../../../tikv/reading/coprocessor.ts';
+import { FlatCopies } from '../../../tikv/reading/flat-copies.ts';
 import type { CopRequest } from '../../../tikv/request.ts';
 import { encodedChunkBytes } from '../../memory/chunk-bytes.ts';
 import { BIGINT, TEXT } from '../../schema/catalog-type.ts';
@@ -51,6 +52,7 @@ function grouped(extreme: 'MIN' | 'MAX'): CopProgram {
 class Replicas {
   ts = 1;
   private readonly strings = new Dictionary();
+  private readonly copies = new FlatCopies();
   readonly leader = new Engine(this.strings);
   readonly follower = new Engine(this.strings);
   unapplied: ((engine: Engine) => unknown)[] = [];
@@ -89,10 +91,9 @@ class Replicas {
       limit: undefined,
       ...wish,
     };
-    const by = (each: CopRequest) => scan(engine, new ConcurrencyManager(NO_BUGS), each);
-    const result = by(request);
-    // A limit rules the copy out, and this one nothing else.
-    expect(told(result)).toEqual(told(by({ ...request, limit: 100 * ROWS })));
+    const result = scan(engine, new ConcurrencyManager(NO_BUGS), request, this.copies);
+    const plain = scan(engine, new ConcurrencyManager(NO_BUGS), request);
+    expect(comparable(result)).toEqual(comparable(plain));
     return result;
   }
 
@@ -102,7 +103,7 @@ class Replicas {
   }
 }
 
-function told(result: ScanResult) {
+function comparable(result: ScanResult) {
   const chunk = { columns: result.columns, length: result.rows };
   const bytes = encodedChunkBytes(chunk, [TEXT, BIGINT, BIGINT]);
   return { ...result, columns: tuplesOf(chunk).join(' '), bytes };
@@ -165,13 +166,14 @@ test('a replica that has missed a write does not answer with the rows of another
   table.unapplied = [];
   table.write(LOCK, 1000);
   table.catchUp();
-  expect(told(table.read(table.leader)).columns).toContain('n1,77,');
-  expect(told(table.read(table.follower)).columns).not.toContain('n1,77,');
+  expect(comparable(table.read(table.leader)).columns).toContain('n1,77,');
+  expect(comparable(table.read(table.follower)).columns).not.toContain('n1,77,');
 });
 
-test('a join can tell the rows that a copy lends from those gathered for one statement', () => {
+test('a response says whether its columns are views of a flat copy', () => {
   const table = new Replicas();
-  const areCopied = () => table.read(table.leader, {}).columns.map(isCopied);
+  const areCopied = () =>
+    table.read(table.leader, {}).columns.map((column) => sharedCopy(column) !== undefined);
   expect(areCopied()).toEqual([false, false]);
   table.read(table.leader);
   expect(areCopied()).toEqual([true, true]);

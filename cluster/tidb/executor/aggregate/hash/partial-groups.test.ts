@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { columnAt } from '../../../../../testing/sql/operator-world.ts';
 import { type Column, NumberColumn, StringColumn } from '../../../../shared/columns/column.ts';
+import { share } from '../../../../shared/columns/column-view.ts';
 import { Dictionary } from '../../../../shared/columns/dictionary.ts';
 import { Rng } from '../../../../sim/index.ts';
 import type { Chunk } from '../../../chunk.ts';
@@ -30,6 +31,7 @@ function answer(random: Rng, nothing: null | 0 = null): Chunk {
   }
   while (values.length < names.length) values.push(random.nextInt(7) || nothing);
   names.nullFree = kind !== 0;
+  share(names, 'aggregation');
   return { columns: [names, values], length: names.length };
 }
 
@@ -48,14 +50,14 @@ function groupsOf(chunks: readonly Chunk[], parts: GroupParts): PartialGroups {
 function merged(workers: readonly PartialGroups[], parts: GroupParts, byCode: boolean) {
   const { spec, concurrency } = parts;
   const all = workers.map((groups) => ({ groups }));
-  const share = byCode ? mergeByCode(CONTEXT, spec, all) : () => new Grouping(spec);
+  const newFinal = byCode ? mergeByCode(CONTEXT, spec, all) : () => new Grouping(spec);
   const shares = workers.map((groups) =>
     byCode
       ? groups.keyBatches(concurrency)
       : groups.shares(concurrency).map((rows) => [...pagesOf(rows)]),
   );
   return Array.from({ length: concurrency }, (_, to) => {
-    const final = (share ?? expect.unreachable)();
+    const final = (newFinal ?? expect.unreachable)();
     const batches = shares.flatMap((each) => each[to] ?? []);
     const opened = batches.map((batch) => [
       tuplesOf(batch).map(([key]) => key),

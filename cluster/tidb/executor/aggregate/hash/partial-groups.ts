@@ -1,6 +1,8 @@
 import { cached } from '../../../../shared/cached.ts';
 import type { Column, StringColumn } from '../../../../shared/columns/column.ts';
+import { sharedAggregation } from '../../../../shared/columns/column-view.ts';
 import type { Dictionary } from '../../../../shared/columns/dictionary.ts';
+import type { Derived } from '../../../../shared/columns/shared-array.ts';
 import { type Chunk, MAX_CHUNK_ROWS } from '../../../chunk.ts';
 import type { StatementContext } from '../../context.ts';
 import { MapBuckets } from '../../go-map-bytes.ts';
@@ -19,19 +21,25 @@ export interface GroupParts {
   readonly concurrency: number;
 }
 
-/** A store's long answer, in which no key comes twice: it needs no map. */
+/** A long response of a store in which no key occurs twice, so that it needs no hash map. */
 interface Digest {
-  readonly partials: Chunk;
-  readonly keys: Chunk;
+  readonly partials: SplitRows;
+  readonly keys: SplitRows;
 }
 
-/**
- * By the columns of an answer, then by aggregation. Stores answer with the very same columns while
- * a region's rows stay as they are (`tikv/reading/bulk-scan.ts`).
- */
-const DIGESTS = new WeakMap<readonly Column[], Map<string, Digest | undefined>>();
-/** The rows of a digest for each destination, by the number of destinations. */
-const SHARES = new WeakMap<Chunk, Map<number, Chunk[]>>();
+/** Rows, with their cached shares for each destination, by the number of destinations. */
+interface SplitRows extends Chunk {
+  readonly shares: Map<number, Chunk[]>;
+}
+
+interface CachedDigest {
+  /** The columns of the response that it was made from. */
+  readonly columns: readonly Column[];
+  readonly digest: Digest | undefined;
+}
+
+/** Cached with the key column of a response, by the name of the aggregation. */
+const DIGESTS: Derived<Map<string, CachedDigest>> = { create: () => new Map() };
 
 /** The groups of a partial worker, until it hands them over or spills them. */
 export class PartialGroups {
@@ -41,8 +49,8 @@ export class PartialGroups {
   private readonly grouping: Grouping;
   private readonly meter: GroupMeter;
   /** All that came so far, while the grouping has not been needed. */
-  private readonly answers: (Digest & { readonly chunk: Chunk })[] = [];
-  /** Of several answers: all keys, and those that the first one lacks. */
+  private readonly responses: (Digest & { readonly chunk: Chunk })[] = [];
+  /** Of several responses: all keys, and those that the first one lacks. */
   private readonly seen = new CodeSet();
   private later = new RowBuffer();
 
@@ -57,7 +65,7 @@ export class PartialGroups {
   add(chunk: Chunk, keys: Column[]): Growth {
     const digest = this.digestOf(chunk, keys);
     const growth = digest
-      ? this.addAnswer(chunk, digest)
+      ? this.addResponse(chunk, digest)
       : this.meter.grown(this.grouped().add(this.parts.ctx, chunk, keys));
     this.count += growth.groups;
     this.total += growth.buckets + growth.keys + growth.states;
@@ -66,41 +74,41 @@ export class PartialGroups {
 
   /** Keys and partial results for each destination, by the hash of the key; to be read only. */
   shares(destinations: number): readonly Chunk[] {
-    const [first, second] = this.answers;
+    const [first, second] = this.responses;
     if (first && !second) return this.sharesOf(first.partials, destinations);
     const grouping = this.grouped();
     grouping.table.close();
     return this.divided(grouping.partials(this.parts.ctx), destinations);
   }
 
-  /** The keys alone, in the batches that the shares have; several answers are not merged for it. */
+  /** The keys alone, in the batches that the shares have; several responses are not merged for it. */
   keyBatches(destinations: number): Chunk[][] {
-    const { answers, grouping } = this;
+    const { responses, grouping } = this;
     grouping.table.close();
     const later = this.divided(this.later, destinations);
-    const shares = answers[0]
-      ? this.sharesOf(answers[0].keys, destinations)
+    const shares = responses[0]
+      ? this.sharesOf(responses[0].keys, destinations)
       : this.divided(grouping.keyRows, destinations);
     return shares.map((share, to) => batchesOf(share, later[to]));
   }
 
   /** Keys and partial results; a key may be in more than one chunk. */
   partials(): Chunk[] {
-    if (this.answers.length === 0) return [this.grouping.partials(this.parts.ctx)];
-    return this.answers.map(({ partials }) => partials);
+    if (this.responses.length === 0) return [this.grouping.partials(this.parts.ctx)];
+    return this.responses.map(({ partials }) => partials);
   }
 
   /** That of the first key, if it is a string. */
   get dictionary(): Dictionary | undefined {
-    const [key] = (this.answers[0]?.keys ?? this.grouping.keyRows).columns;
+    const [key] = (this.responses[0]?.keys ?? this.grouping.keyRows).columns;
     return key?.kind === 'string' ? key.dictionary : undefined;
   }
 
-  private addAnswer(chunk: Chunk, digest: Digest): Growth {
-    const { answers, later, seen } = this;
-    if (answers.push({ ...digest, chunk }) === 1) return this.measured(digest.keys, 0);
+  private addResponse(chunk: Chunk, digest: Digest): Growth {
+    const { responses, later, seen } = this;
+    if (responses.push({ ...digest, chunk }) === 1) return this.measured(digest.keys, 0);
     const before = later.length;
-    const unseen = answers.length === 2 ? answers : [digest];
+    const unseen = responses.length === 2 ? responses : [digest];
     for (const [i, { keys }] of unseen.entries()) {
       for (const page of pagesOf(keys, CACHED_ROWS)) {
         const { codes, dictionary } = page.columns[0] as StringColumn;
@@ -118,16 +126,15 @@ export class PartialGroups {
 
   /** The grouping, with all that came; their bytes have been counted. */
   private grouped(): Grouping {
-    if (this.answers.length === 0) return this.grouping;
+    if (this.responses.length === 0) return this.grouping;
     this.grouping.expect(this.count);
-    for (const { chunk } of this.answers.splice(0)) this.grouping.addAll(this.parts.ctx, chunk);
+    for (const { chunk } of this.responses.splice(0)) this.grouping.addAll(this.parts.ctx, chunk);
     this.later = new RowBuffer();
     return this.grouping;
   }
 
-  private sharesOf(rows: Chunk, destinations: number): Chunk[] {
-    const shares = cached(SHARES, rows, () => new Map<number, Chunk[]>());
-    return cached(shares, destinations, () => this.divided(rows, destinations));
+  private sharesOf(rows: SplitRows, destinations: number): Chunk[] {
+    return cached(rows.shares, destinations, () => this.divided(rows, destinations));
   }
 
   private divided(partials: Chunk, destinations: number): Chunk[] {
@@ -142,19 +149,29 @@ export class PartialGroups {
   }
 
   private digestOf(chunk: Chunk, [key]: Column[]): Digest | undefined {
-    const { ctx, spec } = this.parts;
+    const { spec } = this.parts;
     const { length } = chunk;
     if (!spec.merges || length <= MAX_CHUNK_ROWS || key?.kind !== 'string') return undefined;
     const name = this.grouping.count === 0 ? nameOf(spec, key.dictionary) : undefined;
     if (name === undefined || (this.dictionary ?? key.dictionary) !== key.dictionary)
       return undefined;
-    const digests = cached(DIGESTS, chunk.columns, () => new Map<string, Digest | undefined>());
-    return cached(digests, name, () => {
-      if (!ascends(key.codes, length)) return undefined;
-      const args = spec.aggregates.flatMap((aggregate) => aggregate.args);
-      const columns = [key, ...args.map((arg) => computeColumn(ctx, arg, chunk))];
-      return { partials: { columns, length }, keys: { columns: [key], length } };
-    });
+    const digests = sharedAggregation(key, 0, length)?.get(DIGESTS);
+    const known = digests?.get(name);
+    if (known?.columns === chunk.columns) return known.digest;
+    const digest = ascends(key.codes, length) ? this.newDigest(chunk, key) : undefined;
+    digests?.set(name, { columns: chunk.columns, digest });
+    return digest;
+  }
+
+  private newDigest(chunk: Chunk, key: Column): Digest {
+    const { ctx, spec } = this.parts;
+    const { length } = chunk;
+    const args = spec.aggregates.flatMap((aggregate) => aggregate.args);
+    const columns = [key, ...args.map((arg) => computeColumn(ctx, arg, chunk))];
+    return {
+      partials: { columns, length, shares: new Map() },
+      keys: { columns: [key], length, shares: new Map() },
+    };
   }
 }
 
