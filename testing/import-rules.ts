@@ -45,7 +45,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   pd: { from: PD, may: [SHARED, SIM, RAFT], mayKnow: [TIKV] },
   tidb: {
     from: TIDB,
-    may: [SHARED, SIM, 'node_modules/@noble/hashes/'],
+    may: [SHARED, SIM, 'node_modules/(?:@noble/hashes|re2js)/'],
     mayKnow: [MVCC, TIKV, PD],
   },
   wire: { from: WIRE, may: [SHARED, LANGUAGE], mayKnow: [] },

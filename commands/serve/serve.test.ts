@@ -73,6 +73,17 @@ describe('mysql2, over TCP', () => {
     expect(await rows('SELECT SQRT(16)')).toEqual([[4]]);
   });
 
+  test.each([
+    ['parentheses', (n: number) => `SELECT ${'('.repeat(n)}1${')'.repeat(n)}`],
+    ['subqueries', (n: number) => `SELECT ${'(SELECT '.repeat(n)}1${')'.repeat(n)}`],
+    ['operators', (n: number) => `SELECT 1${' * 1'.repeat(n)}`],
+  ])('may nest 100 %s, and is told the limit at 100,000', async (_, statement) => {
+    expect(String(await rows(statement(100)))).toBe('1');
+    const errors = broken.length;
+    await expect(db.query(statement(100_000))).rejects.toThrow('the limit of 100 levels');
+    expect(broken).toHaveLength(errors);
+  });
+
   test('gets every type exactly, as text and as binary, NULL too', async () => {
     await db.query(`CREATE TABLE typed (
       id INT PRIMARY KEY, ti TINYINT, su SMALLINT UNSIGNED, mi MEDIUMINT, bi BIGINT,

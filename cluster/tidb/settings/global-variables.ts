@@ -109,7 +109,7 @@ export function writable(variable: Variable): Variable {
 export function accepted(variable: Variable, value: string, place: Place): Checked {
   const { name, domain, effect } = variable;
   const checked = domain.check(name, value, place);
-  if (effect === 'constant' && checked.text !== place.get(name)) {
+  if (effect === 'constant' && checked.text.toLowerCase() !== place.get(name).toLowerCase()) {
     throw notSimulated(`${name} = ${checked.text === '' ? "''" : checked.text}`);
   }
   return checked;

@@ -1,4 +1,5 @@
 import type { QueryResult } from '../../shared/session.ts';
+import { compileRegexp, type Regexp } from '../executor/expression/regexp.ts';
 import { toDatum, type Value } from '../executor/expression/value.ts';
 import { systemTable } from '../information-schema/index.ts';
 import { BIGINT, type SqlType, TEXT } from '../schema/catalog-type.ts';
@@ -58,11 +59,11 @@ export function answerOf({ columns, rows }: Listing): QueryResult {
 }
 
 /** `%` is any text, `_` any character, and a backslash takes the meaning from both. */
-function likePattern(like: string): RegExp {
+function likePattern(like: string): Regexp {
   const source = like.replace(/\\(.)|[\s\S]/gu, (character, quoted: string | undefined) => {
-    if (quoted === undefined && character === '%') return '[^]*';
-    if (quoted === undefined && character === '_') return '[^]';
+    if (quoted === undefined && character === '%') return '.*';
+    if (quoted === undefined && character === '_') return '.';
     return (quoted ?? character).replace(/[\\^$.*+?()[\]{}|/]/u, '\\$&');
   });
-  return new RegExp(`^${source}$`, 'iu');
+  return compileRegexp(`^${source}$`, 'is');
 }

@@ -99,7 +99,8 @@ const CLAUSES: readonly (readonly [RegExp, string])[] = [
   [/^\s*(?:flashback|recover)\b/gi, 'FLASHBACK and RECOVER'],
   [/^\s*(?:lock|unlock)\s+(?:tables?|stats)\b/gi, 'LOCK TABLES'],
   [/^\s*(?:savepoint|release\s+savepoint)\b|^\s*rollback\s+to\b/gi, 'savepoints'],
-  [/^\s*(?:do|trace|batch|help|table)\b/gi, 'this statement'],
+  [/^\s*batch\b/gi, 'BATCH (non-transactional DML)'],
+  [/^\s*(?:do|trace|help|table)\b/gi, 'this statement'],
   [/^\s*(?:explain|desc(?:ribe)?)\s+(?:analyze\s+|format\s*=\s*\S+\s+)*table\b/gi, 'TABLE t'],
   [new RegExp(`^\\s*(?:${STATEMENTS.replace(/\s+/g, '')})\\b.*`, 'gis'), 'this statement'],
   [/\band\s+(?:no\s+)?chain\b|\b(?:no\s+)?release\b/gi, 'AND CHAIN and RELEASE'],
@@ -154,6 +155,11 @@ const MISUSES: readonly (readonly [RegExp, number, string])[] = [
     "'CREATE TABLE ... SELECT' is not implemented yet",
   ],
 ];
+
+/** Deeper statements work as long as they fit the call stack, which depends on the engine. */
+export function tooDeeplyNested(): SqlError {
+  return notSimulated('a statement nested this deeply: keep to the limit of 100 levels');
+}
 
 /** The refusal of a clause that covers the place where the grammar stopped; if any does. */
 export function refusalAt(text: string, offset: number): SqlError | undefined {

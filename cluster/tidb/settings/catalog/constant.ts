@@ -135,6 +135,7 @@ tidb_low_resolution_tso (5.5-6.5)            | session            | bool        
 tidb_low_resolution_tso (8.5)                | both               | bool                       | OFF
 tidb_max_chunk_size                          | both               | uint 32..2147483647        | 1024
 tidb_max_paging_size (6.5-8.5)               | both               | uint 1..9223372036854775807 | 50000
+tidb_mem_quota_analyze (6.5-8.5)             | global             | int -1..9223372036854775807 | -1
 tidb_mem_quota_apply_cache                   | both               | uint 0..9223372036854775807 | 33554432
 tidb_mem_quota_hashjoin (5.5)                | session            | int -1..9223372036854775807 | 34359738368
 tidb_mem_quota_indexlookupjoin (5.5)         | session            | int -1..9223372036854775807 | 34359738368

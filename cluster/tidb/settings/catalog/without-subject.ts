@@ -23,7 +23,6 @@ tidb_enable_pseudo_for_outdated_stats (5.5)  | both     | bool                  
 tidb_enable_pseudo_for_outdated_stats (6.5-8.5) | both     | bool                       | OFF
 tidb_enable_stats_owner (8.5)                | instance | bool                       | ON
 tidb_max_auto_analyze_time (6.5-8.5)         | global   | int 0..2147483647          | 43200
-tidb_mem_quota_analyze (6.5-8.5)             | global   | int -1..9223372036854775807 | -1
 tidb_persist_analyze_options                 | global   | bool                       | ON
 tidb_stats_cache_mem_quota (6.5-8.5)         | global   | int 0..1099511627776       | 0
 tidb_stats_load_pseudo_timeout (5.5)         | global   | text                       | false

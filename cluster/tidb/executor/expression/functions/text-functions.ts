@@ -13,6 +13,7 @@ import { compareText } from '../compare.ts';
 import { formatDecimal, rescale } from '../decimal.ts';
 import { withNumbers } from '../expression-case.ts';
 import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
+import { compileRegexp, type Regexp } from '../regexp.ts';
 import type { Value } from '../value.ts';
 
 const BLANK = constant(TEXT, () => ' ');
@@ -281,17 +282,22 @@ function hex(arg: Compiled): Compiled {
   });
 }
 
-/** `operand REGEXP pattern`, as far as JavaScript's expressions agree with the server's. */
+/** `operand REGEXP pattern`. */
 export function regexpTest(name: string, operand: Compiled, pattern: Compiled, flags?: Compiled) {
   const loose = ignoresCase(comparedBy([operand.type, pattern.type], name)) ? 'i' : '';
+  let last: { readonly source: string; readonly own: string; readonly regexp: Regexp } | undefined;
   return computed(BIGINT, [operand, pattern], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);
     const wanted = pattern.evaluate(ctx, chunk, row);
     if (value === null || wanted === null) return null;
     const given = flags?.evaluate(ctx, chunk, row);
     if (given === null) return null;
-    const own = given === undefined ? `${loose}u` : flagsOf(String(given), loose);
-    return regExpOf(toText(wanted, pattern.type), own).test(toText(value, operand.type)) ? 1 : 0;
+    const own = given === undefined ? loose : flagsOf(String(given), loose);
+    const source = toText(wanted, pattern.type);
+    if (last?.source !== source || last.own !== own) {
+      last = { source, own, regexp: compileRegexp(source, own) };
+    }
+    return last.regexp.test(toText(value, operand.type)) ? 1 : 0;
   });
 }
 
@@ -312,29 +318,7 @@ function flagsOf(matchType: string, loose: string): string {
   }
   const letters = matchType.replace(/[^ci]/g, '').at(-1);
   const others = ['m', 's'].filter((flag) => matchType.includes(flag));
-  return `u${others.join('')}${letters === undefined ? loose : letters.replace('c', '')}`;
-}
-
-/** Characters that `[:name:]` stands for inside of brackets. */
-const CLASSES: ReadonlyMap<string, string> = new Map([
-  ['alnum', '0-9A-Za-z'],
-  ['alpha', 'A-Za-z'],
-  ['blank', ' \\t'],
-  ['digit', '0-9'],
-  ['lower', 'a-z'],
-  ['punct', '!-\\/:-@\\[-`{-~'],
-  ['space', '\\s'],
-  ['upper', 'A-Z'],
-  ['xdigit', '0-9A-Fa-f'],
-]);
-
-function regExpOf(source: string, flags: string): RegExp {
-  const classed = source.replace(/\[:(\w+):\]/g, (all, name: string) => CLASSES.get(name) ?? all);
-  try {
-    return new RegExp(classed, flags);
-  } catch {
-    throw new SqlError(1139, `Got error 'error parsing regexp: ${source}' from regexp`);
-  }
+  return `${others.join('')}${letters === undefined ? loose : letters.replace('c', '')}`;
 }
 
 const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
