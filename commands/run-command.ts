@@ -11,7 +11,7 @@ import { EXIT } from '../runner/store/exit-code.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { type OutFlags, resolve, runNamed } from './flags/resolve.ts';
-import { tellGithub } from './shared/github-output.ts';
+import { writeGithubNote } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
 import { type OutputFlags, printResult, type RunFlags, warn } from './shared/outcome.ts';
 import { addToIndex } from './soak/write-index.ts';
@@ -53,7 +53,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   });
   for (const warning of report.summary.warnings ?? []) warn(warning);
   printResult(flags, report.summary, (look) => renderText(report, look));
-  tellGithub(githubNoteOfRun(report));
+  writeGithubNote(githubNoteOfRun(report));
   addToIndex(out, report.summary.runDir, warn);
   return report.summary.exitCode;
 }

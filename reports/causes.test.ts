@@ -21,7 +21,7 @@ function run(verdict: IndexedRun['verdict'], signature: string, startedAt: strin
   };
 }
 
-test('failures are listed once for each cause: the invalid first, then the most frequent', () => {
+test('failures are listed once per cause: invalid first, then by frequency', () => {
   const runs = [
     run('unknown', 'timeout', '9'),
     run('unknown', 'timeout', '8'),

@@ -1,22 +1,22 @@
 import { groupBy } from './group-by.ts';
 import type { Indexed, IndexedRun } from './model/store-index.ts';
 
-/** Runs that failed by one defect, as far as the checks tell. */
+/** Runs that appear to have failed for the same reason. */
 export interface Cause {
   readonly latest: IndexedRun;
-  /** The shortest of them, which is the first to look at. */
+  /** The shortest run, which is the easiest to investigate. */
   readonly smallest: IndexedRun;
   readonly count: number;
   readonly first: IndexedRun;
-  /** Number of failures on each of the last days, the latest day last. */
+  /** Number of failures per day, oldest first. */
   readonly daily: readonly number[];
 }
 
-/** Days of which the counts are shown: two weeks of nightly soaks. */
+/** Length of the history, in days. */
 const DAYS = 14;
 const DAY_MS = 86_400_000;
 
-/** Failures by their defect: the invalid first, then the most frequent. Runs are newest first. */
+/** Groups failed runs by cause: invalid first, then by frequency. Both lists are newest first. */
 export function causesOf(runs: readonly IndexedRun[], soaks: readonly Indexed[] = []): Cause[] {
   const defects = defectsOf(runs);
   const failed = runs.filter(({ signature }) => signature !== '');
@@ -40,19 +40,20 @@ function dayOf({ startedAt }: Indexed): number {
   return Math.floor(Date.parse(startedAt) / DAY_MS);
 }
 
-/** How a run failed, and in what other ways. */
-export interface Sighting {
+/** The signatures of a failed run. */
+export interface Signatures {
   readonly signature: string;
-  /** Signatures of the other checks that saw something wrong in the same run. */
+  /** Signatures of the other checks that failed in the same run. */
   readonly also?: readonly string[];
 }
 
 /**
- * The defect behind each signature, named by the most frequent of its own: several checks may see
- * one. Two are taken for one if half of the runs with the rarer signature have the other, too.
+ * Maps each signature to the most frequent signature of the same defect, because several checks can
+ * detect one defect. Two signatures are merged if at least half of the runs with the rarer one also
+ * have the other.
  */
-export function defectsOf(sightings: readonly Sighting[]): ReadonlyMap<string, string> {
-  const runs = groupBy(sightings, ({ signature }) => signature);
+export function defectsOf(failedRuns: readonly Signatures[]): ReadonlyMap<string, string> {
+  const runs = groupBy(failedRuns, ({ signature }) => signature);
   const defects = new Map<string, string>();
   for (const [signature, alike] of [...runs].sort(([, a], [, b]) => b.length - a.length)) {
     const known = [...defects].find(([other]) => {

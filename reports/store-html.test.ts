@@ -49,7 +49,7 @@ const SOAK: IndexedSoak = {
   startedAt: '2026-11-21T09:46:31.000Z',
   case: 'ledger',
   verdict: 'invalid',
-  cause: '3 of 1000 seeds are not valid, in 1 way',
+  cause: '997 passed, 3 failed, 0 inconclusive (1 distinct cause)',
   seeds: '1..1000',
   unsavedSeeds: 999,
   simulatedSeconds: 90_000,
@@ -79,7 +79,7 @@ const INDEX: StoreIndex = {
   runs: [
     run(1),
     run(2, { verdict: 'invalid', cause: HOSTILE, soak: SOAK.name }),
-    run(3, { verdict: 'unknown', cause: 'it has not come to an end', report: '' }),
+    run(3, { verdict: 'unknown', cause: 'not finished', report: '' }),
     run(42, { configuration: 'oom, clog' }),
   ],
 };
@@ -169,7 +169,7 @@ describe('the index of a store', () => {
         await page.goto(pathToFileURL(path).href);
         const text = await page.locator('noscript').textContent();
         expect(text).toContain(`✗ invalid  2026-11-21T09:46:31.000Z  ledger, seed 2: ${HOSTILE}`);
-        expect(text).toContain('ledger, soak, seeds 1..1000: 3 of 1000');
+        expect(text).toContain('ledger, soak, seeds 1..1000: 997 passed');
       },
       { javaScriptEnabled: false },
     );

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { BlindReport } from './blind.ts';
-import { blindMarkdown, blindPartOf, renderBlindText, withBlindPart } from './blind-text.ts';
+import { blindMarkdown, blindSectionOf, renderBlindText, withBlindSection } from './blind-text.ts';
 
 const finding = { seed: '3', case: 'bank', check: 'txn.lock' };
 const REPORT: BlindReport = {
@@ -18,19 +18,19 @@ const REPORT: BlindReport = {
   heldOut: ['a.first', 'd.fourth'],
 };
 
-test('the result says how many defects were found, of all and of those not tuned on', () => {
+test('the result says how many defects were found, overall and in the held-out half', () => {
   const text = renderBlindText(REPORT);
   expect(text).toMatch(/^✓ a\.first: txn\.lock, seed 3 \(bank\), after 1\.0 s\n/);
   expect(text).toContain('3 of 4 (75 %) found within 60 CPU seconds, 40 seeds\n1 of 2 (50 %) of');
-  expect(text).toContain('median CPU time to the first finding: 4.0 s');
+  expect(text).toContain('median CPU time to detection: 4.0 s');
   expect(renderBlindText({ ...REPORT, falseAlarms: ['7'] })).toContain('✗ seed 7 is invalid');
 });
 
-test('on the page about defects the result replaces the one before, and nothing else', () => {
+test('the result replaces only its own section of the seeded-defects page', () => {
   const page = '# Seeded defects\n\nText.\n\n## Broken rules\n\n- one\n';
-  const first = withBlindPart(page, blindMarkdown({ ...REPORT, hidden: [] }));
-  const second = withBlindPart(first, blindMarkdown(REPORT));
-  expect(second).toBe(withBlindPart(page, blindMarkdown(REPORT)));
+  const first = withBlindSection(page, blindMarkdown({ ...REPORT, hidden: [] }));
+  const second = withBlindSection(first, blindMarkdown(REPORT));
+  expect(second).toBe(withBlindSection(page, blindMarkdown(REPORT)));
   expect(second).toContain('Not found: `d.fourth`.\n\n## Broken rules\n\n- one\n');
-  expect(second.replace(blindPartOf(second), '')).toBe(page);
+  expect(second.replace(blindSectionOf(second), '')).toBe(page);
 });

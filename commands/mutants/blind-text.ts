@@ -1,10 +1,10 @@
 import { counted } from '../../reports/wording.ts';
 import type { BlindReport } from './blind.ts';
 
-/** The part of a page about seeded defects that `mutants --blind` writes. */
-const PART = /\n## Without a recipe\n.*?(?=\n## |$)/s;
+/** The section of the seeded-defects page that `mutants --blind` writes. */
+const SECTION = /\n## Without a recipe\n.*?(?=\n## |$)/s;
 
-/** How many were found, in one sentence for each half of the defects. */
+/** Detection rates for all defects and for the held-out half, and the median time to detection. */
 function figures({ found, hidden, heldOut, seeds, cpuSeconds }: BlindReport): string[] {
   const of = (keep: (defect: string) => boolean): string => {
     const seen = found.filter(({ defect }) => keep(defect)).length;
@@ -15,12 +15,12 @@ function figures({ found, hidden, heldOut, seeds, cpuSeconds }: BlindReport): st
   const median = spent[spent.length >> 1] ?? 0;
   return [
     `${of(() => true)} found within ${Math.round(cpuSeconds)} CPU seconds, ${counted(seeds, 'seed')}`,
-    `${of((defect) => heldOut.includes(defect))} of the half that no draw was tuned on`,
-    `median CPU time to the first finding: ${median.toFixed(1)} s`,
+    `${of((defect) => heldOut.includes(defect))} of the held-out half, which the generator was not tuned on`,
+    `median CPU time to detection: ${median.toFixed(1)} s`,
   ];
 }
 
-/** For a terminal; ends with a line feed. */
+/** The result for a terminal; ends with a newline. */
 export function renderBlindText(report: BlindReport): string {
   const { found, hidden, falseAlarms } = report;
   const lines = found.map(
@@ -31,33 +31,34 @@ export function renderBlindText(report: BlindReport): string {
   return `${[...lines, ...hidden.map((name) => `– ${name}`), ...alarms, ...figures(report)].join('\n')}\n`;
 }
 
-/** As a part of the page about seeded defects. */
+/** The result as a section of the seeded-defects page. */
 export function blindMarkdown(report: BlindReport): string {
   const [all = '', half = '', median = ''] = figures(report);
   return `
 ## Without a recipe
 
-\`wavetank mutants --blind\` runs an ordinary soak, which knows nothing of the defects.
+\`wavetank mutants --blind\` runs an ordinary soak, without the recipes. The checks were written with these defects in mind, so
+expect a lower rate for new ones. Measured with wavetank ${report.versions.wavetank}.
 
 | figure | |
 | --- | --- |
 | all defects | ${all} |
-| half | ${half} |
+| held out | ${half} |
 | speed | ${median} |
-| alarms without a defect | ${report.falseAlarms.length} |
+| false alarms | ${report.falseAlarms.length} |
 
 Not found: ${report.hidden.map((name) => `\`${name}\``).join(', ') || 'none'}.
 `;
 }
 
-/** A page with this part in the place of its own, or before the first of its other parts. */
-export function withBlindPart(page: string, part: string): string {
-  if (PART.test(page)) return page.replace(PART, () => part);
+/** Replaces the section in a page, or inserts it before the first other section. */
+export function withBlindSection(page: string, part: string): string {
+  if (SECTION.test(page)) return page.replace(SECTION, () => part);
   const at = page.indexOf('\n## ');
   return at < 0 ? page + part : page.slice(0, at) + part + page.slice(at);
 }
 
-/** The part in a page; empty if there is none. */
-export function blindPartOf(page: string): string {
-  return PART.exec(page)?.[0] ?? '';
+/** The section of a page; empty if there is none. */
+export function blindSectionOf(page: string): string {
+  return SECTION.exec(page)?.[0] ?? '';
 }

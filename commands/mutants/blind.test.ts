@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { searchBlindly } from './blind.ts';
 
-/** A worker whose runs take a second. `early` shows in seed 1, `late` in 3; seed 2 always fails. */
+/** A worker whose runs cost one second. Seed 1 exposes `early`, 3 `late`; seed 2 always fails. */
 const WORKER = `process.on('message', (message) => {
   if (message === 'leave') return process.disconnect();
   const { seed, bugs } = message.task.trial;

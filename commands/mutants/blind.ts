@@ -11,20 +11,20 @@ import { GENERATOR_VERSION } from '../soak/swarm.ts';
 import { ANY_RUNS } from '../soak/swarm-run-time.ts';
 
 /**
- * Does a soak find a defect that nobody has described to it? Its seeds are run one after the other,
- * each with the defects that are still hidden, until they have cost so much CPU time.
+ * Measures which seeded defects an ordinary soak finds without a recipe. Seeds run in order, each
+ * with the defects that are still undetected, until the CPU budget is spent.
  *
- * A run for each defect would take hours. So several are switched on at once: if that run is valid,
- * each would be by itself; if it is not, the group is halved until the culprit is left, which
- * counts if it alone makes the seed invalid.
+ * One run per defect would take hours, so this many are enabled together. If that run is valid,
+ * each is assumed to be valid alone. Otherwise the group is bisected, and a defect counts as found
+ * if it makes the seed invalid on its own.
  */
 
-const GROUP = 12;
-/** A run that takes longer, also on a busy machine, is taken for a valid one; wall ms. */
-const PATIENCE_MS = 900_000;
+const GROUP_SIZE = 12;
+/** A run that exceeds this wall time (ms) does not count as a detection. */
+const TIMEOUT_MS = 900_000;
 const GRACE_MS = 1000;
 
-/** The soak that is measured: the ordinary one. */
+/** The plan of an ordinary soak. */
 const PLAN: SoakPlan = {
   case: ALL_CASES,
   swarm: {
@@ -38,24 +38,24 @@ const PLAN: SoakPlan = {
 
 export interface BlindRequest {
   readonly defects: readonly string[];
-  /** CPU time of the seeds that are run for each defect, as they take without one. */
+  /** CPU budget for the seeds, measured on their runs without a defect. */
   readonly cpuSeconds: number;
-  /** Workers at a time. */
+  /** Number of worker processes. */
   readonly jobs: number;
   readonly program: WorkerProgram;
   readonly say: (text: string) => void;
-  /** Aborted when the person has had enough. */
+  /** Aborted on an interrupt. */
   readonly stop: AbortSignal;
 }
 
-/** A defect that a soak has found by itself. */
+/** A defect that the soak found. */
 export interface BlindFinding {
   readonly defect: string;
   readonly seed: string;
   readonly case: string;
-  /** The check that decided, or the assertion. */
+  /** The deciding check or invariant. */
   readonly check: string;
-  /** Cost of the soak by then. */
+  /** CPU time that the soak had used by then. */
   readonly cpuSeconds: number;
 }
 
@@ -67,13 +67,13 @@ export interface BlindReport {
   readonly cpuSeconds: number;
   readonly found: readonly BlindFinding[];
   readonly hidden: readonly string[];
-  /** Those of either list on which no draw was tuned; checks were written for all. */
+  /** Defects, found or not, that the generator was not tuned on. Checks were written for all. */
   readonly heldOut: readonly string[];
-  /** Seeds that were not valid without any defect. */
+  /** Seeds that were invalid without any defect. */
   readonly falseAlarms: readonly string[];
 }
 
-/** Runs seeds until they have cost the time, or all defects are found. */
+/** Runs seeds until the CPU budget is spent or all defects are found. */
 export async function searchBlindly(
   request: BlindRequest,
 ): Promise<Omit<BlindReport, 'schema' | 'versions'>> {
@@ -99,20 +99,20 @@ class BlindSearch {
     const { cpuSeconds, jobs, stop, say } = this.request;
     const limit = pLimit(jobs);
     let seeds = 0;
-    // A process that has just begun takes several times as long.
-    await this.answerTo('0', []);
+    // Warm-up: a fresh process is several times slower.
+    await this.runTrial('0', []);
     while (this.spent < cpuSeconds && this.hidden.length > 0 && !stop.aborted) {
       const seed = String(++seeds);
-      const clean = await this.answerTo(seed, []);
+      const clean = await this.runTrial(seed, []);
       this.spent += clean?.cpuSeconds ?? 0;
       if (clean?.verdict === 'invalid') this.falseAlarms.push(seed);
       if (clean?.verdict !== 'valid') continue;
-      const groups = Math.ceil(this.hidden.length / GROUP);
-      const mixed = mixedFor(seed, this.hidden);
+      const groups = Math.ceil(this.hidden.length / GROUP_SIZE);
+      const mixed = shuffledFor(seed, this.hidden);
       await Promise.all(
         Array.from({ length: groups }, (_, i) =>
           limit(() =>
-            this.hunt(
+            this.bisect(
               seed,
               mixed.filter((__, at) => at % groups === i),
             ),
@@ -122,7 +122,7 @@ class BlindSearch {
       const seen = new Set(this.found.map(({ defect }) => defect));
       this.hidden = this.request.defects.filter((defect) => !seen.has(defect));
       say(
-        `${this.spent.toFixed(1)} s: seed ${seed}, ${seen.size} found, ${this.hidden.length} hidden`,
+        `${this.spent.toFixed(1)} s: seed ${seed}, ${seen.size} found, ${this.hidden.length} left`,
       );
     }
     const { found, hidden, falseAlarms } = this;
@@ -130,16 +130,16 @@ class BlindSearch {
     return { seeds, cpuSeconds: this.spent, found, hidden, heldOut, falseAlarms };
   }
 
-  /** Finds those of a group that the seed shows. */
-  private async hunt(seed: string, group: readonly string[]): Promise<void> {
-    for (let left = group; left.length > 0 && (await this.disturb(seed, left)); ) {
+  /** Finds the defects of a group that the seed exposes. */
+  private async bisect(seed: string, group: readonly string[]): Promise<void> {
+    for (let left = group; left.length > 0 && (await this.affectsRun(seed, left)); ) {
       let suspects = left;
       while (suspects.length > 1) {
         const half = suspects.slice(0, suspects.length >> 1);
-        suspects = (await this.disturb(seed, half)) ? half : suspects.slice(half.length);
+        suspects = (await this.affectsRun(seed, half)) ? half : suspects.slice(half.length);
       }
       const [defect = ''] = suspects;
-      const failure = await this.shows(seed, [defect]);
+      const failure = await this.failureOf(seed, [defect]);
       if (failure !== undefined) {
         const { check, rule } = failure;
         const { case: name } = optionsOfSeed(seed, PLAN);
@@ -150,19 +150,19 @@ class BlindSearch {
     }
   }
 
-  /** Whether any of them does something to the run: one that hangs it hides what others do. */
-  private async disturb(seed: string, defects: readonly string[]): Promise<boolean> {
-    return (await this.answerTo(seed, defects))?.verdict !== 'valid';
+  /** Whether the run is anything but valid. A defect that hangs the run masks the others. */
+  private async affectsRun(seed: string, defects: readonly string[]): Promise<boolean> {
+    return (await this.runTrial(seed, defects))?.verdict !== 'valid';
   }
 
-  private async shows(seed: string, defects: readonly string[]) {
-    const answer = await this.answerTo(seed, defects);
+  private async failureOf(seed: string, defects: readonly string[]) {
+    const answer = await this.runTrial(seed, defects);
     return answer?.verdict === 'invalid' ? answer.failures[0] : undefined;
   }
 
-  private async answerTo(seed: string, bugs: readonly string[]): Promise<TrialAnswer | undefined> {
+  private async runTrial(seed: string, bugs: readonly string[]): Promise<TrialAnswer | undefined> {
     const { stop } = this.request;
-    const limits = { timeoutMs: PATIENCE_MS, graceMs: GRACE_MS, stop };
+    const limits = { timeoutMs: TIMEOUT_MS, graceMs: GRACE_MS, stop };
     const end = await this.pool.perform({ trial: { ...optionsOfSeed(seed, PLAN), bugs } }, limits);
     return end.kind === 'answered' && end.answer.schema === 'wavetank.trial/1'
       ? end.answer
@@ -170,13 +170,13 @@ class BlindSearch {
   }
 }
 
-/** In another order for each seed: a defect may hide what one of its group does. */
-function mixedFor(seed: string, defects: readonly string[]): readonly string[] {
+/** Shuffles differently for each seed, because a defect can mask another in its group. */
+function shuffledFor(seed: string, defects: readonly string[]): readonly string[] {
   const rank = (defect: string): number => hashText(`${seed} ${defect}`);
   return [...defects].sort((a, b) => rank(a) - rank(b));
 }
 
-/** Draws are tuned on half of the defects only; a hash of the name decides which. */
+/** The generator is tuned on only half of the defects, selected by a hash of the name. */
 function isHeldOut(defect: string): boolean {
   return (hashText(defect) & 1) === 1;
 }

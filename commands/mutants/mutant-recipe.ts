@@ -6,7 +6,7 @@ import { SECOND_US } from '../../runner/settings/duration.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 
-/** Subject of a defect, by chapter of the cluster. */
+/** The area of the cluster that a defect is in. */
 export type MutantGroup =
   | 'transactions'
   | 'raft and regions'
@@ -16,23 +16,23 @@ export type MutantGroup =
   | 'memory of sql';
 
 /**
- * How to make a seeded defect show: the run in which it is seen. Several defects in one recipe are
- * needed together: each alone is masked by another rule, and the recipe proves that, too.
+ * A run that exposes a seeded defect. A recipe with several defects needs all of them together; its
+ * controls show that each alone is masked.
  */
 export interface MutantRecipe {
   readonly bugs: readonly [BugName, ...BugName[]];
   readonly group: MutantGroup;
-  /** Absent: the ledger. */
+  /** Default: the ledger. */
   readonly case?: CaseName;
   /** Settings of the run, except its seed and its defects. */
   readonly settings: Settings;
-  /** Faults given by hand; absent: made from the nemeses of the settings. */
+  /** An explicit plan; if absent, the nemeses in the settings generate one. */
   readonly faults?: readonly PlannedFault[];
-  /** Tried in this order until one kills. Decimal spelling of a 64-bit number. */
+  /** Tried in order until one detects the defect. Decimal 64-bit integers. */
   readonly seeds: readonly [string, ...string[]];
 }
 
-/** Makes the recipes of a group. Most defects show in one of two seeds, and without a fault. */
+/** A recipe factory for a group. Most defects need one of two seeds and no fault. */
 export function recipesOf(group: MutantGroup) {
   return (
     bug: BugName,
@@ -45,7 +45,7 @@ export function nameOf({ bugs }: Pick<MutantRecipe, 'bugs'>): string {
   return bugs.join(' + ');
 }
 
-/** The run of a recipe with these defects on: all of its own, one of several, or none. */
+/** The options of a recipe with these defects enabled: all, one of several, or none. */
 export function optionsOf(recipe: MutantRecipe, seed: string, bugs: readonly string[]): RunOptions {
   const settings: Settings = { ...recipe.settings, seed, bugs };
   const options = resolveOptions(recipe.case ?? 'ledger', settings, () => seed);
@@ -53,13 +53,13 @@ export function optionsOf(recipe: MutantRecipe, seed: string, bugs: readonly str
   return plan === undefined ? options : { ...options, plan };
 }
 
-/** The plan that a recipe brings along, if it does. */
+/** The explicit plan of a recipe, if it has one. */
 export function planOf({ faults }: MutantRecipe): Plan | undefined {
   return faults === undefined ? undefined : { faults };
 }
 
-/** Adversity in a recipe, for a person: nemeses, or the faults of its plan. */
-export function adversityOf({ settings, faults }: MutantRecipe): string {
+/** Describes the nemeses or the planned faults of a recipe. */
+export function describeFaults({ settings, faults }: MutantRecipe): string {
   const kinds = new Map<string, Set<string>>();
   for (const { fault, target, parameters } of faults ?? []) {
     const { scheduler = fault } = parameters;
@@ -74,7 +74,7 @@ export function adversityOf({ settings, faults }: MutantRecipe): string {
   return words.length === 0 ? 'none' : words.join(', ');
 }
 
-/** Several faults of one kind at once, the same for each target. */
+/** The same fault on several targets at once. */
 export function faults(
   kind: PlannedFault['fault'],
   targets: readonly string[],
@@ -85,8 +85,8 @@ export function faults(
 }
 
 /**
- * A fault of a plan made by hand; times in seconds from the start of the safety phase. A scheduler
- * is a nemesis of its own, so that several may run at once.
+ * A fault of an explicit plan; times are seconds from the start of the safety phase. Each scheduler
+ * gets its own nemesis name, so that several can run at once.
  */
 export function fault(
   kind: PlannedFault['fault'],
@@ -99,30 +99,30 @@ export function fault(
   return { ...times, nemesis: String(scheduler), fault: kind, target, parameters };
 }
 
-/** Clients of other cases than the ledger that do not pause either. */
+/** Settings under which the clients of other cases than the ledger run without pauses. */
 export const UNPACED = { preset: 'hot', scaleDenominator: 64 } as const satisfies Settings;
 
-/** A run of such clients. */
+/** A run with unpaced clients. */
 export function unpaced(seconds: number, settings: Settings = {}): Settings {
   return { ...UNPACED, nemeses: [], runTimeUs: seconds * SECOND_US, ...settings };
 }
 
-/** Small, fast runs in which postings meet: the settings that most recipes begin with. */
+/** A small, fast run with high contention: the base of most recipes. */
 export function hot(seconds: number, settings: Settings = {}): Settings {
   const runTimeUs = seconds * SECOND_US;
   return { preset: 'hot', accounts: 20, concurrency: 20, nemeses: [], runTimeUs, ...settings };
 }
 
 /**
- * Runs of many clients that each post now and then, so that there is always a client that is not
- * stuck yet; cheap, for recipes that have to sit out elections.
+ * A run with many mostly idle clients, so that some client is never blocked. Cheap, for recipes
+ * that have to wait for elections.
  */
 export function calm(seconds: number, settings: Settings = {}): Settings {
   const many = { preset: 'oom', scaleDenominator: 16, accounts: 500, concurrency: 120 } as const;
   return hot(seconds, { ...many, ...settings });
 }
 
-/** Runs in which the table is split into many regions, so that postings are spread over them. */
+/** A run whose table is split into many regions. */
 export function spread(seconds: number, settings: Settings = {}): Settings {
   return hot(seconds, { scaleDenominator: 1024, accounts: 1500, ...settings });
 }

@@ -5,9 +5,8 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { type MutantRecipe, recipesOf, unpaced } from './mutant-recipe.ts';
 
 /**
- * Recipes of defects of transactions and indexes that other cases show than the ledger: a chain of
- * postings cannot reveal most of the rules that they break. These runs have neither faults nor
- * pauses.
+ * Recipes for transaction and index defects that need a case other than the ledger, whose chain of
+ * postings cannot expose most of them. These runs have no faults and no think time.
  */
 
 function recipe(bug: BugName, workload: CaseName, settings: Settings = {}): MutantRecipe {

@@ -11,30 +11,30 @@ import {
 } from './mutant-recipe.ts';
 
 /**
- * Recipes of defects of Raft. In most of them the store that leads the ledger's region, tikv-1 with
- * these seeds, is taken away, and the two others then show whether they kept to the rules.
- * An election takes 10 to 20 s, hence the length of the runs; little happens in them.
+ * Recipes for Raft defects. Most remove the store that leads the ledger's region (tikv-1 with these
+ * seeds) and check how the other two react. The runs are long but mostly idle, because an election
+ * takes 10 to 20 s.
  */
 const recipe = recipesOf('raft and regions');
 
 const MS = 1000;
 
-/** Few clients: these defects need a region, not a crowd. */
+/** These defects need little load. */
 const FEW = { accounts: 50, concurrency: 3 } as const;
 
-/** The leader is cut off from the other stores, but not from its clients. */
-function island(from: number, until: number) {
+/** The leader is partitioned from the other stores, but not from its clients. */
+function isolateLeader(from: number, until: number) {
   return fault('bridge', 'pd-0', [from, until], { side: 'tikv-0,tikv-2' });
 }
 
-/** One follower has missed the last second when the leader dies. */
-const BEHIND = [
+/** One follower is missing the last second of the log when the leader is killed. */
+const LAGGING_FOLLOWER = [
   fault('partition', 'tikv-2', [1, 2.02], { direction: 'both' }),
   fault('kill', 'tikv-1', [2, 29]),
 ];
 
-/** Messages take so long that both remaining stores stand for election before they hear of it. */
-const RIVALS = [
+/** Messages are so slow that both remaining stores campaign in the same term. */
+const RIVAL_CANDIDATES = [
   fault('kill', 'tikv-1', [1, 25]),
   ...faults('delay', ['tikv-0', 'tikv-2'], [1, 25], {
     latencyUs: 1500 * MS,
@@ -43,8 +43,8 @@ const RIVALS = [
   }),
 ];
 
-/** Promises that a peer breaks in its first second, whatever becomes of it. */
-const BROKEN_AT_ONCE = [
+/** Defects that violate an invariant within the first second, without any fault. */
+const DETECTED_WITHOUT_FAULTS = [
   ...(['raft.ack-before-persist', 'raft.vote-not-persisted-before-reply'] as const),
   ...(['raft.leader-counts-itself-before-persist', 'raft.pre-vote-bumps-term'] as const),
 ] as const;
@@ -57,7 +57,7 @@ const MOVING = [
   ),
 ];
 
-/** The successor of a leader that dies under load takes long to write its first entry. */
+/** The leader is killed under load, and its successor is slow to persist its first entry. */
 const SLOW_START = [
   fault('kill', 'tikv-1', [2, 36]),
   ...faults('slow_disk', ['tikv-0', 'tikv-2'], [2.1, 36], { factor: 3000 }),
@@ -70,18 +70,18 @@ const STALE = [
 ];
 
 /**
- * A leader is told to hand over. Its word to the successor is slow on the way; when it arrives, the
- * leader cannot be told of the new term.
+ * The leader transfer message is delayed, and a partition then hides the new term from the old
+ * leader.
  */
-const HANDOVER = [
+const LEADER_TRANSFER = [
   fault('delay', 'tikv-1', [0.98, 5], { latencyUs: 600 * MS, jitterUs: 0, correlation: 0 }),
   fault('scheduler', 'pd', [1, 2], { scheduler: 'shuffle-leader-scheduler' }),
-  island(1.55, 5),
+  isolateLeader(1.55, 5),
 ];
 
 /**
- * Regions full of rows are merged under load and change their leaders, and messages between stores
- * are a little late: writes are under way whenever a region is frozen.
+ * Regions merge and change leaders under load, with delayed messages between stores, so that writes
+ * are in flight whenever a merge starts.
  */
 const MERGING = [
   ...faults('delay', ['tikv-0', 'tikv-1', 'tikv-2'], [0.5, 7], {
@@ -94,16 +94,16 @@ const MERGING = [
 ];
 
 /**
- * A leader that is cut off goes on writing entries that no other store gets; the others elect a
- * leader, and hand over once more before they meet the old one again.
+ * A partitioned leader keeps appending entries that are never replicated. The others elect a leader
+ * and transfer leadership once more before the partition heals.
  */
 const DIVERGED = [
-  island(1, 32),
+  isolateLeader(1, 32),
   fault('scheduler', 'pd', [12, 34], { scheduler: 'shuffle-leader-scheduler' }),
 ];
 
 export const RAFT_RECIPES: readonly MutantRecipe[] = [
-  ...BROKEN_AT_ONCE.map((bug) => recipe(bug, hot(1, FEW), { seeds: ['1'] })),
+  ...DETECTED_WITHOUT_FAULTS.map((bug) => recipe(bug, hot(1, FEW), { seeds: ['1'] })),
   recipe('raft.apply-before-persist', hot(2, FEW), {
     faults: faults('slow_disk', ['tikv-0', 'tikv-2'], [0.2, 1.5], { factor: 100 }),
   }),
@@ -111,19 +111,22 @@ export const RAFT_RECIPES: readonly MutantRecipe[] = [
     faults: MOVING,
     seeds: ['1', '2', '3'],
   }),
-  recipe('raft.vote-twice-per-term', hot(26, FEW), { faults: RIVALS }),
-  recipe('raft.vote-ignores-log', hot(30, FEW), { faults: BEHIND }),
+  recipe('raft.vote-twice-per-term', hot(26, FEW), { faults: RIVAL_CANDIDATES }),
+  recipe('raft.vote-ignores-log', hot(30, FEW), { faults: LAGGING_FOLLOWER }),
   recipe('raft.stale-append-truncates-committed', hot(4, { ...FEW, concurrency: 4 }), {
     faults: STALE,
   }),
-  recipe('raft.read-index-without-quorum', calm(26), { faults: [island(1, 25)] }),
+  recipe('raft.read-index-without-quorum', calm(26), { faults: [isolateLeader(1, 25)] }),
   recipe('raft.leaseWallClock', calm(26), {
-    faults: [fault('skew', 'tikv-1', [0.5, 25], { offsetUs: -20 * SECOND_US }), island(1, 25)],
+    faults: [
+      fault('skew', 'tikv-1', [0.5, 25], { offsetUs: -20 * SECOND_US }),
+      isolateLeader(1, 25),
+    ],
   }),
   recipe(
     'raft.leaseSurvivesTransfer',
     calm(6, { scaleDenominator: 128, concurrency: 60, intervalUs: 2 * SECOND_US }),
-    { faults: HANDOVER, seeds: ['1', '2', '16', '17', '18', '19'] },
+    { faults: LEADER_TRANSFER, seeds: ['1', '2', '16', '17', '18', '19'] },
   ),
   recipe('raft.applySkipsEpochCheck', spread(8, { concurrency: 8, intervalUs: 3 * SECOND_US }), {
     faults: MERGING,

@@ -1,36 +1,36 @@
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { fault, faults, hot, type MutantRecipe, recipesOf, spread } from './mutant-recipe.ts';
 
-/** Recipes of defects of transactions, most of which show as soon as postings meet. */
+/** Recipes for transaction defects, most of which only need conflicting postings. */
 const recipe = recipesOf('transactions');
 
 const TENTH_S = SECOND_US / 10;
 
-/** Leaders change all the time. */
+/** Constant leader transfers. */
 const SHUFFLED = fault('scheduler', 'pd', [0.5, 5.5], { scheduler: 'shuffle-leader-scheduler' });
 
 /**
- * One TiDB node is far from the stores: its commits are long on their way, while the verifications
- * of the other read at timestamps that these must not fall below.
+ * One TiDB node has high latency, so its commits are in flight while the other node's verifications
+ * read at timestamps that those commits must stay above.
  */
-const FAR_AWAY = [
+const HIGH_LATENCY = [
   fault('delay', 'tidb-0', [0.5, 4.9], { latencyUs: 40_000, jitterUs: 40_000, correlation: 0 }),
 ];
 
-/** First the table becomes one region, so that one-phase commit is possible. */
-const FAR_AWAY_IN_ONE_REGION = [
+/** The table is first merged into one region, which makes one-phase commit possible. */
+const HIGH_LATENCY_IN_ONE_REGION = [
   fault('scheduler', 'pd', [0.1, 4], { scheduler: 'random-merge-scheduler' }),
   fault('delay', 'tidb-0', [4, 8.5], { latencyUs: 40_000, jitterUs: 40_000, correlation: 0 }),
 ];
 
-/** The locks that the leader kept in memory are lost; their transactions do not know. */
+/** The leader's in-memory locks are lost without their transactions noticing. */
 const LOCKS_LOST = [fault('kill', 'tikv-1', [2, 8])];
 
 /**
- * A TiDB node stops amid its commits, and with it the heartbeats of their locks; answers to some
- * prewrites are lost with a store. Others resolve the locks that they find, then the node goes on.
+ * A TiDB node is paused mid-commit, which stops its lock heartbeats, and a store dies with some
+ * prewrite responses. Other transactions resolve the locks; then the node resumes.
  */
-const FROZEN = [
+const PAUSED_MID_COMMIT = [
   ...faults('delay', ['tikv-0', 'tikv-1', 'tikv-2'], [1, 2.05], {
     latencyUs: 100_000,
     jitterUs: 100_000,
@@ -40,13 +40,13 @@ const FROZEN = [
   fault('pause', 'tidb-0', [2, 27]),
 ];
 
-/** Stores do what they are asked to, and a third of their answers is lost. */
-const ANSWERS_LOST = faults('reset', ['tikv-0', 'tikv-1', 'tikv-2'], [0.5, 3], {
+/** Stores execute every request, but 30% of their responses are lost. */
+const RESPONSES_LOST = faults('reset', ['tikv-0', 'tikv-1', 'tikv-2'], [0.5, 3], {
   percent: 30,
   correlation: 0,
 });
 
-/** A store that leads nothing, since it was away, takes longer to write than readings look back. */
+/** A restarted store leads no region, and lags by more than the staleness of the stale reads. */
 const LAGGING = [
   fault('kill', 'tikv-2', [0.5, 22]),
   fault('slow_disk', 'tikv-2', [26, 60], { factor: 30_000 }),
@@ -55,19 +55,19 @@ const LAGGING = [
 export const TXN_RECIPES: readonly MutantRecipe[] = [
   recipe('txn.lockRecordDropped', hot(4)),
   recipe('txn.conflictCheckIgnoresLockType', hot(4)),
-  // Two first postings to an account leave its balance right: only their entries tell.
+  // Two concurrent first postings leave the balance correct; only their entries show the defect.
   recipe('txn.staleForUpdateTs', hot(0.02, { accounts: 1000 })),
   recipe('txn.memLockInvisible', hot(4, { intervalUs: TENTH_S / 2 })),
   recipe('txn.maxTsIgnoresReads', hot(5, { accounts: 200, concurrency: 15, intervalUs: 5000 }), {
-    faults: FAR_AWAY,
+    faults: HIGH_LATENCY,
   }),
   recipe('txn.onePcMaxTs', hot(9, { accounts: 100, concurrency: 8, intervalUs: 5000 }), {
-    faults: FAR_AWAY_IN_ONE_REGION,
+    faults: HIGH_LATENCY_IN_ONE_REGION,
   }),
   recipe(
     'txn.retriedPrewriteSkipsCheck',
     spread(30, { concurrency: 21, intervalUs: 3 * SECOND_US }),
-    { faults: FROZEN },
+    { faults: PAUSED_MID_COMMIT },
   ),
   recipe('txn.amendAlways', hot(25, { accounts: 6, concurrency: 12 }), { faults: LOCKS_LOST }),
   recipe('txn.inMemLockLostOnTransfer', hot(6, { accounts: 10, concurrency: 12 }), {
@@ -79,7 +79,7 @@ export const TXN_RECIPES: readonly MutantRecipe[] = [
   recipe(
     'txn.commitReportedConflict',
     { preset: 'hot', nemeses: [], concurrency: 5, runTimeUs: 3 * SECOND_US },
-    { case: 'register', faults: ANSWERS_LOST },
+    { case: 'register', faults: RESPONSES_LOST },
   ),
   recipe(
     'txn.ttlManagerStops',
@@ -89,7 +89,7 @@ export const TXN_RECIPES: readonly MutantRecipe[] = [
   recipe(
     'read.followerTellsNobody',
     hot(5, { accounts: 200, concurrency: 15, intervalUs: 5000, verifyFrom: 'follower' }),
-    { faults: FAR_AWAY },
+    { faults: HIGH_LATENCY },
   ),
   recipe(
     'read.safeTsBeforeApplied',

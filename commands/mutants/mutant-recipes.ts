@@ -17,19 +17,17 @@ export const MUTANT_RECIPES: readonly MutantRecipe[] = [
   ...MEMORY_RECIPES,
 ];
 
-const OF_RAFT = 'the properties and scripts of `cluster/raft`';
-const OF_MVCC = 'the scripts and properties of `cluster/mvcc`';
+const OF_RAFT = 'the property and golden tests of `cluster/raft`';
+const OF_MVCC = 'the property and golden tests of `cluster/mvcc`';
 const OF_CLIENT = '`cluster/tidb/txn/defects.test.ts`';
-const OF_PAST = '`cluster/tidb/txn/stale-read.test.ts`';
-const OF_STORE = 'the scripts of `cluster/tikv`';
-const OF_PD = 'the scripts of `cluster/pd`';
+const OF_STALE_READ = '`cluster/tidb/txn/stale-read.test.ts`';
+const OF_STORE = 'the golden tests of `cluster/tikv`';
+const OF_PD = 'the golden tests of `cluster/pd`';
 const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
-/**
- * Defects without a recipe. A test of its chapter detects each, and a soak finds some.
- */
-export const SEEN_ELSEWHERE: Readonly<Partial<Record<BugName, string>>> = {
+/** Defects without a recipe, and the tests that detect each. A soak finds some of them. */
+export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'merge.commitWithoutCatchUp': OF_STORE,
   'txn.asyncCommittedButRolledBack': OF_CLIENT,
   'txn.asyncFallbackNotIdempotent': OF_MVCC,
@@ -47,7 +45,7 @@ export const SEEN_ELSEWHERE: Readonly<Partial<Record<BugName, string>>> = {
   'mem.goroutineStuckInSend': OF_COPR,
   'mem.rateLimit.suspendAll': OF_COPR,
   'mem.rateLimit.tokenNotReturned': OF_COPR,
-  'read.resolvedTsIgnoresLocks': OF_PAST,
+  'read.resolvedTsIgnoresLocks': OF_STALE_READ,
   'pd.mergeLimitIgnored': OF_PD,
   'pd.mergeOpHalfCancelled': OF_PD,
   'pd.operatorOnStaleRegion': OF_PD,
@@ -61,14 +59,14 @@ export const SEEN_ELSEWHERE: Readonly<Partial<Record<BugName, string>>> = {
 
 /** Checks that cannot be the only one to detect a defect of a simulated run, and why. */
 export const NEVER_ALONE: Readonly<Record<string, string>> = {
-  'raft.one-leader': 'a second leader takes a vote too many, which `raft.vote` sees first',
-  'truth.replicas': 'it does for other cases as `truth.rows` does for the ledger',
+  'raft.one-leader': 'a second leader needs a double vote, which `raft.vote` detects first',
+  'truth.replicas': 'it is the equivalent of `truth.rows` for cases other than the ledger',
   'ledger.verification-rate':
-    'it says *unknown* at worst, since a slow database may be a sound one',
+    'its worst verdict is *unknown*, because a slow database can still be correct',
   'ledger.final-total':
-    'if every chain is whole and every transfer has two entries that cancel, the total is 0',
+    'if every chain is intact and the two entries of every transfer cancel out, the total is 0',
   'ledger.posting-pairs':
-    'half a transfer changes the total, and a wrong one is not as it was asked',
+    'half a transfer also changes the total, and a wrong one differs from its request',
   'ledger.no-phantom':
-    '`truth.outcomes` detects the same, but is not there when the run is on a real database',
+    '`truth.outcomes` detects the same defects, but is not available on a real database',
 };

@@ -17,22 +17,22 @@ import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, sayFor } from '../shared/outcome.ts';
 import { type BlindReport, searchBlindly } from './blind.ts';
-import { blindMarkdown, blindPartOf, renderBlindText, withBlindPart } from './blind-text.ts';
+import { blindMarkdown, blindSectionOf, renderBlindText, withBlindSection } from './blind-text.ts';
 import type { MutantRecipe } from './mutant-recipe.ts';
-import { MUTANT_RECIPES, NEVER_ALONE, SEEN_ELSEWHERE } from './mutant-recipes.ts';
+import { MUTANT_RECIPES, NEVER_ALONE, WITHOUT_RECIPE } from './mutant-recipes.ts';
 import { isProved, type MutantResult, runMutants } from './mutants.ts';
 import { renderMutantsMarkdown } from './mutants-markdown.ts';
 import { composeMutantsReport } from './mutants-report.ts';
 import { mutantCells, renderMutantsText } from './mutants-text.ts';
 
-/** `wavetank mutants`: every seeded defect must be seen, and nothing without one. */
+/** `wavetank mutants`: every seeded defect must be detected, and every control must pass. */
 export async function mutantsCommand(
   names: readonly string[],
   flags: MutantsFlags,
 ): Promise<number> {
   if (flags.blind === true) return blindCommand(names, flags);
   const recipes = chosen(names);
-  // A defect that is named is to be seen.
+  // Naming a defect means that the user wants its report.
   const keep = names.length > 0;
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? MUTANTS_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? MUTANTS_DEFAULTS.timeoutMs;
@@ -66,15 +66,15 @@ export async function mutantsCommand(
   return report.exitCode;
 }
 
-/** The recipes of the defects that were named; all of them if none was. */
+/** The recipes of the named defects, or all recipes. */
 function chosen(names: readonly string[]): readonly MutantRecipe[] {
-  const elsewhere: Readonly<Record<string, string>> = SEEN_ELSEWHERE;
+  const elsewhere: Readonly<Record<string, string>> = WITHOUT_RECIPE;
   for (const name of names) {
     oneNamed('defect', name, Object.keys(BUGS));
     const test = elsewhere[name];
     if (test !== undefined) {
-      const seen = `${name} has no recipe, see ${test.replaceAll('`', '')}`;
-      throw new UsageError(`${seen}; to have a soak look for it, add --blind`);
+      const seen = `${name} has no recipe; it is tested by ${test.replaceAll('`', '')}`;
+      throw new UsageError(`${seen}. To search for it with a soak, add --blind`);
     }
   }
   if (names.length === 0) return MUTANT_RECIPES;
@@ -95,20 +95,20 @@ function oneLineOf(result: MutantResult): string {
 }
 
 function writeMarkdown(file: string, report: Parameters<typeof renderMutantsMarkdown>[0]): void {
-  const elsewhere = Object.entries(SEEN_ELSEWHERE).map(([name, text]) => ({ name, text }));
+  const elsewhere = Object.entries(WITHOUT_RECIPE).map(([name, text]) => ({ name, text }));
   const text = renderMutantsMarkdown(report, { broken: BUGS, elsewhere, neverAlone: NEVER_ALONE });
-  StoreError.guard(file, () => writeFileSync(file, keepingBlindPart(text, file)));
+  StoreError.guard(file, () => writeFileSync(file, keepingBlindSection(text, file)));
 }
 
-/** The other measurement on the same page stays as it is. */
-function keepingBlindPart(text: string, file: string): string {
-  const part = existsSync(file) ? blindPartOf(readFileSync(file, 'utf8')) : '';
-  return part === '' ? text : withBlindPart(text, part);
+/** Preserves the section that `--blind` wrote to the same page. */
+function keepingBlindSection(text: string, file: string): string {
+  const part = existsSync(file) ? blindSectionOf(readFileSync(file, 'utf8')) : '';
+  return part === '' ? text : withBlindSection(text, part);
 }
 
 /**
- * `wavetank mutants --blind`: which defects does a soak find by itself? Those that stay hidden are
- * no failure of the command; an alarm without a defect is.
+ * `wavetank mutants --blind`: which defects does an ordinary soak find? An undetected defect does
+ * not fail the command; a false alarm does.
  */
 async function blindCommand(names: readonly string[], flags: MutantsFlags): Promise<number> {
   const defects = names.length === 0 ? Object.keys(BUGS) : names;
@@ -128,7 +128,7 @@ async function blindCommand(names: readonly string[], flags: MutantsFlags): Prom
   const report: BlindReport = { schema: 'wavetank.blind/1', versions: versions(), ...result };
   const { markdown: file } = flags;
   if (file !== undefined) {
-    const page = withBlindPart(readText('--markdown', file), blindMarkdown(report));
+    const page = withBlindSection(readText('--markdown', file), blindMarkdown(report));
     StoreError.guard(file, () => writeFileSync(file, page));
   }
   printResult(flags, report, () => renderBlindText(report));

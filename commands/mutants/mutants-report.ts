@@ -11,20 +11,19 @@ export interface MutantsReport {
   readonly exitCode: number;
   readonly killed: number;
   readonly survived: number;
-  /** Recipes a worker of which failed, or was stopped. */
+  /** Recipes whose worker failed or was interrupted. */
   readonly unsettled: number;
-  /** Runs without the defect, or with one of several alone, and how many of them were valid. */
+  /** Runs without the defect, or with only one of several, and how many of them were valid. */
   readonly controls: { readonly runs: number; readonly valid: number };
   readonly versions: { readonly wavetank: string; readonly node: string };
   readonly wallSeconds: number;
   readonly results: readonly MutantResult[];
   /**
-   * Checks that are not shown to be needed: another check sees every defect that they see.
-   * Those that several cases share stand by the last part of their names. Empty unless all
-   * defects were run.
+   * Checks that are never the only one to detect a defect. Checks that several cases share are
+   * listed by the last segment of their name. Empty unless all recipes were run.
    */
   readonly neverAlone: readonly string[];
-  /** Where the runs lie that did not end as they should. Empty if there are none. */
+  /** Folder of the runs with an unexpected verdict; empty if there are none. */
   readonly folder: string;
 }
 
@@ -72,7 +71,7 @@ function neverAlone(results: readonly MutantResult[]): string[] {
   ].filter((name) => !alone.has(name));
 }
 
-/** A survivor or an alarm without a defect is worse than a run that gave no verdict. */
+/** An undetected defect or a false alarm is worse than a run without a verdict. */
 function exitCodeOf(results: readonly MutantResult[]): number {
   const isWrong = ({ outcome, controls }: MutantResult): boolean =>
     outcome === 'survived' || controls.some(({ verdict }) => verdict === 'invalid');

@@ -11,12 +11,12 @@ import { counted } from '../../reports/wording.ts';
 import type { MutantResult, MutantRun } from './mutants.ts';
 import type { MutantsReport } from './mutants-report.ts';
 
-/** The columns of the kill matrix; `docs/mutants.md` has the same. */
+/** The columns of the kill matrix. */
 export const MUTANT_COLUMNS = [
   'defect',
   'verdict',
-  'by',
-  'under',
+  'check',
+  'faults',
   'virtual time',
   'wall',
   'control',
@@ -39,7 +39,7 @@ export function mutantCells({ name, outcome, adversity, controls, tried }: Mutan
   ];
 }
 
-/** The kill matrix for a terminal, the troubles below it, and one last line that counts. */
+/** The kill matrix for a terminal, followed by unexpected verdicts and the totals. */
 export function renderMutantsText(report: MutantsReport, options: TextOptions): string {
   const { killed, results, controls, neverAlone, folder } = report;
   const last =
@@ -53,22 +53,23 @@ export function renderMutantsText(report: MutantsReport, options: TextOptions): 
   );
   return `${joined([
     framed(MUTANT_COLUMNS, results.map(mutantCells)),
-    neverAlone.length > 0 && `without a defect that only they see: ${neverAlone.join(', ')}`,
+    neverAlone.length > 0 &&
+      `checks that are never the only one to detect a defect: ${neverAlone.join(', ')}`,
     ...seen,
-    ...results.flatMap(troublesOf),
+    ...results.flatMap(unexpectedVerdicts),
     painted(options, report.exitCode === 0 ? 'valid' : 'invalid', last),
     folder && `runs: ${folder}`,
   ])}\n`;
 }
 
-/** Unexpected verdicts, each with the command that shows it. */
-function troublesOf(result: MutantResult): string[] {
+/** Unexpected verdicts, each with the command that reproduces it. */
+function unexpectedVerdicts(result: MutantResult): string[] {
   const { name, outcome, tried, controls } = result;
   const unkilled = outcome === 'killed' ? [] : tried;
   const bad = controls.filter(({ verdict }) => verdict !== 'valid');
   return [
     ...unkilled.map((run) => described(`${name}: ${run.verdict} with the defect`, run)),
-    ...bad.map((run) => described(`${name}: ${run.verdict} without (all of) the defect`, run)),
+    ...bad.map((run) => described(`${name}: ${run.verdict} in a control run`, run)),
   ];
 }
 

@@ -5,8 +5,15 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { planProblems } from '../../nemesis/plan-problems.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
-import { adversityOf, fault, hot, type MutantRecipe, nameOf, optionsOf } from './mutant-recipe.ts';
-import { MUTANT_RECIPES, SEEN_ELSEWHERE } from './mutant-recipes.ts';
+import {
+  describeFaults,
+  fault,
+  hot,
+  type MutantRecipe,
+  nameOf,
+  optionsOf,
+} from './mutant-recipe.ts';
+import { MUTANT_RECIPES, WITHOUT_RECIPE } from './mutant-recipes.ts';
 import { type MutantResult, type MutantsRequest, runMutants } from './mutants.ts';
 import { renderMutantsMarkdown } from './mutants-markdown.ts';
 import { composeMutantsReport } from './mutants-report.ts';
@@ -74,7 +81,7 @@ const verdict = VERDICTS[(bugs.join(',') || 'none') + '/' + seed] ?? 'valid';
 if (verdict === 'crash') throw new RangeError('out of range');
 const runDir = join(out, 'ledger', seed);
 mkdirSync(runDir, { recursive: true });
-const cause = verdict === 'valid' ? 'all held' : 'tso.increasing: node 1 gave 7';
+const cause = verdict === 'valid' ? 'all checks passed' : 'tso.increasing: node 1 gave 7';
 const checks = [{ name: 'cluster.invariants', verdict, cause, ops: [], atUs: 15_000_000 }];
 const phases = [{ name: 'setup', fromUs: 0 }, { name: 'safety', fromUs: 10_000_000 }];
 const summary = { schema: 'wavetank.run/1', verdict, cause, runDir, checks, wallSeconds: 2 };
@@ -84,7 +91,7 @@ process.send({ answer: summary, residentBytes: 1000 });
 `;
 
 describe('a recipe', () => {
-  test('kills with the first seed that ends invalid, and names check and time', async () => {
+  test('kills the defect with the first invalid seed, and reports the check and the time', async () => {
     const verdicts = { 'sql.limitBeforeOrder/1': 'valid', 'sql.limitBeforeOrder/2': 'invalid' };
     const { results: all } = await results([LIMIT], verdicts);
     const [result] = all;
@@ -98,7 +105,7 @@ describe('a recipe', () => {
     expect(composeMutantsReport(end(all))).toMatchObject({ exitCode: 0, killed: 1, folder: '' });
   });
 
-  test('is survived when no seed ends invalid, and lists the seeds tried', async () => {
+  test('lets the defect survive if no seed is invalid, and lists the seeds tried', async () => {
     const { results: all } = await results([LIMIT], { 'sql.limitBeforeOrder/2': 'unknown' });
     expect(all[0]?.outcome).toBe('survived');
     expect(all[0]?.tried.map(({ verdict }) => verdict)).toEqual(['valid', 'unknown']);
@@ -114,8 +121,8 @@ describe('a recipe', () => {
     const { results: all } = await results([LIMIT], verdicts);
     const report = composeMutantsReport(end(all));
     expect(report).toMatchObject({ exitCode: 1, killed: 1, controls: { runs: 1, valid: 0 } });
-    expect(renderMutantsText(report, { colour: false })).toMatch(/invalid without \(all of\)/);
-    // The run with the defect ended as it should; the control is left.
+    expect(renderMutantsText(report, { colour: false })).toMatch(/invalid in a control run/);
+    // The run with the defect had the expected verdict, so only the control is saved.
     expect(readdirSync(join(folder, 'runs'))).toHaveLength(1);
   });
 
@@ -126,7 +133,7 @@ describe('a recipe', () => {
     expect(composeMutantsReport(end(all)).exitCode).toBe(3);
   });
 
-  test('of two defects runs each alone, too: both must be masked', async () => {
+  test('with two defects also runs each alone, and both runs must be valid', async () => {
     const verdicts = {
       'pd.leaseTooLong,tso.twoLeaders/1': 'invalid',
       'tso.twoLeaders/1': 'invalid',
@@ -140,37 +147,37 @@ describe('a recipe', () => {
     expect(composeMutantsReport(end(all)).exitCode).toBe(1);
   });
 
-  test('shares runs with others, and plans go to the worker as files', async () => {
+  test('shares identical runs with other recipes, and writes its plan to a file', async () => {
     const invalid = {
       'tso.twoLeaders/1': 'invalid',
       'pd.leaseTooLong,tso.twoLeaders/1': 'invalid',
     };
     const { results: all, calls } = await results([LEASE, PAIR], invalid);
     expect(all.map(({ adversity }) => adversity)).toEqual(['pause pd-0', 'pause pd-0']);
-    // Both with all defects, one control without any, each of the pair alone: one of these is
-    // known.
+    // Two runs with all defects, one shared control, and `pd.leaseTooLong` alone; the run of
+    // `tso.twoLeaders` alone is shared too.
     expect(calls).toHaveLength(4);
     expect(all[0]?.tried[0]?.command).toMatch(/--plan=.*plan\.yaml/);
   });
 
-  test('that was stopped is not killed', async () => {
+  test('that is interrupted is unsettled', async () => {
     const { results: all } = await results([LIMIT], {}, { stop: AbortSignal.abort() });
     expect(all[0]).toMatchObject({ outcome: 'unsettled', tried: [{ verdict: 'stopped' }] });
   });
 });
 
 describe('the table of recipes', () => {
-  test('has each recipe once, or the defect in another place, and never in both', () => {
+  test('lists each defect exactly once, with a recipe or with its test', () => {
     const names = MUTANT_RECIPES.map(nameOf);
     expect(new Set(names).size).toBe(names.length);
     const shown = new Set<string>(MUTANT_RECIPES.flatMap(({ bugs }) => bugs));
-    const elsewhere = Object.keys(SEEN_ELSEWHERE);
+    const elsewhere = Object.keys(WITHOUT_RECIPE);
     expect(elsewhere.filter((name) => shown.has(name))).toEqual([]);
     expect([...shown, ...elsewhere].sort()).toEqual(Object.keys(BUGS).sort());
   });
 
   test.each(MUTANT_RECIPES.map((recipe) => [nameOf(recipe), recipe] as const))(
-    '%s can be carried out',
+    '%s has a valid plan',
     (_, recipe) => {
       const options = optionsOf(recipe, '1', recipe.bugs);
       const plan = options.plan ?? { faults: [] };
@@ -178,25 +185,35 @@ describe('the table of recipes', () => {
     },
   );
 
-  test('names its adversity in words', () => {
+  test('describes the faults of a recipe', () => {
     const faults = [fault('scheduler', 'pd', [1, 2], { scheduler: 'random-merge-scheduler' })];
-    expect(adversityOf({ ...LIMIT, faults: [...faults, ...PAUSED] })).toBe(
+    expect(describeFaults({ ...LIMIT, faults: [...faults, ...PAUSED] })).toBe(
       'random-merge-scheduler, pause pd-0',
     );
-    expect(adversityOf(LIMIT)).toBe('none');
+    expect(describeFaults(LIMIT)).toBe('none');
   });
 });
 
-test('the document has a line for each recipe and one for each defect seen elsewhere', async () => {
+test('the document has a line for each recipe and each defect without one', async () => {
   const { results: all } = await results([LIMIT], { 'sql.limitBeforeOrder/1': 'invalid' });
-  const elsewhere = [{ name: 'raft.late-good-night', text: 'the scripts of its chapter' }];
-  const notes = { broken: BUGS, elsewhere, neverAlone: { 'raft.lease': 'it is never asked' } };
+  const elsewhere = [{ name: 'raft.late-good-night', text: 'its golden tests' }];
+  const notes = { broken: BUGS, elsewhere, neverAlone: { 'raft.lease': 'it is redundant' } };
   const text = renderMutantsMarkdown(composeMutantsReport(end(all)), notes);
   expect(text).toContain(
-    '| `sql.limitBeforeOrder` | killed | tso.increasing | none | 5 s | 2.0 s | valid |',
+    '| `sql.limitBeforeOrder` | killed | tso.increasing | none | 5 s | valid |',
   );
   expect(text).toContain('- `sql.limitBeforeOrder`: LIMIT is applied before ORDER BY');
-  expect(text).toContain('- `raft.late-good-night`: the scripts of its chapter');
+  expect(text).toContain('- `raft.late-good-night`: its golden tests');
+});
+
+test('the document tells a check that detects nothing from one that is never alone', async () => {
+  const { results: all } = await results([LIMIT], { 'sql.limitBeforeOrder/1': 'invalid' });
+  const report = {
+    ...composeMutantsReport(end(all)),
+    neverAlone: ['tso.increasing', 'raft.lease'],
+  };
+  const text = renderMutantsMarkdown(report, { broken: BUGS, elsewhere: [], neverAlone: {} });
+  expect(text).toContain('- `tso.increasing`: detects 1 defect\n- `raft.lease`: detects no defect');
 });
 
 function end(all: readonly MutantResult[]) {

@@ -12,7 +12,7 @@ import { type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import {
-  adversityOf,
+  describeFaults,
   type MutantGroup,
   type MutantRecipe,
   nameOf,
@@ -20,81 +20,81 @@ import {
 } from './mutant-recipe.ts';
 
 /**
- * Does the harness itself see? Each seeded defect is run by its recipe, in a worker process,
- * and must end invalid; the same run without the defect must end valid.
+ * Mutation testing of the harness. Each seeded defect is run by its recipe in a worker process and
+ * must end invalid; the same run without the defect must end valid.
  *
  * ```
  *   recipe ──▶ with the defect, seed by seed ──▶ invalid: killed, by which check, after how long
- *         ├──▶ without it                    ──▶ valid: the alarm was about the defect
- *         └──▶ with one defect of several    ──▶ valid: it takes the pair
+ *         ├──▶ without it                    ──▶ valid: the defect caused the failure
+ *         └──▶ with one defect of several    ──▶ valid: all of them are needed
  * ```
  *
- * A kill proves little without the control: a check that always fails kills everything. Recipes
- * that share a control run it once.
+ * The control matters because a check that always fails would kill every defect. Recipes that share
+ * a control run it once.
  */
 
-/** Time that a stopped worker gets to judge and write its run; wall ms. */
+/** Time for a stopped worker to check and save its run; wall ms. */
 const GRACE_MS = 10_000;
 
 export interface MutantsRequest {
   readonly recipes: readonly MutantRecipe[];
-  /** Workers at a time. */
+  /** Number of worker processes. */
   readonly jobs: number;
-  /** Wall time for one worker, in ms. */
+  /** Wall time limit for one run, in ms. */
   readonly timeoutMs: number;
-  /** Folder for plans and runs; runs that ended as they should are removed from it, … */
+  /** Folder for plans and runs. Runs with the expected verdict are deleted. */
   readonly folder: string;
-  /** … but for those of defects that were seen, if this is set. */
+  /** Whether to keep the runs that detected a defect. */
   readonly keep?: boolean;
   readonly program: WorkerProgram;
-  /** Told of each recipe when all of its runs have ended. */
+  /** Called when all runs of a recipe have finished. */
   readonly done: (result: MutantResult) => void;
-  /** Aborted when the person has had enough. */
+  /** Aborted on an interrupt. */
   readonly stop: AbortSignal;
 }
 
-/** How a run with defects, or its control, ended. */
+/** The result of a run with defects, or of a control. */
 export interface MutantRun {
   readonly seed: string;
-  /** The defects that were on; none in a control. */
+  /** The enabled defects; none in a control. */
   readonly bugs: readonly string[];
-  /** The run's verdict; `failed` if the worker gave none, `stopped` if it was not let finish. */
+  /** The verdict; `failed` if the worker returned none, `stopped` if it was interrupted. */
   readonly verdict: RunSummary['verdict'] | 'failed' | 'stopped';
-  /** The check that decided, and the rule if that is one of the assertions. Empty when valid. */
+  /** The deciding check or invariant; empty if valid. */
   readonly check: string;
   readonly cause: string;
-  /** Every check that saw something, those of the assertions by their rule. */
+  /** Every check or invariant that failed. */
   readonly alarms: readonly string[];
-  /** When the first bad thing happened: virtual µs from the safety phase on, or 0 before. */
+  /** Time of the first violation: virtual µs into the safety phase, or 0 if it was earlier. */
   readonly detectedUs?: number;
   readonly wallSeconds: number;
-  /** The shell line that does the same run. */
+  /** Shell command that reproduces the run. */
   readonly command: string;
-  /** Its report, if it was kept. */
+  /** Its HTML report, if it was saved. */
   readonly report?: string;
 }
 
 export interface MutantResult {
   readonly name: string;
   readonly group: MutantGroup;
-  /** Adversity besides the defects: nemeses or faults. */
+  /** The nemeses or faults of the recipe. */
   readonly adversity: string;
-  /** `killed`: some seed ended invalid. `unsettled`: a worker failed, or was stopped. */
+  /** `killed`: some seed was invalid. `unsettled`: a worker failed or was interrupted. */
   readonly outcome: 'killed' | 'survived' | 'unsettled';
-  /** The runs with all defects on; the last one decided. */
+  /** The runs with all defects enabled; the last one decides. */
   readonly tried: readonly MutantRun[];
   /** The same run without any defect, and with each of several alone: all must be valid. */
   readonly controls: readonly MutantRun[];
 }
 
-/** Whether a defect was seen, and nothing was seen without it. */
+/** Whether the defect was detected and every control passed. */
 export function isProved({ outcome, controls }: MutantResult): boolean {
   return outcome === 'killed' && controls.every(({ verdict }) => verdict === 'valid');
 }
 
 /**
- * Runs every recipe with its controls; results in the order of the recipes. A worker that fails is
- * a result, too. Throws a `StoreError` when the folder cannot be written.
+ * Runs every recipe with its controls and returns the results in recipe order. A worker failure is
+ * a result. Throws a `StoreError` if the folder cannot be written.
  */
 export async function runMutants(request: MutantsRequest): Promise<readonly MutantResult[]> {
   const pool = new WorkerPool(request.program);
@@ -119,7 +119,7 @@ async function resultOf(recipe: MutantRecipe, runs: MutantRuns): Promise<MutantR
   const controls = [[], ...alone].map((bugs) => runs.run(recipe, last.seed, bugs));
   const { group } = recipe;
   const outcome = outcomeOf(last);
-  const common = { name: nameOf(recipe), group, adversity: adversityOf(recipe), outcome, tried };
+  const common = { name: nameOf(recipe), group, adversity: describeFaults(recipe), outcome, tried };
   return { ...common, controls: await Promise.all(controls) };
 }
 
@@ -128,7 +128,7 @@ function outcomeOf({ verdict }: MutantRun): MutantResult['outcome'] {
   return verdict === 'failed' || verdict === 'stopped' ? 'unsettled' : 'survived';
 }
 
-/** Runs in worker processes, a few at a time; the same run is done once. */
+/** Performs runs in worker processes; identical runs are performed once. */
 class MutantRuns {
   private readonly limit;
   private readonly known = new Map<string, Promise<MutantRun>>();
@@ -195,7 +195,7 @@ function finding(end: RunEnd): Finding {
   return { verdict, wallSeconds, ...firstAlarm(report) };
 }
 
-/** The check that decided, which saw the earliest violation; and all checks that saw one. */
+/** The deciding check, which saw the earliest violation, and all checks that failed. */
 function firstAlarm(report: RunReport): Pick<Finding, 'check' | 'cause' | 'alarms' | 'detectedUs'> {
   const { cause } = report.summary;
   const invalid = report.checks.filter(({ verdict }) => verdict === 'invalid');

@@ -2,10 +2,10 @@ import { appendFileSync } from 'node:fs';
 import type { GithubNote } from '../../reports/ci/github.ts';
 
 /**
- * In a workflow of GitHub: puts the result on the page of the job, and marks the job with each
- * failure. Annotations go to standard error, because standard output may be one JSON object.
+ * In GitHub Actions, writes the job summary and one annotation per failure. Annotations go to
+ * standard error, because standard output may be JSON.
  */
-export function tellGithub({ summary, annotations }: GithubNote): void {
+export function writeGithubNote({ summary, annotations }: GithubNote): void {
   const { GITHUB_ACTIONS: inWorkflow, GITHUB_STEP_SUMMARY: page } = process.env;
   if (inWorkflow !== 'true') return;
   process.stderr.write(annotations);
@@ -13,6 +13,6 @@ export function tellGithub({ summary, annotations }: GithubNote): void {
   try {
     appendFileSync(page, summary);
   } catch (error) {
-    process.stderr.write(`wavetank: ${page} was not written: ${String(error)}\n`);
+    process.stderr.write(`wavetank: cannot write ${page}: ${String(error)}\n`);
   }
 }

@@ -5,34 +5,34 @@ import { EXIT } from '../../runner/store/exit-code.ts';
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /**
- * One wish to end may arrive several times: from the terminal and from npx, or from `timeout` to
- * the process and to its group. Wall ms.
+ * One interrupt can arrive more than once: from the terminal and from npx, or from `timeout` to the
+ * process and to its group. Signals within this wall time (ms) count as one.
  */
-const ONE_WISH_MS = 1000;
+const DEBOUNCE_MS = 1000;
 
-/** Interval of the checks that npx still runs; wall ms. */
-const LOOK_MS = 500;
+/** How often to check that npx is still running; wall ms. */
+const POLL_MS = 500;
 
 /**
- * The wish to end. At first the run ends at its next step, is judged as far as it came, and
- * everything is written; the second time the process ends at once. It comes
+ * Graceful shutdown. On the first interrupt the run stops at its next step, is checked and saved;
+ * on the second the process exits immediately. An interrupt is:
  *
- * 1. as Ctrl-C, or from `kill`, `timeout` or a service manager;
- * 2. by the end of the terminal. A process without one, as under `nohup`, goes on: Node forgets at
- *    its start that the signal was to be ignored;
- * 3. by the death of npx, which a signal ends without being passed on;
- * 4. for a run that is tied to the process that started it, by the end of standard input.
+ * 1. SIGINT or SIGTERM.
+ * 2. SIGHUP, if there is a terminal. Without one it is ignored, because Node resets the disposition
+ *    that `nohup` sets.
+ * 3. The exit of npx, which does not forward signals.
+ * 4. The end of standard input, with `--tied`.
  */
 export class Interrupt {
   asked = false;
   private askedMs = 0;
   private readonly watch: NodeJS.Timeout | undefined;
 
-  /** @param again called when asked a second time */
+  /** @param onSecondInterrupt called on the second interrupt */
   constructor(
-    private readonly tell: (text: string) => void,
+    private readonly notify: (text: string) => void,
     tied = false,
-    private readonly again: () => void = () => process.exit(EXIT.unknown),
+    private readonly onSecondInterrupt: () => void = () => process.exit(EXIT.unknown),
   ) {
     for (const signal of SIGNALS) process.on(signal, this.handle);
     process.on('SIGHUP', [0, 1, 2].some(isatty) ? this.handle : ignore);
@@ -41,7 +41,7 @@ export class Interrupt {
     if (starter === 'npx') this.watch = this.watchNpx();
   }
 
-  /** Gives the signals their usual meaning back. */
+  /** Restores the default signal handling. */
   dispose(): void {
     clearInterval(this.watch);
     for (const signal of SIGNALS) process.off(signal, this.handle);
@@ -55,14 +55,14 @@ export class Interrupt {
     if (stdin instanceof Socket) stdin.unref();
   }
 
-  /** Npx waits for its child, so a new parent means that it is gone. */
+  /** npx waits for its child, so a new parent means that npx has died. */
   private watchNpx(): NodeJS.Timeout {
     const parent = process.ppid;
     const timer = setInterval(() => {
       if (process.ppid === parent) return;
       clearInterval(timer);
       this.handle();
-    }, LOOK_MS);
+    }, POLL_MS);
     return timer.unref();
   }
 
@@ -71,8 +71,10 @@ export class Interrupt {
     if (!this.asked) {
       this.asked = true;
       this.askedMs = ms;
-      this.tell('stopping, and writing the results (press Ctrl-C again to stop at once)');
-    } else if (ms - this.askedMs > ONE_WISH_MS) this.again();
+      this.notify(
+        'stopping and saving the results (press Ctrl-C onSecondInterrupt to stop at once)',
+      );
+    } else if (ms - this.askedMs > DEBOUNCE_MS) this.onSecondInterrupt();
   };
 }
 

@@ -3,21 +3,21 @@ import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
 import { Interrupt } from './interrupt.ts';
 import type { OutputFlags } from './outcome.ts';
 
-/** A terminal line is rewritten this often, and a plain line printed; wall ms. */
+/** Interval between progress updates, on a terminal and elsewhere; wall ms. */
 const TERMINAL_MS = 1000;
 const PLAIN_MS = 15_000;
 const ERASE_LINE = '\r\u001b[2K';
 
 interface WorkState {
-  /** Its parts in words, such as `v8.5.0 12 %`. */
+  /** Segments of the progress line, such as `v8.5.0 12 %`. */
   readonly parts: readonly string[];
-  /** The share of all work that is done, 0 to 1. */
+  /** Completed fraction of the work, 0 to 1. */
   readonly done: number;
 }
 
 /**
- * Shows how far the long work of a command is and how long it will take, in one rewritten line or
- * in plain ones, and tells it when it is to stop.
+ * Shows the progress and the remaining time of a long command, and signals it to stop on an
+ * interrupt.
  */
 export class LongWork {
   private readonly startedMs = performance.now();
@@ -27,17 +27,17 @@ export class LongWork {
   private readonly stopping = new AbortController();
   readonly stop = this.stopping.signal;
 
-  /** @param farewell said when it is asked to stop, if not the usual words */
+  /** @param stopMessage replaces the default message on an interrupt */
   constructor(
     { quiet, tied }: OutputFlags,
     private readonly state: () => WorkState,
-    farewell?: string,
+    stopMessage?: string,
   ) {
     this.stream = quiet === true ? { write() {} } : process.stderr;
     const intervalMs = this.stream.isTTY === true ? TERMINAL_MS : PLAIN_MS;
     this.timer = setInterval(() => this.show(), intervalMs).unref();
     this.interrupt = new Interrupt((text) => {
-      this.say(farewell ?? text);
+      this.say(stopMessage ?? text);
       this.stopping.abort();
     }, tied);
   }
@@ -46,7 +46,7 @@ export class LongWork {
     this.stream.write(`${this.stream.isTTY === true ? ERASE_LINE : ''}${text}\n`);
   };
 
-  /** Leaves the terminal clean, and gives signals their usual meaning back. */
+  /** Clears the progress line and restores the default signal handling. */
   end(): void {
     clearInterval(this.timer);
     if (this.stream.isTTY === true) this.stream.write(ERASE_LINE);

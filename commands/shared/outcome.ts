@@ -6,39 +6,39 @@ export const DEFAULT_CASE = 'ledger';
 export interface OutputFlags {
   readonly json?: true;
   readonly quiet?: true;
-  /** End as if interrupted when standard input is closed: for the workers of a soak. */
+  /** Treat the end of standard input as an interrupt, so that a child stops with its parent. */
   readonly tied?: true;
 }
 
-/** Flags of `run` and `plan`: the settings, raw, and a few more. */
+/** Flags of `run` and `plan`: the unparsed settings, and a few others. */
 export type RunFlags = RawFlags &
   OutputFlags & {
-    /** `false`: no file is read, not even the one that lies here. */
+    /** `false`: read no configuration file, not even the default one. */
     readonly config?: string | false;
     readonly plan?: string;
   };
 
-/** Tells people of progress, unless the command is to be quiet. */
+/** Returns a function that prints progress to standard error, except with `--quiet`. */
 export function sayFor({ quiet }: OutputFlags): (text: string) => void {
   return (text) => void (quiet !== true && process.stderr.write(`${text}\n`));
 }
 
-/** Prints a result: as one JSON object, or in words, with commands that can be pasted here. */
+/** Prints a result as JSON, or as text whose commands can be pasted into this shell. */
 export function printResult(
   { json }: OutputFlags,
   result: unknown,
-  inWords: (look: { readonly colour: boolean }) => string,
+  render: (options: { readonly colour: boolean }) => string,
 ): void {
-  const text = json ? `${JSON.stringify(result)}\n` : pasteable(inWords({ colour: hasColour() }));
+  const text = json ? `${JSON.stringify(result)}\n` : pasteable(render({ colour: hasColour() }));
   process.stdout.write(text);
 }
 
-/** Whether standard output is a terminal whose owner likes colours. */
+/** Whether standard output is a terminal and `NO_COLOR` is unset. */
 export function hasColour(): boolean {
   return process.stdout.isTTY === true && !('NO_COLOR' in process.env);
 }
 
-/** Tells people of trouble, however quiet the command is to be. */
+/** Prints a warning to standard error, even with `--quiet`. */
 export function warn(text: string): void {
   process.stderr.write(`wavetank: ${text}\n`);
 }

@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type Holder, lockFolder } from './folder-lock.ts';
 
-/** Two containers: their process ids are the same, and say nothing to each other. */
+/** Two containers with the same process id in different namespaces. */
 const HERE: Holder = { pid: 7, place: 'a container' };
 const THERE: Holder = { pid: 7, place: 'another container' };
 const HEARTBEAT = { everyMs: 100, timeoutMs: 1500 };
@@ -20,8 +20,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const never = (): void => expect.unreachable('the folder was not taken');
 
-describe('one soak at a time has a folder', () => {
-  test('of one machine: the second is refused, unless the first is gone', async () => {
+describe('only one soak can lock a folder', () => {
+  test('on one machine: the second is refused unless the first has exited', async () => {
     writeFileSync(file, `${process.ppid}\n`);
     await expect(lockFolder(file, never)).rejects.toThrow(
       /process \d+ is running a soak in this folder: stop it first/,
@@ -33,7 +33,7 @@ describe('one soak at a time has a folder', () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  test('of several containers: the second is refused while the first shows life', async () => {
+  test('across containers: the second is refused while the first sends heartbeats', async () => {
     const release = await lockFolder(file, never, HERE, HEARTBEAT);
     await expect(lockFolder(file, never, THERE, HEARTBEAT)).rejects.toThrow(
       /another machine or container is running a soak in this folder/,
@@ -42,7 +42,7 @@ describe('one soak at a time has a folder', () => {
     (await lockFolder(file, never, THERE, HEARTBEAT))();
   });
 
-  test('of two that wait for the same dead one only one gets it', async () => {
+  test('only one of two waiting soaks takes over an expired lock', async () => {
     writeFileSync(file, '7\na container that is gone\n           3\n');
     const ended = await Promise.allSettled([
       lockFolder(file, never, HERE, HEARTBEAT),
@@ -53,7 +53,7 @@ describe('one soak at a time has a folder', () => {
     for (const end of ended) if (end.status === 'fulfilled') end.value();
   });
 
-  test('and one that had stood still learns that it has lost it', async () => {
+  test('a suspended soak notices that it has lost the lock', async () => {
     let lost = 0;
     const release = await lockFolder(file, () => lost++, HERE, HEARTBEAT);
     writeFileSync(file, `${THERE.pid}\n${THERE.place}\n           1\n`);

@@ -6,12 +6,12 @@ import { lives, thisPlace } from '../../runner/store/live-process.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
 /**
- * Two soaks in one folder would remove each other's runs. So the one at work keeps a file there,
- * with its process id, where that id means something, and a count of its signs of life:
+ * Two soaks in one folder would delete each other's runs, so the running soak holds a lock file
+ * with its process id, its namespace and a heartbeat counter.
  *
- * 1. A process of the same place can be looked for: it is there, or the claim counts for nothing.
- * 2. One of another machine or container cannot, and their clocks may differ. So the second soak
- *    reads the file until it changes, or has not for long enough.
+ * 1. If the holder is in the same namespace, the lock is valid as long as that process exists.
+ * 2. A process on another machine or in another container cannot be looked up, and its clock may
+ *    differ. The second soak polls the file until the counter changes or the timeout expires.
  */
 
 export interface Holder {
@@ -20,7 +20,7 @@ export interface Holder {
   readonly place: string;
 }
 
-/** Wall time between two signs of life, and how long a holder may be silent, in ms. */
+/** Heartbeat interval, and the time without a heartbeat after which the lock expires; wall ms. */
 export interface Heartbeat {
   readonly everyMs: number;
   readonly timeoutMs: number;
@@ -28,14 +28,14 @@ export interface Heartbeat {
 
 const HEARTBEAT: Heartbeat = { everyMs: 5000, timeoutMs: 20_000 };
 
-/** Reading the file of another process this often shows whether it changes; wall ms. */
+/** How often to poll the lock file of another process; wall ms. */
 const POLL_MS = 250;
 
 /**
- * Claims a folder by this file; gives the function that gives it back. Throws a `UsageError` if
- * another soak is at work there.
+ * Acquires the lock file and returns the function that releases it. Throws a `UsageError` if
+ * another soak holds it.
  *
- * @param lost called if another soak took the folder, because this process had stood still
+ * @param lost called if another soak took the lock while this process was suspended
  */
 export async function lockFolder(
   path: string,
@@ -45,7 +45,7 @@ export async function lockFolder(
 ): Promise<() => void> {
   const signature = `${me.pid}\n${me.place}\n`;
   let beat = 0;
-  // Always as long: a sign of life needs no space on a full disk.
+  // Fixed length, so that a heartbeat also succeeds on a full disk.
   const text = (): string => `${signature}${String(beat).padStart(12)}\n`;
   while (!create(path, text())) await removeIfAbandoned(path, me, heartbeat);
   const isMine = (): boolean => read(path).startsWith(signature);
@@ -61,7 +61,7 @@ export async function lockFolder(
   };
 }
 
-/** Throws a `UsageError` if the holder is alive. Afterwards the file may be another one. */
+/** Throws a `UsageError` if the holder is alive. On return, another soak may hold the lock. */
 async function removeIfAbandoned(
   path: string,
   me: Holder,
@@ -95,7 +95,7 @@ function remove(path: string, text: string): void {
   }
 }
 
-/** Whether the file was made: it was not there. */
+/** Returns false if the file already exists. */
 function create(path: string, text: string): boolean {
   try {
     writeFileSync(path, text, { flag: 'wx' });
@@ -106,7 +106,7 @@ function create(path: string, text: string): boolean {
   }
 }
 
-/** Empty if it is not there. */
+/** Returns an empty string if the file does not exist. */
 function read(path: string): string {
   try {
     return readFileSync(path, 'utf8');

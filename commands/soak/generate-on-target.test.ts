@@ -19,13 +19,13 @@ const nemeses = possibleOn(
   NEMESES.map(({ name }) => name),
 );
 
-test('a soak draws the nemeses that its servers can have', () => {
+test('a soak uses only the nemeses that its servers support', () => {
   expect(nemeses).toEqual(expect.arrayContaining(['random_kill', 'pause', 'partition_one']));
   expect(nemeses).not.toEqual(expect.arrayContaining(['storm']));
   expect(nemeses.filter((name) => /skew|disk|tikv/.test(name))).toEqual([]);
 });
 
-test('each seed has a run that the servers can have', () => {
+test('every generated run is supported by the servers', () => {
   const swarm: Swarm = {
     pins: { target },
     nemeses,

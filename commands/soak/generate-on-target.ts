@@ -8,12 +8,12 @@ import { TIDB_ONLY } from '../../runner/target/demands.ts';
 import { serversNamed } from '../../runner/target/named-servers.ts';
 import type { Swarm } from './swarm.ts';
 
-/** Draws that bound the work of a simulated run, or choose the isolation that it is judged by. */
+/** Generated settings that only limit the cost of a simulated run or select its isolation check. */
 const SIMULATED: readonly SettingName[] = [
   ...(['preset', 'scaleDenominator', 'transfersPerSecond', 'intervalUs', 'readLock'] as const),
 ];
 
-/** The run of a seed on real servers: its draw, without what has no meaning there. */
+/** The options of a seed on real servers: its generated settings, minus the unsupported ones. */
 export function onTarget(
   seed: string,
   generated: { readonly case: string; readonly settings: Settings },
@@ -29,20 +29,21 @@ export function onTarget(
   return topology === undefined ? options : { ...options, topology };
 }
 
-/** Those nemeses that the servers of a target can have. */
+/** The nemeses that the target supports. */
 export function possibleOn(
   { target = '', topology }: RunOptions,
   nemeses: readonly string[],
 ): string[] {
   if (topology === undefined) return [];
-  const demand = serversNamed(target)?.demandPossible ?? demandKills;
+  const demand = serversNamed(target)?.demandPossible ?? assertOnlyKills;
   return nemeses.filter((nemesis) => isPossible(nemesis, topology, demand));
 }
 
-/** On Kubernetes pods can be killed; for the rest Chaos Mesh would have to be asked. */
-function demandKills({ faults }: Plan): void {
+/** On Kubernetes only pod kills always work; other faults depend on Chaos Mesh. */
+function assertOnlyKills({ faults }: Plan): void {
   const other = faults.find(({ fault }) => fault !== 'kill');
-  if (other !== undefined) throw new UsageError(`only a kill is sure to work, not ${other.fault}`);
+  if (other !== undefined)
+    throw new UsageError(`${other.fault} needs Chaos Mesh; only kills work without it`);
 }
 
 function isPossible(nemesis: string, topology: Topology, demand: (plan: Plan) => void): boolean {

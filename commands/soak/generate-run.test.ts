@@ -27,14 +27,14 @@ const SEEDS = Array.from({ length: 600 }, (_, i) => String(i + 1));
 describe('a soak of all cases', () => {
   const all = SEEDS.map((seed) => optionsOfSeed(seed, ANY));
 
-  test('runs each of them within a few seeds, also on one machine of several', () => {
+  test('covers every case within a few seeds, in every shard', () => {
     for (const machines of [1, 2, 4, 8]) {
       const own = all.filter((_, i) => i % machines === 0).slice(0, 17);
       expect(new Set(own.map((options) => options.case))).toEqual(new Set(Object.keys(CASES)));
     }
   });
 
-  test('draws every setting that a run has, or says why not', () => {
+  test('generates every setting of a run, or documents why not', () => {
     const seen = new Map<string, Set<string>>();
     for (const options of all) {
       for (const { name, value } of shownSettings(options)) {
@@ -57,7 +57,7 @@ describe('a soak of all cases', () => {
     },
   );
 
-  test('keeps what is pinned', () => {
+  test('respects pinned settings', () => {
     const pins: Settings = { tikv: 7, profile: 'v6.5.0', txnMode: 'optimistic', nemeses: ['loss'] };
     for (const seed of SEEDS.slice(0, 100)) {
       const options = optionsOfSeed(seed, { ...ANY, swarm: { ...ANY.swarm, pins } });
@@ -67,7 +67,7 @@ describe('a soak of all cases', () => {
   });
 });
 
-test('in most runs of one case faults begin and end while clients work', () => {
+test('in most runs of one case faults start and end while clients are active', () => {
   const struck = SEEDS.slice(0, 200).filter((seed) => {
     const options = optionsOfSeed(seed, LEDGER);
     const { faults } = decidePlan(options);
@@ -76,7 +76,7 @@ test('in most runs of one case faults begin and end while clients work', () => {
   expect(struck.length).toBeGreaterThan(140);
 });
 
-test('a soak of 0.1.0 goes on with the draw that it began with', () => {
+test('a soak of 0.1.0 resumes with its original generator', () => {
   const nemeses = ['random_kill', 'loss', 'pause', 'kill_pd_nonleader_5min'];
   const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
   const options = optionsOfSeed('7', { ...LEDGER, swarm });

@@ -9,13 +9,13 @@ import type { SoakPlan } from './soak-folder.ts';
 import { generateSettings, MEBIBYTE, pick, type Swarm } from './swarm.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 
-/** Stands for the case of a soak that runs them all. */
+/** The case name of a soak that runs every case. */
 export const ALL_CASES = 'all';
 
 /**
- * The cases of such a soak. Seeds take them in turn, so that a few have a bit of everything; there
- * is a prime number of turns, so that each machine gets all of them when every n-th seed is its
- * own. The ledger has most settings: half of its runs post, half read a table with little memory.
+ * Seeds rotate through these, so that a few seeds cover every case. The length is prime, so that
+ * every shard gets all of them. The ledger has the most settings and appears in two forms:
+ * `posting` is write-heavy, `memory` reads a large table with little memory.
  */
 const CASE_ROTATION: readonly (CaseName | 'posting' | 'memory')[] = [
   ...(['bank', 'posting', 'list-append', 'memory', 'register', 'posting'] as const),
@@ -23,28 +23,28 @@ const CASE_ROTATION: readonly (CaseName | 'posting' | 'memory')[] = [
   ...(['memory', 'pbank', 'posting', 'sequential', 'memory'] as const),
 ];
 
-/** Accounts that all verifications of a ledger read together, about. */
+/** Approximate total of accounts read by all verifications of one ledger run. */
 const ACCOUNTS_READ = 20_000;
-/** Most verifications of a ledger. */
+/** Maximum number of verifications in one ledger run. */
 const VERIFICATIONS = 200;
-/** PD's shuffling schedulers work every 10 ms: they are left out of runs longer than this. */
+/** PD's shuffle schedulers run every 10 ms, which is too costly in runs longer than this. */
 const SCHEDULER_RUN_MAX_US = 120 * SECOND_US;
 
-/** A row costs time in proportion to the scale: more clients than this by it would only wait. */
+/** The cost of a row grows with the scale denominator; clients beyond this / scale only queue. */
 const CLIENTS_AT_FULL_SCALE = 8192;
 
-/** Postings for each account: a run with few of them meets as often in less time. */
+/** Maximum postings per account: with few accounts, a few postings already conflict. */
 const POSTINGS_PER_ACCOUNT = 50;
 
 const MS_US = 1000;
 
-/** Pauses of clients within a transaction, … */
+/** Client think times within a transaction. */
 const THINK_TIMES = [0, 0, 20 * MS_US, 400 * MS_US];
-/** … and in long runs such as come near the life of a lock, or outlast it. */
+/** Additional think times for long runs: just under, at and over the lock TTL. */
 const THINK_TIMES_NEAR_LOCK_TTL = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_US];
 const LONG_RUN_US = 120 * SECOND_US;
 
-/** Nemeses that soaks of 0.1.0 did not know. */
+/** Nemeses added after 0.1.0. */
 export const LATER_NEMESES: readonly string[] = ['far_node', 'reset', 'storm', 'region-shuffle'];
 
 export function optionsOfSeed(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
@@ -56,7 +56,7 @@ export function optionsOfSeed(seed: string, { case: name, swarm }: SoakPlan): Ru
   return resolveOptions(generated.case, generated.settings, () => seed);
 }
 
-/** The settings of one case. Soaks of 0.1.0 go on with the draw that they began with. */
+/** Settings for a soak of one case. A soak started by 0.1.0 keeps its original generator. */
 function generateForCase(seed: string, swarm: Swarm): Settings {
   const settings = generateSettings(seed, swarm);
   return swarm.draws === undefined
@@ -65,8 +65,8 @@ function generateForCase(seed: string, swarm: Swarm): Settings {
 }
 
 /**
- * Storms in three of four seeds, some of them with other nemeses that go on beside. Those alone
- * last for minutes: in a short run they mostly begin, and do not end, while clients work.
+ * Three seeds in four get a storm, some with other nemeses as well. The others' faults last
+ * minutes, so in a short run they rarely end while clients are still active.
  */
 function generateFaults(
   seed: string,
@@ -84,7 +84,7 @@ function generateFaults(
     ...(['none', 'others'] as const),
     ...(['storm', 'storm', 'storm', 'storm', 'both', 'both'] as const),
   ]);
-  // Without it the regions of a short run stay as they are.
+  // Without it, regions never change in a short run.
   const shuffle = rng.chance(1, 2) && all.includes('region-shuffle') ? ['region-shuffle'] : [];
   if (mix === 'none') return { nemeses: shuffle };
   if (mix === 'others') return { nemeses: [...others, ...shuffle] };
@@ -92,10 +92,10 @@ function generateFaults(
   return pins.nemesisMode === undefined ? { ...storm, nemesisMode: 'overlap' } : storm;
 }
 
-/** A setting that is undefined is left to the version or the preset. */
+/** An undefined setting takes the default of the version or the preset. */
 type Generated = { -readonly [K in keyof Settings]: Settings[K] | undefined };
 
-/** Case and settings: a cluster of any kind, and so much work that the run takes about a second. */
+/** Generates a case, a cluster, and a load that takes about one CPU second. */
 function generateAnyCase(
   seed: string,
   swarm: Swarm,
@@ -105,14 +105,14 @@ function generateAnyCase(
   const due = CASE_ROTATION[Number(BigInt(seed) % BigInt(CASE_ROTATION.length))] ?? 'posting';
   const profile =
     pins.profile ?? (due === 'memory' ? 'v8.5.0' : pick(stream('profile'), WEIGHTED_PROFILES));
-  // Before v7.6 each statement over its quota ends in a panic: known, and no news every night.
+  // Before v7.6 every quota breach panics. That is a known failure, so it is not generated.
   const cancels = PROFILES[profile].memory.quotaError === 'typed';
   const turn = due === 'memory' && !cancels ? 'posting' : due;
   const isLedger = turn === 'posting' || turn === 'memory';
   const base = generateSettings(seed, { ...swarm, pins: { ...pins, profile } });
   const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, turn === 'memory');
   const accounts = logUniform(stream('accounts'), 4, isLedger ? 1000 : 300);
-  // Each posting reads the chain of its accounts, which grows with every one of them.
+  // Each posting reads the history of its accounts, which grows with every posting.
   const most = isLedger ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
   const work = Math.min(most, logUniform(stream('work'), 100, 900));
   const scale = pick(stream('scale'), [1, 16, 64, 128, cancels ? 1024 : 128]);
@@ -153,7 +153,7 @@ function generateAnyCase(
     maxTxnLength: logUniform(stream('max-txn-length'), 1, 8),
     maxWritesPerKey: logUniform(stream('max-writes-per-key'), 8, 256),
   };
-  // With a lock at the end only, transactions may also read without one.
+  // Optimistic transactions lock only at commit, so they may also read without FOR UPDATE.
   if (generated.txnMode === 'optimistic') {
     generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
   }
@@ -167,9 +167,8 @@ function generateAnyCase(
 }
 
 /**
- * A table that hardly changes, and readers that it does not leave enough memory for: by the quota
- * of a statement, or by the limit of the node. Half of the tables have several regions, whose
- * answers wait for their reader.
+ * A large, mostly static table, with readers that exceed either the query quota or the server
+ * limit. Half of the tables span several regions, so that coprocessor responses queue up.
  */
 function generateMemory(
   stream: (label: string) => Rng,
@@ -231,8 +230,9 @@ const WEIGHTED_PROFILES = [
 ] as const;
 
 /**
- * Half of the runs are short: as much is done in them, so that transactions meet. In long ones
- * elections, leases and time-outs take their course. Readers work all the time, and need no more.
+ * Half of the runs are short, with the same amount of work, so that transactions conflict. Long
+ * runs give elections, leases and timeouts time to occur. Runs with readers are always short,
+ * because readers are busy throughout.
  */
 function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, readers: boolean): number {
   const isShort = rng.chance(1, 2) || readers;
@@ -244,7 +244,7 @@ function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, readers: bool
   return Math.max(fromUs, generatedUs - (generatedUs % SECOND_US));
 }
 
-/** A whole number between the two: each doubling is as likely as the next. */
+/** An integer in the range, with each doubling equally likely. */
 function logUniform(rng: Rng, from: number, to: number): number {
   let doublings = 0;
   while (from * 2 ** (doublings + 1) <= to) doublings++;

@@ -19,8 +19,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(out, { recursive: true }));
 
-/** The folder of a machine that ran a part of seeds 1 to 4. */
-function part(shard: string, ending: string, results: readonly SeedResult[], plan = PLAN): string {
+/** The folder of one shard of seeds 1 to 4. */
+function shardFolder(
+  shard: string,
+  ending: string,
+  results: readonly SeedResult[],
+  plan = PLAN,
+): string {
   const path = join(out, shard.replace('/', '-of-'));
   const folder = SoakFolder.create(out, path, plan, '1..4', SHARD.parse(shard));
   folder.write(SOAK_FILES.results, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
@@ -28,13 +33,13 @@ function part(shard: string, ending: string, results: readonly SeedResult[], pla
   return path;
 }
 
-test('parts have every seed once, for any number of parts', () => {
+test('shards contain every seed exactly once, for any number of shards', () => {
   const seeds = fc.uniqueArray(fc.nat().map(String), { maxLength: 50 });
   fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 20 }), (all, of) => {
-      const parts = Array.from({ length: of }, (_, i) => seedsOf({ part: i + 1, of }, all));
-      expect(parts.flat().sort()).toEqual([...all].sort());
-      const sizes = parts.map(({ length }) => length);
+      const shards = Array.from({ length: of }, (_, i) => seedsOf({ part: i + 1, of }, all));
+      expect(shards.flat().sort()).toEqual([...all].sort());
+      const sizes = shards.map(({ length }) => length);
       expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThanOrEqual(1);
     }),
     { seed: 9, numRuns: 50 },
@@ -44,17 +49,17 @@ test('parts have every seed once, for any number of parts', () => {
   );
 });
 
-describe('merged parts are one soak', () => {
-  test('with one result for each seed, the worst, and the runs that were kept', () => {
+describe('merged shards form one soak', () => {
+  test('with one result for each seed, the worst, and the runs that were saved', () => {
     const runDir = join('runs', '3', 'ledger', 'x-3');
     const failed = sampleResult('3', { outcome: 'invalid', runDir });
-    const parts = [
-      part('1/2', 'complete', [sampleResult('1', { soakSeconds: 70 }), failed]),
-      part('2/2', 'time', [sampleResult('2'), sampleResult('3')]),
+    const shards = [
+      shardFolder('1/2', 'complete', [sampleResult('1', { soakSeconds: 70 }), failed]),
+      shardFolder('2/2', 'time', [sampleResult('2'), sampleResult('3')]),
     ];
-    mkdirSync(join(parts[0] ?? '', runDir), { recursive: true });
-    writeFileSync(join(parts[0] ?? '', runDir, 'run.json'), '{}');
-    const { folder, end } = mergeSoaks(parts, out, undefined);
+    mkdirSync(join(shards[0] ?? '', runDir), { recursive: true });
+    writeFileSync(join(shards[0] ?? '', runDir, 'run.json'), '{}');
+    const { folder, end } = mergeSoaks(shards, out, undefined);
     expect(end.missing).toEqual([]);
     expect(end.results.map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
       '1 valid',
@@ -66,19 +71,22 @@ describe('merged parts are one soak', () => {
     expect(folder.record).toMatchObject({ plan: PLAN, seeds: '1..4' });
   });
 
-  test('also if the project lies in another folder on each machine', () => {
+  test('even if the project folder differs between machines', () => {
     const own = { ...PLAN, case: 'chaos/jobs.ts' };
     const command = 'wavetank run /machine/chaos/jobs.ts --seed=1';
     const runDir = join('runs', '1', 'jobs', '20260102T030405Z-1');
     const failed = sampleResult('1', { outcome: 'invalid', runDir, command });
-    const parts = [part('1/2', 'complete', [failed], own), part('2/2', 'complete', [], own)];
-    const [first = ''] = parts;
+    const shards = [
+      shardFolder('1/2', 'complete', [failed], own),
+      shardFolder('2/2', 'complete', [], own),
+    ];
+    const [first = ''] = shards;
     const record = join(first, 'soak.json');
     const started = JSON.parse(readFileSync(record, 'utf8'));
     writeFileSync(record, JSON.stringify({ ...started, project: '/machine' }));
     mkdirSync(join(first, runDir), { recursive: true });
     writeFileSync(join(first, runDir, 'run.json'), '{"case":"/machine/chaos/jobs.ts"}');
-    const { folder, end } = mergeSoaks(parts, out, undefined);
+    const { folder, end } = mergeSoaks(shards, out, undefined);
     const here = join(process.cwd(), 'chaos', 'jobs.ts');
     expect(end.results[0]?.command).toBe(`wavetank run ${here} --seed=1`);
     const moved = readFileSync(join(folder.path, runDir, 'run.json'), 'utf8');
@@ -87,22 +95,29 @@ describe('merged parts are one soak', () => {
 
   test('also with the 200,000 seeds of a night', () => {
     const results = Array.from({ length: 200_000 }, (_, i) => ({ seed: `${i}`, soakSeconds: i }));
-    const { end } = mergeSoaks([part('1/1', 'time', results as SeedResult[])], out, undefined);
+    const { end } = mergeSoaks(
+      [shardFolder('1/1', 'time', results as SeedResult[])],
+      out,
+      undefined,
+    );
     expect([end.results.length, end.wallSeconds]).toEqual([200_000, 199_999]);
   });
 
-  test('that was stopped if a part is missing, or was cut off', () => {
-    const first = part('1/3', 'complete', [sampleResult('1')]);
+  test('that is incomplete if a shard is missing or was killed', () => {
+    const first = shardFolder('1/3', 'complete', [sampleResult('1')]);
     const merged = mergeSoaks([first], out, undefined);
     expect([merged.end.ending, merged.end.missing]).toEqual(['stopped', ['2/3', '3/3']]);
-    const cut = part('1/1', '', [sampleResult('1')]);
+    const cut = shardFolder('1/1', '', [sampleResult('1')]);
     expect(mergeSoaks([cut], out, undefined).end.ending).toBe('stopped');
   });
 
-  test('unless they are parts of different ones', () => {
-    const parts = [part('1/2', '', []), part('2/2', '', [], { ...PLAN, checkDeterminism: true })];
-    expect(() => mergeSoaks(parts, out, undefined)).toThrow(
-      /are parts of different soaks: in .* the checkDeterminism is true, not false$/,
+  test('unless they are shards of different ones', () => {
+    const shards = [
+      shardFolder('1/2', '', []),
+      shardFolder('2/2', '', [], { ...PLAN, checkDeterminism: true }),
+    ];
+    expect(() => mergeSoaks(shards, out, undefined)).toThrow(
+      /are shards of different soaks: in .* the checkDeterminism is true, not false$/,
     );
   });
 });

@@ -4,19 +4,19 @@ import type { Renames } from './relocate-run.ts';
 import type { SoakPlan } from './soak-folder.ts';
 
 /**
- * The plan of a soak names its own cases and nemeses from the folder of their project, which is
- * another one on each machine.
+ * Makes the paths of the user's cases and nemeses relative to the project folder, which differs
+ * between machines.
  */
 export function fromProject(plan: SoakPlan, project: string): SoakPlan {
   return withFiles(plan, (file) => relative(project, file));
 }
 
-/** The plan with whole paths. */
+/** The plan with absolute paths. */
 export function inProject(plan: SoakPlan, project: string): SoakPlan {
   return withFiles(plan, (file) => resolve(project, file));
 }
 
-/** The first thing in which a plan differs from another: `case is "bank", not "ledger"`. */
+/** The first difference between two plans: `case is "bank", not "ledger"`. */
 export function differenceOf(plan: SoakPlan, other: SoakPlan): string | undefined {
   const was: Readonly<Record<string, unknown>> = { ...plan, ...plan.swarm };
   const now: Readonly<Record<string, unknown>> = { ...other, ...other.swarm };
@@ -27,7 +27,7 @@ export function differenceOf(plan: SoakPlan, other: SoakPlan): string | undefine
   return `${differs} is ${JSON.stringify(was[differs])}, not ${JSON.stringify(now[differs])}`;
 }
 
-/** The files of a plan, in an order that is the same on each machine. */
+/** The source files of a plan, in the same order on every machine. */
 export function filesOf({ case: name, swarm }: SoakPlan): string[] {
   return [name, ...(swarm.pins.nemeses ?? [])].filter(isCodeFile);
 }

@@ -23,7 +23,7 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-/** A run that has begun and was never heard of again. */
+/** A run that started and never finished. */
 function leaveRun(store: string, seed: string, startedAt: string): RunFolder {
   const options = resolveOptions('ledger', { seed, preset: 'hot', nemeses: [] }, () => '1');
   const folder = RunFolder.create(store, options, startedAt);
@@ -33,12 +33,12 @@ function leaveRun(store: string, seed: string, startedAt: string): RunFolder {
   return folder;
 }
 
-test('an empty store, or one that is not there, has an empty index', () => {
+test('an empty store, or a missing one, has an empty index', () => {
   expect(readStore(out)).toEqual({ runs: [], soaks: [] });
   expect(readStore(join(out, 'nothing'))).toEqual({ runs: [], soaks: [] });
 });
 
-test('runs come newest first, those kept by soaks among them', () => {
+test('runs come newest first, including those saved by soaks', () => {
   vi.stubEnv('CI_COMMIT_SHA', '0123456789abcdef');
   const soak = SoakFolder.create(out, undefined, PLAN, '1..9');
   leaveRun(out, '7', '2026-11-21T09:00:00.000Z');
@@ -51,7 +51,7 @@ test('runs come newest first, those kept by soaks among them', () => {
     ['8', name, '', `soak/${name}/runs/8/ledger/20261121T100000Z-8`],
     ['7', '', '', 'ledger/20261121T090000Z-7'],
   ]);
-  expect(runs[0]).toMatchObject({ verdict: 'unknown', cause: 'it has not come to an end' });
+  expect(runs[0]).toMatchObject({ verdict: 'unknown', cause: 'not finished' });
   expect(runs[0]).toMatchObject({ configuration: 'hot, no nemesis', commit: '01234567' });
 });
 
@@ -76,7 +76,7 @@ test('a soak has the content of its summary, and links into its folder', () => {
   });
 });
 
-test('a soak elsewhere is there too, once, and a path with odd letters is a proper link', () => {
+test('a soak outside the store is listed once, with special characters in its link escaped', () => {
   const elsewhere = join(out, 'my soaks #1');
   mkdirSync(elsewhere);
   SoakFolder.create(out, join(elsewhere, 'a'), PLAN, '1');
@@ -88,7 +88,7 @@ test('a soak elsewhere is there too, once, and a path with odd letters is a prop
   ]);
 });
 
-test('an unreadable run or soak is left out, and all others stay', () => {
+test('an unreadable run or soak is skipped without affecting the others', () => {
   leaveRun(out, '7', '2026-11-21T09:00:00.000Z');
   leaveRun(out, '8', '2026-11-21T09:00:01.000Z').write('run.json', '{"schema": "wavet');
   const soak = SoakFolder.create(out, undefined, PLAN, '1');
@@ -100,7 +100,7 @@ test('an unreadable run or soak is left out, and all others stay', () => {
   expect(soaks).toEqual([]);
 });
 
-test('a run puts itself behind the index, which is written only where none can grow', () => {
+test('a run is appended to the index, which is rewritten only if it is missing or from 0.1.0', () => {
   const add = (seed: string): string => {
     const { path } = leaveRun(out, seed, '2026-11-21T09:00:00.000Z');
     addToIndex(out, path, expect.unreachable);

@@ -10,17 +10,17 @@ import { labelOf } from '../../runner/settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import type { SoakReport } from './soak-report.ts';
-import { sightingIn } from './soak-signature.ts';
+import { signaturesOf } from './soak-signature.ts';
 
 const COMMIT_CHARS = 8;
-/** Cause shown for a run or a soak that never came to its end, or has not yet. */
-const UNFINISHED = 'it has not come to an end';
+/** Cause shown for a run or a soak that is still running or was killed. */
+const UNFINISHED = 'not finished';
 
 /**
- * Reads the runs and soaks of a store, and the runs that its soaks kept. Unreadable ones are left
- * out.
+ * Reads the runs and soaks of a store, including the runs saved by its soaks. Unreadable ones are
+ * skipped.
  *
- * @param elsewhere folders of soaks that belong to it, but may lie outside
+ * @param elsewhere additional soak folders, which may be outside the store
  */
 export function readStore(out: string, elsewhere: readonly string[] = []): StoreIndex {
   const paths = new Set([...SoakFolder.all(out), ...elsewhere].map((path) => resolve(path)));
@@ -35,7 +35,7 @@ export function readStore(out: string, elsewhere: readonly string[] = []): Store
   };
 }
 
-/** The value read, or nothing if reading fails. */
+/** The value as a one-element array, or an empty array if reading throws. */
 function readable<T>(read: () => T): [T] | [] {
   try {
     return [read()];
@@ -49,11 +49,11 @@ function newestFirst(a: Indexed, b: Indexed): number {
   return a.startedAt < b.startedAt ? 1 : -1;
 }
 
-/** A run as the index of a store shows it; none if its record cannot be read. */
+/** The index row of a run; empty if its record cannot be read. */
 export function indexRun(out: string, path: string, soak: string): IndexedRun[] {
   return readable(() => new RunFolder(path).readRecord()).map((record) => {
     const { options, startedAt, summary, versions } = record;
-    // A plan that was given by hand, or a short run, has others than were asked for.
+    // With an explicit plan or a short run, the nemeses that ran differ from those requested.
     const ran = new Set(summary?.faults.map(({ nemesis }) => nemesis) ?? options.nemeses);
     const defects = summary?.seededDefects?.map(({ name }) => name).join(', ');
     const nemeses = ran.size === 0 ? 'no nemesis' : [...ran].join(', ');
@@ -69,7 +69,7 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
       wallSeconds: summary?.wallSeconds ?? 0,
       configuration: `${options.preset}, ${nemeses}`,
       commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
-      ...(summary === undefined ? { signature: '' } : sightingIn(summary)),
+      ...(summary === undefined ? { signature: '' } : signaturesOf(summary)),
       ...(defects === undefined ? {} : { defects }),
       report: existsSync(join(path, FILES.html)) ? link(out, join(path, FILES.html)) : '',
       folder: link(out, path),

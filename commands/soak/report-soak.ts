@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { parseFlag } from '../flags/parse-flags.ts';
 import { outOf } from '../flags/resolve.ts';
-import { tellGithub } from '../shared/github-output.ts';
+import { writeGithubNote } from '../shared/github-output.ts';
 import { type OutputFlags, printResult, warn } from '../shared/outcome.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 import type { SoakEnd } from './soak.ts';
@@ -21,7 +21,7 @@ export interface EndedSoak {
   readonly folder: SoakFolder;
   readonly end: SoakEnd;
   readonly seeds: readonly string[];
-  /** The seeds as they were written. */
+  /** The seeds as given on the command line. */
   readonly range: string;
   /** The store. */
   readonly out: string;
@@ -30,8 +30,8 @@ export interface EndedSoak {
 }
 
 /**
- * Writes the summary of a soak, its JUnit file and the index of the store. Only reports a file that
- * cannot be written: the result is printed, and the ledger has it.
+ * Writes the summary, the JUnit file and the index of the store. A write error is only a warning:
+ * the result is still printed, and it is in the results log.
  */
 export function saveSoakReport(ended: EndedSoak): SoakReport {
   const { folder, end, out } = ended;
@@ -48,14 +48,14 @@ export function saveSoakReport(ended: EndedSoak): SoakReport {
   return existsSync(report.index) ? report : { ...report, index: '' };
 }
 
-/** Prints it, and gives the exit code: that of the worst seed. */
+/** Prints the report and returns the exit code. */
 export function printSoakReport(report: SoakReport, flags: OutputFlags): number {
   printResult(flags, report, (look) => renderSoakText(report, look));
-  tellGithub(githubNoteOfSoak(report));
+  writeGithubNote(githubNoteOfSoak(report));
   return report.exitCode;
 }
 
-/** `wavetank soak merge`: one ledger, one summary; the worst seed of all gives the exit code. */
+/** `wavetank soak merge`: combines shards into one results log and one summary. */
 export async function mergeCommand(folders: readonly string[], flags: MergeFlags): Promise<number> {
   const out = await outOf({ ...flags });
   const maxInconclusive = parseFlag('max-inconclusive', MAX_INCONCLUSIVE, flags.maxInconclusive);

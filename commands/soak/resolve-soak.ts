@@ -29,11 +29,11 @@ import { MAX_INCONCLUSIVE } from './tolerance.ts';
 export interface ResolvedSoak {
   readonly folder: SoakFolder;
   readonly seeds: readonly string[];
-  /** The seeds as they were written. */
+  /** The seeds as given on the command line. */
   readonly range: string;
-  /** Workers at a time on this machine. */
+  /** Number of worker processes on this machine. */
   readonly jobs: number;
-  /** Address of the Redis that has other machines run the seeds. */
+  /** Redis URL, if remote workers run the seeds. */
   readonly queue: string | undefined;
   /** Real servers that all seeds run on. */
   readonly target: string | undefined;
@@ -42,11 +42,11 @@ export interface ResolvedSoak {
   /** Percentage of inconclusive seeds that is tolerated. */
   readonly maxInconclusive: number | undefined;
   readonly out: string;
-  /** Keys of the configuration file in this folder that the soak draws instead. */
+  /** Keys of the default configuration file that the soak replaces with generated values. */
   readonly generated: readonly string[];
 }
 
-/** Finds or makes the folder of a soak. Throws a `UsageError` before anything is written. */
+/** Finds or creates the folder of a soak. Throws a `UsageError` before anything is written. */
 export async function resolveSoak(
   caseName: string | undefined,
   flags: SoakFlags,
@@ -72,7 +72,7 @@ export async function resolveSoak(
   const range = flags.seeds ?? folder.record.seeds;
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
   const { target } = folder.record.plan.swarm.pins;
-  // Real servers are there once.
+  // Seeds on real servers would interfere with each other.
   const jobs = workers ?? (target === undefined ? SOAK_DEFAULTS.jobs : 1);
   return {
     folder,
@@ -97,7 +97,7 @@ interface Place {
   readonly generated?: readonly string[];
 }
 
-/** A new soak, or the one in the folder named, if that has the same plan. */
+/** A new soak, or the one in `--folder` if it has the same plan. */
 async function fromFlags(
   caseName: string | undefined,
   flags: SoakFlags,
@@ -113,7 +113,7 @@ async function fromFlags(
     return { folder: SoakFolder.create(out, path, plan, seeds, shard), out, generated };
   }
   const folder = SoakFolder.open(path);
-  // The same flags go on with a soak of 0.1.0 as they began it.
+  // A soak started by 0.1.0 resumes with its original generator.
   const { plan, out } = await planOf(caseName, flags, folder.record.plan.swarm.draws, say);
   assertSamePlan(folder, plan);
   return { folder, out };
@@ -128,7 +128,7 @@ function assertSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
   );
 }
 
-/** A soak to resume, which has its own settings. */
+/** A soak to resume; its settings come from its record. */
 async function resumed(
   soak: string,
   caseName: string | undefined,
@@ -142,16 +142,15 @@ async function resumed(
     throw new UsageError(`--resume takes its settings from the soak: leave out ${excess}`);
   }
   const { out } = parseSettings(flags);
-  // A folder that is named needs no configuration, which may be a broken one.
+  // Given a folder, the configuration file is not read, so a broken one does not matter.
   const folder = SoakFolder.find(SoakFolder.isOne(soak) ? '' : await outOf(flags), soak);
   for (const name of folder.record.plan.swarm.nemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
   return { folder, out: out ?? folder.store() ?? DEFAULTS.out };
 }
 
-/** Without a pause, the clients of one seed would take the time of fifty others. */
-const PACE: Settings = { transfersPerSecond: 100 };
-
-/** Flags pin, and so does a file named by a flag; the file that happens to lie here does not. */
+/**
+ * Flags and `--config` pin settings; the default configuration file does not pin generated ones.
+ */
 async function planOf(
   caseName: string | undefined,
   flags: SoakFlags,
@@ -161,7 +160,7 @@ async function planOf(
   const { runTime, ...rest } = flags;
   const file = await readConfig(flags.config);
   const anyCase = draws === undefined ? DEFAULT_CASE : ALL_CASES;
-  // The file that lies here says ledger if nobody has changed it.
+  // The default configuration file says `ledger` unless the user has changed it.
   const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE || draws === undefined;
   const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? anyCase);
   const { target: _, ...inFile } = file.settings;
@@ -173,12 +172,12 @@ async function planOf(
     ...flagged,
     ...(target === undefined ? {} : { target }),
   });
-  // Every name and file is checked now, not by a thousand workers.
+  // Validate every name and file once, instead of in every worker.
   const first = named === ALL_CASES ? DEFAULT_CASE : named;
   const { options } = await loadDefinitions(resolveOptions(first, settings, () => '0'));
   const { out = DEFAULTS.out, seed: __, runTimeUs, ...given } = settings;
   const isReal = target !== undefined;
-  const pins = first === DEFAULT_CASE || isReal ? given : { ...PACE, ...given };
+  const pins = first === DEFAULT_CASE || isReal ? given : { ...SOAK_DEFAULTS.pacing, ...given };
   const fixed = runTimeUs === undefined ? undefined : { fromUs: runTimeUs, toUs: runTimeUs };
   const simulated = named === ALL_CASES ? ANY_RUNS : SOAK_DEFAULTS.runTime;
   const usual = isReal ? REAL_RUNS : simulated;
@@ -197,13 +196,13 @@ async function planOf(
   };
 }
 
-/** A file by its whole path, as a soak may go on from another folder; undefined: the simulation. */
+/** Makes a file target absolute, for resuming from another folder; undefined: the simulation. */
 function absoluteTarget(target: string | undefined): string | undefined {
   if (target === undefined || target === DEFAULTS.target) return undefined;
   return target.replace(/^processes:(.+)$/, (_, file: string) => `processes:${resolvePath(file)}`);
 }
 
-/** Finds out what the servers can do, before a night is spent on those that refuse every seed. */
+/** Finds out what the servers support, so that a night is not spent on seeds that they reject. */
 async function realServers(
   options: RunOptions,
   nemeses: readonly string[],
@@ -218,11 +217,11 @@ async function realServers(
   const { possibleOn } = await import('./generate-on-target.ts');
   const { openWorld } = await import('../../runner/target/open-world.ts');
   const { target = '', passwordFile, ...rest } = options;
-  // Servers that are started for this may take a minute.
-  say(`looking what ${target} can do`);
+  // Starting the servers can take a minute.
+  say(`checking which faults ${target} supports`);
   const onServers = await withTopology({ ...rest, target });
   const world = await openWorld({
-    // The first seed takes away the table that this leaves.
+    // The first seed drops the table that this leaves behind.
     target,
     passwordFile,
     ...(flags.nemesis === undefined ? {} : { plan: decidePlan(onServers) }),
@@ -242,7 +241,7 @@ function withoutGenerated(settings: Settings, caseName: string): Settings {
   return Object.fromEntries(kept);
 }
 
-/** Keys of a file whose values are not the defaults, and that a soak does without. */
+/** Keys of the configuration file with non-default values that the soak ignores. */
 function overriddenKeys(all: Settings, kept: Settings): string[] {
   const defaults: Readonly<Record<string, unknown>> = DEFAULTS;
   const isGenerated = (name: SettingName): boolean =>
@@ -253,7 +252,7 @@ function overriddenKeys(all: Settings, kept: Settings): string[] {
 function eligibleNemeses({ excludeNemesis }: SoakFlags, pins: Settings): string[] {
   const excluded = splitList(excludeNemesis ?? '');
   if (excluded.length > 0 && pins.nemeses !== undefined) {
-    throw new UsageError('--exclude-nemesis and --nemesis exclude each other: leave one out');
+    throw new UsageError('--exclude-nemesis and --nemesis cannot be combined: remove one');
   }
   for (const name of excluded) oneNamed('nemesis', name, NEMESIS_NAMES);
   return NEMESIS_NAMES.filter((name) => !excluded.includes(name));

@@ -5,58 +5,60 @@ import { AppendFile } from '../../runner/store/append-file.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { type Outcome, worseOutcome } from './soak-outcome.ts';
 
-/** How far a run went into the cluster. */
+/** What a run exercised in the cluster. */
 export interface Reach {
   readonly case: string;
   readonly operations: number;
   /** Faults that took effect. */
   readonly faults: number;
-  /** Events in the cluster that few requests meet, by name. */
+  /** Counts of rare cluster events, by name. */
   readonly events: Readonly<Record<string, number>>;
 }
 
-/** Result of one seed: a line of the ledger. Seconds are wall time unless named so. */
+/**
+ * The result of one seed: a line of the results log. Times are wall time unless named otherwise.
+ */
 export interface SeedResult {
   readonly seed: string;
   readonly outcome: Outcome;
-  /** Verdict on the database that follows from the outcome: not to know is not to fail. */
+  /** Verdict on the database; `unknown` also for harness errors. */
   readonly verdict: VerdictKind;
-  /** The check, or the part of the harness, that did not hold; empty for a valid seed. */
+  /** The check or harness component that failed; empty for a valid seed. */
   readonly check: string;
-  /** One sentence. */
+  /** Reason for the outcome, in one sentence. */
   readonly cause: string;
-  /** Signatures of the other checks that failed; absent if none did, and in soaks of 0.1.0. */
+  /** Signatures of the other failed checks; absent if there are none, and in soaks of 0.1.0. */
   readonly also?: readonly string[];
-  /** The shell line that runs this seed again. */
+  /** Shell command that runs this seed again. */
   readonly command: string;
-  /** Folder of the run inside the soak’s; empty if it was not kept, or never made. */
+  /** Run folder, relative to the soak folder; empty if the run was not saved. */
   readonly runDir: string;
-  /** Trace hash; empty if the run did not come to its end. */
+  /** Trace hash; empty if the run did not finish. */
   readonly hash: string;
-  /** Whether it was run a second time, and the traces compared. */
+  /** Whether the seed was run twice and the traces were compared. */
   readonly compared: boolean;
   readonly simulatedSeconds: number;
-  /** Of the run alone, as the worker measured it. */
+  /** Wall time of the run, as measured by the worker. */
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;
-  /** Nemeses that were generated. */
+  /** Nemeses of the run. */
   readonly nemeses: readonly string[];
-  /** Events of the run; absent if it came to no end, and in soaks of 0.1.0. */
+  /** What the run exercised; absent if it did not finish, and in soaks of 0.1.0. */
   readonly reach?: Reach;
-  /** How long the soak had lasted, over all its sessions, when this was written. */
+  /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */
   readonly soakSeconds: number;
 }
 
 /**
- * The ledger of a soak: one JSON line for each seed that has a result, appended as results come and
- * handed to the operating system at once, so that no end of the soak loses one.
+ * The results log of a soak: one JSON line per finished seed. Each line is flushed immediately, so
+ * that no result is lost if the soak is killed.
  */
 export class ResultsLog {
-  /** The results, those of earlier sessions first. */
+  /** All results, starting with those of earlier sessions. */
   readonly results: SeedResult[];
   private readonly file: AppendFile;
 
-  /** Opens a ledger, old or new. Throws a `UsageError` for a file that is none. */
+  /** Opens or creates a log. Throws a `UsageError` if the file is not a results log. */
   constructor(path: string) {
     this.results = readResultsLog(path);
     this.file = new AppendFile(path);
@@ -73,7 +75,7 @@ export class ResultsLog {
   }
 }
 
-/** Reads the results, each seed's once; the last line is cut away if a kill tore it. */
+/** Reads one result per seed. A last line that a kill left incomplete is truncated. */
 export function readResultsLog(path: string): SeedResult[] {
   if (!existsSync(path)) return [];
   const bytes = readFileSync(path);
@@ -102,7 +104,7 @@ export function elapsedSeconds(results: readonly SeedResult[]): number {
   return results.reduce((latest, { soakSeconds }) => Math.max(latest, soakSeconds), 0);
 }
 
-/** Of several results of a seed the worst stays, in the place of the first. */
+/** Keeps the worst result of each seed, at the position of its first. */
 export function worstPerSeed(results: readonly SeedResult[]): SeedResult[] {
   const bySeed = new Map<string, SeedResult>();
   for (const result of results) {
@@ -114,7 +116,7 @@ export function worstPerSeed(results: readonly SeedResult[]): SeedResult[] {
   return [...bySeed.values()];
 }
 
-/** In the order of seeds: results come as workers end, which differs from soak to soak. */
+/** Sorts by seed, because the order in which workers finish is not deterministic. */
 export function sortBySeed(results: readonly SeedResult[]): SeedResult[] {
   return results.toSorted(
     ({ seed: a }, { seed: b }) => a.length - b.length || (a < b ? -1 : Number(a > b)),
@@ -125,6 +127,6 @@ function parseLine(place: string, line: string): SeedResult {
   try {
     return JSON.parse(line) as SeedResult;
   } catch {
-    throw new UsageError(`${place}: expected a line of JSON; is this the ledger of a soak?`);
+    throw new UsageError(`${place}: expected a line of JSON; is this the results log of a soak?`);
   }
 }

@@ -12,48 +12,48 @@ import { optionsOfSeed } from './generate-run.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
-import { sightingIn } from './soak-signature.ts';
+import { signaturesOf } from './soak-signature.ts';
 
-/** Result of a seed, before it is a line of a ledger. */
+/** The result of a seed before it is written to the results log. */
 export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
 
-/** A part of a result: the outcome of a run, or of its replay. */
+/** The outcome of a run or of its replay. */
 type Finding = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'also'>;
 
-/** An order to run one seed of a soak. */
+/** A request to run one seed of a soak. */
 export interface SeedRequest {
   readonly plan: SoakPlan;
   readonly limits: TaskLimits;
-  /** Folder for the runs of this seed alone. */
+  /** Folder for the runs of this seed. */
   readonly out: string;
-  /** Whether a run that passes is wanted there, too. */
+  /** Whether to also save a run that passes. */
   readonly keepPassing: boolean;
 }
 
-/** Runs seeds, by worker processes here or on other machines. */
+/** Runs seeds, in local worker processes or on other machines. */
 export interface SeedRunner {
-  /** Undefined if it was stopped before there was a result. */
-  run(seed: string, order: SeedRequest): Promise<SeedEnd | undefined>;
-  /** Call when no seed is under way. */
+  /** Undefined if it was stopped before it had a result. */
+  run(seed: string, request: SeedRequest): Promise<SeedEnd | undefined>;
+  /** Call only when no seed is running. */
   close(): Promise<void>;
 }
 
-/** Runs seeds in worker processes of this machine. */
+/** Runs seeds in local worker processes. */
 export function localSeeds(program: WorkerProgram): SeedRunner {
   const pool = new WorkerPool(program);
-  return { run: (seed, order) => runSeed(seed, { ...order, pool }), close: () => pool.close() };
+  return { run: (seed, request) => runSeed(seed, { ...request, pool }), close: () => pool.close() };
 }
 
 type PooledSeedRequest = Omit<SeedRequest, 'keepPassing'> & { readonly pool: WorkerPool };
 
 /**
- * Runs a seed with the settings that it draws, and again if determinism is checked. Undefined if it
- * was stopped before there was a result.
+ * Runs a seed with its generated settings, twice if determinism is checked. Undefined if it was
+ * stopped before it had a result.
  *
  * ```
- *   seed ──▶ generate-run.ts: its run ──▶ a worker ──▶ judged, crashed, hung, killed
- *                                         │ --check-determinism
- *                                         └▶ a worker ──▶ the same trace?
+ *   seed ──▶ generate-run.ts ──▶ worker ──▶ finished, crashed, hung, killed
+ *                                  │ --check-determinism
+ *                                  └▶ worker ──▶ same trace?
  * ```
  */
 export async function runSeed(
@@ -73,14 +73,14 @@ export async function runSeed(
     return result(options, first, summary, out, false);
   }
   const second = await replayed(summary, request);
-  // A finding is kept even if there was no time to have it again.
+  // A failure is recorded even if its replay was interrupted.
   if (second === undefined && first.outcome === 'valid') return undefined;
   const worse =
     second !== undefined && worseOutcome(first.outcome, second.outcome) !== first.outcome;
   return result(options, worse ? second : first, summary, out, second?.compared ?? false);
 }
 
-/** A result of an earlier session that had no time to write it into the ledger. */
+/** A failure that an earlier session saved but did not write to the results log. */
 export async function recoverFinding(out: string): Promise<SeedEnd | undefined> {
   const found = await findingOnDisk(out);
   if (found === undefined) return undefined;
@@ -88,7 +88,7 @@ export async function recoverFinding(out: string): Promise<SeedEnd | undefined> 
   return result(options, findingOfRun({ kind: 'judged', summary }), summary, out, false);
 }
 
-/** Result of a seed whose worker left no run. */
+/** The result of a seed whose worker left no run. */
 export function resultWithoutRun(
   seed: string,
   plan: SoakPlan,
@@ -119,7 +119,7 @@ function result(
     wallSeconds: summary?.wallSeconds ?? 0,
     peakMemoryBytes: summary?.peakMemoryBytes ?? 0,
     nemeses: options.nemeses,
-    // The summary of a worker with another version may have less in it.
+    // A worker of another version may report fewer fields.
     ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
   };
 }
@@ -141,8 +141,8 @@ function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach
 }
 
 /**
- * The same run again. Any idle worker repeats a valid run; every other verdict must show in a
- * process of its own, as it will when a person runs the command.
+ * Replays a run. Any idle worker replays a valid run; other verdicts must reproduce in a fresh
+ * process, as they will when the user runs the command.
  */
 async function replayed(
   { runDir, verdict }: RunSummary,
@@ -156,7 +156,7 @@ async function replayed(
   }
   const { answer, late } = end;
   if (answer.schema !== 'wavetank.replay/1') {
-    throw new Error(`a replay was answered by ${answer.schema}`);
+    throw new Error(`unexpected response to a replay: ${answer.schema}`);
   }
   const { same, difference, interrupted } = answer;
   if (interrupted && !late) return undefined;
@@ -175,6 +175,6 @@ function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Findi
   const outcome = outcomeOfRun(end.summary);
   if (outcome === 'valid') return { outcome, check: '', cause };
   const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
-  const { also } = sightingIn(end.summary);
+  const { also } = signaturesOf(end.summary);
   return { outcome, check: culprit?.name ?? 'run', cause, ...(also && { also }) };
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { oneLine } from '../../reports/text/terminal.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
@@ -7,11 +8,11 @@ import type { SeedResult } from './results-log.ts';
 import type { SoakFolder } from './soak-folder.ts';
 import { failuresOf } from './soak-report.ts';
 
-/** Wall time for one failure, and how many a soak shrinks: it ends at most ten minutes later. */
+/** Wall time per failure, and the number of failures to shrink: ten minutes in total at most. */
 const BUDGET_MS = 60_000;
 const FAILURES_MAX = 10;
 
-/** Results of a soak, and the workers that shrink its failures. */
+/** The results of a soak, and the workers that shrink its failures. */
 export interface ShrinkFailures {
   readonly folder: SoakFolder;
   readonly results: readonly SeedResult[];
@@ -22,8 +23,8 @@ export interface ShrinkFailures {
 }
 
 /**
- * Shrinks the smallest run of each failure, unless an earlier session did; gives how many it
- * shrank. Never rejects: the findings stand even if this fails.
+ * Shrinks the smallest run of each failure, unless an earlier session did, and returns how many it
+ * shrank. Never rejects: the failures are reported even if shrinking fails.
  */
 export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
   let shrunk = 0;
@@ -31,7 +32,7 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
   for (const { seed, check, runDir } of smallestFailures(request)) {
     const path = join(folder.path, runDir);
     if (stop.aborted || readShrinkReport(path) !== undefined) continue;
-    say(`shrinking the failure of seed ${seed} (${check}), for at most ${BUDGET_MS / 1000} s`);
+    say(`shrinking seed ${seed} (${oneLine(check)}) for at most ${BUDGET_MS / 1000} s`);
     const limits = { budgetMs: BUDGET_MS, jobs, program, stop };
     try {
       await shrink({ ...limits, folder: new RunFolder(path), smaller() {}, tell: say });
@@ -43,7 +44,7 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
   return shrunk;
 }
 
-/** The smallest run of each failure that was kept. */
+/** The smallest saved run of each failure. */
 function smallestFailures({ results, folder }: ShrinkFailures): SeedResult[] {
   const smallest = failuresOf(results, folder.plan).map(([first]) => first);
   return smallest

@@ -36,7 +36,7 @@ function wavetank(...args: string[]) {
   return execa(process.execPath, [PROGRAM, ...args], options);
 }
 
-/** The soak that a command line asks for, read by the program's own grammar. */
+/** Resolves a soak from a command line, using the real parser. */
 async function resolved(line: string): Promise<ResolvedSoak> {
   let given: [string | undefined, SoakFlags] | undefined;
   const args = line.split(' ').filter((word) => word !== '');
@@ -47,16 +47,16 @@ async function resolved(line: string): Promise<ResolvedSoak> {
   return resolveSoak(...given);
 }
 
-/** The same, away from the configuration of this repository. */
+/** The same, without the configuration file of this repository. */
 function here(line: string): Promise<ResolvedSoak> {
   const config = /--(resume|config)/.test(line) ? '' : '--no-config';
   return resolved(`${line} --out ${folder} ${config}`);
 }
 
-describe('bad input is answered with one clear line', () => {
+describe('bad input is refused with a one-line message', () => {
   test.each([
     ['--seeds 9..1', /--seeds: expected seeds such as 7, 1\.\.1000 or 1\.\.10,42, .* got "9\.\.1"/],
-    ['--shard 9/8', /--shard: expected a part such as 2\/8, .*, got "9\/8"/],
+    ['--shard 9/8', /--shard: expected a shard such as 2\/8, .*, got "9\/8"/],
     ['--queue localhost', /--queue: expected an address such as redis:\/\/localhost:6379, got/],
     [
       '--queue redis://r:1 --jobs 2',
@@ -72,7 +72,7 @@ describe('bad input is answered with one clear line', () => {
       /--run-time: expected a duration such as 5m, or a range such as 30s\.\.5m/,
     ],
     ['--exclude-nemesis random-kil', /unknown nemesis "random-kil": did you mean random_kill\?/],
-    ['--nemesis random_kill --exclude-nemesis random_kill', /exclude each other: leave one out/],
+    ['--nemesis random_kill --exclude-nemesis random_kill', /cannot be combined: remove one/],
     ['--nemesis nothing', /unknown nemesis "nothing"/],
     ['--tikv-replicas none', /--tikv-replicas: expected a whole number from 1 to 64/],
     ['ledgr', /unknown case "ledgr": did you mean ledger\?/],
@@ -91,7 +91,7 @@ describe('bad input is answered with one clear line', () => {
 });
 
 describe('the plan of a soak', () => {
-  test('without flags draws everything, the case too, from every nemesis', async () => {
+  test('without flags generates every setting, including the case, and uses every nemesis', async () => {
     const { folder: soak, seeds, timeoutMs, forMs } = await here('');
     const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 2 };
     expect(soak.record.plan).toEqual({
@@ -105,7 +105,7 @@ describe('the plan of a soak', () => {
     expect(soak.path.startsWith(join(folder, 'soak'))).toBe(true);
   });
 
-  test('has what flags pin, and leaves out what they exclude', async () => {
+  test('pins what flags set, and omits the nemeses they exclude', async () => {
     const line = 'ledger --seeds 3..4 --tikv-replicas 4 --txn-mode optimistic --run-time 5m..10m';
     const [first] = NEMESES;
     const { folder: soak, seeds } = await here(`${line} --exclude-nemesis ${first?.name}`);
@@ -118,7 +118,7 @@ describe('the plan of a soak', () => {
     expect(seeds).toEqual(['3', '4']);
   });
 
-  test('is pinned by a file that a flag names', async () => {
+  test('is pinned by the file given with --config', async () => {
     const file = join(folder, 'mine.yaml');
     writeFileSync(file, 'run-time: 5m\ncluster:\n  tikv: 5\n  tidb-version: v6.5.0\n');
     const { swarm } = (await here(`--config ${file} --tikv-replicas 4`)).folder.record.plan;
@@ -126,7 +126,7 @@ describe('the plan of a soak', () => {
     expect(swarm.runTime).toEqual({ fromUs: 300_000_000, toUs: 300_000_000 });
   });
 
-  test('tells which keys of the file in this folder it draws instead', async () => {
+  test('reports the keys of the default configuration file that it replaces', async () => {
     expect((await resolved(`--out ${folder}`)).generated).toEqual([]);
     const away = process.cwd();
     process.chdir(folder);
@@ -136,7 +136,7 @@ describe('the plan of a soak', () => {
     expect(generated).toEqual(['nemesis', 'cluster.tikv']);
   });
 
-  test('goes on in the same folder with the same flags, and is refused with others', async () => {
+  test('resumes in the same folder with the same flags, and is refused with other flags', async () => {
     const place = join(folder, 'mine');
     await here(`--folder ${place} --tikv-replicas 4 --seeds 1..3`);
     const again = await here(`--folder ${place} --tikv-replicas 4 --seeds 1..9`);
@@ -147,7 +147,7 @@ describe('the plan of a soak', () => {
     );
   });
 
-  test('of a folder that 0.1.0 left is the one that the same flags gave then', async () => {
+  test('of a 0.1.0 folder is unchanged when it is resumed with the same flags', async () => {
     const place = join(folder, 'old');
     const later = ['far_node', 'reset', 'storm', 'region-shuffle'];
     const nemeses = NEMESES.map(({ name }) => name).filter((name) => !later.includes(name));
@@ -160,7 +160,7 @@ describe('the plan of a soak', () => {
     await expect(here(`--folder ${place} --tikv-replicas 5`)).rejects.toThrow(/whose pins is/);
   });
 
-  test('is found again by path, by name, and as the last, with its seeds', async () => {
+  test('is found by path, by name and as `last`, with its seeds', async () => {
     const { path } = (await here('--seeds 5..7 --check-determinism')).folder;
     const name = path.split('/').at(-1);
     for (const soak of [path, name, 'last']) {
@@ -173,7 +173,7 @@ describe('the plan of a soak', () => {
   });
 });
 
-test('the nightly workflow gives a command line that is understood', async () => {
+test('the nightly workflow uses a valid command line', async () => {
   const file = new URL('../../.github/workflows/nightly.yml', import.meta.url);
   const { env, jobs } = parse(readFileSync(file, 'utf8'));
   const steps: readonly { readonly run?: string }[] = jobs.soak.steps;
@@ -195,36 +195,39 @@ test('the nightly workflow gives a command line that is understood', async () =>
 test.each([
   ['ledger', SHORT_RUNS],
   ['all', ANY_RUNS],
-])('the command printed for a seed runs what it drew, of %s', (caseName, runTime) => {
-  const nemeses = NEMESES.map(({ name }) => name);
-  const swarm = { pins: {}, nemeses, runTime, draws: 2 } as const;
-  const plan = { case: caseName, swarm, checkDeterminism: false };
-  const seeds = fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }).map(String);
-  fc.assert(
-    fc.property(seeds, (seed) => {
-      const options = optionsOfSeed(seed, plan);
-      const [, , , name = '', ...flags] = replayCommand(options, '').split(' ');
-      const given = Object.fromEntries(flags.map(flagValue));
-      expect(resolveOptions(name, parseSettings(given), () => 'none')).toEqual(options);
-    }),
-    { seed: 5 },
-  );
-});
+])(
+  'the command printed for a seed reproduces its generated options, for %s',
+  (caseName, runTime) => {
+    const nemeses = NEMESES.map(({ name }) => name);
+    const swarm = { pins: {}, nemeses, runTime, draws: 2 } as const;
+    const plan = { case: caseName, swarm, checkDeterminism: false };
+    const seeds = fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }).map(String);
+    fc.assert(
+      fc.property(seeds, (seed) => {
+        const options = optionsOfSeed(seed, plan);
+        const [, , , name = '', ...flags] = replayCommand(options, '').split(' ');
+        const given = Object.fromEntries(flags.map(flagValue));
+        expect(resolveOptions(name, parseSettings(given), () => 'none')).toEqual(options);
+      }),
+      { seed: 5 },
+    );
+  },
+);
 
-/** `--run-time=5m` as commander hands it over. */
+/** `--run-time=5m` as commander parses it. */
 function flagValue(flag: string): [name: string, value: string] {
   const [, name = '', value = ''] = /^--([^=]*)=?(.*)$/.exec(flag) ?? [];
   return [name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()), value];
 }
 
-/** Each process compiles the sources anew, and a busy machine takes its time. */
+/** Generous, because a busy machine is slow to start processes. */
 const TIMEOUT_MS = 240_000;
 
 describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
   const SHORT = ['--run-time', '5s', '--nemesis', 'none', '--preset', 'oom', '--scale', '1/1024'];
   const SMALL = ['--accounts', '3', '--concurrency', '2', '--interval', '1s', '--jobs', '2'];
 
-  test('leaves a ledger, a summary, a JUnit file and an index; prints one object', async () => {
+  test('writes a results log, a summary, a JUnit file and an index; prints one object', async () => {
     const args = ['--seeds', '7', '--check-determinism', '--json', '--quiet'];
     const { stdout, stderr, exitCode } = await wavetank('soak', ...args, ...SHORT, ...SMALL);
     const report = JSON.parse(stdout) as SoakReport;
@@ -270,7 +273,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     expect((await inShell(smallest?.command)).stdout).toContain('✗ invalid');
   });
 
-  test('has workers that end when it is gone, whatever the reason', async () => {
+  test('has workers that stop when their parent is gone', async () => {
     const args = ['--tied', '--no-config', '--json', '--run-time', '300h', ...SHORT.slice(2)];
     const worker = wavetank('run', ...args, ...SMALL.slice(0, -2));
     while (!existsSync(join(folder, 'store', 'ledger'))) await pause();
@@ -283,7 +286,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     expect(exitCode).toBe(3);
   });
 
-  test('on Ctrl-C ends its workers, keeps the ledger and says how to go on', async () => {
+  test('on Ctrl-C stops its workers, keeps the results log and says how to resume', async () => {
     const args = ['--seeds', '1..9', '--jobs', '1', '--run-time', '300h', ...SHORT.slice(2)];
     const running = wavetank('soak', ...args, ...SMALL.slice(0, -2));
     const runs = (): string[] => {

@@ -12,10 +12,10 @@ import { soak } from './soak.ts';
 import type { SoakFlags } from './soak-options.ts';
 import { SILENT_SOAK, type SoakProgress, soakProgressOn } from './soak-progress.ts';
 
-/** Time that a stopped run gets to undo its faults on real servers. */
+/** Time for a stopped run to heal its faults on real servers. */
 const HEAL_MS = 60_000;
 
-/** `wavetank soak`: many seeds in worker processes. The worst gives the exit code. */
+/** `wavetank soak`: runs many seeds in worker processes. The worst outcome sets the exit code. */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
   const resolved = await resolveSoak(caseName, flags, sayFor(flags));
   const { folder, seeds, target, timeoutMs, forMs } = resolved;
@@ -25,12 +25,12 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   introduce(resolved, progress);
   const { runner, jobs } = await runnerOf(resolved, progress);
   const [stop, kill] = [new AbortController(), new AbortController()];
-  const tell = (): void => {
+  const notify = (): void => {
     progress.say('stopping the workers; results are kept (press Ctrl-C again to stop at once)');
     stop.abort();
   };
-  // Killing the workers takes no time, and their findings are on disk.
-  const interrupt = new Interrupt(tell, false, () => kill.abort());
+  // Workers can be killed at once, because their findings are already on disk.
+  const interrupt = new Interrupt(notify, false, () => kill.abort());
   const keepPassing = flags.keepPassing === true;
   const end = await soak({
     folder,
@@ -51,7 +51,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     const { undoLeftovers } = await import('../../runner/target/commands/owed-commands.ts');
     await undoLeftovers((text) => progress.say(text));
   }
-  // The findings are on disk before anything else is tried.
+  // Save the results before shrinking, which can fail or be interrupted.
   let report = saveSoakReport({ ...resolved, end });
   if (flags.shrink !== false && end.ending !== 'failed' && target === undefined) {
     const { shrinkFailures } = await import('./shrink-failures.ts');
@@ -64,7 +64,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   return printSoakReport(report, flags);
 }
 
-/** The runner of the seeds, and the number of seeds that it is given at a time. */
+/** The seed runner, and how many seeds it is given at a time. */
 async function runnerOf(
   { queue, jobs, folder, forMs }: ResolvedSoak,
   progress: SoakProgress,
@@ -86,7 +86,7 @@ function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
   progress.say(`${name}, seeds ${range}, ${place}, in ${folder.path}`);
   if (generated.length > 0) {
     progress.say(
-      `each seed draws its own ${generated.join(', ')}; to keep those of ${DEFAULT_CONFIG}: ` +
+      `each seed generates its own ${generated.join(', ')}; to use your values instead, add ` +
         `--config ${DEFAULT_CONFIG}`,
     );
   }

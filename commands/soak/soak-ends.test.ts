@@ -12,8 +12,8 @@ import type { SeedResult } from './results-log.ts';
 import type { SoakReport } from './soak-report.ts';
 
 /**
- * The real program, ended in every way that a night has in store. Only its workers are scripted:
- * one seed is found invalid at once, another has seen a violation and goes on.
+ * Terminates the real program in every way that can happen overnight. Only its workers are
+ * scripted: one seed is invalid immediately, the other has found a violation and keeps running.
  */
 const SOAK = ['soak', 'ledger', '--no-config', '--seeds', '1..2', '--folder', 'night', '--jobs'];
 const TWO = [...SOAK, '2'];
@@ -28,7 +28,7 @@ beforeEach(() => {
   workers({ 1: 'invalid', 2: 'found-hang' });
 });
 
-/** Makes a program that is the real one, but for its workers. */
+/** Creates the real program with scripted workers. */
 function workers(runs: Readonly<Record<string, FakeRun>>): void {
   fakeWorker(folder, runs);
   program = join(folder, 'wavetank.mjs');
@@ -36,14 +36,14 @@ function workers(runs: Readonly<Record<string, FakeRun>>): void {
   writeFileSync(program, `await import(${choice});\n`);
 }
 
-/** A soak at the head of a process group, as a shell starts it. */
+/** Starts a soak as the leader of a process group, as a shell does. */
 function startSoak() {
   const options = { cwd: folder, reject: false, detached: true, cleanup: false } as const;
   return execa(process.execPath, [program, ...TWO], options);
 }
 
 async function untilBothRun(): Promise<void> {
-  while (pids().length < 2 || ledger().length < 1) {
+  while (pids().length < 2 || loggedResults().length < 1) {
     await setTimeout(20);
   }
 }
@@ -52,7 +52,7 @@ function pids(): number[] {
   return callsIn(folder).map(({ pid }) => pid);
 }
 
-function ledger(): SeedResult[] {
+function loggedResults(): SeedResult[] {
   const path = join(folder, 'night', 'ledger.ndjson');
   if (!existsSync(path)) return [];
   const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
@@ -63,25 +63,25 @@ function summary(): SoakReport {
   return JSON.parse(readFileSync(join(folder, 'night', 'summary.json'), 'utf8')) as SoakReport;
 }
 
-/** Both findings are in the ledger, the counts and the summary, and no process is left. */
+/** Both failures are in the results log and the summary, and no process is left. */
 async function expectBothFound(): Promise<void> {
-  expect(ledger().map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
+  expect(loggedResults().map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual([
     '1 invalid',
     '2 invalid',
   ]);
   expect(summary()).toMatchObject({ verdict: 'invalid', exitCode: 1 });
   expect(summary().seeds.outcomes.invalid).toBe(2);
-  await expectNobodyLeft();
+  await expectNoProcessLeft();
 }
 
-async function expectNobodyLeft(): Promise<void> {
+async function expectNoProcessLeft(): Promise<void> {
   for (const pid of pids()) {
-    for (let looks = 0; isThere(pid) && looks < 100; looks++) await setTimeout(50);
-    expect(isThere(pid)).toBe(false);
+    for (let polls = 0; isAlive(pid) && polls < 100; polls++) await setTimeout(50);
+    expect(isAlive(pid)).toBe(false);
   }
 }
 
-function isThere(pid: number): boolean {
+function isAlive(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch {
@@ -91,7 +91,7 @@ function isThere(pid: number): boolean {
 
 describe('a soak keeps its findings', () => {
   test.each(['SIGINT', 'SIGTERM'] as const)(
-    'when %s reaches its whole process group, some of it twice',
+    'when %s reaches its whole process group, and the soak itself twice',
     async (signal) => {
       const running = startSoak();
       await untilBothRun();
@@ -102,7 +102,7 @@ describe('a soak keeps its findings', () => {
     },
   );
 
-  test('when Ctrl-C is pressed again because a worker does not listen', async () => {
+  test('when Ctrl-C is pressed again because a worker does not respond', async () => {
     workers({ 1: 'invalid', 2: 'found-deaf' });
     const running = startSoak();
     await untilBothRun();
@@ -117,13 +117,13 @@ describe('a soak keeps its findings', () => {
     const args = ['--preserve-status', '1h', process.execPath, program, ...TWO];
     const running = execa('timeout', args, { cwd: folder, reject: false });
     await untilBothRun();
-    // The signal of its own clock after an hour.
+    // What `timeout` sends to itself when its time is up.
     running.kill('SIGALRM');
     expect((await running).exitCode).toBe(1);
     await expectBothFound();
   });
 
-  test('when npx is ended, and passes no signal on', async () => {
+  test('when npx is terminated without forwarding the signal', async () => {
     const command = `'${process.execPath}' '${program}' ${TWO.join(' ')}; true`;
     const env = { ...process.env, npm_lifecycle_event: 'npx' };
     const shell = spawn('sh', ['-c', command], { cwd: folder, env, stdio: 'ignore' });
@@ -142,19 +142,19 @@ describe('a soak keeps its findings', () => {
     await expectBothFound();
   });
 
-  test('when it is killed: the next session takes it up', async () => {
+  test('when it is killed: the next session recovers them', async () => {
     const running = startSoak();
     await untilBothRun();
     running.kill('SIGKILL');
     await running;
-    await expectNobodyLeft();
+    await expectNoProcessLeft();
     workers({ 2: 'valid' });
     expect((await startSoak()).exitCode).toBe(1);
     await expectBothFound();
   });
 });
 
-describe('the work goes on, and its files are whole,', () => {
+describe('a soak continues and writes complete files', () => {
   test('under nohup', async () => {
     workers({ 1: 'invalid', 2: 'wait' });
     const command = `nohup '${process.execPath}' '${program}' ${TWO.join(' ')}`;
@@ -171,21 +171,21 @@ describe('the work goes on, and its files are whole,', () => {
   });
 
   test.each([
-    ['a reader that has seen enough', '2>&1 | head -1', 1],
+    ['a closed pipe', '2>&1 | head -1', 1],
     ['a full device', '> /dev/full', 1],
-  ])('with %s behind standard output', async (_, behind, code) => {
+  ])('with %s as standard output', async (_, redirect, code) => {
     workers({ 1: 'invalid', 2: 'valid' });
     const command = `'${process.execPath}' '${program}' ${TWO.join(' ')}`;
-    const script = `{ ${command}; echo $? > code; } ${behind}`;
+    const script = `{ ${command}; echo $? > code; } ${redirect}`;
     await execa('sh', ['-c', script], { cwd: folder, reject: false });
     expect(readFileSync(join(folder, 'code'), 'utf8')).toBe(`${code}\n`);
     expect(summary().seeds.outcomes).toMatchObject({ invalid: 1, valid: 1 });
   });
 });
 
-describe('on a full disk a finding still decides, and the written files can be read', () => {
+describe('on a full disk a failure still sets the exit code, and the files are readable', () => {
   test.each([
-    ['the ledger', 'ledger\\.ndjson', []],
+    ['the results log', 'ledger\\.ndjson', []],
     ['the summary', 'summary\\.json', ['1 invalid', '2 valid']],
   ])('if %s does not fit', async (_, pattern, seeds) => {
     workers({ 1: 'invalid', 2: 'valid' });
@@ -194,7 +194,7 @@ describe('on a full disk a finding still decides, and the written files can be r
     const { exitCode, stdout, stderr } = await execa(process.execPath, args, options);
     expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/✗ invalid\n/)]);
     expect(`${stdout}${stderr}`).toMatch(/cannot write night\/\S+: no space left on the device/);
-    expect(ledger().map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual(seeds);
+    expect(loggedResults().map(({ seed, outcome }) => `${seed} ${outcome}`)).toEqual(seeds);
     expect(readdirSync(join(folder, 'night')).filter((name) => name.endsWith('.new'))).toEqual([]);
   });
 });

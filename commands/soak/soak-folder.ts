@@ -13,24 +13,24 @@ import type { Swarm } from './swarm.ts';
 export const SOAK_FILES = {
   /** Seeds and settings of the soak. */
   record: 'soak.json',
-  /** One line of JSON for each finished seed. */
+  /** The results log: one line of JSON per finished seed. */
   results: 'ledger.ndjson',
-  /** Marks the process that works on the soak. */
+  /** Lock file of the process that runs the soak. */
   lock: 'soak.pid',
-  /** A run folder for each seed that failed. */
+  /** The saved runs, one folder per seed. */
   runs: 'runs',
-  /** The seeds as test cases, for a build server. */
+  /** The seeds as test cases, for a CI server. */
   junit: 'junit.xml',
   /** Output of `soak --json`. */
   summary: 'summary.json',
-  /** The summary for a person. */
+  /** The summary as text. */
   text: 'summary.txt',
 } as const;
 
 /** Folder of all soaks inside the store. */
 const SOAKS = 'soak';
 
-/** Plan of a soak. All of its sessions have the same, but for the seeds. */
+/** The plan of a soak, shared by all its sessions and shards. */
 export interface SoakPlan {
   /** Name of a case, or the file that defines it. */
   readonly case: string;
@@ -45,24 +45,24 @@ export interface SoakRecord {
   /** ISO 8601, wall time. */
   readonly startedAt: string;
   readonly versions: ReturnType<typeof versions>;
-  /** Its files are named from the folder of the project. */
+  /** Paths in it are relative to `project`. */
   readonly plan: SoakPlan;
-  /** The folder in which the soak was started; absent: the files have whole paths. */
+  /** Working directory of the soak; if absent, the paths in the plan are absolute. */
   readonly project?: string;
   /** As on the command line: `1..1000`. */
   readonly seeds: string;
-  /** The part of them that is run here; absent: all. */
+  /** The shard that runs here; absent if all seeds do. */
   readonly shard?: Shard;
 }
 
-/** The folder `<out>/soak/<time>/`, or one that a person named. */
+/** The folder of a soak: `<out>/soak/<time>/`, or the one given by `--folder`. */
 export class SoakFolder {
   private constructor(
     readonly path: string,
     readonly record: SoakRecord,
   ) {}
 
-  /** Makes a new folder: at `path`, or in the store under a name made of the time. */
+  /** Creates the folder at `path`, or in the store with the current time as its name. */
   static create(
     out: string,
     path: string | undefined,
@@ -99,7 +99,7 @@ export class SoakFolder {
     return existsSync(join(path, SOAK_FILES.record));
   }
 
-  /** Every soak below `out`, oldest first: the names begin with the time. */
+  /** Every soak in `out`, sorted by name, which is oldest first for default names. */
   static all(out: string): string[] {
     const parent = join(out, SOAKS);
     if (!existsSync(parent)) return [];
@@ -118,13 +118,13 @@ export class SoakFolder {
     throw new UsageError(`no soak "${soak}": expected a soak folder, its name, or last (${known})`);
   }
 
-  /** The store that this soak lies in; undefined if it lies in none. */
+  /** The store that contains this soak, if any. */
   store(): string | undefined {
     const parent = dirname(this.path);
     return basename(parent) === SOAKS ? dirname(parent) : undefined;
   }
 
-  /** The plan with the whole paths of its files. */
+  /** The plan with absolute paths. */
   get plan(): SoakPlan {
     const { plan, project = '' } = this.record;
     return inProject(plan, project);
@@ -139,22 +139,22 @@ export class SoakFolder {
     replaceFile(this.file(name), text);
   }
 
-  /** Where the runs of a seed lie. */
+  /** The folder for the runs of a seed. */
   runsOf(seed: string): string {
     return join(this.path, SOAK_FILES.runs, seed);
   }
 
-  /** Folders of all runs that are kept. */
+  /** Folders of all saved runs. */
   savedRunFolders(): string[] {
     return this.savedSeeds().flatMap((seed) => runsIn(this.runsOf(seed)));
   }
 
-  /** A path inside this folder, as it is written down: the folder may be moved. */
+  /** Makes a path relative to this folder, so that the folder can be moved. */
   relative(path: string): string {
     return relative(this.path, path);
   }
 
-  /** Removes the files that the runs of a seed left. */
+  /** Deletes the runs of a seed. */
   removeRuns(seed: string): void {
     const path = this.runsOf(seed);
     StoreError.guard(path, () => rmSync(path, { recursive: true, force: true }));

@@ -10,14 +10,14 @@ import { renderSoakJunit } from './soak-junit.ts';
 import { OUTCOMES } from './soak-outcome.ts';
 
 describe('JUnit XML of a soak', () => {
-  it('has one test case a seed', () => {
+  it('has one test case per seed', () => {
     const xml = renderSoakJunit(sampleSoakReport(), SAMPLE_RESULTS);
     assertWellFormed(xml);
     expect(xml.match(/<testcase /g)).toHaveLength(12);
     expect(xml).toContain('tests="12" failures="3" errors="1" skipped="0"');
   });
 
-  it('shows every outcome but valid as red, with the command that shows it again', () => {
+  it('shows every outcome but valid as red, with the command that reproduces it', () => {
     for (const outcome of OUTCOMES) {
       const results = [sampleResult('7', { outcome, check: 'x', cause: 'y' })];
       const xml = renderSoakJunit(sampleSoakReport(results), results);
@@ -31,7 +31,7 @@ describe('JUnit XML of a soak', () => {
     }
   });
 
-  it('is well-formed and tells the same text, for any cause', () => {
+  it('is well-formed and preserves the text, for any cause', () => {
     fc.assert(
       fc.property(ANY_TEXT, (cause) => {
         const results = [sampleResult('7', { outcome: 'invalid', check: 'x', cause })];

@@ -2,7 +2,7 @@ import { renderSuite } from '../../reports/ci/junit.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakReport } from './soak-report.ts';
 
-/** A soak as JUnit XML: one test case a seed. */
+/** A soak as JUnit XML, with one test case per seed. */
 export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {
   return renderSuite(
     `wavetank.soak.${report.case}`,
@@ -12,7 +12,7 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       type: outcome,
       message: `${check}: ${cause}`,
       time,
-      details: [`run it again: ${command}`, `kept: ${runDir}`],
+      details: [`run it again: ${command}`, runDir && `saved run: ${runDir}`],
     })),
     { time: report.wallSeconds, timestamp: report.startedAt },
   );

@@ -22,20 +22,22 @@ export type SoakFlags = RawFlags &
     readonly untilFailure?: true;
     readonly checkDeterminism?: true;
     readonly keepPassing?: true;
-    /** `false`: failures are left as large as they are. */
+    /** `false`: failures are not shrunk. */
     readonly shrink?: boolean;
   };
 
 export const SOAK_DEFAULTS = {
   seeds: '1..100',
-  /** Of a soak that ends with the first failure, or in the morning. */
+  /** For a soak that runs until the first failure, or until it is stopped. */
   seedsEndless: '1..1000000',
   runTime: SHORT_RUNS,
+  /** For a named case other than the ledger; unpaced, one seed would cost as much as fifty. */
+  pacing: { transfersPerSecond: 100 },
   jobs: availableParallelism(),
   timeoutMs: 15 * 60 * 1000,
 } as const;
 
-/** Settings of a run that a soak decides in another way. */
+/** Settings of a run that `soak` replaces with flags of its own. */
 const OWN_FLAGS: readonly SettingName[] = ['seed', 'runTimeUs'];
 
 export function withSoakOptions(command: Command): Command {
@@ -45,8 +47,11 @@ export function withSoakOptions(command: Command): Command {
       '--seeds <a..b>',
       `seeds to run (default: ${SOAK_DEFAULTS.seeds}; with --target: until stopped)`,
     )
-    .option('--shard <k/n>', 'run only part k of n, to divide the seeds among machines')
-    .option('--queue <url>', 'let each `wavetank worker` on this Redis run seeds, on any machine')
+    .option('--shard <k/n>', 'run only shard k of n, to divide the seeds among machines')
+    .option(
+      '--queue <url>',
+      'distribute the seeds through this Redis to `wavetank worker` processes',
+    )
     .addOption(jobsOption())
     .option('--for <duration>', 'start no new seed after this wall time')
     .option('--until-failure', 'start no new seed after the first failure')
@@ -56,33 +61,40 @@ export function withSoakOptions(command: Command): Command {
     )
     .option('--check-determinism', 'run each seed twice and compare the traces')
     .addOption(timeoutOption('seed', SOAK_DEFAULTS.timeoutMs))
-    .option('--keep-passing', 'also keep the folders of valid runs')
-    .option('--no-shrink', 'do not shrink failures (which takes at most 10m)')
+    .option('--keep-passing', 'also save valid runs')
+    .option('--no-shrink', 'do not shrink failures (shrinking takes at most 10m)')
     .option('--folder <folder>', 'results folder; resumes an unfinished soak')
     .option('--resume <soak>', 'resume a soak, given by folder, name, or last')
-    .option('--exclude-nemesis <a,b,…>', 'never draw these nemeses')
+    .option('--exclude-nemesis <a,b,…>', 'never use these nemeses')
     .option(
       '--run-time <a..b>',
       `time with faults, a value or a range (default: ${formatRunTime(ANY_RUNS)}; ` +
         `${formatRunTime(SHORT_RUNS)} for one case; ${formatRunTime(REAL_RUNS)} with --target)`,
     );
-  const generated: readonly SettingName[] = SWARM_DIMENSIONS;
   for (const [name, setting] of SETTING_LIST) {
-    if (OWN_FLAGS.includes(name)) continue;
-    const lead = isGenerated(name) ? 'generated for each seed; if a case is named: ' : '';
-    const text = () =>
-      generated.includes(name) ? 'generated for each seed' : lead + defaultOf(name);
-    command.addOption(settingOption(setting, text));
+    if (!OWN_FLAGS.includes(name))
+      command.addOption(settingOption(setting, () => soakDefault(name)));
   }
   return withOutput(withConfig(command, 'settings for all seeds; flags override them'));
 }
 
-/** Flags of `soak merge`; they are those of `soak` that have a meaning here. */
+/** The default of a run setting in a soak, for the help text. */
+function soakDefault(name: SettingName): string {
+  if (!isGenerated(name)) return defaultOf(name);
+  if (SWARM_DIMENSIONS.some((dimension) => dimension === name)) return 'generated per seed';
+  const named =
+    name === 'transfersPerSecond'
+      ? `${SOAK_DEFAULTS.pacing[name]}, or the preset's rate for ledger`
+      : defaultOf(name);
+  return `generated per seed; with a named case: ${named}`;
+}
+
+/** The flags of `soak` that also apply to `soak merge`. */
 export type MergeFlags = OutputFlags & Texts<'out' | 'folder' | 'maxInconclusive'>;
 
 export function describeMerge(command: Command): Command {
   return command
-    .description('merge the parts of a soak that ran with --shard into one')
+    .description('merge the shards of a soak into one result')
     .addHelpText(
       'after',
       '\nFlags of soak that also work here: --folder, --max-inconclusive, --out, --json, --quiet',

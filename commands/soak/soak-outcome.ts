@@ -3,9 +3,8 @@ import type { RunSummary } from '../../reports/model/run-report.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 
 /**
- * Outcomes of one seed, from best to worst. A finding about the database outranks an unknown
- * result; a mismatch is the worst, because without determinism no other result can be trusted to
- * come again.
+ * Outcomes of one seed, from best to worst. A failure of the database outranks an inconclusive
+ * result. A trace mismatch is the worst, because without determinism no result is reproducible.
  */
 export const OUTCOMES = [
   'valid',
@@ -28,14 +27,14 @@ const EXIT_CODES: Readonly<Record<Outcome, number>> = {
   crashed: EXIT.crashed,
   'no-progress': EXIT.noProgress,
   invalid: EXIT.invalid,
-  // As `replay` answers when the trace is another one.
+  // The exit code of `replay` for a different trace.
   mismatch: EXIT.invalid,
 };
 
-/** Outcomes that say something against the database or the simulation of it. */
+/** Outcomes that are failures of the database or of its simulation. */
 const FAILURES: ReadonlySet<Outcome> = new Set(['no-progress', 'invalid', 'mismatch']);
 
-/** The verdict on a seed: `unknown` whenever nothing was found out, for any reason. */
+/** The verdict on a seed: `unknown` if it is inconclusive for any reason. */
 export function verdictOfOutcome(outcome: Outcome): VerdictKind {
   if (outcome === 'valid') return 'valid';
   return FAILURES.has(outcome) ? 'invalid' : 'unknown';
@@ -49,7 +48,7 @@ export function worseOutcome(a: Outcome, b: Outcome): Outcome {
   return OUTCOMES.indexOf(a) >= OUTCOMES.indexOf(b) ? a : b;
 }
 
-/** Outcome of a run that came to its end. */
+/** The outcome of a finished run. */
 export function outcomeOfRun({ exitCode, verdict }: RunSummary): Outcome {
   if (exitCode === EXIT.crashed) return 'crashed';
   return exitCode === EXIT.noProgress ? 'no-progress' : verdict;

@@ -9,7 +9,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** Output during a soak of ten seeds, of which one was done before. */
+/** Output during a soak of ten seeds, one of which finished in an earlier session. */
 function printed(isTTY: boolean, act: (progress: SoakProgress) => void, forMs?: number): string[] {
   const lines: string[] = [];
   const stream = { isTTY, write: (text: string) => lines.push(text) };
@@ -32,13 +32,13 @@ function fewSeeds(progress: SoakProgress): void {
 }
 
 describe('the progress of a soak', () => {
-  test('without a terminal is a plain line at times, with the seeds done and the time left', () => {
+  test('without a terminal is a periodic plain line with the seeds done and the time left', () => {
     expect(printed(false, fewSeeds)).toEqual([
       'seeds 3/10 · 3 valid · 4 min 30 s tested · 2 running · 1 min 45 s left\n',
     ]);
   });
 
-  test('on a terminal is one line that is written over, and wiped at the end', () => {
+  test('on a terminal is one line that is updated in place and cleared at the end', () => {
     const lines = printed(true, fewSeeds);
     expect(lines.length).toBeGreaterThan(50);
     expect(lines.every((line) => line.startsWith('\r\u001b[2K'))).toBe(true);
@@ -46,7 +46,7 @@ describe('the progress of a soak', () => {
     expect(lines.at(-1)).toBe('\r\u001b[2K');
   });
 
-  test('tells of a failure at once, with the command that shows it again', () => {
+  test('reports a failure immediately, with the command that reproduces it', () => {
     const lines = printed(false, (progress) => {
       progress.started();
       progress.ended(sampleResult('7', { outcome: 'invalid', check: 'x', cause: 'one\ntwo' }));
@@ -56,12 +56,12 @@ describe('the progress of a soak', () => {
     ]);
   });
 
-  test('knows that the soak may end by time before it ends by seeds', () => {
+  test('uses the time limit if that comes before the last seed', () => {
     const [line] = printed(false, fewSeeds, 60_000);
     expect(line).toMatch(/ · 30 s left\n$/);
   });
 
-  test('says so while it cannot know how long it will take', () => {
+  test('says so while the remaining time is unknown', () => {
     const [line] = printed(false, () => vi.advanceTimersByTime(30_000));
     expect(line).toMatch(/^seeds 1\/10 · 1 valid · .* · 0 running · time left unknown\n$/);
   });

@@ -5,22 +5,22 @@ import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
 import type { SeedResult } from './results-log.ts';
 import { OUTCOMES, type Outcome } from './soak-outcome.ts';
 
-/** A terminal line is rewritten this often; wall ms. */
+/** Update interval on a terminal; wall ms. */
 const TERMINAL_MS = 500;
-/** Without a terminal a line is printed this often; wall ms. */
+/** Update interval without a terminal; wall ms. */
 const PLAIN_MS = 30_000;
 const ERASE_LINE = '\r\u001b[2K';
 
-/** Shows a person how far a soak is: one rewritten line on a terminal, plain lines elsewhere. */
+/** Shows the progress of a soak: one updated line on a terminal, plain lines elsewhere. */
 export interface SoakProgress {
   /** `left` seeds will be run; `before` are the results of earlier sessions. */
   begin(before: readonly SeedResult[], left: number): void;
   started(): void;
-  /** Without a result if the soak was stopped before there was one. */
+  /** `result` is undefined if the seed was interrupted. */
   ended(result: SeedResult | undefined): void;
-  /** A line of its own. */
+  /** Prints a separate line. */
   say(text: string): void;
-  /** Leaves the terminal clean. */
+  /** Clears the progress line. */
   done(): void;
 }
 
@@ -33,7 +33,7 @@ export const SILENT_SOAK: SoakProgress = {
   done() {},
 };
 
-/** Progress on a stream; `forMs` is the wall time that the soak may take, if that is limited. */
+/** Writes progress to a stream; `forMs` is the wall time limit of the soak, if any. */
 export function soakProgressOn(
   stream: ProgressStream,
   now: () => number,
@@ -127,7 +127,7 @@ class Line implements SoakProgress {
   }
 }
 
-/** One line for a seed that is not valid, and the command that shows it again. */
+/** One line for a seed that did not pass, and the command that reproduces it. */
 function describeResult({ seed, outcome, check, cause, command }: SeedResult): string {
   const why = `seed ${seed} ${outcome}: ${oneLine(`${check}: ${cause}`)}`;
   return `${why}\n  run it again: ${command}`;

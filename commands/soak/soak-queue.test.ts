@@ -41,8 +41,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** A machine that joins, with a folder of its own. */
-function joins(name: string, runs: Readonly<Record<string, FakeRun>>): ChildProcess {
+/** Starts a queue worker with its own folder. */
+function startWorker(name: string, runs: Readonly<Record<string, FakeRun>>): ChildProcess {
   const place = join(folder, name);
   mkdirSync(place);
   const [, script = ''] = fakeWorker(place, runs).before;
@@ -53,12 +53,12 @@ function joins(name: string, runs: Readonly<Record<string, FakeRun>>): ChildProc
   return machine;
 }
 
-/** The seeds that a machine has begun. */
-function begun(name: string): string[] {
+/** The seeds that a worker has started. */
+function startedSeeds(name: string): string[] {
   return callsIn(join(folder, name)).flatMap(({ run }) => (run === undefined ? [] : [run.seed]));
 }
 
-test('each seed has one result, though a machine is killed and Redis restarted', async () => {
+test('each seed has one result, even if a worker is killed and Redis restarts', async () => {
   const seeds = Array.from({ length: 60 }, (_, i) => String(i + 1));
   const whole = SoakFolder.create(folder, undefined, PLAN, '1..60');
   const runner = await QueuedSeeds.open(`redis://127.0.0.1:${redis.port}`, whole.record);
@@ -74,10 +74,10 @@ test('each seed has one result, though a machine is killed and Redis restarted',
     now: () => performance.now(),
     stop: new AbortController().signal,
   });
-  const first = joins('first', { 5: 'wait' });
-  while (!begun('first').includes('5')) await setTimeout(20);
-  joins('second', { 9: 'invalid' });
-  while (!begun('second').includes('9')) await setTimeout(20);
+  const first = startWorker('first', { 5: 'wait' });
+  while (!startedSeeds('first').includes('5')) await setTimeout(20);
+  startWorker('second', { 9: 'invalid' });
+  while (!startedSeeds('second').includes('9')) await setTimeout(20);
   first.kill('SIGKILL');
   await redis.stop();
   await redis.start();
@@ -85,14 +85,14 @@ test('each seed has one result, though a machine is killed and Redis restarted',
   expect(ending).toBe('complete');
   expect(results.map(({ seed }) => Number(seed))).toEqual(seeds.map(Number));
   expect(sortBySeed(readResultsLog(whole.file('ledger.ndjson')))).toEqual(results);
-  expect(begun('second')).toContain('5');
+  expect(startedSeeds('second')).toContain('5');
   const failed = results.filter(({ outcome }) => outcome !== 'valid');
   expect(failed.map(({ seed, outcome }) => [seed, outcome])).toEqual([['9', 'invalid']]);
   const { summary } = new RunFolder(whole.file(failed[0]?.runDir ?? '')).readRecord();
   expect(summary?.verdict).toBe('invalid');
 });
 
-test('a seed that has lost three workers is given up', async () => {
+test('a seed that has lost three workers is abandoned', async () => {
   const whole = SoakFolder.create(folder, join(folder, 'deadly'), PLAN, '1');
   const runner = await QueuedSeeds.open(`redis://127.0.0.1:${redis.port}`, whole.record);
   const limits = { timeoutMs: 60_000, graceMs: 0, stop: new AbortController().signal };
@@ -100,17 +100,17 @@ test('a seed that has lost three workers is given up', async () => {
   const running = runner.run('1', order);
   for (const machine of machines) machine.kill('SIGKILL');
   for (const name of ['victim-1', 'victim-2', 'victim-3']) {
-    const machine = joins(name, { 1: 'wait' });
-    while (!begun(name).includes('1')) await setTimeout(20);
+    const machine = startWorker(name, { 1: 'wait' });
+    while (!startedSeeds(name).includes('1')) await setTimeout(20);
     machine.kill('SIGKILL');
   }
-  joins('survivor', { 1: 'valid' });
+  startWorker('survivor', { 1: 'valid' });
   expect((await running)?.outcome).toBe('killed');
-  expect(begun('survivor')).toEqual([]);
+  expect(startedSeeds('survivor')).toEqual([]);
   await runner.close();
 });
 
-test('a worker without the case of a soak says where to start, and leaves the seeds', async () => {
+test('a worker without the case of a soak says where to start it, and leaves the seeds to others', async () => {
   const plan = { ...PLAN, case: 'none/jobs.js' };
   const url = `redis://127.0.0.1:${redis.port}`;
   const whole = SoakFolder.create(folder, undefined, plan, '1..2');

@@ -61,7 +61,7 @@ describe('the report of a soak', () => {
     expect(failures[1]).not.toHaveProperty('seededDefects');
   });
 
-  test('counts time, and takes the median of speeds from the runs that ended', () => {
+  test('sums the time, and takes the median speed of the finished runs', () => {
     const report = sampleSoakReport();
     expect(report).toMatchObject({ simulatedSeconds: 990, wallSeconds: 754, speedMedian: 30 });
     expect(sampleSoakReport([]).speedMedian).toBe(0);
@@ -81,7 +81,7 @@ describe('the report of a soak', () => {
     expect(sampleSoakReport(outcomesOf(...outcomes))).toMatchObject({ verdict, exitCode });
   });
 
-  test('of a soak that was stopped is unknown unless there is a failure', () => {
+  test('of a soak that was interrupted is unknown unless there is a failure', () => {
     const stopped = (...outcomes: Outcome[]) =>
       sampleSoakReport(outcomesOf(...outcomes), { ending: 'stopped' });
     expect(stopped('valid')).toMatchObject({ verdict: 'unknown', exitCode: 3 });
@@ -121,7 +121,7 @@ describe('the report of a soak', () => {
     expect(sampleSoakReport(outcomesOf('unknown'), { maxInconclusive: 99.9 }).exitCode).toBe(3);
   });
 
-  test('bounds the rate of failures only when there was none, by the seeds judged', () => {
+  test('bounds the rate of failures only when there was none, from the conclusive seeds', () => {
     expect(sampleSoakReport(outcomesOf('valid', 'hung', 'unknown')).bound).toEqual({
       judged: 1,
       failures: 0,
@@ -133,7 +133,7 @@ describe('the report of a soak', () => {
     expect(sampleSoakReport(outcomesOf('hung')).bound).toEqual({ judged: 0, failures: 0 });
   });
 
-  test('never gets better by one more result, and loses none', () => {
+  test('never improves with an additional result, and counts every result', () => {
     const outcome = fc.constantFrom(...OUTCOMES);
     const order = ['valid', 'unknown', 'invalid'];
     fc.assert(

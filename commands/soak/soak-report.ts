@@ -35,7 +35,7 @@ export interface SoakReport {
   /** Reason for the verdict, in one sentence. */
   readonly cause: string;
   readonly case: string;
-  /** ISO 8601, wall time. */
+  /** Start of the soak, in ISO 8601. */
   readonly startedAt: string;
   readonly ending: SoakEnding;
   readonly seeds: {
@@ -46,9 +46,9 @@ export interface SoakReport {
     readonly outcomes: Readonly<Record<Outcome, number>>;
   };
   readonly simulatedSeconds: number;
-  /** Over all sessions of the soak. */
+  /** Wall time over all sessions of the soak. */
   readonly wallSeconds: number;
-  /** Median over the seeds of simulated time over wall time; 0 if no run came to its end. */
+  /** Median ratio of simulated time to wall time per seed; 0 if no run finished. */
   readonly speedMedian: number;
   /** Distinct failures, the worst first, then the most frequent. */
   readonly failures: readonly FailureGroup[];
@@ -60,67 +60,67 @@ export interface SoakReport {
     readonly mismatches: number;
   };
   readonly bound: FailureBound;
-  /** How much was searched, as far as the ledger tells. */
+  /** Totals of cases, operations, faults and cluster events. */
   readonly searched: Searched;
-  /** In how many seeds each nemesis was generated; `none` counts the seeds without any. */
+  /** Number of seeds per nemesis; `none` counts the seeds without one. */
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
   readonly folder: string;
   readonly junit: string;
-  /** The page over all runs and soaks of the store. */
+  /** Path of the store's index page. */
   readonly index: string;
-  /** The shell line that runs the seeds that have no result yet; empty if there are none. */
+  /** Shell command that runs the remaining seeds; empty if there are none. */
   readonly resume: string;
 }
 
-/** The sum over all seeds. */
+/** Totals over all seeds. */
 export interface Searched extends Omit<Reach, 'case'> {
-  /** How many seeds ran each case. */
+  /** Number of seeds per case. */
   readonly cases: Readonly<Record<string, number>>;
 }
 
-/** Seeds that failed by one defect, as far as the checks tell. */
+/** Seeds that appear to have failed for the same reason. */
 export interface FailureGroup {
   readonly signature: string;
-  /** Defects that the soak was told to have; absent if none. */
+  /** Seeded defects enabled with `--bug`; absent if there are none. */
   readonly seededDefects?: readonly string[];
   readonly outcome: Outcome;
   readonly verdict: VerdictKind;
   readonly count: number;
-  /** The smallest run first; at most a few. */
+  /** Up to 20 seeds, the smallest run first. */
   readonly seeds: readonly string[];
-  /** The check that the first did not pass, and why. */
+  /** The check that the first seed failed. */
   readonly check: string;
   readonly cause: string;
-  /** Signatures of what decided the verdicts of others; absent if it was the same. */
+  /** Signatures of the other seeds, where they differ from the first. */
   readonly also?: readonly string[];
-  /** The shell line that runs the first again. */
+  /** Shell command that reproduces the first seed. */
   readonly command: string;
-  /** Folder of the first, inside the soak’s. */
+  /** Run folder of the first seed, relative to the soak folder. */
   readonly runDir: string;
-  /** Its report, if it came to one. */
+  /** HTML report of the first seed, if one was written. */
   readonly report?: string;
-  /** The smallest run that fails as the first does, if it was looked for. */
+  /** The shrunk run of the first seed, if it was shrunk. */
   readonly smallest?: Pick<ShrinkReport, 'after' | 'command' | 'contributions' | 'noReturn'>;
 }
 
-/** Bound on the share of all seeds that fail, given those that were run. */
+/** An upper bound on the failure rate, estimated from the seeds that ran. */
 export interface FailureBound {
-  /** Seeds about which there is a verdictOfSoak: valid, or a failure. */
+  /** Seeds that passed or failed. */
   readonly judged: number;
   readonly failures: number;
   /**
-   * With 95 % confidence fewer seeds fail than this share, if none did: the rule of three, 3/N.
-   * Absent after a failure, and when nothing was judged.
+   * If no seed failed: the 95 % upper confidence bound, by the rule of three (3/N). Absent after a
+   * failure, and if no seed passed.
    */
   readonly rateBelow?: number;
 }
 
-/** Input of a report. */
+/** What a report is composed from. */
 export interface SoakReportInput {
   readonly folder: Pick<SoakFolder, 'path' | 'record'>;
   readonly end: SoakEnd;
-  /** Seeds asked for in this session, and as they were written. */
+  /** The seeds requested in this session; `range` is their command-line form. */
   readonly seeds: readonly string[];
   readonly range: string;
   readonly index: string;
@@ -128,7 +128,7 @@ export interface SoakReportInput {
   readonly maxInconclusive?: number | undefined;
 }
 
-/** Makes a summary of the ledger. */
+/** Summarises the results log. */
 export function composeSoakReport(input: SoakReportInput): SoakReport {
   const { folder, end, maxInconclusive } = input;
   const { results, ending } = end;
@@ -205,13 +205,13 @@ function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefi
   return joined([joined(counts, ''), limit, whyIncomplete(end)], '; ');
 }
 
-function whyIncomplete({ ending, trouble, missing = [] }: SoakEnd): string {
+function whyIncomplete({ ending, error, missing = [] }: SoakEnd): string {
   if (missing.length > 0) return `missing shards: ${missing.join(', ')}`;
-  if (ending === 'failed') return `the soak was aborted: ${trouble}`;
+  if (ending === 'failed') return `the soak was aborted: ${error}`;
   return ending === 'stopped' ? 'the soak was interrupted' : '';
 }
 
-/** Seeds of this session, and those of earlier ones that are not among them. */
+/** Counts the seeds of this session, and those of earlier sessions that are not among them. */
 function askedSeeds({ end, seeds }: SoakReportInput): number {
   const all = new Set(seeds);
   for (const { seed } of end.results) all.add(seed);
@@ -234,24 +234,24 @@ function countNemeses(results: readonly SeedResult[]): Record<string, number> {
   return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Seeds that failed by one defect, the smallest run first; of the worst defect first. */
+/** Groups seeds by failure: the worst failure first, and within it the smallest run first. */
 export function failuresOf(
   results: readonly SeedResult[],
   { swarm }: SoakPlan,
 ): (readonly [SeedResult, ...SeedResult[]])[] {
   const failed = results.filter(({ outcome }) => outcome !== 'valid');
-  const sightings = failed.map((result) => ({ ...result, signature: signatureIn(result, swarm) }));
-  const defects = defectsOf(sightings);
+  const failedRuns = failed.map((result) => ({ ...result, signature: signatureIn(result, swarm) }));
+  const defects = defectsOf(failedRuns);
   const groups = new Map<string, [SeedResult, ...SeedResult[]]>();
   for (const [i, result] of failed.entries()) {
     const kind = result.outcome === 'no-progress' ? 'invalid' : result.outcome;
-    const key = `${kind} ${defects.get(sightings[i]?.signature ?? '')}`;
+    const key = `${kind} ${defects.get(failedRuns[i]?.signature ?? '')}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [result]);
     else group.push(result);
   }
   const rank = ({ outcome }: SeedResult): number => OUTCOMES.indexOf(outcome);
-  // The first is to be looked at: its run is there, and failed in the worst way.
+  // The first seed is the one to investigate, so prefer one whose run was saved.
   const isGone = ({ runDir }: SeedResult): number => (runDir === '' ? 1 : 0);
   for (const group of groups.values()) {
     group.sort(

@@ -12,13 +12,13 @@ test.each([
 });
 
 test.each(['', '5..1', '1..', '..5', '1...5', '1-5', 'all', '1..2..3', '18446744073709551616'])(
-  '%j are no seeds',
+  '%j is refused',
   (text) => {
     expect(SEED_RANGE.parse(text)).toBeUndefined();
   },
 );
 
-test('more than a million are refused before they are counted out', () => {
+test('more than a million seeds are refused without being enumerated', () => {
   expect(SEED_RANGE.parse('1..1000000')).toHaveLength(1_000_000);
   expect(SEED_RANGE.parse('0..18446744073709551615')).toBeUndefined();
   expect(SEED_RANGE.parse('1..600000,700000..1200000')).toBeUndefined();

@@ -38,7 +38,7 @@ describe('the signature of a failure', () => {
     expect(signatureOf('a.check', one)).toBe(signatureOf('a.check', other));
   });
 
-  test('tells checks, nodes of another kind and other words apart', () => {
+  test('distinguishes checks, node kinds and messages', () => {
     const all = [
       signatureOf('a.check', 'kill tikv-0: not dead'),
       signatureOf('b.check', 'kill tikv-0: not dead'),
@@ -54,7 +54,7 @@ describe('the signature of a failure', () => {
     ).toBe('ledger.total-zero: the balances summed to N, not N, at T');
   });
 
-  test('is a name, however long the cause', () => {
+  test('is short however long the cause is', () => {
     expect(signatureOf('a.check', 'word '.repeat(1000)).length).toBeLessThan(200);
   });
 });

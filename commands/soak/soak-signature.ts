@@ -1,19 +1,19 @@
 import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
-import type { Sighting } from '../../reports/causes.ts';
+import type { Signatures } from '../../reports/causes.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 
-/** A signature longer than this is a whole log, not a name. */
+/** Longer signatures are truncated. */
 const SIGNATURE_CHARS = 160;
 
 /**
- * Parts that differ between two sightings of the same defect, such as times, nodes and operations.
- * In order: a later rule sees the text that the earlier ones left.
+ * Details that vary between occurrences of one failure, such as times, nodes and operations. The
+ * rules are applied in order.
  */
 const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
   [/\s+/g, ' '],
   [/ \((?:and \d+ more|operation \d+)\)/g, ''],
   [ANOMALY_COUNTS, ''],
-  // The fault that a node was under.
+  // The fault that was active on a node.
   [/\b((?:tikv|tidb|pd)-\d+), [a-z ]+ \d[^,]*,/g, '$1'],
   [/\b(no answer) within .*/, '$1'],
   [/ on key .* (fits at no moment)\b.*/, ' $1'],
@@ -29,8 +29,8 @@ const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * The name of a failure: two seeds whose signatures are equal have, as far as words can tell, found
- * the same thing. The check that saw it, and its cause without numbers, names and times.
+ * Identifies a failure by its check and its cause without numbers, names and times. Seeds with
+ * equal signatures have probably found the same defect.
  */
 export function signatureOf(check: string, cause: string): string {
   const text = INCIDENTAL.reduce((left, [part, by]) => left.replace(part, by), cause).trim();
@@ -38,8 +38,8 @@ export function signatureOf(check: string, cause: string): string {
   return `${check}: ${short}`;
 }
 
-/** How a run failed: the check that decides its verdict, or its seeded defects if it has any. */
-export function sightingIn({ verdict, cause, checks, seededDefects }: SummaryOfRun): Sighting {
+/** The signature of a run: that of the deciding check, or of its seeded defects if it has any. */
+export function signaturesOf({ verdict, cause, checks, seededDefects }: SummaryOfRun): Signatures {
   if (verdict === 'valid') return { signature: '' };
   if (verdict === 'invalid' && seededDefects !== undefined) {
     return { signature: signatureOfSeeded(seededDefects.map(({ name }) => name)) };
@@ -56,7 +56,7 @@ export function sightingIn({ verdict, cause, checks, seededDefects }: SummaryOfR
 
 type SummaryOfRun = Pick<RunSummary, 'verdict' | 'cause' | 'checks' | 'seededDefects'>;
 
-/** Checks may see a seeded defect in many ways; it is one all the same. */
+/** A seeded defect has one signature, whichever checks detect it. */
 export function signatureOfSeeded(names: readonly string[]): string {
   return `seeded defect: ${names.join(', ')}`;
 }

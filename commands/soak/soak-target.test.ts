@@ -41,7 +41,7 @@ test.each([
   ['--nemesis=loss', /cannot inject loss into .*: its kind has no command for that/],
   ['--check-determinism', /--check-determinism needs the simulated cluster/],
   ['--tikv-replicas=4', /--tikv-replicas works only with the simulated cluster/],
-])('%s is refused, as the servers are real', async (flag, refusal) => {
+])('%s is refused on real servers', async (flag, refusal) => {
   const soak = ['soak', '--target', `processes:${servers.file}`, flag, '--no-config'];
   const { exitCode, stderr } = await wavetankIn(home, ...soak);
   expect([exitCode, stderr]).toEqual([2, expect.stringMatching(refusal)]);

@@ -5,7 +5,7 @@ import { renderSoakText } from './soak-text.ts';
 const PLAIN = { colour: false };
 
 describe('the summary of a soak', () => {
-  it('says in a few lines what failed, how often, and how to see it again', () => {
+  it('says in a few lines what failed, how often, and how to reproduce it', () => {
     expect(renderSoakText(sampleSoakReport(), PLAIN)).toMatchInlineSnapshot(`
       "seeds          12 of 12 (1..12), ledger
       outcomes       8 valid, 1 hung, 3 invalid
@@ -29,7 +29,7 @@ describe('the summary of a soak', () => {
     `);
   });
 
-  it('of a clean soak says how much its silence is worth', () => {
+  it('of a clean soak gives a confidence bound on the failure rate', () => {
     const results = Array.from({ length: 300 }, (_, i) => sampleResult(String(i + 1)));
     const text = renderSoakText(sampleSoakReport(results), PLAIN);
     expect(text).toMatch(
@@ -40,7 +40,7 @@ describe('the summary of a soak', () => {
     );
   });
 
-  it('of a stopped soak ends with the command that goes on', () => {
+  it('of an interrupted soak ends with the command that resumes it', () => {
     const results = [sampleResult('1')];
     const report = sampleSoakReport(results, { ending: 'stopped', seeds: ['1', '2', '3'] });
     expect(renderSoakText(report, PLAIN)).toMatch(

@@ -10,18 +10,17 @@ import { span } from '../../reports/virtual-time.ts';
 import { count, counted, factor, signed } from '../../reports/wording.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 
-/** Distinct failures that are shown; the rest is in `summary.json`. */
+/** Distinct failures that are shown; `summary.json` has all of them. */
 export const FAILURES_SHOWN = 10;
 /** Inconclusive seeds that are listed; `summary.json` has all of them. */
 const SEEDS_SHOWN = 50;
 
-/** Seeds for each one in which a rare defect shows. */
+/** The example of a rare defect affects one seed in this many. */
 const RARE = 1000;
 
 /**
- * A soak for a terminal, to be read in ten seconds: the seeds, their outcomes, each distinct
- * failure with the command that shows it again, and at the very end verdict, cause, the place of
- * the rest, and the next step. Ends with a line feed.
+ * The summary of a soak for a terminal: what was tested, each distinct failure with the command
+ * that reproduces it, and last the verdict, the report and the next step. Ends with a newline.
  */
 export function renderSoakText(report: SoakReport, options: TextOptions): string {
   const { verdict, cause, index, resume, failures } = report;
@@ -80,7 +79,7 @@ function inconclusive({ tolerance }: SoakReport): Row[] {
   return [['inconclusive', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
 }
 
-/** Nothing, if no seed told: soaks of 0.1.0 did not. */
+/** Empty if no seed recorded these totals, as in soaks of 0.1.0. */
 function searched({ searched }: SoakReport): Row[] {
   const { cases, operations, faults, events } = searched;
   const names = Object.keys(cases);
@@ -88,7 +87,7 @@ function searched({ searched }: SoakReport): Row[] {
   const load = `${counted(operations, 'operation')} and ${counted(faults, 'fault')}`;
   const line = `${load} in ${counted(names.length, 'case')}`;
   const kinds = Object.entries(events);
-  // The inside of real servers is not seen.
+  // Cluster events are not observable on real servers.
   if (kinds.every(([, n]) => n === 0)) return [['searched', line]];
   return [['searched', `${line}; ${kinds.map(([name, n]) => `${name} ${count(n)}`).join(', ')}`]];
 }

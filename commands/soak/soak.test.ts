@@ -37,7 +37,7 @@ function newFolder(plan: Partial<SoakPlan> = {}): SoakFolder {
   return SoakFolder.create(out, undefined, { ...PLAN, ...plan }, 'some');
 }
 
-/** A soak of all seeds in the table, in its order. */
+/** Soaks the seeds of `runs`, in order. */
 function soakOf(
   folder: SoakFolder,
   runs: Readonly<Record<string, FakeRun>>,
@@ -66,7 +66,7 @@ function calls(): Call[] {
   return callsIn(out);
 }
 
-function ledgerSeeds(folder: SoakFolder): string[] {
+function loggedSeeds(folder: SoakFolder): string[] {
   const lines = readFileSync(folder.file('ledger.ndjson'), 'utf8').trimEnd().split('\n');
   return lines.map((line) => (JSON.parse(line) as SeedResult).seed);
 }
@@ -75,7 +75,7 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await setTimeout(10);
 }
 
-test('of many runs that fail in the same way, the first are kept', async () => {
+test('only the first 20 runs with the same failure are saved', async () => {
   const folder = newFolder();
   const runs = Object.fromEntries(Array.from({ length: 25 }, (_, i) => [i + 1, 'invalid']));
   const { results } = await soakOf(folder, runs as Record<string, FakeRun>);
@@ -84,8 +84,8 @@ test('of many runs that fail in the same way, the first are kept', async () => {
   expect(folder.savedSeeds()).toHaveLength(20);
 });
 
-describe('any end of a worker is a result, and costs no other seed its own', () => {
-  test('when it answers, crashes, runs out of memory, or is killed', async () => {
+describe('every worker exit is a result and does not affect other seeds', () => {
+  test('when it responds, crashes, runs out of memory, or is killed', async () => {
     const folder = newFolder();
     const runs: Record<string, FakeRun> = {
       1: 'valid',
@@ -115,25 +115,23 @@ describe('any end of a worker is a result, and costs no other seed its own', () 
     expect(found['2']?.cause).toBe('summed to 2, not 0');
     expect(found['6']?.cause).toBe('TypeError: x is not a function');
     expect(found['8']?.cause).toBe('out of memory');
-    expect(found['9']?.cause).toMatch(
-      /^killed by SIGKILL, by hand or by a system short of memory$/,
-    );
-    expect(new Set(ledgerSeeds(folder))).toEqual(new Set(Object.keys(runs)));
+    expect(found['9']?.cause).toMatch(/^killed by SIGKILL \(manually or by the OOM killer\)$/);
+    expect(new Set(loggedSeeds(folder))).toEqual(new Set(Object.keys(runs)));
   });
 
-  test('when it hangs: asked to end, then killed', async () => {
+  test('when it hangs: it is asked to stop, then killed', async () => {
     const runs = { 1: 'hang', 2: 'deaf', 3: 'valid' } as const;
     const end = await soakOf(newFolder(), runs, { timeoutMs: 6000, graceMs: 500 });
     const { 1: hang, 2: deaf, 3: valid } = bySeed(end);
     expect(hang).toMatchObject({ outcome: 'hung', cause: 'no result within 6 s of wall time' });
     expect(deaf).toMatchObject({
       outcome: 'hung',
-      cause: 'no result within 6 s of wall time, and it did not end when asked to',
+      cause: 'no result within 6 s of wall time, and the worker ignored the request to stop',
     });
     expect(valid?.outcome).toBe('valid');
   });
 
-  test('and a violation that it had seen stays one, however it ended', async () => {
+  test('and a violation that it found is reported however it exits', async () => {
     const [killed, full, deaf, slow] = FOUND;
     const runs = { 1: killed, 2: full, 3: deaf, 4: slow };
     const folder = newFolder({ checkDeterminism: true });
@@ -156,7 +154,7 @@ describe('any end of a worker is a result, and costs no other seed its own', () 
 });
 
 describe('a soak', () => {
-  test('hands a worker the whole draw of a seed, with the pinned settings', async () => {
+  test('gives a worker the generated and the pinned settings of a seed', async () => {
     const folder = newFolder({ swarm: { ...SWARM, pins: { tikv: 4 } } });
     await soakOf(folder, { 7: 'valid' });
     const generated = generateSettings('7', folder.record.plan.swarm);
@@ -164,7 +162,7 @@ describe('a soak', () => {
     expect(calls().map(({ run }) => run)).toEqual([resolveOptions('ledger', generated, () => '7')]);
   });
 
-  test('gives seed after seed to the same processes', async () => {
+  test('reuses its worker processes', async () => {
     const seeds = Array.from({ length: 10 }, (_, i) => String(i + 1));
     await soakOf(newFolder(), Object.fromEntries(seeds.map((seed) => [seed, 'valid'])), {
       jobs: 2,
@@ -173,7 +171,7 @@ describe('a soak', () => {
     expect(new Set(calls().map(({ pid }) => pid)).size).toBeLessThanOrEqual(2);
   });
 
-  test('runs a seed that ended a used process again alone: another may be to blame', async () => {
+  test('repeats a seed that crashed a reused worker in a fresh process', async () => {
     const runs = { 1: 'valid', 2: 'crash-if-warm', 3: 'crash', 4: 'valid' } as const;
     const found = bySeed(await soakOf(newFolder(), runs, { jobs: 1 }));
     expect(Object.values(found).map(({ outcome }) => outcome)).toEqual([
@@ -185,7 +183,7 @@ describe('a soak', () => {
     expect(calls().map(({ run }) => run?.seed)).toEqual(['1', '2', '2', '3', '3', '4']);
   });
 
-  test('keeps failing runs whole and removes those that pass', async () => {
+  test('saves failing runs and deletes those that pass', async () => {
     const folder = newFolder();
     const {
       1: passed,
@@ -201,13 +199,13 @@ describe('a soak', () => {
     expect(words).toContain('x is not a function');
   });
 
-  test('keeps those that pass too, if asked', async () => {
+  test('saves passing runs with --keep-passing', async () => {
     const folder = newFolder();
     await soakOf(folder, { 1: 'valid' }, { keepPassing: true });
     expect(folder.savedRunFolders()).toHaveLength(1);
   });
 
-  test('runs no more workers at a time than it may', async () => {
+  test('runs no more workers at a time than --jobs allows', async () => {
     const runs = { 1: 'wait', 2: 'wait', 3: 'wait', 4: 'wait' } as const;
     const running = soakOf(newFolder(), runs, { jobs: 2 });
     await until(() => calls().length >= 2);
@@ -217,7 +215,7 @@ describe('a soak', () => {
     expect((await running).results).toHaveLength(4);
   });
 
-  test('starts no seed when its time is over, but lets those that run end', async () => {
+  test('starts no seed after its deadline, but lets running seeds finish', async () => {
     let ms = 0;
     const now = (): number => (ms += 1000);
     const runs = { 1: 'valid', 2: 'valid', 3: 'valid', 4: 'valid' } as const;
@@ -236,7 +234,7 @@ test('a soak until the first failure starts no seed after it', async () => {
 });
 
 describe('a soak that checks determinism', () => {
-  test('runs each seed a second time, and a trace that differs is the worst there is', async () => {
+  test('runs each seed twice, and reports a different trace as a mismatch', async () => {
     const folder = newFolder({ checkDeterminism: true });
     const runs = {
       1: 'valid',
@@ -261,7 +259,7 @@ describe('a soak that checks determinism', () => {
   });
 });
 
-describe('a soak that goes on', () => {
+describe('a resumed soak', () => {
   test('runs only the seeds without a result, and remembers the others', async () => {
     const folder = newFolder();
     await soakOf(folder, { 1: 'valid', 2: 'invalid' });
@@ -278,16 +276,16 @@ describe('a soak that goes on', () => {
     expect(calls()).toHaveLength(3);
   });
 
-  test('after a kill that tore the last line runs that seed again', async () => {
+  test('reruns the seed whose log line a kill left incomplete', async () => {
     const folder = newFolder();
     await soakOf(folder, { 1: 'valid', 2: 'invalid' }, { jobs: 1 });
     appendFileSync(folder.file('ledger.ndjson'), '{"seed":"3","outc');
     const end = await soakOf(folder, { 1: 'crash', 2: 'crash', 3: 'valid' });
     expect(end.results).toHaveLength(3);
-    expect(ledgerSeeds(folder)).toEqual(['1', '2', '3']);
+    expect(loggedSeeds(folder)).toEqual(['1', '2', '3']);
   });
 
-  test('takes up results missing in the ledger, and removes runs without a result', async () => {
+  test('recovers results that are missing from the log, and deletes runs without a result', async () => {
     const folder = newFolder();
     await soakOf(folder, { 1: 'invalid', 2: 'unknown' });
     writeFileSync(folder.file('ledger.ndjson'), '');
@@ -299,8 +297,8 @@ describe('a soak that goes on', () => {
   });
 });
 
-describe('a soak that is stopped', () => {
-  test('ends its workers, keeps its results, and later runs the remaining seeds', async () => {
+describe('an interrupted soak', () => {
+  test('stops its workers, keeps its results, and later runs the remaining seeds', async () => {
     const folder = newFolder();
     const stop = new AbortController();
     const runs = { 1: 'valid', 2: 'invalid', 3: 'hang', 4: 'wait', 5: 'valid' } as const;
@@ -310,7 +308,7 @@ describe('a soak that is stopped', () => {
     stop.abort();
     const end = await running;
     expect(end.ending).toBe('stopped');
-    expect(ledgerSeeds(folder).sort()).toEqual(['1', '2']);
+    expect(loggedSeeds(folder).sort()).toEqual(['1', '2']);
     expect(folder.savedRunFolders()).toHaveLength(1);
     writeFileSync(join(out, 'go'), '');
     const again = await soakOf(folder, { ...runs, 3: 'valid' });
@@ -318,14 +316,14 @@ describe('a soak that is stopped', () => {
     expect(again.results.map(({ seed }) => seed).sort()).toEqual(['1', '2', '3', '4', '5']);
   });
 
-  test('before it began starts nothing', async () => {
+  test('starts nothing if it is interrupted before it starts', async () => {
     const end = await soakOf(newFolder(), { 1: 'valid' }, { stop: AbortSignal.abort() });
     expect(end).toMatchObject({ ending: 'stopped', results: [] });
     expect(calls()).toEqual([]);
   });
 });
 
-test('a failure of the soak itself ends its workers', async () => {
+test('a failure of the soak itself stops its workers', async () => {
   const folder = newFolder();
   const runs = { 1: 'valid', 2: 'hang' } as const;
   const progress = {

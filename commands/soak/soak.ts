@@ -8,76 +8,76 @@ import type { SoakProgress } from './soak-progress.ts';
 import { signatureOf } from './soak-signature.ts';
 
 /**
- * A soak: many seeds, each with a configuration of its own, in worker processes.
+ * A soak runs many seeds, each with its own configuration, in worker processes.
  *
  * ```
- *   seeds ──▶ run-seed.ts, as many at a time as there are workers ──▶ one line in the ledger
+ *   seeds ──▶ run-seed.ts, one per worker at a time ──▶ one line in the results log
  * ```
  *
- * 1. Runs are in worker processes, because the thing under test may exhaust memory, never return or
- *    take the engine down with it, and none of that may cost the result of another seed.
- *    A process takes seed after seed (`worker-pool.ts`), because its code is compiled by then.
- * 2. A result is on disk before the next seed starts (`soak-log.ts`), so a soak that was
- *    stopped, killed or unplugged goes on with the seeds that have no result yet.
- * 3. Runs that pass are counted and removed; runs that fail are kept whole.
- * 4. `soak-report.ts` makes a summary of the log: the failures, grouped by signature
- *    (`soak-signature.ts`), or a bound on their rate if there are none.
+ * 1. Runs are isolated in worker processes, so that one that exhausts memory, hangs or crashes
+ *    cannot cost the result of another seed. Workers are reused (`worker-pool.ts`) to keep their
+ *    compiled code.
+ * 2. A result is on disk before the next seed starts (`results-log.ts`), so an interrupted soak can
+ *    resume with the remaining seeds.
+ * 3. Runs that pass are counted and deleted; the others are saved.
+ * 4. `soak-report.ts` summarises the log: the failures grouped by signature (`soak-signature.ts`),
+ *    or a bound on the failure rate if there are none.
  */
 
-/** Time that a stopped worker gets to judge and write its run; wall ms. */
+/** Time for a stopped worker to check and save its run; wall ms. */
 const GRACE_MS = 10_000;
 
 /** The seeds to run, the folder for them, and the limits. */
 export interface SoakRequest {
   readonly folder: SoakFolder;
   readonly seeds: readonly string[];
-  /** Workers at a time. */
+  /** Number of seeds that run concurrently. */
   readonly jobs: number;
-  /** Wall time for one worker, in ms. */
+  /** Wall time limit for one run, in ms. */
   readonly timeoutMs: number;
-  /** Wall time between asking a worker to end and killing it, in ms. */
+  /** Wall time between asking a worker to stop and killing it, in ms. */
   readonly graceMs?: number;
-  /** No seed starts after so much wall time, in ms; undefined: until all are done. */
+  /** Wall time after which no new seed starts, in ms; undefined: no limit. */
   readonly forMs: number | undefined;
-  /** Whether no seed starts once one has failed. */
+  /** Whether to start no new seed after the first failure. */
   readonly untilFailure?: boolean;
-  /** Whether the folders of runs that pass are kept too. */
+  /** Whether to also save runs that pass. */
   readonly keepPassing: boolean;
   /** Closed at the end. */
   readonly runner: SeedRunner;
   readonly progress: SoakProgress;
-  /** Aborted when the person has had enough. */
+  /** Aborted on the first interrupt. */
   readonly stop: AbortSignal;
-  /** Aborted when there is no time left to end in good order: workers are killed. */
+  /** Aborted on the second interrupt, which kills the workers. */
   readonly kill?: AbortSignal;
   /** Wall clock, in ms. */
   readonly now: () => number;
 }
 
 /**
- * How a soak ended: all seeds have a result, one of them failed and that was enough, its time was
- * over, it was stopped, or its folder could not be written.
+ * Why a soak ended: all seeds finished, `--until-failure` found one, `--for` expired, it was
+ * interrupted, or its folder could not be written.
  */
 export type SoakEnding = 'complete' | 'failure' | 'time' | 'stopped' | 'failed';
 
-/** Runs of one failure that are kept whole; a command repeats the others. */
+/** Runs saved per failure; the others can be reproduced from their commands. */
 const SAVED_PER_FAILURE = 20;
 
 export interface SoakEnd {
   readonly ending: SoakEnding;
-  /** Why it failed, if it did. */
-  readonly trouble?: string;
+  /** The error, if the ending is `failed`. */
+  readonly error?: string;
   /** Shards that a merge did not get, such as `3/8`. */
   readonly missing?: readonly string[];
-  /** Of all sessions, in the order in which they came. */
+  /** Results of all sessions, sorted by seed. */
   readonly results: readonly SeedResult[];
   /** Wall time over all sessions. */
   readonly wallSeconds: number;
 }
 
 /**
- * Runs every seed that has no result yet. A worker that fails is a result, too, and a folder that
- * can no longer be written is an ending. Throws a `StoreError` for one that never could be.
+ * Runs every seed that has no result yet. A worker failure is recorded as a result, and a write
+ * error ends the soak. Throws a `StoreError` if the folder is not writable at the start.
  */
 export async function soak(request: SoakRequest): Promise<SoakEnd> {
   const { folder } = request;
@@ -93,15 +93,15 @@ export async function soak(request: SoakRequest): Promise<SoakEnd> {
 
 class Soak {
   private readonly startedMs: number;
-  /** How long earlier sessions lasted. */
+  /** Wall time of earlier sessions. */
   private readonly earlierSeconds: number;
-  /** Ends the workers: because the person has had enough, or the soak itself cannot go on. */
+  /** Stops the workers, on an interrupt or an error of the soak itself. */
   private readonly end = new AbortController();
-  /** Failed runs of this session, by their failure. */
+  /** Number of failed runs in this session, by signature. */
   private readonly savedRuns = new Map<string, number>();
   private failure: { readonly error: unknown } | undefined = undefined;
 
-  /** @param taken aborted if another soak took the folder while this process stood still */
+  /** @param taken aborted if another soak took the folder while this process was suspended */
   constructor(
     private readonly request: SoakRequest,
     private readonly log: ResultsLog,
@@ -109,7 +109,7 @@ class Soak {
   ) {
     this.startedMs = request.now();
     this.earlierSeconds = elapsedSeconds(log.results);
-    // Each worker listens.
+    // Every worker adds a listener.
     setMaxListeners(0, this.end.signal, ...(request.kill === undefined ? [] : [request.kill]));
     if (request.stop.aborted) this.end.abort();
     request.stop.addEventListener('abort', () => this.end.abort(), { once: true });
@@ -124,7 +124,7 @@ class Soak {
     const done = new Set(this.log.results.map(({ seed }) => seed));
     const left = seeds.filter((seed) => !done.has(seed));
     progress.begin(this.log.results, left.length);
-    // One queue for all: a promise for each of a million seeds would take a gigabyte.
+    // One shared iterator: a promise for each of a million seeds would take a gigabyte.
     const queue = left.values();
     await Promise.all(Array.from({ length: jobs }, () => this.runQueue(queue)));
     await this.request.runner.close();
@@ -133,7 +133,7 @@ class Soak {
     return { ...this.ending(left.length + done.size), ...closed };
   }
 
-  /** Takes up results that earlier sessions did not write down; removes their unfinished runs. */
+  /** Recovers results that earlier sessions did not log, and deletes their unfinished runs. */
   private async recoverResults(): Promise<void> {
     const { folder } = this.request;
     const done = new Map(this.log.results.map(({ seed, runDir }) => [seed, runDir]));
@@ -146,7 +146,7 @@ class Soak {
     }
   }
 
-  /** Writes the results that a full disk has not taken so far, if it takes them now. */
+  /** Closes the log, which retries any write that failed on a full disk. */
   private close(): Pick<SoakEnd, 'results' | 'wallSeconds'> {
     try {
       this.log.close();
@@ -156,10 +156,10 @@ class Soak {
     return { results: sortBySeed(this.log.results), wallSeconds: this.soakSeconds() };
   }
 
-  private ending(seeds: number): Pick<SoakEnd, 'ending' | 'trouble'> {
+  private ending(seeds: number): Pick<SoakEnd, 'ending' | 'error'> {
     const { failure } = this;
     if (failure?.error instanceof StoreError) {
-      return { ending: 'failed', trouble: failure.error.message };
+      return { ending: 'failed', error: failure.error.message };
     }
     if (failure !== undefined) throw failure.error;
     if (this.log.results.length >= seeds) return { ending: 'complete' };
@@ -167,7 +167,7 @@ class Soak {
     return { ending: this.hasFirstFailure() ? 'failure' : 'time' };
   }
 
-  /** The first failure counts; workers end. */
+  /** Records the first error and stops the workers. */
   private fail(error: unknown): void {
     this.failure ??= { error };
     this.end.abort();
@@ -207,7 +207,7 @@ class Soak {
     return this.earlierSeconds + (this.request.now() - this.startedMs) / 1000;
   }
 
-  /** Undefined if the soak was stopped before there was one. */
+  /** Undefined if the seed was interrupted. */
   private async resultOf(seed: string): Promise<SeedResult | undefined> {
     const { folder, keepPassing, timeoutMs, graceMs = GRACE_MS, kill, runner } = this.request;
     const stop = this.end.signal;
@@ -222,7 +222,7 @@ class Soak {
     return keepPassing || this.shouldSave(result) ? result : { ...result, runDir: '' };
   }
 
-  /** Whether few runs with this failure are kept so far: a case that always fails fills no disk. */
+  /** Limits the saved runs per failure, so that a case that always fails cannot fill the disk. */
   private shouldSave({ outcome, check, cause }: SeedResult): boolean {
     if (outcome === 'valid') return false;
     const failure = signatureOf(check, cause);

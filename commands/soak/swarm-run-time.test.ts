@@ -14,6 +14,6 @@ test.each([
   if (range !== undefined) expect(formatRunTime(range)).toBe(text);
 });
 
-test('the default range is written as it is read', () => {
+test('the default range survives formatting and parsing', () => {
   expect(RUN_TIME_RANGE.parse(formatRunTime(SHORT_RUNS))).toEqual(SHORT_RUNS);
 });

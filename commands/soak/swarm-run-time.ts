@@ -1,19 +1,19 @@
 import { formatDuration, parseDuration, SECOND_US } from '../../runner/settings/duration.ts';
 import { parseRange, type Scalar } from '../../runner/settings/scalar.ts';
 
-/** Run times a swarm draws from, in virtual µs; both ends belong to it. */
+/** An inclusive range of run times, in virtual µs. */
 export interface RunTimeRange {
   readonly fromUs: number;
   readonly toUs: number;
 }
 
-/** Short runs find as much a second as long ones, and a worker that fails costs little. */
+/** Short runs find as much per CPU second as long ones, and lose less if a worker fails. */
 export const SHORT_RUNS: RunTimeRange = { fromUs: 30 * SECOND_US, toUs: 120 * SECOND_US };
 
-/** The work of such a run is bounded, so that a quarter of an hour costs no more than seconds. */
+/** The load of these runs is bounded, so even 15 virtual minutes cost only seconds. */
 export const ANY_RUNS: RunTimeRange = { fromUs: 4 * SECOND_US, toUs: 900 * SECOND_US };
 
-/** On real servers time passes as on the wall, and most faults last from one to three minutes. */
+/** Real servers run on wall time, and most faults last one to three minutes. */
 export const REAL_RUNS: RunTimeRange = { fromUs: 60 * SECOND_US, toUs: 300 * SECOND_US };
 
 /** `30s..5m`, or one duration. */

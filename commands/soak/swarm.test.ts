@@ -13,7 +13,7 @@ const SWARM: Swarm = {
   runTime: { fromUs: 30 * SECOND_US, toUs: 90 * SECOND_US },
 };
 
-/** One value that no draw gives, for each dimension. */
+/** A pinned value for each dimension. */
 const PINS: Required<Pick<Settings, (typeof SWARM_DIMENSIONS)[number]>> = {
   tidb: 9,
   tikv: 9,
@@ -48,8 +48,8 @@ function without(settings: Settings, names: readonly string[]): object {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => !names.includes(name)));
 }
 
-describe('the draw of a seed', () => {
-  test('is the same each time, and depends on nothing that was generated before', () => {
+describe('the generated configuration of a seed', () => {
+  test('is deterministic and independent of earlier seeds', () => {
     fc.assert(
       fc.property(SEED, SEED, (seed, other) => {
         const first = generateSettings(seed, SWARM);
@@ -61,7 +61,7 @@ describe('the draw of a seed', () => {
     );
   });
 
-  test('has the pinned settings as they are pinned, and all others as if none were', () => {
+  test('has the pinned settings, and pinning changes no other setting', () => {
     fc.assert(
       fc.property(SEED, PINNED, (seed, names) => {
         const free = generateSettings(seed, SWARM);
@@ -73,7 +73,7 @@ describe('the draw of a seed', () => {
     );
   });
 
-  test('loses nothing but the nemesis that is excluded, and shifts nothing else', () => {
+  test('changes in nothing else when a nemesis is excluded', () => {
     fc.assert(
       fc.property(SEED, fc.constantFrom(...NAMES), (seed, excluded) => {
         const nemeses = NAMES.filter((name) => name !== excluded);
@@ -103,7 +103,7 @@ describe('the draw of a seed', () => {
     expect(new Set(seen)).toEqual(new Set([5, 6, 7].map((s) => s * SECOND_US)));
   });
 
-  test('is one that can run, with every nemesis there is', () => {
+  test('is always runnable, with every nemesis available', () => {
     const swarm = { ...SWARM, nemeses: NEMESES.map(({ name }) => name) };
     for (const seed of seeds(500)) {
       const options = resolveOptions('ledger', generateSettings(seed, swarm), () => 'none');
@@ -111,18 +111,18 @@ describe('the draw of a seed', () => {
     }
   });
 
-  test('has as many members of PD as pinned nemeses need', () => {
+  test('has as many PD members as pinned nemeses need', () => {
     const pins: Settings = { nemeses: ['kill_pd_nonleader_5min'] };
     for (const seed of seeds(50)) expect(generateSettings(seed, { ...SWARM, pins }).pd).toBe(3);
   });
 });
 
-describe('a thousand draws', () => {
-  const draws = seeds(1000).map((seed) => generateSettings(seed, SWARM));
+describe('a thousand generated configurations', () => {
+  const configurations = seeds(1000).map((seed) => generateSettings(seed, SWARM));
 
-  test('control memory in every way, of the version that has all of it only', () => {
+  test('vary every memory setting, for v8.5.0 only', () => {
     const seen = (name: keyof Settings): Set<unknown> =>
-      new Set(draws.map((draw) => JSON.stringify(draw[name])));
+      new Set(configurations.map((settings) => JSON.stringify(settings[name])));
     expect(seen('oomAction')).toEqual(new Set(['"cancel"', '"log"']));
     expect(seen('tmpStorage')).toEqual(new Set(['"on"', '"off"']));
     expect(seen('executorConcurrency')).toEqual(new Set(['1', '2', '5', '16']));
@@ -136,8 +136,9 @@ describe('a thousand draws', () => {
     expect(older.tikv).toBe(generateSettings('1', SWARM).tikv);
   });
 
-  test('see every value of every dimension, and leave things to the preset too', () => {
-    const values = (name: keyof Settings): Set<unknown> => new Set(draws.map((draw) => draw[name]));
+  test('cover every value of every dimension, including the preset default', () => {
+    const values = (name: keyof Settings): Set<unknown> =>
+      new Set(configurations.map((settings) => settings[name]));
     expect(values('tidb')).toEqual(new Set([1, 2]));
     expect(values('tikv')).toEqual(new Set([3, 4, 5]));
     expect(values('pd')).toEqual(new Set([1, 3]));
@@ -150,20 +151,20 @@ describe('a thousand draws', () => {
     expect(values('runTimeUs').size).toBe(61);
   });
 
-  test('have no nemesis at times, one often, and many too; each comes first somewhere', () => {
-    const sizes = draws.map(({ nemeses = [] }) => nemeses.length);
+  test('have zero, one or many nemeses, and each nemesis is sometimes first', () => {
+    const sizes = configurations.map(({ nemeses = [] }) => nemeses.length);
     const share = (size: number): number => sizes.filter((n) => n === size).length / 1000;
     expect(share(0)).toBeCloseTo(1 / 7, 1);
     expect(share(1)).toBeGreaterThan(0.25);
     expect(Math.max(...sizes)).toBeGreaterThanOrEqual(4);
-    expect(new Set(draws.map(({ nemeses = [] }) => nemeses[0]))).toEqual(
+    expect(new Set(configurations.map(({ nemeses = [] }) => nemeses[0]))).toEqual(
       new Set([...NAMES, undefined]),
     );
   });
 
-  test('tie no dimension to another', () => {
+  test('have independent dimensions', () => {
     const together = new Set(
-      draws.map(({ tikv, preset, txnMode }) => `${tikv} ${preset} ${txnMode}`),
+      configurations.map(({ tikv, preset, txnMode }) => `${tikv} ${preset} ${txnMode}`),
     );
     expect(together.size).toBe(3 * 2 * 2);
   });

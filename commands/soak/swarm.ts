@@ -7,16 +7,16 @@ import type { ServerVersion } from '../../runner/target/demands.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 
 /**
- * Swarm testing (Groce et al., ISSTA 2012): instead of one configuration that has everything in it,
- * each seed draws its own. A fault that is always on can hide a defect that another would have
- * shown, so leaving things out finds more than putting everything in.
+ * Swarm testing (Groce et al., ISSTA 2012): each seed generates its own configuration, instead of
+ * all seeds sharing one with everything enabled. A fault that is always on can mask a defect that
+ * another would expose, so omitting features finds more.
  *
- * The draw is a pure function of the seed. Each dimension has a stream of its own: to pin one, or
- * to leave a nemesis out, shifts none of the others, so a failure stays in sight while a person
- * narrows it down by hand.
+ * The configuration is a pure function of the seed. Each dimension has its own random stream, so
+ * pinning one or excluding a nemesis does not change the others, and a failure can be narrowed down
+ * by hand.
  */
 
-/** Settings that a soak of one case draws. All others are the same for all its seeds. */
+/** Settings that a soak of one case generates. All others are the same for every seed. */
 // biome-ignore format: a word list is easier to scan in rows
 export const SWARM_DIMENSIONS = [
   'tidb', 'tikv', 'pd', 'nemeses', 'nemesisMode', 'preset', 'scaleDenominator',
@@ -25,52 +25,52 @@ export const SWARM_DIMENSIONS = [
   'serverMemoryLimit', 'memoryMix',
 ] as const satisfies readonly (keyof Settings)[];
 
-/** Settings that no seed draws, with the reason. */
+/** Settings that are never generated, with the reason. */
 export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
-  seed: 'it is what the others are generated from',
-  bugs: 'they are switched on to test Wavetank itself',
+  seed: 'the other settings are generated from it',
+  bugs: 'seeded defects only test Wavetank itself',
   target: 'all seeds run on the same servers',
-  passwordFile: 'it belongs to real servers',
-  onPanic: 'it only cuts a run short that has failed',
+  passwordFile: 'it only applies to real servers',
+  onPanic: 'it only shortens a run that has already failed',
   out: 'it is a folder on this machine',
-  isolation: 'below repeatable read a healthy TiDB breaks the rules of these cases',
+  isolation: 'below repeatable read a healthy TiDB fails the checks of these cases',
 };
 
-/** Whether seeds of all cases draw a setting. */
+/** Whether a soak of all cases generates a setting. */
 export function isGenerated(name: SettingName): boolean {
   return NOT_GENERATED[name] === undefined;
 }
 
-/** Choices of a swarm. Plain JSON: a soak keeps them, so that it draws the same when resumed. */
+/** Input of the generator. Plain JSON, stored with the soak so that it resumes unchanged. */
 export interface Swarm {
   /** Settings that are the same for every seed. */
   readonly pins: Settings;
-  /** Nemeses that may be generated. */
+  /** Nemeses that may be selected. */
   readonly nemeses: readonly string[];
   readonly runTime: RunTimeRange;
-  /** Of the servers that `pins.target` names. */
+  /** Product of the servers in `pins.target`. */
   readonly product?: ServerVersion['product'];
-  /** Which way of drawing it is, see `generate-run.ts`; absent in soaks of 0.1.0. */
+  /** Generator version (see `generate-run.ts`); absent in soaks of 0.1.0. */
   readonly draws?: typeof GENERATOR_VERSION;
 }
 
-/** Soaks that begin now draw the second way. */
+/** The generator version of new soaks. */
 export const GENERATOR_VERSION = 2;
 
-/** Half of the seeds verify as tipocket does, of the leaders alone. */
+/** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [
   ...(['leader', 'leader', 'leader', 'leader'] as const),
   ...(['follower', 'leader-and-follower', 'stale', 'stale'] as const),
 ];
 
-/** The settings of one seed: its draw, under the pins. A dimension left out is the preset’s. */
+/** The settings of one seed, with pins applied. An omitted dimension takes the preset's value. */
 export function generateSettings(seed: string, swarm: Swarm): Settings {
   const generated: { -readonly [K in keyof Settings]: Settings[K] } = {};
   const stream = (label: string): Rng => new Rng(seed, `swarm/${label}`);
   generated.tidb = pick(stream('tidb'), [1, 2]);
   generated.tikv = pick(stream('tikv'), [3, 4, 5]);
   generated.pd = pick(stream('pd'), [1, 3, 3, 3]);
-  // Nemeses that are pinned stay, and get the members they need.
+  // Pinned nemeses get as many PD members as they need.
   if ((swarm.pins.nemeses ?? []).some((name) => minPdMembers(name) > 1)) generated.pd = 3;
   const members = swarm.pins.pd ?? generated.pd;
   generated.nemeses = generateNemeses(
@@ -99,9 +99,8 @@ export const MEBIBYTE = 2 ** 20;
 const KIBIBYTE = 2 ** 10;
 
 /**
- * Memory control, of the version that has all of it. The quota of all is such that a verification
- * can live with it even where nothing may be spilled: one that is always denied shows nothing.
- * Readers draw smaller ones of their own.
+ * Memory settings, for v8.5.0 only. The global quota is large enough for a verification that cannot
+ * spill, because one that is always cancelled tests nothing. Readers choose smaller session quotas.
  */
 function generateMemory(
   stream: (label: string) => Rng,
@@ -126,7 +125,7 @@ function generateMemory(
   return generated;
 }
 
-/** Two seeds of three have readers. */
+/** Two seeds in three have readers. */
 function generateMix(rng: Rng): MemoryMix | undefined {
   const has = rng.chance(2, 3);
   const weight = (): number => pick(rng, [0, 0, 1, 1, 3]);
@@ -136,10 +135,9 @@ function generateMix(rng: Rng): MemoryMix | undefined {
 }
 
 /**
- * No nemesis, one, or each by the toss of a loaded coin, in random order. Whether a nemesis is
- * among many is decided by a stream of its own name: the other nemeses have no say.
- * Of some forty nemeses a few are three and many are ten: with more at once nothing works for so
- * long that nothing can be seen to be wrong.
+ * Selects no nemesis, one, a few (about three) or many (about ten), in random order. With more than
+ * that the cluster is unavailable for so long that no check sees anything. Each nemesis has its own
+ * random stream, so its selection does not depend on the others.
  */
 function generateNemeses(
   stream: (label: string) => Rng,
@@ -160,7 +158,7 @@ function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange): number {
   return fromUs + rng.nextInt(seconds + 1) * SECOND_US;
 }
 
-/** One of them, each as likely as the next. */
+/** A uniformly random element. */
 export function pick<const T>(rng: Rng, from: readonly T[]): T {
   return from[rng.nextInt(from.length)] as T;
 }

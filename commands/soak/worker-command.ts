@@ -12,8 +12,8 @@ import { REDIS_ADDRESS } from './queue/redis-address.ts';
 const EXIT_DELAY_MS = 500;
 
 /**
- * `wavetank worker`: runs seeds from a queue until it is interrupted. Without one it is a process
- * of `soak`, `mutants` or `reproduce`, and runs the seeds that these give it.
+ * `wavetank worker`: runs seeds from a queue until interrupted. Without `--queue` it is a child
+ * process of `soak`, `mutants` or `reproduce`, and runs the tasks of its parent.
  */
 export async function workerCommand(flags: WorkerFlags): Promise<number> {
   const url = parseFlag('queue', REDIS_ADDRESS, flags.queue);

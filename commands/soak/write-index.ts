@@ -7,24 +7,26 @@ import { replaceFile } from '../../runner/store/replace-file.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { indexRun, readStore } from './read-store.ts';
 
-/** The page over all runs and soaks of a store. */
+/** The page that lists all runs and soaks of a store. */
 export const INDEX = 'index.html';
 
 /**
- * Writes the index page of a store, with soaks that may lie outside of it. A rendering that fails
- * is told, not thrown: the folders have everything to make it again. A full disk is thrown.
+ * Writes the index page of a store, including soaks outside it. A rendering error is only a
+ * warning, because the page can be rebuilt from the folders. A write error is thrown.
  */
 export function writeIndex(
   out: string,
   soaks: readonly string[],
-  tell: (text: string) => void,
+  notify: (text: string) => void,
 ): void {
   const path = join(out, INDEX);
   let text: string;
   try {
     text = renderStoreHtml(readStore(out, soaks));
   } catch (error) {
-    tell(`${path} could not be written: ${error instanceof Error ? error.message : String(error)}`);
+    notify(
+      `${path} could not be written: ${error instanceof Error ? error.message : String(error)}`,
+    );
     return;
   }
   StoreError.guard(out, () => makeFolder(out));
@@ -32,25 +34,24 @@ export function writeIndex(
 }
 
 /**
- * Puts a finished run behind the index page of its store, which costs the same however many runs
- * there are. Where there is no page, or one of 0.1.0, it is written. A full disk is told: the run
- * has its verdict.
+ * Appends a finished run to the index page, in constant time. If there is no page, or it is from
+ * 0.1.0, the whole page is written. A write error is only a warning: the run has its verdict.
  */
-export function addToIndex(out: string, run: string, tell: (text: string) => void): void {
+export function addToIndex(out: string, run: string, notify: (text: string) => void): void {
   const path = join(out, INDEX);
   try {
     if (existsSync(path) && !isClosed(path)) {
       const page = new AppendFile(path);
       page.append(indexRun(out, run, '').map(renderAddedRun).join(''));
       page.close();
-    } else writeIndex(out, [], tell);
+    } else writeIndex(out, [], notify);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
-    tell(error.message);
+    notify(error.message);
   }
 }
 
-/** Whether the page has its last tag: those of 0.1.0 do, and show nothing that is put behind it. */
+/** Pages of 0.1.0 end with a closing tag and ignore anything appended to them. */
 function isClosed(path: string): boolean {
   const file = StoreError.guard(path, () => openSync(path, 'r'));
   try {

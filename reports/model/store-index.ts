@@ -1,12 +1,12 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 
-/** Everything that a store holds, for its index page: newest first. */
+/** The data of a store's index page, newest first. */
 export interface StoreIndex {
   readonly runs: readonly IndexedRun[];
   readonly soaks: readonly IndexedSoak[];
 }
 
-/** A row of the index. Links are relative to the index page, and URLs. */
+/** A row of the index. Links are URLs relative to the index page. */
 export interface Indexed {
   readonly name: string;
   /** ISO 8601, wall time. */
@@ -20,17 +20,17 @@ export interface Indexed {
 
 export interface IndexedRun extends Indexed {
   readonly seed: string;
-  /** Preset, scale and nemeses in a few words. */
+  /** Preset and nemeses. */
   readonly configuration: string;
-  /** Equal for runs that failed in the same way, as far as words can tell; empty if valid. */
+  /** Equal for runs that appear to have failed for the same reason; empty if valid. */
   readonly signature: string;
-  /** Signatures of the other checks that failed; absent if none did. */
+  /** Signatures of the other failed checks; absent if there are none. */
   readonly also?: readonly string[];
-  /** Seeded defects that it was run with; absent if there were none. */
+  /** Seeded defects that were enabled; absent if there are none. */
   readonly defects?: string;
-  /** The commit that CI was testing, shortened; empty if that is not known. */
+  /** Short hash of the commit that CI tested; empty if unknown. */
   readonly commit: string;
-  /** Name of the soak that it is a part of; empty if of none. */
+  /** Name of its soak; empty for a standalone run. */
   readonly soak: string;
   /** Its report; empty if there is none. */
   readonly report: string;
@@ -47,18 +47,18 @@ export interface IndexedSoak extends Indexed {
   readonly folder: string;
 }
 
-/** A defect that a soak found. */
+/** A distinct failure that a soak found. */
 export interface IndexedFailure {
   readonly outcome: string;
   readonly verdict: VerdictKind;
   readonly signature: string;
-  /** The check that its smallest run did not pass, and why. */
+  /** The check that its smallest run failed, and the cause. */
   readonly what: string;
-  /** Absent if there were none. */
+  /** Absent if there are none. */
   readonly seededDefects?: readonly string[];
   readonly count: number;
   readonly seed: string;
   readonly command: string;
-  /** Report of its smallest run, or the folder of that if there is no report. */
+  /** The report of its smallest run, or the run folder if there is no report. */
   readonly link: string;
 }

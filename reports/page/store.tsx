@@ -1,7 +1,6 @@
 /**
- * The browser side of the index of a store: the failures of soaks, then every run, newest first,
- * with its verdict, its cause and the way to its report. A person comes here with a question ("what
- * failed last night?"), so runs can be narrowed down by verdict and by any word in their row.
+ * The index page of a store: failures by cause, soaks, then every saved run, newest first, with its
+ * verdict, its cause and a link to its report. Runs can be filtered by verdict and by text.
  */
 
 import type { JSX } from 'preact';
@@ -97,7 +96,7 @@ const RUN_COLUMNS: Columns<IndexedRun> = [
   ['cause', 'wide', (run) => [short(run.cause), seeded(run.defects)]],
 ];
 
-/** Causes of the failed runs, each once, with the shortest run that shows it. */
+/** One row per cause, linked to the shortest run that has it. */
 const CAUSE_COLUMNS: Columns<Cause> = [
   ['verdict', 'tight', ({ latest }) => verdictOf(latest)],
   ['saved runs', 'num', (cause) => count(cause.count)],
@@ -107,12 +106,12 @@ const CAUSE_COLUMNS: Columns<Cause> = [
   ['last 14 days', 'tight', trend],
 ];
 
-/** ISO 8601 without the letters between, to the second; UTC, as the folders are named. */
+/** `2026-11-21 09:46:31`, in UTC like the folder names. */
 function formatTime(iso: string): string {
   return iso.slice(0, 19).replace('T', ' ');
 }
 
-/** A bar for each day, as high as the number of failures on it. */
+/** A bar chart of the failures per day. */
 function trend({ daily }: Cause): JSX.Element {
   const most = Math.max(...daily);
   const bars = daily.map((times, day) => {
@@ -128,7 +127,7 @@ function trend({ daily }: Cause): JSX.Element {
   );
 }
 
-/** A soak, with each kind of failure it found and how to see that again. */
+/** A soak, with each distinct failure and the command that reproduces it. */
 function soakArticle(soak: IndexedSoak): JSX.Element {
   const { verdict, name, simulatedSeconds, wallSeconds, summary, folder } = soak;
   const outcomes = soak.outcomes.map(([outcome, n]) => `${count(n)} ${outcome}`).join(', ');
@@ -161,7 +160,7 @@ function failureOfSoak(failure: IndexedFailure): JSX.Element {
 }
 
 mount<StorePageData>('index', (data) => {
-  // Runs that ended after the page was written: each has put itself behind it.
+  // Runs that finished after the page was written are appended to it as script elements.
   const scripts = [...document.querySelectorAll('script.run')];
   const added = scripts.map(({ textContent }) => JSON.parse(textContent ?? '') as IndexedRun);
   const runs = [...added, ...data.runs];

@@ -2,7 +2,7 @@ import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { RunFolder, type RunRecord, runsIn } from '../store/run-folder.ts';
 
-/** The latest violation found below `out` before its process died, by its record or its history. */
+/** The latest violation that a dead process left in `out`, in its record or in its history. */
 export async function findingOnDisk(
   out: string,
   { since = '', options }: { readonly since?: string; readonly options?: RunOptions } = {},
@@ -13,14 +13,14 @@ export async function findingOnDisk(
     const record = recordOf(folder);
     if (record === undefined || record.startedAt < since) continue;
     if (wanted !== undefined && JSON.stringify(record.options) !== wanted) continue;
-    const summary = record.summary ?? (await judgeNow(folder));
+    const summary = record.summary ?? (await checkHistory(folder));
     if (summary?.verdict === 'invalid') return { options: record.options, summary };
   }
   return undefined;
 }
 
-/** Loaded only when needed: workers die rarely, and the judges are large. */
-async function judgeNow(folder: RunFolder): Promise<RunSummary | undefined> {
+/** Imported lazily: workers rarely die, and the checkers are large. */
+async function checkHistory(folder: RunFolder): Promise<RunSummary | undefined> {
   const { checkPartialRun } = await import('../run/check-partial-run.ts');
   return (await checkPartialRun(folder))?.summary;
 }

@@ -13,13 +13,13 @@ export type RunEnd =
   | Exclude<TaskEnd, { readonly kind: 'answered' | 'unwritable' }>;
 
 /**
- * Runs in a worker process, and concludes from its end how the run ended:
+ * Performs a run in a worker process.
  *
- * 1. A run that was found invalid stays so, however its worker ended: the finding is on disk.
- * 2. A worker that died may have died of an earlier task: the run is repeated in a process of its
- *    own, and the second result counts.
+ * 1. An invalid run stays invalid however its worker exits, because the finding is on disk.
+ * 2. A reused worker may have crashed because of an earlier task, so the run is repeated in a fresh
+ *    process and that result counts.
  *
- * Throws a `StoreError` when the store cannot be written, which says nothing about the run.
+ * Throws a `StoreError` if the store cannot be written, which is not a result of the run.
  */
 export async function runInWorker(
   pool: WorkerPool,
@@ -46,14 +46,14 @@ export async function runInWorker(
 
 function settle(end: Extract<TaskEnd, { readonly kind: 'answered' }>, limits: TaskLimits): RunEnd {
   const { answer, late } = end;
-  if (!isRunSummary(answer)) throw new Error(`a run was answered by ${answer.schema}`);
+  if (!isRunSummary(answer)) throw new Error(`unexpected response to a run: ${answer.schema}`);
   if (!wasInterrupted(answer)) return { kind: 'judged', summary: answer };
   if (limits.stop.aborted && !late) return { kind: 'stopped' };
   const cause = `no result within ${limits.timeoutMs / 1000} s of wall time`;
   return { kind: 'hung', cause, stderr: '' };
 }
 
-/** Whether a run was ended before its time, and found nothing wrong up to then. */
+/** Whether a run was interrupted before it found a violation. */
 function wasInterrupted({ verdict, checks }: RunSummary): boolean {
   if (verdict !== 'unknown') return false;
   return checks.some(
@@ -61,7 +61,7 @@ function wasInterrupted({ verdict, checks }: RunSummary): boolean {
   );
 }
 
-/** Adds the standard error of a worker that failed to `worker.log` in a folder. */
+/** Appends the standard error of a failed worker to `worker.log`. */
 export function keepStderr(out: string, stderr: string): void {
   if (stderr === '') return;
   StoreError.guard(out, () => {

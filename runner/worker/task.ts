@@ -5,23 +5,23 @@ import type { RunOptions } from '../settings/options.ts';
 
 /** Task of a worker process. Plain JSON. */
 export type WorkerTask =
-  /** Run this, and keep it in a folder below `out`; `isBrief`: nobody will read its report. */
+  /** Run and save in a subfolder of `out`; `isBrief` skips the costly parts of the report. */
   | { readonly run: RunOptions; readonly out: string; readonly isBrief?: boolean }
-  /** Repeat the run in this folder, and compare the traces. */
+  /** Replay the run in this folder and compare the traces. */
   | { readonly replay: string }
-  /** See whether this fails, and keep nothing. */
+  /** Run in memory and report the failures. */
   | { readonly trial: RunOptions; readonly branch?: Branch };
 
-/** Answer of a worker: a summary to `run`, a comparison to `replay`, the failures to `trial`. */
+/** A worker's response: a summary for `run`, a comparison for `replay`, failures for `trial`. */
 export type WorkerAnswer = RunSummary | ReplayAnswer | TrialAnswer;
 
-/** Messages to a worker: one task at a time; to end that before its time; to end the process. */
+/** Messages to a worker: start a task (one at a time), interrupt it, or exit. */
 export type ToWorker = { readonly task: WorkerTask } | 'stop' | 'leave';
 
-/** Message from a worker while it runs something, and when its task has ended. */
+/** Messages from a worker: progress during a task, and its result. */
 export type FromWorker = Reached | Answered | Unwritable;
 
-/** Part of the virtual time with faults that is over: 0 to 1. */
+/** Completed fraction of the safety phase, 0 to 1. */
 export interface Reached {
   readonly reached: number;
 }
@@ -32,7 +32,7 @@ interface Answered {
   readonly residentBytes: number;
 }
 
-/** The store could not be written, which says nothing about the run. */
+/** The store could not be written, which is not a result of the run. */
 export interface Unwritable {
   readonly kind: 'unwritable';
   readonly path: string;

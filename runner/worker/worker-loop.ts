@@ -12,18 +12,18 @@ import type { FromWorker, ToWorker, WorkerAnswer, WorkerTask } from './task.ts';
 const GRACE_MS = 10_000;
 
 /**
- * Signals that a terminal, `timeout` or a service manager sends to a whole group of processes. The
- * parent gets them too, and tells its workers by the channel how to react.
+ * Signals that a terminal, `timeout` or a service manager sends to the whole process group. Workers
+ * ignore them: the parent also receives them, and stops its workers over IPC.
  */
-const SIGNALS_OF_THE_GROUP = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const GROUP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Wall time between two words about how far a run is, ms. */
-const TELL_MS = 500;
+/** Interval between progress messages; wall ms. */
+const PROGRESS_MS = 500;
 
 /**
- * The worker's side of `worker-process.ts`: takes tasks from the channel to its parent until that
- * is closed, by the parent or by its death. A run under way then ends as if interrupted, and is
- * judged and written. An error ends the process: its leftovers would affect the next seed.
+ * The child side of `worker-process.ts`: runs tasks until the IPC channel closes. A run in progress
+ * is then interrupted, checked and saved. An error terminates the process, because leftover state
+ * could affect the next seed.
  */
 export function workForParent(): void {
   let stopping = false;
@@ -33,7 +33,7 @@ export function workForParent(): void {
     if (process.connected) process.send?.(message);
   };
   endWithParent(GRACE_MS);
-  for (const signal of SIGNALS_OF_THE_GROUP) process.on(signal, () => {});
+  for (const signal of GROUP_SIGNALS) process.on(signal, () => {});
   process.on('message', (message: ToWorker) => {
     if (message === 'stop') stopping = true;
     else if (message === 'leave') process.disconnect();
@@ -43,7 +43,7 @@ export function workForParent(): void {
 
 async function perform(task: WorkerTask, stopping: () => boolean): Promise<FromWorker> {
   try {
-    const answer = await answerTo(task, stopping);
+    const answer = await runTask(task, stopping);
     return { answer, residentBytes: process.memoryUsage.rss() };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
@@ -51,24 +51,24 @@ async function perform(task: WorkerTask, stopping: () => boolean): Promise<FromW
   }
 }
 
-async function answerTo(task: WorkerTask, stopping: () => boolean): Promise<WorkerAnswer> {
+async function runTask(task: WorkerTask, stopping: () => boolean): Promise<WorkerAnswer> {
   if ('run' in task) {
     const { run: options, out, isBrief = false } = task;
-    const how = { progress: toldToParent(), stopping, isBrief, isUnattended: true };
+    const how = { progress: progressToParent(), stopping, isBrief, isUnattended: true };
     return (await run({ options, out, ...how })).summary;
   }
   if ('trial' in task) return trial(task.trial, stopping, task.branch);
   return replayAnswer(await replay(new RunFolder(task.replay), SILENT, stopping), stopping());
 }
 
-function toldToParent(): Progress {
-  let toldMs = 0;
+function progressToParent(): Progress {
+  let sentMs = 0;
   return {
     ...SILENT,
     update({ safety, nowUs }) {
       const ms = performance.now();
-      if (safety === undefined || ms - toldMs < TELL_MS || !process.connected) return;
-      toldMs = ms;
+      if (safety === undefined || ms - sentMs < PROGRESS_MS || !process.connected) return;
+      sentMs = ms;
       const part = (nowUs - safety.fromUs) / Math.max(1, safety.untilUs - safety.fromUs);
       process.send?.({ reached: Math.min(1, part) });
     },

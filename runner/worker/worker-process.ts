@@ -2,15 +2,15 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { setLongTimeout } from './long-timer.ts';
 import type { FromWorker, ToWorker, Unwritable, WorkerAnswer, WorkerTask } from './task.ts';
 
-/** Command that starts a worker: the program and the arguments before its own. */
+/** The command that starts a worker: the executable, and the arguments before `worker`. */
 export interface WorkerProgram {
   readonly file: string;
   readonly before: readonly string[];
 }
 
 /**
- * This very program, with the flags of Node that it was started with, and the one that a run gains
- * most by: short-lived objects die before they are copied.
+ * This program with its current Node flags, plus a larger young generation, in which most objects
+ * of a run die before they are copied.
  */
 export function ownProgram(): WorkerProgram {
   const [, script = ''] = process.argv;
@@ -21,39 +21,39 @@ export function ownProgram(): WorkerProgram {
 }
 
 export interface TaskLimits {
-  /** Wall time until the worker is asked to end, in ms. */
+  /** Wall time until the worker is asked to stop, in ms. */
   readonly timeoutMs: number;
-  /** Wall time between asking it to end and killing it, in ms. */
+  /** Wall time between asking the worker to stop and killing it, in ms. */
   readonly graceMs: number;
-  /** Asks it to end when aborted. */
+  /** When aborted, the worker is asked to stop. */
   readonly stop: AbortSignal;
-  /** Kills it when aborted. */
+  /** When aborted, the worker is killed. */
   readonly kill?: AbortSignal;
-  /** The report of a run leaves out what takes time, since nobody reads it. */
+  /** Skips the costly parts of the report, for runs whose report is not read. */
   readonly isBrief?: boolean;
-  /** Told again and again how far a run is: 0 to 1. */
+  /** Called repeatedly with the progress of the run, 0 to 1. */
   readonly reached?: (part: number) => void;
 }
 
 export type TaskEnd =
-  /** `late`: only after its time was over, and it was asked to end. */
+  /** `late`: the worker responded only after the timeout. */
   | { readonly kind: 'answered'; readonly answer: WorkerAnswer; readonly late: boolean }
   | Unwritable
-  /** Its process ended by a signal of others, by us since its time was over, or by itself. */
+  /** The process was killed by an external signal, killed after the timeout, or crashed. */
   | {
       readonly kind: 'killed' | 'hung' | 'crashed';
       readonly cause: string;
       readonly stderr: string;
     }
-  /** Its process was ended by us because we were to stop. */
+  /** The process was killed because of an interrupt. */
   | { readonly kind: 'stopped' };
 
-/** Length up to which the end of a worker's standard error is kept. */
+/** How much of the end of a worker's standard error is kept. */
 const STDERR_CHARS = 100_000;
 
 /**
- * A process that does one task after another, each given and answered over the channel that Node
- * makes between parent and child: it closes when one of the two is gone, for any reason.
+ * A child process that runs one task at a time. Tasks and responses use Node's IPC channel, which
+ * closes when either side exits.
  */
 export class WorkerProcess {
   tasks = 0;
@@ -76,7 +76,7 @@ export class WorkerProcess {
     });
   }
 
-  /** Never rejects: a worker that fails is a result, too. Its process may be gone then. */
+  /** Never rejects: a worker failure is a result. The process may have exited by then. */
   async perform(task: WorkerTask, limits: TaskLimits): Promise<TaskEnd> {
     const { timeoutMs, graceMs, stop, kill, reached } = limits;
     this.tasks++;
@@ -110,11 +110,11 @@ export class WorkerProcess {
     stop.removeEventListener('abort', end);
     kill?.removeEventListener('abort', this.kill);
     if (result.kind === 'answered' || result.kind === 'unwritable') return result;
-    if (late) return { kind: 'hung', cause: tookTooLong(timeoutMs), stderr: this.stderr };
+    if (late) return { kind: 'hung', cause: timeoutCause(timeoutMs), stderr: this.stderr };
     return stop.aborted ? { kind: 'stopped' } : result;
   }
 
-  /** Has an idle worker close the channel: closed on this side, its end would not be reported. */
+  /** Asks an idle worker to disconnect; if the parent did, Node would not emit `close`. */
   async end(): Promise<void> {
     this.send('leave');
     await this.gone;
@@ -124,19 +124,20 @@ export class WorkerProcess {
     this.child.kill('SIGKILL');
   };
 
-  /** To a process that is gone nothing can be said; how it went is told by `gone`. */
+  /** Does nothing if the process has exited; `gone` reports why. */
   private send(message: ToWorker): void {
     if (this.child.connected) this.child.send(message, () => {});
   }
 
   private endOf(code: number | null, signal: NodeJS.Signals | null): TaskEnd {
     const { stderr } = this;
-    // The engine gives up with a signal of its own, after it has said why.
+    // V8 prints the reason and then aborts with a signal.
     if (/heap out of memory|Array buffer allocation failed/.test(stderr)) {
       return this.crashed('out of memory');
     }
-    if (signal === null) return this.crashed(whatItSaid(stderr) ?? `exit code ${code} and no word`);
-    const guess = signal === 'SIGKILL' ? ', by hand or by a system short of memory' : '';
+    if (signal === null)
+      return this.crashed(errorMessageIn(stderr) ?? `exit code ${code} without output`);
+    const guess = signal === 'SIGKILL' ? ' (manually or by the OOM killer)' : '';
     return { kind: 'killed', cause: `killed by ${signal}${guess}`, stderr };
   }
 
@@ -145,12 +146,12 @@ export class WorkerProcess {
   }
 }
 
-function tookTooLong(timeoutMs: number): string {
-  return `no result within ${timeoutMs / 1000} s of wall time, and it did not end when asked to`;
+function timeoutCause(timeoutMs: number): string {
+  return `no result within ${timeoutMs / 1000} s of wall time, and the worker ignored the request to stop`;
 }
 
-/** The line of standard error that says most: the message of an error, or else the last line. */
-function whatItSaid(stderr: string): string | undefined {
+/** The most informative line of standard error: an error message, or else the last line. */
+function errorMessageIn(stderr: string): string | undefined {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const message = lines.find((line) => /^(wavetank: cannot|Uncaught|\w*Error\b)/.test(line.trim()));
   return (message ?? lines.at(-1))?.trim();

@@ -12,7 +12,7 @@ export function sampleResult(seed: string, differs: Partial<SeedResult> = {}): S
     outcome,
     verdict: verdictOfOutcome(outcome),
     check: '',
-    cause: 'all 14 checks held',
+    cause: 'all 14 checks passed',
     runDir: '',
     command: `npx wavetank run ledger --seed=${seed}`,
     hash: '83695f7a0957b3c5',

@@ -44,21 +44,24 @@ function describe({ flags, long = '', description, defaultValue }: Option) {
   return { flags, long, help, otherwise, setting: setting?.[0] };
 }
 
-/** The settings that a command takes: those like a run's first, others with the difference. */
+/** The settings that a command takes; those whose default differs from a run's are in a table. */
 function settingLines(options: ReturnType<typeof describe>[]): string[] {
-  const groups = new Map<string, string[]>();
+  const byCondition = new Map<string, string[]>();
+  const byDefault = new Map<string, string[]>();
   for (const { long, help, otherwise, setting } of options) {
     if (setting === undefined) continue;
     const [, condition = ''] = /^(only with --at): /.exec(help) ?? [];
     const usual = otherwise === '' || otherwise === defaultOf(setting);
-    const differs = usual ? condition : `default ${otherwise}`;
-    groups.set(differs, [...(groups.get(differs) ?? []), code(long)]);
+    const [groups, key] = usual ? [byCondition, condition] : [byDefault, otherwise];
+    groups.set(key, [...(groups.get(key) ?? []), code(long)]);
   }
-  return [...groups]
+  const lines = [...byCondition]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([differs, flags]) => {
+    .map(([condition, flags]) => {
       const isAll = flags.length === SETTING_LIST.length;
-      const title = `[Settings](configuration.md)${differs === '' ? '' : `, ${differs}`}`;
+      const title = `[Settings](configuration.md)${condition === '' ? '' : `, ${condition}`}`;
       return `${title}: ${isAll ? 'all' : flags.join(', ')}.`;
     });
+  const rows = [...byDefault].map(([otherwise, flags]) => [flags.join(', '), otherwise]);
+  return rows.length === 0 ? lines : [...lines, table(['setting', 'default here'], rows)];
 }

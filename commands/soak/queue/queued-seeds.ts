@@ -13,30 +13,30 @@ import type { SoakPlan, SoakRecord } from '../soak-folder.ts';
 import { withoutCredentials } from './redis-address.ts';
 import { connect, ping, QUEUE, type SeedJob, type SeedResponse, unpackFiles } from './seed-job.ts';
 
-/** Events carry whole results, and one that is gone before it is read costs a look. */
+/** Events contain whole results, so few are kept. A missed event only costs a poll. */
 const EVENTS_KEPT = 10;
-/** Seeds in the queue at a time: more than there are workers, few enough for Redis. */
+/** Seeds queued at a time: more than there are workers, but few enough for Redis. */
 export const SEEDS_QUEUED = 500;
-/** Time between two looks at a seed of which no event arrives; wall ms. */
+/** Polling interval for a job that has had no event; wall ms. */
 const POLL_MS = 5000;
-/** Attempts at a seed: a machine may have no space left; then others try. */
+/** Attempts per seed, so that another worker can take over if one has a full disk. */
 const ATTEMPTS = 3;
-/** Time that a server has to start; wall ms. */
+/** How long to wait for Redis to start; wall ms. */
 const TIMEOUT_MS = 30_000;
 
-/** Has seeds run by the workers that take them from a queue. */
+/** Runs seeds by queueing them for remote workers. */
 export class QueuedSeeds implements SeedRunner {
   private readonly queue: Queue<SeedJob, SeedResponse>;
   private readonly events: QueueEvents;
-  /** Names the soak; the same when it goes on. */
+  /** Identifies the soak; unchanged when it is resumed. */
   private readonly soak: string;
-  /** As machines with another project folder understand it. */
+  /** With paths relative to the project folder. */
   private readonly plan: SoakPlan;
-  /** Waiting for news of a job, by its id. */
+  /** Callbacks that wait for an event, by job id. */
   private readonly waiting = new Map<string, () => void>();
 
   private stopped: Promise<undefined> | undefined = undefined;
-  /** When seeds that no worker has begun are taken back; wall ms. */
+  /** Deadline after which seeds that have not started are withdrawn; wall ms. */
   private readonly untilMs: number;
 
   private constructor(
@@ -59,9 +59,9 @@ export class QueuedSeeds implements SeedRunner {
   }
 
   /**
-   * Throws a `UsageError` if nothing answers at this address, or the server refuses the password.
+   * Throws a `UsageError` if Redis does not respond or rejects the password.
    *
-   * @param forMs no seed is begun after so much wall time
+   * @param forMs wall time after which no new seed starts
    */
   static async open(
     url: string,
@@ -74,7 +74,7 @@ export class QueuedSeeds implements SeedRunner {
     if (answer === undefined) return new QueuedSeeds(redis, record, forMs);
     redis.disconnect();
     throw new UsageError(
-      `--queue: no answer from ${withoutCredentials(url)}; is redis-server running there?`,
+      `--queue: no response from ${withoutCredentials(url)}; is redis-server running there?`,
     );
   }
 
@@ -82,22 +82,22 @@ export class QueuedSeeds implements SeedRunner {
     return this.queue.getWorkersCount();
   }
 
-  async run(seed: string, order: SeedRequest): Promise<SeedEnd | undefined> {
+  async run(seed: string, request: SeedRequest): Promise<SeedEnd | undefined> {
     const { plan } = this;
-    const { limits, keepPassing } = order;
+    const { limits, keepPassing } = request;
     const { timeoutMs, stop } = limits;
     const jobId = `${this.soak}-${seed}`;
     this.stopped ??= once(stop, 'abort').then(() => undefined);
     while (!stop.aborted) {
       const data = { seed, plan, timeoutMs, keepPassing };
       const job = await Promise.race([this.poll(jobId, data), this.stopped]);
-      if (job !== undefined) return this.take(job, order);
+      if (job !== undefined) return this.take(job, request);
       if (performance.now() > this.untilMs && (await this.withdraw(jobId))) return undefined;
     }
     return undefined;
   }
 
-  /** Ends the connections, be the server there or not. Removes the seeds that no worker took. */
+  /** Withdraws the seeds that have not started, and disconnects even if Redis is down. */
   async close(): Promise<void> {
     if (this.redis.status === 'ready') {
       for (const jobId of this.waiting.keys()) await this.withdraw(jobId);
@@ -107,7 +107,7 @@ export class QueuedSeeds implements SeedRunner {
     this.redis.disconnect();
   }
 
-  /** Puts the job there if it is not, waits for news, and gives it if it has ended. */
+  /** Adds the job if it is missing, waits for an event, and returns the job if it has finished. */
   private async poll(jobId: string, data: SeedJob): Promise<Job | undefined> {
     const news = new Promise<void>((resolve) => this.waiting.set(jobId, resolve));
     await this.queue.add('seed', data, { jobId, attempts: ATTEMPTS });
@@ -133,12 +133,12 @@ export class QueuedSeeds implements SeedRunner {
     const sources = sourceRenames(inProject(this.plan, project), plan);
     unpackFiles(out, files);
     for (const run of runsIn(out)) relocateRun(run, sources);
-    // From here on it is in the ledger, or taken up from its files.
+    // The result is now in the results log, or can be recovered from its files.
     void this.queue.remove(job.id ?? '').catch(() => {});
     return { ...renamePaths(end, sources), runDir: join(out, end.runDir) };
   }
 
-  /** Whether no worker had begun the seed. If one had, the caller waits for its answer. */
+  /** Returns false if a worker has started the seed; the caller then waits for its result. */
   private async withdraw(jobId: string): Promise<boolean> {
     const job = await this.queue.getJob(jobId);
     return (await job?.getState()) === 'waiting' && (await this.queue.remove(jobId)) === 1;

@@ -5,7 +5,7 @@ export const REDIS_ADDRESS: Scalar<string> = {
   parse: (text) => (/^rediss?:\/\/[^/]/.test(text) && URL.canParse(text) ? text : undefined),
 };
 
-/** The address without a password, for a person. */
+/** The address without user name and password, for messages. */
 export function withoutCredentials(address: string): string {
   const { protocol, host } = new URL(address);
   return `${protocol}//${host}`;

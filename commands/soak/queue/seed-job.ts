@@ -10,7 +10,7 @@ import type { SoakPlan } from '../soak-folder.ts';
 import { withoutCredentials } from './redis-address.ts';
 
 /**
- * Seeds for workers on any number of machines, through BullMQ on Redis.
+ * Distributes seeds to workers on any number of machines, using BullMQ on Redis.
  *
  * ```
  *   soak ──▶ queued-seeds.ts ──▶ Redis ──▶ serve-queue.ts ──▶ worker processes
@@ -18,22 +18,22 @@ import { withoutCredentials } from './redis-address.ts';
  *     └─────────────────────────────────────────────────────────────┘
  * ```
  *
- * 1. A job has the name of its soak and seed, so that there is one, however often it is added.
- * 2. A worker that is lost leaves its job to another; an answer is taken once, by the soak.
- * 3. A job that Redis forgets is added again.
+ * 1. The job id consists of the soak and the seed, so adding a job is idempotent.
+ * 2. The job of a lost worker goes to another worker; the soak records each result once.
+ * 3. A job that Redis loses is added again.
  */
 
-/** Programs of another trace version have another queue: they would give seeds another run. */
+/** One queue per trace version, because the same seed gives a different run in another version. */
 export const QUEUE = `wavetank-${TRACE_VERSION}`;
 
 /** A seed to run. Plain JSON. */
 export interface SeedJob {
   readonly seed: string;
-  /** With files named from the folder of the project, of which each machine has a copy. */
+  /** Paths are relative to the project folder, of which each machine has a copy. */
   readonly plan: SoakPlan;
-  /** Wall time for one worker process, in ms. */
+  /** Wall time limit for one run, in ms. */
   readonly timeoutMs: number;
-  /** Whether the files of a run that passes are wanted too. */
+  /** Whether to also return the files of a run that passes. */
   readonly keepPassing: boolean;
 }
 
@@ -41,19 +41,19 @@ export interface SeedResponse {
   /** `runDir` is relative to the folder of the files. */
   readonly end: SeedEnd;
   readonly files: readonly PackedFile[];
-  /** The folder of the project on that machine. */
+  /** The project folder on the worker's machine. */
   readonly project: string;
 }
 
-/** A connection that outlives the server: it answers requests when it is back. */
+/** A connection that survives a Redis restart: requests wait until it has reconnected. */
 export function connect(url: string): Redis {
   const redis = new Redis(url, { maxRetriesPerRequest: null });
-  // The caller that waits for an answer reports it; without a listener it would be printed.
+  // Callers report connection errors; without a listener ioredis would print them.
   redis.on('error', () => {});
   return redis;
 }
 
-/** Waits until the server answers. Throws a `UsageError` if it refuses the name or password. */
+/** Waits until Redis responds. Throws a `UsageError` if it rejects the credentials. */
 export async function ping(redis: Redis, url: string): Promise<void> {
   try {
     await redis.ping();
@@ -67,11 +67,11 @@ export async function ping(redis: Redis, url: string): Promise<void> {
   }
 }
 
-/** Larger files stay away: the seed's command gives them again. */
+/** Larger files are not transferred; the seed's command reproduces them. */
 const FILE_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface PackedFile {
-  /** Relative to the folder packed. */
+  /** Relative to the packed folder. */
   readonly path: string;
   /** Gzip, in base64. */
   readonly content: string;
@@ -88,12 +88,11 @@ export function packFiles(folder: string): PackedFile[] {
   });
 }
 
-/** Unpacks files into a folder; none of them leaves it. */
+/** Unpacks files into a folder. Throws if a path points outside it. */
 export function unpackFiles(folder: string, files: readonly PackedFile[]): void {
   for (const { path, content } of files) {
     const target = resolve(folder, path);
-    if (!target.startsWith(resolve(folder) + sep))
-      throw new Error(`${path} leads out of ${folder}`);
+    if (!target.startsWith(resolve(folder) + sep)) throw new Error(`${path} is outside ${folder}`);
     StoreError.guard(target, () => {
       mkdirSync(dirname(target), { recursive: true });
       const packed = new Uint8Array(Buffer.from(content, 'base64'));

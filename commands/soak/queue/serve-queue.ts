@@ -12,11 +12,11 @@ import { filesOf, inProject } from '../plan-files.ts';
 import { runSeed } from '../run-seed.ts';
 import { connect, packFiles, ping, QUEUE, type SeedJob, type SeedResponse } from './seed-job.ts';
 
-/** A worker that gives no sign of life for so long has lost its seed to another; wall ms. */
+/** A worker that does not renew its lock for this long loses the seed to another; wall ms. */
 const LOCK_MS = 10_000;
-/** Time that a stopped worker gets to judge and write its run; wall ms. */
+/** Time for a stopped worker to check and save its run; wall ms. */
 const GRACE_MS = 10_000;
-/** Workers lost with one seed before it is given up: the seed may be what ends them. */
+/** A seed is abandoned after losing this many workers, because it may be what crashes them. */
 const LOSSES_MAX = 3;
 
 /** Time that Redis gets to take the last results when the worker stops; wall ms. */
@@ -26,15 +26,16 @@ export interface QueueService {
   readonly url: string;
   readonly jobs: number;
   readonly program: WorkerProgram;
-  /** Aborted when the seeds under way are to be left to others. */
+  /** When aborted, the running seeds are left to other workers. */
   readonly stop: AbortSignal;
   readonly done: (seed: string, outcome: string) => void;
   readonly lockMs?: number;
 }
 
 /**
- * Takes seeds from a queue until it is stopped, however long the server takes to start. Throws a
- * `UsageError` if this machine lacks a file of a soak; its seeds are left to others.
+ * Runs seeds from a queue until stopped, waiting indefinitely for Redis to start. Throws a
+ * `UsageError` if a source file of a soak is missing on this machine; its seeds are left to other
+ * workers.
  */
 export async function serveQueue(service: QueueService): Promise<void> {
   const { url, jobs, program, stop, lockMs = LOCK_MS } = service;
@@ -44,7 +45,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
   if (stop.aborted) return redis.disconnect();
   const pool = new WorkerPool(program);
   const project = process.cwd();
-  const trouble = new AbortController();
+  const fatal = new AbortController();
   const running = new Set<Promise<unknown>>();
   const worker = new Worker<SeedJob, SeedResponse>(QUEUE, (job, token) => handle(job, token), {
     connection: redis,
@@ -71,9 +72,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
     const plan = inProject(job.plan, project);
     const missing = filesOf(plan).find((file) => !isThere(file));
     if (missing !== undefined) {
-      trouble.abort(
-        new UsageError(`no file ${missing}: start the worker in a copy of the project`),
-      );
+      fatal.abort(new UsageError(`no file ${missing}: start the worker in a copy of the project`));
       return undefined;
     }
     const out = mkdtempSync(join(tmpdir(), 'wavetank-seed-'));
@@ -90,7 +89,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
     }
   }
 
-  await Promise.race([stopped, once(trouble.signal, 'abort')]);
+  await Promise.race([stopped, once(fatal.signal, 'abort')]);
   const closed = worker.close();
   await Promise.allSettled(running);
   // Closing waits for Redis. Without it, the locks expire and other workers repeat these seeds.
@@ -99,5 +98,5 @@ export async function serveQueue(service: QueueService): Promise<void> {
   timer.abort();
   await pool.close();
   redis.disconnect();
-  trouble.signal.throwIfAborted();
+  fatal.signal.throwIfAborted();
 }
