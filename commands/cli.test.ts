@@ -50,7 +50,7 @@ describe('bad input is answered with one clear line and exit code 2', () => {
     [
       'a defect that only a test shows',
       'mutants gc.leavesLocks',
-      /gc\.leavesLocks has no recipe, see cluster\/tidb\/txn\/gc-worker\.test\.ts; .* add --blind$/,
+      /gc\.leavesLocks has no recipe; it is tested by cluster\/tidb\/txn\/gc-worker\.test\.ts\. .* add --blind$/,
     ],
     [
       'no nemesis beside another one',

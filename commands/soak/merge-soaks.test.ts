@@ -111,7 +111,7 @@ describe('merged shards form one soak', () => {
     expect(mergeSoaks([cut], out, undefined).end.ending).toBe('stopped');
   });
 
-  test('unless they are shards of different ones', () => {
+  test('unless they belong to different soaks', () => {
     const shards = [
       shardFolder('1/2', '', []),
       shardFolder('2/2', '', [], { ...PLAN, checkDeterminism: true }),
