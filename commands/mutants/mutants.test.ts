@@ -91,7 +91,7 @@ process.send({ answer: summary, residentBytes: 1000 });
 `;
 
 describe('a recipe', () => {
-  test('kills the defect with the first invalid seed, and reports the check and the time', async () => {
+  test('kills with the first invalid seed, and reports the check and the time', async () => {
     const verdicts = { 'sql.limitBeforeOrder/1': 'valid', 'sql.limitBeforeOrder/2': 'invalid' };
     const { results: all } = await results([LIMIT], verdicts);
     const [result] = all;

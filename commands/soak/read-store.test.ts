@@ -100,7 +100,7 @@ test('an unreadable run or soak is skipped without affecting the others', () => 
   expect(soaks).toEqual([]);
 });
 
-test('a run is appended to the index, which is rewritten only if it is missing or from 0.1.0', () => {
+test('a run is appended to the index, unless that is missing or from 0.1.0', () => {
   const add = (seed: string): string => {
     const { path } = leaveRun(out, seed, '2026-11-21T09:00:00.000Z');
     addToIndex(out, path, expect.unreachable);

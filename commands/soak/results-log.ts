@@ -5,7 +5,7 @@ import { AppendFile } from '../../runner/store/append-file.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { type Outcome, worseOutcome } from './soak-outcome.ts';
 
-/** What a run exercised in the cluster. */
+/** Counts of the operations, faults and cluster events of a run. */
 export interface Reach {
   readonly case: string;
   readonly operations: number;
@@ -43,7 +43,7 @@ export interface SeedResult {
   readonly peakMemoryBytes: number;
   /** Nemeses of the run. */
   readonly nemeses: readonly string[];
-  /** What the run exercised; absent if it did not finish, and in soaks of 0.1.0. */
+  /** Counts of the run; absent if it did not finish, and in soaks of 0.1.0. */
   readonly reach?: Reach;
   /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */
   readonly soakSeconds: number;

@@ -91,7 +91,7 @@ describe('bad input is refused with a one-line message', () => {
 });
 
 describe('the plan of a soak', () => {
-  test('without flags generates every setting, including the case, and uses every nemesis', async () => {
+  test('without flags generates every setting and the case, from every nemesis', async () => {
     const { folder: soak, seeds, timeoutMs, forMs } = await here('');
     const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 2 };
     expect(soak.record.plan).toEqual({
@@ -136,7 +136,7 @@ describe('the plan of a soak', () => {
     expect(generated).toEqual(['nemesis', 'cluster.tikv']);
   });
 
-  test('resumes in the same folder with the same flags, and is refused with other flags', async () => {
+  test('resumes in its folder with the same flags, and is refused with others', async () => {
     const place = join(folder, 'mine');
     await here(`--folder ${place} --tikv-replicas 4 --seeds 1..3`);
     const again = await here(`--folder ${place} --tikv-replicas 4 --seeds 1..9`);
@@ -147,7 +147,7 @@ describe('the plan of a soak', () => {
     );
   });
 
-  test('of a 0.1.0 folder is unchanged when it is resumed with the same flags', async () => {
+  test('of a 0.1.0 folder is unchanged when resumed with the same flags', async () => {
     const place = join(folder, 'old');
     const later = ['far_node', 'reset', 'storm', 'region-shuffle'];
     const nemeses = NEMESES.map(({ name }) => name).filter((name) => !later.includes(name));
@@ -227,7 +227,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
   const SHORT = ['--run-time', '5s', '--nemesis', 'none', '--preset', 'oom', '--scale', '1/1024'];
   const SMALL = ['--accounts', '3', '--concurrency', '2', '--interval', '1s', '--jobs', '2'];
 
-  test('writes a results log, a summary, a JUnit file and an index; prints one object', async () => {
+  test('writes results log, summary, JUnit file and index, and prints JSON', async () => {
     const args = ['--seeds', '7', '--check-determinism', '--json', '--quiet'];
     const { stdout, stderr, exitCode } = await wavetank('soak', ...args, ...SHORT, ...SMALL);
     const report = JSON.parse(stdout) as SoakReport;

@@ -117,7 +117,7 @@ describe('a soak keeps its findings', () => {
     const args = ['--preserve-status', '1h', process.execPath, program, ...TWO];
     const running = execa('timeout', args, { cwd: folder, reject: false });
     await untilBothRun();
-    // What `timeout` sends to itself when its time is up.
+    // The signal that `timeout` sends to itself when its time is up.
     running.kill('SIGALRM');
     expect((await running).exitCode).toBe(1);
     await expectBothFound();

@@ -110,7 +110,7 @@ test('a seed that has lost three workers is abandoned', async () => {
   await runner.close();
 });
 
-test('a worker without the case of a soak says where to start it, and leaves the seeds to others', async () => {
+test('a worker that lacks the case file says so, and leaves the seeds to others', async () => {
   const plan = { ...PLAN, case: 'none/jobs.js' };
   const url = `redis://127.0.0.1:${redis.port}`;
   const whole = SoakFolder.create(folder, undefined, plan, '1..2');

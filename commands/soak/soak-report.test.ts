@@ -108,7 +108,7 @@ describe('the report of a soak', () => {
     },
   );
 
-  test('lists the tolerated seeds, and tolerates neither an interrupt nor a soak without a pass', () => {
+  test('lists tolerated seeds, but is unknown if interrupted or if no seed passed', () => {
     const results = outcomesOf('valid', 'unknown', 'valid', 'unknown');
     expect(sampleSoakReport(results, { maxInconclusive: 50 })).toMatchObject({
       cause:

@@ -116,7 +116,7 @@ export interface FailureBound {
   readonly rateBelow?: number;
 }
 
-/** What a report is composed from. */
+/** The input of a report. */
 export interface SoakReportInput {
   readonly folder: Pick<SoakFolder, 'path' | 'record'>;
   readonly end: SoakEnd;

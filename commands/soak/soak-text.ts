@@ -50,7 +50,7 @@ const ENDINGS = {
 
 type Row = readonly [name: string, value: string];
 
-/** What the soak tested, for the terminal and the job summary. */
+/** The totals of a soak, for the terminal and the job summary. */
 export function summaryRows(report: SoakReport): Row[] {
   const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
   const { done, asked, range, outcomes } = report.seeds;

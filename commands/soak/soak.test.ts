@@ -285,7 +285,7 @@ describe('a resumed soak', () => {
     expect(loggedSeeds(folder)).toEqual(['1', '2', '3']);
   });
 
-  test('recovers results that are missing from the log, and deletes runs without a result', async () => {
+  test('recovers results missing from the log, and deletes runs without a result', async () => {
     const folder = newFolder();
     await soakOf(folder, { 1: 'invalid', 2: 'unknown' });
     writeFileSync(folder.file('ledger.ndjson'), '');

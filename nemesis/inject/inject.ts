@@ -196,7 +196,7 @@ export class Injector {
       this.close(course, true);
       return;
     }
-    // Another fault can block the heal (a scale-in needs PD), so the timeout restarts while one runs.
+    // A running fault can block the heal (a scale-in needs PD), so it restarts the timeout.
     const isBlocked = [...this.active].some(({ stage }) => stage === 'running');
     const deadlineUs = isBlocked ? nowUs + HEAL_PATIENCE_US : patientUntilUs;
     if (nowUs >= deadlineUs || armed.isHopeless?.()) this.close(course, false);
