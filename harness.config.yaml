@@ -48,5 +48,6 @@ cluster:
 #   interval: 2s          # pause between two verifications
 #   txn-mode: pessimistic # or optimistic
 #   memory-mix: sort=1,join=2,aggregate=3,distinct=1  # three readers, and how often each kind
+#   quota-probe: on       # exceed a session quota on purpose; off by default before TiDB v7.6
 #   primary-key: default  # what the version makes of it; or clustered, nonclustered
 #   verify-from: leader   # or follower, leader-and-follower, stale (any replica, five seconds back)

@@ -1,41 +1,37 @@
-/** The rule of each check, in one line. A report shows it beneath the check's result. */
-export const CHECK_RULES: Readonly<Record<string, string>> = {
-  'ledger.total-zero': 'the last balances of all accounts sum to 0 at any moment',
-  'ledger.verification-rate': 'the sum of all balances can be read at least once in every interval',
-  'ledger.index-matches-record': 'every index has exactly the entries that its rows call for',
-  'ledger.final-total': 'the last balances that the final read returned sum to 0',
-  'ledger.causality-unique': 'no two transfers write the same entry of an account',
-  'ledger.causality-contiguous': 'the entries of an account are numbered without a gap',
-  'ledger.balance-chain': 'each balance is the one before it plus the amount of the transfer',
-  'ledger.posting-pairs': 'a transfer has two entries, in two accounts, that cancel each other',
-  'ledger.acked-present': 'a transfer that was reported as committed is in the table',
-  'ledger.no-phantom': 'a transfer that was reported as failed is not in the table',
-  'ledger.same-answer': 'a query answers the same with a memory quota as without one',
-  'progress.each-operation': 'each kind of operation of a case of your own succeeds at least once',
-  'progress.after-heal': 'every client succeeds again soon after the last fault was healed',
-  'quota.no-panic': 'a memory quota ends a statement by an error, not by a panic or a lost session',
-  'quota.order': 'a statement is slowed down, then spills to disk, and only then is cancelled',
-  'quota.overshoot': 'a statement exceeds its quota by no more than was already under way',
-  'quota.clean-cancel':
-    'a cancelled statement returns the right error and keeps its transaction open',
-  'quota.no-leak':
-    'a statement charges all that it holds, and leaves no file and no request behind',
-  'quota.no-needless-cancel': 'no statement is cancelled that spilling to disk could have saved',
-  'quota.tmp-storage': 'no statement writes on once the node is at its limit for temporary files',
-  'quota.server-limit': 'a node above its memory limit ends its largest session, one at a time',
-};
+/** Index of all built-in checks, for reports, `wavetank list` and the manual. */
+import type { CheckInfo } from './check.ts';
+import { LEDGER_CHECKS } from './ledger/ledger.ts';
+import { QUOTA_CHECKS } from './quota/quota.ts';
+import { EACH_OPERATION_CHECK } from './rule-checker.ts';
+import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK, UPTIME_CHECK } from './run-checks.ts';
+import { OUTCOME_CHECK } from './truth/acknowledged-outcomes.ts';
+import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from './truth/cluster-state.ts';
+import { ROWS_CHECK } from './truth/rows-read.ts';
+import { SHARED_RULES } from './workload-checker.ts';
 
-/** Of checks that several cases share, by the last part of their names. */
-export const SHARED_RULES: Readonly<Record<string, string>> = {
-  isolation: 'the transactions show no anomaly that their isolation level forbids',
-  balances: 'every read of all accounts sums to the same total',
-  linearizable: 'all operations on a key fit one order that agrees with their times',
-  'one-order': 'all readers see the writes in one order',
-  'never-back': 'a value that was read never gives way to an older one',
-  'in-order': 'a client that sees a write sees all that were made before it',
-};
+export { SHARED_RULES };
 
-/** The rule of a check of a history; undefined for a check of something else. */
+/** Rules of the checks that do not depend on the case, by name. */
+export const RUN_CHECKS = rulesByName([
+  COMPLETE_CHECK,
+  INVARIANT_CHECK,
+  OUTCOME_CHECK,
+  ROWS_CHECK,
+  ORDER_CHECK,
+  REPLICA_CHECK,
+  AT_REST_CHECK,
+  ...FAULT_CHECKS,
+  UPTIME_CHECK,
+]);
+
+/** Rules of the checks of cases, by name. */
+export const CHECK_RULES = rulesByName([...LEDGER_CHECKS, EACH_OPERATION_CHECK, ...QUOTA_CHECKS]);
+
+/** The rule of a built-in check in one line; undefined for a user-defined one. */
 export function ruleOfCheck(name: string): string | undefined {
-  return CHECK_RULES[name] ?? SHARED_RULES[name.slice(name.indexOf('.') + 1)];
+  return RUN_CHECKS[name] ?? CHECK_RULES[name] ?? SHARED_RULES[name.slice(name.indexOf('.') + 1)];
+}
+
+function rulesByName(checks: readonly CheckInfo[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(checks.map(({ name, rule }) => [name, rule]));
 }

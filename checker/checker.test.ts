@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, compose, guarded, unknown, valid, worst } from './checker.ts';
+import { unknown, valid } from '../testing/check-results.ts';
+import { type Check, runCheck, runChecks } from './check.ts';
+import { type CheckResult, compose, worst } from './checker.ts';
 
 function invalid(name: string, atUs?: number): CheckResult {
-  const base = { name, verdict: 'invalid', cause: `${name} broke`, ops: [] } as const;
+  const base = { ...valid(name), verdict: 'invalid', cause: `${name} broke` } as const;
   return atUs === undefined ? base : { ...base, atUs };
 }
 
@@ -29,12 +31,46 @@ describe('a verdict', () => {
   it('is valid without a cause when every check is', () => {
     expect(compose([valid('a')])).toEqual({ verdict: 'valid', cause: '', check: '' });
   });
+});
 
-  it('is unknown, never valid, when the checker itself throws', () => {
-    const result = guarded('a', () => {
+describe('a check', () => {
+  const check = (run: Check<object>['run']): Check<object> => ({
+    name: 'a',
+    rule: '',
+    unit: 'row',
+    run,
+  });
+
+  it('reports how many cases it examined', () => {
+    expect(
+      runCheck(
+        check(() => 7),
+        {},
+      ),
+    ).toMatchObject({ verdict: 'valid', examined: 7, unit: 'row' });
+  });
+
+  it('is unknown, never valid, when it throws', () => {
+    const throwing = check(() => {
       throw new RangeError('off by one');
     });
-    expect(result).toMatchObject({ name: 'a', verdict: 'unknown' });
-    expect(result.cause).toMatch(/checker itself failed: RangeError: off by one/);
+    expect(runCheck(throwing, {})).toMatchObject({
+      verdict: 'unknown',
+      cause: 'the checker itself failed: RangeError: off by one',
+    });
+  });
+
+  it('keeps a violation that it found before it threw', () => {
+    const throwing = check((findings) => {
+      findings.add(5, 'a row is lost');
+      throw new RangeError('off by one');
+    });
+    expect(runCheck(throwing, {})).toMatchObject({ verdict: 'invalid', cause: 'a row is lost' });
+  });
+
+  it('is unknown and has examined nothing when its evidence is missing', () => {
+    expect(runChecks([check(() => 7)], 'the table was not read')).toMatchObject([
+      { verdict: 'unknown', cause: 'the table was not read', examined: 0 },
+    ]);
   });
 });

@@ -1,22 +1,16 @@
 /**
- * Checkers: they judge a run by its history.
+ * Checkers decide whether a run kept its contract.
  *
- * A judge is fed the operations of a run, one by one, as they happen or years later from disk; it
- * has no other source, so a verdict can always be had again. It keeps them in typed columns (tens
- * of bytes an operation), and at the end runs a handful of named checks, each a function of its
- * own with one sentence to say. Three words are all there is to say:
+ * A checker observes the operations of a run one at a time, live or from disk, and stores them in
+ * typed columns (tens of bytes per operation). At the end it runs its checks (`check.ts`). Each
+ * returns one of three verdicts, and the worst one is the verdict of the run:
  *
- *     valid     the operations that the check needs were there, and they were as they must be
- *     unknown   there was nothing to look at, or no way to look, or the checker itself broke
- *     invalid   a rule was broken: the check says where, when, and which operations show it
+ *     valid     no violation was found among the cases that the check examined
+ *     unknown   evidence that the run should have produced is missing, or the check itself failed
+ *     invalid   the rule was violated: the result says where, when, and in which operations
  *
- * The worst word wins. `unknown` is not a pass: a database that cannot be asked has shown nothing.
- *
- * The ledger's checks: `ledger.ts` lists them, `ledger-log.ts` keeps the operations,
- * `ledger-evidence.ts` joins them with the final table, the rest are the checks. The sum of the
- * last balances, which is all that tipocket looks at, has a blind spot: two postings that both
- * append causality id n+1 to an account whose balance was 0 leave it at 0. So every link of every
- * chain is looked at.
+ * A valid check that examined no case is *not exercised*. It does not fail the run, but every
+ * output shows it apart from the checks that passed.
  */
 
 import type { Op } from './history.ts';
@@ -32,7 +26,11 @@ export interface CheckResult {
   readonly verdict: VerdictKind;
   /** One sentence: the finding, or why nothing could be said. Empty when valid. */
   readonly cause: string;
-  /** Of a valid one: the evidence that it had, where that is not plain. */
+  /** Number of cases that the check examined. A valid check with none was not exercised. */
+  readonly examined: number;
+  /** Singular noun for one such case: `transfer`, `quota breach`. */
+  readonly unit: string;
+  /** Remark on a valid check: which cases it left out, or why it examined none. */
   readonly note?: string;
   /** Indices of the operations that show it, few. */
   readonly ops: readonly number[];
@@ -63,36 +61,21 @@ export interface Verdict {
   readonly check: string;
 }
 
+type Finding = Pick<CheckResult, 'name' | 'verdict' | 'cause' | 'atUs'>;
+
 /**
  * One verdict out of many. Of equally bad results the one whose first bad thing happened earliest
  * speaks, then the first listed. No result at all is `unknown`: a run that checked nothing proves
  * nothing.
  */
-export function compose(results: readonly CheckResult[]): Verdict {
+export function compose(results: readonly Finding[]): Verdict {
   if (results.length === 0) return { verdict: 'unknown', cause: 'nothing was checked', check: '' };
   const deciding = results.reduce((first, next) => (speaksBefore(next, first) ? next : first));
   if (deciding.verdict === 'valid') return { verdict: 'valid', cause: '', check: '' };
   return { verdict: deciding.verdict, cause: deciding.cause, check: deciding.name };
 }
 
-function speaksBefore(a: CheckResult, b: CheckResult): boolean {
+function speaksBefore(a: Finding, b: Finding): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
   return (a.atUs ?? Number.POSITIVE_INFINITY) < (b.atUs ?? Number.POSITIVE_INFINITY);
-}
-
-export function valid(name: string): CheckResult {
-  return { name, verdict: 'valid', cause: '', ops: [] };
-}
-
-export function unknown(name: string, cause: string, ops: readonly number[] = []): CheckResult {
-  return { name, verdict: 'unknown', cause, ops };
-}
-
-/** Runs a check; one that throws says `unknown`, because a broken checker has seen nothing. */
-export function guarded(name: string, check: () => CheckResult): CheckResult {
-  try {
-    return check();
-  } catch (error) {
-    return unknown(name, `the checker itself failed: ${String(error)}`);
-  }
 }

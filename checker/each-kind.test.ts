@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { runCheck } from './check.ts';
 import type { Op } from './history.ts';
-import { checkEachKind } from './rule-checker.ts';
+import { EACH_OPERATION_CHECK } from './rule-checker.ts';
 
 /** Operations with these outcomes, one after the other. */
 function history(f: string, outcomes: readonly Op['outcome'][]): Op[] {
@@ -11,7 +12,10 @@ function history(f: string, outcomes: readonly Op['outcome'][]): Op[] {
 const TEN_FAILURES = Array.from({ length: 10 }, () => 'fail' as const);
 
 test('a kind of operation that never succeeds is named, with its latest error', () => {
-  const result = checkEachKind([...history('add', ['ok']), ...history('take', TEN_FAILURES)]);
+  const result = runCheck(EACH_OPERATION_CHECK, [
+    ...history('add', ['ok']),
+    ...history('take', TEN_FAILURES),
+  ]);
   expect(result).toMatchObject({
     verdict: 'unknown',
     cause: 'no "take" succeeded in 10 attempts; the latest error was: 1054 no m',
@@ -22,5 +26,5 @@ test.each([
   ['succeeded once', [...TEN_FAILURES, 'ok']],
   ['was hardly tried', ['fail', 'info']],
 ] as const)('a kind that %s is as it should be', (_, outcomes) => {
-  expect(checkEachKind(history('take', outcomes)).verdict).toBe('valid');
+  expect(runCheck(EACH_OPERATION_CHECK, history('take', outcomes)).verdict).toBe('valid');
 });

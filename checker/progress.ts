@@ -1,4 +1,4 @@
-import type { Findings } from './findings.ts';
+import type { Check, Findings } from './check.ts';
 import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
 import { formatVirtualTime } from './virtual-time.ts';
@@ -8,18 +8,24 @@ import { formatVirtualTime } from './virtual-time.ts';
  * the run invalid. A verifier that did not makes it unknown: its query may be denied by a memory
  * quota, as designed, on a cluster that is otherwise well.
  */
-function checkProgress(findings: Findings, { progress }: { progress: readonly Op[] }): void {
-  if (progress.length === 0) findings.cannotTell('the run ended before the liveness phase');
+function checkProgress(findings: Findings, { progress }: { progress: readonly Op[] }): number {
+  if (progress.length === 0) findings.inconclusive('the run ended before the liveness phase');
   for (const { index, outcome, value, error = '', invokedAtUs, completedAtUs } of progress) {
     if (outcome === 'ok') continue;
     const { client = '?', boundUs = 0, attempts = 0 }: Partial<ProgressValue> = value ?? {};
     const text =
       `${client} did not succeed within ${boundUs / 1_000_000} s after the last heal at ` +
       `${formatVirtualTime(invokedAtUs)}; its latest error, in attempt ${attempts}: ${error}`;
-    if (client === VERIFIER) findings.cannotTell(text, [index]);
+    if (client === VERIFIER) findings.inconclusive(text, [index]);
     else findings.add(completedAtUs, text, [index]);
   }
+  return progress.length;
 }
 
-/** Every case has it. */
-export const PROGRESS_CHECK = { 'progress.after-heal': checkProgress };
+/** The liveness check of every case. */
+export const PROGRESS_CHECK: Check<{ readonly progress: readonly Op[] }> = {
+  name: 'progress.after-heal',
+  rule: 'every client succeeds again soon after the last fault is healed',
+  unit: 'client',
+  run: checkProgress,
+};

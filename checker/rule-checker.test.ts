@@ -18,8 +18,8 @@ test.each([
   ['a sentence with operations', { cause: 'odd', ops: [0] }, 'invalid', 'odd'],
   ['nothing', undefined, 'valid', ''],
   ['false, as a condition that does not hold', false, 'valid', ''],
-  ['a promise', Promise.resolve(), 'unknown', /^the rule returned neither/],
-  ['no cause', { ops: [0] }, 'unknown', /^the rule returned neither/],
+  ['a promise', Promise.resolve(), 'unknown', /^the rule must return/],
+  ['no cause', { ops: [0] }, 'unknown', /^the rule must return/],
 ])('a rule may return %s', (_, returned, verdict, cause) => {
   const judge = new RuleChecker('mine', { rule: (() => returned) as Rule });
   judge.observe(READ);
@@ -36,5 +36,7 @@ test('a rule that fails names its place', () => {
   judge.observe(READ);
   const [result] = judge.conclude();
   expect(result?.verdict).toBe('unknown');
-  expect(result?.cause).toMatch(/^the rule failed: no inventory, at rule-judge\.test\.ts:\d+:\d+$/);
+  expect(result?.cause).toMatch(
+    /^the rule failed: no inventory, at rule-checker\.test\.ts:\d+:\d+$/,
+  );
 });

@@ -1,6 +1,6 @@
-import { type CheckResult, type HistoryChecker, unknown, valid } from './checker.ts';
+import { type Check, type Findings, NO_TIME, runCheck, runChecks } from './check.ts';
+import type { CheckResult, HistoryChecker } from './checker.ts';
 import { entryOf } from './entry-of.ts';
-import { runChecks } from './findings.ts';
 import type { Op } from './history.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { messageOf } from './mistake.ts';
@@ -8,15 +8,22 @@ import { PROGRESS_CHECK } from './progress.ts';
 import type { Rule } from './rule.ts';
 import { SETUP } from './workload-checker.ts';
 
-/** Judges a history by rules that are written as functions, and by whether clients recover. */
+type History = readonly Op[];
+
+/** Checks a user-defined case: its own rules, and whether its clients recover. */
 export class RuleChecker implements HistoryChecker {
-  private readonly rules: readonly (readonly [name: string, rule: Rule])[];
+  private readonly checks: readonly Check<History>[];
   private readonly history: Op[] = [];
   private readonly progress: Op[] = [];
 
-  /** @param name of the case, which the names of its checks begin with */
+  /** @param name of the case; the prefix of the names of its checks */
   constructor(name: string, rules: Readonly<Record<string, Rule>>) {
-    this.rules = Object.entries(rules).map(([rule, find]) => [`${name}.${rule}`, find]);
+    this.checks = Object.entries(rules).map(([rule, find]) => ({
+      name: `${name}.${rule}`,
+      rule: '',
+      unit: 'operation',
+      run: (findings, history) => applyRule(findings, history, find),
+    }));
   }
 
   observe(op: Op): void {
@@ -26,59 +33,54 @@ export class RuleChecker implements HistoryChecker {
 
   conclude(): readonly CheckResult[] {
     return [
-      ...this.rules.map(([name, rule]) => this.judge(name, rule)),
-      checkEachKind(this.history),
-      ...runChecks(PROGRESS_CHECK, { progress: this.progress }),
+      ...runChecks([...this.checks, EACH_OPERATION_CHECK], this.history),
+      runCheck(PROGRESS_CHECK, { progress: this.progress }),
     ];
   }
-
-  private judge(name: string, rule: Rule): CheckResult {
-    const { history } = this;
-    if (!history.some(({ outcome }) => outcome === 'ok')) {
-      return unknown(name, 'no operation succeeded');
-    }
-    let found: ReturnType<Rule>;
-    try {
-      // `condition && 'cause'` is false where TypeScript does not look.
-      found = rule(history) || undefined;
-    } catch (error) {
-      return unknown(name, `the rule failed: ${messageOf(error)}`);
-    }
-    if (found === undefined) return valid(name);
-    const { cause, ops = [] } = typeof found === 'string' ? { cause: found } : found;
-    if (typeof cause !== 'string') {
-      return unknown(
-        name,
-        'the rule returned neither undefined, nor a sentence, nor { cause, ops }',
-      );
-    }
-    const first = history.find(({ index }) => index === ops[0]);
-    return {
-      name,
-      verdict: 'invalid',
-      cause,
-      ops,
-      ...(first === undefined ? {} : { atUs: first.completedAtUs }),
-    };
-  }
 }
 
-const NAME = 'progress.each-operation';
-/** Failures in a row that faults alone may cause. */
+function applyRule(findings: Findings, history: History, rule: Rule): number {
+  if (!history.some(({ outcome }) => outcome === 'ok')) {
+    findings.inconclusive('no operation succeeded');
+    return 0;
+  }
+  let found: ReturnType<Rule>;
+  try {
+    // In plain JavaScript, `condition && 'cause'` returns false.
+    found = rule(history) || undefined;
+  } catch (error) {
+    findings.inconclusive(`the rule failed: ${messageOf(error)}`);
+    return 0;
+  }
+  if (found === undefined) return history.length;
+  const { cause, ops = [] } = typeof found === 'string' ? { cause: found } : found;
+  if (typeof cause !== 'string') {
+    findings.inconclusive('the rule must return undefined, a string or { cause, ops }');
+    return 0;
+  }
+  const first = history.find(({ index }) => index === ops[0]);
+  findings.add(first?.completedAtUs ?? NO_TIME, cause, ops);
+  return history.length;
+}
+
+/** Consecutive failures that faults alone may cause. */
 const FAILURES_MAX = 10;
 
-/**
- * Whether each kind of operation succeeded at least once. One that never does leaves the rules
- * nothing to judge, often because its SQL has a mistake.
- */
-export function checkEachKind(history: readonly Op[]): CheckResult {
-  const kinds = new Map<string, Op[]>();
-  for (const op of history) entryOf(kinds, op.f, () => []).push(op);
-  for (const [f, ops] of kinds) {
-    if (ops.length < FAILURES_MAX || ops.some(({ outcome }) => outcome === 'ok')) continue;
-    const latest = ops.at(-1) as Op;
-    const cause = `no "${f}" succeeded in ${ops.length} attempts; the latest error was: ${latest.error}`;
-    return unknown(NAME, cause, [latest.index]);
-  }
-  return valid(NAME);
-}
+/** An operation that never succeeds leaves the rules nothing to check. Often its SQL is wrong. */
+export const EACH_OPERATION_CHECK: Check<History> = {
+  name: 'progress.each-operation',
+  rule: 'each operation of a user-defined case succeeds at least once',
+  unit: 'operation type',
+  run(findings, history) {
+    const kinds = new Map<string, Op[]>();
+    for (const op of history) entryOf(kinds, op.f, () => []).push(op);
+    for (const [f, ops] of kinds) {
+      if (ops.length < FAILURES_MAX || ops.some(({ outcome }) => outcome === 'ok')) continue;
+      const { index, error } = ops.at(-1) as Op;
+      const cause = `no "${f}" succeeded in ${ops.length} attempts; the latest error was: ${error}`;
+      findings.inconclusive(cause, [index]);
+      break;
+    }
+    return kinds.size;
+  },
+};

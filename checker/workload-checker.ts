@@ -1,5 +1,5 @@
-import { type CheckResult, guarded, type HistoryChecker, unknown, valid } from './checker.ts';
-import { runChecks } from './findings.ts';
+import { type Check, type Findings, runCheck } from './check.ts';
+import type { CheckResult, HistoryChecker } from './checker.ts';
 import type { Op } from './history.ts';
 import { isForbiddenBy, type ModelName } from './isolation/models.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
@@ -84,28 +84,30 @@ export class WorkloadChecker implements HistoryChecker {
   }
 
   conclude(): readonly CheckResult[] {
-    return [
-      guarded(this.name, () => this.judgeHistory()),
-      ...runChecks(PROGRESS_CHECK, { progress: this.progress }),
-    ];
+    const { name } = this;
+    const history: Check<undefined> = {
+      name,
+      rule: SHARED_RULES[name.slice(name.indexOf('.') + 1)] ?? '',
+      unit: 'operation',
+      run: (findings) => this.checkHistory(findings),
+    };
+    return [runCheck(history, undefined), runCheck(PROGRESS_CHECK, { progress: this.progress })];
   }
 
-  private judgeHistory(): CheckResult {
-    const { name } = this;
-    if (this.unreadable !== '') return unknown(name, this.unreadable);
-    const { anomalies, problem } = this.judge.conclude(true);
+  private checkHistory(findings: Findings): number {
+    if (this.unreadable !== '') {
+      findings.inconclusive(this.unreadable);
+      return 0;
+    }
+    const { anomalies, problem, succeeded } = this.judge.conclude(true);
     const forbidden = anomalies.filter((anomaly) => isForbiddenBy(this.model, anomaly.name));
     const [worst] = forbidden;
-    if (worst === undefined) return problem === '' ? valid(name) : unknown(name, this.why(problem));
-    const atUs = this.seenAtUs(worst);
-    const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
-    return {
-      name,
-      verdict: 'invalid',
-      cause: `${told(worst)} (${names.join(', ')})`,
-      ops: worst.witnesses.map(({ position }) => position),
-      ...(Number.isFinite(atUs) ? { atUs } : {}),
-    };
+    if (worst !== undefined) {
+      const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
+      const ops = worst.witnesses.map(({ position }) => position);
+      findings.add(this.seenAtUs(worst), `${told(worst)} (${names.join(', ')})`, ops);
+    } else if (problem !== '') findings.inconclusive(this.why(problem));
+    return succeeded;
   }
 
   /** Operations mostly prove nothing because they failed. */
@@ -128,6 +130,16 @@ export class WorkloadChecker implements HistoryChecker {
     return Math.abs(atUs);
   }
 }
+
+/** Rules of the checks that several cases share, by the last part of their names. */
+export const SHARED_RULES: Readonly<Record<string, string>> = {
+  isolation: 'the transactions show no anomaly that their isolation level forbids',
+  balances: 'every read of all accounts sums to the same total',
+  linearizable: 'all operations on a key fit one order that agrees with real time',
+  'one-order': 'all readers see the writes in the same order',
+  'never-back': 'a read never returns an older value than an earlier read did',
+  'in-order': 'a client that sees a write also sees all earlier writes',
+};
 
 /** Names of the checks of cases. */
 const CHECKED: Readonly<Partial<Record<WorkloadName, string>>> = {

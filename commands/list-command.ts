@@ -1,9 +1,8 @@
 import { CASES } from '../cases/index.ts';
-import { CHECK_RULES } from '../checker/check-rules.ts';
+import { CHECK_RULES, RUN_CHECKS } from '../checker/check-rules.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
 import { PROFILES } from '../cluster/shared/profiles.ts';
 import { NEMESES } from '../nemesis/index.ts';
-import { RUN_CHECKS } from '../runner/run/run-checks.ts';
 import { oneNamed } from '../runner/settings/suggest.ts';
 
 type Row = readonly [name: string, summary: string];

@@ -47,5 +47,5 @@ test('MariaDB keeps the contract of the ledger through kills and a pause', async
     true,
     true,
   ]);
-  expect(notChecked.join()).toContain('The inside of the servers');
+  expect(notChecked.join()).toContain('Server internals');
 });

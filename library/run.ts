@@ -41,6 +41,10 @@ export interface Checked {
   readonly cause: string;
   /** `index` of the operations that show it. */
   readonly ops: readonly number[];
+  /** Number of cases that it examined. A valid check with none was not exercised. */
+  readonly examined?: number;
+  /** Singular noun for one such case, such as `transfer`. */
+  readonly unit?: string;
 }
 
 /** The result of a run in memory. */

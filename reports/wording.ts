@@ -1,6 +1,6 @@
 import type { CheckResult, VerdictKind } from '../checker/checker.ts';
 import { groupBy } from './group-by.ts';
-import type { RunSummary } from './model/run-report.ts';
+import type { ReportedCheck, RunSummary } from './model/run-report.ts';
 import { span } from './virtual-time.ts';
 
 /** Verdict as a sign that reads without colour. */
@@ -39,9 +39,10 @@ export function hasWords(text: string, words: string): boolean {
     .every((word) => lower.includes(word));
 }
 
-/** `1 seed`, `1,234 seeds`: for words whose plural is regular. */
+/** `1 seed`, `1,234 seeds`, `2 breaches`: for nouns whose plural is regular. */
 export function counted(n: number, noun: string): string {
-  return `${count(n)} ${noun}${n === 1 ? '' : 's'}`;
+  if (n === 1) return `1 ${noun}`;
+  return `${count(n)} ${noun}${/(ch|sh|s|x)$/.test(noun) ? 'es' : 's'}`;
 }
 
 /** Bytes in binary units with at most one decimal: `1.3 GiB`. */
@@ -91,7 +92,7 @@ export interface CheckLine extends Pick<CheckResult, 'verdict' | 'cause' | 'atUs
  * Checks that did not hold, the invalid first. Those that one reason kept from running are one
  * line; where the run ended too early, that is the reason of all.
  */
-export function failedLines(checks: readonly CheckResult[]): CheckLine[] {
+export function failedLines(checks: readonly ReportedCheck[]): CheckLine[] {
   const lines: CheckLine[] = checks
     .filter(({ verdict }) => verdict === 'invalid')
     .map(({ name, ...check }) => ({ ...check, names: [name] }));

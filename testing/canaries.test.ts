@@ -19,6 +19,7 @@ const HOT: Settings = {
   concurrency: 20,
   runTimeUs: 0.6 * SECOND_US,
   nemeses: [],
+  quotaProbe: 'off',
 };
 
 /** One store, killed under full load for longer than a commit is retried. */
@@ -29,6 +30,7 @@ const KILLED: Settings = {
   concurrency: 6,
   runTimeUs: 95.3 * SECOND_US,
   nemeses: [],
+  quotaProbe: 'off',
   tidb: 1,
   tikv: 1,
   pd: 1,

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
-import { valid } from '../checker/checker.ts';
 import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
 import { BareSurface } from './bare-surface.ts';
+import { valid } from './check-results.ts';
 
 const SECOND_US = 1_000_000;
 
@@ -16,6 +16,7 @@ export const NOTHING_KNOWN: Truth = {
   undecided: () => new Set(),
   oldestLock: () => undefined,
   unanswered: () => new Set(),
+  commitsOrdered: () => 0,
   misorder: () => undefined,
   stranded: () => undefined,
   tables: () => [],

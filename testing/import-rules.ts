@@ -53,7 +53,12 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   checker: {
     from: CHECKER,
     may: [],
-    mayKnow: ['^cluster/tidb/index\\.ts$', '^cluster/inspect/', '^cluster/shared/columns/'],
+    mayKnow: [
+      '^cluster/tidb/index\\.ts$',
+      '^cluster/inspect/',
+      '^cluster/shared/columns/',
+      '^nemesis/fault\\.ts$',
+    ],
   },
   cases: {
     from: CASES,
@@ -64,7 +69,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   reports: {
     from: REPORTS,
     may: ['^(?!\\w+/)', 'node_modules/', '^nemesis/fault-kinds\\.ts$'],
-    mayKnow: [RUNNER, COMMANDS, CHECKER, NEMESIS],
+    mayKnow: [RUNNER, COMMANDS, CHECKER, NEMESIS, CLUSTER],
   },
 };
 
@@ -131,7 +136,7 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   {
     name: 'only-tests-import-testing',
     severity: 'error',
-    from: { pathNot: [TESTS, '^tools/manual/'] },
+    from: { pathNot: [TESTS, '^tools/manual/', '^vitest\\.config\\.ts$'] },
     to: { path: '^testing/' },
   },
   {

@@ -36,6 +36,8 @@ export interface LedgerOptions {
   readonly thinkUs: number;
   /** Queries of the three readers that run beside the workers; undefined: there are no readers. */
   readonly memoryMix: MemoryMix | undefined;
+  /** Whether the quota probe runs. The runner chooses the default by the TiDB version. */
+  readonly quotaProbe: 'on' | 'off';
   /**
    * `first`: all connect to TiDB node 0, as in tipocket, where one server carries the whole load.
    * `spread`: client i starts at node i, and goes to the next one when it loses its connection.
@@ -58,6 +60,7 @@ export const LEDGER_DEFAULTS: LedgerOptions = {
   transfersPerSecond: undefined,
   thinkUs: 0,
   memoryMix: undefined,
+  quotaProbe: 'off',
   connect: 'spread',
   livenessBoundUs: 120 * SECOND_US,
   verificationBoundUs: 900 * SECOND_US,
@@ -76,6 +79,7 @@ export function ledgerSettings(options: LedgerOptions): readonly (readonly [stri
     ['transfers-per-second', rate === undefined ? 'unpaced' : String(rate)],
     ['think-time', `${options.thinkUs / SECOND_US}s`],
     ['memory-mix', memoryMix === undefined ? 'none' : formatMemoryMix(memoryMix)],
+    ['quota-probe', options.quotaProbe],
     ['connect', options.connect],
     ['liveness-bound', `${options.livenessBoundUs / SECOND_US}s`],
     ['verification-bound', `${options.verificationBoundUs / SECOND_US}s`],

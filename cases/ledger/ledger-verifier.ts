@@ -5,9 +5,9 @@ import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
 import { SECOND_US } from '../pacing.ts';
 import type { LedgerOptions } from './ledger-options.ts';
-import { isDenial } from './ledger-reader.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY, verifyPart } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';
+import { isCancellation } from './session-quota.ts';
 
 /** After the load, before it is looked back on: PD's time is a little behind. */
 const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
@@ -75,7 +75,7 @@ export class LedgerVerifier extends CaseClient {
       this.latestUs = (this.answeredAtUs - fromUs) / parts;
     }
     // Statements that read the past share no snapshot.
-    this.denied = this.options.verifyFrom !== 'stale' && isDenial(failed?.thrown);
+    this.denied = this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown);
     if (this.denied && parts === this.parts) this.parts = Math.min(MOST_PARTS, 2 * parts);
     return failed === undefined;
   }

@@ -11,8 +11,8 @@ import {
   parseMemoryMix,
 } from '../index.ts';
 import { LedgerCase } from './ledger.ts';
-import { answerDigest } from './ledger-reader.ts';
-import { drawKind, READ_QUERIES } from './memory-mix.ts';
+import { drawKind, READ_QUERIES, WHOLE_TABLE } from './memory-mix.ts';
+import { resultDigest } from './result-digest.ts';
 
 const SECOND_US = 1_000_000;
 const SMALL: LedgerOptions = { ...LEDGER_DEFAULTS, accounts: 250, concurrency: 3 };
@@ -290,9 +290,9 @@ describe('the ledger readers', () => {
     expect(own.slice(first - 1, first + 5)).toEqual([
       'BEGIN',
       expect.stringMatching(/^SET tidb_mem_quota_query = \d+$/),
-      READ_QUERIES.join,
+      READ_QUERIES.join(WHOLE_TABLE),
       'SET tidb_mem_quota_query = -1',
-      READ_QUERIES.join,
+      READ_QUERIES.join(WHOLE_TABLE),
       'ROLLBACK',
     ]);
     // None goes on under the quota of the one before.
@@ -311,7 +311,9 @@ describe('the ledger readers', () => {
       const [, quota] = /quota_query = (-?\d+)/.exec(sql) ?? [];
       if (quota !== undefined) quotas.set(session, Number(quota));
       const held = quotas.get(session) ?? 0;
-      return sql === READ_QUERIES.join && held >= 0 && held < 2 ** 25 ? denied : calm(sql);
+      return sql === READ_QUERIES.join(WHOLE_TABLE) && held >= 0 && held < 2 ** 25
+        ? denied
+        : calm(sql);
     });
     const readings = ops.filter(({ f, outcome }) => f === 'reading' && outcome === 'ok');
     expect(readings.map(({ value }) => value)).toEqual([
@@ -323,7 +325,7 @@ describe('the ledger readers', () => {
 
   it('that are never answered make no progress', async () => {
     const { ops } = await runLedger(mixed, (sql) =>
-      sql === READ_QUERIES.join ? 'silence' : calm(sql),
+      sql === READ_QUERIES.join(WHOLE_TABLE) ? 'silence' : calm(sql),
     );
     const stuck = ops.filter(({ f, outcome }) => f === 'progress' && outcome === 'fail');
     expect(stuck.map(({ value }) => (value as ProgressValue).client).sort()).toEqual([
@@ -358,11 +360,11 @@ describe('a mix of readings', () => {
 describe('an answer', () => {
   it('is shown when it is short, and told by its hash when it is long', () => {
     const sum = { kind: 'decimal', unscaled: 70n, scale: 1 } as const;
-    expect(answerDigest([[7, 'a', null, sum]])).toBe("(7, 'a', NULL, 7)");
+    expect(resultDigest([[7, 'a', null, sum]])).toBe("(7, 'a', NULL, 7)");
     const rows = [1, 2, 3, 4, 5].map((n) => [n]);
-    expect(answerDigest(rows)).toMatch(/^5 rows, [0-9a-f]{16}$/);
-    expect(answerDigest(rows)).not.toBe(answerDigest(rows.toReversed()));
-    expect(answerDigest(rows)).toBe(answerDigest([1n, 2n, 3n, 4n, 5n].map((n) => [n])));
+    expect(resultDigest(rows)).toMatch(/^5 rows, [0-9a-f]{16}$/);
+    expect(resultDigest(rows)).not.toBe(resultDigest(rows.toReversed()));
+    expect(resultDigest(rows)).toBe(resultDigest([1n, 2n, 3n, 4n, 5n].map((n) => [n])));
   });
 });
 

@@ -1,27 +1,33 @@
+/** An item of a FROM clause that yields rows of the ledger, under an alias if one is given. */
+export type RowSource = (alias?: string) => string;
+
+export const WHOLE_TABLE: RowSource = (alias) =>
+  alias === undefined ? 'ledger_accounts' : `ledger_accounts ${alias}`;
+
 /**
- * Queries of the ledger's readers. Each makes one kind of operator hold many rows, so that each
- * kind of degradation has something to do. All but `sort` answer with one row, however large the
- * table.
+ * Queries of the readers and the quota probe. Each makes one kind of operator hold many rows, so
+ * that each kind of spill is exercised. All but `sort` return one row.
  *
- * | kind | held in memory | may be written to disk |
+ * | kind | held in memory | can spill |
  * |---|---|---|
  * | `sort` | the rows, sorted | the rows |
- * | `join` | the rows of one side, and a hash table | the rows |
+ * | `join` | the rows of the build side, and a hash table | the rows |
  * | `aggregate` | the groups | the groups |
  * | `distinct` | the distinct values within a group | nothing |
  */
 export const READ_QUERIES = {
-  sort:
-    'SELECT balance, posting_group_id, account_id FROM ledger_accounts ' +
+  sort: (rows: RowSource) =>
+    `SELECT balance, posting_group_id, account_id FROM ${rows()} ` +
     'ORDER BY balance, posting_group_id, account_id',
-  join:
+  join: (rows: RowSource) =>
     'SELECT /*+ HASH_JOIN(a, b) */ COUNT(*), SUM(a.balance - b.balance), SUM(b.causality_id) ' +
-    'FROM ledger_accounts a JOIN ledger_accounts b ON a.posting_group_id = b.posting_group_id',
-  aggregate:
+    `FROM ${rows('a')} JOIN ${rows('b')} ON a.posting_group_id = b.posting_group_id`,
+  aggregate: (rows: RowSource) =>
     'SELECT COUNT(*), SUM(g.rows_of), SUM(g.total), SUM(g.id) FROM ' +
     '(SELECT /*+ HASH_AGG() */ posting_group_id, COUNT(*) rows_of, SUM(amount) total, ' +
-    'MAX(posting_group_id) id FROM ledger_accounts GROUP BY posting_group_id) g',
-  distinct: 'SELECT COUNT(DISTINCT posting_group_id), COUNT(DISTINCT balance) FROM ledger_accounts',
+    `MAX(posting_group_id) id FROM ${rows()} GROUP BY posting_group_id) g`,
+  distinct: (rows: RowSource) =>
+    `SELECT COUNT(DISTINCT posting_group_id), COUNT(DISTINCT balance) FROM ${rows()}`,
 } as const;
 
 export type ReadKind = keyof typeof READ_QUERIES;

@@ -1,6 +1,5 @@
-import type { Findings } from '../findings.ts';
+import type { Findings } from '../check.ts';
 import type { Op } from '../history.ts';
-import { amount } from '../quota/quota-evidence.ts';
 import { formatVirtualTime } from '../virtual-time.ts';
 import type { LedgerEvidence } from './ledger-evidence.ts';
 import type { LedgerLog } from './ledger-log.ts';
@@ -10,13 +9,14 @@ import { INDEX_MISMATCH, type VerifyValue } from './ledger-ops.ts';
 const OPS_SHOWN = 5;
 
 /** Every verification that was answered gave 0. */
-export function checkTotalZero(findings: Findings, { verifications }: LedgerLog): void {
+export function checkTotalZero(findings: Findings, { verifications }: LedgerLog): number {
   if (!verifications.some((op) => isOk(op) && op.value)) neverAnswered(findings, verifications);
   for (const { index, value, completedAtUs } of verifications.filter(isOk)) {
     if (!value || value.total === '0') continue;
     const text = `the balances of all accounts summed to ${value.total ?? 'NULL'} instead of 0`;
     findings.add(completedAtUs, `${text} (verification #${index})${secondOpinion(value)}`, [index]);
   }
+  return verifications.filter(isOk).length;
 }
 
 function neverAnswered(findings: Findings, verifications: readonly Op[]): void {
@@ -26,7 +26,7 @@ function neverAnswered(findings: Findings, verifications: readonly Op[]): void {
 function unanswered(findings: Findings, text: string, failed: readonly Op[]): void {
   const ops = failed.slice(0, OPS_SHOWN).map(({ index }) => index);
   const error = failed.at(-1)?.error;
-  findings.cannotTell(error ? `${text}; the latest error was: ${error}` : text, ops);
+  findings.inconclusive(error ? `${text}; the latest error was: ${error}` : text, ops);
 }
 
 function isOk({ outcome }: Op): boolean {
@@ -47,14 +47,15 @@ function secondOpinion({ total, scanTotal }: VerifyValue): string {
 }
 
 /** The last balances of the final read sum to 0, added up here and not by the database. */
-export function checkFinalTotal(findings: Findings, evidence: LedgerEvidence): void {
+export function checkFinalTotal(findings: Findings, evidence: LedgerEvidence): number {
   const total = totalOfLast(evidence);
-  if (total === 0) return;
+  if (total === 0) return evidence.table.accounts;
   const last = evidence.log.verifications.findLast(isOk);
   const text =
     `the balances of all accounts sum to ${total} instead of 0 at the end; ` +
     `the last verification had found ${last?.value?.total ?? 'nothing'}`;
   findings.add(evidence.log.endUs, text, last && [last.index]);
+  return evidence.table.accounts;
 }
 
 /** As the verification's query means it: every row that has its account's largest id counts. */
@@ -77,7 +78,7 @@ function totalOfLast({ table, order, starts }: LedgerEvidence): number {
  * One that cannot run is no evidence of health, but none of damage either: starvation is
  * `unknown`.
  */
-export function checkVerificationRate(findings: Findings, log: LedgerLog): void {
+export function checkVerificationRate(findings: Findings, log: LedgerLog): number {
   const { verifications, contract, endUs } = log;
   const boundUs = contract.verificationBoundUs;
   let lastOkUs = verifications[0]?.invokedAtUs ?? 0;
@@ -92,62 +93,28 @@ export function checkVerificationRate(findings: Findings, log: LedgerLog): void 
   const inParts = verifications.filter(({ value }) => value?.parts !== undefined).length;
   const why = 'since the whole query was cancelled for its memory';
   if (inParts > 0) findings.note = `${inParts} of ${verifications.length} asked in parts, ${why}`;
-  if (verifications.length === 0) findings.cannotTell('no verification was ever asked for');
+  if (verifications.length === 0) findings.inconclusive('no verification was ever asked for');
   else if (!verifications.some(isOk)) neverAnswered(findings, verifications);
   else if (endUs - lastOkUs > boundUs) {
     const span = `${boundUs / 1_000_000} s from ${formatVirtualTime(lastOkUs)} on`;
     unanswered(findings, `no verification succeeded for more than ${span}`, failed);
   }
+  return verifications.length;
 }
 
 /** ADMIN CHECK TABLE, asked at the end, found no difference between indexes and rows. */
-export function checkIndexMatchesRecord(findings: Findings, log: LedgerLog): void {
+export function checkIndexMatchesRecord(findings: Findings, log: LedgerLog): number {
   const last = log.adminChecks.at(-1);
-  if (last === undefined) findings.cannotTell('ADMIN CHECK TABLE was not run');
-  if (last === undefined || isOk(last)) return;
+  if (last === undefined) {
+    findings.inconclusive('ADMIN CHECK TABLE was not run');
+    return 0;
+  }
+  if (isOk(last)) return 1;
   const { index, error = '', completedAtUs: atUs } = last;
   if (INDEX_MISMATCH.test(error)) {
     findings.add(atUs, `ADMIN CHECK TABLE found indexes and rows to differ: ${error}`, [index]);
-  } else findings.cannotTell(`ADMIN CHECK TABLE could not run: ${error}`, [index]);
-}
-
-/**
- * A query that was answered under a quota answered as it does without one, at the same snapshot:
- * slowing it down, writing rows to disk and reading them back must not change the rows.
- */
-export function checkSameAnswer(findings: Findings, { readings }: LedgerLog): void {
-  let compared = 0;
-  for (const { index, outcome, value, completedAtUs } of readings) {
-    const { kind = '?', quota = null, answer, unlimited } = value ?? {};
-    if (outcome !== 'ok' || answer === undefined || unlimited === undefined) continue;
-    compared++;
-    if (answer === unlimited) continue;
-    const under = quota === null ? 'a memory quota' : `a memory quota of ${amount(quota)}`;
-    const text = `with ${under} the ${kind} query returned ${comparison(answer, unlimited)}`;
-    findings.add(completedAtUs, `${text} (reading #${index})`, [index]);
+    return 1;
   }
-  const all = `of ${readings.length} readings`;
-  if (compared > 0) findings.note = `${compared} ${all} were answered and compared`;
-  else if (readings.length === 0) findings.cannotTell('the run ended before the first reading');
-  else findings.cannotTell(`none ${all} was answered: ${readings.at(-1)?.error ?? ''}`);
-}
-
-/** The first value that differs. Of a long answer only the number of rows and a hash is known. */
-function comparison(answer: string, right: string): string {
-  const [rows = answer] = answer.split(',');
-  const [due = right] = right.split(',');
-  if (!answer.startsWith('(')) {
-    return rows === due
-      ? `${rows} that differ from those without it`
-      : `${rows} instead of ${due.replace(' rows', '')}`;
-  }
-  const found = valuesOf(answer);
-  const values = valuesOf(right);
-  const at = found.findIndex((value, i) => value !== values[i]);
-  return `${found[at] ?? 'less'} instead of ${values[at] ?? right}`;
-}
-
-/** `(7, 'a') (8, 'b')` → `7`, `'a'`, `8`, `'b'`. */
-function valuesOf(rows: string): string[] {
-  return rows.split(/[(), ]+/).filter((value) => value !== '');
+  findings.inconclusive(`ADMIN CHECK TABLE could not run: ${error}`, [index]);
+  return 0;
 }

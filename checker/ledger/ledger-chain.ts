@@ -1,10 +1,10 @@
-import type { Findings } from '../findings.ts';
+import type { Findings } from '../check.ts';
 import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';
 import type { LedgerEvidence } from './ledger-evidence.ts';
 
 /** No account has a causality id twice: two postings would have appended to the same row. */
-export function checkCausalityUnique(findings: Findings, evidence: LedgerEvidence): void {
+export function checkCausalityUnique(findings: Findings, evidence: LedgerEvidence): number {
   const { table, order, postings } = evidence;
   for (let i = 1; i < order.length; i++) {
     const before = order[i - 1] as number;
@@ -24,6 +24,7 @@ export function checkCausalityUnique(findings: Findings, evidence: LedgerEvidenc
     const atUs = times.findLast(Number.isFinite) ?? Number.POSITIVE_INFINITY;
     findings.add(atUs, text, evidence.opsOfRows(rows), () => excerptAround(evidence, rows));
   }
+  return table.length;
 }
 
 function accountOf({ table }: LedgerEvidence, row: number): string {
@@ -31,7 +32,7 @@ function accountOf({ table }: LedgerEvidence, row: number): string {
 }
 
 /** Every account's causality ids run from 0 without a gap. */
-export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvidence): void {
+export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvidence): number {
   const { table, order, starts } = evidence;
   for (let code = 1; code < table.codes; code++) {
     const begin = starts[code] as number;
@@ -55,6 +56,7 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
       findings.add(evidence.timeOfRow(row), text, ops, () => excerptAround(evidence, [row]));
     }
   }
+  return table.length;
 }
 
 /**
@@ -62,7 +64,7 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
  * an id occurs twice either row will do as the one before; where it is missing there is nothing
  * to compare: other checks speak of that.
  */
-export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence): void {
+export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence): number {
   const { table, order } = evidence;
   let tiesFrom = 0;
   let tiesUntil = 0;
@@ -86,6 +88,7 @@ export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence):
     const ops = evidence.opsOfRows(link === undefined ? [row] : [link, row]);
     findings.add(evidence.timeOfRow(row), text, ops, () => excerptAround(evidence, [row]));
   }
+  return table.length;
 }
 
 /** Whether a row continues one of the rows `order[from..until)`, its possible predecessors. */

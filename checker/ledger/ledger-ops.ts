@@ -11,6 +11,7 @@
  * | `admin-check` | ok, fail | none: ADMIN CHECK TABLE |
  * | `read` | ok, fail | {@link ReadValue}: a slice of the whole table, all slices of one snapshot |
  * | `reading` | ok, fail | {@link ReadingValue}: one query twice, under a quota and without one |
+ * | `probe` | ok, fail | {@link ProbeValue}: one step of the quota probe |
  */
 
 /** Names of the ledger's operations. */
@@ -22,6 +23,7 @@ export const LEDGER_F = {
   adminCheck: 'admin-check',
   read: 'read',
   reading: 'reading',
+  probe: 'probe',
 } as const;
 
 /** Accounts `from` to `until` (exclusive) were given their first row. */
@@ -74,6 +76,14 @@ export interface ReadingValue {
   readonly answer?: string;
   /** The answer without a quota. */
   readonly unlimited?: string;
+}
+
+/** One query of the quota probe, under a quota below the memory that it needs. */
+export interface ProbeValue extends ReadingValue {
+  /** Peak bytes on disk, by the server's statement summary; absent if that has no entry. */
+  readonly diskBytes?: number;
+  /** State of the session after a cancellation; absent if that could not be determined. */
+  readonly transaction?: 'open' | 'ended';
 }
 
 /** Client name of the verifier in {@link ProgressValue}. */

@@ -1,4 +1,4 @@
-import type { Findings } from '../findings.ts';
+import type { Findings } from '../check.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { excerptAround, excerptWithout } from './chain-excerpt.ts';
 import type { LedgerEvidence } from './ledger-evidence.ts';
@@ -7,7 +7,7 @@ import type { LedgerEvidence } from './ledger-evidence.ts';
  * Every posting group has exactly two rows, of two accounts, that cancel. Only a loader's row
  * stands alone, with amount 0 and causality id 0.
  */
-export function checkPostingPairs(findings: Findings, evidence: LedgerEvidence): void {
+export function checkPostingPairs(findings: Findings, evidence: LedgerEvidence): number {
   const { groups, firstRow, secondRow, rowCount } = evidence;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
@@ -19,6 +19,7 @@ export function checkPostingPairs(findings: Findings, evidence: LedgerEvidence):
     const ops = evidence.opsOfRows([first]);
     findings.add(evidence.timeOfRow(first), text, ops, () => excerptAround(evidence, [first]));
   }
+  return groups.count;
 }
 
 function unpaired(author: string, count: number): string {
@@ -28,10 +29,12 @@ function unpaired(author: string, count: number): string {
 }
 
 /** Every acknowledged posting is visible, with just the rows that were asked for. */
-export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence): void {
+export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence): number {
   const { postings } = evidence;
+  let acknowledged = 0;
   for (let posting = 0; posting < postings.length; posting++) {
     if (postings.outcome.at(posting) !== OK) continue;
+    acknowledged++;
     const group = evidence.groupOfPosting[posting] as number;
     if (group >= 0 && evidence.rowCount[group] === 2 && asAsked(evidence, posting, group)) continue;
     const absent = group < 0;
@@ -45,10 +48,11 @@ export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence):
       absent ? excerptWithout(evidence, posting) : excerptAround(evidence, [first]),
     );
   }
+  return acknowledged;
 }
 
 /** Every visible posting was asked for, as it is, by one that was not answered with a failure. */
-export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): void {
+export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): number {
   const { postings, groups, firstRow, rowCount, postingOfGroup } = evidence;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
@@ -69,6 +73,7 @@ export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): vo
       findings.add(postings.completedAtUs.at(posting), text, [op], chain);
     }
   }
+  return groups.count;
 }
 
 function isLoaderRow(evidence: LedgerEvidence, row: number): boolean {

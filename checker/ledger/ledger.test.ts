@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { judgeScript } from '../../testing/ledger-notation.ts';
-import { ruleOfCheck } from '../check-rules.ts';
-import { ALL_LEDGER_CHECKS, LEDGER_CHECKS } from './ledger.ts';
+import { LEDGER_CHECKS } from './ledger.ts';
 
 /** Two accounts, three postings, everything asked and answered as it should be. */
 const SOUND = `
@@ -105,7 +104,7 @@ const UNSURE: readonly (readonly [string, string, RegExp])[] = [
 describe('the ledger contract', () => {
   it('finds nothing wrong with a sound history', () => {
     const results = judgeScript(2, SOUND);
-    expect([...results.keys()]).toEqual(LEDGER_CHECKS);
+    expect([...results.keys()]).toEqual(LEDGER_CHECKS.map(({ name }) => name));
     expect([...results.values()].filter((result) => result.verdict !== 'valid')).toEqual([]);
   });
 
@@ -134,7 +133,10 @@ describe('the ledger contract', () => {
   });
 
   it('says unknown to everything when there is nothing to check', () => {
-    for (const result of judgeScript(2, 'no table').values()) {
+    const results = judgeScript(2, 'no table');
+    // Only readers and the quota probe give this check anything to examine.
+    const required = [...results.values()].filter(({ name }) => name !== 'ledger.same-answer');
+    for (const result of required) {
       expect(result).toMatchObject({ verdict: 'unknown' });
       expect(result.cause).not.toBe('');
     }
@@ -162,10 +164,6 @@ describe('the ledger contract', () => {
       op: 8,
       state: 'missing',
     });
-  });
-
-  it('has a rule of one line for each check', () => {
-    expect(ALL_LEDGER_CHECKS.filter((name) => ruleOfCheck(name) === undefined)).toEqual([]);
   });
 
   it('speaks of the earliest violation and counts the others', () => {

@@ -1,10 +1,12 @@
 import type { ActionEvent, PickEvent, StatementEvent } from '../../cluster/tidb/index.ts';
-import type { Findings } from '../findings.ts';
+import type { Findings } from '../check.ts';
 import {
   amount,
   atLeast,
   blame,
+  cancelsWithoutPanic,
   type Episodes,
+  isBreach,
   nameOf,
   type QuotaEvidence,
   shortSql,
@@ -47,11 +49,12 @@ export const NO_SPACE: ReadonlySet<string> = new Set([
  * A cancelled statement fails, with the error of its version, which names its connection; and the
  * transaction it ran in is as open as before, for the client to decide.
  */
-export function checkCleanCancel(findings: Findings, { statements, version }: Episodes): void {
-  for (const statement of statements) {
-    if (statement.cancel === undefined) continue;
+export function checkCleanCancel(findings: Findings, { statements, version }: Episodes): number {
+  const cancelled = statements.filter(({ cancel }) => cancel !== undefined);
+  for (const statement of cancelled) {
     blame(findings, statement, statement.endedUs, uncleanliness(statement, version));
   }
+  return cancelled.length;
 }
 
 /**
@@ -68,7 +71,7 @@ export function uncleanliness(statement: StatementEvent, version: string): strin
     return 'cancelled, and its transaction was ended with it';
   }
   const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
-  const expected = atLeast(version, [7, 6]) ? typed : [OLD];
+  const expected = cancelsWithoutPanic(version) ? typed : [OLD];
   if (OTHERS.has(errorCode) || NO_SPACE.has(errorText)) return '';
   const told = `cancelled with error ${errorCode}`;
   const text = expected.find(({ code }) => code === errorCode)?.text;
@@ -91,7 +94,7 @@ const LEAST_AGGREGATION = 5;
  * passed over; and a cancelled statement is not slowed down any more. HashAgg spills at a limit of
  * its own, at any time. As long as the quota is exceeded some action is at work.
  */
-export function checkOrder(findings: Findings, { statements }: Episodes): void {
+export function checkOrder(findings: Findings, { statements }: Episodes): number {
   for (const statement of statements) {
     if (statement.neglects > 0) {
       const text = `over its quota, and no action did anything: ${shortSql(statement.sql)}`;
@@ -103,6 +106,7 @@ export function checkOrder(findings: Findings, { statements }: Episodes): void {
       if (action.action === 'cancel') cancelled = true;
     }
   }
+  return statements.filter(isBreach).length;
 }
 
 function disorder(event: ActionEvent, cancelled: boolean): string {
@@ -129,12 +133,16 @@ function disorder(event: ActionEvent, cancelled: boolean): string {
  * have spilled: one that leaps over both limits, or that makes the aggregation large enough to be
  * worth it. Small quotas are within the reach of a leap: a chunk of rows, a map that doubles.
  */
-export function checkNoNeedlessCancel(findings: Findings, { statements, version }: Episodes): void {
+export function checkNoNeedlessCancel(
+  findings: Findings,
+  { statements, version }: Episodes,
+): number {
   const hardFirst = atLeast(version, [6, 4]);
   for (const { cancel, sql } of statements) {
     const needless = cancel && needlessness(cancel, hardFirst);
     if (needless) blame(findings, cancel, cancel.atUs, `cancelled ${needless}: ${shortSql(sql)}`);
   }
+  return statements.filter(({ cancel }) => cancel !== undefined).length;
 }
 
 /** Whether HashAgg was asked to spill before the quota was exceeded, and could have. */
@@ -165,7 +173,7 @@ const GIVE_UP_US = 60_000_000;
  * A node that holds more than `tidb_server_memory_limit` ends sessions, one at a time, until it
  * does not: the largest that may be ended each time, which does not go on growing and is told why.
  */
-export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): void {
+export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): number {
   const { statements, picks, neglects, version } = evidence;
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const previous = new Map<string, PickEvent>();
@@ -189,6 +197,7 @@ export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): v
     const seconds = ((untilUs - fromUs) / 1_000_000).toFixed(1);
     findings.add(fromUs, `${node}: ${held}, and for ${seconds} s no session was ended for it`);
   }
+  return picks.length + neglects.length;
 }
 
 /** Defects in the choice of a victim. */
@@ -217,7 +226,7 @@ function wrongEnd(pick: PickEvent, victim: StatementEvent | undefined, version: 
   }
   if (victim.errorCode !== undefined || victim.errorText !== undefined) {
     wrong.push(uncleanliness(victim, version));
-  } else if (victim.grewPicked && atLeast(version, [7, 6])) {
+  } else if (victim.grewPicked && cancelsWithoutPanic(version)) {
     // One that did not grow any more ends as if nothing had happened.
     wrong.push('grew after the server limit had picked it, and was answered');
   }

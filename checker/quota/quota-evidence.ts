@@ -5,8 +5,8 @@ import type {
   StatementEvent,
   UnattendedEvent,
 } from '../../cluster/tidb/index.ts';
+import type { Findings } from '../check.ts';
 import { entryOf } from '../entry-of.ts';
-import type { Findings } from '../findings.ts';
 
 /**
  * The memory of a run's statements, as the TiDB nodes reported it at the time; plain data here.
@@ -56,10 +56,20 @@ export function episodesOf(evidence: QuotaEvidence): Episodes {
   return { ...evidence, statements };
 }
 
+/** Whether a statement reached its quota, or triggered an action at its soft or server limit. */
+export function isBreach({ quota, maxConsumed, actions, picked }: StatementEvent): boolean {
+  return actions > 0 || picked || (quota > 0 && maxConsumed >= quota);
+}
+
 /** Whether a version such as `v6.5.0` is another one or later. */
 export function atLeast(version: string, [major, minor]: readonly [number, number]): boolean {
   const [own = 0, ownMinor = 0] = (/\d+\.\d+/.exec(version)?.[0] ?? '').split('.').map(Number);
   return own > major || (own === major && ownMinor >= minor);
+}
+
+/** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
+export function cancelsWithoutPanic(version: string): boolean {
+  return atLeast(version, [7, 6]);
 }
 
 /**

@@ -25,6 +25,7 @@ function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
     endedUs: 9_000_000,
     sql: '\nselect sum(balance)\n  from t',
     maxConsumed: 17 * MIB,
+    heldBefore: 0,
     quota: QUOTA,
     errorCode: 1105,
     errorText: OLD_TEXT,
@@ -98,13 +99,15 @@ function said(name: string, changes: Partial<QuotaEvidence>): string {
 describe('the contract of a quota', () => {
   it('is kept by a statement that gives way step by step and is cancelled cleanly', () => {
     expect(results({}).map(({ verdict }) => verdict)).toEqual(Array(8).fill('valid'));
-    expect(results({})[0]?.note).toBe('1 of 40 statements that held memory came over');
+    expect(results({})[0]).toMatchObject({ examined: 1, unit: 'quota breach' });
   });
 
-  it('is kept, with a note, where no statement comes over its quota', () => {
+  it('is exercised only for leaks where no statement exceeds its quota', () => {
     const found = results({ actions: [], statements: [] });
     expect(found.map(({ verdict }) => verdict)).toEqual(Array(8).fill('valid'));
-    expect(found[0]?.note).toBe('none of 40 statements that held memory came over its quota');
+    expect(found.filter(({ examined }) => examined > 0)).toMatchObject([
+      { name: 'quota.no-leak', examined: 40 },
+    ]);
   });
 
   it('is unknown where no statement was measured', () => {
@@ -203,7 +206,7 @@ describe('overshoot', () => {
     const statements = [statement({ maxConsumed: 99 * MIB })];
     expect(said('overshoot', { statements })).toBe('valid');
     const result = results({ statements }).find(({ name }) => name === 'quota.overshoot');
-    expect(result?.note).toMatch(/^not judged: 1 statements/);
+    expect(result?.note).toMatch(/^1 statement not checked/);
   });
 
   it('may not be a byte more', () => {

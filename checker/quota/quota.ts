@@ -1,25 +1,11 @@
 /**
- * The contract of a memory quota, judged by the reports of TiDB nodes on their statements.
- *
- * | check | rule |
- * |---|---|
- * | `quota.no-panic` | a quota ends a worker by an error that says so, and loses no connection |
- * | `quota.order` | gentler actions are exhausted before harsher ones, tokens go one by one |
- * | `quota.overshoot` | the quota is exceeded by no more than the work already under way |
- * | `quota.clean-cancel` | a cancelled statement ends with the right error, its transaction open |
- * | `quota.no-leak` | a statement charges all that it holds, and leaves no file and no request |
- * | `quota.no-needless-cancel` | no statement is cancelled that spilling could have saved |
- * | `quota.tmp-storage` | no statement writes on once its node's files have come to their quota |
- * | `quota.server-limit` | a node above its limit ends the largest session, one at a time |
- *
- * A run in which no statement comes over its quota has nothing to show of most of it. It is valid
- * all the same, and says so in a note: each statement was measured, and none exceeded its quota.
- * Only where no statement was measured at all nothing can be said.
+ * The contract of a memory quota, checked against the reports of the simulated TiDB nodes on their
+ * statements. `client-view.ts` checks the part of it that is visible on real servers.
  */
 
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
+import { type Check, type CheckInfo, type Findings, runChecks } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
-import { type Findings, runChecks } from '../findings.ts';
 import {
   checkCleanCancel,
   checkNoNeedlessCancel,
@@ -32,33 +18,69 @@ import {
   blame,
   type Episodes,
   episodesOf,
+  isBreach,
   type QuotaEvidence,
   shortSql,
   unstoppable,
 } from './quota-evidence.ts';
 
-const CHECKS = {
-  'quota.no-panic': checkNoPanic,
-  'quota.order': checkOrder,
-  'quota.overshoot': checkOvershoot,
-  'quota.clean-cancel': checkCleanCancel,
-  'quota.no-leak': checkNoLeak,
-  'quota.no-needless-cancel': checkNoNeedlessCancel,
-  'quota.tmp-storage': checkTmpStorage,
-  'quota.server-limit': checkServerLimit,
+export const NO_PANIC: CheckInfo = {
+  name: 'quota.no-panic',
+  rule: 'a memory quota ends a statement with an error, not with a panic or a lost session',
+  unit: 'quota breach',
 };
 
-/** Judges all rules, in the order of the table above. Never throws. */
+export const CLEAN_CANCEL: CheckInfo = {
+  name: 'quota.clean-cancel',
+  rule: 'a cancelled statement returns the right error and keeps its transaction open',
+  unit: 'cancellation',
+};
+
+export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
+  { ...NO_PANIC, run: checkNoPanic },
+  {
+    name: 'quota.order',
+    rule: 'a statement is throttled, then spills to disk, and only then is cancelled',
+    unit: 'quota breach',
+    run: checkOrder,
+  },
+  {
+    name: 'quota.overshoot',
+    rule: 'a statement exceeds its quota by no more than the work already in flight',
+    unit: 'quota breach',
+    run: checkOvershoot,
+  },
+  { ...CLEAN_CANCEL, run: checkCleanCancel },
+  {
+    name: 'quota.no-leak',
+    rule: 'a statement tracks all memory that it holds, and leaks no file or request',
+    unit: 'statement',
+    run: checkNoLeak,
+  },
+  {
+    name: 'quota.no-needless-cancel',
+    rule: 'no statement is cancelled if spilling to disk could have saved it',
+    unit: 'cancellation',
+    run: checkNoNeedlessCancel,
+  },
+  {
+    name: 'quota.tmp-storage',
+    rule: 'a statement stops writing temporary files once the node reaches tmp-storage-quota',
+    unit: 'disk quota breach',
+    run: checkTmpStorage,
+  },
+  {
+    name: 'quota.server-limit',
+    rule: 'a node above its memory limit cancels its largest sessions, one at a time',
+    unit: 'server limit breach',
+    run: checkServerLimit,
+  },
+];
+
+/** Runs all quota checks. Never throws. */
 export function checkQuota(evidence: QuotaEvidence): CheckResult[] {
-  const { measured, statements } = evidence;
-  if (measured === 0) return runChecks<Episodes>(CHECKS, 'no statement held any memory');
-  const over = statements.filter(({ quota, maxConsumed }) => quota > 0 && maxConsumed >= quota);
-  const of = `of ${measured} statements that held memory`;
-  const note =
-    over.length === 0 ? `none ${of} came over its quota` : `${over.length} ${of} came over`;
-  return runChecks(CHECKS, episodesOf(evidence)).map((result) =>
-    result.verdict === 'valid' ? { ...result, note: result.note ?? note } : result,
-  );
+  const episodes = evidence.measured === 0 ? 'no statement held any memory' : episodesOf(evidence);
+  return runChecks(QUOTA_CHECKS, episodes);
 }
 
 /**
@@ -66,12 +88,13 @@ export function checkQuota(evidence: QuotaEvidence): CheckResult[] {
  * no token that would have let its readers ask for more. It charged all that it held, and wrote to
  * disk only while it was asked to. Bytes that are left end the run at once (`memory.baseline`).
  */
-function checkNoLeak(findings: Findings, { statements }: Episodes): void {
+function checkNoLeak(findings: Findings, { statements, measured }: Episodes): number {
   for (const statement of statements) {
     const { left, endedUs, sql } = statement;
     if (Object.values(left).every((amount) => amount === 0)) continue;
     blame(findings, statement, endedUs, `${toldOf(left)}: ${shortSql(sql)}`);
   }
+  return measured;
 }
 
 function toldOf({ requests, files, tokens, uncharged, unasked }: StatementEvent['left']): string {
@@ -98,12 +121,15 @@ function counted(n: number, noun: string): string {
  * `tmp-storage-quota` holds for all files of a node together: whose write comes to it is ended by
  * that. Others that are writing at the same moment are ended by their own writes.
  */
-function checkTmpStorage(findings: Findings, { statements }: Episodes): void {
+function checkTmpStorage(findings: Findings, { statements }: Episodes): number {
   for (const statement of statements.filter(({ lateWrites }) => lateWrites !== 0)) {
     const wrote = `wrote to its files ${statement.lateWrites} times more`;
     const text = `${wrote} after they had come to tmp-storage-quota: ${shortSql(statement.sql)}`;
     blame(findings, statement, statement.endedUs, text);
   }
+  return statements.filter(
+    ({ errorText = '', lateWrites }) => NO_SPACE.has(errorText) || lateWrites > 0,
+  ).length;
 }
 
 /** Actions after which a statement may go on to grow. */
@@ -118,23 +144,30 @@ const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
  * nothing. A rate limit keeps the other actions back while it has tokens to destroy, however much
  * is held by then.
  */
-function checkOvershoot(findings: Findings, { statements }: Episodes): void {
+function checkOvershoot(findings: Findings, { statements }: Episodes): number {
+  let examined = 0;
   let unbounded = 0;
   for (const statement of statements) {
-    const { quota, maxConsumed, inFlight, steps } = statement;
+    const { quota, maxConsumed, heldBefore, inFlight, steps, cancel } = statement;
+    if (quota <= 0 || maxConsumed < quota || maxConsumed === heldBefore) continue;
+    // The write buffer may be over the quota from the start. The first growth must then cancel.
+    const limit = cancel === undefined ? quota : Math.max(quota, heldBefore);
     const others = inFlight.workers - inFlight.operators;
-    const allowed = quota + unstoppable(statement) + others * inFlight.largestCharge;
+    const allowed = limit + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
-    if (maxConsumed <= allowed) continue;
-    if (quota < Math.max(1, step) || steps.some(({ action }) => LATE.has(action))) {
-      if (quota > 0) unbounded++;
+    const hasNoBound = quota < step || steps.some(({ action }) => LATE.has(action));
+    if (maxConsumed > allowed && hasNoBound) {
+      unbounded++;
       continue;
     }
+    examined++;
+    if (maxConsumed <= allowed) continue;
     const atUs = steps.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
     blame(findings, statement, atUs, tell(statement, allowed));
   }
-  const why = 'a log, a rate limit or a quota below one step sets no bound';
-  if (unbounded > 0) findings.note = `not judged: ${unbounded} statements, where ${why}`;
+  const why = 'oom-action=log, a rate limit or a quota below one chunk sets no bound';
+  if (unbounded > 0) findings.note = `${counted(unbounded, 'statement')} not checked: ${why}`;
+  return examined;
 }
 
 function tell(statement: StatementEvent, allowed: number): string {
@@ -163,7 +196,7 @@ export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
  * the recovering code takes for a defect; TiDB's #32624 was reported as just that. From v7.6 on it
  * carries the typed error that the client gets, and is a cancel like any other.
  */
-function checkNoPanic(findings: Findings, { statements, panics }: Episodes): void {
+function checkNoPanic(findings: Findings, { statements, panics }: Episodes): number {
   for (const panic of panics.filter(isSessionPanic)) {
     const { atUs, message } = panic;
     blame(findings, panic, atUs, `a quota ended a worker by a panic, logged as "${message}"`);
@@ -173,4 +206,5 @@ function checkNoPanic(findings: Findings, { statements, panics }: Episodes): voi
     if (cancel === undefined || errorCode !== undefined || errorText === undefined) continue;
     blame(findings, statement, endedUs, `a quota lost the connection: ${errorText}`);
   }
+  return statements.filter(isBreach).length;
 }

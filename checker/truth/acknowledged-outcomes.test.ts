@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Fate } from '../../cluster/invariants/transaction-rules.ts';
 import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
+import { runCheck } from '../check.ts';
 import type { Op } from '../history.ts';
-import { AcknowledgedOutcomes } from './acknowledged-outcomes.ts';
+import { AcknowledgedOutcomes, OUTCOME_CHECK } from './acknowledged-outcomes.ts';
 
 /** The check's result for operations, each with the fate of its transaction. */
 function judged(
@@ -20,20 +21,21 @@ function judged(
     const error = outcome === 'ok' ? {} : { error: '2013 Lost connection' };
     told.add({ index, process: 0, f: 'txn', outcome, value: null, ...times, ...error });
   }
-  return told.conclude(isOver);
+  return runCheck(OUTCOME_CHECK, { outcomes: told, atRest: isOver });
 }
 
 test('told outcomes and fates agree', () => {
-  const { verdict, note } = judged([
+  const { verdict, examined, note } = judged([
     ['ok', 'committed'],
     ['fail', 'rolled back'],
     ['fail', undefined],
     ['info', 'committed'],
     ['info', 'rolled back'],
   ]);
-  expect({ verdict, note }).toEqual({
+  expect({ verdict, examined, note }).toEqual({
     verdict: 'valid',
-    note: '4 transactions; of those without an answer 1 took effect',
+    examined: 4,
+    note: '1 committed without a response',
   });
 });
 

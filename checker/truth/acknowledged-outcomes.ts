@@ -1,9 +1,22 @@
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import { type CheckResult, valid } from '../checker.ts';
+import type { Check, Findings } from '../check.ts';
 import type { Op } from '../history.ts';
 
 /** Claims between two comparisons of the open ones; the cluster remembers thrice as many fates. */
 const CLAIMS = 32_768;
+
+interface Outcomes {
+  readonly outcomes: AcknowledgedOutcomes;
+  /** All clients have finished, so a transaction that has left no trace is lost. */
+  readonly atRest: boolean;
+}
+
+export const OUTCOME_CHECK: Check<Outcomes> = {
+  name: 'truth.outcomes',
+  rule: 'the outcome that a client received is the outcome of its transaction in the cluster',
+  unit: 'transaction',
+  run: (findings, { outcomes, atRest }) => outcomes.report(findings, atRest),
+};
 
 /** The outcome that an operation reported of its transaction. */
 interface Claim extends Pick<Op, 'index' | 'f' | 'outcome' | 'error'> {
@@ -39,20 +52,17 @@ export class AcknowledgedOutcomes {
     if (++this.added % CLAIMS === 0) this.settle();
   }
 
-  /** @param isOver all clients have come to rest: a transaction without a trace by now is lost */
-  conclude(isOver: boolean): CheckResult {
+  /** Reports the first wrong outcome, and returns the number of transactions compared. */
+  report(findings: Findings, atRest: boolean): number {
     this.settle();
-    if (isOver) {
+    if (atRest) {
       const undecided = this.truth.undecided();
       for (const claim of this.claims) {
         if (claim.outcome === 'ok' && !undecided.has(claim.startTs)) this.blame(claim, 'lost');
       }
     }
-    const name = 'truth.outcomes';
-    if (this.wrong === undefined) {
-      const note = `${this.compared} transactions; of those without an answer ${this.tookEffect} took effect`;
-      return { ...valid(name), note };
-    }
+    if (this.tookEffect > 0) findings.note = `${this.tookEffect} committed without a response`;
+    if (this.wrong === undefined) return this.compared;
     const { claim, fate } = this.wrong;
     const { index, f, outcome, error = '', atUs } = claim;
     const why = error.replace(/^\d+ /, '');
@@ -61,7 +71,8 @@ export class AcknowledgedOutcomes {
     const more =
       others === 0 ? '' : `; ${others} more ${others === 1 ? 'was' : 'were'} misreported`;
     const cause = `${f} #${index} was reported as ${told}, but its transaction was ${fate}${more}`;
-    return { name, verdict: 'invalid', cause, ops: [index], atUs };
+    findings.add(atUs, cause, [index]);
+    return this.compared;
   }
 
   /** Drops settled claims, and old failures without a known fate: they left no trace. */

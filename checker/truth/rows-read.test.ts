@@ -3,7 +3,8 @@ import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import { newColumn } from '../../cluster/shared/columns/column.ts';
 import { Dictionary } from '../../cluster/shared/columns/dictionary.ts';
 import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
-import { RowsRead } from './rows-read.ts';
+import { runCheck } from '../check.ts';
+import { ROWS_CHECK, RowsRead } from './rows-read.ts';
 
 type Row = readonly [account: number, group: bigint, cid: number, amount: number, balance: number];
 
@@ -44,7 +45,7 @@ function judged(read: readonly Row[], replicas: readonly [HeldRows, ...HeldRows[
   };
   const times = { invokedAtUs: 1, completedAtUs: 2 };
   rowsRead.add({ index: 9, process: 0, f: 'read', outcome: 'ok', value, ...times });
-  return rowsRead.conclude();
+  return runCheck(ROWS_CHECK, rowsRead);
 }
 
 test('a read that returned the rows of every replica is right, in any order', () => {
@@ -62,6 +63,8 @@ test.each([
 ])('a read %s is wrong', (_title, read, difference) => {
   expect(judged(read, [replica('tikv-0', ROWS)])).toEqual({
     name: 'truth.rows',
+    examined: ROWS.length,
+    unit: 'row',
     verdict: 'invalid',
     ops: [9],
     atUs: 2,
@@ -77,6 +80,6 @@ test('a replica that has lost a row is found, though no client read from it', ()
   );
 });
 
-test('nothing is said of a table that was not read', () => {
-  expect(new RowsRead(NOTHING_KNOWN).conclude()).toBeUndefined();
+test('no row is examined of a table that was not read', () => {
+  expect(runCheck(ROWS_CHECK, new RowsRead(NOTHING_KNOWN)).examined).toBe(0);
 });

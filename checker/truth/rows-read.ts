@@ -1,7 +1,7 @@
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
-import { type CheckResult, valid } from '../checker.ts';
+import type { Check, Findings } from '../check.ts';
 import type { Op } from '../history.ts';
 import { halvesOf } from '../int64-halves.ts';
 import { LEDGER_F, type ReadInteger, type ReadValue } from '../ledger/ledger-ops.ts';
@@ -9,6 +9,13 @@ import { LEDGER_F, type ReadInteger, type ReadValue } from '../ledger/ledger-ops
 const TABLE = 'ledger_accounts';
 const COLUMNS = ['account_id', 'posting_group_id', 'causality_id', 'amount', 'balance'];
 const TWO_32 = 4294967296;
+
+export const ROWS_CHECK: Check<RowsRead> = {
+  name: 'truth.rows',
+  rule: "the ledger's final read returned the rows that every replica holds at its timestamp",
+  unit: 'row',
+  run: (findings, rows) => rows.report(findings),
+};
 
 /** Count and sum of rows in any order: other rows with the same digest are a rare chance. */
 class Digest {
@@ -71,15 +78,21 @@ export class RowsRead {
     if (last) this.end = { index, completedAtUs, readTs: readTs as number };
   }
 
-  /** Nothing, if the table was not read to its end. */
-  conclude(): CheckResult | undefined {
-    if (this.end === undefined) return undefined;
-    const name = 'truth.rows';
-    const { index, completedAtUs: atUs, readTs } = this.end;
+  /** Whether the table was read to its end. */
+  get isComplete(): boolean {
+    return this.end !== undefined;
+  }
+
+  /** Reports the first difference, and returns the number of rows compared. */
+  report(findings: Findings): number {
+    if (this.end === undefined) return 0;
+    const { index, completedAtUs, readTs } = this.end;
     const held = new Accounts();
     const cause = this.difference(held, readTs) ?? this.misread(held);
-    if (cause === undefined) return valid(name);
-    return { name, verdict: 'invalid', cause, ops: [index], atUs };
+    if (cause !== undefined) findings.add(completedAtUs, cause, [index]);
+    let rows = 0;
+    for (const account of held.all.values()) rows += account.rows;
+    return rows;
   }
 
   /** Adds up the rows of the stores, and compares the replicas of each region. */

@@ -32,6 +32,8 @@ export interface Truth {
   unanswered(): ReadonlySet<number>;
   /** The first transaction that was committed at a timestamp older than its wish to commit. */
   misorder(): Misorder | undefined;
+  /** Commits whose timestamps `misorder` has compared with real time. */
+  commitsOrdered(): number;
   tables(): readonly { readonly name: string; readonly columns: readonly string[] }[];
   /** A table of the clients' database as the stores hold it; see {@link heldRows}. */
   held(table: string): readonly HeldRegion[];
@@ -95,6 +97,10 @@ export class ClusterTruth implements Truth {
 
   misorder(): Misorder | undefined {
     return this.order.conclude();
+  }
+
+  commitsOrdered(): number {
+    return this.order.compared;
   }
 
   tables(): ReturnType<Truth['tables']> {

@@ -18,6 +18,8 @@ export interface Misorder {
 export class CommitOrder {
   private asked: Omit<Misorder, 'commitTs'>[] = [];
   private found: Misorder | undefined = undefined;
+  /** Commits whose timestamp was known when they were checked. */
+  compared = 0;
   /** Start timestamps of transactions whose outcome no client can know. */
   readonly unanswered = new Set<number>();
 
@@ -42,8 +44,9 @@ export class CommitOrder {
   conclude(): Misorder | undefined {
     for (const commit of this.asked) {
       const commitTs = this.commitTsOf(commit.startTs);
-      if (commitTs !== undefined && commitTs <= commit.issuedTs)
-        this.found ??= { ...commit, commitTs };
+      if (commitTs === undefined) continue;
+      this.compared++;
+      if (commitTs <= commit.issuedTs) this.found ??= { ...commit, commitTs };
     }
     this.asked = [];
     return this.found;

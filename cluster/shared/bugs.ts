@@ -94,6 +94,7 @@ const OWN_BUGS = {
   'mem.tmpFileKept': 'a list on disk gives back its charge, but not its file',
   'mem.cancelTooLate': 'a statement is not cancelled before it holds three times its quota',
   'mem.cancelTooEarly': 'a statement is cancelled at its soft limit',
+  'mem.writeOvershoots': "a transaction's write buffer grows past the quota without any action",
   'mem.spillsAgain': 'rows that are spilled may be asked to spill again and again',
   'mem.tmpQuotaIgnored': 'spilled bytes are not measured against the quota of the node',
   'mem.globalKill.wrongVictim':

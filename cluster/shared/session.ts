@@ -95,6 +95,8 @@ export interface SessionSource {
   readonly dialect?: Dialect;
   /** How many clients may be connected at the same time; absent: any number. */
   readonly room?: number;
+  /** `tidb_mem_quota_query` of new sessions in bytes; absent: the server's global value. */
+  readonly memoryQuota?: number;
   /** Has every later session begin with a statement: global settings of others stay as they are. */
   beginWith?(sql: string): void;
 }

@@ -81,6 +81,7 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   tmpStorageQuotaBytes: 'no limit',
   onPanic: 'continue',
   memoryMix: 'no readers',
+  quotaProbe: 'on from TiDB v7.6, otherwise off',
 };
 
 /** The value of a setting that is left out, for the help text; empty if there is none. */

@@ -47,7 +47,8 @@ export function nameOf({ bugs }: Pick<MutantRecipe, 'bugs'>): string {
 
 /** The options of a recipe with these defects enabled: all, one of several, or none. */
 export function optionsOf(recipe: MutantRecipe, seed: string, bugs: readonly string[]): RunOptions {
-  const settings: Settings = { ...recipe.settings, seed, bugs };
+  // A recipe is tuned to its own clients; the probe would only add to its run time.
+  const settings: Settings = { quotaProbe: 'off', ...recipe.settings, seed, bugs };
   const options = resolveOptions(recipe.case ?? 'ledger', settings, () => seed);
   const plan = planOf(recipe);
   return plan === undefined ? options : { ...options, plan };

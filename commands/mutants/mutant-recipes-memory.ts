@@ -54,6 +54,16 @@ const SLOWED_DOWN = reading(EVERYTHING, {
   runTimeUs: 6 * SECOND_US,
 });
 
+/** Transactions that write more than their quota allows. */
+const LONG_WRITES: Settings = {
+  nemeses: [],
+  runTimeUs: 3 * SECOND_US,
+  concurrency: 3,
+  keyCount: 200,
+  maxTxnLength: 30,
+  memQuotaBytes: 256,
+};
+
 export const MEMORY_RECIPES: readonly MutantRecipe[] = [
   recipe('mem.hashAggSpill.wrongResult', reading(AGGREGATES)),
   recipe('mem.aggPartitionLost', reading(AGGREGATES)),
@@ -75,6 +85,7 @@ export const MEMORY_RECIPES: readonly MutantRecipe[] = [
     executorConcurrency: 1,
     tmpStorage: 'off',
   }),
+  recipe('mem.writeOvershoots', LONG_WRITES, { case: 'rw-register' }),
   recipe('mem.cancelTooEarly', reading(AGGREGATES)),
   recipe('mem.spillsAgain', reading(JOINS)),
   recipe('mem.tmpQuotaIgnored', reading(EVERYTHING, { tmpStorageQuotaBytes: 2 ** 16 })),

@@ -10,7 +10,12 @@ import type { Swarm } from './swarm.ts';
 
 /** Generated settings that only limit the cost of a simulated run or select its isolation check. */
 const SIMULATED: readonly SettingName[] = [
-  ...(['preset', 'scaleDenominator', 'transfersPerSecond', 'intervalUs', 'readLock'] as const),
+  'preset',
+  'scaleDenominator',
+  'transfersPerSecond',
+  'intervalUs',
+  'readLock',
+  'memQuotaBytes',
 ];
 
 /** The options of a seed on real servers: its generated settings, minus the unsupported ones. */

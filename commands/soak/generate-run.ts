@@ -158,7 +158,12 @@ function generateAnyCase(
     generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
   }
   if (turn === 'memory') Object.assign(generated, generateMemory(stream, generated, pins));
-  else Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined });
+  else
+    Object.assign(generated, {
+      memoryMix: undefined,
+      serverMemoryLimit: undefined,
+      quotaProbe: cancels ? 'on' : 'off',
+    });
   const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
   if (isLedger && quota < least) generated.memQuotaBytes = least;
@@ -181,6 +186,8 @@ function generateMemory(
     concurrency: Math.min(generated.concurrency ?? 1, 5),
     intervalUs: SECOND_US / 2,
     transfersPerSecond: Math.min(generated.transfersPerSecond ?? 1, 60),
+    // The readers exceed their quotas already.
+    quotaProbe: 'off',
     memoryMix: generated.memoryMix ?? { sort: 1, join: 1, aggregate: 1, distinct: 1 },
     executorConcurrency: pick(stream('executors'), [1, 2, 2, 5]),
     scaleDenominator: scale,

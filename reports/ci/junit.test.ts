@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../checker/checker.ts';
+import { invalid, valid } from '../../testing/check-results.ts';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
 import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
 import { renderJunit } from './junit.ts';
@@ -30,11 +30,19 @@ describe('JUnit XML', () => {
     expect(xml).toContain('name="run"><error type="unknown"');
   });
 
+  it('reports a check that examined nothing as skipped', () => {
+    const idle = { ...valid('quota.order'), examined: 0, unit: 'quota breach' };
+    const xml = renderJunit({ ...sampleReport({ verdict: 'valid' }), checks: [valid('a'), idle] });
+    assertWellFormed(xml);
+    expect(xml).toContain('tests="2" failures="0" errors="0" skipped="1"');
+    expect(xml).toContain('<skipped message="not exercised: no quota breach to examine"/>');
+  });
+
   it('is well-formed and tells the same text, for any cause', () => {
     const report = sampleReport({ verdict: 'invalid' });
     fc.assert(
       fc.property(ANY_TEXT, (cause) => {
-        const check: CheckResult = { name: 'x', verdict: 'invalid', cause, ops: [] };
+        const check = invalid('x', cause);
         const xml = renderJunit({ ...report, checks: [check] });
         assertWellFormed(xml);
         const message = /<failure type="invalid" message="([^"]*)"/.exec(xml)?.[1] ?? '';

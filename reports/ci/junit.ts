@@ -1,4 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import { isNotExercised, whyNotExercised } from '../check-counts.ts';
 import type { RunReport } from '../model/run-report.ts';
 import { escapeHtml } from '../template.ts';
 import { clockMs } from '../virtual-time.ts';
@@ -11,7 +12,7 @@ import { seededDefects } from '../wording.ts';
 export function renderJunit({ checks, rules, summary, replayCommand }: RunReport): string {
   const { verdict, cause, seed, hash, profile, scale, preset, report } = summary;
   const isTold = checks.some((check) => check.verdict === verdict);
-  const cases = [...(isTold ? [] : [{ name: 'run', verdict, cause, atUs: undefined }]), ...checks];
+  const cases = isTold ? checks : [{ name: 'run', verdict, cause, ops: [] }, ...checks];
   return renderSuite(
     `wavetank.${summary.case}`,
     cases.map((check) => ({
@@ -19,6 +20,7 @@ export function renderJunit({ checks, rules, summary, replayCommand }: RunReport
       verdict: check.verdict,
       type: check.verdict,
       message: check.cause,
+      ...(isNotExercised(check) && { skipped: `not exercised: ${whyNotExercised(check)}` }),
       details: [
         check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
         rules[check.name] ? `rule: ${rules[check.name]}` : '',
@@ -47,6 +49,8 @@ export interface TestCase {
   /** Lines that follow the message. */
   readonly details: readonly string[];
   readonly time?: number;
+  /** Why a valid case is reported as skipped. */
+  readonly skipped?: string;
 }
 
 type Attributes = Readonly<Record<string, string | number>>;
@@ -60,11 +64,12 @@ export function renderSuite(
 ): string {
   const of = (kind: VerdictKind): number => cases.filter(({ verdict }) => verdict === kind).length;
   const counts = { tests: cases.length, failures: of('invalid'), errors: of('unknown') };
+  const skipped = cases.filter((each) => each.skipped !== undefined).length;
   const lines = properties.map(([each, value]) => `<property ${spelt({ name: each, value })}/>`);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<testsuites>',
-    `<testsuite ${spelt({ name, ...counts, skipped: 0, ...facts })}>`,
+    `<testsuite ${spelt({ name, ...counts, skipped, ...facts })}>`,
     ...(lines.length === 0 ? [] : ['<properties>', ...lines, '</properties>']),
     ...cases.map((each) => caseIn(name, each)),
     '</testsuite>',
@@ -73,8 +78,9 @@ export function renderSuite(
   ].join('\n');
 }
 
-function caseIn(classname: string, { name, verdict, time, ...told }: TestCase): string {
+function caseIn(classname: string, { name, verdict, time, skipped, ...told }: TestCase): string {
   const open = `<testcase ${spelt({ classname, name, ...(time === undefined ? {} : { time }) })}`;
+  if (skipped !== undefined) return `${open}><skipped ${spelt({ message: skipped })}/></testcase>`;
   if (verdict === 'valid') return `${open}/>`;
   const element = verdict === 'invalid' ? 'failure' : 'error';
   const { type, message, details } = told;

@@ -4,6 +4,7 @@ import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { MemoryLevel, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type { TargetKind } from '../../nemesis/targets.ts';
+import type { Coverage } from './coverage.ts';
 
 /**
  * The run report: one JSON value that every rendering starts from (HTML, JUnit, terminal,
@@ -28,7 +29,7 @@ export interface RunReport {
   readonly series: Series;
   /** Memory that statements held against their quota; absent if none had one. */
   readonly memory?: MemoryReport;
-  readonly checks: readonly CheckResult[];
+  readonly checks: readonly ReportedCheck[];
   /** The finding to tell a colleague; absent if the run is valid. */
   readonly headline?: Headline;
   /** The rule in one line of each check that did not hold, by its name. */
@@ -49,6 +50,10 @@ export interface RunReport {
   /** Shell lines by which to go on from here, the most useful first. */
   readonly commands: readonly NextCommand[];
 }
+
+/** The result of a check. Reports of release 0.2.0 and earlier do not count the cases. */
+export type ReportedCheck = Omit<CheckResult, 'examined' | 'unit'> &
+  Partial<Pick<CheckResult, 'examined' | 'unit'>>;
 
 /** A stretch in which a real server did not answer when it was asked again and again. */
 export interface Outage {
@@ -108,13 +113,29 @@ export interface RunSummary {
   /** Events inside the simulated cluster; absent where real servers were tested. */
   readonly cluster?: ClusterCounters;
   readonly memory?: MemorySummary;
-  readonly checks: readonly Pick<CheckResult, 'name' | 'verdict' | 'cause'>[];
+  /** How much the run exercised; absent in runs of release 0.2.0 and earlier. */
+  readonly coverage?: Coverage;
+  readonly checks: readonly SummaryCheck[];
   /** Folder of the run. */
   readonly runDir: string;
   /** Path of the HTML report; empty if it could not be written. */
   readonly report: string;
   /** One message for each report file that could not be rendered. */
   readonly warnings?: readonly string[];
+}
+
+/** A check in the summary. Runs of release 0.2.0 and earlier have only the first three fields. */
+export interface SummaryCheck {
+  readonly name: string;
+  readonly verdict: VerdictKind;
+  /** The finding, or why the check could not decide; empty if it is valid. */
+  readonly cause: string;
+  /** Number of cases that it examined. */
+  readonly examined?: number;
+  /** Singular noun for one such case, such as `transfer`. */
+  readonly unit?: string;
+  /** False if it is valid only because it examined no case. */
+  readonly exercised?: boolean;
 }
 
 /** A rule of the cluster that was broken on purpose. */

@@ -1,4 +1,11 @@
 import type { JSX } from 'preact';
+import {
+  checkCounts,
+  examinedBy,
+  hasPassed,
+  isNotExercised,
+  whyNotExercised,
+} from '../check-counts.ts';
 import type { PageData } from '../page-data.ts';
 import { faultsAround } from '../text/plan-outcome.ts';
 import { clockMs } from '../virtual-time.ts';
@@ -50,7 +57,8 @@ export function Verdict({ report }: PageData): JSX.Element {
 /** Every check with its verdict: first those that did not hold, with their rule and their cause. */
 export function Checks({ report }: PageData): JSX.Element {
   const failed = failedLines(report.checks);
-  const held = report.checks.filter(({ verdict }) => verdict === 'valid');
+  const passed = report.checks.filter(hasPassed);
+  const notExercised = report.checks.filter(isNotExercised);
   const nameOf = (line: CheckLine) =>
     line.names.length === 1 ? <code>{line.names[0]}</code> : nameOfLine(line);
   const remarkOn = ({ names }: CheckLine) => {
@@ -65,16 +73,26 @@ export function Checks({ report }: PageData): JSX.Element {
     ['cause', 'wide', (line) => [line.cause, remarkOn(line)]],
   ];
   return (
-    <Section title="Checks" hint={`${held.length} of ${report.checks.length} held`}>
+    <Section title="Checks" hint={checkCounts(report.checks)}>
       {failed.length > 0 && <Table class="stack" columns={columns} rows={failed} />}
-      <div class="held">
-        {held.map((check) => (
-          <span key={check.name}>
-            <span class="valid">{VERDICT_SIGN.valid}</span> <code>{check.name}</code>
-            {check.note && <span class="soft"> ({check.note})</span>}
-          </span>
+      {notExercised.length > 0 && (
+        <ul class="checks not-exercised">
+          {notExercised.map((check) => (
+            <li key={check.name}>
+              – <code>{check.name}</code>{' '}
+              <span class="soft">not exercised: {whyNotExercised(check)}</span>
+            </li>
+          ))}
+        </ul>
+      )}
+      <ul class="checks passed">
+        {passed.map((check) => (
+          <li key={check.name}>
+            <span class="valid">{VERDICT_SIGN.valid}</span> <code>{check.name}</code>{' '}
+            <span class="soft">{[examinedBy(check), check.note].filter(Boolean).join('; ')}</span>
+          </li>
         ))}
-      </div>
+      </ul>
     </Section>
   );
 }

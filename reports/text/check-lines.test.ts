@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unknown, valid } from '../../checker/checker.ts';
+import { unknown, valid } from '../../testing/check-results.ts';
 import { failedLines, nameOfLine } from '../wording.ts';
 
 const WRONG = { name: 'a', verdict: 'invalid', cause: 'it is wrong', ops: [], atUs: 7 } as const;

@@ -1,5 +1,6 @@
-import type { VerdictKind } from '../../checker/checker.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { checkCounts, isNotExercised } from '../check-counts.ts';
+import { describeBreaches } from '../coverage.ts';
 import type { RunReport, RunSummary } from '../model/run-report.ts';
 import { clock, clockMs, span } from '../virtual-time.ts';
 import {
@@ -46,9 +47,8 @@ export function lastLines(report: RunReport, options: TextOptions): string {
 }
 
 function counters(report: RunReport): string {
-  const { summary, checks } = report;
+  const { summary } = report;
   const { ok, fail, info } = summary.operations;
-  const of = (kind: VerdictKind): number => checks.filter(({ verdict }) => verdict === kind).length;
   const rows: [string, string][] = [
     ['run', `${summary.case}, ${summary.profile}, scale ${summary.scale}, ${summary.preset}`],
     ['seed', summary.hash === '' ? summary.seed : `${summary.seed} (hash ${summary.hash})`],
@@ -58,9 +58,31 @@ function counters(report: RunReport): string {
     ['faults', faults(report.faults)],
     ...clusterRows(summary.cluster),
     ['memory', memory(summary)],
-    ['checks', `${of('valid')} valid, ${of('unknown')} unknown, ${of('invalid')} invalid`],
+    ...breachRows(summary),
+    ['checks', checkCounts(report.checks)],
+    ...notExercisedRows(report.checks),
   ];
   return rows.map(([name, value]) => `${name.padEnd(14)}${value}`).join('\n');
+}
+
+function breachRows({ coverage }: RunSummary): [string, string][] {
+  if (coverage === undefined || coverage.breaches.total === 0) return [];
+  const { breaches } = coverage;
+  return [
+    ['quota', `${describeBreaches(breaches)}; ${count(breaches.duringFaults)} during faults`],
+  ];
+}
+
+/** Names that fit on a line of 100 columns beside the label. */
+const NAMES_PER_ROW = 3;
+
+function notExercisedRows(checks: RunReport['checks']): [string, string][] {
+  const names = checks.filter(isNotExercised).map(({ name }) => name);
+  const rows: [string, string][] = [];
+  for (let at = 0; at < names.length; at += NAMES_PER_ROW) {
+    rows.push([at === 0 ? 'not exercised' : '', names.slice(at, at + NAMES_PER_ROW).join(', ')]);
+  }
+  return rows;
 }
 
 function times(summary: RunSummary): string {

@@ -1,14 +1,14 @@
 import { ruleOfCheck } from '../../checker/check-rules.ts';
 import { type CheckResult, compose } from '../../checker/checker.ts';
+import { INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
 import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Headline } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { count } from '../../reports/wording.ts';
-import { RUN_CHECKS } from '../run/run-checks.ts';
 
-const RULES: Readonly<Record<string, string>> = { ...RUN_CHECKS, ...INVARIANTS };
+const RULES: Readonly<Record<string, string>> = INVARIANTS;
 
 /** The headline to tell a colleague of a run; undefined if it is valid. */
 export function composeHeadline(checks: readonly CheckResult[]): Headline | undefined {
@@ -39,7 +39,7 @@ export function rulesOf(checks: readonly CheckResult[]): Readonly<Record<string,
 /** The invariant that a cause begins with, or else the check. */
 function violatedBy({ name, cause }: Pick<CheckResult, 'name' | 'cause'>): string {
   const [rule = ''] = cause.split(': ');
-  return name === ('cluster.invariants' satisfies keyof typeof RUN_CHECKS) ? rule : name;
+  return name === INVARIANT_CHECK.name ? rule : name;
 }
 
 function ruleOf(violated: string): string {

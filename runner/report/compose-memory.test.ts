@@ -10,7 +10,14 @@ import { composeMemory } from './compose-memory.ts';
 test('a report has a section on memory only if statements held some', async () => {
   const logs = { add() {}, window: () => windowOf([], 0) };
   const memoryOf = async (name: CaseName) => {
-    const settings = { runTimeUs: 50_000, nemeses: [], scaleDenominator: 1024, concurrency: 1 };
+    // This version does not track the write buffer.
+    const settings = {
+      profile: 'v5.5.0-nightly' as const,
+      runTimeUs: 50_000,
+      nemeses: [],
+      scaleDenominator: 1024,
+      concurrency: 1,
+    };
     const { result } = await runInMemory(settings, drain, undefined, undefined, name);
     return composeMemory(result.memory as MemoryUsage, logs, undefined);
   };

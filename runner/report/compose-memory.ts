@@ -1,4 +1,4 @@
-import { READ_QUERIES, type ReadKind } from '../../cases/ledger/memory-mix.ts';
+import { READ_QUERIES, type ReadKind, WHOLE_TABLE } from '../../cases/ledger/memory-mix.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F, type ReadingValue } from '../../checker/ledger/ledger-ops.ts';
@@ -53,7 +53,7 @@ export function composeMemory(
 type Told = Omit<
   StatementEvent,
   | ('actions' | 'picked' | 'grewPicked' | 'inTransaction' | 'inFlight')
-  | ('lateWrites' | 'left' | 'neglects')
+  | ('lateWrites' | 'left' | 'neglects' | 'heldBefore')
 >;
 
 /** The statement that ended the run, because it left memory behind. */
@@ -131,13 +131,13 @@ export function findCulprit(
     );
     return own.find(({ beganUs, endedUs }) => beganUs <= atUs && atUs <= endedUs) ?? own[0];
   }
-  const reading = ops.find(({ f }) => f === LEDGER_F.reading);
+  const reading = ops.find(isQueryUnderQuota);
   if (reading === undefined) return undefined;
   const { quota, kind } = reading.value as ReadingValue;
-  const sql = READ_QUERIES[kind as ReadKind];
+  const sql = READ_QUERIES[kind as ReadKind](WHOLE_TABLE);
   const alike = statements.filter(
     (statement) =>
-      statement.sql === sql &&
+      (reading.f === LEDGER_F.probe || statement.sql === sql) &&
       statement.beganUs >= reading.invokedAtUs &&
       statement.endedUs <= reading.completedAtUs &&
       (quota === null || statement.quota === quota),
@@ -146,9 +146,13 @@ export function findCulprit(
   return alike.length === 1 ? alike[0] : undefined;
 }
 
+function isQueryUnderQuota({ f }: Op): boolean {
+  return f === LEDGER_F.reading || f === LEDGER_F.probe;
+}
+
 /** Both answers to the reading among these operations, in short. */
 export function answersOf(ops: readonly Op[]): WorstStatement['answers'] {
-  const reading = ops.find(({ f }) => f === LEDGER_F.reading);
+  const reading = ops.find(isQueryUnderQuota);
   const { answer, unlimited } = (reading?.value ?? {}) as Partial<ReadingValue>;
   if (answer === undefined || unlimited === undefined) return undefined;
   // Of a long answer, a hash follows the number of rows.

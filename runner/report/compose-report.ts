@@ -1,24 +1,28 @@
 import { type Case, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
+import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { Plan } from '../../nemesis/plan.ts';
+import { isNotExercised } from '../../reports/check-counts.ts';
+import { describeCoverage } from '../../reports/coverage.ts';
+import type { Coverage } from '../../reports/model/coverage.ts';
 import type {
   KeyOperation,
   RunReport,
   RunSummary,
   Violation,
 } from '../../reports/model/run-report.ts';
-import { counted } from '../../reports/wording.ts';
 import { outagesInWords } from '../run/outages.ts';
 import type { SimulationResult } from '../run/simulation.ts';
 import { labelOf } from '../settings/case-name.ts';
-import { formatDuration, SECOND_US } from '../settings/duration.ts';
+import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
+import { composeCoverage } from './compose-coverage.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { answersOf, composeMemory, findCulprit } from './compose-memory.ts';
 import { suspectTransfers } from './suspect-transfers.ts';
@@ -52,21 +56,15 @@ const LOG_LINES = 400;
 /** Operations shown at most. */
 const KEY_OPERATIONS = 20;
 
-/** Gaps of this version, stated in every report. */
-const NOT_CHECKED: readonly string[] = [
-  'Memory: only the queries of readers (--memory-mix) are repeated without a quota and compared.',
-  'Logs: panics are told by the places that recover from them, not looked for in the logs.',
-];
-
-/** Guarantees that the ledger does not test. */
-const BEYOND_THE_LEDGER =
-  'Isolation: no check looks for anomalies other than those that the ledger contract shows.';
-
-/** Checks of the simulated cluster that need a view inside the servers. */
-const ONLY_SEEN_INSIDE =
-  'The inside of the servers: no trace, no invariants of Raft, PD and transactions.';
-/** There may also have been no statement that held any. */
-const MEMORY_CONTROL = 'Memory control: what statements held against their quota.';
+const SERVER_INTERNALS =
+  'Server internals: real servers have no trace, and their Raft, PD and transaction invariants ' +
+  'and memory trackers are not checked.';
+const LOGS_NOT_SCANNED =
+  'Logs: panics are detected at the recover sites; the logs are not scanned.';
+const OTHER_RESULTS =
+  'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
+  'and compared.';
+const OTHER_ANOMALIES = "Isolation: only anomalies that break the ledger's rules are detected.";
 
 export interface ReportInput {
   readonly options: RunOptions;
@@ -117,12 +115,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     rules: rulesOf(result.checks),
     ...(violation === undefined ? {} : { firstViolation: violation }),
     keyOperations: operations,
-    notChecked: [
-      ...(result.memory === undefined ? [ONLY_SEEN_INSIDE] : []),
-      ...((result.memory?.measured ?? 0) === 0 ? [MEMORY_CONTROL] : []),
-      ...NOT_CHECKED,
-      ...(options.case === 'ledger' ? [BEYOND_THE_LEDGER] : []),
-    ],
+    notChecked: notChecked(input),
     replayCommand: replay,
     ...(canRunInPage(input) ? { options } : {}),
     commands: nextCommands(input, replay, violation !== undefined),
@@ -141,13 +134,14 @@ function summarize(input: ReportInput): RunSummary {
   const { options, result, paths } = input;
   const { verdict, cause } = compose(result.checks);
   const seededDefects = options.bugs.map((name) => ({ name, effect: BUGS[name as BugName] }));
+  const coverage = composeCoverage(result, options.case);
   const used = result.memory;
   const memory = used && { quota: used.quota, peakTracked: used.peakTracked, actions: used.counts };
   return {
     schema: 'wavetank.run/1',
     verdict,
     exitCode: result.crashed ? EXIT.crashed : exitCodeOf(verdict, result.checks),
-    cause: cause === '' ? whatHeld(result) : cause,
+    cause: cause === '' ? evidenceOfValid(input, coverage) : cause,
     case: labelOf(options.case),
     profile: input.version,
     scale: formatScale(options.scaleDenominator),
@@ -168,21 +162,44 @@ function summarize(input: ReportInput): RunSummary {
     })),
     ...(result.counters === undefined ? {} : { cluster: result.counters }),
     ...(memory === undefined ? {} : { memory }),
-    checks: result.checks.map(({ name, verdict, cause }) => ({ name, verdict, cause })),
+    coverage,
+    checks: result.checks.map(({ name, verdict, cause, examined, unit }) => ({
+      name,
+      verdict,
+      cause,
+      examined,
+      unit,
+      exercised: !isNotExercised({ verdict, examined }),
+    })),
     runDir: paths.folder,
     report: paths.html,
   };
 }
 
-function whatHeld(result: SimulationResult): string {
-  const { tally, faults, outages, checks, simulatedUs, events } = result;
-  const { ok } = tally.operations;
-  const { ok: passed, failed } = tally.verifications;
-  const length = formatDuration(Math.floor(simulatedUs / SECOND_US) * SECOND_US);
-  const verified = passed + failed === 0 ? '' : `, ${counted(passed, 'verification')}`;
-  const over = `${counted(ok, 'operation')}${verified} and ${counted(faults.length, 'fault')}`;
+/** The cause of a valid run: the evidence that it produced. */
+function evidenceOfValid(input: ReportInput, coverage: Coverage): string {
+  const { outages } = input.result;
+  const hint = coverage.breaches.total === 0 ? probeHint(input) : '';
   const seen = outages === undefined ? '' : `; ${outagesInWords(outages)}`;
-  return `all ${checks.length} checks held over ${over} in ${length}${events > 0 ? ' of virtual time' : ''}${seen}`;
+  return `${describeCoverage(coverage)}${hint}${seen}`;
+}
+
+/** How to exercise the quota, if the ledger ran on TiDB without the quota probe. */
+function probeHint({ case: workload, options, version }: ReportInput): string {
+  const isOff = workload.settings.some(
+    ([name, value]) => name === 'quota-probe' && value === 'off',
+  );
+  const isTidb = options.target === undefined || version.startsWith('TiDB');
+  if (!isOff || !isTidb) return '';
+  return cancelsWithoutPanic(version)
+    ? ' (--quota-probe=on causes some)'
+    : ` (--quota-probe=on causes some; on ${version} each ends in the known panic)`;
+}
+
+/** Gaps that no check of this run covers. Checks that were not exercised are listed with the checks. */
+function notChecked({ result, options }: ReportInput): string[] {
+  const gaps = result.memory === undefined ? [SERVER_INTERNALS] : [LOGS_NOT_SCANNED];
+  return options.case === 'ledger' ? [...gaps, OTHER_RESULTS, OTHER_ANOMALIES] : gaps;
 }
 
 function configuration({ options, case: workload }: ReportInput): RunReport['configuration'] {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
+import { invalid } from '../../testing/check-results.ts';
 import { suspectTransfers } from './suspect-transfers.ts';
 
 /** A transfer `from>to amount`, or a reading, from one time to another. */
@@ -23,7 +24,7 @@ function history(
 
 async function suspects(sum: number, ops: readonly Op[]): Promise<number[]> {
   const cause = `operation 3 read balances that sum up to ${sum}, not 800 (wrong-total × 36)`;
-  const check = { name: 'bank.balances', verdict: 'invalid', cause, ops: [3] } as const;
+  const check = invalid('bank.balances', cause, { ops: [3] });
   const found = await suspectTransfers(check, async (indices) => {
     return ops.filter(({ index }) => indices.includes(index));
   });

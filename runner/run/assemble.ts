@@ -1,5 +1,12 @@
-import { type Case, type CaseKind, kindNamed, ledgerOptions } from '../../cases/index.ts';
+import {
+  type Case,
+  type CaseKind,
+  type CaseRequest,
+  kindNamed,
+  ledgerOptions,
+} from '../../cases/index.ts';
 import { LedgerCase } from '../../cases/ledger/ledger.ts';
+import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
@@ -62,13 +69,28 @@ export function assemble(
 function simulatedCase(options: RunOptions, cluster: LoadableCluster, kind?: CaseKind): Case {
   const chosen = caseFor(options, kind);
   if (!(chosen instanceof LedgerCase)) return chosen;
-  const ledger = ledgerOptions(options);
+  const ledger = ledgerOptions(requestFor(options, options.profile));
   if (ledger.accounts < IMPORTED_ACCOUNTS) return chosen;
   return new LedgerCase(ledger, importAccounts(cluster));
 }
 
-/** The case of a run; `kind` is that of a case which is defined elsewhere. */
-export function caseFor(options: RunOptions, kind = kindNamed(options.case)): Case {
-  if (kind !== undefined) return kind.make(options);
+/**
+ * The case of a run.
+ *
+ * @param kind of a user-defined case
+ * @param tidbVersion of real servers; empty if they are not TiDB
+ */
+export function caseFor(
+  options: RunOptions,
+  kind = kindNamed(options.case),
+  tidbVersion: string = options.profile,
+): Case {
+  if (kind !== undefined) return kind.make(requestFor(options, tidbVersion));
   throw new UsageError(`the case ${options.case} is defined elsewhere, and was not loaded`);
+}
+
+/** Before v7.6 every quota breach ends in the known panic, so the probe is off unless requested. */
+function requestFor(options: RunOptions, tidbVersion: string): CaseRequest {
+  const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';
+  return { ...options, caseOverrides: { quotaProbe, ...options.caseOverrides } };
 }

@@ -1,5 +1,8 @@
+import { runCheck } from '../../checker/check.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
+import { ClientQuotaView } from '../../checker/quota/client-view.ts';
+import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
@@ -10,7 +13,6 @@ import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { caseFor } from './assemble.ts';
 import { type Given, loadDefinitions } from './load-definitions.ts';
-import { completeness } from './run-checks.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 import type { SimulationResult } from './simulation.ts';
 
@@ -68,9 +70,11 @@ async function judged(
   const judge = workload.checker();
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketUs);
+  const quota = new ClientQuotaView();
   let simulatedUs = 0;
   for await (const op of readHistory(path)) {
     judge.observe(op);
+    quota.observe(op);
     tally.add(op);
     series.add(op);
     simulatedUs = op.completedAtUs;
@@ -86,7 +90,13 @@ async function judged(
     hash: '',
     crashed: false,
     series: series.finish(simulatedUs),
-    checks: [completeness('its process died before its end'), ...judge.conclude()],
+    breaches: quota.breaches,
+    checks: [
+      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: 'its process died before its end' }),
+      // The faults were not recorded, so only a violation can be trusted.
+      ...quota.conclude([]).filter(({ verdict }) => verdict === 'invalid'),
+      ...judge.conclude(),
+    ],
   };
 }
 

@@ -3,6 +3,7 @@ import type { BugName } from '../../cluster/shared/bugs.ts';
 import { planOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import { signatureOf } from '../../commands/soak/soak-signature.ts';
+import { invalid } from '../../testing/check-results.ts';
 import { judgeScript } from '../../testing/ledger-notation.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { composeHeadline } from '../report/compose-headline.ts';
@@ -80,7 +81,13 @@ const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
 test.each(HEADLINES)('the headline of %s tells its cause', async (bug, shorter, headline) => {
   const recipe = MUTANT_RECIPES.find(({ bugs }) => bugs.length === 1 && bugs[0] === bug);
   if (recipe === undefined) throw new Error(`no recipe for ${bug}`);
-  const settings = { ...recipe.settings, seed: recipe.seeds[0], bugs: [bug], ...shorter };
+  const settings: Settings = {
+    quotaProbe: 'off',
+    ...recipe.settings,
+    seed: recipe.seeds[0],
+    bugs: [bug],
+    ...shorter,
+  };
   const { result } = await runInMemory(settings, drain, planOf(recipe), undefined, recipe.case);
   const { violated = '', sentence = '' } = composeHeadline(result.checks) ?? {};
   expect(signatureOf(violated, sentence)).toBe(headline);
@@ -99,13 +106,13 @@ test('the headline of a client that was told of a failure that was none tells it
 
 test('a headline leaves the number of anomalies to the list of checks', () => {
   const cause = 'operation 9 saw 3 (lost-update × 14, G-single-process × 2)';
-  const headline = composeHeadline([{ name: 'a.b', verdict: 'invalid', cause, ops: [] }]);
+  const headline = composeHeadline([invalid('a.b', cause)]);
   expect(headline?.sentence).toBe('operation 9 saw 3');
 });
 
 test('a headline tells thousands of rows apart, and timestamps by their times', () => {
   const sentenceOf = (name: string, cause: string): string | undefined =>
-    composeHeadline([{ name, verdict: 'invalid', cause, ops: [] }])?.sentence;
+    composeHeadline([invalid(name, cause)])?.sentence;
   expect(sentenceOf('a.b', 'the sort query returned 8064 rows instead of 19146')).toBe(
     'the sort query returned 8,064 rows instead of 19,146',
   );

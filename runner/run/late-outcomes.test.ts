@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { AcknowledgedOutcomes } from '../../checker/truth/acknowledged-outcomes.ts';
+import { runCheck } from '../../checker/check.ts';
+import { AcknowledgedOutcomes, OUTCOME_CHECK } from '../../checker/truth/acknowledged-outcomes.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 
 test('a commit that is applied after its answer is compared before its fate is forgotten', () => {
@@ -12,5 +13,5 @@ test('a commit that is applied after its answer is compared before its fate is f
   const told = new AcknowledgedOutcomes(truth as Truth);
   const op = { process: 0, f: 'transfer', value: null, invokedAtUs: 0, completedAtUs: 0 };
   for (; index < 110_000; index++) told.add({ ...op, outcome: 'ok', index, startTs: index });
-  expect(told.conclude(true).verdict).toBe('valid');
+  expect(runCheck(OUTCOME_CHECK, { outcomes: told, atRest: true }).verdict).toBe('valid');
 });

@@ -53,9 +53,7 @@ describe('a run', () => {
       simulatedSeconds: 13,
       operations: { ok: 10, fail: 0, info: 0 },
     });
-    expect(summary.cause).toBe(
-      'all 17 checks held over 10 operations and 0 faults in 13s of virtual time',
-    );
+    expect(summary.cause).toBe('10 operations without faults');
     expect(summary.runDir).toMatch(/[/\\]ledger[/\\]\d{8}T\d{6}Z-7$/);
     // The page is there once the package is built.
     const files = readdirSync(summary.runDir).filter((name) => name !== 'report.html');

@@ -168,7 +168,7 @@ describe('a simulation', () => {
     });
     const { phases, result } = await watched(world, new Clockwork(world));
     expect([...phases]).not.toContain('liveness');
-    expect(result.checks.find(({ verdict }) => verdict === 'invalid')).toEqual({
+    expect(result.checks.find(({ verdict }) => verdict === 'invalid')).toMatchObject({
       name: 'cluster.invariants',
       verdict: 'invalid',
       cause: 'raft.lease: region 7: seen',

@@ -2,6 +2,7 @@ import type { Case } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
+import type { QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
@@ -98,6 +99,7 @@ export interface SimulationResult {
   /** The run's own checks, then those of the case. */
   readonly checks: readonly CheckResult[];
   readonly tally: Tally;
+  readonly breaches: readonly QuotaBreach[];
   /** Absent without evidence. */
   readonly counters?: ClusterCounters;
   readonly memory?: MemoryUsage;

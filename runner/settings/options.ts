@@ -19,9 +19,21 @@ import { UsageError } from './usage-error.ts';
 
 /** Settings of cases; which of them a case takes is said in `cases/index.ts`. */
 export const CASE_SETTINGS = [
-  ...(['accounts', 'concurrency', 'intervalUs', 'txnMode', 'primaryKey', 'verifyFrom'] as const),
-  ...(['memoryMix', 'isolation', 'readLock', 'keyCount', 'maxTxnLength'] as const),
-  ...(['maxWritesPerKey', 'transfersPerSecond', 'thinkUs'] as const),
+  'accounts',
+  'concurrency',
+  'intervalUs',
+  'txnMode',
+  'primaryKey',
+  'verifyFrom',
+  'memoryMix',
+  'quotaProbe',
+  'isolation',
+  'readLock',
+  'keyCount',
+  'maxTxnLength',
+  'maxWritesPerKey',
+  'transfersPerSecond',
+  'thinkUs',
 ] as const;
 
 /** Options of a case that were set by hand; absent ones come from the preset. Times in µs. */
@@ -175,6 +187,7 @@ export function settingsFor(target: string | undefined, file: Settings): Setting
   const isPeaceful = isRunning(target) || (isOnKubernetes(target) && file.target !== target);
   const foreign: readonly string[] = [
     ...SIMULATION_SETTINGS,
+    ...(file.target === target ? [] : ['memQuotaBytes']),
     ...(isPeaceful ? ['nemeses', 'nemesisMode'] : []),
   ];
   return Object.fromEntries(Object.entries(file).filter(([name]) => !foreign.includes(name)));
@@ -199,7 +212,8 @@ export function demandOwnSettings(
 /** Settings that shape the simulated cluster, and mean nothing to servers that others wrote. */
 export const SIMULATION_SETTINGS = [
   ...(['tidb', 'tikv', 'pd', 'profile', 'bugs'] as const),
-  ...MEMORY_SETTINGS,
+  // The quota is a session variable, so it can be set on any TiDB.
+  ...MEMORY_SETTINGS.filter((name) => name !== 'memQuotaBytes'),
   ...COMMIT_SETTINGS,
 ] as const;
 

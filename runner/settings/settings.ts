@@ -223,6 +223,11 @@ export const SETTINGS = {
     MEMORY_MIX,
     'ledger: add readers that need memory; weights of sort, join, aggregate, distinct',
   ),
+  quotaProbe: one(
+    'ledger.quota-probe',
+    SWITCH,
+    'ledger: add a client that exceeds its memory quota on purpose',
+  ),
   isolation: one(
     'transactions.isolation',
     oneOf(ISOLATION_LEVELS),

@@ -8,6 +8,7 @@ import { SETTINGS, type Settings } from '../settings/settings.ts';
 import { UsageError } from '../settings/usage-error.ts';
 import { OTHERS, type ServerVersion, TIDB_ONLY } from './demands.ts';
 import { openWorld } from './open-world.ts';
+import { withMemoryQuota } from './quota-source.ts';
 
 /**
  * Options → a run on real servers. Throws a `UsageError` for anything that would make the run test
@@ -28,21 +29,27 @@ export async function assembleTarget(
     plan,
     isUnattended,
     demand(version, room) {
-      demandAbilities(options.caseOverrides, version);
+      demandAbilities({ ...options.caseOverrides, ...options.memory }, version);
       const { concurrency } = options.caseOverrides;
       const wanted = Number(workload.settings.find(([name]) => name === 'concurrency')?.[1]);
-      if (wanted <= room) return;
-      // There are fewer clients than usual, unless their number was asked for by hand.
-      if (room < FEWEST || (concurrency !== undefined && !isUnattended)) throw noRoom(room, wanted);
-      const caseOverrides = { ...options.caseOverrides, concurrency: room };
-      workload = caseFor({ ...options, caseOverrides }, kind);
+      // Without an explicit --concurrency, the run uses as many clients as the server accepts.
+      const isFixed = concurrency !== undefined && !isUnattended;
+      if (wanted > room && (room < FEWEST || isFixed)) throw noRoom(room, wanted);
+      const caseOverrides = {
+        ...options.caseOverrides,
+        ...(wanted > room && { concurrency: room }),
+      };
+      const tidbVersion = version.product === 'TiDB' ? version.name : '';
+      workload = caseFor({ ...options, caseOverrides }, kind, tidbVersion);
     },
     say: (text) => observer.say(text),
     stopping: () => observer.stopping(),
   });
   const random = (label: string) => new Rng(options.seed, label);
   const place = { cluster: world, faults: world, version: world.version.name };
-  return { ...place, case: workload, plan, runTimeUs, random, observer };
+  const { memQuotaBytes } = options.memory;
+  const source = memQuotaBytes ? withMemoryQuota(world.source, memQuotaBytes) : world.source;
+  return { ...place, source, case: workload, plan, runTimeUs, random, observer };
 }
 
 /** A single client meets nobody. */
@@ -58,7 +65,7 @@ function noRoom(room: number, wanted: number): UsageError {
 
 /** Throws a `UsageError` if the options ask for more than the product can do. */
 function demandAbilities(overrides: Settings, { product, name }: ServerVersion): void {
-  const odd = TIDB_ONLY.find((setting) => overrides[setting] !== undefined);
+  const odd = TIDB_ONLY.find((setting) => (overrides[setting] ?? 'off') !== 'off');
   if (product === 'TiDB' || odd === undefined) return;
   throw new UsageError(`--${SETTINGS[odd].flag} needs TiDB, but the server is ${name}`);
 }

@@ -1,12 +1,19 @@
 import type { Session } from '../../cluster/shared/session.ts';
 
-/** Connections beside those of the concurrent clients: verifier, readers, and the owner's. */
-export const OTHERS = 5;
+/** Connections beside those of the concurrent clients: verifier, readers, probe and owner. */
+export const OTHERS = 6;
 /** MySQL's default, which TiDB names before v6.2 and does not enforce. */
 const USUAL_LIMIT = 151;
 
 /** Settings of the ledger that only TiDB has a word for. */
-export const TIDB_ONLY = ['txnMode', 'primaryKey', 'verifyFrom', 'memoryMix'] as const;
+export const TIDB_ONLY = [
+  'txnMode',
+  'primaryKey',
+  'verifyFrom',
+  'memoryMix',
+  'quotaProbe',
+  'memQuotaBytes',
+] as const;
 
 /** How many clients the server still takes from this account at the same time. */
 export async function roomFor(session: Session, { product }: ServerVersion): Promise<number> {

@@ -1,9 +1,9 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import { type CheckResult, valid } from '../../checker/checker.ts';
-import { incidentsIn } from '../../commands/explain/incidents.ts';
+import { runCheck } from '../../checker/check.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import { UPTIME_CHECK } from '../../checker/run-checks.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
-import { kindOf } from '../report/memory-line-kinds.ts';
 import type { SeenOutage } from '../run/outages.ts';
 import type { World } from '../run/world.ts';
 import type { Address } from '../settings/address.ts';
@@ -13,39 +13,6 @@ import type { MysqlSource } from './mysql-source.ts';
 import type { OwnDatabase } from './own-database.ts';
 import type { Pulse } from './pulse.ts';
 import { WallClock } from './wall-clock.ts';
-
-const TIDB_LINE = /^\[\d{4}\/\d\d\/\d\d /;
-const CHECK = 'quota.no-panic';
-
-/** Judges from the logs of TiDB servers how statements ended that went over their quota. */
-class QuotaWatch {
-  private readonly lines = new Map<string, string[]>();
-  private sawLog = false;
-
-  observe(node: string, line: string): void {
-    this.sawLog ||= TIDB_LINE.test(line);
-    const kind = kindOf(line);
-    // Slow reads are many, and say nothing of an end.
-    if (kind === undefined || kind === 'cop-process') return;
-    if (!this.lines.has(node)) this.lines.set(node, []);
-    this.lines.get(node)?.push(line);
-  }
-
-  /** A quota may end a statement by an error, not by a panic. Nothing where no log was at hand. */
-  conclude(): readonly CheckResult[] {
-    if (!this.sawLog) return [];
-    const all = [...this.lines].flatMap(([node, lines]) =>
-      incidentsIn(lines).map((incident) => ({ ...incident, node })),
-    );
-    const bad = all.find(({ ending }) => ending === 'panicked' || ending === 'crashed');
-    if (bad === undefined) {
-      const often = all.length === 0 ? 'no statement' : `${all.length} statements`;
-      return [{ ...valid(CHECK), note: `by the logs, ${often} went over a quota` }];
-    }
-    const { node, time, title } = bad;
-    return [{ name: CHECK, verdict: 'invalid', cause: `${node} at ${time}: ${title}`, ops: [] }];
-  }
-}
 
 const LOOK_MS = 20;
 
@@ -69,16 +36,14 @@ export interface Servers {
 }
 
 /** A server that ends by itself is a finding, even if no data is lost. */
-export function stayedUp(cause: string | undefined): CheckResult[] {
-  const name = 'servers.stayed-up';
-  return [cause === undefined ? valid(name) : { name, verdict: 'invalid', cause, ops: [] }];
+export function stayedUp(crash: string | undefined, servers: number): CheckResult[] {
+  return [runCheck(UPTIME_CHECK, { servers, crash })];
 }
 
 /** A run on real servers: time passes as on the wall, and only the outside can be seen. */
 export class RealWorld extends WallClock implements World, FaultSite {
   /** A cluster gives up a silent member after a while, and a service does what it is told later. */
   readonly settleUs = 60_000_000;
-  private readonly quota: QuotaWatch | undefined;
   private readonly pulses: readonly Pulse[];
 
   constructor(
@@ -89,7 +54,6 @@ export class RealWorld extends WallClock implements World, FaultSite {
   ) {
     super();
     this.pulses = servers.watch(source);
-    this.quota = version.product === 'TiDB' ? new QuotaWatch() : undefined;
   }
 
   nodes(): readonly Target[] {
@@ -97,10 +61,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   }
 
   drainLogs(sink: (node: string, line: string) => void): void {
-    this.servers.drainLogs?.((node, line) => {
-      this.quota?.observe(node, line);
-      sink(node, line);
-    });
+    this.servers.drainLogs?.(sink);
   }
 
   outagesSeen(): readonly SeenOutage[] {
@@ -125,7 +86,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   }
 
   findings(): readonly CheckResult[] {
-    return [...(this.servers.findings?.() ?? []), ...(this.quota?.conclude() ?? [])];
+    return this.servers.findings?.() ?? [];
   }
 
   isGone(): boolean {

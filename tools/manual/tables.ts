@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CASES } from '../../cases/index.ts';
-import { CHECK_RULES, SHARED_RULES } from '../../checker/check-rules.ts';
+import { CHECK_RULES, RUN_CHECKS, SHARED_RULES } from '../../checker/check-rules.ts';
 import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
@@ -9,7 +9,6 @@ import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
 import { MOMENTS } from '../../nemesis/moments.ts';
 import { packageRoot } from '../../reports/template.ts';
-import { RUN_CHECKS } from '../../runner/run/run-checks.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { commandTable, optionTable } from './command-tables.ts';
 import { type Member, membersOf } from './declarations.ts';

@@ -100,8 +100,10 @@ export interface TrackerSnapshot {
 export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly sql: string;
   readonly endedUs: number;
-  /** Most bytes in memory and on disk. */
+  /** Peak bytes that counted against its quota, including the transaction's write buffer. */
   readonly maxConsumed: number;
+  /** Bytes that the write buffer already held when it began. */
+  readonly heldBefore: number;
   readonly maxDisk: number;
   /** 0 or less is none. */
   readonly quota: number;

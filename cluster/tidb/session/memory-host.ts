@@ -29,7 +29,12 @@ export class TidbMemoryHost implements MemoryHost {
       const { memory, sinceUs } = session;
       const fields = [...expensiveFields(node, session), ...settingsOf(node, session)];
       const lines = fields.map(([key, value]) => `${key}: ${value}`);
-      return { memory: memory.consumed, sinceUs, lines, tree: `${memory.current?.tracker ?? ''}` };
+      return {
+        memory: memory.consumed,
+        sinceUs,
+        lines,
+        tree: `${memory.current?.withWriteBuffer ?? ''}`,
+      };
     });
   }
 }

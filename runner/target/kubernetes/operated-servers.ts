@@ -99,7 +99,7 @@ export class OperatedServers implements Servers {
   }
 
   findings(): readonly CheckResult[] {
-    return stayedUp(this.states.crashes[0]);
+    return stayedUp(this.states.crashes[0], this.nodes.length);
   }
 
   isGone(source: MysqlSource): boolean {

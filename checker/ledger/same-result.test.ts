@@ -27,7 +27,7 @@ const SAME = reading({ answer: '(7)', unlimited: '(7)' });
 test('an answer under a quota is the answer without one', () => {
   expect(said([SAME, reading({}, '8175 cancelled')])).toMatchObject({
     verdict: 'valid',
-    note: '1 of 2 readings were answered and compared',
+    examined: 1,
   });
 });
 
@@ -46,12 +46,16 @@ test('another answer is wrong, and the first value that differs is shown', () =>
 test('where nothing was answered nothing is known', () => {
   expect(said([reading({}, '8175 cancelled')])).toMatchObject({
     verdict: 'unknown',
-    cause: 'none of 1 readings was answered: 8175 cancelled',
+    cause: 'no query of a reader succeeded; the latest error was: 8175 cancelled',
   });
-  expect(said([]).cause).toBe('the run ended before the first reading');
+  expect(said([]).cause).toBe('the run ended before the first query of a reader');
 });
 
-test('without readers there is no such check', () => {
+test('without readers and probe the check is not exercised', () => {
   const judge = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
-  expect(judge.conclude().map(({ name }) => name)).not.toContain('ledger.same-answer');
+  expect(judge.conclude().at(-1)).toMatchObject({
+    name: 'ledger.same-answer',
+    verdict: 'valid',
+    examined: 0,
+  });
 });

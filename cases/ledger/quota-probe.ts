@@ -1,0 +1,197 @@
+/**
+ * The quota probe makes every ledger run exceed a memory quota, while the faults are active.
+ *
+ * Each round is one read-only transaction. The probe runs a query without a quota, and learns from
+ * the server's statement summary how much memory that took. It then repeats the query at the same
+ * snapshot under a session quota below that amount, and halves the quota until the query is
+ * cancelled. Every result is recorded beside the unrestricted one, for `ledger.same-answer`.
+ *
+ * The probe changes only session variables and needs no privilege, so it also runs on real servers.
+ */
+import { LEDGER_F, type ProbeValue } from '../../checker/ledger/ledger-ops.ts';
+import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import { failureText, numberOf, rollBack } from '../answers.ts';
+import { CaseClient } from '../case-client.ts';
+import type { CaseRandom } from '../case-definition.ts';
+import type { Client } from '../client.ts';
+import { SECOND_US } from '../pacing.ts';
+import { beginSnapshot } from './ledger-table-scan.ts';
+import { READ_QUERIES, type ReadKind } from './memory-mix.ts';
+import { resultDigest } from './result-digest.ts';
+import { isCancellation, NO_QUOTA, setQuota } from './session-quota.ts';
+
+/** The queries whose operators can spill. Rounds use them in turn. */
+const KINDS: readonly ReadKind[] = ['sort', 'join', 'aggregate'];
+
+/**
+ * Values of `tidb_executor_concurrency`. With one worker the aggregation uses another spill
+ * algorithm. With the default of five, most rows are in flight at once and a spill comes too late.
+ */
+const CONCURRENCIES = ['1', '2', '2', '@@global.tidb_executor_concurrency'];
+
+/** Rows that a query reads. The limit keeps the cost of a round constant as the table grows. */
+const ROWS = 8192;
+
+/** The first quota of a round, as a percentage of the query's peak memory. */
+const FIRST_PERCENT = { least: 55, range: 40 };
+/** Assumed peak memory on a server whose statement summary is disabled. */
+const ASSUMED_PEAK_BYTES = 4 * 2 ** 20;
+/** Ends a round that no cancellation ends, as with `oom-action=log`. */
+const MAX_STEPS = 6;
+
+/** Pauses grow from the first to the longest, so that a short run has several rounds, too. */
+const FIRST_PAUSE_US = 2 * SECOND_US;
+const LONGEST_PAUSE_US = 120 * SECOND_US;
+const PAUSE_GROWTH = 3;
+
+/** The unrestricted query of a round. */
+interface Baseline {
+  readonly kind: ReadKind;
+  readonly result: string;
+  readonly startTs: string;
+}
+
+/** Peak usage of one statement in bytes. */
+interface Usage {
+  readonly memory: number;
+  readonly disk: number;
+}
+
+export class QuotaProbe extends CaseClient {
+  private readonly random: CaseRandom;
+  private rounds: number;
+
+  constructor(client: Client) {
+    super('quota-probe', client);
+    this.random = client.ctx.rng('ledger-quota-probe');
+    this.rounds = this.random.nextInt(KINDS.length);
+  }
+
+  /** One round; whether it ran to its end. */
+  async attempt(untilUs: number): Promise<boolean> {
+    const session = await this.client.open(untilUs);
+    if (session === undefined) return false;
+    const kind = KINDS[this.rounds % KINDS.length] as ReadKind;
+    const invokedAtUs = this.ctx.nowUs();
+    let isComplete = false;
+    try {
+      isComplete = await this.round(session, kind);
+    } catch (thrown) {
+      const value: ProbeValue = { kind, quota: null };
+      const error = failureText(thrown);
+      this.record({ f: LEDGER_F.probe, outcome: 'fail', value, invokedAtUs, error });
+      // Repeating the round at once would only hit the same server limit again.
+      isComplete = isCancellation(thrown);
+    }
+    if (await rollBack(session)) this.client.succeeded();
+    else this.client.drop();
+    if (isComplete) this.rounds++;
+    return isComplete;
+  }
+
+  protected async loop(untilUs: number): Promise<void> {
+    let pauseUs = FIRST_PAUSE_US;
+    let isComplete = await this.attempt(untilUs);
+    // A round that a fault interrupted is repeated soon, while that fault is still active.
+    while (await this.pause(isComplete ? pauseUs : FIRST_PAUSE_US, untilUs)) {
+      if (isComplete) pauseUs = Math.min(PAUSE_GROWTH * pauseUs, LONGEST_PAUSE_US);
+      isComplete = await this.attempt(untilUs);
+    }
+  }
+
+  private async round(session: Session, kind: ReadKind): Promise<boolean> {
+    await setQuota(session, NO_QUOTA);
+    const concurrency = CONCURRENCIES[this.random.nextInt(CONCURRENCIES.length)];
+    await session.execute(`SET tidb_executor_concurrency = ${concurrency}`);
+    await beginSnapshot(this.ctx, session);
+    const startTs = await currentTs(session);
+    const tag = this.nextTag();
+    const result = resultDigest((await session.execute(queryOf(kind, tag))).rows);
+    const peak = (await usageOf(session, tag))?.memory || ASSUMED_PEAK_BYTES;
+    const percent = FIRST_PERCENT.least + this.random.nextInt(FIRST_PERCENT.range);
+    let quota = Math.ceil((peak * percent) / 100);
+    for (let step = 0; step < MAX_STEPS && !this.ctx.stopping(); step++) {
+      const outcome = await this.step(session, { kind, result, startTs }, quota);
+      if (outcome !== 'succeeded') return outcome === 'cancelled';
+      quota = Math.ceil(quota / 2);
+    }
+    return true;
+  }
+
+  /** Runs the query under a quota, and records how it ended. */
+  private async step(
+    session: Session,
+    { kind, result: unlimited, startTs }: Baseline,
+    quota: number,
+  ): Promise<'succeeded' | 'cancelled' | 'failed'> {
+    const tag = this.nextTag();
+    await setQuota(session, quota);
+    const operation = { f: LEDGER_F.probe, invokedAtUs: this.ctx.nowUs() };
+    let answer: string;
+    try {
+      answer = resultDigest((await session.execute(queryOf(kind, tag))).rows);
+    } catch (thrown) {
+      const error = failureText(thrown);
+      const isCancelled = isCancellation(thrown);
+      const transaction = isCancelled ? await transactionState(session, startTs) : undefined;
+      const value: ProbeValue = { kind, quota, ...(transaction && { transaction }) };
+      this.record({ ...operation, outcome: 'fail', value, error });
+      return isCancelled ? 'cancelled' : 'failed';
+    }
+    const usage = await usageOf(session, tag);
+    const value: ProbeValue = {
+      kind,
+      quota,
+      answer,
+      unlimited,
+      ...(usage && { diskBytes: usage.disk }),
+    };
+    this.record({ ...operation, outcome: 'ok', value });
+    return 'succeeded';
+  }
+
+  /** A table alias that gives one statement its own digest, and so its own summary row. */
+  private nextTag(): string {
+    const digits = this.random.nextInt(2 ** 30).toString(16);
+    return `probe${digits.padStart(8, '0')}`;
+  }
+}
+
+function queryOf(kind: ReadKind, tag: string): string {
+  const firstRows =
+    'SELECT account_id, posting_group_id, causality_id, amount, balance ' +
+    `FROM ledger_accounts ${tag} ORDER BY account_id, posting_group_id LIMIT ${ROWS}`;
+  return READ_QUERIES[kind]((alias = 'first_rows') => `(${firstRows}) ${alias}`);
+}
+
+/** Undefined if the statement summary has no row for the statement, or cannot be read. */
+function usageOf(session: Session, tag: string): Promise<Usage | undefined> {
+  return inspect(session, async () => {
+    const { rows } = await session.execute(
+      'SELECT max_mem, max_disk FROM information_schema.statements_summary ' +
+        `WHERE digest_text LIKE '%${tag}%' AND exec_count = 1`,
+    );
+    const [memory, disk] = rows[0] ?? [];
+    return memory === undefined ? undefined : { memory: numberOf(memory), disk: numberOf(disk) };
+  });
+}
+
+function transactionState(session: Session, startTs: string): Promise<ProbeValue['transaction']> {
+  return inspect(session, async () => ((await currentTs(session)) === startTs ? 'open' : 'ended'));
+}
+
+/** Runs a diagnostic query without a quota. Its failure must not lose the result of the step. */
+async function inspect<T>(session: Session, query: () => Promise<T>): Promise<T | undefined> {
+  try {
+    await setQuota(session, NO_QUOTA);
+    return await query();
+  } catch (error) {
+    if (error instanceof SqlError || error instanceof ConnectionLost) return undefined;
+    throw error;
+  }
+}
+
+async function currentTs(session: Session): Promise<string> {
+  return String((await session.execute('SELECT @@tidb_current_ts')).rows[0]?.[0]);
+}

@@ -1,0 +1,59 @@
+import type { Datum } from '../../cluster/shared/datum.ts';
+import { integerOrNull } from '../answers.ts';
+
+/** Answers of up to this many rows are kept word by word. */
+const ROWS_SHOWN = 4;
+const FNV_PRIME = 0x0100_0193;
+const FNV_OFFSET = 0x811c_9dc5;
+
+/**
+ * An answer in a few words: the rows of a short one, else how many there are and two hashes over
+ * them, in order. Two answers of one query that differ have different digests, but for a chance of
+ * 1 in 2^64.
+ */
+export function resultDigest(rows: readonly (readonly Datum[])[]): string {
+  if (rows.length <= ROWS_SHOWN) {
+    return rows.map((row) => `(${row.map(datumText).join(', ')})`).join(' ');
+  }
+  let low = FNV_OFFSET;
+  let high = ~FNV_OFFSET;
+  const add = (word: number): void => {
+    const mixed = Math.imul(low ^ word, FNV_PRIME);
+    low = mixed ^ (mixed >>> 15);
+    high = Math.imul(high ^ low, FNV_PRIME) + 1;
+  };
+  // Numbers are hashed by their halves, the same however they came: to make text would be slow.
+  const whole = new BigInt64Array(1);
+  const halves = new Int32Array(whole.buffer);
+  for (const row of rows) {
+    for (const datum of row) {
+      const value = typeof datum === 'string' ? datum : integerOrNull(datum);
+      if (value === null) add(NULL);
+      else if (typeof value === 'string') {
+        add(value.length);
+        for (let i = 0; i < value.length; i++) add(value.charCodeAt(i));
+      } else if (typeof value === 'number') {
+        add(value | 0);
+        add(Math.floor(value / TWO_32));
+      } else {
+        whole[0] = value;
+        add(halves[0] as number);
+        add(halves[1] as number);
+      }
+    }
+    add(END_OF_ROW);
+  }
+  const hex = (word: number): string => (word >>> 0).toString(16).padStart(8, '0');
+  return `${rows.length} rows, ${hex(high)}${hex(low)}`;
+}
+
+/** Bytes that stand for the end of a row and for NULL in a digest. */
+const END_OF_ROW = 0x0a;
+const NULL = 0x4e;
+const TWO_32 = 4294967296;
+
+/** The same number is the same text, however it came. */
+function datumText(datum: Datum): string {
+  if (typeof datum === 'string') return `'${datum}'`;
+  return String(integerOrNull(datum) ?? 'NULL');
+}

@@ -1,0 +1,85 @@
+import type { CheckResult } from './checker.ts';
+import type { ChainExcerpt } from './ledger/chain-excerpt.ts';
+
+/** Name and wording of a check, as reports and the manual show them. */
+export interface CheckInfo {
+  readonly name: string;
+  /** The rule in one line. */
+  readonly rule: string;
+  /** Singular noun for one examined case: `transfer`, `quota breach`. */
+  readonly unit: string;
+}
+
+/** The one form of every check: a named rule, tested against some evidence. */
+export interface Check<Evidence> extends CheckInfo {
+  /** Reports violations to `findings`, and returns the number of cases that it examined. */
+  run(findings: Findings, evidence: Evidence): number;
+}
+
+type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
+
+/**
+ * Collects the violations that a check finds. Only the earliest is reported in full, because later
+ * ones are usually its consequences.
+ */
+export class Findings {
+  /** Remark that is reported if the check is valid. */
+  note: string | undefined = undefined;
+  private count = 0;
+  private first: Outcome | undefined = undefined;
+  private doubt: Outcome | undefined = undefined;
+
+  /** `atUs` is infinite if the time is not known. `chain` is called only for the earliest. */
+  add(atUs: number, cause: string, ops: readonly number[] = [], chain?: () => ChainExcerpt): void {
+    this.count++;
+    if (this.first !== undefined && atUs >= (this.first.atUs ?? Number.POSITIVE_INFINITY)) return;
+    const where = { ...(chain && { chain: chain() }), ...(Number.isFinite(atUs) && { atUs }) };
+    this.first = { verdict: 'invalid', cause, ops, ...where };
+  }
+
+  /** Makes the verdict `unknown`, unless a violation is found. */
+  inconclusive(cause: string, ops: readonly number[] = []): void {
+    this.doubt = { verdict: 'unknown', cause, ops };
+  }
+
+  outcome(): Outcome {
+    const { first, count, note } = this;
+    if (first === undefined) {
+      return this.doubt ?? { verdict: 'valid', cause: '', ops: [], ...(note && { note }) };
+    }
+    return count === 1 ? first : { ...first, cause: `${first.cause} (and ${count - 1} more)` };
+  }
+}
+
+/** Time of a violation that has none, such as a difference found after the run. */
+export const NO_TIME = Number.POSITIVE_INFINITY;
+
+/** Runs a check. One that throws is `unknown`, unless it had already found a violation. */
+export function runCheck<Evidence>(check: Check<Evidence>, evidence: Evidence): CheckResult {
+  const findings = new Findings();
+  let examined = 0;
+  try {
+    examined = check.run(findings, evidence);
+  } catch (error) {
+    findings.inconclusive(`the checker itself failed: ${String(error)}`);
+  }
+  return { name: check.name, ...findings.outcome(), examined, unit: check.unit };
+}
+
+/** Runs checks in order. A string in place of the evidence says why it is missing. */
+export function runChecks<Evidence extends object>(
+  checks: readonly Check<Evidence>[],
+  evidence: Evidence | string,
+): CheckResult[] {
+  if (typeof evidence !== 'string') return checks.map((check) => runCheck(check, evidence));
+  return checks.map((check) => ({ ...notRun(check), verdict: 'unknown', cause: evidence }));
+}
+
+/** The result of a check that does not apply to this kind of run. */
+export function notExercised(check: CheckInfo, reason: string): CheckResult {
+  return { ...notRun(check), note: reason };
+}
+
+function notRun({ name, unit }: CheckInfo): CheckResult {
+  return { name, verdict: 'valid', cause: '', ops: [], examined: 0, unit };
+}

@@ -1,0 +1,57 @@
+import type { Findings } from '../check.ts';
+import type { OpWith } from '../history.ts';
+import { amount } from '../quota/quota-evidence.ts';
+import type { LedgerLog } from './ledger-log.ts';
+import type { ReadingValue } from './ledger-ops.ts';
+
+/**
+ * A query returns the same rows under a quota as without one, at the same snapshot: throttling and
+ * spilling must not change a result.
+ */
+export function checkSameResult(findings: Findings, log: LedgerLog): number {
+  const { readerQueries, probes, contract } = log;
+  const compared = [...readerQueries, ...probes].filter(isComparable);
+  for (const { index, f, value, completedAtUs } of compared) {
+    const { kind, quota, answer = '', unlimited = '' } = value as ReadingValue;
+    if (answer === unlimited) continue;
+    const under = quota === null ? 'a memory quota' : `a memory quota of ${amount(quota)}`;
+    const text = `with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
+    findings.add(completedAtUs, `${text} (${f} #${index})`, [index]);
+  }
+  const spilled = probes.filter((op) => isComparable(op) && (op.value?.diskBytes ?? 0) > 0).length;
+  if (spilled > 0) findings.note = `${spilled} of the quota probe's results were spilled`;
+  // The readers were requested explicitly, so a run in which none succeeds has missed its purpose.
+  if (contract.memoryMix !== undefined && !readerQueries.some(isComparable)) {
+    const last = readerQueries.at(-1);
+    findings.inconclusive(
+      last === undefined
+        ? 'the run ended before the first query of a reader'
+        : `no query of a reader succeeded; the latest error was: ${last.error ?? ''}`,
+    );
+  }
+  return compared.length;
+}
+
+function isComparable({ outcome, value }: OpWith<ReadingValue>): boolean {
+  return outcome === 'ok' && value?.answer !== undefined && value.unlimited !== undefined;
+}
+
+/** The first value that differs. Of a long result only the row count and a hash are known. */
+function difference(actual: string, expected: string): string {
+  const [rows = actual] = actual.split(',');
+  const [expectedRows = expected] = expected.split(',');
+  if (!actual.startsWith('(')) {
+    return rows === expectedRows
+      ? `${rows} that differ from those without it`
+      : `${rows} instead of ${expectedRows.replace(' rows', '')}`;
+  }
+  const found = valuesOf(actual);
+  const values = valuesOf(expected);
+  const at = found.findIndex((value, i) => value !== values[i]);
+  return `${found[at] ?? 'less'} instead of ${values[at] ?? expected}`;
+}
+
+/** `(7, 'a') (8, 'b')` → `7`, `'a'`, `8`, `'b'`. */
+function valuesOf(rows: string): string[] {
+  return rows.split(/[(), ]+/).filter((value) => value !== '');
+}

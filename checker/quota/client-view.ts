@@ -1,0 +1,139 @@
+/**
+ * The quota contract on real TiDB servers, whose memory trackers are not visible. It is checked
+ * from the errors that clients received, and from TiDB's log where that is available. The checks
+ * that need the trackers are reported as not exercised.
+ */
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import { type Check, type Findings, notExercised, runCheck } from '../check.ts';
+import type { CheckResult } from '../checker.ts';
+import type { Op, OpWith } from '../history.ts';
+import { LEDGER_F, type ProbeValue } from '../ledger/ledger-ops.ts';
+import type { QuotaBreach } from './breaches.ts';
+import { CLEAN_CANCEL, NO_PANIC, QUOTA_CHECKS } from './quota.ts';
+import { amount } from './quota-evidence.ts';
+
+/** Errors as a history records them: the code, then the message. */
+const PANIC_ERROR = /^1105 .*Out Of Memory Quota!/;
+const CANCEL_ERROR = /^(817[56] |1105 .*cancelled due to exceeding|1105 Out Of )/;
+const RUNTIME_ERROR = /^1105 .*runtime error/;
+const CONNECTION_LOST = /^2013 /;
+
+/** A line in the unified log format that Go code wrote. TiKV's lines name a Rust file. */
+const GO_LOG_LINE = /^\[\d{4}\/\d\d\/\d\d [^\]]*\] \[\w+\] \[[\w-]+\.go:\d+\]/;
+/** From v7.6 workers also log a cancellation as a panic, but with a typed error. */
+const PANIC_LOG_LINE = /Out Of Memory Quota!|^panic: .*exceeding the allowed memory limit/;
+const LOG_EXCERPT = 200;
+
+/** A client may notice a broken connection this long after the fault that broke it, µs. */
+const FAULT_AFTERMATH_US = 120_000_000;
+/** A single lost connection may have any cause. */
+const SUSPICIOUS_LOSSES = 2;
+
+interface LoggedPanic {
+  readonly atUs: number;
+  readonly node: string;
+  readonly line: string;
+}
+
+/** Collects what clients and logs show of memory quotas. */
+export class ClientQuotaView {
+  readonly breaches: QuotaBreach[] = [];
+  /** Operations that ended in a panic. */
+  readonly panics: Op[] = [];
+  readonly probes: OpWith<ProbeValue>[] = [];
+  loggedPanic: LoggedPanic | undefined = undefined;
+  hasTidbLog = false;
+
+  observe(op: Op): void {
+    const probe = op.f === LEDGER_F.probe ? (op as OpWith<ProbeValue>) : undefined;
+    const isUnderQuota = typeof probe?.value?.quota === 'number';
+    if (probe !== undefined && isUnderQuota) this.probes.push(probe);
+    const outcome = outcomeOf(op, isUnderQuota ? probe?.value : undefined);
+    if (outcome === undefined) return;
+    if (outcome === 'panicked') this.panics.push(op);
+    this.breaches.push({ fromUs: op.invokedAtUs, untilUs: op.completedAtUs, outcome });
+  }
+
+  /** A log line of a server that may be TiDB; lines of known TiKV and PD nodes do not belong here. */
+  observeLog(atUs: number, node: string, line: string): void {
+    this.hasTidbLog ||= GO_LOG_LINE.test(line);
+    if (PANIC_LOG_LINE.test(line)) this.loggedPanic ??= { atUs, node, line };
+  }
+
+  /** The results of all quota checks, in the same order as for a simulated run. */
+  conclude(faults: readonly FaultRecord[]): CheckResult[] {
+    return QUOTA_CHECKS.map((check) => {
+      const visible = VISIBLE_CHECKS.find(({ name }) => name === check.name);
+      return visible === undefined
+        ? notExercised(check, 'needs the memory trackers of the simulated cluster')
+        : runCheck(visible, { view: this, faults });
+    });
+  }
+}
+
+/** Undefined if nothing shows that the operation exceeded a quota. */
+function outcomeOf(
+  { error = '' }: Op,
+  probe: ProbeValue | null | undefined,
+): QuotaBreach['outcome'] | undefined {
+  if (PANIC_ERROR.test(error) || (probe && RUNTIME_ERROR.test(error))) return 'panicked';
+  if (CANCEL_ERROR.test(error)) return 'cancelled';
+  return (probe?.diskBytes ?? 0) > 0 ? 'spilled' : undefined;
+}
+
+interface Evidence {
+  readonly view: ClientQuotaView;
+  readonly faults: readonly FaultRecord[];
+}
+
+const VISIBLE_CHECKS: readonly Check<Evidence>[] = [
+  { ...NO_PANIC, run: checkNoPanic },
+  { ...CLEAN_CANCEL, run: checkCleanCancel },
+];
+
+function checkNoPanic(findings: Findings, { view, faults }: Evidence): number {
+  const { panics, loggedPanic, probes, breaches, hasTidbLog } = view;
+  for (const { f, index, error, completedAtUs } of panics) {
+    const cause = `a memory quota ended ${f} #${index} with a panic: error ${error}`;
+    findings.add(completedAtUs, cause, [index]);
+  }
+  if (loggedPanic !== undefined && panics.length === 0) {
+    const { atUs, node, line } = loggedPanic;
+    findings.add(atUs, `${node} logged a memory quota panic: ${line.slice(0, LOG_EXCERPT)}`);
+  }
+  // From outside, a connection that the server dropped looks like one that the network dropped.
+  const lost = probes.filter(
+    (op) => CONNECTION_LOST.test(op.error ?? '') && !isNearFault(op, faults),
+  );
+  if (lost.length >= SUSPICIOUS_LOSSES) {
+    findings.inconclusive(
+      `${lost.length} queries under a memory quota lost their connection while no fault was ` +
+        "active: look for a panic in TiDB's log",
+      lost.slice(0, SUSPICIOUS_LOSSES).map(({ index }) => index),
+    );
+  }
+  if (breaches.length > 0) {
+    findings.note = hasTidbLog
+      ? "checked from client errors and TiDB's log"
+      : "checked from client errors only: TiDB's log was not available";
+  }
+  return breaches.length;
+}
+
+function isNearFault(op: Op, faults: readonly FaultRecord[]): boolean {
+  return faults.some(
+    ({ atUs, untilUs }) =>
+      atUs <= op.completedAtUs && op.invokedAtUs <= untilUs + FAULT_AFTERMATH_US,
+  );
+}
+
+function checkCleanCancel(findings: Findings, { view }: Evidence): number {
+  const cancelled = view.probes.filter(({ value }) => value?.transaction !== undefined);
+  for (const { index, value, completedAtUs } of cancelled) {
+    if (value?.transaction !== 'ended') continue;
+    const query = `the ${value.kind} query under a quota of ${amount(value.quota ?? 0)}`;
+    const cause = `cancelling ${query} also ended its transaction (probe #${index})`;
+    findings.add(completedAtUs, cause, [index]);
+  }
+  return cancelled.length;
+}

@@ -1,0 +1,82 @@
+/** Checks of the simulated cluster's own state at the end of a run. */
+import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
+import { type Check, NO_TIME } from '../check.ts';
+
+export const ORDER_CHECK: Check<Truth> = {
+  name: 'truth.order',
+  rule: "a transaction's commit_ts is greater than every timestamp issued before its COMMIT began",
+  unit: 'commit',
+  run(findings, truth) {
+    const found = truth.misorder();
+    if (found !== undefined) {
+      const { startTs, askedUs, commitTs, issuedTs } = found;
+      const cause =
+        `transaction ${startTs} committed at ${commitTs}, although PD had issued timestamp ` +
+        `${issuedTs} before its COMMIT began`;
+      findings.add(askedUs, cause);
+    }
+    return truth.commitsOrdered();
+  },
+};
+
+/** For a cluster at rest. Entries that a replica has not applied yet are left out. */
+export const REPLICA_CHECK: Check<Truth> = {
+  name: 'truth.replicas',
+  rule: 'all replicas of a table hold the same rows at the end',
+  unit: 'replica',
+  run(findings, truth) {
+    let compared = 0;
+    for (const { name, columns } of truth.tables()) {
+      for (const { id, replicas } of truth.held(name)) {
+        const [latest, ...others] = replicas;
+        for (const other of others) {
+          compared++;
+          const { completeTs, store } = other;
+          const expected = digestOf(latest, columns, completeTs);
+          if (digestOf(other, columns, completeTs) === expected) continue;
+          const cause = `${store} holds other rows of ${name} than ${latest.store}, in region ${id}`;
+          findings.add(NO_TIME, cause);
+          return compared;
+        }
+      }
+    }
+    return compared;
+  },
+};
+
+interface Statements {
+  readonly truth: Truth;
+  /** Statements that held memory; only those can have started workers. */
+  readonly statements: number;
+}
+
+export const AT_REST_CHECK: Check<Statements> = {
+  name: 'truth.at-rest',
+  rule: 'no worker of a statement is still running after all clients have finished',
+  unit: 'statement',
+  run(findings, { truth, statements }) {
+    const found = truth.stranded();
+    if (found !== undefined) {
+      const { workers, node } = found;
+      findings.add(NO_TIME, `${workers} workers of ${node} still run after all statements ended`);
+    }
+    return statements;
+  },
+};
+
+function digestOf(held: HeldRows, names: readonly string[], readTs: number): string {
+  let rows = 0;
+  let sum = 0;
+  held.each(names, readTs, (columns, row) => {
+    let hash = 0;
+    for (const column of columns) {
+      for (const char of `${column.get(row)};`) {
+        hash = (Math.imul(hash, 31) + (char.codePointAt(0) as number)) | 0;
+      }
+    }
+    rows++;
+    sum = (sum + Math.imul(hash ^ (hash >>> 15), 0x9e3779b1)) | 0;
+  });
+  return `${rows} ${sum}`;
+}

@@ -1,0 +1,35 @@
+import type { ReportedCheck } from './model/run-report.ts';
+import { counted } from './wording.ts';
+
+type Counted = Pick<ReportedCheck, 'verdict' | 'examined' | 'unit'>;
+
+/** Whether a check is valid only because it examined nothing. It has not passed. */
+export function isNotExercised({ verdict, examined }: Counted): boolean {
+  return verdict === 'valid' && examined === 0;
+}
+
+export function hasPassed(check: Counted): boolean {
+  return check.verdict === 'valid' && !isNotExercised(check);
+}
+
+/** `25 passed, 3 not exercised, 0 unknown, 0 invalid`. */
+export function checkCounts(checks: readonly Counted[]): string {
+  const unknown = checks.filter(({ verdict }) => verdict === 'unknown');
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
+  return [
+    `${checks.filter(hasPassed).length} passed`,
+    `${checks.filter(isNotExercised).length} not exercised`,
+    `${unknown.length} unknown`,
+    `${invalid.length} invalid`,
+  ].join(', ');
+}
+
+/** `203 verifications`; empty in a report that has no counts. */
+export function examinedBy({ examined, unit }: Counted): string {
+  return examined === undefined || unit === undefined ? '' : counted(examined, unit);
+}
+
+/** Why a check was not exercised. */
+export function whyNotExercised({ note, unit }: ReportedCheck): string {
+  return note ?? `no ${unit} to examine`;
+}

@@ -1,0 +1,31 @@
+import type { BreachCounts, Coverage } from './model/coverage.ts';
+import { count, counted } from './wording.ts';
+
+/**
+ * The evidence behind a valid verdict: `12,832 transfers under 31 faults; money conserved in 203
+ * verifications; 41 quota breaches: 28 spilled, 13 cancelled, no panic`. Only for valid runs, or a
+ * sum of them, because it claims that the verifications found the right total.
+ */
+export function describeCoverage(coverage: Coverage): string {
+  const { transfers, operations, faults, verifications, breaches } = coverage;
+  const work = [];
+  if (transfers > 0) work.push(counted(transfers, 'transfer'));
+  if (operations > 0 || transfers === 0) {
+    work.push(counted(operations, transfers > 0 ? 'other operation' : 'operation'));
+  }
+  const adversity = faults === 0 ? 'without faults' : `under ${counted(faults, 'fault')}`;
+  const parts = [`${work.join(' and ')} ${adversity}`];
+  if (verifications > 0) parts.push(`money conserved in ${counted(verifications, 'verification')}`);
+  if (verifications > 0 || breaches.total > 0) parts.push(describeBreaches(breaches));
+  return parts.join('; ');
+}
+
+/** `41 quota breaches: 28 spilled, 13 cancelled, no panic`. */
+export function describeBreaches({ total, spilled, cancelled, panicked }: BreachCounts): string {
+  if (total === 0) return 'no quota breach';
+  const other = total - spilled - cancelled - panicked;
+  const outcomes = [`${count(spilled)} spilled`, `${count(cancelled)} cancelled`];
+  if (other > 0) outcomes.push(`${count(other)} other`);
+  outcomes.push(panicked === 0 ? 'no panic' : counted(panicked, 'panic'));
+  return `${counted(total, 'quota breach')}: ${outcomes.join(', ')}`;
+}

@@ -1,0 +1,25 @@
+/** How much a run exercised. All counts can be added up over the runs of a soak. */
+export interface Coverage {
+  /** Committed transfers of the ledger. */
+  readonly transfers: number;
+  /** Other successful operations: those of the other cases, and queries of the ledger's readers. */
+  readonly operations: number;
+  /** Faults that took effect. */
+  readonly faults: number;
+  /** Verifications of the ledger that returned a total. */
+  readonly verifications: number;
+  readonly breaches: BreachCounts;
+}
+
+/** Statements that exceeded a memory limit. On real servers: those that a client could observe. */
+export interface BreachCounts {
+  /** Also includes statements that were only throttled or logged, or that a fault ended. */
+  readonly total: number;
+  /** Spilled to disk, and succeeded. */
+  readonly spilled: number;
+  readonly cancelled: number;
+  /** Ended in a session panic. */
+  readonly panicked: number;
+  /** Of the total, those that overlapped a fault. */
+  readonly duringFaults: number;
+}

@@ -1,0 +1,29 @@
+import type { QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { Coverage } from '../../reports/model/coverage.ts';
+import type { SimulationResult } from '../run/simulation.ts';
+
+/** Counts what a run exercised. */
+export function composeCoverage(
+  { tally, faults, breaches }: SimulationResult,
+  caseName: string,
+): Coverage {
+  const effective = faults.filter(({ tookEffect }) => tookEffect);
+  const ended = (outcome: QuotaBreach['outcome']): number =>
+    breaches.filter((breach) => breach.outcome === outcome).length;
+  const duringFaults = breaches.filter(({ fromUs, untilUs }) =>
+    effective.some((fault) => fault.atUs <= untilUs && fromUs <= fault.untilUs),
+  );
+  return {
+    transfers: tally.transfers,
+    operations: tally.operations.ok - tally.transfers,
+    faults: effective.length,
+    verifications: caseName === 'ledger' ? tally.verifications.ok : 0,
+    breaches: {
+      total: breaches.length,
+      spilled: ended('spilled'),
+      cancelled: ended('cancelled'),
+      panicked: ended('panicked'),
+      duringFaults: duringFaults.length,
+    },
+  };
+}
