@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { Coverage } from '../../reports/model/coverage.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { AppendFile } from '../../runner/store/append-file.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
@@ -45,6 +46,12 @@ export interface SeedResult {
   readonly nemeses: readonly string[];
   /** Counts of the run; absent if it did not finish, and in soaks of 0.1.0. */
   readonly reach?: Reach;
+  /** Coverage of the run; absent if it did not finish, and in soaks of 0.2.0 and earlier. */
+  readonly coverage?: Coverage;
+  /** Checks that examined a case, separated by commas to keep a million results small. */
+  readonly exercised?: string;
+  /** The other checks of the run, in the same format. */
+  readonly notExercised?: string;
   /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */
   readonly soakSeconds: number;
 }

@@ -10,6 +10,7 @@ import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-proce
 import { warn } from '../shared/outcome.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import type { Reach, SeedResult } from './results-log.ts';
+import { coverageOfRun } from './soak-coverage.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
 import { signaturesOf } from './soak-signature.ts';
@@ -121,6 +122,7 @@ function result(
     nemeses: options.nemeses,
     // A worker of another version may report fewer fields.
     ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
+    ...(summary === undefined ? {} : coverageOfRun(summary)),
   };
 }
 

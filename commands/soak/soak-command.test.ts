@@ -236,7 +236,9 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
       verdict: 'valid',
       seeds: { asked: 1, done: 1, outcomes: { valid: 1 } },
       determinism: { compared: 1, mismatches: 0 },
+      coverage: { passedSeeds: 1, notExercised: expect.arrayContaining(['faults.healed']) },
     });
+    expect(report.coverage?.totals.operations).toBeGreaterThan(0);
     expect([exitCode, stdout.split('\n').length]).toEqual([0, 1]);
     expect(stderr).not.toMatch(/seeds/);
     const files = readdirSync(join(folder, report.folder)).sort();

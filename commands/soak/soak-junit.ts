@@ -4,6 +4,7 @@ import type { SoakReport } from './soak-report.ts';
 
 /** A soak as JUnit XML, with one test case per seed. */
 export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {
+  const tolerated = new Set(report.tolerance?.exceeded === false ? report.tolerance.seeds : []);
   return renderSuite(
     `wavetank.soak.${report.case}`,
     results.map(({ seed, verdict, outcome, check, cause, command, runDir, wallSeconds: time }) => ({
@@ -13,6 +14,8 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       message: `${check}: ${cause}`,
       time,
       details: [`run it again: ${command}`, runDir && `saved run: ${runDir}`],
+      // An error would turn the build red in CI systems that read this file.
+      ...(tolerated.has(seed) && { verdict: 'valid', skipped: `inconclusive: ${check}: ${cause}` }),
     })),
     { time: report.wallSeconds, timestamp: report.startedAt },
   );

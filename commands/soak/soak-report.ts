@@ -12,6 +12,7 @@ import { FILES } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
+import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
 import { SOAK_FILES, type SoakFolder, type SoakPlan } from './soak-folder.ts';
 import {
   exitCodeOfOutcome,
@@ -62,6 +63,8 @@ export interface SoakReport {
   readonly bound: FailureBound;
   /** Totals of cases, operations, faults and cluster events. */
   readonly searched: Searched;
+  /** Totals of the seeds that passed, and unexercised checks; absent if no seed recorded them. */
+  readonly coverage?: SoakCoverage;
   /** Number of seeds per nemesis; `none` counts the seeds without one. */
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
@@ -136,6 +139,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const outcomes = countOutcomes(results);
   const tolerance =
     maxInconclusive === undefined ? undefined : toleranceOf(results, maxInconclusive);
+  const coverage = coverageOfSoak(results);
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
   const failures = failuresOf(results, plan).map((group) => failureGroup(group, folder));
@@ -155,6 +159,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     determinism: { asked: plan.checkDeterminism, compared, mismatches },
     bound: boundOf(results),
     searched: searchedIn(results),
+    ...(coverage === undefined ? {} : { coverage }),
     nemeses: countNemeses(results),
     folder: folder.path,
     junit: join(folder.path, SOAK_FILES.junit),

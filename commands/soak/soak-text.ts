@@ -1,3 +1,4 @@
+import { describeCoverage } from '../../reports/coverage.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
   joined,
@@ -63,11 +64,26 @@ export function summaryRows(report: SoakReport): Row[] {
     ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
     ...inconclusive(report),
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
+    ...coverageRows(report),
     ...searched(report),
     ['nemeses', nemeses(report)],
     ['determinism', determinism.asked ? twice : 'not checked (--check-determinism)'],
     ['bound', bound(report)],
   ];
+}
+
+function coverageRows({ coverage, seeds: { done, outcomes } }: SoakReport): Row[] {
+  if (coverage === undefined) return [];
+  const { seeds, passedSeeds, totals, notExercised } = coverage;
+  const among =
+    seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
+  const unexercised: Row = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
+  if (passedSeeds === 0) return [unexercised];
+  let scope = '';
+  if (passedSeeds < outcomes.valid) {
+    scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} passed seeds recorded it: `;
+  } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'seed')} that passed: `;
+  return [['coverage', `${scope}${describeCoverage(totals)}`], unexercised];
 }
 
 function inconclusive({ tolerance }: SoakReport): Row[] {
@@ -80,12 +96,13 @@ function inconclusive({ tolerance }: SoakReport): Row[] {
 }
 
 /** Empty if no seed recorded these totals, as in soaks of 0.1.0. */
-function searched({ searched }: SoakReport): Row[] {
+function searched({ searched, coverage, seeds }: SoakReport): Row[] {
   const { cases, operations, faults, events } = searched;
   const names = Object.keys(cases);
   if (names.length === 0) return [];
   const load = `${counted(operations, 'operation')} and ${counted(faults, 'fault')}`;
-  const line = `${load} in ${counted(names.length, 'case')}`;
+  const isInCoverage = coverage?.passedSeeds === seeds.done;
+  const line = `${isInCoverage ? '' : `${load} in `}${counted(names.length, 'case')}`;
   const kinds = Object.entries(events);
   // Cluster events are not observable on real servers.
   if (kinds.every(([, n]) => n === 0)) return [['searched', line]];

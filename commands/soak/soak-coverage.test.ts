@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
+import type { SeedResult } from './results-log.ts';
+import { githubNoteOfSoak } from './soak-github.ts';
+import { renderSoakText } from './soak-text.ts';
+
+const breaches = { total: 5, spilled: 3, cancelled: 2, panicked: 0, duringFaults: 1 };
+const coverage = { transfers: 600, operations: 0, faults: 4, verifications: 10, breaches };
+const FIRST = sampleResult('1', { coverage, exercised: 'a,b', notExercised: 'c,d' });
+const SECOND = sampleResult('2', { coverage, exercised: 'a,c', notExercised: 'b,d' });
+const TOTALS =
+  '1,200 transfers under 8 faults; money conserved in 20 verifications; ' +
+  '10 quota breaches: 6 spilled, 4 cancelled, no panic';
+
+function textOf(...results: SeedResult[]): string {
+  return renderSoakText(sampleSoakReport(results), { colour: false });
+}
+
+test('a soak adds up its seeds, and names the checks that none of them exercised', () => {
+  const report = sampleSoakReport([FIRST, SECOND]);
+  expect(report.coverage).toMatchObject({ seeds: 2, notExercised: ['d'] });
+  expect(report.coverage?.totals.breaches.duringFaults).toBe(2);
+  expect(textOf(FIRST, SECOND)).toContain(`coverage       ${TOTALS}\nnot exercised  d\n`);
+  expect(githubNoteOfSoak(report).summary).toContain(`- **coverage:** ${TOTALS}`);
+});
+
+test('the totals exclude a failed seed and say so, but its checks count as exercised', () => {
+  const failed = sampleResult('3', { outcome: 'invalid', coverage, exercised: 'd' });
+  const text = textOf(FIRST, SECOND, failed);
+  expect(text).toContain(`in the 2 seeds that passed: ${TOTALS}`);
+  expect(text).toContain('not exercised  none\n');
+});
+
+test('totals that lack the seeds of an older version are marked as partial', () => {
+  const text = textOf(FIRST, SECOND, sampleResult('3'));
+  expect(text).toContain(`partial, 2 of 3 passed seeds recorded it: ${TOTALS}`);
+  expect(text).toContain('not exercised  d (in the 2 of 3 seeds that recorded it)\n');
+});
+
+test('a soak of an older version has no totals', () => {
+  expect(sampleSoakReport([sampleResult('1')])).not.toHaveProperty('coverage');
+  expect(textOf(sampleResult('1'))).not.toMatch(/coverage|not exercised/);
+});

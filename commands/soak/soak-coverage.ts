@@ -1,0 +1,73 @@
+import type { Coverage } from '../../reports/model/coverage.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { SeedResult } from './results-log.ts';
+
+/** Totals of a soak. Seeds that ran with 0.2.0 or earlier recorded none and are not included. */
+export interface SoakCoverage {
+  /** Seeds that recorded their coverage; `notExercised` is based on these. */
+  readonly seeds: number;
+  /** Those of them that passed; `totals` is based on these. */
+  readonly passedSeeds: number;
+  readonly totals: Coverage;
+  /** Checks that ran in some seed, but examined no case in any. */
+  readonly notExercised: readonly string[];
+}
+
+const NOTHING: Coverage = {
+  transfers: 0,
+  operations: 0,
+  faults: 0,
+  verifications: 0,
+  breaches: { total: 0, spilled: 0, cancelled: 0, panicked: 0, duringFaults: 0 },
+};
+
+/** The coverage fields of a seed's result; none if its run is from an older version. */
+export function coverageOfRun({
+  coverage,
+  checks,
+}: RunSummary): Pick<SeedResult, 'coverage' | 'exercised' | 'notExercised'> {
+  if (coverage === undefined) return {};
+  const names = (wanted: boolean): string =>
+    checks
+      .filter(({ verdict, examined = 0 }) => (verdict === 'invalid' || examined > 0) === wanted)
+      .map(({ name }) => name)
+      .join(',');
+  return { coverage, exercised: names(true), notExercised: names(false) };
+}
+
+/** Undefined if no seed recorded its coverage. */
+export function coverageOfSoak(results: readonly SeedResult[]): SoakCoverage | undefined {
+  const recorded = results.filter(({ coverage }) => coverage !== undefined);
+  if (recorded.length === 0) return undefined;
+  const passed = recorded.filter(({ outcome }) => outcome === 'valid');
+  const exercised = namesIn(recorded, 'exercised');
+  return {
+    seeds: recorded.length,
+    passedSeeds: passed.length,
+    totals: passed.reduce((sum, { coverage = NOTHING }) => add(sum, coverage), NOTHING),
+    notExercised: [...namesIn(recorded, 'notExercised')]
+      .filter((name) => !exercised.has(name))
+      .sort(),
+  };
+}
+
+function namesIn(results: readonly SeedResult[], field: 'exercised' | 'notExercised'): Set<string> {
+  const lists = new Set(results.map((result) => result[field] ?? ''));
+  return new Set([...lists].flatMap((list) => (list === '' ? [] : list.split(','))));
+}
+
+function add(a: Coverage, b: Coverage): Coverage {
+  return {
+    transfers: a.transfers + b.transfers,
+    operations: a.operations + b.operations,
+    faults: a.faults + b.faults,
+    verifications: a.verifications + b.verifications,
+    breaches: {
+      total: a.breaches.total + b.breaches.total,
+      spilled: a.breaches.spilled + b.breaches.spilled,
+      cancelled: a.breaches.cancelled + b.breaches.cancelled,
+      panicked: a.breaches.panicked + b.breaches.panicked,
+      duringFaults: a.breaches.duringFaults + b.breaches.duringFaults,
+    },
+  };
+}
