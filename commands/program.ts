@@ -18,7 +18,7 @@ const EXAMPLES = `
 Examples:
   npx wavetank run ledger                     simulate an hour of transfers while nodes are killed
   npx wavetank soak --for 10m                 run many seeds, each with a random configuration
-  npx wavetank reproduce 32624                reproduce the session panic of TiDB issue 32624
+  npx wavetank reproduce 32624 --quick        reproduce the session panic of TiDB issue 32624
 
 More about a command, with examples: npx wavetank help run
 

@@ -36,21 +36,22 @@ async function open(page: Page, data: ReproductionPageData): Promise<string[]> {
 }
 
 describe('the page of a reproduction', () => {
-  it('shows each version side by side, and asks for nothing', async () => {
+  it('shows each version side by side, and makes no request', async () => {
     await withPage(
       async (page) => {
         expect(await open(page, sampleReproduction())).toEqual([]);
         expect(await page.locator('#verdict').textContent()).toBe('✓ reproduced');
+        expect(await page.locator('#issue').textContent()).toContain('tidb_mem_quota_query');
         const [endings, levels, worst] = await page.locator('.sides').all();
         expect(await endings?.locator('h3').allTextContents()).toEqual([
           'v5.5.0-nightly',
           'v8.5.0, the same table',
         ]);
-        expect(await endings?.getByText('as it must be').count()).toBe(2);
+        expect(await endings?.getByText('as expected').count()).toBe(2);
         expect(await endings?.getByText(/simulated in 3.2 s, with 312 MiB/).count()).toBe(2);
-        const [failed, held] = (await endings?.locator('.what').allTextContents()) ?? [];
+        const [failed, passed] = (await endings?.locator('.what').allTextContents()) ?? [];
         expect(failed).toMatch(/^At \d:\d\d:\d\d\.\d{3}: /);
-        expect(held).not.toMatch(/^At /);
+        expect(passed).not.toMatch(/^At /);
         const link = endings?.getByRole('link').first();
         expect(await link?.getAttribute('href')).toBe('../../ledger/v5/report.html');
         expect(await levels?.locator('canvas').count()).toBe(2);
@@ -64,7 +65,7 @@ describe('the page of a reproduction', () => {
     );
   });
 
-  it('puts the log beside that of the issue, and says which lines were found', async () => {
+  it('puts the log next to that of the issue, and says which lines were found', async () => {
     await withPage(async (page) => {
       await open(page, sampleReproduction());
       const first = page.locator('#logs tbody tr').first().locator('td');
@@ -78,7 +79,7 @@ describe('the page of a reproduction', () => {
     });
   });
 
-  it('says what is missing, and shows what the other runs gave', async () => {
+  it('says which result is missing, and shows the others', async () => {
     const data = sampleReproduction();
     const [column, other] = data.report.columns;
     if (column === undefined || other === undefined) throw new Error('two columns');
@@ -90,12 +91,12 @@ describe('the page of a reproduction', () => {
       const pictures = [null, data.pictures[1] ?? null];
       expect(await open(page, { report, pictures })).toEqual([]);
       expect(await page.locator('#cause').textContent()).toBe(differences[0]);
-      expect(await page.getByText('It gave no answer: killed by SIGKILL').isVisible()).toBe(true);
+      expect(await page.getByText('No result: killed by SIGKILL').isVisible()).toBe(true);
       expect(await page.locator('canvas').count()).toBe(1);
     });
   });
 
-  it('tells a reader without scripts the same in words', async () => {
+  it('has the same result as text for a reader without scripts', async () => {
     const path = join(folder, 'plain.html');
     writeFileSync(path, renderReproductionHtml(sampleReproduction(), template));
     await withPage(
@@ -103,7 +104,7 @@ describe('the page of a reproduction', () => {
         await page.goto(pathToFileURL(path).href);
         const text = await page.locator('noscript').textContent();
         expect(text).toContain('✓ reproduced');
-        expect(text).toContain('15 … 2 of 15');
+        expect(text).toContain('destroy one token now × 14');
       },
       { javaScriptEnabled: false },
     );

@@ -4,8 +4,8 @@ import { fillPage, readTemplate } from './template.ts';
 import { renderReproduction } from './text/reproduce-text.ts';
 
 /**
- * A reproduction as one HTML file: the same picture of each version, side by side. `template` as
- * for a report.
+ * A reproduction as one HTML file: the same views of each version, side by side. Tests pass their
+ * own `template`.
  */
 export function renderReproductionHtml(
   data: ReproductionPageData,

@@ -3,8 +3,9 @@ import type { Command } from 'commander';
 import { MODEL_NAMES, type ModelName } from '../../checker/isolation/models.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
+import { formatScale } from '../../runner/settings/scalar.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
-import { ISSUE_RUN } from '../reproduce/issue-32624.ts';
+import { ISSUE_RUN, QUICK } from '../reproduce/issue-32624.ts';
 import type { OutputFlags } from '../shared/outcome.ts';
 import type { Texts } from './parse-flags.ts';
 import type { OutFlags } from './resolve.ts';
@@ -61,8 +62,7 @@ export function withMutantsOptions(command: Command): Command {
   return withOutput(command);
 }
 
-export type ReproduceFlags = OutputFlags &
-  OutFlags &
+export type ReproduceFlags = OutputFlags & { readonly quick?: true } & OutFlags &
   Texts<'seed' | 'scale' | 'runTime' | 'nemesis' | 'jobs' | 'timeout' | 'target' | 'passwordFile'>;
 
 /** At full size a run takes hours. */
@@ -71,13 +71,17 @@ export const REPRODUCE_DEFAULTS = { seed: '1', jobs: 2, timeoutMs: 12 * 60 * 60 
 export function withReproduceOptions(command: Command): Command {
   withOut(command)
     .description(
-      'reproduce a known TiDB bug on the affected version, and show that later ones are free of it',
+      'reproduce a known TiDB bug on the affected version, and compare it with a fixed one',
     )
+    .option('--quick', 'take seconds instead of minutes: start with a table that exceeds the quota')
     .option('--seed <number>', `64-bit number (default: ${REPRODUCE_DEFAULTS.seed})`)
-    .option('--scale <1/N>', `run at 1/N scale (default: ${defaultOf('scaleDenominator')})`)
+    .option(
+      '--scale <1/N>',
+      `run at 1/N scale (default: ${defaultOf('scaleDenominator')}; with --quick: ${formatScale(QUICK.scaleDenominator)})`,
+    )
     .option(
       '--run-time <duration>',
-      `virtual time with faults (default: ${formatDuration(ISSUE_RUN.runTimeUs)})`,
+      `virtual time with faults (default: ${formatDuration(ISSUE_RUN.runTimeUs)}; with --quick: ${formatDuration(QUICK.runTimeUs)})`,
     )
     .option('--nemesis <a,b,…>', 'faults to inject (default: the six nemeses of the issue)')
     .addOption(jobsOption(REPRODUCE_DEFAULTS.jobs))

@@ -3,8 +3,8 @@ import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 
 /**
- * TiDB issue 32624, "session panic due to Out Of Memory Quota": how it was run, and what its log
- * said. Nothing in the cluster knows of this; a reproduction is compared with it.
+ * TiDB issue 32624, "session panic due to Out Of Memory Quota": its run and its log. The
+ * simulated cluster knows nothing of these; a reproduction is only compared with them.
  */
 
 /** The run of the issue: `tipocket case:ledger` with its flags. */
@@ -21,12 +21,20 @@ export const ISSUE_RUN = {
   ],
 } as const satisfies Settings;
 
-/** The statement's end in the issue's log: kinds of lines in order, and their figures. */
+/** Defaults of `--quick`. */
+export const QUICK = {
+  scaleDenominator: 128,
+  runTimeUs: 60 * SECOND_US,
+  /** With so many times the issue's accounts, spilling alone no longer keeps v8.5.0 in its quota. */
+  accountsFactor: 4.5,
+} as const;
+
+/** The last lines of the statement in the issue's log: their kinds in order, and their figures. */
 export const ISSUE_LOG: readonly (readonly [kind: MemoryLineKind, detail: string])[] = [
   ['destroy-token', '14 … 2 of 15 left'],
   ['delegate', ''],
   ['spill-rows', 'at 1.03 × quota'],
-  ['cop-process', 'comes by chance'],
+  ['cop-process', 'optional'],
   ['expensive', 'mem_max 1.29 GB'],
   ['panic', 'Out Of Memory Quota![conn_id=921]'],
   ['failed', ''],
@@ -35,13 +43,15 @@ export const ISSUE_LOG: readonly (readonly [kind: MemoryLineKind, detail: string
 export interface Column {
   readonly title: string;
   readonly settings: Settings;
-  /** How it must end for the issue to count as reproduced. */
+  /** The verdict that is required for the issue to count as reproduced. */
   readonly expected: 'invalid' | 'valid';
+  /** Whether the run must also spill and cancel. */
+  readonly mustDegrade?: boolean;
 }
 
 /**
- * The version with the bug; today's memory control on the same table; today's version as it ships,
- * whose records lie in order of the accounts.
+ * The affected version; the current version with the same table; and the current version with its
+ * default clustered table, whose rows are ordered by account.
  */
 export const COLUMNS: readonly Column[] = [
   {

@@ -7,7 +7,7 @@ export function fieldOf(line: string, name: string): string | undefined {
   return new LogEntry(line, '', '').text(name);
 }
 
-/** Lines as runs of one kind each. */
+/** Groups consecutive lines of the same kind. */
 export function runsOf(lines: readonly string[]): LineRun[] {
   const groups: { kind: MemoryLineKind; lines: string[] }[] = [];
   for (const line of lines) {
@@ -47,7 +47,7 @@ function detailOf(kind: MemoryLineKind, lines: readonly string[]): string {
   }
 }
 
-/** How much of its quota a statement held. */
+/** A statement's memory as a multiple of its quota. */
 function shareOf(line: string): string {
   const consumed = Number(fieldOf(line, 'consumed'));
   const quota = Number(fieldOf(line, 'quota'));

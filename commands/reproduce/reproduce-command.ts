@@ -1,5 +1,7 @@
 import type { ColumnResult } from '../../reports/model/reproduction.ts';
+import { ISSUE_SUMMARY } from '../../reports/reproduction-outcome.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
+import { wrap } from '../../reports/text/wrap.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
@@ -12,21 +14,29 @@ import { outOf } from '../flags/resolve.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, sayFor } from '../shared/outcome.ts';
-import { COLUMNS } from './issue-32624.ts';
 import { reproduceOnServer } from './on-server.ts';
 import { reproduce } from './reproduce.ts';
+import { fullScenario, quickScenario } from './scenario.ts';
 import { renderServerReproduction } from './server-reproduction-text.ts';
 import { writeReproduction } from './write-reproduction.ts';
 
-const SIMULATED = ['seed', 'scale', 'runTime', 'nemesis', 'jobs', 'timeout'] as const;
+const SIMULATION_FLAGS = [
+  'quick',
+  'seed',
+  'scale',
+  'runTime',
+  'nemesis',
+  'jobs',
+  'timeout',
+] as const;
 
-/** With `--target`: exit code 0 if the server behaves as is known of its version. */
+/** With `--target`: exit code 0 if the server behaves as expected of its version. */
 async function reproduceCommandOnServer(
   issue: string,
   target: string,
   flags: ReproduceFlags,
 ): Promise<number> {
-  const odd = SIMULATED.find((name) => flags[name] !== undefined);
+  const odd = SIMULATION_FLAGS.find((name) => flags[name] !== undefined);
   if (odd !== undefined) {
     const flag = odd.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     throw new UsageError(`--${flag}: only for simulated runs, not with --target`);
@@ -39,7 +49,7 @@ async function reproduceCommandOnServer(
     target,
     passwordFile,
     stop: stop.signal,
-    say: sayFor(flags),
+    say: (text) => sayFor(flags)(wrap(text)),
   }).finally(() => interrupt.dispose());
   if (report === undefined) return EXIT.unknown;
   printResult(flags, report, (look) => renderServerReproduction(report, look));
@@ -48,7 +58,7 @@ async function reproduceCommandOnServer(
 
 const KNOWN = ['32624'];
 
-/** `wavetank reproduce 32624`: exit code 0 if the issue shows where it must, and only there. */
+/** `wavetank reproduce 32624`: exit code 0 if the issue appears on the affected version only. */
 export async function reproduceCommand(issue: string, flags: ReproduceFlags): Promise<number> {
   oneNamed('issue', issue, KNOWN);
   const { target, seed = REPRODUCE_DEFAULTS.seed, out: _, ...settings } = parseSettings(flags);
@@ -59,17 +69,20 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   const timeoutMs = wallMs('timeout', flags.timeout) ?? REPRODUCE_DEFAULTS.timeoutMs;
   const out = await outOf(flags);
   const startedAt = new Date().toISOString();
-  const parts = new Map(COLUMNS.map(({ title }) => [title, 0]));
+  const scenario = flags.quick ? quickScenario(settings) : fullScenario(settings);
+  const parts = new Map(scenario.columns.map(({ title }) => [title, 0]));
   const work = new LongWork(flags, () => ({
-    parts: [...parts].map(([title, part]) => `${title} ${Math.floor(part * 100)} %`),
+    parts: [...parts].map(([title, part]) => `${title} ${Math.floor(part * 100)}%`),
     done: [...parts.values()].reduce((sum, part) => sum + part, 0) / parts.size,
   }));
   const { say, stop } = work;
-  say(`TiDB issue ${issue}, seed ${seed}: simulates the run of the issue on three versions`);
+  say(wrap(ISSUE_SUMMARY));
+  const hint = flags.quick ? '' : '; this takes minutes, --quick takes seconds';
+  say(`simulating ${parts.size} runs with seed ${seed}${hint}`);
   const report = await reproduce({
     issue,
     seed,
-    settings,
+    scenario,
     jobs,
     timeoutMs,
     out,
@@ -78,7 +91,7 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
     reached: (title, part) => void parts.set(title, part),
     done: (column) => {
       parts.set(column.title, 1);
-      say(oneLine(column));
+      say(wrap(oneLine(column)));
     },
   }).finally(() => work.end());
   say(`comparison: ${writeReproduction(out, startedAt, report)}`);

@@ -1,11 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
+import { PROGRAM } from '../../testing/program.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { reproduce } from './reproduce.ts';
+import { fullScenario, quickScenario } from './scenario.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -15,7 +18,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** How a run of each version ends, and the lines that a TiDB node of it logs. */
+/** The verdict of a version's run, and the lines that its TiDB node logs. */
 interface Ending {
   readonly verdict: string;
   readonly log: readonly string[];
@@ -25,7 +28,7 @@ interface Ending {
 const PANIC: Ending = { verdict: 'invalid', log: BREACH_LOG };
 const CALM: Ending = { verdict: 'valid', log: [] };
 
-/** A worker whose runs end as its table says for the version it is given. */
+/** A fake worker that looks up the result for each version in `ENDINGS`. */
 const WORKER = `
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,14 +51,19 @@ process.send({ answer, residentBytes: 1000 });
 });
 `;
 
-async function outcome(v5: Ending, v8: Ending, parts: number[] = []): Promise<Reproduction> {
+async function outcome(
+  v5: Ending,
+  v8: Ending,
+  parts: number[] = [],
+  scenario = fullScenario({}),
+): Promise<Reproduction> {
   const script = join(folder, 'worker.mjs');
   const endings = { 'v5.5.0-nightly': v5, 'v8.5.0': v8 };
   writeFileSync(script, `const ENDINGS = ${JSON.stringify(endings)};\n${WORKER}`);
   return reproduce({
     issue: '32624',
     seed: '7',
-    settings: {},
+    scenario,
     jobs: 2,
     timeoutMs: 30_000,
     out: folder,
@@ -84,10 +92,11 @@ describe('the issue is reproduced', () => {
     expect(report.issueLog.every(({ found }) => found)).toBe(true);
     const text = renderReproduction(report, { colour: false });
     expect(text).toContain('✓ reproduced');
-    expect(text).toMatch(/destroy one token now × 2: 14 … 13 of 15/);
+    expect(text).toContain('destroy one token now × 2');
+    expect(text.split('\n').filter((line) => line.length > 100)).toEqual([]);
   });
 
-  test('also without a slow answer in between, which then does not count as found', async () => {
+  test('also without a slow coprocessor response in between, which then does not count as found', async () => {
     const log = BREACH_LOG.filter((line) => !line.includes('TIME_COP_PROCESS'));
     const { reproduced, issueLog } = await outcome({ ...PANIC, log }, CALM);
     expect(reproduced).toBe(true);
@@ -98,12 +107,12 @@ describe('the issue is reproduced', () => {
     const { reproduced, differences } = await outcome(CALM, CALM);
     expect(reproduced).toBe(false);
     expect(differences).toEqual([
-      'v5.5.0-nightly: valid, not invalid (cause of valid)',
-      'v5.5.0-nightly: no line, in order: destroy-token',
+      'v5.5.0-nightly: valid, expected invalid (cause of valid)',
+      'v5.5.0-nightly: its log lacks the line "destroy one token now"',
     ]);
   });
 
-  test('also if the new version cancels verifications by its typed error', async () => {
+  test('also if the new version cancels verifications with error 8175', async () => {
     const cause = 'the latest error was: 8175 Your query has been cancelled due to …';
     const cancelled = await outcome(PANIC, { verdict: 'unknown', log: [], cause });
     expect(cancelled.reproduced).toBe(true);
@@ -117,18 +126,39 @@ describe('the issue is reproduced', () => {
     expect(differences).toHaveLength(2);
   });
 
-  test('nor if it fails, but otherwise than in the issue', async () => {
+  test('nor if it fails, but differently from the issue', async () => {
     const other = BREACH_LOG.filter((line) => !line.includes('delegate to fallback'));
     const { reproduced, differences, issueLog } = await outcome({ ...PANIC, log: other }, CALM);
     expect(reproduced).toBe(false);
-    expect(differences).toEqual(['v5.5.0-nightly: no line, in order: delegate']);
+    expect(differences).toEqual([
+      'v5.5.0-nightly: its log lacks the line "delegate to fallback action"',
+    ]);
     expect(issueLog.filter(({ found }) => found)).toHaveLength(1);
   });
 
-  test('nor if a run gives no answer; the others are kept', async () => {
+  test('nor if a run has no result; the other results are kept', async () => {
     const { differences, columns } = await outcome({ verdict: 'crash', log: [] }, CALM);
     expect(differences[0]).toMatch(/^v5\.5\.0-nightly: .*out of range \(see .*worker\.log\)/);
     expect(readFileSync(join(folder, 'worker.log'), 'utf8')).toMatch(/^ +at .*worker\.mjs/m);
     expect(columns.map(({ summary }) => summary?.verdict)).toEqual([undefined, 'valid', 'valid']);
+  });
+});
+
+describe('the quick scenario', () => {
+  test('is not reproduced unless the new version both spills and cancels', async () => {
+    const { differences } = await outcome(PANIC, CALM, [], quickScenario({}));
+    expect(differences).toEqual(['v8.5.0, the same table: no statement had to spill']);
+  });
+
+  test('shows the panic next to spills and cancellations, within 100 columns', async () => {
+    const args = [PROGRAM, 'reproduce', '32624', '--quick'];
+    const { stdout, stderr } = await execa(process.execPath, args, { cwd: folder });
+    expect(stdout).toMatch(/verdict +│ invalid +│ valid /);
+    expect(stdout).toContain(
+      '--quick differs from the full scenario:\n- The table starts with 4.5 times',
+    );
+    expect(stdout).toMatch(/✓ reproduced/);
+    const lines = `${stderr}\n${stdout}`.split('\n').filter((line) => !line.includes(PROGRAM));
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });
 });

@@ -8,47 +8,46 @@ import type {
 import { labelOfKind } from '../../runner/report/memory-line-kinds.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
-import type { Settings } from '../../runner/settings/settings.ts';
 import { keepStderr, runInWorker } from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { COLUMNS, type Column, ISSUE_LOG, ISSUE_RUN } from './issue-32624.ts';
+import { type Column, ISSUE_LOG } from './issue-32624.ts';
 import { runsOf } from './memory-lines.ts';
+import type { Scenario } from './scenario.ts';
 import { reportOf } from './write-reproduction.ts';
 
 /**
- * `wavetank reproduce 32624`: the run of the issue on the version that had it, and on one that has
- * not, with the same seed, in worker processes. Then the logs: does the first panic tell the same
- * story, line by line, as the log in the issue?
+ * `wavetank reproduce 32624`: runs the issue's scenario on the affected version and on a fixed one,
+ * with the same seed, in worker processes. Then compares the log of the first panic with the log in
+ * the issue, line by line.
  */
 
-/** Time that a stopped worker gets to judge and write its run; wall ms. */
+/** Time that a stopped worker gets to check and save its run; wall ms. */
 const GRACE_MS = 30_000;
 
-/** The runs to make, and where to keep them. */
+/** The runs to make, and where to save them. */
 export interface ReproduceRequest {
   readonly issue: string;
   readonly seed: string;
-  /** Over the settings of the issue's run. */
-  readonly settings: Settings;
+  readonly scenario: Scenario;
   readonly jobs: number;
   readonly timeoutMs: number;
   /** Folder of all runs. */
   readonly out: string;
   readonly program: WorkerProgram;
   readonly stop: AbortSignal;
-  /** Told of each column when it has ended. */
+  /** Called when a column has finished. */
   readonly done: (column: ColumnResult) => void;
-  /** Told how far a column is, by its title: 0 to 0.99, until it is `done`. */
+  /** Called with the progress of a column: 0 to 0.99, until it is `done`. */
   readonly reached?: (title: string, part: number) => void;
 }
 
-/** Runs every column. A worker that fails is a result, too. */
+/** Runs every column. A failed worker is reported in its column. */
 export async function reproduce(request: ReproduceRequest): Promise<Reproduction> {
   const limit = pLimit(request.jobs);
   const pool = new WorkerPool(request.program);
   const columns = await Promise.all(
-    COLUMNS.map((column) =>
+    request.scenario.columns.map((column) =>
       limit(async () => {
         const result = await runColumn(request, column, pool);
         request.done(result);
@@ -56,12 +55,18 @@ export async function reproduce(request: ReproduceRequest): Promise<Reproduction
       }),
     ),
   ).finally(() => pool.close());
-  const differences = columns.flatMap(unexpected);
+  const { quick, columns: planned } = request.scenario;
+  const differences = [
+    ...columns.flatMap(unexpected),
+    ...columns.filter((_, i) => planned[i]?.mustDegrade).flatMap(missingActions),
+  ];
   const [first] = columns as [ColumnResult, ...ColumnResult[]];
   const missing = missingKinds(first.lines);
   const interrupted = request.stop.aborted && columns.some(({ summary }) => summary === undefined);
   if (missing.length > 0 && !interrupted)
-    differences.push(`${first.title}: no line, in order: ${missing[0]}`);
+    differences.push(
+      `${first.title}: its log lacks the line "${labelOfKind(missing[0] as MemoryLineKind)}"`,
+    );
   const reproduced = differences.length === 0;
   const issueLog = ISSUE_LOG.map(([kind, detail]) => {
     const found = !missing.includes(kind) && first.lines.some((line) => line.kind === kind);
@@ -77,6 +82,7 @@ export async function reproduce(request: ReproduceRequest): Promise<Reproduction
     columns,
     reproduced,
     differences,
+    ...(quick && { quick }),
     ...(interrupted ? { interrupted } : {}),
   };
 }
@@ -87,11 +93,11 @@ async function runColumn(
   pool: WorkerPool,
 ): Promise<ColumnResult> {
   const { seed, out, timeoutMs, stop } = request;
-  const settings = { ...ISSUE_RUN, ...request.settings, ...column.settings, seed };
+  const settings = { ...request.scenario.settings, ...column.settings, seed };
   const options = resolveOptions('ledger', settings, () => seed);
   const { title, expected } = column;
   const common = { title, expected, command: replayCommand(options, '') };
-  if (stop.aborted) return { ...common, trouble: 'not begun', lines: [] };
+  if (stop.aborted) return { ...common, trouble: 'not started', lines: [] };
   // The final reads and checks are still to come, and take minutes at full size.
   const reached = (part: number): void => request.reached?.(title, Math.min(part, 0.99));
   const limits = { timeoutMs, graceMs: GRACE_MS, stop, reached };
@@ -102,28 +108,36 @@ async function runColumn(
     const logs = reportOf(summary)?.memory?.worst?.logs ?? [];
     return { ...common, summary, trouble: '', lines: runsOf(logs.map(({ line }) => line)) };
   }
-  if (end.kind === 'stopped') return { ...common, trouble: 'it was stopped', lines: [] };
+  if (end.kind === 'stopped') return { ...common, trouble: 'interrupted', lines: [] };
   keepStderr(out, end.stderr);
   const more = end.stderr === '' ? '' : ` (see ${join(out, 'worker.log')})`;
   return { ...common, trouble: end.cause + more, lines: [] };
 }
 
-/** The error by which versions without the issue end a statement that exceeds its quota. */
+/** The error with which fixed versions cancel a statement that exceeds its quota. */
 const TYPED_CANCEL = /\b8175 Your query has been cancelled/;
 
 function unexpected({ title, expected, summary, trouble }: ColumnResult): string[] {
   if (summary === undefined) return [`${title}: ${trouble}`];
   if (summary.verdict === expected) return [];
-  // Far over its quota a verification is cancelled, as on a real server, and its session goes on.
+  // Far over its quota, a verification is cancelled as on a real server, and its session survives.
   const cancelled = summary.verdict === 'unknown' && TYPED_CANCEL.test(summary.cause);
   if (expected === 'valid' && cancelled) return [];
   const cause = summary.cause === '' ? '' : ` (${summary.cause})`;
-  return [`${title}: ${summary.verdict}, not ${expected}${cause}`];
+  return [`${title}: ${summary.verdict}, expected ${expected}${cause}`];
+}
+
+function missingActions({ title, summary }: ColumnResult): string[] {
+  if (summary === undefined) return [];
+  const actions = Object.keys(summary.memory?.actions ?? {});
+  return ['spill', 'cancel']
+    .filter((wanted) => !actions.some((action) => action.endsWith(wanted)))
+    .map((wanted) => `${title}: no statement had to ${wanted}`);
 }
 
 /**
- * Kinds of the issue's log that do not come, in its order, in a log. Whether a slow answer comes
- * between two of them is chance.
+ * The kinds of lines in the issue's log that a log lacks, from the first one that is missing or out
+ * of order. The line about a slow coprocessor response is optional.
  */
 export function missingKinds(
   lines: readonly { readonly kind: MemoryLineKind }[],

@@ -8,9 +8,9 @@ import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
 /**
- * Writes a reproduction into a folder of its own, `<out>/reproduce/<time>-<issue>-<seed>`: as JSON,
- * and as a page with the same picture of each version. Gives the path of the page. `startedAt` is
- * ISO 8601. A full disk is thrown as a `StoreError`.
+ * Writes a reproduction into a new folder, `<out>/reproduce/<time>-<issue>-<seed>`: as JSON,
+ * and as a page that compares the versions. Returns the path of the page. `startedAt` is
+ * ISO 8601. Throws a `StoreError` if it cannot write.
  */
 export function writeReproduction(out: string, startedAt: string, report: Reproduction): string {
   const time = startedAt.replace(/[-:]|\.\d+/g, '');
@@ -25,7 +25,7 @@ export function writeReproduction(out: string, startedAt: string, report: Reprod
   return page;
 }
 
-/** Undefined if the worker ended between its verdict and its report. */
+/** Undefined if the worker died after its verdict but before its report. */
 export function reportOf({ runDir }: RunSummary): RunReport | undefined {
   const path = join(runDir, FILES.report);
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;

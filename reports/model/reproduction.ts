@@ -1,6 +1,6 @@
 import type { RunSummary } from './run-report.ts';
 
-/** Result of a reproduction: one JSON value that its renderings start from. */
+/** Result of a reproduction: the JSON value that every rendering starts from. */
 
 export type MemoryLineKind =
   | 'cop-process'
@@ -27,33 +27,35 @@ export interface LineRun {
 
 export interface ColumnResult {
   readonly title: string;
-  /** How it must end for the issue to count as reproduced. */
+  /** The verdict that is required for the issue to count as reproduced. */
   readonly expected: 'invalid' | 'valid';
-  /** Absent if the worker gave no answer; `trouble` then says why. */
+  /** Absent if the worker returned no result; `trouble` then says why. */
   readonly summary?: RunSummary;
   readonly trouble: string;
-  /** The log of the run's worst statement; empty if nothing acted on its memory. */
+  /** The log of the run's worst statement; empty if no memory action ran. */
   readonly lines: readonly LineRun[];
   readonly command: string;
 }
 
-/** Lines of the issue's log, and whether the first column has them, too, in this order. */
+/** A line of the issue's log, and whether the first run logged it too, in the same order. */
 export interface IssueLine extends Omit<LineRun, 'first'> {
   readonly found: boolean;
 }
 
-/** All columns, and whether the issue was reproduced. */
+/** All runs, and whether the issue was reproduced. */
 export interface Reproduction {
   readonly schema: 'wavetank.reproduce/1';
   readonly seed: string;
   readonly issue: string;
-  /** The log in the issue, as runs of lines. */
+  /** The log in the issue. */
   readonly issueLog: readonly IssueLine[];
   readonly columns: readonly ColumnResult[];
-  /** Every column ended as it must, and the first one's log has the lines of the issue in order. */
+  /** Every run has its expected verdict, and the first one logged the issue's lines in order. */
   readonly reproduced: boolean;
-  /** It was stopped before all columns had ended, so that nothing can be said. */
+  /** It was interrupted before all runs had finished, so the result is inconclusive. */
   readonly interrupted?: true;
-  /** Deviations from the issue's lines and endings, one sentence each. */
+  /** Deviations from the expected log lines and verdicts, one sentence each. */
   readonly differences: readonly string[];
+  /** With `--quick`: how the scenario differs from the full one, one sentence each. */
+  readonly quick?: readonly string[];
 }

@@ -1,14 +1,21 @@
 /**
  * The browser side of a reproduction: the same seed on several versions, side by side. First
- * whether each ended as it must; then the same picture of each: memory against quota on one scale,
- * the worst statement, and its log beside the log in the issue.
+ * each verdict; then the same views of each run: memory against quota on one scale, the worst
+ * statement, and its log next to the log in the issue.
  */
 
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
-import { costOf, lineRun, logTable, outcomeOf } from '../reproduction-outcome.ts';
+import {
+  costOf,
+  formatLineRun,
+  ISSUE_SUMMARY,
+  logNotes,
+  logTable,
+  outcomeOf,
+} from '../reproduction-outcome.ts';
 import { clockMs } from '../virtual-time.ts';
 import { bytes, count, signed } from '../wording.ts';
 import { actionCounts, Levels, MemoryCloseUp } from './charts/memory.tsx';
@@ -30,7 +37,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       ))}
     </div>
   );
-  // The most bytes of any run: the scale that all share.
+  // The peak of all runs sets the shared scale.
   const reach = pictures
     .flatMap((picture) => picture?.memory?.levels ?? [])
     .reduce((most, { consumed }) => Math.max(most, consumed), 0);
@@ -46,7 +53,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       <Section title="The worst statement">
         {sides((run) => run?.memory?.worst && <MemoryCloseUp worst={run.memory.worst} />)}
       </Section>
-      <Section title="The log of the worst statement" hint="Equal lines in a row are one row.">
+      <Section title="The log of the worst statement" hint="Repeated lines are collapsed.">
         <Logs {...report} />
       </Section>
     </>
@@ -68,16 +75,22 @@ function Outcome(report: Reproduction): JSX.Element {
           {cause}
         </p>
       </div>
+      <p id="issue">{ISSUE_SUMMARY}</p>
+      {report.quick && (
+        <p id="quick" class="soft">
+          This is the quick scenario. {report.quick.join(' ')}
+        </p>
+      )}
     </header>
   );
 }
 
-/** The end of a run in figures, with a link to its report and the command that repeats it. */
+/** The result of a run, with a link to its report and the command that repeats it. */
 function ending(picture: Picture, column: ColumnResult): JSX.Element {
   const { summary, expected, trouble, command } = column;
-  if (summary === undefined) return <p class="invalid">It gave no answer: {trouble}</p>;
+  if (summary === undefined) return <p class="invalid">No result: {trouble}</p>;
   const { verdict, cause, verifications, memory } = summary;
-  const as = verdict === expected ? 'as it must be' : `not ${expected} as it must be`;
+  const as = verdict === expected ? 'as expected' : `expected ${expected}`;
   return (
     <>
       <p class={verdict}>
@@ -90,7 +103,7 @@ function ending(picture: Picture, column: ColumnResult): JSX.Element {
       <p class="soft">
         {count(verifications.ok)} verifications succeeded, {count(verifications.failed)} failed
         {memory !== undefined &&
-          `; ${bytes(memory.peakTracked)} held at most, quota ${bytes(memory.quota)}`}
+          `; peak memory ${bytes(memory.peakTracked)}, quota ${bytes(memory.quota)}`}
       </p>
       <p class="soft">{costOf(summary)}</p>
       <p>
@@ -101,13 +114,21 @@ function ending(picture: Picture, column: ColumnResult): JSX.Element {
   );
 }
 
-const NOTHING = <p class="soft">No statement had memory to account for.</p>;
+const NOTHING = <p class="soft">No statement tracked any memory.</p>;
 
 function Logs(report: Reproduction): JSX.Element {
-  const { head, rows } = logTable(report, (line) => `${line.found ? '✓' : '✗'} ${lineRun(line)}`);
+  const { head, rows } = logTable(
+    report,
+    (line) => `${line.found ? '✓' : '✗'} ${formatLineRun(line)}`,
+  );
   return (
     <div class="wide-table">
       <Table id="logs" columns={textColumns(head)} rows={rows} />
+      {logNotes(report).map((note) => (
+        <p key={note} class="soft">
+          {note}
+        </p>
+      ))}
     </div>
   );
 }

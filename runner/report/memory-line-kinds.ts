@@ -27,7 +27,7 @@ export function labelOfKind(kind: MemoryLineKind): string {
   return KINDS.find(([name]) => name === kind)?.[2] ?? kind;
 }
 
-/** The kind of a line; undefined if it has nothing to do with memory. */
+/** The kind of a line; undefined if it is not about memory. */
 export function kindOf(line: string): MemoryLineKind | undefined {
   return KINDS.find(([, pattern]) => pattern.test(line))?.[0];
 }
