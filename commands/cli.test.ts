@@ -15,7 +15,7 @@ afterAll(() => {
 
 const wavetank = (...args: string[]) => wavetankIn(folder, ...args);
 
-describe('bad input is answered with one clear line and exit code 2', () => {
+describe('bad input is refused with one clear line and exit code 2', () => {
   test.each([
     [
       'an unknown flag',

@@ -15,7 +15,7 @@ type Action = (...given: never[]) => Promise<number>;
 
 /**
  * Arguments → a command → an exit code. The simulator and the modules of most commands are loaded
- * only when they run, so that help and mistakes are answered at once.
+ * only when they run, so that help and usage errors appear at once.
  */
 const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   run: async () => runCommand,
@@ -35,7 +35,7 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   completion: async () => (await import('./completion-command.ts')).completionCommand,
 };
 
-/** Does what a command line asks for. Resolves with the exit code; errors are printed. */
+/** Runs a command line. Resolves with the exit code; errors are printed. */
 export async function commandLine(given: readonly string[]): Promise<number> {
   let exitCode: number = EXIT.valid;
   try {
@@ -49,17 +49,17 @@ export async function commandLine(given: readonly string[]): Promise<number> {
     }
     const { args, ignored } = readArguments(given);
     if (ignored.length > 0) warn(`ignored, because they have no effect here: ${ignored.join(' ')}`);
-    // An unknown command is parsed alone: with `--help`, it would be passed over.
+    // An unknown command is parsed alone: with `--help`, the error would be missed.
     const known = program.commands.some((command) => command.name() === args[0]);
     await program.parseAsync(known ? args : args.slice(0, 1), { from: 'user' });
     return exitCode;
   } catch (error) {
-    return explain(error);
+    return reportError(error);
   }
 }
 
-/** Prints an error as briefly as its kind allows, and returns the exit code for it. */
-function explain(error: unknown): number {
+/** Prints an error, with a stack only if it is internal, and returns its exit code. */
+function reportError(error: unknown): number {
   if (error instanceof CommanderError) {
     // Help and version arrive as errors too, with code 0.
     if (error.exitCode === 0) return EXIT.valid;
@@ -76,6 +76,6 @@ function explain(error: unknown): number {
     return EXIT.unknown;
   }
   const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  warn(` internal error; please report it\n${printable(details)}`);
+  warn(`internal error; please report it\n${printable(details)}`);
   return EXIT.crashed;
 }

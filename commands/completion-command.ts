@@ -4,12 +4,12 @@ import { EXIT } from '../runner/store/exit-code.ts';
 
 const SCRIPTS = {
   bash: bashScript,
-  // Zsh understands completions of bash.
+  // Zsh can load bash completions.
   zsh: (program: Command) => `autoload -U +X bashcompinit && bashcompinit\n${bashScript(program)}`,
   fish: fishScript,
 } as const;
 
-/** `wavetank completion bash`: a script that completes the commands and flags that there are. */
+/** `wavetank completion bash`: prints a script that completes commands and flags. */
 export async function completionCommand(shell: string, _flags: unknown, program: Command) {
   const shells = Object.keys(SCRIPTS) as (keyof typeof SCRIPTS)[];
   process.stdout.write(SCRIPTS[oneNamed('shell', shell, shells)](program));
@@ -50,7 +50,7 @@ function fishScript({ commands }: Command): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** As fish quotes a text: only these two signs mean something inside. */
+/** Quotes a string for fish, in which only these two characters need escaping. */
 function quoted(text: string): string {
   return `'${text.replace(/[\\']/g, '\\$&')}'`;
 }

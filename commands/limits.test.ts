@@ -58,3 +58,21 @@ test('a plan file with too many faults is refused before it is parsed', async ()
   const text = `faults:\n${'- { at: 1s, until: 2s, fault: kill, target: pd-0 }\n'.repeat(100_001)}`;
   expect(await refusal('plan', '--plan', file(text))).toContain('at most 100,000 faults: remove');
 });
+
+test('control characters in the name of a rule do not reach the terminal', async () => {
+  const rule = JSON.stringify('a\u001b[31m\n::error::b');
+  writeFileSync(
+    join(home, 'named.mjs'),
+    `export default {
+      name: 'named', summary: 'a rule with control characters', concurrency: 1, tables: [],
+      client: () => () => ({ f: 'read', value: null, perform: (session) => session.execute('SELECT 1').then(() => 1) }),
+      rules: { [${rule}]: () => ${rule} },
+    };`,
+  );
+  for (const line of ['run ./named.mjs --run-time=10ms --nemesis=none', 'check last']) {
+    const { stdout, stderr } = await wavetankIn(home, ...line.split(' '));
+    expect(stdout).toContain('named.a␛[31m ::error::b');
+    expect(stdout + stderr).not.toContain('\u001b');
+    expect(stdout + stderr).not.toMatch(/^::error/m);
+  }
+});

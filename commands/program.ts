@@ -35,14 +35,14 @@ Examples:
 
 /** Headings of the commands in help. */
 const TEST = 'Test a simulated cluster, or real servers:';
-const LOOK = 'Look at a failure:';
-const JUDGE = 'Judge what others recorded:';
+const INVESTIGATE = 'Investigate a failure:';
+const CHECK = 'Check histories and logs from elsewhere:';
 const OTHER = 'Other commands:';
 
 /**
  * The commands and flags; every flag that sets something comes from the table of settings.
  *
- * @param act is given the command that was asked for, its arguments, its flags, and the program
+ * @param act is called with the command's name, its arguments, its flags, and the program
  */
 export function buildProgram(act: (command: string, ...given: never[]) => unknown): Command {
   const program = new Command('wavetank')
@@ -66,18 +66,18 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
     .description('print the fault plan of a run without running it')
     .option('--plan <file>', 'validate this plan file and print it')
     .option('--json', 'print JSON instead of YAML');
-  withOutput(withOut(add(LOOK, 'replay <run>')))
+  withOutput(withOut(add(INVESTIGATE, 'replay <run>')))
     .description('repeat a run, given by folder, name, or last, and compare the traces')
     .addOption(tied);
-  withShrinkOptions(add(LOOK, 'shrink <run>'));
+  withShrinkOptions(add(INVESTIGATE, 'shrink <run>'));
   const soak = withSoakOptions(add(TEST, 'soak [case]'));
   const merge = describeMerge(soak.command('merge <folders...>'));
-  withCheckOptions(add(JUDGE, 'check <files...>'));
+  withCheckOptions(add(CHECK, 'check <files...>'));
   withMutantsOptions(add(OTHER, 'mutants [names...]'));
   withReproduceOptions(add(TEST, 'reproduce <issue>'));
-  withServeOptions(add(LOOK, 'serve'));
+  withServeOptions(add(INVESTIGATE, 'serve'));
   add(OTHER, 'list <kind>').description('list cases, nemeses, checkers, mutants or profiles');
-  add(JUDGE, 'explain <tidb.log...>')
+  add(CHECK, 'explain <tidb.log...>')
     .description('find statements in a TiDB log that exceeded their memory limit, and explain them')
     .option('--json', 'print the result as one JSON object');
   add(OTHER, 'export')
@@ -89,9 +89,7 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
     .option('--run-time <duration>', 'length of the run; later faults are an error', '24h')
     .option('--skip-unsupported', 'skip faults that Chaos Mesh does not support');
   withWorkerOptions(add(TEST, 'worker'));
-  add(OTHER, 'completion <shell>').description(
-    'print a script by which bash, zsh or fish complete commands and flags',
-  );
+  add(OTHER, 'completion <shell>').description('print a completion script for bash, zsh or fish');
   program.commands.forEach(beStrict);
   for (const command of [...program.commands, merge]) {
     const given = () => [...command.processedArgs, command.optsWithGlobals(), program] as never[];
@@ -101,15 +99,16 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
 }
 
 /**
- * Has a command refuse mistakes that commander accepts in silence: an empty value, most often from
- * an unset shell variable, and a flag that is given twice. A flag that takes a list adds up.
+ * Makes a command refuse mistakes that commander accepts silently: an empty value, most often from
+ * an unset shell variable, and a repeated flag. The values of a repeated list flag accumulate.
  */
 function beStrict(command: Command): void {
   const given = new Map<string, string>();
   for (const option of command.options) {
     const flag = `--${option.name()}`;
-    const addsUp = option.flags.includes(',…');
-    if (addsUp) option.argParser((value, earlier) => (earlier ? `${earlier},${value}` : value));
+    const accumulates = option.flags.includes(',…');
+    if (accumulates)
+      option.argParser((value, earlier) => (earlier ? `${earlier},${value}` : value));
     command.on(`option:${option.name()}`, (value: string | undefined) => {
       const takesValue = typeof value === 'string';
       if (takesValue && splitList(value).length === 0 && option.defaultValue !== '') {
@@ -119,7 +118,7 @@ function beStrict(command: Command): void {
       if (earlier !== undefined && earlier !== flag) {
         throw new UsageError(`${flag} and ${earlier} exclude each other: leave one out`);
       }
-      if (earlier !== undefined && takesValue && !addsUp) {
+      if (earlier !== undefined && takesValue && !accumulates) {
         throw new UsageError(`${flag}: given twice; give it once`);
       }
       given.set(option.attributeName(), flag);

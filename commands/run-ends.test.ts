@@ -29,7 +29,7 @@ function onDisk(pattern: string, args: readonly string[], room = 0) {
   return onFullDisk([pattern, room], () => wavetankIn(folder, ...args));
 }
 
-/** The folder of the one run there is, or undefined. */
+/** The folder of the only run, or undefined. */
 function runFolder(): string | undefined {
   const runs = join(folder, 'store', 'ledger');
   const [name] = existsSync(runs) ? readdirSync(runs) : [];
@@ -40,7 +40,7 @@ function recordIn(run: string): RunRecord {
   return JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunRecord;
 }
 
-describe('a full disk is told in one line, with exit code 5 and no verdict on the terminal', () => {
+describe('a full disk is reported in one line, with exit code 5 and no verdict on the terminal', () => {
   const brief = ['run', 'ledger', ...SMALL, '--run-time', '100ms'];
 
   test('before the run', async () => {

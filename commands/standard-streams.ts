@@ -2,12 +2,11 @@ import { Console } from 'node:console';
 import { EXIT } from '../runner/store/exit-code.ts';
 
 /**
- * Output is the smaller part of the work: a reader that goes away (`| head -1`), a closed terminal
- * or a full device must not end it. The exit code tells that a result was not delivered, unless the
- * reader had seen enough, or there is worse to tell.
+ * A closed pipe (`| head -1`), a closed terminal or a full device must not end a run. The exit code
+ * reports a result that could not be printed, unless the reader closed the pipe or the run failed.
  */
 export function outliveStandardStreams(): void {
-  // Standard output is for results: `--json`, a plan. A person's case may print, too.
+  // Standard output is for results: `--json`, a plan. A user's case may print too.
   globalThis.console = new Console(process.stderr);
   let undelivered = false;
   process.stderr.on('error', () => {});

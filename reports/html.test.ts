@@ -176,7 +176,7 @@ describe('the report page', () => {
     });
   });
 
-  it('shows the smallest failure, and from when on it was sure', async () => {
+  it('shows the smallest failure, and when it became inevitable', async () => {
     const path = join(folder, 'shrunk.html');
     writeFileSync(path, renderHtml(sampleReport({ verdict: 'invalid' }), template, SHRUNK));
     const options = { viewport: { width: 390, height: 800 }, colorScheme: 'dark' } as const;
@@ -186,7 +186,7 @@ describe('the report page', () => {
       await section.locator('svg').getByText('open until 48.8 ms').waitFor();
       const text = await section.textContent();
       expect(text).toContain('It still fails with 1 fault, 2 clients, 3 nodes, 12 operations');
-      expect(text).toContain('The failure was sure from 48.8 ms on');
+      expect(text).toContain('From 48.8 ms, all 4 re-randomized runs fail');
       expect(text).toContain('kill tikv-1 from 20ms to 60ms');
       expect(text).toContain(SHRUNK.command);
       expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(390);
@@ -200,9 +200,7 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await page.goto(pathToFileURL(path).href);
       const section = page.locator('#smallest');
-      await section
-        .getByText('The failure was sure from 48.8 ms on, in the liveness phase')
-        .waitFor();
+      await section.getByText('From 48.8 ms (in the liveness phase)').waitFor();
       await section.locator('svg').getByText('0:00:00.040').waitFor();
     });
   });

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 
 /**
- * The folder of the package, whether this file runs from source or from `dist`: both have
- * package.json as their nearest one above.
+ * The folder of the package, whether this file runs from source or from `dist`: in both
+ * cases it has the nearest package.json.
  */
 export function packageRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
@@ -17,7 +17,7 @@ export function packageRoot(): string {
   return folder;
 }
 
-/** The pages, by name: that of one run, of a store, and of the runs of a known issue. */
+/** The pages, by name: the report of a run, the index of a store, and a reproduction. */
 export const PAGES = {
   report: { entry: 'index.tsx', file: 'page.html' },
   store: { entry: 'store.tsx', file: 'store.html' },
@@ -31,7 +31,7 @@ export function templatePath(page: PageName): string {
   return join(packageRoot(), 'dist', 'reports', PAGES[page].file);
 }
 
-/** A page, built; throws with the remedy if it is not there. */
+/** Reads a built page; throws with the remedy if it is missing. */
 export function readTemplate(page: PageName): string {
   const path = templatePath(page);
   if (!existsSync(path)) throw new Error(`report page not built: ${path} (run: npm run build)`);
@@ -53,10 +53,10 @@ export interface PageContent {
   readonly simulation?: string;
 }
 
-/** Puts each part where the template has its mark, such as `%WAVETANK_TITLE%`. */
+/** Fills the placeholders of a template, such as `%WAVETANK_TITLE%`. */
 export function fillPage(template: string, content: PageContent): string {
   const { title, plain, data, simulation = '' } = content;
-  // Functions, because a replacement that is a text gives "$" a meaning.
+  // Functions, because "$" is special in a replacement string.
   return template
     .replace('%WAVETANK_DATA%', () => pack(data))
     .replace('%WAVETANK_SIMULATION%', () => simulation)
@@ -73,8 +73,8 @@ export function escapeHtml(text: string): string {
 }
 
 /**
- * Any JSON value as base64 of gzip. Its alphabet has neither `<` nor quotes, so that the text may
- * stand inside a script element. The page reads it by DecompressionStream.
+ * Any JSON value as base64 of gzip. Its alphabet has neither `<` nor quotes, so it is safe inside
+ * a script element. The page reads it with DecompressionStream.
  */
 export function pack(value: unknown): string {
   return gzipSync(JSON.stringify(value)).toString('base64');

@@ -4,7 +4,7 @@ import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import type { Anomaly } from '../../checker/recorded/anomaly.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import { printable } from '../../reports/text/printable.ts';
-import { painted } from '../../reports/text/terminal.ts';
+import { oneLine, painted } from '../../reports/text/terminal.ts';
 import { count, counted, signed } from '../../reports/wording.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
@@ -73,10 +73,10 @@ function anomalyLines({ allowed }: CheckedHistory, anomaly: Anomaly, colour: boo
   const harmless = allowed.includes(name) ? ' (allowed)' : '';
   const names = witnesses.map((_, i) => (reasons.length > 0 ? `T${i + 1} = ` : ''));
   return [
-    `  ${painted({ colour }, 'plain', name)}${often}${harmless}: ${text}`,
+    `  ${painted({ colour }, 'plain', oneLine(name))}${often}${harmless}: ${oneLine(text)}`,
     ...witnesses.map((witness, i) => {
       const by = witness.process < 0 ? '' : `, process ${witness.process}`;
-      return `    ${names[i]}operation ${witness.position}${by}: ${witness.text}`;
+      return `    ${names[i]}operation ${witness.position}${by}: ${oneLine(witness.text)}`;
     }),
     ...reasons.map(({ kind, text: why }, i) => {
       const next = ((i + 1) % reasons.length) + 1;

@@ -53,7 +53,7 @@ export function withMutantsOptions(command: Command): Command {
     .description('run each seeded defect (default: all); its checks must detect it')
     .addOption(jobsOption(MUTANTS_DEFAULTS.jobs))
     .addOption(timeoutOption('run', MUTANTS_DEFAULTS.timeoutMs))
-    .option('--blind', 'see which defects a soak finds that is not told how to make them show')
+    .option('--blind', 'see which seeded defects a soak finds without their tuned recipes')
     .option(
       '--cpu <duration>',
       `with --blind: CPU time of the soak for each defect (default: ${MUTANTS_DEFAULTS.cpuSeconds}s)`,
@@ -93,7 +93,7 @@ export function withReproduceOptions(command: Command): Command {
 
 export type ShrinkFlags = OutputFlags & OutFlags & Texts<'budget' | 'jobs'>;
 
-/** Wall time of a shrink unless it is given; ms. */
+/** Default of `--budget`; wall ms. */
 export const BUDGET_MS = 60_000;
 
 export function withShrinkOptions(command: Command): Command {
@@ -107,13 +107,13 @@ export function withShrinkOptions(command: Command): Command {
 
 export type WorkerFlags = Pick<OutputFlags, 'quiet'> & Texts<'queue' | 'jobs'>;
 
-/** Seeds at a time, if that is left open. */
+/** Default number of seeds that run in parallel. */
 export const WORKER_JOBS = availableParallelism();
 
 export function withWorkerOptions(command: Command): Command {
   return command
     .description('run seeds for soaks that use --queue, on any machine')
-    .option('--queue <url>', 'address of the Redis, such as redis://localhost:6379')
+    .option('--queue <url>', 'address of the Redis server, such as redis://localhost:6379')
     .option('--jobs <n>', 'number of worker processes (default: one per core)')
     .option('--quiet', 'print nothing');
 }

@@ -22,7 +22,7 @@ describe('flags in tipocket’s spelling', () => {
     ]);
   });
 
-  test('of one letter, negative numbers and arguments after -- stay as they are', () => {
+  test('of one letter, negative numbers and arguments after -- are unchanged', () => {
     const args = ['-h', '-V', '--json', '-5', '-', '--', '-run-time=6h'];
     expect(withDoubleDashes(args)).toEqual(args);
   });
@@ -44,7 +44,7 @@ describe('defaults in the help text', () => {
 });
 
 describe('settings from flags', () => {
-  test('are read as the table of settings says', () => {
+  test('are parsed according to the table of settings', () => {
     const flags = { runTime: '6h', nemesis: 'random_kill, none', tikvReplicas: '4', seed: '0x10' };
     expect(parseSettings(flags)).toEqual({
       runTimeUs: 21_600_000_000,

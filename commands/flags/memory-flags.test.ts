@@ -31,7 +31,7 @@ describe('memory control', () => {
     expect(options.memory.tmpStorageQuotaBytes).toBe(2 ** 24);
   });
 
-  test('is part of the line that runs a run again', () => {
+  test('is part of the command that repeats a run', () => {
     const options = resolveOptions('ledger', parseSettings(FLAGS), () => '1');
     expect(replayCommand(options, '')).toBe(
       'npx wavetank run ledger --seed=1 --mem-quota=512KB --oom-action=log ' +
@@ -40,7 +40,7 @@ describe('memory control', () => {
     );
   });
 
-  test('may stand in the file', () => {
+  test('can be set in the configuration file', () => {
     const text = [
       'memory:',
       '  quota: 512KB',
@@ -73,7 +73,7 @@ describe('a size', () => {
     ['1 GiB', 2 ** 30, '1GB'],
     ['1.5g', 1.5 * 2 ** 30, '1536MB'],
     ['16mb', 2 ** 24, '16MB'],
-  ])('%s is %d bytes, told as %s', (text, bytes, told) => {
+  ])('%s is %d bytes, printed as %s', (text, bytes, told) => {
     expect(parseBytes(text)).toBe(bytes);
     expect(formatByteSize(bytes)).toBe(told);
   });

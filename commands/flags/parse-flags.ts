@@ -19,13 +19,13 @@ export function wallMs(flag: string, text: string | undefined, leastMs = 1): num
   return us === undefined ? undefined : us / 1000;
 }
 
-/** Flags as commander hands them over: camel-cased flag name to text. */
+/** Flags as commander provides them: strings by camel-cased name. */
 export type RawFlags = Readonly<Record<string, unknown>>;
 
-/** Flags that are given with a value, which is still a text. */
+/** Flags with a value that is not parsed yet. */
 export type Texts<Name extends string> = { readonly [flag in Name]?: string };
 
-/** The settings that flags gave. Throws a `UsageError` that names the flag. */
+/** Parses the settings among the flags. Throws a `UsageError` that names the flag. */
 export function parseSettings(flags: RawFlags): Settings {
   return settingsFrom(({ flag, many, scalar }) => {
     const text = flags[camelCased(flag)];

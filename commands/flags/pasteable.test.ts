@@ -19,7 +19,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('the printed command gives the same run in a folder that says otherwise', async () => {
+test('the printed command gives the same run in a folder with another configuration', async () => {
   const node = [process.execPath, PROGRAM];
   const args = ['run', '--plan', 'my plan.yaml', '--quiet'];
   const first = await execa({ cwd: join(folder, 'here') })`${node} ${args}`;

@@ -4,14 +4,14 @@ import type { ProgressStream } from '../../runner/run/progress.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 
 /**
- * Commands of a text as a shell takes them here. They begin with `npx wavetank`, as in files,
- * unless the program was started by its path: npx might not find it then.
+ * Makes the commands in a text work in this shell. They start with `npx wavetank`, as in saved
+ * files, unless the program was started by its path: npx might not find it then.
  */
 export function pasteable(text: string): string {
   const [, script = ''] = process.argv;
   if (basename(script) === 'wavetank') return text;
   const program = ['node', ...process.execArgv, realpathSync(script)];
-  // A function, because a replacement that is a text gives "$" a meaning.
+  // A function, because "$" is special in a replacement string.
   return text.replaceAll('npx wavetank ', () => `${program.map(quoted).join(' ')} `);
 }
 
@@ -19,7 +19,7 @@ export function pasteable(text: string): string {
 export function withPasteable(stream: ProgressStream): ProgressStream {
   return {
     isTTY: stream.isTTY === true,
-    // Asked each time: a window changes its width.
+    // A getter, because the terminal can be resized.
     get columns() {
       return stream.columns ?? 0;
     },

@@ -11,6 +11,8 @@ import type { Settings } from '../../runner/settings/settings.ts';
 export const ISSUE_RUN = {
   runTimeUs: 6 * 3600 * SECOND_US,
   tikv: 4,
+  // The issue had no such client: only the verification may exceed the quota.
+  quotaProbe: 'off',
   nemeses: [
     'random_kill',
     'kill_tikv_1node_5min',

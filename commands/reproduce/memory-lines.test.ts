@@ -5,7 +5,7 @@ import { fieldOf, runsOf } from './memory-lines.ts';
 import { missingKinds } from './reproduce.ts';
 
 describe('the lines of a breach', () => {
-  test('are told apart by the words of TiDB in them', () => {
+  test('are classified by TiDB’s messages', () => {
     expect(LOG.map(kindOf)).toEqual([
       'cop-process',
       undefined,
@@ -23,7 +23,7 @@ describe('the lines of a breach', () => {
     ]);
   });
 
-  test('are read as runs of one kind, with the figures that matter', () => {
+  test('are grouped by kind, with their key figures', () => {
     const runs = runsOf(LOG.slice(2, 12));
     expect(runs.map(({ kind, count, detail }) => `${kind} ${count} ${detail}`.trim())).toEqual([
       'destroy-token 2 14 … 13 of 15 left',
@@ -45,7 +45,7 @@ describe('the lines of a breach', () => {
   });
 });
 
-test('a log has the lines of the issue if they come in its order, with any between', () => {
+test('a log has the lines of the issue if they appear in order, whatever lies between', () => {
   expect(missingKinds(runsOf(LOG))).toEqual([]);
   const fast = runsOf(LOG).filter(({ kind }) => kind !== 'cop-process');
   expect(missingKinds(fast)).toEqual([]);

@@ -10,7 +10,7 @@ import { incidentsIn } from '../explain/incidents.ts';
 
 /**
  * Issue 32624 on a real TiDB: its table, its statement, and a quota below the statement's need. The
- * server's own log tells what it does.
+ * server's own log shows how it reacts.
  */
 
 const ACCOUNTS = 100_000;
@@ -18,10 +18,10 @@ const ROWS_EACH = 4;
 const BATCH = 1000;
 const LOADERS = 4;
 const QUOTA = 40 * 2 ** 20;
-const QUOTA_LEAST = 2 ** 20;
-/** The log is behind the answer. */
+const MIN_QUOTA = 2 ** 20;
+/** The log lags behind the response. */
 const LOG_DELAY_US = SECOND_US;
-/** Since this version a query over its quota ends by an error of its own. */
+/** Since this version a query over its quota is cancelled with a dedicated error. */
 const TYPED_SINCE = [7, 6] as const;
 const TYPED_CANCEL = 8175;
 
@@ -38,19 +38,19 @@ export interface ServerReproduction {
   readonly schema: 'wavetank.reproduce-server/1';
   readonly issue: string;
   readonly version: string;
-  /** The first one that the statement did not get by with, in bytes. */
+  /** The first quota under which the statement failed, in bytes. */
   readonly quota: number;
   readonly ending: Ending;
   /** The client's error; empty if there was none. */
   readonly error: string;
   readonly sessionUsable: boolean;
-  /** As the server's log tells it; empty where its log is not at hand. */
+  /** From the server's log; empty if that is not available. */
   readonly incidents: readonly Incident[];
-  /** Whether the server behaved as its version is known to. */
+  /** Whether the server behaved as expected of its version. */
   readonly asKnown: boolean;
 }
 
-/** Undefined if it was stopped. Throws a `UsageError` for a server that is none of TiDB. */
+/** Undefined if it was stopped. Throws a `UsageError` for a server that is not TiDB. */
 export async function reproduceOnServer(
   request: ServerRequest,
 ): Promise<ServerReproduction | undefined> {
@@ -59,7 +59,7 @@ export async function reproduceOnServer(
     ...request,
     demand({ product, name }) {
       if (product === 'TiDB') return;
-      throw new UsageError(`issue ${issue} is one of TiDB, and the server is ${name}`);
+      throw new UsageError(`issue ${issue} is a TiDB issue, but the server is ${name}`);
     },
   });
   try {
@@ -68,9 +68,9 @@ export async function reproduceOnServer(
       throw new UsageError(`--target: the table could not be filled: ${error.message}`);
     });
     for (let quota = QUOTA; !stop.aborted; quota /= 2) {
-      say(`the verification under a quota of ${quota / 2 ** 20} MiB`);
+      say(`running the verification under a quota of ${quota / 2 ** 20} MiB`);
       const found = await verifyUnder(world, quota);
-      if (found.ending === 'answered' && quota > QUOTA_LEAST) continue;
+      if (found.ending === 'answered' && quota > MIN_QUOTA) continue;
       const version = world.version.name;
       const asKnown = found.sessionUsable && isKnown(version, found.ending);
       return { schema: 'wavetank.reproduce-server/1', issue, version, quota, ...found, asKnown };
@@ -81,7 +81,7 @@ export async function reproduceOnServer(
   }
 }
 
-/** The table of the issue: rows in the order in which they came, in several regions. */
+/** The table of the issue: rows in insertion order, in several regions. */
 async function fill({ source }: RealWorld, stop: AbortSignal): Promise<void> {
   const first = await source.connect();
   await first.execute(DROP_TABLE);

@@ -89,6 +89,7 @@ describe('the issue is reproduced', () => {
       'valid',
       'valid',
     ]);
+    for (const { command } of report.columns) expect(command).toContain('--quota-probe=off');
     expect(report.issueLog.every(({ found }) => found)).toBe(true);
     const text = renderReproduction(report, { colour: false });
     expect(text).toContain('✓ reproduced');

@@ -1,4 +1,4 @@
-/** The clients that people bring, each a real one, beside mysql2 in `serve.test.ts`. */
+/** Real MySQL clients against a served cluster; mysql2 is in `serve.test.ts`. */
 import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -110,7 +110,7 @@ test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
     install([systemProgram('mvn', 'maven'), 'dependency:get', ...driver]);
   }
   const program = join(PROGRAMS, 'Shop.java');
-  // It ends before an optimising compiler pays.
+  // The program is too short for the optimising compiler to pay off.
   const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', connectorJ() ?? ''];
   expect(await lines('java', ...flags, program, String(serving.port))).toEqual([
     VERSION,
@@ -129,7 +129,7 @@ test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
   ]);
 });
 
-/** The driver, where Maven has put it. */
+/** The driver in Maven's local repository. */
 function connectorJ(): string | undefined {
   const folder = join(homedir(), '.m2/repository/com/mysql/mysql-connector-j');
   const versions = existsSync(folder) ? readdirSync(folder).sort() : [];

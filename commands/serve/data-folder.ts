@@ -5,13 +5,13 @@ import { StoreError } from '../../runner/store/store-error.ts';
 
 /**
  * Files of the TiDB nodes of a served cluster: `<node>/tidb.log`, and the records of their alarms.
- * A server that cannot write says so once, and goes on.
+ * If they cannot be written, the server warns once and continues.
  */
 export class DataFolder {
   /** Undefined before `open`, and when nothing can be written. */
   path: string | undefined = undefined;
 
-  constructor(private readonly tell: (message: string) => void) {}
+  constructor(private readonly warn: (message: string) => void) {}
 
   /** Makes `<out>/serve/<time>-<seed>/`. */
   open(out: string, seed: string): void {
@@ -24,7 +24,7 @@ export class DataFolder {
     this.inside(node, 'tidb.log', (path) => appendFileSync(path, `${line}\n`));
   }
 
-  /** Writes a file whole, or removes it where there is no text, and its folder if that was all. */
+  /** Writes a file. Without text, removes it, and its folder if that is then empty. */
   record(node: string, file: string, text: string | undefined): void {
     this.inside(node, file, (path) => {
       if (text !== undefined) return writeFileSync(path, text);
@@ -51,7 +51,7 @@ export class DataFolder {
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       this.path = undefined;
-      this.tell(`${error.message}; the nodes' logs are not kept`);
+      this.warn(`${error.message}; the nodes' logs are not saved`);
     }
   }
 }

@@ -1,4 +1,4 @@
 import { SECOND_US } from '../../runner/settings/duration.ts';
 
-/** How much virtual time a request may use at once, unless told otherwise. */
+/** Default of `--hurry`: the virtual time that a request may fast-forward. */
 export const HURRY_US = SECOND_US;

@@ -3,44 +3,43 @@ import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { type Violation, violationIn } from '../../runner/run/run-checks.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 
-/** Least and most virtual time between two looks at the sockets. */
-const LEAST_STEP_US = 1_000;
-const MOST_STEP_US = SECOND_US;
+/** Minimum and maximum virtual time between two polls of the sockets. */
+const MIN_STEP_US = 1_000;
+const MAX_STEP_US = SECOND_US;
 /** Wall time that a step should take, so that no client waits for the statement of another. */
 const TURN_MS = 5;
-/** A request is answered late by at most this part of the virtual time that it took. */
-const LATE_PART = 1 / 32;
+/** A response is late by at most this fraction of the virtual time that its request took. */
+const LATE_FRACTION = 1 / 32;
 /** Wall time between two steps while no request waits. */
 const TICK_MS = 10;
-/** A process that was stopped for longer has lost that time. */
+/** Maximum backlog: a process that was suspended for longer does not catch up. */
 const CATCH_UP_US = SECOND_US;
 const US_PER_MS = 1_000;
 
 export interface ClockOptions {
-  /** Virtual time that a request may use up at once, µs. */
+  /** Virtual time that a request may fast-forward, µs. */
   readonly hurryUs: number;
-  /** While nothing is asked, time goes at the pace of the wall clock, or stands still. */
-  readonly idle: 'passes' | 'stands';
+  /** Between requests, virtual time follows the wall clock or is paused. */
+  readonly idle: 'passes' | 'paused';
   readonly onStep: () => void;
   /**
-   * Told of each assertion that is violated; the world then goes on without the rest of the event.
-   * Absent: `run` rejects.
+   * Called for each invariant violation; the simulation then skips the rest of that event. If
+   * absent, `run` rejects.
    */
   readonly onViolation?: (violation: Violation) => void;
 }
 
 /**
- * Drives a cluster for people. While a request is under way, virtual time runs as fast as it can,
- * so that no client waits for simulated latencies; but only for `hurryUs` a request, since a longer
- * one waits for something, such as a lock that another session holds. From then on, and while
- * nothing is asked, virtual time goes at the pace of the wall clock, so that time-outs, leases and
- * timers last as long as they say. In a cluster kept for inspection, time stands still while
- * nothing is asked.
+ * Drives virtual time for interactive use. While a request is pending, time is fast-forwarded so
+ * that no client waits for simulated latencies. That is limited to `hurryUs` per request, because a
+ * longer one is waiting for something, such as another session's lock. After that, and between
+ * requests, virtual time follows the wall clock, so that timeouts, leases and timers last as long
+ * as they say. In a cluster that is paused for inspection, no time passes between requests.
  */
 export class LiveClock {
-  private underWay = 0;
+  private pending = 0;
   private hurryFromUs = 0;
-  private stepUs = LEAST_STEP_US;
+  private stepUs = MIN_STEP_US;
   private wake: () => void = () => {};
   private stopped = false;
 
@@ -49,38 +48,38 @@ export class LiveClock {
     private readonly options: ClockOptions,
   ) {}
 
-  /** Lets time pass until `stop`. Rejects when the world breaks: an assertion was violated. */
+  /** Lets time pass until `stop`. Rejects on an invariant violation. */
   async run(): Promise<void> {
     let wallMs = performance.now();
     /** Virtual time that is behind the wall clock. */
     let behindUs = 0;
     while (!this.stopped) {
-      if (this.hurries) {
+      if (this.isFastForwarding) {
         await setImmediate();
         const passedUs = this.cluster.nowUs() - this.hurryFromUs;
-        await this.advance(Math.max(LEAST_STEP_US, Math.floor(passedUs * LATE_PART)));
+        await this.advance(Math.max(MIN_STEP_US, Math.floor(passedUs * LATE_FRACTION)));
         behindUs = 0;
         wallMs = performance.now();
       } else {
         await (behindUs === 0 ? this.tick() : setImmediate());
         const passedUs = Math.floor((performance.now() - wallMs) * US_PER_MS);
         wallMs = performance.now();
-        behindUs = this.stands ? 0 : Math.min(behindUs + passedUs, CATCH_UP_US);
+        behindUs = this.isPaused ? 0 : Math.min(behindUs + passedUs, CATCH_UP_US);
         if (behindUs > 0) behindUs -= await this.advance(behindUs);
       }
       this.options.onStep();
     }
   }
 
-  /** Hurries until the promise is settled or has had its share. */
+  /** Fast-forwards until the promise settles, for at most `hurryUs`. */
   async during<T>(request: Promise<T>): Promise<T> {
-    this.underWay++;
+    this.pending++;
     this.hurryFromUs = this.cluster.nowUs();
     this.wake();
     try {
       return await request;
     } finally {
-      this.underWay--;
+      this.pending--;
     }
   }
 
@@ -89,7 +88,7 @@ export class LiveClock {
     this.wake();
   }
 
-  /** Lets so much virtual time pass, or as much as a turn allows; gives how much that was. */
+  /** Advances by `wantedUs`, or by as much as fits into one turn; returns the time that passed. */
   private async advance(wantedUs: number): Promise<number> {
     const us = Math.min(wantedUs, this.stepUs);
     const startedMs = performance.now();
@@ -102,20 +101,20 @@ export class LiveClock {
       options.onViolation(violation);
     }
     const tookMs = performance.now() - startedMs;
-    if (tookMs > TURN_MS) this.stepUs = Math.max(LEAST_STEP_US, Math.floor(this.stepUs / 2));
-    else if (us === this.stepUs) this.stepUs = Math.min(MOST_STEP_US, this.stepUs * 2);
+    if (tookMs > TURN_MS) this.stepUs = Math.max(MIN_STEP_US, Math.floor(this.stepUs / 2));
+    else if (us === this.stepUs) this.stepUs = Math.min(MAX_STEP_US, this.stepUs * 2);
     return us;
   }
 
-  private get stands(): boolean {
-    return this.underWay === 0 && this.options.idle === 'stands';
+  private get isPaused(): boolean {
+    return this.pending === 0 && this.options.idle === 'paused';
   }
 
-  private get hurries(): boolean {
-    return this.underWay > 0 && this.cluster.nowUs() < this.hurryFromUs + this.options.hurryUs;
+  private get isFastForwarding(): boolean {
+    return this.pending > 0 && this.cluster.nowUs() < this.hurryFromUs + this.options.hurryUs;
   }
 
-  /** Waits for a moment, or less if a request arrives. */
+  /** Waits for one tick, or until a request arrives. */
   private tick(): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, TICK_MS);

@@ -20,7 +20,7 @@ const HOUR_US = 3_600_000_000;
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-document-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A reader who has the document open, and a cluster to try it on. */
+/** A cluster on which to follow the document. */
 class Reader {
   readonly log: string[] = [];
   readonly records = new Map<string, string>();
@@ -73,7 +73,7 @@ class Reader {
     this.records.clear();
   }
 
-  /** Lines of `tidb.log` that say this. */
+  /** Lines of `tidb.log` that contain this text. */
   logged(text: string): string[] {
     return this.log.filter((line) => line.includes(text));
   }
@@ -90,7 +90,7 @@ SESSION_KILL_LAST SESSION_KILL_TOTAL GC_LAST GC_TOTAL DISK_USAGE QUERY_FORCE_DIS
 const HISTORY = `INSTANCE TIME OPS MEMORY_LIMIT MEMORY_CURRENT PROCESSID MEM DISK CLIENT DB USER
 SQL_DIGEST SQL_TEXT`;
 
-/** Values that the document prints for the statement that was ended. */
+/** Values that the document prints for the statement that was cancelled. */
 const DIGEST = '146b3d812852663a20635fbcf02be01688f52c8d433dafec0d496a14f0b59df6';
 const ENDED = 'desc analyze select * from t t1 join t t2 on t1.a=t2.a order by t1.a';
 const SORTED = 'select * from t t1 join t t2 join t t3 order by t1.a';
@@ -155,7 +155,7 @@ const serverLimit: Chapter = async (reader, profile) => {
   await reader.does('SET GLOBAL tidb_server_memory_limit = DEFAULT', 'DROP TABLE t');
 };
 
-/** The node comes near the end of its memory. */
+/** The node nears its memory limit. */
 const alarm: Chapter = async (reader, profile) => {
   // Later versions have variables instead of the file's items.
   const configured = await reader.types('SHOW CONFIG WHERE name LIKE "%memory-usage-alarm-ratio"');
@@ -166,7 +166,7 @@ const alarm: Chapter = async (reader, profile) => {
   reader.forgets();
   await reader.does('CREATE TABLE t(a int)', insert('t', 62));
   const sorted = await reader.types(SORTED);
-  // It is ended behind the alarm: by the server's limit, or where there is none by the machine's.
+  // It ends after the alarm: at the server's limit or, without one, at the machine's.
   const lost = profile === 'v5.5.0-nightly';
   expect(sorted).toMatch(lost ? /ERROR 2013 .*Lost connection/ : /ERROR (1105|8176)/);
   const running = recordIn(reader);
@@ -191,7 +191,7 @@ function recordIn(reader: Reader): string {
   return text;
 }
 
-/** Readers slow down first. Answers may still come faster than the sort spills, which ends it. */
+/** Readers are throttled. Responses may still arrive faster than the sort spills: it is cancelled. */
 const flowControl: Chapter = async (reader) => {
   await reader.does('SPLIT TABLE c BY (200), (400), (600), (800)');
   await reader.types(
@@ -203,7 +203,7 @@ const flowControl: Chapter = async (reader) => {
 };
 
 /**
- * HashAgg goes on with its groups on disk. Its other memory matters at a small scale: here memory
+ * HashAgg spills its groups and continues. Its other memory matters at a small scale: here memory
  * is a 64th of the document's, and its table has a quarter of the rows.
  */
 const spilling: Chapter = async (reader, profile) => {

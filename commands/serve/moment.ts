@@ -4,13 +4,13 @@ import { parseDuration, SECOND_US } from '../../runner/settings/duration.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 
-/** Word for the moment at which a kept run went wrong. */
+/** Keyword for the time of a saved run's first violation. */
 const FAILURE = 'failure';
 const CLOCK = /^(\d+):([0-5]\d):([0-5]\d(?:\.\d{1,6})?)$/;
-const EXPECTED = 'a moment such as 1:54:48.250 or 1h54m48s, or <run>@<moment>, or <run>@failure';
+const EXPECTED = 'a time such as 1:54:48.250 or 1h54m48s, or <run>@<time>, or <run>@failure';
 
 export interface Moment {
-  /** The kept run; absent: of the run that other flags describe. */
+  /** The saved run; absent if other flags describe the run. */
   readonly folder?: RunFolder;
   /** Virtual µs from the start of the run. */
   readonly atUs: number;
@@ -19,10 +19,10 @@ export interface Moment {
 }
 
 /**
- * Reads `--at`. Throws a `UsageError` for a text that is no moment, for a run that does not exist,
- * and for the failure of a run without one.
+ * Parses `--at`. Throws a `UsageError` for an invalid time, for a run that does not exist, and for
+ * `failure` if the run has none.
  *
- * @param out where the folders of runs are kept
+ * @param out the folder of all runs
  */
 export function readMoment(out: string, text: string): Moment {
   const at = text.lastIndexOf('@');
@@ -35,7 +35,7 @@ export function readMoment(out: string, text: string): Moment {
   return { ...(folder && { folder }), atUs };
 }
 
-/** A moment as reports print it. */
+/** Parses a time in the format of reports. */
 function clockUs(text: string): number | undefined {
   const found = CLOCK.exec(text);
   if (found === null) return undefined;

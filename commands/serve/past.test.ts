@@ -39,7 +39,7 @@ function optionsOf(settings: Settings = {}): RunOptions {
   return { ...options, plan: { faults: [KILL] } };
 }
 
-/** A moment in the middle of the fault, and the trace up to it in a run that goes on. */
+/** A time in the middle of the fault, and the trace hash of an unpaused run at that time. */
 async function traceOf(options: RunOptions): Promise<{ atUs: number; hash: string }> {
   const seen: { atUs: number; hash: string }[] = [];
   const observer = {
@@ -55,7 +55,7 @@ async function traceOf(options: RunOptions): Promise<{ atUs: number; hash: strin
   return seen[0] ?? { atUs: 0, hash: 'none' };
 }
 
-describe('the past of a run', () => {
+describe('a paused run', () => {
   let past: Past;
   let kept: { atUs: number; hash: string };
   let serving: Serving;
@@ -72,7 +72,7 @@ describe('the past of a run', () => {
   const count = async (): Promise<unknown> =>
     (await db.query('SELECT COUNT(*) AS n FROM ledger_accounts'))[0];
 
-  test('is the run itself up to that moment: trace, time and nodes that are down', () => {
+  test('matches the run up to that time: trace, time and nodes that are down', () => {
     expect(past.cluster.hash()).toBe(kept.hash);
     expect(past.cluster.nowUs()).toBe(kept.atUs);
     expect(past.violation).toBeUndefined();
@@ -80,7 +80,7 @@ describe('the past of a run', () => {
     expect(down.map(({ name }) => name)).toEqual(['tikv-0']);
   });
 
-  test('stands still until it is asked, and keeps its rows: no client writes', async () => {
+  test('advances only during a request, and its clients write nothing', async () => {
     serving = await serve({
       port: 0,
       host: '127.0.0.1',
@@ -104,7 +104,7 @@ describe('the past of a run', () => {
     db = await createConnection(at);
     const before = await count();
     expect(before).toMatchObject([{ n: expect.any(Number) }]);
-    // The step in which the answer came is not cut short.
+    // The step in which the response arrived is not cut short.
     await pause();
     const afterUs = past.cluster.nowUs();
     expect(afterUs).toBeGreaterThan(kept.atUs);
@@ -128,7 +128,7 @@ describe('the past of a run', () => {
     expect((await db.query('SELECT t FROM notes'))[0]).toEqual([{ t: 'seen' }]);
   });
 
-  test('ends where an assertion was violated, and can be asked there, too', async () => {
+  test('stops at an invariant violation, and can be queried there', async () => {
     const options = optionsOf({ bugs: ['txn.staleForUpdateTs'], concurrency: 20 });
     const wreck = await pastOf({ ...options, plan: { faults: [] } }, 3600 * SECOND_US, SILENT);
     expect(wreck.violation?.rule).toBe('txn.decision');
@@ -143,7 +143,7 @@ describe('the past of a run', () => {
       record: () => {},
       say: () => {},
       account: { user: 'root', password: '', plugin: 'mysql_native_password' },
-      world: async () => ({ ...wreck, clock: { idle: 'stands', onViolation } }),
+      world: async () => ({ ...wreck, clock: { idle: 'paused', onViolation } }),
     });
     const at = { host: '127.0.0.1', port: over.port, user: 'root', database: 'test' };
     const client = await createConnection(at);
@@ -160,7 +160,7 @@ describe('the past of a run', () => {
   });
 });
 
-describe('a moment', () => {
+describe('the value of --at', () => {
   let out = '';
   beforeAll(() => {
     out = mkdtempSync(join(tmpdir(), 'wavetank-moment-'));
@@ -187,16 +187,16 @@ describe('a moment', () => {
     expect(readMoment(out, text).atUs).toBe(atUs);
   });
 
-  test('says which kept run it is of, if it is of one', () => {
+  test('names its saved run, if it has one', () => {
     expect(readMoment(out, 'last@1s').folder?.path).toMatch(/20260101T000001Z-2$/);
     expect(readMoment(out, '1s').folder).toBeUndefined();
   });
 
   test.each([
-    ['90', /expected a moment such as 1:54:48.250 .*, got "90"/],
-    ['1:60:00', /expected a moment/],
-    ['last@soon', /expected a moment .*, got "last@soon"/],
-    ['failure', /expected a moment/],
+    ['90', /expected a time such as 1:54:48.250 .*, got "90"/],
+    ['1:60:00', /expected a time/],
+    ['last@soon', /expected a time .*, got "last@soon"/],
+    ['failure', /expected a time/],
     ['nowhere@1s', /no run "nowhere"/],
     ['last@failure', /ended valid and has no violation: give a time/],
   ])('%s is a usage error', (text, why) => {

@@ -16,7 +16,7 @@ import type { Moment } from './moment.ts';
 import type { ServedWorld } from './serve.ts';
 
 export interface Past extends ServedWorld {
-  /** The assertion that ended the run there, if one did. */
+  /** The invariant violation that ended the run at that time, if any. */
   readonly violation: Violation | undefined;
 }
 
@@ -41,13 +41,12 @@ export async function timeInRun(
 }
 
 /**
- * Runs a run up to a moment and leaves its world like that: nothing is healed, nodes that are down
- * stay down, and the clients of the case stand still, with their transactions open. The moment is
- * that of a violated assertion if one ends the run before. Throws a `UsageError` if the run ends
- * before the moment.
+ * Repeats a run up to a point in time and pauses it: nothing is healed, nodes that are down stay
+ * down, and the clients of the case keep their transactions open. It pauses earlier if an invariant
+ * violation ends the run. Throws a `UsageError` if the run finishes before that time.
  *
- * Its time stands still while nothing is asked. Assertions violated from there on are only
- * reported: the run is wrecked already, and the user wants to look at the wreck.
+ * Virtual time passes only during requests. Later violations are only reported: the cluster is
+ * already broken, and the user wants to inspect it.
  *
  * @param untilUs virtual time from the start of the run
  */
@@ -59,41 +58,41 @@ export async function pastOf(
   const observer = { ...UNWATCHED, step: progress.update.bind(progress) };
   const loaded = await loadDefinitions(options);
   const input = assemble(loaded.options, observer, drain, loaded.kind);
-  let isHeld = false;
-  const source = holdable(input.cluster.source, () => isHeld);
+  let isPaused = false;
+  const source = pausable(input.cluster.source, () => isPaused);
   try {
     const { simulatedUs } = await simulate({ ...input, source, haltUs: untilUs });
     const end = formatDuration(simulatedUs);
     throw new UsageError(`--at: the run ends at ${end}, before ${formatDuration(untilUs)}`);
   } catch (error) {
     if (!(error instanceof Halted)) throw error;
-    isHeld = true;
+    isPaused = true;
     const { violation } = error;
     const onViolation = (later: Violation): void =>
-      progress.say(`violated after that moment: ${later.rule}: ${later.message}`);
+      progress.say(`violated after the pause: ${later.rule}: ${later.message}`);
     const version = serverVersion(options.profile);
-    return { cluster: input.cluster, version, violation, clock: { idle: 'stands', onViolation } };
+    return { cluster: input.cluster, version, violation, clock: { idle: 'paused', onViolation } };
   } finally {
     progress.done();
   }
 }
 
 /**
- * The sessions of a case, until they are held: from then on no request of the case leaves the
- * client machine. Its connections stay as they are, with their transactions and their locks. Before
- * that, the trace is unchanged: answers are settled in the same events.
+ * Sessions that can be paused: from then on the case sends no request, and its connections keep
+ * their transactions and locks. Until then the trace is unchanged, because the promises settle in
+ * the same events.
  */
-function holdable(source: SessionSource, isHeld: () => boolean): SessionSource {
+function pausable(source: SessionSource, isPaused: () => boolean): SessionSource {
   const never = new Promise<never>(() => {});
   const wrap = (session: Session): Session => ({
     id: session.id,
-    execute: (sql, params) => (isHeld() ? never : session.execute(sql, params)),
-    close: () => (isHeld() ? undefined : session.close()),
+    execute: (sql, params) => (isPaused() ? never : session.execute(sql, params)),
+    close: () => (isPaused() ? undefined : session.close()),
   });
   return {
     get nodeCount() {
       return source.nodeCount;
     },
-    connect: (node) => (isHeld() ? never : source.connect(node).then(wrap)),
+    connect: (node) => (isPaused() ? never : source.connect(node).then(wrap)),
   };
 }

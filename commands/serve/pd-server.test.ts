@@ -39,7 +39,7 @@ async function ask(path: string, request: RequestInit = {}): Promise<[number, un
 }
 
 describe('PD’s HTTP API of a served cluster', () => {
-  test('tells of members, stores and regions', async () => {
+  test('lists members, stores and regions', async () => {
     const [, members] = await ask('/members');
     expect(members).toMatchObject({ members: [{ name: 'pd-0' }, {}, {}], leader: {} });
     const [, stores] = await ask('/stores');
@@ -53,7 +53,7 @@ describe('PD’s HTTP API of a served cluster', () => {
     expect(regions).toMatchObject({ regions: expect.arrayContaining([region]) });
   });
 
-  test('takes a key whose bytes are not UTF-8', async () => {
+  test('accepts a key whose bytes are not UTF-8', async () => {
     expect(await ask('/region/key/t%80%')).toMatchObject([200, { id: expect.any(Number) }]);
   });
 
@@ -77,8 +77,8 @@ function armed(fault: FaultName, parameters: Record<string, string | number>): A
   return PD_FAULTS[fault]?.(api, planned) as ArmedFault;
 }
 
-describe('faults that PD brings about are asked for through that API', () => {
-  test('a scheduler runs until it is taken back', async () => {
+describe('faults that PD carries out are requested through that API', () => {
+  test('a scheduler runs until it is removed', async () => {
     const fault = armed('scheduler', { scheduler: 'shuffle-leader-scheduler' });
     expect(fault.inForce()).toBe(false);
     fault.inject();

@@ -8,9 +8,8 @@ import type { HostAndPort } from '../../runner/settings/address.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 
 /**
- * PD's HTTP API, as far as `pd-ctl`, tipocket and Wavetank's own faults ask for it: members,
- * stores, regions, schedulers and operators of the simulated PD, in the words and the JSON of the
- * real one.
+ * The part of PD's HTTP API that `pd-ctl`, tipocket and Wavetank's own faults use: members, stores,
+ * regions, schedulers and operators of the simulated PD, in the JSON format of the real one.
  */
 
 type Body = Readonly<Record<string, unknown>>;
@@ -23,7 +22,7 @@ export interface PdServer {
 }
 
 /** Lets virtual time pass until a request has its response. */
-type During = (request: Promise<PdAnswer>) => Promise<PdAnswer>;
+type During = (request: Promise<PdResponse>) => Promise<PdResponse>;
 
 /**
  * Opens PD's HTTP port on a cluster. Throws a `UsageError` if it cannot listen there.
@@ -37,7 +36,7 @@ export async function servePd(
 ): Promise<PdServer> {
   const { host, port } = where;
   const server = createServer(async (request, response) => {
-    const [status, body] = await answer(cluster, request, during);
+    const [status, body] = await respond(cluster, request, during);
     response.writeHead(status, { 'content-type': 'application/json; charset=UTF-8' });
     response.end(`${JSON.stringify(body)}\n`);
   });
@@ -53,11 +52,11 @@ export async function servePd(
   };
 }
 
-async function answer(
+async function respond(
   cluster: SimulatedCluster,
   request: IncomingMessage,
   during: During,
-): Promise<PdAnswer> {
+): Promise<PdResponse> {
   const { method = '', url = '' } = request;
   const [path = ''] = url.split('?');
   let text = '';
@@ -65,13 +64,13 @@ async function answer(
   if (!path.startsWith(ROOT)) return [404, `expected a path below ${ROOT}`];
   const body = parsed(text);
   if (body === undefined) return [400, 'expected a JSON object'];
-  const question = `${method} ${path.slice(ROOT.length)}`;
+  const endpoint = `${method} ${path.slice(ROOT.length)}`;
   // A read takes no virtual time, so that it does not change a paused cluster.
-  if (method === 'GET') return answerPd(cluster, question, body);
+  if (method === 'GET') return dispatch(cluster, endpoint, body);
   // A change happens inside an event, like the requests of PD's own clients.
   return during(
     new Promise((resolve) => {
-      cluster.at(cluster.nowUs(), () => resolve(answerPd(cluster, question, body)));
+      cluster.at(cluster.nowUs(), () => resolve(dispatch(cluster, endpoint, body)));
     }),
   );
 }
@@ -86,34 +85,36 @@ function parsed(text: string): Body | undefined {
   }
 }
 
-export type PdAnswer = readonly [status: number, body: unknown];
+export type PdResponse = readonly [status: number, body: unknown];
 
-function answerPd(cluster: SimulatedCluster, question: string, body: Body): PdAnswer {
+function dispatch(cluster: SimulatedCluster, endpoint: string, body: Body): PdResponse {
   for (const [pattern, route] of Object.entries(routesOf(cluster, body))) {
-    const match = new RegExp(`^${pattern}$`).exec(question);
+    const match = new RegExp(`^${pattern}$`).exec(endpoint);
     if (match !== null) return route(percentDecoded(match[1] ?? ''));
   }
-  return [404, `Wavetank does not simulate ${question} of PD`];
+  return [404, `Wavetank does not simulate ${endpoint} of PD`];
 }
 
-type Route = (argument: string) => PdAnswer;
+type Route = (argument: string) => PdResponse;
 
-/** By patterns of method and path. */
+/** Handlers by patterns of method and path. */
 function routesOf(cluster: SimulatedCluster, body: Body): Record<string, Route> {
   const { pdControl: pd } = cluster;
   const { name } = body;
-  const done = (refusal: string | undefined, text: string): PdAnswer =>
+  const done = (refusal: string | undefined, text: string): PdResponse =>
     refusal === undefined ? [200, text] : [500, refusal];
-  const viewed = (read: (view: PdView) => unknown): PdAnswer => {
+  const viewed = (read: (view: PdView) => unknown): PdResponse => {
     const view = pd.view();
     return view === undefined ? [503, 'no leader'] : [200, read(view)];
   };
   const list = (regions: readonly Region[]) => ({
     count: regions.length,
-    regions: regions.map(told),
+    regions: regions.map(regionJson),
   });
-  const one = (isWanted: (region: Region['region']) => boolean): PdAnswer =>
-    viewed(({ regions }) => regions.filter(({ region }) => isWanted(region)).map(told)[0] ?? null);
+  const one = (isWanted: (region: Region['region']) => boolean): PdResponse =>
+    viewed(
+      ({ regions }) => regions.filter(({ region }) => isWanted(region)).map(regionJson)[0] ?? null,
+    );
   return {
     'GET /members': () => [200, members(cluster)],
     'GET /schedulers': () => [200, pd.schedulers() ?? []],
@@ -157,16 +158,16 @@ const STATE_NAMES: Readonly<Record<PdView['stores'][number]['state'], string>> =
 
 function stores({ stores: all }: PdView, cluster: SimulatedCluster) {
   const nodes = new Map(cluster.nodes().map(({ id, name }) => [id, name]));
-  const told = all.map(({ id, state, regions, leaders }) => ({
+  const entries = all.map(({ id, state, regions, leaders }) => ({
     store: { id, address: `${nodes.get(id)}:20160`, state_name: STATE_NAMES[state] },
     status: { leader_count: leaders, region_count: regions },
   }));
-  return { count: told.length, stores: told };
+  return { count: entries.length, stores: entries };
 }
 
 type Region = PdView['regions'][number];
 
-function told({ region, leader, approximateSizeBytes, approximateKeys }: Region) {
+function regionJson({ region, leader, approximateSizeBytes, approximateKeys }: Region) {
   const peers = region.peers.map(({ id, store, role }) => ({
     id,
     store_id: store,
@@ -192,7 +193,7 @@ function hex(key: string): string {
     .toUpperCase();
 }
 
-/** An operator as PD's API names it; or why it cannot be had. */
+/** Parses an operator of PD's API; returns a message if it is not supported. */
 function operatorOf(pd: PdControl, body: Body): AdminRequest | string {
   const { name, to_store_ids: wanted } = body;
   const id = (field: string): number => Number(body[field]);
@@ -213,7 +214,7 @@ function operatorOf(pd: PdControl, body: Body): AdminRequest | string {
   }
 }
 
-/** The stores that a region is to have, as the move of one peer. */
+/** Converts the stores that a region should have into the move of one peer. */
 function moveTo(view: PdView | undefined, id: number, wanted: unknown): AdminRequest | string {
   const to = Array.isArray(wanted) ? wanted.map(Number) : [];
   const peers = view?.regions.find(({ region }) => region.id === id)?.region.peers ?? [];

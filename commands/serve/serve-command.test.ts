@@ -23,7 +23,7 @@ async function firstLine(server: ReturnType<typeof wavetank>): Promise<string> {
 }
 
 describe('wavetank serve', () => {
-  test('says where it is, serves, refuses a second one there, ends well on Ctrl-C', async () => {
+  test('prints its address, serves, refuses a port in use, and exits 0 on Ctrl-C', async () => {
     const out = mkdtempSync(join(tmpdir(), 'wavetank-serve-'));
     const flags = ['--port', '0', '--seed', '7', '--password', 'p', '--out', out];
     const server = wavetank('serve', ...flags);
@@ -63,7 +63,7 @@ describe('wavetank serve', () => {
     ['--port 99999', /--port: expected a whole number from 0 to 65535, got "99999"/],
     ['--auth md5', /--auth: expected one of caching_sha2_password, mysql_native_password/],
     ['--nemesis earthquake', /unknown nemesis "earthquake"/],
-  ])('%s is answered with one line and exit code 2', async (flags, line) => {
+  ])('%s is refused with one line and exit code 2', async (flags, line) => {
     const { exitCode, stderr } = await wavetankIn('.', 'serve', ...flags.split(' '));
     expect(exitCode).toBe(2);
     expect(stderr).toMatch(line);

@@ -28,15 +28,15 @@ const PORT = wholeNumber(0, 65_535);
 /** The cluster to open a port on. */
 interface Subject {
   readonly options: RunOptions;
-  /** Completes "with three stores and a seed". */
+  /** Appended to the description of the cluster in the first line of output. */
   readonly when: string;
-  /** @param dataFolder where the nodes' files lie; undefined if they are not kept */
+  /** @param dataFolder folder for the nodes' files; undefined if they are not saved */
   world(dataFolder: string | undefined): Promise<ServedWorld>;
   /** Called once the port is open; returns more lines to print. */
   opened(cluster: SimulatedCluster): readonly string[];
 }
 
-/** `wavetank serve`: a cluster behind a port, until it is interrupted. */
+/** `wavetank serve`: serves a cluster on a port until it is interrupted. */
 export async function serveCommand(flags: ServeFlags): Promise<number> {
   const { host, user, password } = flags;
   const plugin = parseFlag('auth', oneOf(AUTH_PLUGINS), flags.auth) ?? SERVE_DEFAULTS.plugin;
@@ -45,7 +45,7 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
   const hurryUs = parseFlag('hurry', durationOf(1), flags.hurry) ?? HURRY_US;
   const subject = flags.at === undefined ? await live(flags) : await past(flags, flags.at);
   const { serve } = await import('./serve.ts');
-  // Their `--config` is Wavetank's own file, this one is TiDB's.
+  // For this command `--config` is TiDB's file, not Wavetank's.
   const { config: _config, ...own } = flags;
   const data = new DataFolder(warn);
   const serving = await serve({
@@ -74,7 +74,7 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
     const command = `mysql -h ${host} -P ${serving.port} -u ${user}${password && ' -p'} test`;
     const welcome = `serving ${cluster} on ${host}:${serving.port} (Ctrl-C stops it): ${command}`;
     const lines = [welcome, ...subject.opened(serving.cluster)];
-    if (pd !== undefined) lines.push(`PD answers on http://${flags.host}:${pd.port}/pd/api/v1`);
+    if (pd !== undefined) lines.push(`PD listens on http://${flags.host}:${pd.port}/pd/api/v1`);
     if (data.path !== undefined) lines.push(`the nodes write tidb.log below ${data.path}/`);
     process.stdout.write(`${lines.join('\n')}\n`);
 
@@ -86,10 +86,10 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
   return EXIT.valid;
 }
 
-/** A new cluster, and faults if there are to be any. */
+/** A new cluster, with faults if any were requested. */
 async function live(flags: ServeFlags): Promise<Subject> {
-  const odd = RUN_FLAGS.find((flag) => flags[camelCased(flag)] !== undefined);
-  if (odd !== undefined) throw new UsageError(`--${odd} works only with --at`);
+  const misplaced = RUN_FLAGS.find((flag) => flags[camelCased(flag)] !== undefined);
+  if (misplaced !== undefined) throw new UsageError(`--${misplaced} works only with --at`);
   const settings = { tidbReplicas: String(SERVE_DEFAULTS.tidb), scale: '1', nemesis: 'none' };
   const { options } = await resolve(undefined, { ...settings, ...flags, config: false });
   const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs } = options;
@@ -97,14 +97,14 @@ async function live(flags: ServeFlags): Promise<Subject> {
   const { configuration = {}, ignored = [] } = file === undefined ? {} : readTidbToml(file);
   const remark = `${file}: ignored, because they are not simulated: ${ignored.join(', ')}\n`;
   if (ignored.length > 0) process.stderr.write(remark);
-  // Mistakes are answered before the simulator is loaded.
+  // Imported late, so that usage errors appear at once.
   const { liveWorld } = await import('./serve.ts');
   const { Injector } = await import('../../nemesis/inject/inject.ts');
   const { loadDefinitions } = await import('../../runner/run/load-definitions.ts');
   const loaded = await loadDefinitions(options);
   const onBroken = ({ stack }: Error): void => warn(`internal error; please report it\n${stack}`);
-  // By the wall clock, as the log of the application goes.
-  const tellFault = (event: string) =>
+  // In wall time, to match the log of the user's application.
+  const printFault = (event: string) =>
     process.stdout.write(`${new Date().toTimeString().slice(0, 8)} ${event}\n`);
   return {
     options,
@@ -115,7 +115,7 @@ async function live(flags: ServeFlags): Promise<Subject> {
     },
     opened(cluster) {
       const plan = decidePlan(loaded.options);
-      new Injector(simulatedSite(cluster), plan, cluster.nowUs(), tellFault);
+      new Injector(simulatedSite(cluster), plan, cluster.nowUs(), printFault);
       return [];
     },
   };

@@ -16,7 +16,7 @@ export type ServeFlags = RawFlags &
     readonly log?: true;
   };
 
-/** Defaults of those, and of the settings that are others than a run's. */
+/** Defaults of these flags, and of the settings whose defaults differ from `run`. */
 export const SERVE_DEFAULTS = {
   port: 4000,
   host: '127.0.0.1',
@@ -46,14 +46,14 @@ const SHARED: readonly (readonly [name: SettingName, otherwise?: string])[] = [
 ];
 
 /** Settings of a case, for the run that `--at` opens. */
-const OF_THE_RUN: readonly SettingName[] = ['preset', ...CASE_SETTINGS];
+const RUN_SETTINGS: readonly SettingName[] = ['preset', ...CASE_SETTINGS];
 
 const AT_HELP = `
---at repeats a run up to a moment of virtual time and opens a port on its cluster:
+--at repeats a run up to a point in virtual time and opens a port on its cluster:
   wavetank serve --at last@failure             the newest run, at its first violation
   wavetank serve --at 20261121T101500Z-7@0:12:30.250
   wavetank serve --at 90s --seed 7 --preset hot    the run that these flags describe
-Faults stay in force. The clients of the run pause and keep their transactions open. Virtual time
+Faults stay active. The clients of the run pause and keep their transactions open. Virtual time
 passes only while a statement runs.`;
 
 export function withServeOptions(command: Command): Command {
@@ -70,16 +70,16 @@ export function withServeOptions(command: Command): Command {
     .option('--auth <plugin>', `${AUTH_PLUGINS.join(' or ')} (default: ${SERVE_DEFAULTS.plugin})`)
     .option(
       '--hurry <duration>',
-      `virtual time that a request may use at once (default: ${formatDuration(HURRY_US)})`,
+      `virtual time that a request may fast-forward (default: ${formatDuration(HURRY_US)})`,
     )
     .option('--plan <file>', 'plan file with faults, counted from the start')
-    .option('--at <moment>', 'open the cluster of a run at this moment (see below)')
-    .option('--config <tidb.toml>', 'TiDB configuration file; only its items about memory are used')
+    .option('--at <time>', 'open the cluster of a run at this virtual time, such as last@failure')
+    .option('--config <tidb.toml>', 'TiDB configuration file; only its memory settings are used')
     .option('--log', 'print the logs of the nodes on standard error');
   for (const [name, otherwise] of SHARED) {
     command.addOption(settingOption(SETTINGS[name], () => otherwise ?? defaultOf(name)));
   }
-  for (const name of OF_THE_RUN) {
+  for (const name of RUN_SETTINGS) {
     const setting = SETTINGS[name];
     const help = `only with --at: ${setting.help}`;
     command.addOption(settingOption({ ...setting, help }, () => defaultOf(name)));
@@ -87,5 +87,5 @@ export function withServeOptions(command: Command): Command {
   return command.addHelpText('after', AT_HELP);
 }
 
-/** Flags that mean something for the run of `--at` only. */
-export const RUN_FLAGS = OF_THE_RUN.map((name) => SETTINGS[name].flag);
+/** Flags that apply only to the run of `--at`. */
+export const RUN_FLAGS = RUN_SETTINGS.map((name) => SETTINGS[name].flag);

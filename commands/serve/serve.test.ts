@@ -62,7 +62,7 @@ async function rows(sql: string, params?: unknown[]): Promise<unknown> {
 }
 
 describe('mysql2, over TCP', () => {
-  test('is refused a statement that breaks the simulator, and goes on', async () => {
+  test('gets an error for a statement that breaks the simulator, and continues', async () => {
     const root = vi.spyOn(Math, 'sqrt').mockImplementation(() => {
       throw new RangeError('no roots today');
     });
@@ -77,7 +77,7 @@ describe('mysql2, over TCP', () => {
     ['parentheses', (n: number) => `SELECT ${'('.repeat(n)}1${')'.repeat(n)}`],
     ['subqueries', (n: number) => `SELECT ${'(SELECT '.repeat(n)}1${')'.repeat(n)}`],
     ['operators', (n: number) => `SELECT 1${' * 1'.repeat(n)}`],
-  ])('may nest 100 %s, and is told the limit at 100,000', async (_, statement) => {
+  ])('may nest 100 %s, and gets the limit as an error at 100,000', async (_, statement) => {
     expect(String(await rows(statement(100)))).toBe('1');
     const errors = broken.length;
     await expect(db.query(statement(100_000))).rejects.toThrow('the limit of 100 levels');
@@ -117,7 +117,7 @@ describe('mysql2, over TCP', () => {
     expect(await rows('SELECT * FROM typed ORDER BY id', [])).toEqual(expected);
   });
 
-  test('is told the types, signs and lengths of columns', async () => {
+  test('gets the types, signs and lengths of columns', async () => {
     const [, fields] = await db.query('SELECT ub, de, vc, bl FROM typed');
     const told = fields.map(({ name, columnType, flags, characterSet }) => [
       name,
@@ -170,7 +170,7 @@ describe('mysql2, over TCP', () => {
     ['SELECT nothing', 1054, '42S22'],
     ['INSERT INTO typed (id) VALUES (1)', 1062, '23000'],
     ['USE nowhere', 1049, '42000'],
-  ])('%s is error %i, SQLSTATE %s, and the connection goes on', async (sql, errno, sqlState) => {
+  ])('%s is error %i, SQLSTATE %s, and the connection survives', async (sql, errno, sqlState) => {
     await expect(db.query(sql)).rejects.toMatchObject({ errno, sqlState });
     await db.ping();
   });
@@ -184,7 +184,7 @@ describe('mysql2, over TCP', () => {
     ]);
   });
 
-  test('starts anew after a change of user or a reset, refused with a wrong one', async () => {
+  test('gets a fresh session after a reset or a change of user; a wrong user is refused', async () => {
     const other = await connect();
     await other.query('SET @x = 1; BEGIN');
     await other.changeUser({ user: 'root', password: 'secret', database: 'mysql' });
@@ -198,7 +198,7 @@ describe('mysql2, over TCP', () => {
     await expect(connect({ database: 'no' })).rejects.toMatchObject({ errno: 1049 });
   });
 
-  test('takes a result of 20 MiB, and a row longer than a packet', async () => {
+  test('receives a result of 20 MiB, and a row longer than a packet', async () => {
     await db.query('CREATE TABLE big (id INT PRIMARY KEY, t VARCHAR(2048))');
     const text = 'y'.repeat(2048);
     const many = Array.from({ length: 100 }, (_, i) => `(${i}, '${text}')`).join();
@@ -213,7 +213,7 @@ describe('mysql2, over TCP', () => {
 });
 
 describe('connections', () => {
-  test('close with their TiDB node, and new ones go to the nodes that live', async () => {
+  test('close with their TiDB node, and new ones go to live nodes', async () => {
     const open = [await connect(), await connect()];
     const lost = Promise.race(
       open.map((one) => new Promise<Error>((resolve) => one.on('error', resolve))),
@@ -255,7 +255,7 @@ describe('connections', () => {
     await expect(again).rejects.toThrow(`127.0.0.1:${serving.port}: the port is in use`);
   });
 
-  test('end, and the port is free, when the world breaks', async () => {
+  test('close, and free the port, when the simulation fails', async () => {
     const doomed = await serve(OPTIONS);
     vi.spyOn(doomed.cluster, 'advanceTo').mockRejectedValue(new Error('time is broken'));
     await expect(doomed.ended).rejects.toThrow('time is broken');
@@ -285,13 +285,13 @@ describe('the mariadb command-line client', () => {
     );
   });
 
-  test('completes names and tells its status', async () => {
+  test('completes names and prints its status', async () => {
     const status = await mariadb('secret', 'status', '--auto-rehash');
     expect(status).toMatch(/Server version:\s+8\.0\.11-TiDB-v8\.5\.0/);
     expect(status).toMatch(/Uptime:/);
   });
 
-  test('prints error and SQLSTATE, and is turned away with a wrong password', async () => {
+  test('prints error and SQLSTATE, and is refused with a wrong password', async () => {
     await expect(mariadb('secret', 'SELECT bad')).rejects.toThrow(/ERROR 1054 \(42S22\) at line 1/);
     await expect(mariadb('wrong', 'SELECT 1')).rejects.toThrow(/ERROR 1045 \(28000\)/);
   });

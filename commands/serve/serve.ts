@@ -19,13 +19,13 @@ import { SECOND_US } from '../../runner/settings/duration.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { type ClockOptions, LiveClock } from './live-clock.ts';
 
-/** systemd starts a TiDB again after so long, as TiUP sets it up. */
+/** The delay after which systemd restarts TiDB, as TiUP configures it. */
 const RESTART_US = 15 * SECOND_US;
-/** The cluster tells the most that a node held in each stretch of this length. */
-const STRETCH_US = 10 * SECOND_US;
+/** The cluster reports each node's peak memory for intervals of this length. */
+const INTERVAL_US = 10 * SECOND_US;
 
-/** A session whose requests make a live clock hurry. */
-function hurrying(session: ProtocolSession, clock: LiveClock): ProtocolSession {
+/** A session whose requests fast-forward a live clock. */
+function fastForwarding(session: ProtocolSession, clock: LiveClock): ProtocolSession {
   return {
     id: session.id,
     get state() {
@@ -39,7 +39,7 @@ function hurrying(session: ProtocolSession, clock: LiveClock): ProtocolSession {
   };
 }
 
-/** By then PD has a leader and the stores have told it of themselves. Virtual µs. */
+/** By this time PD has a leader and the stores have registered. Virtual µs. */
 const UP_US = 30 * SECOND_US;
 
 /** A cluster that a port can be opened on. */
@@ -47,39 +47,39 @@ export interface ServedWorld {
   readonly cluster: SimulatedCluster;
   /** As `SELECT VERSION()` gives it. */
   readonly version: string;
-  /** Memory of each TiDB node's machine that statements can have; absent: without end. */
+  /** Memory of each TiDB node's machine that is available to statements; absent: unlimited. */
   readonly machineBytes?: number;
-  /** Pace of time while nothing is asked, and the listener to violated assertions. */
+  /** Behaviour of time between requests, and the listener for invariant violations. */
   readonly clock: Pick<ClockOptions, 'idle' | 'onViolation'>;
 }
 
 export interface ServeOptions {
-  /** Makes the world, once the port is ours. */
+  /** Creates the cluster; called once the port is bound. */
   readonly world: () => Promise<ServedWorld>;
-  /** 0: any that is free. */
+  /** 0: any free port. */
   readonly port: number;
   readonly host: string;
   readonly account: Account;
-  /** Virtual time that a request may use up at once, µs. */
+  /** Virtual time that a request may fast-forward, µs. */
   readonly hurryUs: number;
   readonly log: (node: string, line: string) => void;
-  /** Told of events of the machines, for people. */
+  /** Called with messages for the user, such as an OOM kill. */
   readonly say: (message: string) => void;
-  /** Takes the records of the nodes' alarms. */
+  /** Receives the records of the nodes' memory alarms. */
   readonly record: RecordSink;
 }
 
 /**
- * Opens a port on a cluster. Throws a `UsageError` when the port cannot be had; connections made
- * before there is a world are refused.
+ * Opens a port on a cluster. Throws a `UsageError` if it cannot listen there. Connections
+ * are refused until the cluster is ready.
  *
- * There is one port, and connections go to the living TiDB nodes in turn, as they would behind a
+ * There is one port, and connections go to the live TiDB nodes in turn, as they would behind a
  * load balancer. A node that dies takes its connections with it.
  */
 export async function serve(options: ServeOptions): Promise<Serving> {
   const server = createServer({ noDelay: true });
-  const turnAway = (socket: Socket): void => void socket.destroy();
-  server.on('connection', turnAway);
+  const refuse = (socket: Socket): void => void socket.destroy();
+  server.on('connection', refuse);
   const { port, host } = options;
   await once(server.listen(port, host), 'listening').catch((error: NodeJS.ErrnoException) => {
     const why = error.code === 'EADDRINUSE' ? 'the port is in use' : (error.code ?? error.message);
@@ -87,7 +87,7 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   });
   try {
     const world = await options.world();
-    server.off('connection', turnAway);
+    server.off('connection', refuse);
     return new Serving(options, world, server);
   } catch (error) {
     server.close();
@@ -95,10 +95,10 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   }
 }
 
-/** A new cluster with its nodes up, whose time goes on. */
+/** A new cluster with its nodes up, whose time follows the wall clock. */
 export async function liveWorld(options: Omit<ClusterOptions, 'drain'>): Promise<ServedWorld> {
   const cluster = createCluster({ ...options, drain });
-  await comeUp(cluster);
+  await waitUntilReady(cluster);
   const { memoryBytes, idleHeapBytes } = costsAtScale(options.scaleDenominator);
   const machineBytes = memoryBytes - idleHeapBytes;
   const version = serverVersion(options.profile);
@@ -115,7 +115,7 @@ export class Serving {
   readonly port: number;
   readonly version: string;
   readonly cluster: SimulatedCluster;
-  /** Rejects when the world breaks; resolves after `stop`. */
+  /** Rejects if the simulation fails; resolves after `stop`. */
   readonly ended: Promise<void>;
   private readonly clock: LiveClock;
   private readonly startedMs = performance.now();
@@ -133,7 +133,7 @@ export class Serving {
     this.version = world.version;
     this.port = (server.address() as AddressInfo).port;
     const { hurryUs } = options;
-    const onStep = (): void => this.lookAround();
+    const onStep = (): void => this.afterStep();
     this.clock = new LiveClock(world.cluster, { ...world.clock, hurryUs, onStep });
     server.on('connection', (socket) => void this.accept(socket));
     this.ended = this.clock.run();
@@ -144,7 +144,7 @@ export class Serving {
     return this.clock.during(request);
   }
 
-  /** Closes every connection and the port. Rejects when the world is broken. */
+  /** Closes every connection and the port. Rejects if the simulation has failed. */
   async stop(): Promise<void> {
     this.clock.stop();
     try {
@@ -157,8 +157,8 @@ export class Serving {
     }
   }
 
-  /** After every step: logs and records go out, and connections of dead nodes are closed. */
-  private lookAround(): void {
+  /** After every step: writes logs and records, and closes the connections of dead nodes. */
+  private afterStep(): void {
     this.killOversized();
     this.cluster.drainLogs(this.options.log);
     this.cluster.drainRecords(this.options.record);
@@ -166,8 +166,8 @@ export class Serving {
   }
 
   /**
-   * The kernel kills a TiDB node that holds more than its machine has. Only a version, or a
-   * setting, without a limit of the server comes so far.
+   * The kernel kills a TiDB node that uses more memory than its machine has. That happens only
+   * without a server memory limit.
    */
   private killOversized(): void {
     const { cluster, machineBytes = Number.POSITIVE_INFINITY } = this.world;
@@ -175,7 +175,7 @@ export class Serving {
     const nodes = cluster.nodes().filter(({ kind, alive }) => kind === 'tidb' && alive);
     for (const { node, fromUs, consumed } of cluster.memory().levels.slice(-nodes.length)) {
       const id = nodes.find(({ name }) => name === node)?.id;
-      if (id === undefined || consumed <= machineBytes || fromUs + STRETCH_US <= nowUs) continue;
+      if (id === undefined || consumed <= machineBytes || fromUs + INTERVAL_US <= nowUs) continue;
       cluster.kill(id);
       cluster.at(nowUs + RESTART_US, () => cluster.restart(id));
       const end = `killed, restarts in ${RESTART_US / SECOND_US} s`;
@@ -186,7 +186,7 @@ export class Serving {
   private async accept(socket: Socket): Promise<void> {
     this.sockets.add(socket);
     socket.on('close', () => this.sockets.delete(socket));
-    // A peer that vanishes is no news: 'close' follows.
+    // A socket error needs no handling: 'close' follows.
     socket.on('error', () => {});
     try {
       await this.attach(socket);
@@ -203,10 +203,10 @@ export class Serving {
     const peer = { user: account.user, address: `${peerHost}:${remotePort}` };
     const session = await this.clock.during(this.cluster.source.connect(index, peer));
     this.accepted++;
-    const backend = new SessionBackend(hurrying(session, this.clock), (error) => {
+    const backend = new SessionBackend(fastForwarding(session, this.clock), (error) => {
       throw error;
     });
-    // Some clients read it as ASCII that a zero ends.
+    // Some clients read it as zero-terminated ASCII.
     const nonce = new Uint8Array(randomBytes(NONCE_LENGTH)).map((byte) => (byte % 127) + 1);
     const statistics = (): string => {
       const seconds = Math.floor((performance.now() - this.startedMs) / 1000);
@@ -229,7 +229,7 @@ export class Serving {
     wire.open();
   }
 
-  /** The next living TiDB node, in turn. */
+  /** The next live TiDB node, in turn. */
   private nextNode(): { index: number; node: NodeInfo } {
     const nodes = this.cluster.nodes().filter(({ kind }) => kind === 'tidb');
     for (let i = 0; i < nodes.length; i++) {
@@ -241,15 +241,15 @@ export class Serving {
   }
 }
 
-/** Lets the nodes find each other. */
-async function comeUp(cluster: SimulatedCluster): Promise<void> {
+/** Runs the cluster until it serves a transaction. */
+async function waitUntilReady(cluster: SimulatedCluster): Promise<void> {
   await cluster.advanceTo(UP_US);
-  const asked = cluster.source.connect().then(async (session) => {
+  const probe = cluster.source.connect().then(async (session) => {
     await session.execute('BEGIN; ROLLBACK');
     session.close();
   });
   // Its error is thrown below.
-  asked.catch(() => {});
+  probe.catch(() => {});
   await cluster.advanceTo(cluster.nowUs() + UP_US);
-  await asked;
+  await probe;
 }

@@ -14,7 +14,7 @@ function read(text: string) {
   return readTidbToml(file);
 }
 
-test('takes the items about memory, and names the others', () => {
+test('reads the memory settings, and lists the others as ignored', () => {
   const text = `mem-quota-query = 34359738368
 oom-action = "log"
 oom-use-tmp-storage = false
@@ -46,12 +46,12 @@ test.each([
   ['[performance]\nmemory-usage-alarm-ratio = 8', 'performance.memory-usage-alarm-ratio: Too big'],
   ['mem-quota-query = "1GB"', 'mem-quota-query: Invalid input: expected number, received string'],
   ['mem-quota-query = = 1', 'tidb.toml:1:19 '],
-])('%j is answered with its place', (text, message) => {
+])('%j is refused with its location', (text, message) => {
   expect(() => read(text)).toThrow(UsageError);
   expect(() => read(text)).toThrow(message);
 });
 
-test('a file that is not there is named', () => {
+test('a missing file is named', () => {
   const wrong = join(folder, 'none.toml');
   expect(() => readTidbToml(wrong)).toThrow(`--config: no file ${wrong}`);
 });

@@ -11,7 +11,7 @@ export interface TidbToml {
 
 const bytes = (least: number) => z.int().min(least);
 
-/** Simulated items of the file, by their names there. */
+/** The simulated settings, by their names in the file. */
 const ITEMS = {
   'mem-quota-query': ['memQuotaQuery', bytes(-1)],
   'oom-action': ['oomAction', z.enum(['cancel', 'log'])],
@@ -22,9 +22,9 @@ const ITEMS = {
   'tmp-storage-quota': ['tmpStorageQuota', bytes(-1)],
 } as const satisfies Record<string, readonly [keyof Configuration, z.ZodType]>;
 
-/** Reads a `tidb.toml`. Throws a `UsageError` that names the place of each mistake. */
+/** Reads a `tidb.toml`. Throws a `UsageError` that names the location of each error. */
 export function readTidbToml(file: string): TidbToml {
-  const complaints: string[] = [];
+  const problems: string[] = [];
   const configuration: Record<string, unknown> = {};
   const ignored: string[] = [];
   for (const [name, value] of flat(parsed(file))) {
@@ -35,9 +35,9 @@ export function readTidbToml(file: string): TidbToml {
     const [key, schema] = ITEMS[name];
     const result = schema.safeParse(value);
     if (result.success) configuration[key] = result.data;
-    else complaints.push(`${file}: ${name}: ${result.error.issues[0]?.message}`);
+    else problems.push(`${file}: ${name}: ${result.error.issues[0]?.message}`);
   }
-  if (complaints.length > 0) throw new UsageError(complaints.join('\n'));
+  if (problems.length > 0) throw new UsageError(problems.join('\n'));
   return { configuration, ignored };
 }
 

@@ -1,11 +1,11 @@
 import type { Boundary } from '../../reports/model/shrink-report.ts';
 
 /**
- * Looks for a boundary between a value at which a run holds and one at which it fails, two values
- * at a time. There may be several: one is found, and both its sides were tried.
+ * Searches for a boundary between a passing and a failing value, two values at a time. If there are
+ * several it finds one, and both of its sides have been run.
  *
- * @param unit how far apart its sides are
- * @param failsAt whether a run with this value fails; undefined if there was no time to see
+ * @param unit the distance between its sides
+ * @param failsAt whether a run with this value fails; undefined if the budget ran out
  */
 export async function boundaryBetween(
   start: Boundary,

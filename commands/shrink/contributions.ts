@@ -5,13 +5,13 @@ import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { boundaryBetween } from './boundary.ts';
 import type { PlannedOptions } from './failing-run.ts';
 
-/** Gives the result of a run; undefined if there is no time left to see. */
-type AnswerTo = (options: PlannedOptions) => Promise<TrialAnswer | undefined>;
+/** Returns the result of a run; undefined if the budget ran out. */
+type RunTrial = (options: PlannedOptions) => Promise<TrialAnswer | undefined>;
 
-/** Durations are told apart by so much; µs. */
+/** Resolution of the search for durations; µs. */
 const MS = 1000;
 
-/** The weakest value of each number of a fault; a number not listed has no strength. */
+/** The weakest value of each parameter of a fault; other parameters are not searched. */
 const WEAKEST: Readonly<Record<string, number>> = {
   latencyUs: 0,
   jitterUs: 0,
@@ -22,16 +22,16 @@ const WEAKEST: Readonly<Record<string, number>> = {
   count: 1,
 };
 
-/** Leaves out each part of a failing run by itself, and then weakens those that matter. */
+/** Removes each fault and seeded defect in turn, then finds the thresholds of the faults. */
 export async function contributionsTo(
   options: PlannedOptions,
   anomaly: Anomaly,
-  answerTo: AnswerTo,
+  runTrial: RunTrial,
 ): Promise<Contribution[]> {
   const { plan, bugs } = options;
   const result = async (changed: PlannedOptions): Promise<string> => {
-    const answer = await answerTo(changed);
-    return answer === undefined ? 'not tried' : inWords(answer, anomaly);
+    const answer = await runTrial(changed);
+    return answer === undefined ? 'not tried' : describeResult(answer, anomaly);
   };
   const defects = bugs.map(async (part): Promise<Contribution> => {
     const without = await result({ ...options, bugs: bugs.filter((bug) => bug !== part) });
@@ -45,7 +45,7 @@ export async function contributionsTo(
   const limited = known.map(async ({ part, without }): Promise<Contribution> => {
     const failsWith = async (changed: PlannedFault): Promise<boolean | undefined> => {
       const changedPlan = plan.faults.map((fault) => (fault === part ? changed : fault));
-      const answer = await answerTo({ ...options, plan: { faults: changedPlan } });
+      const answer = await runTrial({ ...options, plan: { faults: changedPlan } });
       return answer && findFailure(anomaly, answer) !== undefined;
     };
     return { part, without, limits: await limitsOf(part, failsWith) };
@@ -53,7 +53,7 @@ export async function contributionsTo(
   return [...(await Promise.all(limited)), ...(await Promise.all(defects))];
 }
 
-function inWords(answer: TrialAnswer, anomaly: Anomaly): string {
+function describeResult(answer: TrialAnswer, anomaly: Anomaly): string {
   if (findFailure(anomaly, answer) !== undefined) return 'fails as well';
   const [other] = answer.failures;
   return other === undefined ? answer.verdict : `${anomalyName(other)} fails instead`;

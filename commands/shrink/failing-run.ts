@@ -1,10 +1,10 @@
 import type { RunOptions } from '../../runner/settings/options.ts';
 
-/** A run that was seen to fail in the way that is looked for. Its faults stand in its plan. */
+/** A run that is known to have the anomaly. All its faults are in its plan. */
 export interface FailingRun {
   readonly options: PlannedOptions;
-  /** The first bad thing, in virtual µs from the start of the safety phase; if it has a moment. */
-  readonly brokeAtUs?: number;
+  /** Time of the first violation, if known; virtual µs from the start of the safety phase. */
+  readonly violationAtUs?: number;
   readonly operations: number;
 }
 
@@ -12,19 +12,19 @@ export interface FailingRun {
 export type PlannedOptions = RunOptions & Required<Pick<RunOptions, 'plan'>>;
 
 /**
- * Tries runs, several at a time, and gives the first of them, in their order, that fails in the way
- * that is looked for; undefined if none does, or there is no time left to find out.
+ * Runs candidates in parallel, and returns the first in their order that has the anomaly; undefined
+ * if none has it, or the budget ran out.
  */
 export type FirstFailing = (
   candidates: readonly PlannedOptions[],
 ) => Promise<FailingRun | undefined>;
 
-/** Makes a run simpler in one respect for as long as it fails. */
+/** Simplifies one aspect of a run for as long as it still fails. */
 export type Reduction = (run: FailingRun, firstFailing: FirstFailing) => Promise<FailingRun>;
 
 /**
- * Takes the first proposal that still fails, and asks for proposals again, until none does. They
- * come with the simplest first: it is also the quickest to try.
+ * Takes the first proposal that still fails and proposes again, until none fails. The simplest
+ * proposal comes first: it is also the quickest to run.
  */
 export function simplest(propose: (run: FailingRun) => readonly PlannedOptions[]): Reduction {
   return async (run, firstFailing) => {

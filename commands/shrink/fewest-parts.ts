@@ -1,9 +1,8 @@
 /**
- * Finds parts without which nothing is left that could still be left out (Zeller's delta
- * debugging): first all of them are left out, then either half, then each quarter, … and in the end
- * each alone.
+ * Finds a minimal subset of parts (Zeller's delta debugging): it removes all of them, then each
+ * half, then each quarter, and finally each single part.
  *
- * @param firstEnough gives the first of several selections that is still enough, if one is
+ * @param firstEnough returns the first subset that still fails, if any
  */
 export async function fewestParts<T>(
   parts: readonly T[],

@@ -6,10 +6,10 @@ import { pointOfNoReturn } from './point-of-no-return.ts';
 const ANOMALY = { check: 'ledger.total-zero', rule: '' };
 const OPTIONS = { ...resolveOptions('ledger', {}, () => '1'), plan: { faults: [] } };
 
-/** The result for a run that broke at 1 s, if a branch from `atUs` with this salt `fails`. */
+/** The result for a run that failed at 1 s, if a branch from `atUs` with this salt `fails`. */
 async function found(fails: (atUs: number, salt: number) => boolean | undefined) {
   let tried = 0;
-  const run = { options: OPTIONS, brokeAtUs: 1_000_000, operations: 9 };
+  const run = { options: OPTIONS, violationAtUs: 1_000_000, operations: 9 };
   const point = await pointOfNoReturn(run, ANOMALY, async ({ atUs, salt }) => {
     tried++;
     const failed = fails(atUs, salt);
@@ -22,18 +22,18 @@ async function found(fails: (atUs: number, salt: number) => boolean | undefined)
   return { point, tried };
 }
 
-test('finds from when on every branch fails, in at most 32 runs', async () => {
+test('finds the time from which every branch fails, in at most 32 runs', async () => {
   const { point, tried } = await found((atUs, salt) => atUs >= 700_000 || salt === 1);
   expect(point).toEqual({ lostAtUs: 703_125, openAtUs: 695_312, branches: 4, failed: 1 });
   expect(tried).toBe(32);
 });
 
-test('a run that fails with any chances was lost from the start', async () => {
+test('a failure that no re-randomization avoids is inevitable from the start', async () => {
   const { point, tried } = await found(() => true);
   expect([point, tried]).toEqual([{ lostAtUs: 0, branches: 4, failed: 4 }, 4]);
 });
 
-test('gives the bounds known when time is up, and undefined if there are none', async () => {
+test('returns the known bounds when the budget runs out, and undefined if there are none', async () => {
   const late = await found((atUs) => (atUs > 600_000 ? undefined : false));
   expect(late.point).toEqual({ lostAtUs: 1_000_000, openAtUs: 500_000, branches: 4, failed: 0 });
   expect((await found(() => undefined)).point).toBeUndefined();

@@ -3,34 +3,34 @@ import { findFailure } from '../../runner/run/anomaly.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import type { FailingRun } from './failing-run.ts';
 
-/** Branches tried from each moment: all of them must fail for it to be too late. */
+/** Branches tried at each point in time; the failure is inevitable if all of them fail. */
 const BRANCHES = 4;
-/** Moments tried, the beginning included: the budget is this number times the branches. */
-const MOMENTS = 8;
+/** Points in time that are tried, including the start. */
+const POINTS = 8;
 
 /**
- * Looks for the moment after which a failing run could not have ended otherwise: it is repeated up
- * to a moment, and goes on with other chances. Halves the time before the failure for as long as
- * there is time; gives undefined if the failure has no moment, or nothing was seen.
+ * Finds when a failure became inevitable, by bisection: the run is repeated up to a point in time
+ * and re-randomized there. Returns undefined if the failure has no timestamp, or if the budget ran
+ * out before the first result.
  */
 export async function pointOfNoReturn(
-  { brokeAtUs }: FailingRun,
+  { violationAtUs }: FailingRun,
   anomaly: Anomaly,
-  answerTo: (branch: Branch) => Promise<TrialAnswer | undefined>,
+  runBranch: (branch: Branch) => Promise<TrialAnswer | undefined>,
 ): Promise<PointOfNoReturn | undefined> {
-  if (brokeAtUs === undefined || brokeAtUs <= 0) return undefined;
+  if (violationAtUs === undefined || violationAtUs <= 0) return undefined;
   const failedFrom = async (atUs: number): Promise<number | undefined> => {
     const salts = Array.from({ length: BRANCHES }, (_, i) => i + 1);
-    const answers = await Promise.all(salts.map((salt) => answerTo({ atUs, salt })));
-    if (answers.includes(undefined)) return undefined;
-    return answers.filter((answer) => answer && findFailure(anomaly, answer)).length;
+    const results = await Promise.all(salts.map((salt) => runBranch({ atUs, salt })));
+    if (results.includes(undefined)) return undefined;
+    return results.filter((result) => result && findFailure(anomaly, result)).length;
   };
   let failed = await failedFrom(0);
   if (failed === undefined) return undefined;
   if (failed === BRANCHES) return { lostAtUs: 0, branches: BRANCHES, failed };
   let openAtUs = 0;
-  let lostAtUs = brokeAtUs;
-  for (let moment = 1; moment < MOMENTS && lostAtUs - openAtUs > 1; moment++) {
+  let lostAtUs = violationAtUs;
+  for (let point = 1; point < POINTS && lostAtUs - openAtUs > 1; point++) {
     const atUs = Math.floor((openAtUs + lostAtUs) / 2);
     const count = await failedFrom(atUs);
     if (count === undefined) break;

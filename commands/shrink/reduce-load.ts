@@ -4,23 +4,23 @@ import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { CaseOverrides } from '../../runner/settings/options.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
 
-/** Options that make a load large, with their least values. */
-const LEAST = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } as const;
+/** Options that determine the size of a workload, with their minimums. */
+const MINIMUMS = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } as const;
 
-/** Option that makes a load large. */
-type Size = keyof typeof LEAST | 'transfersPerSecond';
+/** An option that determines the size of a workload. */
+type Size = keyof typeof MINIMUMS | 'transfersPerSecond';
 
 /** Fewer clients, accounts and keys, shorter transactions, and no other readers. */
 export const fewerClientsAndRows: Reduction = simplest(({ options }) => {
   const candidates = withoutReaders(options);
-  for (const [name, least] of Object.entries(LEAST)) {
+  for (const [name, least] of Object.entries(MINIMUMS)) {
     const now = sizeOf(options, name as Size);
     for (let n: number = least; n < now; n *= 2) candidates.push(withLoad(options, { [name]: n }));
   }
   return candidates;
 });
 
-/** Postings that come now and then, instead of as fast as they can. */
+/** Paces the transactions, instead of running them as fast as possible. */
 export const fewerOperations: Reduction = simplest(({ options, operations }) => {
   const candidates: PlannedOptions[] = [];
   for (let n = 2; n <= operations / 2; n *= 2) {
@@ -29,12 +29,12 @@ export const fewerOperations: Reduction = simplest(({ options, operations }) => 
   return candidates.filter((each) => each !== options);
 });
 
-/** How often something is to happen in a second for `count` times in a run. */
+/** The rate per second that gives `count` operations in a run. */
 export function rateOf(count: number, { runTimeUs }: PlannedOptions): number {
   return Number(((count * SECOND_US) / runTimeUs).toPrecision(2));
 }
 
-/** How large a load is in one respect: 0 if the case has no such option, infinite if unbounded. */
+/** The value of a size option: 0 if the case does not have it, infinite if it is unbounded. */
 export function sizeOf(options: FailingRun['options'], name: Size): number {
   const given = options.caseOverrides[name];
   if (given !== undefined) return given;
@@ -44,7 +44,7 @@ export function sizeOf(options: FailingRun['options'], name: Size): number {
   return defaults[name] ?? Number.POSITIVE_INFINITY;
 }
 
-/** With a load that is in no respect larger than it was; if it is the same, so are the options. */
+/** Applies the values that make the workload smaller; returns the same object if none does. */
 export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size>): PlannedOptions {
   const smaller = Object.entries(load).filter(([name, n]) => n < sizeOf(options, name as Size));
   if (smaller.length === 0) return options;

@@ -10,9 +10,9 @@ import { fewestParts } from './fewest-parts.ts';
 import { reduce } from './reduce.ts';
 import { sizeOf } from './reduce-load.ts';
 
-/** Conditions under which a pretended run fails. */
+/** Conditions under which a fake run fails. */
 interface Need {
-  /** Which of its faults, by the factor that tells them apart. */
+  /** The faults that it needs, identified by their factor. */
   readonly faults: readonly number[];
   readonly clients: number;
   readonly accounts: number;
@@ -53,12 +53,12 @@ function sighting(options: PlannedOptions, need: Need): FailingRun | undefined {
     clients >= need.clients &&
     sizeOf(options, 'accounts') >= need.accounts &&
     options.tikv >= need.tikv;
-  const brokeAtUs = Math.max(0, ...needed.map(({ untilUs }) => untilUs));
-  if (!enough || brokeAtUs > options.runTimeUs) return undefined;
-  return { options, brokeAtUs, operations: clients * 10 };
+  const violationAtUs = Math.max(0, ...needed.map(({ untilUs }) => untilUs));
+  if (!enough || violationAtUs > options.runTimeUs) return undefined;
+  return { options, violationAtUs, operations: clients * 10 };
 }
 
-test('the reduced run fails, with the faults that it takes and no other', async () => {
+test('the reduced run fails, with exactly the faults that it needs', async () => {
   await fc.assert(
     fc.asyncProperty(NEED, async (need) => {
       let tried = 0;
@@ -81,12 +81,12 @@ test('the reduced run fails, with the faults that it takes and no other', async 
   );
 });
 
-test('a run that never fails again stays as it is', async () => {
+test('a run that never fails again is unchanged', async () => {
   const start: FailingRun = { options: largeRun(), operations: 1 };
   expect(await reduce(start, async () => undefined)).toBe(start);
 });
 
-test('of parts those are kept that are needed together', async () => {
+test('delta debugging keeps the parts that are needed together', async () => {
   const parts = fc.uniqueArray(fc.nat(100), { maxLength: 30 });
   const both = parts.chain((all) => fc.tuple(fc.constant(all), fc.subarray(all)));
   await fc.assert(
@@ -99,7 +99,7 @@ test('of parts those are kept that are needed together', async () => {
   );
 });
 
-test('a boundary is between two neighbours, one of which fails', async () => {
+test('a boundary lies between two adjacent values, one of which fails', async () => {
   const value = fc.integer({ min: -1000, max: 1000 });
   await fc.assert(
     fc.asyncProperty(value, value, value, async (holdsAt, breaksAt, limit) => {

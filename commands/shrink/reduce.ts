@@ -2,28 +2,28 @@ import { planProblems } from '../../nemesis/plan-problems.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
-import { endSooner, leap, lessTime, REDUCTIONS } from './reductions.ts';
+import { endSooner, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts';
 
 /**
- * From the second round on each run is tried with the first of these seeds too: with everything
- * small, it takes some luck for the same things to meet, and a try costs little. When nothing more
- * can be left out, all of them are tried for a run that fails sooner.
+ * From the second round on, each candidate is also tried with the first few of these seeds: a small
+ * run needs luck to hit the same race, and is cheap. When nothing more can be removed, all seeds are
+ * tried in search of a shorter run.
  */
 const SEEDS = Array.from({ length: 16 }, (_, i) => `${i + 1}`);
 const FEW = 3;
 
 /**
- * Makes a failing run smaller until nothing that is tried can be left out. Knows neither files nor
- * clocks: when there is no time left, nothing fails any more, and the smallest run so far stays.
+ * Reduces a failing run until no candidate fails. It uses neither files nor clocks: once the budget
+ * has run out no candidate fails, so the smallest run so far is returned.
  */
 export async function reduce(start: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
   const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
-  const lucky: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
-  const luckier: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
-  let best = await round(await leap(start, lucky), possible);
+  const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
+  const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
+  let best = await round(await guessSmallRun(start, withFewSeeds), possible);
   for (;;) {
-    let smaller = await round(best, lucky);
-    if (smaller === best) smaller = await lessTime(best, luckier);
+    let smaller = await round(best, withFewSeeds);
+    if (smaller === best) smaller = await lessTime(best, withAllSeeds);
     if (smaller === best) return best;
     best = smaller;
   }
@@ -38,7 +38,7 @@ async function round(start: FailingRun, firstFailing: FirstFailing): Promise<Fai
   return best;
 }
 
-/** A plan may aim at a node that is no longer there, or leave no time for a fault or the run. */
+/** A reduction may remove the target of a fault, or leave no time for a fault or the run. */
 function isPossible(options: PlannedOptions): boolean {
   const { plan, runTimeUs } = options;
   if (runTimeUs < SHORTEST_RUN_US) return false;

@@ -2,18 +2,18 @@ import { SECOND_US } from '../../runner/settings/duration.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
 import { fewestParts } from './fewest-parts.ts';
 import { fewerClientsAndRows, fewerOperations, rateOf, withLoad } from './reduce-load.ts';
-import { endedAfter, momentAfter, quietStretches, readable, withoutStretch } from './timeline.ts';
+import { endedAfter, quietIntervals, roundUp, timeAfter, withoutInterval } from './timeline.ts';
 
-/** Parts of a stretch of time that are tried in its place, the shortest first. */
+/** Fractions of an interval that are tried in its place, shortest first. */
 const SHARES = [0, 1 / 8, 1 / 4, 1 / 2];
 
-/** Events after the first violation have no part in it. */
+/** Events after the first violation cannot have caused it. */
 export const endSooner: Reduction = simplest((run) => {
-  const { options, brokeAtUs } = run;
+  const { options, violationAtUs } = run;
   const { runTimeUs } = options;
-  const shares = SHARES.map((share) => readable(runTimeUs * share)).filter((us) => us > 0);
+  const shares = SHARES.map((share) => roundUp(runTimeUs * share)).filter((us) => us > 0);
   const ends =
-    brokeAtUs === undefined || brokeAtUs >= runTimeUs ? shares : [momentAfter(brokeAtUs)];
+    violationAtUs === undefined || violationAtUs >= runTimeUs ? shares : [timeAfter(violationAtUs)];
   return ends.filter((us) => us < runTimeUs).map((us) => endedAfter(options, us));
 });
 
@@ -42,21 +42,21 @@ const fewerDefects: Reduction = async (run, firstFailing) => {
   return best;
 };
 
-/** Takes time out between the moments at which faults begin and end: they move, and are shorter. */
+/** Shortens the intervals between the starts and ends of faults. */
 export const lessTime: Reduction = async (run, firstFailing) => {
   let best = run;
-  for (let i = 0; i < quietStretches(best.options).length; i++) {
-    best = await simplest((now) => shorterStretch(now, i))(best, firstFailing);
+  for (let i = 0; i < quietIntervals(best.options).length; i++) {
+    best = await simplest((now) => shorterInterval(now, i))(best, firstFailing);
   }
   return best;
 };
 
-function shorterStretch({ options }: FailingRun, i: number): PlannedOptions[] {
-  const { fromUs = 0, lengthUs = 0 } = quietStretches(options)[i] ?? {};
-  const lengths = SHARES.map((share) => readable(lengthUs * share));
+function shorterInterval({ options }: FailingRun, i: number): PlannedOptions[] {
+  const { fromUs = 0, lengthUs = 0 } = quietIntervals(options)[i] ?? {};
+  const lengths = SHARES.map((share) => roundUp(lengthUs * share));
   return lengths
     .filter((us) => us < lengthUs)
-    .map((us) => withoutStretch(options, fromUs, lengthUs - us));
+    .map((us) => withoutInterval(options, fromUs, lengthUs - us));
 }
 
 const fewerNodes: Reduction = simplest(({ options }) => {
@@ -81,29 +81,29 @@ export const REDUCTIONS: readonly Reduction[] = [
   fewerOperations,
 ];
 
-/** A run begins so long before its first fault when those before that are left out. */
+/** Time before the first remaining fault, when earlier faults are removed. */
 const LEAD_US = SECOND_US;
-/** Operations of runs with a small load. */
+/** Numbers of operations of the small workloads. */
 const OPERATIONS = [40, 200, 400];
 
 /**
- * Leaves almost everything out at once. The cost of a trial depends on the operations in it, so
- * that these guesses together take less time than one trial of a large run; and one of them is
- * often right, for most anomalies need two clients, two rows, and the last few faults before them.
+ * Removes almost everything at once. The cost of a trial depends on its operations, so all these
+ * guesses take less time than one trial of a large run. One of them is often right, because most
+ * anomalies need only two clients, two rows and the last few faults.
  */
-export const leap: Reduction = simplest((run) => {
+export const guessSmallRun: Reduction = simplest((run) => {
   const options = endedSoon(run);
-  const adversities = [{ ...options, plan: { faults: [] } }, ...withLatestFaults(options), options];
+  const faultSets = [{ ...options, plan: { faults: [] } }, ...withLatestFaults(options), options];
   const loads = smallLoads(options);
-  const guesses = adversities.flatMap((each) => loads.map((load) => withLoad(each, load)));
+  const guesses = faultSets.flatMap((each) => loads.map((load) => withLoad(each, load)));
   const known = JSON.stringify(run.options);
   return guesses.filter((guess) => JSON.stringify(guess) !== known);
 });
 
-/** Ended after the first bad thing, but not so soon that few clients have no chance to meet. */
-function endedSoon({ options, brokeAtUs }: FailingRun): PlannedOptions {
-  if (brokeAtUs === undefined) return options;
-  const untilUs = Math.max(SECOND_US, momentAfter(brokeAtUs));
+/** Ends the run after the first violation, but leaves a few clients time to conflict. */
+function endedSoon({ options, violationAtUs }: FailingRun): PlannedOptions {
+  if (violationAtUs === undefined) return options;
+  const untilUs = Math.max(SECOND_US, timeAfter(violationAtUs));
   return untilUs < options.runTimeUs ? endedAfter(options, untilUs) : options;
 }
 
@@ -116,16 +116,16 @@ function withLatestFaults(options: PlannedOptions): PlannedOptions[] {
     const first = kept.find(({ after }) => after === undefined);
     const fromUs = (first?.atUs ?? 0) - LEAD_US;
     const later = { ...options, plan: { faults: kept } };
-    runs.push(fromUs > 0 ? withoutStretch(later, 0, fromUs) : later);
+    runs.push(fromUs > 0 ? withoutInterval(later, 0, fromUs) : later);
   }
   return runs;
 }
 
-/** Two clients, at leisure or in a hurry; then a small crowd. */
+/** Two clients at a low and at a higher rate; then eight clients. */
 function smallLoads(options: PlannedOptions): Parameters<typeof withLoad>[1][] {
   const two = { concurrency: 2, accounts: 2, keyCount: 1 };
-  const crowd = { concurrency: 8, accounts: 10, keyCount: 2 };
-  const loads = [two, two, crowd];
+  const eight = { concurrency: 8, accounts: 10, keyCount: 2 };
+  const loads = [two, two, eight];
   return loads.map((load, i) => ({
     ...load,
     transfersPerSecond: rateOf(OPERATIONS[i] ?? 0, options),

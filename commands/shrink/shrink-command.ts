@@ -45,7 +45,7 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
     jobs,
     program: ownProgram(),
     stop,
-    tell: warn,
+    warn,
     smaller: (found) => {
       const size = formatRunSize(sizeOfRun(found));
       // The reduction is too small to show at this precision.

@@ -8,8 +8,8 @@ import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
 
-/** A busy machine takes its time. */
-const PATIENCE_MS = 240_000;
+/** Generous, for a busy machine. */
+const TIMEOUT_MS = 240_000;
 const SMALL = ['--preset=hot', '--run-time=1s', '--accounts=3', '--concurrency=6', '--seed=1'];
 
 const home = mkdtempSync(join(tmpdir(), 'wavetank-shrink-'));
@@ -66,5 +66,5 @@ test(
     expect(refused.stderr).toMatch(/: the run ended valid: there is no failure to shrink$/);
     expect(refused.exitCode).toBe(2);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );

@@ -22,7 +22,7 @@ import type { FailingRun, FirstFailing } from './failing-run.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { reduce } from './reduce.ts';
 import { sizeOfRun } from './reduce-load.ts';
-import { Trials } from './trials.ts';
+import { Trials, trialTimeoutMs } from './trials.ts';
 
 /**
  * Finds the smallest run that fails in the same way as a saved one.
@@ -52,11 +52,6 @@ const SHARE_OF_FIRST_RUN = 0.2;
 const NO_NEMESES = { nemeses: [], nemesisMode: DEFAULTS.nemesisMode } as const;
 /** Time reserved for the workers to exit; wall ms. */
 const MARGIN_MS = 1000;
-/**
- * A candidate that hangs must not use up the budget. It is abandoned after this many times the wall
- * time of the saved run, but no earlier than the minimum; wall ms.
- */
-const TRIAL_TIMEOUT = { factor: 5, minimumMs: 20_000 } as const;
 
 interface ShrinkRequest {
   readonly folder: RunFolder;
@@ -70,7 +65,7 @@ interface ShrinkRequest {
   /** Called with each smaller run that still fails. */
   readonly smaller: (run: FailingRun) => void;
   /** Called with warnings. */
-  readonly tell: (text: string) => void;
+  readonly warn: (text: string) => void;
 }
 
 /** The saved run itself did not fail again. */
@@ -85,11 +80,11 @@ export interface NotReproduced {
  * did not fail, or that cannot be run again.
  */
 export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
-  const { folder, budgetMs, stop, smaller, tell } = request;
+  const { folder, budgetMs, stop, smaller, warn } = request;
   const startedMs = performance.now();
   const { start, anomaly, wallSeconds, traceChange } = await failureIn(folder);
-  if (traceChange !== undefined) tell(describeTraceChange(traceChange));
-  const timeoutMs = Math.max(TRIAL_TIMEOUT.minimumMs, TRIAL_TIMEOUT.factor * wallSeconds * 1000);
+  if (traceChange !== undefined) warn(describeTraceChange(traceChange));
+  const timeoutMs = trialTimeoutMs(wallSeconds);
   const trials = new Trials({ ...request, anomaly, timeoutMs });
   const time = budgetMs - MARGIN_MS;
   const limits = new TimeLimits(stop);
@@ -134,7 +129,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     writeShrinkReport(report);
     // An older page embeds the only simulator that can repeat its run, so it is left alone.
     const saved = traceChange === undefined ? reportOf(folder) : undefined;
-    for (const warning of (saved && render(folder, saved).summary.warnings) ?? []) tell(warning);
+    for (const warning of (saved && render(folder, saved).summary.warnings) ?? []) warn(warning);
     return report;
   } finally {
     limits.cancel();
@@ -178,14 +173,14 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   }
   const { ok, fail, info } = summary.operations;
   const loaded = await loadDefinitions(options);
-  const brokeAtUs = violationTime(folder, anomaly);
+  const violationAtUs = violationTime(folder, anomaly);
   // Made explicit, because only the definition of a case knows its default number of clients.
   const { concurrency } = loaded.kind.defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
   const start: FailingRun = {
     options: { ...options, ...NO_NEMESES, caseOverrides, plan: decidePlan(loaded.options) },
     operations: ok + fail + info,
-    ...(brokeAtUs === undefined ? {} : { brokeAtUs }),
+    ...(violationAtUs === undefined ? {} : { violationAtUs }),
   };
   return { start, anomaly, wallSeconds: summary.wallSeconds, traceChange };
 }

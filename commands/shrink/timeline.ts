@@ -1,7 +1,7 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { PlannedOptions } from './failing-run.ts';
 
-/** The same run, ended after `untilUs`; faults that would begin later are not in it. */
+/** The run cut off at `untilUs`, without the faults that would start later. */
 export function endedAfter(options: PlannedOptions, untilUs: number): PlannedOptions {
   const faults = options.plan.faults
     .filter(({ atUs }) => atUs < untilUs)
@@ -10,11 +10,10 @@ export function endedAfter(options: PlannedOptions, untilUs: number): PlannedOpt
 }
 
 /**
- * The same run with a stretch of time taken out of it: later faults begin earlier by its length,
- * and faults that last through it are shorter by as much. Those that wait for an event go on
- * waiting.
+ * The run with an interval removed: later faults start earlier, and faults that span it become
+ * shorter. Faults that are triggered by an event are unchanged.
  */
-export function withoutStretch(
+export function withoutInterval(
   options: PlannedOptions,
   fromUs: number,
   lengthUs: number,
@@ -28,37 +27,37 @@ export function withoutStretch(
   return { ...options, runTimeUs: moved(options.runTimeUs), plan: { faults } };
 }
 
-/** Stretches of the run in which no fault begins or ends, in their order. */
-export function quietStretches({ plan, runTimeUs }: PlannedOptions): Stretch[] {
-  const moments = new Set([0, runTimeUs]);
+/** The intervals in which no fault starts or ends, in order. */
+export function quietIntervals({ plan, runTimeUs }: PlannedOptions): Interval[] {
+  const times = new Set([0, runTimeUs]);
   const timed = plan.faults.filter(({ after }) => after === undefined);
-  for (const { atUs, untilUs } of timed) moments.add(atUs).add(Math.min(untilUs, runTimeUs));
-  const sorted = [...moments].sort((a, b) => a - b);
+  for (const { atUs, untilUs } of timed) times.add(atUs).add(Math.min(untilUs, runTimeUs));
+  const sorted = [...times].sort((a, b) => a - b);
   return sorted.slice(1).map((untilUs, i) => {
     const fromUs = sorted[i] ?? 0;
     return { fromUs, lengthUs: untilUs - fromUs };
   });
 }
 
-/** A part of a run’s safety phase; µs. */
-export interface Stretch {
+/** An interval of the safety phase; µs. */
+export interface Interval {
   readonly fromUs: number;
   readonly lengthUs: number;
 }
 
-/** A time that a person can read, at most a tenth longer than it was; µs. */
-export function readable(us: number): number {
+/** Rounds a time up to two significant digits; µs. */
+export function roundUp(us: number): number {
   let unit = 1;
   while (us > 100 * unit) unit *= 10;
   return Math.ceil(us / unit) * unit;
 }
 
-/** End of a run that still shows the events at `us`. */
-export function momentAfter(us: number): number {
-  return readable(Math.max(us, 0) + 1000);
+/** A run time that still includes the events at `us`. */
+export function timeAfter(us: number): number {
+  return roundUp(Math.max(us, 0) + 1000);
 }
 
-/** The order of the faults in any plan. */
+/** The order of faults in a plan. */
 function inOrder(a: PlannedFault, b: PlannedFault): number {
   return a.atUs - b.atUs || a.untilUs - b.untilUs;
 }

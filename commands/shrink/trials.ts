@@ -11,6 +11,15 @@ import type { FailingRun, PlannedOptions } from './failing-run.ts';
 /** A worker that ignores the request to stop is killed after this time; wall ms. */
 const GRACE_MS = 1000;
 
+/**
+ * A candidate that hangs must not use up the budget, and a slow one must not count as passing.
+ *
+ * @param wallSeconds the wall time of the saved run
+ */
+export function trialTimeoutMs(wallSeconds: number): number {
+  return Math.max(20, 5 * wallSeconds) * 1000;
+}
+
 export interface TrialsRequest {
   readonly program: WorkerProgram;
   /** Number of worker processes. */
@@ -87,7 +96,7 @@ export class Trials {
     if (failure === undefined) return undefined;
     const { operations } = result;
     const { atUs } = failure;
-    return { options, operations, ...(atUs === undefined ? {} : { brokeAtUs: atUs }) };
+    return { options, operations, ...(atUs === undefined ? {} : { violationAtUs: atUs }) };
   }
 
   private async cached(

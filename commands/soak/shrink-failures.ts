@@ -35,7 +35,7 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
     say(`shrinking seed ${seed} (${oneLine(check)}) for at most ${BUDGET_MS / 1000} s`);
     const limits = { budgetMs: BUDGET_MS, jobs, program, stop };
     try {
-      await shrink({ ...limits, folder: new RunFolder(path), smaller() {}, tell: say });
+      await shrink({ ...limits, folder: new RunFolder(path), smaller() {}, warn: say });
       shrunk++;
     } catch (error) {
       say(`seed ${seed} was not shrunk: ${error instanceof Error ? error.message : String(error)}`);

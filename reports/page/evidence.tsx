@@ -134,9 +134,9 @@ export function Smallest(shrunk: ShrunkRun): JSX.Element {
   const view = useMemo(() => new View({ fromUs: 0, toUs: courseEndUs(shrunk) }), []);
   const { before, after, command, words } = shrunk;
   const columns: Columns<(typeof words)[number]> = [
-    ['what is left', '', ({ part }) => part],
+    ['remaining', '', ({ part }) => part],
     ['without it', '', ({ without }) => without],
-    ['breaks at', 'wide', ({ breaksAt }) => breaksAt.join('; ')],
+    ['threshold', 'wide', ({ breaksAt }) => breaksAt.join('; ')],
   ];
   return (
     <Section id="smallest" title="Smallest failure" hint={`of ${formatRunSize(before)}`}>

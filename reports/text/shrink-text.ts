@@ -12,17 +12,16 @@ export function formatRunSize({ faults, clients, nodes, operations, seconds }: R
   ].join(', ');
 }
 
-/** From when on a shrunk run was sure to fail, in a sentence; none if it was not looked for. */
+/** When the failure of a shrunk run became inevitable, as one sentence; none if that is unknown. */
 export function describeNoReturn({
   after: { seconds },
   noReturn,
 }: Pick<ShrinkReport, 'after' | 'noReturn'>): string[] {
   if (noReturn === undefined) return [];
   const { lostAtUs, openAtUs, branches, failed } = noReturn;
-  const runs = `${branches} runs with other random choices`;
-  if (openAtUs === undefined) return [`The failure was sure from the start: ${runs} failed, too.`];
-  const phase = lostAtUs > seconds * 1e6 ? ', in the liveness phase' : '';
-  const after = openAtUs === 0 ? 'from the start' : `after ${span(openAtUs)}`;
-  const passed = `${branches - failed} of ${runs} ${after} passed`;
-  return [`The failure was sure from ${span(lostAtUs)} on${phase}; ${passed}.`];
+  const all = `all ${branches} re-randomized runs fail`;
+  if (openAtUs === undefined) return [`The failure is inevitable from the start: ${all}.`];
+  const phase = lostAtUs > seconds * 1e6 ? ' (in the liveness phase)' : '';
+  const earlier = openAtUs === 0 ? 'the start' : span(openAtUs);
+  return [`From ${span(lostAtUs)}${phase}, ${all}; from ${earlier}, ${failed} of ${branches}.`];
 }

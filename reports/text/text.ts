@@ -27,7 +27,7 @@ export function renderText(report: RunReport, options: TextOptions): string {
   const failed = failedLines(report.checks).map((line) => {
     const sign = painted(options, line.verdict, VERDICT_SIGN[line.verdict]);
     const when = line.atUs === undefined ? '' : ` at ${clockMs(line.atUs)}`;
-    return `${sign} ${nameOfLine(line)}${when}: ${oneLine(line.cause)}`;
+    return `${sign} ${oneLine(nameOfLine(line))}${when}: ${oneLine(line.cause)}`;
   });
   const around = first && faultsAround(report.faults, first.atUs, first.beganUs);
   const violation = first && `First seen at ${clockMs(first.atUs)} by ${first.check}. ${around}`;

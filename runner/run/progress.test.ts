@@ -42,7 +42,7 @@ describe('progress', () => {
     ]);
   });
 
-  test('on a terminal is one line that is written over, and wiped at the end', () => {
+  test('on a terminal is one line that is overwritten, and erased at the end', () => {
     const lines = printed(true);
     expect(lines).toHaveLength(8);
     expect(lines.every((line) => line.startsWith('\r\u001b[2K'))).toBe(true);
@@ -50,7 +50,7 @@ describe('progress', () => {
     expect(lines.at(-1)).toBe('\r\u001b[2K');
   });
 
-  test('tells only the time once the phase with faults is over', () => {
+  test('shows only the time once the phase with faults is over', () => {
     const lines: string[] = [];
     let ms = 0;
     const progress = progressOn({ write: (text) => lines.push(text) }, () => ms);

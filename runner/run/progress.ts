@@ -10,7 +10,7 @@ const PLAIN_MS = 5000;
 const ERASE_LINE = '\r\u001b[2K';
 const BETWEEN = ' · ';
 
-/** Where progress is printed: standard error, or a stand-in. */
+/** Where progress is printed: standard error, or a mock. */
 export interface ProgressStream {
   readonly isTTY?: boolean;
   readonly columns?: number;
@@ -18,8 +18,8 @@ export interface ProgressStream {
 }
 
 /**
- * A line that the next one replaces. Its last parts are left out where the terminal is narrow,
- * because of a line that wraps only the end can be replaced.
+ * A line that the next one overwrites. On a narrow terminal its last parts are dropped, because a
+ * wrapped line cannot be erased.
  */
 export function replaceable(parts: readonly string[], { columns }: ProgressStream): string {
   const width = columns ? columns - 1 : Number.POSITIVE_INFINITY;
@@ -28,11 +28,11 @@ export function replaceable(parts: readonly string[], { columns }: ProgressStrea
   return ERASE_LINE + parts.slice(0, count).join(BETWEEN).slice(0, width);
 }
 
-/** Shows a person how far a run is: one rewritten line on a terminal, plain lines elsewhere. */
+/** Shows the progress of a run: one rewritten line on a terminal, plain lines elsewhere. */
 export interface Progress {
-  /** After each step; prints only if it is time to. */
+  /** After each step; prints at most once per interval. */
   update(state: RunState): void;
-  /** A line of its own. */
+  /** Prints a separate line. */
   say(text: string): void;
   done(): void;
 }
@@ -87,7 +87,7 @@ function describe(state: RunState, rates: Rates): string[] {
     `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
     `${tally.verifications.ok} verified`,
     `faults ${faults.begun}/${faults.planned}${now}`,
-    // On real servers there are no events to count, and time passes as on the wall.
+    // On real servers there are no events to count, and time is wall time.
     ...(state.events === 0
       ? []
       : [
@@ -105,7 +105,7 @@ function timeLeft({ nowUs, safety }: RunState, meanSpeed: number): string[] {
 
 function position({ nowUs, safety }: RunState): string {
   if (safety === undefined) return clock(nowUs);
-  // The phases after that last as long as they need.
+  // Later phases have no fixed length.
   if (nowUs >= safety.untilUs) return clock(nowUs);
   const share = (nowUs - safety.fromUs) / Math.max(1, safety.untilUs - safety.fromUs);
   const percent = Math.floor(share * 100);

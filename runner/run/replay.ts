@@ -107,9 +107,10 @@ export async function replay(
   const { hash, events } = await simulateOnNode(input);
   progress.done();
   const same = hash === original.hash;
-  const kept = folder.readCheckpoints();
-  const parted = same ? '' : whereTheyPart(kept, input.cluster.checkpoints);
-  const difference = same || !isForeign(options.case) ? parted : `${NOT_BY_SEED}: ${parted}`;
+  const saved = folder.readCheckpoints();
+  const divergence = same ? '' : describeDivergence(saved, input.cluster.checkpoints);
+  const difference =
+    same || !isForeign(options.case) ? divergence : `${NOT_BY_SEED}: ${divergence}`;
   return { same, original, hash, events, difference, warnings: warningsOf(record.versions) };
 }
 
@@ -124,23 +125,26 @@ function warningsOf(then: { readonly wavetank: string; readonly node: string }):
   return changes;
 }
 
-/** Where two traces part, as one sentence, as closely as their checkpoints tell. */
-export function whereTheyPart(kept: readonly Checkpoint[], now: readonly Checkpoint[]): string {
-  const shared = Math.min(kept.length, now.length);
+/** Where two traces diverge, as one sentence, to the precision of their checkpoints. */
+export function describeDivergence(
+  saved: readonly Checkpoint[],
+  now: readonly Checkpoint[],
+): string {
+  const shared = Math.min(saved.length, now.length);
   for (let i = 0; i < shared; i++) {
-    const before = kept[i] as Checkpoint;
-    if (before.hash !== (now[i] as Checkpoint).hash) return between(kept[i - 1], before);
+    const before = saved[i] as Checkpoint;
+    if (before.hash !== (now[i] as Checkpoint).hash) return between(saved[i - 1], before);
   }
-  const last = kept[shared - 1];
+  const last = saved[shared - 1];
   if (last === undefined) return 'the traces have no checkpoint in common';
   const when = formatDuration(last.timeUs);
-  return `the traces agree up to event ${last.events}, at ${when} of virtual time, and part after it`;
+  return `the traces agree up to event ${last.events}, at ${when} of virtual time, and diverge after it`;
 }
 
 function between(same: Checkpoint | undefined, different: Checkpoint): string {
   const from = same ?? { events: 0, timeUs: 0 };
   return (
-    `the traces part between events ${from.events} and ${different.events}, ` +
+    `the traces diverge between events ${from.events} and ${different.events}, ` +
     `${formatDuration(from.timeUs)} to ${formatDuration(different.timeUs)} of virtual time`
   );
 }

@@ -29,16 +29,16 @@ import type { Observer, SimulationInput, SimulationResult } from './simulation.t
  *                                                         └─▶ history, logs, as they come
  * ```
  *
- * 1. `settings.ts` is the table of everything that can be set; flags and `config.ts` read by it.
- * 2. `options.ts` leaves nothing open: equal options are equal runs.
- * 3. `assemble.ts` makes a cluster, a case and a plan of them, `simulate.ts` runs these through the
- *    phases, and `inject.ts` carries out the plan. Nothing up to here knows files or wall time.
- * 4. This file keeps the output: `history-files.ts` and `log-files.ts` while it runs,
- *    `compose-report.ts` at the end, `run-folder.ts` for where it all lies.
- * 5. `replay.ts` does the same again without keeping anything, and compares the traces.
+ * 1. `settings.ts` is the table of all settings; the flags and `config.ts` are derived from it.
+ * 2. `options.ts` resolves every default: equal options give equal runs.
+ * 3. `assemble.ts` builds a cluster, a case and a plan from them, `simulate.ts` runs the phases, and
+ *    `inject.ts` executes the plan. Nothing up to here uses files or wall time.
+ * 4. This file saves the output: `history-files.ts` and `log-files.ts` during the run,
+ *    `compose-report.ts` at its end, and `run-folder.ts` for the layout.
+ * 5. `replay.ts` repeats a run without saving anything, and compares the traces.
  */
 
-/** Time that a second run may take; wall ms. */
+/** Time limit for repeating a failure to trace its transactions; wall ms. */
 const RETRACE_MS = 60_000;
 
 /** Time between two flushes of buffered output to the operating system; wall ms. */
@@ -51,26 +51,26 @@ export interface RunRequest {
   readonly given?: Given;
   readonly out: string;
   readonly progress: Progress;
-  /** A failure is not run again to be shown step by step, since nobody reads the report. */
+  /** Skips the step-by-step trace of a failure, for a report that nobody will read. */
   readonly isBrief?: boolean;
-  /** Real servers are waited for, and left as they were found. */
+  /** Waits for real servers to become available, and restores them afterwards. */
   readonly isUnattended?: boolean;
-  /** Whether the person has had enough. */
+  /** Whether the user has asked to stop. */
   stopping(): boolean;
-  /** Told of the verdict when it is on disk; the report is still to be rendered. */
+  /** Called once the verdict is on disk, before the report is rendered. */
   judged?(summary: RunSummary): void;
-  /** Told of the write that failed in a run that is invalid all the same. */
+  /** Called with a write error that is not thrown because the run is invalid. */
   unwritable?(error: StoreError): void;
 }
 
-/** Drains for each turn of Node's event loop, which serves signals, timers and sockets. */
+/** Drains per turn of Node's event loop, which serves signals, timers and sockets. */
 const TURN_EVERY = 64;
 let drains = 0;
 
 /**
- * Lets user code run until it waits for the cluster again. It waits for promises only, and Node
- * comes to its next tick when none of them has anything left to do: a turn of the event loop, which
- * asks the operating system, would be no more and costs several times as much.
+ * Lets user code run until it waits for the cluster again. It only awaits promises, and Node
+ * runs the next tick once the microtask queue is empty. A turn of the event loop would achieve no
+ * more, and costs several times as much.
  */
 export function drain(): Promise<void> {
   if (++drains % TURN_EVERY === 0) return setImmediate();
@@ -78,9 +78,9 @@ export function drain(): Promise<void> {
 }
 
 /**
- * Runs a case and keeps everything in a folder of its own. The verdict is on disk before anything
+ * Runs a case and saves everything in a new folder. The verdict is on disk before anything
  * is rendered. Throws a `StoreError` when the folder cannot be written, unless the run is invalid:
- * a violation counts, whether there is room for it or not.
+ * a violation counts even if it cannot be saved.
  */
 export async function run(request: RunRequest): Promise<RunReport> {
   const startedMs = performance.now();
@@ -105,9 +105,9 @@ export async function run(request: RunRequest): Promise<RunReport> {
     await input.cluster.stop();
     return rescue(folder, error, request);
   }
-  const keep = keeper(compose(result.checks).verdict, request);
-  await keep(() => history.close());
-  await keep(() => logs.close());
+  const write = tolerantWriter(compose(result.checks).verdict, request);
+  await write(() => history.close());
+  await write(() => logs.close());
   const report = await composeReport({
     options,
     result,
@@ -117,24 +117,24 @@ export async function run(request: RunRequest): Promise<RunReport> {
     version: input.version,
     versions: record.versions,
     wallSeconds: (performance.now() - startedMs) / 1000,
-    peakMemoryBytes: memory.look(),
+    peakMemoryBytes: memory.sample(),
     find: (indices) => history.find(indices),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
-  await keep(() => folder.writeJson(FILES.run, { ...record, summary: report.summary }));
+  await write(() => folder.writeJson(FILES.run, { ...record, summary: report.summary }));
   request.judged?.(report.summary);
-  await keep(() => {
+  await write(() => {
     if (input.evidence !== undefined) folder.writeCheckpoints(input.evidence.checkpoints);
     folder.writeJson(FILES.metrics, report.series);
   });
   const save = async (draft: RunReport): Promise<RunReport> =>
-    (await keep(() => render(folder, draft))) ?? withExistingPage(folder, draft);
+    (await write(() => render(folder, draft))) ?? withExistingPage(folder, draft);
   const saved = await save(report);
   const retraced = await retraceFailure(report, loaded, request);
   return retraced === undefined ? saved : save({ ...report, retraced });
 }
 
-/** Runs a failure again to listen to its transactions, if that takes no longer than a minute. */
+/** Repeats a failed run to trace its transactions, if that takes no longer than a minute. */
 async function retraceFailure(
   report: RunReport,
   { options, kind }: Loaded,
@@ -145,17 +145,17 @@ async function retraceFailure(
   const ops = statement === undefined ? suspectsOf(report) : [];
   const hasSuspect = ops.length > 0 || statement !== undefined;
   if (isBrief || !hasSuspect || options.target !== undefined || stopping()) return undefined;
-  // A second cluster takes as much memory again: none is made for a failure far out of reach.
+  // A second cluster doubles the memory, so none is built for a failure that is out of reach.
   const { wallSeconds, simulatedSeconds } = report.summary;
   const virtualMs = (statement?.endedUs ?? ops[0]?.completedAtUs ?? 0) / 1000;
   if (virtualMs * (wallSeconds / simulatedSeconds) > 5 * RETRACE_MS) return undefined;
-  progress.say('running it again up to the failure, to show that step by step');
+  progress.say('repeating the run up to the failure, to trace it step by step');
   const untilMs = performance.now() + RETRACE_MS;
   const isOver = (): boolean => stopping() || performance.now() > untilMs;
   return retrace({ options, kind, ops, statement, stopping: isOver }, drain);
 }
 
-/** The report on a run whose history filled the disk; throws if it has no violation. */
+/** The report of a run whose history filled the disk; throws if it has no violation. */
 async function rescue(folder: RunFolder, error: unknown, request: RunRequest): Promise<RunReport> {
   const found =
     error instanceof StoreError ? await checkPartialRun(folder, request.given) : undefined;
@@ -164,35 +164,35 @@ async function rescue(folder: RunFolder, error: unknown, request: RunRequest): P
   return found;
 }
 
-/** Writes one more part of a finished run; only the first failure is told. */
-function keeper(verdict: VerdictKind, request: RunRequest) {
-  let told = false;
-  return async <T>(write: () => Promise<T> | T): Promise<T | undefined> => {
+/** Wraps the writes of a finished run. For an invalid run, the first error is only reported. */
+function tolerantWriter(verdict: VerdictKind, request: RunRequest) {
+  let isReported = false;
+  return async <T>(action: () => Promise<T> | T): Promise<T | undefined> => {
     try {
-      return await write();
+      return await action();
     } catch (error) {
       if (verdict !== 'invalid' || !(error instanceof StoreError)) throw error;
-      if (!told) request.unwritable?.(error);
-      told = true;
+      if (!isReported) request.unwritable?.(error);
+      isReported = true;
       return undefined;
     }
   };
 }
 
 /**
- * The largest resident memory seen while a run lasts. The system's own maximum would be that of all
- * runs that the process has had.
+ * The peak resident memory during a run. The operating system's figure would cover all runs of the
+ * process.
  */
 class PeakMemory {
   private bytes = 0;
 
-  look(): number {
+  sample(): number {
     this.bytes = Math.max(this.bytes, process.memoryUsage.rss());
     return this.bytes;
   }
 }
 
-/** Everything that a run needs, where it is to take place. */
+/** Builds the input of a run, for the simulated cluster or for real servers. */
 async function inputOf(
   { options, kind }: Loaded,
   observer: Observer,
@@ -234,7 +234,7 @@ function observer(
       flushedMs = ms;
       history.flush();
       logs.flush();
-      spareMemory(memory.look());
+      spareMemory(memory.sample());
     },
   };
 }

@@ -1,6 +1,6 @@
 import { UsageError } from './usage-error.ts';
 
-/** How a connection is encrypted: not at all, by any certificate, or by one that is checked. */
+/** How a connection is encrypted: not at all, with any certificate, or with a verified one. */
 export type Encryption = 'off' | 'on' | 'verify';
 
 export interface HostAndPort {
@@ -9,17 +9,17 @@ export interface HostAndPort {
 }
 
 export interface ServerAddress extends HostAndPort {
-  /** Opens a connection, as a stream of Node; absent: by TCP. */
+  /** Opens a connection, as a Node stream; absent: TCP. */
   readonly stream?: () => unknown;
 }
 
-/** Where running servers are reached. A password is no part of it: others can read it there. */
+/** The address of existing servers. It has no password, which others could read there. */
 export interface Address {
   readonly user: string;
   readonly servers: readonly ServerAddress[];
   readonly database?: string;
   readonly tls: Encryption;
-  /** File with the certificate of the authority that signed the servers' ones. */
+  /** File with the CA certificate that signed the servers' certificates. */
   readonly ca?: string;
 }
 
@@ -37,7 +37,7 @@ const FORM = 'mysql://user@host:port,host2:port/database?tls=off|on|verify&ca=<f
 export function parseAddress(text: string): Address {
   const [, login = '', hosts = '', database = '', query = ''] =
     /^mysql:\/\/([^@/\s]+)@([^/?\s]+)(?:\/([^?\s]*))?(?:\?(\S*))?$/.exec(text) ?? [];
-  if (hosts === '') throw unlike(FORM, text);
+  if (hosts === '') throw malformed(FORM, text);
   return { ...accountOf(login, database, query), servers: hosts.split(',').map(parseServer) };
 }
 
@@ -55,11 +55,11 @@ export function isOnKubernetes(target: string | undefined): target is string {
 export function parseClusterAddress(text: string): ClusterAddress {
   const [, login = 'root', namespace, cluster, database = '', query = ''] =
     CLUSTER.exec(text) ?? [];
-  if (namespace === undefined || cluster === undefined) throw unlike(CLUSTER_FORM, text);
+  if (namespace === undefined || cluster === undefined) throw malformed(CLUSTER_FORM, text);
   return { ...accountOf(login, database, query), namespace, cluster };
 }
 
-function unlike(form: string, text: string): UsageError {
+function malformed(form: string, text: string): UsageError {
   const withoutPassword = text.replace(/^(mysql:\/\/|kubernetes:)([^:@/\s]*):[^@/\s]*@/, '$1$2@');
   return refusal(`expected ${form}, got ${withoutPassword}`);
 }
@@ -89,7 +89,7 @@ function parseUser(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw refusal('a % in the name of the user begins no escape; write it as %25');
+    throw refusal('the user name has a % that is not a valid escape: write it as %25');
   }
 }
 

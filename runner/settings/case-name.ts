@@ -1,4 +1,4 @@
-/** Cases that a program defines and hands to the library; they are in no file. */
+/** Prefix of the cases that a program passes to the library instead of a file. */
 const IN_PROGRAM = 'program:';
 
 /** Whether a case or nemesis is named by the file that defines it: `./my-case.ts`. */
@@ -6,7 +6,7 @@ export function isCodeFile(name: string): boolean {
   return /\.[cm]?[jt]s$/.test(name);
 }
 
-/** Name in a run's record of a case that a program defines. */
+/** The name under which such a case is recorded. */
 export function nameInProgram(name: string): string {
   return IN_PROGRAM + name;
 }

@@ -26,20 +26,22 @@ export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
 /**
  * Parses and validates YAML. Throws a `UsageError` with one line for each problem.
  *
- * @param meant suggests a known key for an unknown one
+ * @param suggest suggests a known key for an unknown one
  */
 export function readCheckedYaml<T>(
   file: string,
   text: string,
   schema: z.ZodType<T>,
-  meant: KeyMeant = () => undefined,
+  suggest: SuggestKey = () => undefined,
 ): CheckedYaml<T> {
   const { document, at } = parseYaml(file, text);
   const locate = (path: Path, message: string): string =>
     at(offsetOf(document, path), path.length === 0 ? message : `${dotted(path)}: ${message}`);
   const result = schema.safeParse(document.toJS({ maxAliasCount: -1 }) ?? {});
   if (result.success) return { value: result.data, locate };
-  const problems = result.error.issues.flatMap((issue) => explain(issue, schema, document, meant));
+  const problems = result.error.issues.flatMap((issue) =>
+    explain(issue, schema, document, suggest),
+  );
   // Finding an offset scans the keys of its map, so only the problems that are listed are sorted.
   const listed = problems
     .splice(0, MAX_PROBLEMS)
@@ -54,19 +56,19 @@ export interface CheckedYaml<T> {
   locate(path: Path, message: string): string;
 }
 
-type KeyMeant = (unknown: string) => string | undefined;
+type SuggestKey = (unknown: string) => string | undefined;
 
 function explain(
   issue: z.core.$ZodIssue,
   schema: z.ZodType,
   document: Document,
-  meant: KeyMeant,
+  suggest: SuggestKey,
 ): { readonly path: Path; readonly message: string }[] {
   const { path } = issue;
   if (issue.code === 'unrecognized_keys') {
     const known = keysAt(schema, path).join(', ');
     return issue.keys.map((key, index) => {
-      const near = index < MAX_PROBLEMS ? meant(clipped(key)) : undefined;
+      const near = index < MAX_PROBLEMS ? suggest(clipped(key)) : undefined;
       const hint = near === undefined ? `expected one of ${known}` : `did you mean ${near}?`;
       return { path: [...path, key], message: `unknown key "${clipped(key)}": ${hint}` };
     });

@@ -40,10 +40,10 @@ function valueSchema(setting: Setting<unknown>): z.ZodType {
   return z.preprocess(listed, z.array(value));
 }
 
-/** Throws a `UsageError` with one line `file:line:column path: …` for each thing that is wrong. */
+/** Throws a `UsageError` with one line `file:line:column path: …` for each problem. */
 export function parseConfig(file: string, text: string): FileSettings {
-  const read: CheckedYaml<FileValue> = readCheckedYaml(file, text, SCHEMA, keyMeant);
-  demandKnownNames(read);
+  const read: CheckedYaml<FileValue> = readCheckedYaml(file, text, SCHEMA, suggestKey);
+  checkNames(read);
   const { value } = read;
   const settings = settingsFrom(({ key: [first, second] }) =>
     second === undefined ? value[first] : (value[first] as FileValue | undefined)?.[second],
@@ -52,8 +52,8 @@ export function parseConfig(file: string, text: string): FileSettings {
   return { ...(typeof name === 'string' ? { case: name } : {}), settings };
 }
 
-/** The key for a flag, for a key without its section, and for a misspelt one: `cluster.tikv`. */
-function keyMeant(word: string): string | undefined {
+/** Suggests a key, such as `cluster.tikv`, for a flag name, a key without its section or a typo. */
+function suggestKey(word: string): string | undefined {
   const keys = new Map<string, string>();
   for (const [, { flag, key }] of SETTING_LIST) {
     for (const name of [flag, key.at(-1) ?? '']) keys.set(name, key.join('.'));
@@ -61,8 +61,8 @@ function keyMeant(word: string): string | undefined {
   return keys.get(nearMatches(word, [...keys.keys()])[0] ?? '');
 }
 
-/** Names of cases, nemeses and defects are no matter of form, and are told with their place too. */
-function demandKnownNames({ value, locate }: CheckedYaml<FileValue>): void {
+/** Checks the names of cases, nemeses and seeded defects, which the schema does not know. */
+function checkNames({ value, locate }: CheckedYaml<FileValue>): void {
   for (const [key, kind, known] of [
     ['case', 'case', Object.keys(CASES)],
     ['nemesis', 'nemesis', [...NEMESES.map(({ name }) => name), NONE]],

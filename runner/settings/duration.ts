@@ -11,18 +11,18 @@ const UNIT = [
   '[uµμ]s|microseconds?',
 ].join('|');
 
-/** Numbers with their units; a comma may be a decimal point or not, so it is none. */
+/** Numbers with their units; a comma is ambiguous, so it is refused. */
 const DURATION = new RegExp(`^(\\s*\\d+(\\.\\d+)?\\s*(${UNIT})(?![a-z]))+\\s*$`, 'i');
 
 export const DURATION_EXPECTED = 'a duration such as 90s, 1h30m or 250ms';
 
 /**
  * Virtual or wall time as a person writes it (`1h30m`, `90 s`, `6 hours`, `250us`), in whole µs;
- * undefined if it is not a duration. A bare number is none: its unit is unknown.
+ * undefined if it is not a duration. A bare number is refused: its unit is unknown.
  */
 export function parseDuration(text: string): number | undefined {
   if (!DURATION.test(text)) return undefined;
-  // The library knows one of the two letters that look like µ.
+  // The library knows only the micro sign, not the Greek letter mu.
   const us = parse(text.replaceAll('μ', 'µ'), 'us') ?? 0;
   const whole = Math.round(us);
   return Number.isSafeInteger(whole) ? whole : undefined;

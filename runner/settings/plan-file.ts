@@ -13,7 +13,7 @@ import { UsageError } from './usage-error.ts';
 
 /**
  * A plan as a file: YAML that a person reads and changes, or the JSON that `plan --json` prints.
- * Every fault says all about itself, so each can be deleted, copied or moved.
+ * Each fault is self-contained, so each can be deleted, copied or moved.
  */
 
 const TOO_MANY = `a plan has at most ${MAX_FAULTS.toLocaleString('en')} faults`;
@@ -52,14 +52,14 @@ const FILE = z.strictObject({
 
 /**
  * Reads a plan for a cluster and a safety phase of `lengthUs` µs. Throws a `UsageError` with one
- * line for each mistake, whether in the text or in the faults that it asks for.
+ * line for each problem, whether in the syntax or in the faults.
  */
 export function readPlan(file: string, text: string, topology: Topology, lengthUs: number): Plan {
   // Parsing that many would take many seconds.
   const keys = text.replace(/#.*/g, '').match(/\bfault"?:/g) ?? [];
   if (keys.length > MAX_FAULTS) throw new UsageError(`${file}: ${TOO_MANY}: remove some`);
   const { value, locate } = readCheckedYaml(file, text, FILE);
-  // By their text: a fault that was copied and left as it is asks for nothing more.
+  // Identical faults count once.
   const byText = new Map<string, { readonly fault: UncheckedFault; readonly index: number }>();
   let count = 0;
   for (const [index, written] of value.faults.entries()) {
@@ -73,13 +73,13 @@ export function readPlan(file: string, text: string, topology: Topology, lengthU
       if (!byText.has(text)) byText.set(text, { fault, index });
     }
   }
-  const meant = [...byText.values()];
-  const plan = { faults: meant.map(({ fault }) => fault) };
+  const unique = [...byText.values()];
+  const plan = { faults: unique.map(({ fault }) => fault) };
   const problems = [
     ...value.faults.flatMap(missingTimes),
     ...planProblems(plan, topology, lengthUs).map((problem) => ({
       ...problem,
-      index: meant[problem.index]?.index ?? 0,
+      index: unique[problem.index]?.index ?? 0,
     })),
   ];
   if (problems.length === 0) {
@@ -106,7 +106,7 @@ function timesOf({ at, atUs = 0, every }: WrittenFault, lengthUs: number): numbe
 /** One fault for each target and each time; none if its times are missing. */
 function faultsOf(written: WrittenFault, lengthUs: number): UncheckedFault[] {
   const { fault, nemesis = 'by_hand', every = 0 } = written;
-  // Whether there is such an event is judged with the rest of the fault.
+  // The event's name is validated with the rest of the fault.
   const { event, nth = 1 } = written.after ?? {};
   const after = event === undefined ? undefined : ({ event, nth } as AwaitedEvent);
   const atUs = written.at ?? written.atUs;
@@ -122,7 +122,7 @@ function faultsOf(written: WrittenFault, lengthUs: number): UncheckedFault[] {
   }).flat();
 }
 
-/** Numbers as numbers; times may be written as durations. */
+/** Parses numeric parameters; times may be written as durations. */
 function valuesOf(parameters: Readonly<Record<string, string>>): PlannedFault['parameters'] {
   const entries = Object.entries(parameters).map(([name, text]) => {
     const [, sign, amount = ''] = /^([-+]?)(.*)$/s.exec(text) ?? [];

@@ -8,8 +8,8 @@ import { formatScale } from './scalar.ts';
 import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
 
 /**
- * The shell line that runs the same run again, from nothing but the package and in any folder: the
- * seed, every option that is not at its default, and no configuration file.
+ * The shell command that repeats a run in any folder, with only the package installed: the seed,
+ * every option that is not at its default, and no configuration file.
  *
  * @param planFile path of the plan, for a run whose plan was given by hand
  */
@@ -22,7 +22,7 @@ export function replayCommand(options: RunOptions, planFile: string): string {
   return words.map(quoted).join(' ');
 }
 
-/** Files that a setting names, by their whole path. */
+/** Makes the path in a setting absolute. */
 function inAnyFolder(name: SettingName, value: string): string {
   if (name === 'passwordFile') return resolve(value);
   const [, file] = /^processes:(.+)$/.exec(name === 'target' ? value : '') ?? [];
@@ -37,7 +37,7 @@ export function changedSettings(options: RunOptions) {
   );
 }
 
-/** Every setting that decides a run, as flags would say it, in the order of the help text. */
+/** Every setting that decides a run, as flag values, in the order of the help text. */
 export function shownSettings(options: RunOptions) {
   const { caseOverrides, memory, commit } = options;
   const values: Settings = { ...options, ...caseOverrides, ...memory, ...commit };
@@ -46,7 +46,7 @@ export function shownSettings(options: RunOptions) {
   return set.map(([name, { flag }]) => ({ name, flag, value: printed(name, values[name]) }));
 }
 
-/** A value of a setting as a flag gives it. */
+/** Formats a setting as the value of its flag. */
 export function printed(name: SettingName, value: unknown): string {
   if (value === undefined) return '';
   if (name === 'scaleDenominator') return formatScale(Number(value));

@@ -33,7 +33,7 @@ describe('a duration', () => {
     '1e3s',
     's',
     '99999999d9s0',
-  ])('%j is none', (text) => {
+  ])('%j is not one', (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 
@@ -108,7 +108,7 @@ describe('a suggestion', () => {
     expect(nearMatches('shuffle_leader_scheduler', names)).toEqual(['shuffle-leader-scheduler']);
   });
 
-  test('is not made for a word that is like no name', () => {
+  test('is not made for a word that resembles no name', () => {
     expect(nearMatches('earthquake', names)).toEqual([]);
   });
 });

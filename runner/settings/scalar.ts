@@ -19,19 +19,19 @@ export function parseBytes(text: string): number | undefined {
 }
 
 /**
- * One kind of option value: its parser, and the words for a text that it refuses. A flag and a key
+ * One kind of option value: its parser, and its description for error messages. A flag and a key
  * of the configuration file use the same one, so both accept and refuse the same texts.
  */
 export interface Scalar<T> {
   /** Completes `expected …`. */
   readonly expected: string;
-  /** Stands for the value in the help text: `<n>`. */
+  /** Placeholder in the help text: `<n>`. */
   readonly placeholder?: string;
-  /** The value, or undefined if the text is none. */
+  /** The value, or undefined if the text is invalid. */
   parse(text: string): T | undefined;
 }
 
-/** The value of a text, blanks around it left aside. */
+/** Parses a text, ignoring surrounding whitespace. */
 export function readScalar<T>(scalar: Scalar<T>, text: string): T | undefined {
   return scalar.parse(text.trim());
 }
@@ -47,7 +47,7 @@ export function wholeNumber(min: number, max: number): Scalar<number> {
   };
 }
 
-/** How often something happens in a second. */
+/** A rate per second. */
 export const RATE: Scalar<number> = {
   expected: 'a number greater than 0, such as 0.5',
   placeholder: '<n>',
@@ -80,14 +80,14 @@ export function oneOf<const T extends string>(words: readonly T[]): Scalar<T> {
 
 const SWITCHES = { on: ['on', 'true', 'yes', '1'], off: ['off', 'false', 'no', '0'] };
 
-/** On or off, however a person or a YAML file says it. */
+/** On or off, in any common spelling. */
 export const SWITCH: Scalar<'on' | 'off'> = {
   expected: 'on or off',
   placeholder: '<on|off>',
   parse: (text) => (['on', 'off'] as const).find((is) => SWITCHES[is].includes(text.toLowerCase())),
 };
 
-/** Any text but the empty one; `expected` names its kind. */
+/** Any non-empty text; `expected` names its kind. */
 export function someText(expected: string): Scalar<string> {
   return { expected, parse: (text) => (text === '' ? undefined : text) };
 }
@@ -130,8 +130,8 @@ export const MEMORY_MIX: Scalar<MemoryMix> = {
 };
 
 /**
- * The canonical decimal spelling of a 64-bit seed (decimal or 0x…); undefined if it is none. It
- * stays text all its life: a double would lose the last digits, and the run could not be repeated.
+ * The canonical decimal spelling of a 64-bit seed (decimal or 0x…); undefined if it is invalid. It
+ * always stays a string: a double would lose the last digits, and the run could not be repeated.
  */
 export function parseSeed(text: string): string | undefined {
   if (!/^(\d{1,20}|0x[0-9a-fA-F]{1,16})$/.test(text)) return undefined;

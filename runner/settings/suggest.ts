@@ -25,7 +25,7 @@ export function unknownName(kind: string, word: string, candidates: readonly str
   return new UsageError(`unknown ${kind} "${word}": ${hint}`);
 }
 
-/** The candidate that a person named. Throws a `UsageError` if there is none. */
+/** The candidate with exactly this name. Throws a `UsageError` if there is none. */
 export function oneNamed<Name extends string>(
   kind: string,
   word: string,

@@ -15,10 +15,10 @@ export const EXIT = {
   crashed: 5,
 } as const;
 
-/** Names of liveness checks begin so; every other check is about safety. */
+/** Prefix of the liveness checks; every other check is about safety. */
 const PROGRESS_CHECK = 'progress.';
 
-/** The exit code of a verdict: `noProgress` only if nothing but progress was found wrong. */
+/** The exit code of a verdict: `noProgress` only if all failed checks are liveness checks. */
 export function exitCodeOf(verdict: VerdictKind, checks: readonly CheckResult[]): number {
   if (verdict !== 'invalid') return EXIT[verdict];
   const broken = checks.filter((check) => check.verdict === 'invalid');

@@ -1,12 +1,12 @@
 import { TextDecoder } from 'node:util';
 import { UsageError } from '../settings/usage-error.ts';
 
-/** Longer lines cannot be taken as one text. */
-const LONGEST = 256 * 2 ** 20;
+/** Longer lines would approach the maximum length of a string. */
+const MAX_LINE_LENGTH = 256 * 2 ** 20;
 
 /**
- * The lines of a text that comes in pieces, a list for each piece. The last line may be half a one:
- * what comes before the end of a file that was cut off is still worth reading.
+ * Splits a stream into lines, with one list for each chunk. The last line may be incomplete, so that
+ * a truncated file can still be read.
  */
 export async function* linesIn(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
@@ -23,7 +23,8 @@ export async function* linesIn(pieces: AsyncIterable<Uint8Array>): AsyncGenerato
     const rest = lines.pop() ?? '';
     parts.push(rest);
     length += rest.length;
-    if (length > LONGEST) throw new UsageError('a line has more than 256 MiB: break it');
+    if (length > MAX_LINE_LENGTH)
+      throw new UsageError('a line is longer than the limit of 256 MiB: split it');
     if (lines.length > 0) yield lines;
   }
   const last = parts.join('');

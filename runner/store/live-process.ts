@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
-/** Where process ids mean the same as here: machine, boot and process namespace. */
+/** Identifies the scope of process ids: machine, boot and process namespace. */
 export function thisPlace(): string {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
@@ -11,7 +11,7 @@ export function thisPlace(): string {
   }
 }
 
-/** Signal 0 finds a living process; one that refuses our signals is alive, too. */
+/** Probes a process with signal 0; one that we may not signal is alive too. */
 export function lives(pid: number): boolean {
   try {
     return process.kill(pid, 0);

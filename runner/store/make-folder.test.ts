@@ -5,18 +5,18 @@ import { expect, test } from 'vitest';
 import { makeFolder } from './make-folder.ts';
 import { StoreError } from './store-error.ts';
 
-test('a folder is made with those above it, once', () => {
+test('a folder is created with its parents, idempotently', () => {
   const root = mkdtempSync(join(tmpdir(), 'wavetank-make-'));
   for (const _ of [1, 2]) makeFolder(join(root, 'a/b/c'));
   expect(existsSync(join(root, 'a/b/c'))).toBe(true);
   rmSync(root, { recursive: true });
 });
 
-test('a read-only folder is called that', () => {
+test('a read-only folder is reported as read-only', () => {
   for (const code of ['EROFS', 'EACCES']) {
     const error = new StoreError('/runs', Object.assign(new Error('mkdir'), { code }));
     expect(error.message).toMatch(/^cannot write \/runs: the folder is read-only/);
   }
-  // No folder can be made there, and Node's own way of making several would try for ever.
+  // No folder can be made there, and Node's recursive option would retry forever.
   if (existsSync('/proc/self')) expect(() => makeFolder('/proc/a/b')).toThrow(/mkdir/);
 });

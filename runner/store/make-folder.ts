@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** As `mkdir -p`. Node's own says of a read-only folder that it does not exist. */
+/** Like `mkdir -p`. Node's recursive option reports a read-only folder as missing. */
 export function makeFolder(path: string): void {
   if (existsSync(path)) return;
   makeFolder(dirname(path));

@@ -1,7 +1,7 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { StoreError } from './store-error.ts';
 
-/** Writes a whole file in one step: a reader, or a full disk, meets the old text or the new one. */
+/** Replaces a file atomically: even on a full disk, it has either the old or the new text. */
 export function replaceFile(path: string, text: string): void {
   const draft = `${path}.new`;
   StoreError.guard(path, () => {

@@ -10,12 +10,12 @@ export function wavetankVersion(): string {
 }
 
 /**
- * Counts the changes after which the same options give another run, and with it another hash. Runs
- * that were kept before it was written down have the first.
+ * Incremented by each release in which the same options give a different trace. Runs that were saved
+ * without a trace version have version 1.
  */
 export const TRACE_VERSION = 4;
 
-/** Versions of this process: others may behave differently on the same seed. */
+/** The versions of this process, which are saved with each run. */
 export function versions(): Versions {
   const { GITHUB_SHA: onGithub, CI_COMMIT_SHA: commit = onGithub } = process.env;
   return {
