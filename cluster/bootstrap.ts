@@ -2,16 +2,15 @@ import type { RegionStorage } from './pd/index.ts';
 import { PeerStorage, type StoreStorage } from './tikv/index.ts';
 import type { RegionInfo } from './tikv/request.ts';
 
-/** Copies of a region that a cluster keeps, where it has as many stores (`max-replicas`). */
+/** Replicas per region, if the cluster has that many stores (`max-replicas`). */
 export const MAX_REPLICAS = 3;
 
 /** Id of the first region; its peers follow. */
 const FIRST_REGION = 1;
 
 /**
- * Makes a cluster's first region, which holds everything, on as many stores as it needs, and tells
- * PD of it. The peer on the first store will ask the others to elect it. Source: TiKV
- * `server/node.rs`, `bootstrap_cluster`.
+ * Creates a cluster's first region, which covers all keys, and registers it with PD. The peer on
+ * the first store will campaign. Source: TiKV `server/node.rs`, `bootstrap_cluster`.
  */
 export function bootstrapCluster(
   stores: ReadonlyMap<number, StoreStorage>,
@@ -38,7 +37,7 @@ export function bootstrapCluster(
 export interface FirstRange {
   readonly startKey: string;
   readonly endKey: string;
-  /** Nodes; the first one is to lead. */
+  /** Node ids; the first one becomes the leader. */
   readonly stores: readonly number[];
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SimulatedSql } from '../testing/sql/simulated-sql.ts';
 
-test('statements sent at once through one session run one after the other', async () => {
+test('statements sent concurrently through one session run sequentially', async () => {
   const sql = new SimulatedSql();
   const session = await sql.connect();
   const rows = Array.from({ length: 500 }, (_, i) => `(${i}, ${i % 7})`).join();

@@ -32,14 +32,14 @@ function check(forceSyncCommit: boolean) {
   });
 }
 
-test('the primary of an async commit is not judged alone, even after its time to live', () => {
+test('the primary of an async commit does not decide alone, even after its TTL has expired', () => {
   expect(check(false)).toEqual({
     modifies: [],
     status: { lockTtlMs: 100, commitTs: 0, action: 'NoAction', lock },
   });
 });
 
-test('once the caller has fallen back to two-phase commit, the primary is judged', () => {
+test('once the caller has fallen back to two-phase commit, the primary decides', () => {
   expect(check(true).status?.action).toBe('TTLExpireRollback');
 });
 

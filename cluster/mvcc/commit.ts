@@ -4,9 +4,8 @@ import type { BatchRollbackRequest, CommitRequest, ResolveLockRequest } from './
 import { type CommandResult, findCommitRecord, MvccTxn, SOUND } from './txn.ts';
 
 /**
- * Second phase: replaces this transaction's locks by write records at `commitTs`. The transaction
- * is decided when its primary is; the other keys may follow at any time. Committing again is
- * harmless.
+ * Second phase: replaces this transaction's locks with write records at `commitTs`. The transaction
+ * is committed once its primary is; the other keys may follow at any time. Idempotent.
  *
  * Errors: `CommitTsExpired` (a reader pushed the lock: fetch a newer commitTs), `TxnLockNotFound`
  * (rolled back, or never prewritten). Source: TiKV `actions/commit.rs`.
@@ -24,9 +23,8 @@ export function commit(reader: MvccReader, request: CommitRequest, rules = SOUND
 }
 
 /**
- * Rolls back keys of one transaction and leaves Rollback records, so that a prewrite still on its
- * way is refused. Error: `Committed`. Rolling back again is harmless. Source: TiKV
- * `commands/rollback.rs`.
+ * Rolls back keys of one transaction and leaves Rollback records, so that a delayed prewrite is
+ * rejected. Error: `Committed`. Idempotent. Source: TiKV `commands/rollback.rs`.
  */
 export function batchRollback(
   reader: MvccReader,

@@ -17,12 +17,15 @@ export interface MvccReader {
 }
 
 /**
- * A position among the write records of one key. `valid` tells whether it stands on one; the other
- * fields speak of that record.
+ * A position among the write records of one key. If `valid` is true, the other fields describe the
+ * current record.
  */
 export interface WriteCursor extends WriteRecord {
   readonly valid: boolean;
-  /** Row values of a put; with `columns`, counted from the key's first, NULL for all others. */
+  /**
+   * Row values of a put. With `columns` (indices that count the key's columns first), all others
+   * are NULL.
+   */
   value(columns?: readonly number[]): readonly Stored[];
   /** Moves to the next older record of the same key. */
   next(): void;
@@ -30,7 +33,9 @@ export interface WriteCursor extends WriteRecord {
 
 export class PutWrite {
   readonly kind = 'put-write';
-  /** Where a replica has put it, so that the others know it there without reading the row. */
+  /**
+   * Where the first replica stored it, so that the others can share the row without comparing it.
+   */
   rowsId = 0;
   row = 0;
 
@@ -43,8 +48,8 @@ export class PutWrite {
 }
 
 /**
- * One change to a store. Rules produce lists of these and touch nothing; the list is one Raft
- * command and is applied as one.
+ * One change to a store. Commands return lists of these and modify nothing themselves; each list is
+ * one Raft command and is applied atomically.
  */
 export type Modify =
   | { readonly kind: 'put-lock'; readonly lock: Lock }

@@ -17,12 +17,12 @@ const KEYS = ['a', 'b', 'c'];
 const READ = ['a', 'b', 'c', 'ia', 'ib', 'ic'];
 
 /**
- * Action of a random transaction on one key. `index` locks it and puts an entry beside it, which
- * nothing but that lock protects.
+ * Action of a random transaction on one key. `index` locks the key and writes an index entry, which
+ * only that lock protects.
  */
 type Intent = 'put' | 'delete' | 'lock' | 'index';
 
-/** How it means to be decided. */
+/** The commit protocol that it attempts. */
 type Protocol = 'two-phase' | 'async' | 'one-phase';
 
 interface Plan {
@@ -33,7 +33,7 @@ interface Plan {
 
 type Running = Generator<void, void>;
 
-/** Waits for a lock's transaction, or ends it if it is dead. */
+/** Waits for a lock's transaction, or resolves the lock if that is dead. */
 function* settle(world: MvccWorld, lock: Lock): Running {
   yield* resolve(world, lock, 0);
   yield;
@@ -54,7 +54,7 @@ function* lockAll(world: MvccWorld, client: MvccClient, keys: readonly string[])
   return forUpdateTs;
 }
 
-/** Sends one prewrite until no lock is in its way. Answers with the error that ended it. */
+/** Retries one prewrite until no lock blocks it. Returns the error that ended it. */
 function* prewriteSome(
   world: MvccWorld,
   client: MvccClient,
@@ -171,9 +171,9 @@ function* runReader(world: MvccWorld, key: string, readTs: number): Running {
 }
 
 /**
- * Lets the choices decide who takes the next step, which old request arrives once more, and when a
- * lock's time to live runs out. A transaction that has not finished by then never will: its client
- * has died.
+ * The choices decide which transaction takes the next step, which old request is delivered again,
+ * and when a lock's TTL expires. A transaction that has not finished by then never will, because
+ * its client has died.
  */
 function interleave(world: MvccWorld, running: Running[], choices: readonly number[]): void {
   for (const choice of choices) {
@@ -203,7 +203,7 @@ const plan: fc.Arbitrary<Plan> = fc
   }));
 const choices = fc.array(fc.nat(0xffff), { minLength: 20, maxLength: 400 });
 
-/** A run that is to fail; how small it can be made does not matter. */
+/** For runs that are expected to fail, where shrinking is a waste of time. */
 const UNSOUND = { seed: 32624, numRuns: 10_000, endOnFailure: true };
 
 function historyProperty(bugs: Bugs) {
@@ -230,7 +230,7 @@ describe('transactions interleaved in any order, with repeated requests and dead
     'txn.onePcMaxTs',
     'txn.retriedPrewriteSkipsCheck',
     'txn.secondaryCheckLeavesNoRollback',
-  ])('do not with %s', (bug) => {
+  ])('violate this with %s', (bug) => {
     const verdict = fc.check(historyProperty(new Set([bug])), UNSOUND);
     expect(verdict.failed).toBe(true);
   });
@@ -275,7 +275,7 @@ function* runPosting(world: MvccWorld, protocol: Protocol): Running {
   }
 }
 
-/** Postings on one account must number their rows without a gap and without a double. */
+/** Postings on one account must number their rows without gaps or duplicates. */
 function chainProperty(bug: BugName | undefined) {
   const postings = fc.array(protocol, { minLength: 2, maxLength: 4 });
   return fc.property(postings, choices, (protocols, order) => {
@@ -288,7 +288,7 @@ function chainProperty(bug: BugName | undefined) {
 }
 
 describe('the ledger chain', () => {
-  it('numbers the rows of an account without gap or double', () => {
+  it('numbers the rows of an account without gaps or duplicates', () => {
     fc.assert(chainProperty(undefined), { seed: 32624, numRuns: 1000 });
   });
 

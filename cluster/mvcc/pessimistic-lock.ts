@@ -10,14 +10,14 @@ import type {
 } from './request.ts';
 import { type CommandResult, NONE, type Rules, SOUND } from './txn.ts';
 
-/** Outcome of a lock request. `values` are parallel to the keys, empty if not asked for. */
+/** Result of a lock request. `values` is parallel to the keys, and empty unless requested. */
 export interface AcquireResult extends CommandResult {
   readonly values: readonly LockedValue[];
 }
 
 /**
- * Locks keys for a statement of a pessimistic transaction, all of them or none, and returns their
- * newest values: a locking read sees the present, not the snapshot of the transaction.
+ * Locks all keys of a pessimistic statement or none, and returns their newest values: a locking
+ * read is a current read, not a snapshot read.
  *
  * Errors, the first one ends the command: `KeyIsLocked` (wait, then send again), `WriteConflict`
  * (execute the statement again with a newer forUpdateTs), `AlreadyExist`,
@@ -53,8 +53,8 @@ function checkHeld(request: PessimisticLockRequest, key: Key, held: Lock): KeyEr
 }
 
 /**
- * Looks at the write records of the `i`-th key: no newer ones (unless the lock was held all along),
- * this transaction not rolled back, absence where it was demanded; then reads the value.
+ * Checks the write records of the `i`-th key: none is newer (unless the lock was already held),
+ * this transaction is not rolled back, and the key is absent if required. Then reads the value.
  */
 function checkRecords(
   reader: MvccReader,
@@ -72,8 +72,7 @@ function checkRecords(
   const shouldNotExist = request.shouldNotExist[i] === true;
   let exists: boolean | undefined;
   let value: LockedValue;
-  // One walk down to startTs serves both: the value is at the newest put or delete, a rollback of
-  // ours at startTs.
+  // One scan down to startTs finds both the newest put or delete and our own rollback.
   for (; cursor.valid && cursor.commitTs >= startTs; cursor.next()) {
     if (exists === undefined && (cursor.type === WRITE_PUT || cursor.type === WRITE_DELETE)) {
       exists = cursor.type === WRITE_PUT;
@@ -91,9 +90,9 @@ function checkRecords(
 }
 
 /**
- * A record newer than the statement's snapshot means it read too early. Records of every type
- * count. A Lock record carries no value, yet its transaction may have decided on the strength of
- * holding this very lock: the ledger inserts a new last row while it holds the old one.
+ * A record newer than the statement's snapshot means that it read too early. Records of every type
+ * count. A Lock record has no value, but its transaction may have relied on holding this lock: the
+ * ledger inserts a new last row while it holds the old one.
  */
 function checkConflict(
   cursor: WriteCursor,
@@ -106,8 +105,8 @@ function checkConflict(
     while (cursor.valid && cursor.type === WRITE_LOCK) cursor.next();
   }
   if (!cursor.valid || cursor.commitTs <= forUpdateTs) return undefined;
-  // Without this the retried statement with its old forUpdateTs would meet the same conflict for
-  // ever.
+  // Without this, the retried statement with its old forUpdateTs would hit the same conflict
+  // forever.
   if (request.retry === true && rules.bugs.has('txn.staleForUpdateTs')) return undefined;
   return conflict(key, startTs, cursor, 'PessimisticRetry');
 }
@@ -129,9 +128,9 @@ function pessimisticLock(request: PessimisticLockRequest, key: Key, held: Lock |
 }
 
 /**
- * Releases pessimistic locks a statement no longer wants. Leaves no record, since the transaction
- * goes on and may lock the same key again; and leaves locks with a greater forUpdateTs, which a
- * later attempt took while this request was on its way. Source: TiKV
+ * Releases the pessimistic locks of a failed statement. It writes no record, because the
+ * transaction continues and may lock the same key again. It keeps locks with a greater forUpdateTs,
+ * which a later attempt acquired while this request was in flight. Source: TiKV
  * `commands/pessimistic_rollback.rs`.
  */
 export function pessimisticRollback(

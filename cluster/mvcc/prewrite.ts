@@ -5,21 +5,23 @@ import { type Lock, WRITE_ROLLBACK } from './records.ts';
 import type { KeyError, Mutation, PrewriteRequest } from './request.ts';
 import { type CommandResult, findCommitRecord, MvccTxn, NONE, type Rules, SOUND } from './txn.ts';
 
-/** A class: V8 would convert each literal with a 0 where others have a timestamp. */
+/**
+ * A class, because V8 would migrate each object literal that has a 0 where others have a timestamp.
+ */
 export class PrewriteResult implements CommandResult {
   constructor(
     readonly modifies: readonly Modify[],
     readonly errors: readonly KeyError[],
     /**
-     * Async commit: no key of this request may be committed below. 0: two phases, wished for or
-     * fallen back to.
+     * Async commit: the minimum commit timestamp of these keys. 0: two-phase commit, by request or
+     * by fallback.
      */
     readonly minCommitTs = 0,
-    /** 1PC: where the modifies commit the transaction; 0: they do not. */
+    /** 1PC: the commit timestamp; otherwise 0. */
     readonly onePcCommitTs = 0,
     /**
-     * Locks that readers must be shown from this moment until the modifies are applied, because the
-     * commit timestamp has been calculated and no later read can push it any more.
+     * Locks that readers must see from now until the modifies are applied, because the commit
+     * timestamp has been calculated and a later read can no longer push it.
      */
     readonly memoryLocks: readonly Lock[] = NONE,
   ) {}
@@ -28,53 +30,53 @@ export class PrewriteResult implements CommandResult {
 /**
  * First phase of two-phase commit: turns buffered mutations into locks that carry their values.
  *
- * Every `KeyIsLocked` of the request is reported, so that the client resolves all of them in one
- * go; any other error ends the command at once, because no retry of this transaction can mend it.
+ * Every `KeyIsLocked` of the request is reported, so that the client can resolve all locks in one
+ * batch. Any other error ends the command at once, because a retry cannot fix it.
  *
- * With async commit the locks carry the timestamp below which the transaction may not commit, and
- * the transaction is decided when the last of its keys is locked. With 1PC there are no locks: the
- * records are written at once. Both calculate a timestamp above `maxTs`, the greatest at which this
- * store has been read, instead of asking the oracle for one. Source: TiKV `actions/prewrite.rs`,
+ * With async commit the locks carry the minimum commit timestamp, and the transaction is committed
+ * when its last key is locked. With 1PC there are no locks: the records are written at once.
+ * Instead of requesting a timestamp from the oracle, both calculate one above `maxTs`, the greatest
+ * read timestamp that this store has served. Source: TiKV `actions/prewrite.rs`,
  * `commands/prewrite.rs`.
  */
 export function prewrite(
   reader: MvccReader,
-  asked: PrewriteRequest,
+  original: PrewriteRequest,
   maxTs: number,
   rules: Rules = SOUND,
 ): PrewriteResult {
-  const request = isLate(asked, maxTs) ? { ...asked, isRetry: true } : asked;
+  const request = isLate(original, maxTs) ? { ...original, isRetry: true } : original;
   const fresh: Draft[] = [];
   let replaced = 0;
   let locked: KeyError[] | undefined;
   let isTwoPhase = request.tryOnePc !== true && request.secondaries === undefined;
   let minCommitTs = Math.max(request.minCommitTs, request.startTs + 1);
   for (const mutation of request.mutations) {
-    const standing = reader.lock(mutation.key);
-    const error = checkMutation(reader, request, mutation, standing, rules);
+    const existing = reader.lock(mutation.key);
+    const error = checkMutation(reader, request, mutation, existing, rules);
     if (error !== undefined) {
       if (error.kind !== 'KeyIsLocked') return endedBy(reader, request, mutation, error, rules);
       if (locked === undefined) locked = [error];
       else locked.push(error);
-    } else if (standing !== undefined && standing.type !== 'pessimistic') {
-      if (hasFallenBack(standing, request, rules)) isTwoPhase = true;
-      minCommitTs = Math.max(minCommitTs, standing.minCommitTs);
+    } else if (existing !== undefined && existing.type !== 'pessimistic') {
+      if (hasFallenBack(existing, request, rules)) isTwoPhase = true;
+      minCommitTs = Math.max(minCommitTs, existing.minCommitTs);
     } else if (mutation.op !== 'check-not-exists') {
-      if (standing !== undefined) replaced++;
-      fresh.push(lockFor(request, mutation, standing));
+      if (existing !== undefined) replaced++;
+      fresh.push(lockFor(request, mutation, existing));
     }
   }
   if (locked !== undefined) return refusedWith(locked);
   if (isTwoPhase) return locking(fresh);
 
-  // A commit timestamp above every read there has been. Reads that come later find the locks in
-  // memory, so no reader can be overtaken.
+  // A commit timestamp above all earlier reads. Later reads find the in-memory locks, so no
+  // snapshot can change.
   const { startTs, forUpdateTs, maxCommitTs = 0, tryOnePc, primary, secondaries } = request;
   const blind = tryOnePc && rules.bugs.has('txn.onePcMaxTs');
   const floor = Math.max(blind ? 0 : maxTs, startTs, forUpdateTs) + 1;
   for (const lock of fresh) {
-    // The transaction has taken so long that others may be about to judge it by its time to live,
-    // or the schema may have changed: then the oracle decides.
+    // The transaction took so long that its locks may be about to expire, or the schema may have
+    // changed. It falls back to two-phase commit.
     if (maxCommitTs > 0 && Math.max(floor, lock.minCommitTs) > maxCommitTs) return locking(fresh);
     minCommitTs = Math.max(minCommitTs, floor, lock.minCommitTs);
   }
@@ -90,30 +92,30 @@ export function prewrite(
 }
 
 /**
- * An async commit whose time is over may have been judged already by its keys: one that was not
- * locked yet has a Rollback. A key that is not checked otherwise must then be, or the client would
- * go on in two phases and commit what others are rolling back (tidb issue 33641).
+ * An expired async commit may have been resolved already, which leaves a Rollback on a key that was
+ * not locked yet. So even keys that normally skip the check must be checked, or the client would
+ * fall back to two-phase commit and commit what others are rolling back (tidb issue 33641).
  */
 function isLate({ maxCommitTs = 0, isRetry }: PrewriteRequest, maxTs: number): boolean {
   return !isRetry && maxCommitTs > 0 && maxTs >= maxCommitTs;
 }
 
-/** A lock that no reader has seen yet: a calculated timestamp is still to be written into it. */
+/** A lock that no reader has seen yet, so the calculated timestamp can still be written into it. */
 type Draft = { -readonly [Field in keyof Lock]: Lock[Field] };
 
 /**
- * This key was prewritten before. The decision of that attempt stands: the client that asks again
- * must not hear "async" of a lock that says otherwise, or client and lock resolvers would follow
+ * This key was prewritten before, and that attempt's protocol applies. A retry must not report
+ * async commit for a lock that fell back, or the client and the lock resolvers would follow
  * different protocols (tikv issue 9884).
  */
-function hasFallenBack(standing: Lock, request: PrewriteRequest, rules: Rules): boolean {
+function hasFallenBack(existing: Lock, request: PrewriteRequest, rules: Rules): boolean {
   if (rules.bugs.has('txn.asyncFallbackNotIdempotent')) return false;
-  return standing.secondaries === undefined || request.tryOnePc === true;
+  return existing.secondaries === undefined || request.tryOnePc === true;
 }
 
 /**
- * An error ends the command, unless the transaction was committed long ago and this is a copy of an
- * old request: its client must hear of the commit (tikv issue 12369).
+ * An error ends the command, unless this is a duplicate of an old request whose transaction has
+ * committed: then the response must report the commit (tikv issue 12369).
  */
 function endedBy(
   reader: MvccReader,
@@ -132,14 +134,14 @@ function endedBy(
   return new PrewriteResult(NONE, NONE, record.commitTs, onePcCommitTs);
 }
 
-/** With a calculated timestamp an async commit, else two phases. */
+/** Async commit if there is a calculated timestamp, otherwise two-phase commit. */
 function locking(locks: readonly Lock[], minCommitTs = 0): PrewriteResult {
   const modifies = locks.map((lock): Modify => ({ kind: 'put-lock', lock }));
   const memoryLocks = minCommitTs > 0 ? locks : NONE;
   return new PrewriteResult(modifies, NONE, minCommitTs, 0, memoryLocks);
 }
 
-/** @param unlocks whether pessimistic locks stand on the keys */
+/** @param unlocks whether the keys have pessimistic locks */
 function commitAtOnce(txn: MvccTxn, locks: Draft[], ts: number, unlocks: boolean): PrewriteResult {
   const { bugs, startTs, modifies } = txn;
   let commitTs = bugs.has('txn.commitsAtStart') ? startTs : ts;
@@ -161,26 +163,26 @@ function checkMutation(
   reader: MvccReader,
   request: PrewriteRequest,
   mutation: Mutation,
-  standing: Lock | undefined,
+  existing: Lock | undefined,
   rules: Rules,
 ): KeyError | undefined {
   const { key, pessimisticLock } = mutation;
   const { startTs } = request;
-  if (standing !== undefined) {
-    if (standing.startTs !== startTs) {
-      // A pessimistic transaction that finds another's lock on its key has lost its own: waiting
-      // for that other transaction would not bring it back.
+  if (existing !== undefined) {
+    if (existing.startTs !== startTs) {
+      // A pessimistic transaction that finds another's lock on its key has lost its own, and
+      // waiting would not bring it back.
       if (pessimisticLock) return { kind: 'PessimisticLockNotFound', key, startTs };
-      // It has waited for its locks already, and need not respect one that it meets now: a time to
-      // live of 0 asks its client to end the other at once (TiKV `PrewriteMutation::lock_info`).
-      const lock = request.forUpdateTs === 0 ? standing : { ...standing, ttlMs: 0 };
+      // A pessimistic transaction does not wait here: a TTL of 0 makes its client resolve the other
+      // transaction at once (TiKV `PrewriteMutation::lock_info`).
+      const lock = request.forUpdateTs === 0 ? existing : { ...existing, ttlMs: 0 };
       return { kind: 'KeyIsLocked', lock };
     }
-    if (standing.type !== 'pessimistic') return undefined;
+    if (existing.type !== 'pessimistic') return undefined;
     if (request.forUpdateTs === 0) return { kind: 'LockTypeNotMatch', key, startTs };
   }
   if (!pessimisticLock) return checkNewerVersion(reader, request, mutation, rules);
-  if (standing !== undefined) return undefined;
+  if (existing !== undefined) return undefined;
   // A lost pessimistic lock (leader crash, expired TTL) may be taken again ("amended") if nothing
   // at all happened to the key since the transaction began. Lock and Rollback records count: a Lock
   // record is the only trace of a transaction that used this key as a mutex.
@@ -192,9 +194,9 @@ function checkMutation(
 
 /**
  * The version check of a key without a pessimistic lock. Keys that a pessimistic transaction did
- * not lock (entries of non-unique indexes) follow the fate of keys it did lock, so they are not
- * checked; but a request sent twice may arrive after its own transaction committed and another one
- * wrote.
+ * not lock (entries of non-unique indexes) are protected by those that it did lock, so they are
+ * normally not checked. But a retried request may arrive after its own transaction has committed
+ * and another has written the key.
  */
 function checkNewerVersion(
   reader: MvccReader,
@@ -204,7 +206,7 @@ function checkNewerVersion(
 ): KeyError | undefined {
   const isOptimistic = forUpdateTs === 0;
   if (!isOptimistic && isRetry && !rules.bugs.has('txn.retriedPrewriteSkipsCheck')) {
-    // Down to `startTs`: rollbacks of others may lie above the rollback of this transaction.
+    // Scan down to `startTs`: other rollbacks may be newer than this transaction's.
     const cursor = reader.writes(key, MAX_TS);
     for (; cursor.valid && cursor.commitTs >= startTs; cursor.next()) {
       if (isOwnRollback(cursor, startTs)) return conflict(key, startTs, cursor, 'SelfRolledBack');
@@ -213,7 +215,7 @@ function checkNewerVersion(
       }
     }
   }
-  // A key that INSERT wrote without a lock must be as it was when the transaction began.
+  // A key that INSERT wrote without a lock must be unchanged since the transaction began.
   const mustBeAbsent = op === 'insert' || op === 'check-not-exists';
   if (!isOptimistic && !mustBeAbsent) return undefined;
   const newest = reader.writes(key, MAX_TS);

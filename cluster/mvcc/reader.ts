@@ -12,8 +12,9 @@ export function blocksRead(lock: Lock, readTs: number, bypass: readonly number[]
   if (lock.startTs > readTs || lock.minCommitTs > readTs) return false;
   if (lock.type === 'lock' || lock.type === 'pessimistic') return false;
   if (bypass.includes(lock.startTs)) return false;
-  // "The newest" on one key: an undecided primary has not committed yet, so the version before it
-  // is the newest there is. An async commit may be decided without the primary knowing.
+  // A read of the latest version may skip a locked primary: the transaction has not committed, so
+  // the previous version is the latest. An async commit, however, may be committed while its
+  // primary is still locked.
   const isPrimary = lock.key.encoded === lock.primary.encoded;
   return !(readTs === MAX_TS && lock.secondaries === undefined && isPrimary);
 }
@@ -30,8 +31,8 @@ export function blockingLock(
 }
 
 /**
- * The row values of `key` at `readTs`; undefined where it does not exist. Looks at committed
- * records only: ask {@link blockingLock} first.
+ * The row values of `key` at `readTs`; undefined if it does not exist. Only committed records are
+ * read, so call {@link blockingLock} first.
  */
 export function visibleValue(
   reader: MvccReader,
@@ -44,8 +45,8 @@ export function visibleValue(
 }
 
 /**
- * Moves the cursor down to the newest put or delete, and tells whether it is a put. Lock and
- * Rollback records say nothing of the value; taking one for a deletion makes locked rows vanish.
+ * Advances the cursor to the newest put or delete, and returns whether it is a put. Lock and
+ * Rollback records have no value; treating one as a deletion would make locked rows vanish.
  */
 export function existsAt(cursor: WriteCursor): boolean {
   while (cursor.valid) {

@@ -1,11 +1,14 @@
 import type { Key, Stored } from '../shared/key.ts';
 
-/** Record that a lock becomes at commit; `pessimistic` becomes none unless prewritten over. */
+/**
+ * The record type that a lock becomes at commit; `pessimistic` becomes none unless it is
+ * prewritten.
+ */
 export type LockType = 'put' | 'delete' | 'lock' | 'pessimistic';
 
 /**
- * A promise that `key` belongs to the transaction that began at `startTs`. At most one per key.
- * Source: Percolator §2.2; TiKV `txn_types::Lock`.
+ * Reserves `key` for the transaction that began at `startTs`. At most one per key. Source:
+ * Percolator §2.2; TiKV `txn_types::Lock`.
  */
 export interface Lock {
   readonly key: Key;
@@ -19,17 +22,18 @@ export interface Lock {
   /** The transaction may not commit below this; readers push it. */
   readonly minCommitTs: number;
   /**
-   * Mutations of the whole transaction; tells the client whether to resolve by key or by region.
+   * Number of mutations in the transaction; decides whether the client resolves by key or by
+   * region.
    */
   readonly txnSize: number;
   /** Row values of a `put`; null otherwise. */
   readonly value: readonly Stored[] | null;
   /**
-   * Async commit: on the primary all secondaries, on these an empty list; undefined for classic
-   * two-phase commit (`use_async_commit` is whether it is there).
+   * Async commit: all secondaries on the primary, and an empty list on a secondary. Undefined for
+   * classic two-phase commit (its presence is TiKV's `use_async_commit`).
    */
   readonly secondaries?: readonly Key[] | undefined;
-  /** Start timestamps of transactions rolled back on this key while the lock stood on it. */
+  /** Start timestamps of transactions that were rolled back on this key while it was locked. */
   readonly rollbackTs?: readonly number[] | undefined;
 }
 

@@ -29,15 +29,15 @@ export interface PrewriteRequest {
   readonly txnSize: number;
   readonly minCommitTs: number;
   /**
-   * Async commit: all other keys of the transaction with the primary's region, an empty list
-   * elsewhere; undefined for classic two-phase commit.
+   * Async commit: all other keys of the transaction in the request with the primary, and an empty
+   * list in the others. Undefined for classic two-phase commit.
    */
   readonly secondaries?: readonly Key[] | undefined;
   /** The request holds the whole transaction: commit it at once (`try_one_pc`). */
   readonly tryOnePc?: boolean;
   /**
-   * Async commit and 1PC: if the store would have to go above this, it falls back to two phases. 0
-   * or undefined is no bound.
+   * Async commit and 1PC: if the commit timestamp would exceed this, the store falls back to
+   * two-phase commit. 0 or undefined means no limit.
    */
   readonly maxCommitTs?: number;
   /** The client may have sent this before (`is_retry_request`). */
@@ -61,14 +61,12 @@ export interface PessimisticLockRequest {
   readonly forUpdateTs: number;
   readonly ttlMs: number;
   readonly isFirstLock: boolean;
-  /** Milliseconds to wait for another's lock; 0 = answer at once. */
+  /** Milliseconds to wait for another transaction's lock; 0 means no waiting. */
   readonly waitTimeoutMs: number;
   /** The keys must be absent (INSERT's uniqueness check). Parallel to `keys`. */
   readonly shouldNotExist: readonly boolean[];
   readonly returnValues: boolean;
-  /**
-   * The statement failed with WriteConflict before and is executed again; read by a mutant only.
-   */
+  /** The statement is being retried after a WriteConflict. Only a seeded defect reads this. */
   readonly retry?: boolean;
 }
 
@@ -95,7 +93,7 @@ export interface TxnHeartBeatRequest {
   readonly adviseTtlMs: number;
 }
 
-/** Asks the primary for the outcome of a transaction, and decides it if its time is up. */
+/** Checks the outcome of a transaction at its primary, and rolls it back if its TTL has expired. */
 export interface CheckTxnStatusRequest {
   readonly kind: 'check-txn-status';
   readonly primary: Key;
@@ -119,14 +117,14 @@ export interface ResolveLockRequest {
   readonly keys?: readonly Key[];
 }
 
-/** Asks some keys of an async commit for their locks, and bars those that have none. */
+/** Checks the locks on some keys of an async commit, and rolls back keys that have none. */
 export interface CheckSecondaryLocksRequest {
   readonly kind: 'check-secondary-locks';
   readonly keys: readonly Key[];
   readonly startTs: number;
   /**
-   * When the primary was found to be expired. Not in kvproto: the store's max_ts moves there, so
-   * that a prewrite which comes after all is known to be late.
+   * When the primary was found expired. Not in kvproto: the store raises its max_ts to this, so
+   * that a delayed prewrite is recognized as late.
    */
   readonly currentTs: number;
 }
@@ -161,9 +159,9 @@ export type KeyError =
       readonly kind: 'Deadlock';
       readonly key: Key;
       readonly lockTs: number;
-      /** Encoding of the key that another transaction of the circle wants of this one. */
+      /** Encoded key, held by this transaction, that another transaction in the cycle waits for. */
       readonly deadlockKey: string;
-      /** The waits of the circle, that of this transaction last. */
+      /** The wait chain of the cycle, with this transaction last. */
       readonly waits: readonly {
         readonly waiter: number;
         readonly holder: number;
@@ -172,7 +170,7 @@ export type KeyError =
     };
 
 /**
- * Answer to CheckTxnStatus. `lockTtlMs` > 0: alive. `commitTs` > 0: committed. Else rolled back.
+ * Response to CheckTxnStatus. `lockTtlMs` > 0: alive. `commitTs` > 0: committed. Else rolled back.
  */
 export interface TxnStatus {
   readonly lockTtlMs: number;
@@ -184,13 +182,13 @@ export interface TxnStatus {
     | 'LockNotExistRollback'
     | 'LockNotExistDoNothing'
     | 'MinCommitTSPushed';
-  /** The primary's lock while it stands; the client needs `secondaries` of an async commit. */
+  /** The primary's lock, if it exists; the client needs the `secondaries` of an async commit. */
   readonly lock?: Lock;
 }
 
 /**
- * Answer to CheckSecondaryLocks: either all keys are locked, and these are the locks; or one of
- * them tells the fate of the transaction.
+ * Response to CheckSecondaryLocks: the locks if all keys are locked, and otherwise the outcome of
+ * the transaction.
  */
 export type SecondaryLocksStatus =
   | { readonly kind: 'locked'; readonly locks: readonly Lock[] }

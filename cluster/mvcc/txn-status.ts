@@ -19,9 +19,9 @@ export interface CheckTxnStatusResult {
 }
 
 /**
- * Asks a transaction's primary for the outcome. The answer is binding: an expired or missing lock
- * is rolled back on the spot, and a living one may be pushed, so that it cannot commit inside the
- * caller's snapshot.
+ * Checks the outcome of a transaction at its primary. The result is binding: an expired or missing
+ * lock is rolled back at once, and a live lock's minCommitTs may be pushed, so that it cannot
+ * commit within the caller's snapshot.
  *
  * Errors: `TxnNotFound` (no trace and `rollbackIfNotExist` is off), `PrimaryMismatch` (the key is
  * not the primary of that transaction any more). Source: TiKV `commands/check_txn_status.rs`.
@@ -52,15 +52,15 @@ export function checkTxnStatus(
   if (lock.primary.encoded !== primary.encoded && !rules.bugs.has('txn.primarySwitched')) {
     return { modifies: NONE, error: { kind: 'PrimaryMismatch', lock } };
   }
-  // An async commit is decided by all its locks together: the primary alone may not judge it.
+  // An async commit is decided by all its locks together, not by the primary alone.
   if (lock.secondaries !== undefined && !request.forceSyncCommit) {
     return { modifies: NONE, status: alive(lock, 'NoAction') };
   }
-  // The time to live goes by the oracle's clock and no other.
+  // The TTL is measured by the oracle's clock only.
   const isExpired = physicalMs(startTs) + lock.ttlMs < physicalMs(request.currentTs);
   if (!isExpired) return pushMinCommitTs(request, lock);
-  // Two pessimistic locks bind no data: the transaction may be alive and its primary about to
-  // change, so it is not condemned.
+  // Pessimistic locks protect no data. The transaction may be alive and about to change its
+  // primary, so it is not rolled back.
   if (resolvingPessimisticLock && lock.type === 'pessimistic') {
     txn.unlock(lock.key);
     return ended('TTLExpirePessimisticRollback');
@@ -70,9 +70,9 @@ export function checkTxnStatus(
 }
 
 /**
- * Lets the caller read past the locks of a living transaction by forbidding it to commit at or
- * below `callerStartTs`. `currentTs` spares the next callers the same trip. A caller at 0 reads
- * nothing; a caller at the maximum reads the newest version and needs no push.
+ * Lets the caller read past the locks of a live transaction, by forbidding a commit at or below
+ * `callerStartTs`. Pushing to `currentTs` saves later callers the same request. A caller at 0 reads
+ * nothing; a caller at the maximum reads the latest version and needs no push.
  */
 function pushMinCommitTs(request: CheckTxnStatusRequest, lock: Lock): CheckTxnStatusResult {
   const caller = request.callerStartTs;
@@ -91,21 +91,21 @@ function alive(lock: Lock, action: TxnStatus['action']): TxnStatus {
   return { lockTtlMs: lock.ttlMs, commitTs: 0, action, lock };
 }
 
-/** Outcome of a look at some keys of an async commit. */
+/** Result of checking some keys of an async commit. */
 export interface CheckSecondaryLocksResult {
   readonly modifies: readonly Modify[];
   readonly status: SecondaryLocksStatus;
 }
 
 /**
- * Asks some keys of an async commit for the outcome of its transaction. The transaction is
- * committed if every key was prewritten, so a key without a trace must never be prewritten any
- * more: it gets a protected Rollback, and the transaction is rolled back. So does a key that
- * carries only the pessimistic lock. The first key that knows the outcome ends the command.
+ * Checks the outcome of an async commit on some of its keys. The transaction is committed if every
+ * key was prewritten. So a key with no lock and no record, or with only a pessimistic lock, gets a
+ * protected Rollback that blocks any later prewrite, and the transaction is rolled back. The first
+ * key that determines the outcome ends the command.
  *
- * The store raises its max_ts to `startTs` before, so that no calculated commit timestamp can fall
- * on the rollback; and to `currentTs`, so that a late prewrite of this transaction is cautious. See
- * `prewrite.ts`. Source: TiKV `commands/check_secondary_locks.rs`.
+ * Before this, the store raises its max_ts to `startTs`, so that no calculated commit timestamp can
+ * collide with the rollback, and to `currentTs`, so that a late prewrite of this transaction checks
+ * all keys. See `prewrite.ts`. Source: TiKV `commands/check_secondary_locks.rs`.
  */
 export function checkSecondaryLocks(
   reader: MvccReader,

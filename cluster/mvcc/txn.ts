@@ -13,13 +13,13 @@ import {
 } from './records.ts';
 import type { KeyError } from './request.ts';
 
-/** Outcome of one transaction, by the write records of one key. */
+/** Outcome of one transaction, according to the write records of one key. */
 export type CommitRecord =
   | { readonly kind: 'committed'; readonly commitTs: number }
   | { readonly kind: 'rolled-back' }
   | { readonly kind: 'none'; readonly overlapped?: OverlappedWrite };
 
-/** Another transaction's commit record in the very place where a rollback record would go. */
+/** Another transaction's commit record at the timestamp where a rollback record would go. */
 export interface OverlappedWrite {
   readonly write: WriteRecord;
   readonly value: readonly Stored[] | null;
@@ -58,7 +58,7 @@ function writeTypeOf(type: LockType): WriteType {
 }
 
 /**
- * The changes that one command makes in the name of one transaction. Source: TiKV `MvccTxn`,
+ * The changes that one command makes on behalf of one transaction. Source: TiKV `MvccTxn`,
  * `actions/commit.rs`, `actions/cleanup.rs`.
  */
 export class MvccTxn {
@@ -76,7 +76,7 @@ export class MvccTxn {
       const error = act(key);
       if (error !== undefined) return { modifies: NONE, errors: [error] };
     }
-    // A copy has no spare room, and stays in Raft's log for long.
+    // A copy has no spare capacity, which matters because it stays in the Raft log for a long time.
     return { modifies: this.modifies.slice(), errors: NONE };
   }
 
@@ -95,8 +95,8 @@ export class MvccTxn {
   }
 
   /**
-   * Writes the record that a lock becomes at `commitTs`. A pessimistic lock was left by an attempt
-   * that the transaction gave up: nothing was written under it, so there is nothing to commit.
+   * Writes the record that a lock becomes at `commitTs`. A pessimistic lock is left over from an
+   * abandoned attempt: nothing was written under it, so there is nothing to commit.
    */
   putCommitRecord({ key, startTs, type, value, rollbackTs }: Lock, commitTs: number): void {
     if (type === 'pessimistic' && !this.bugs.has('txn.staleForceLockCommitted')) return;
@@ -113,9 +113,9 @@ export class MvccTxn {
   }
 
   /**
-   * Rolls one key back, whether its lock stands or not. Only the primary of a pessimistic
-   * transaction is protected: an optimistic prewrite that comes late is refused by whichever newer
-   * record collapsed its own, while a pessimistic one looks no further down than its forUpdateTs.
+   * Rolls back one key, locked or not. Only the primary of a pessimistic transaction is protected.
+   * A late optimistic prewrite conflicts with whichever newer record collapsed its rollback, but a
+   * pessimistic one does not check records older than its forUpdateTs.
    */
   rollback(key: Key): KeyError | undefined {
     const { reader, startTs } = this;
@@ -127,30 +127,31 @@ export class MvccTxn {
       this.collapsePreviousRollback(key);
       this.putRollback(key, isProtected, record.overlapped);
     }
-    // With an outcome on record a lock is the work of a prewrite that came twice: the outcome
-    // stands.
+    // If the outcome is already recorded, the lock comes from a duplicate prewrite, and the outcome
+    // wins.
     if (isLocked) this.unlock(key);
     if (isLocked || record.kind !== 'committed') return undefined;
     return { kind: 'Committed', key, startTs, commitTs: record.commitTs };
   }
 
   /**
-   * Writes a protected Rollback on a key that carries no lock of the transaction, so that it can
-   * never be prewritten there. `standing` is another transaction's lock on the key: if that one may
-   * yet commit at exactly our startTs, its lock must remember us, or its commit record would bury
-   * our rollback.
+   * Writes a protected Rollback on a key that has no lock of the transaction, so that it can never
+   * be prewritten there. `existing` is another transaction's lock on the key. If that one may still
+   * commit at exactly our startTs, its lock must record our rollback, or its commit record would
+   * overwrite it.
    */
-  rollbackMissingLock(key: Key, standing: Lock | undefined, overlapped?: OverlappedWrite): void {
-    if (standing && overlapped === undefined && standing.minCommitTs <= this.startTs) {
-      const rollbackTs = [...(standing.rollbackTs ?? []), this.startTs];
-      this.modifies.push({ kind: 'put-lock', lock: { ...standing, rollbackTs } });
+  rollbackMissingLock(key: Key, existing: Lock | undefined, overlapped?: OverlappedWrite): void {
+    if (existing && overlapped === undefined && existing.minCommitTs <= this.startTs) {
+      const rollbackTs = [...(existing.rollbackTs ?? []), this.startTs];
+      this.modifies.push({ kind: 'put-lock', lock: { ...existing, rollbackTs } });
     }
     this.putRollback(key, true, overlapped);
   }
 
   /**
-   * Where another's commit took the place, only a protected rollback survives, as a flag. The other
-   * kind is a courtesy: without it a late prewrite leaves a lock that is never committed.
+   * If another transaction's commit has this timestamp, only a protected rollback survives, as a
+   * flag. An unprotected one is optional: without it, a late prewrite only leaves a lock that is
+   * never committed.
    */
   private putRollback(key: Key, isProtected: boolean, overlapped?: OverlappedWrite): void {
     if (overlapped === undefined) {
@@ -169,8 +170,8 @@ export class MvccTxn {
   }
 
   /**
-   * Keeps a key that is rolled back again and again from growing: the record just below the new one
-   * goes if it is an unprotected rollback.
+   * Deletes the previous record if it is an unprotected rollback, so that a key that is rolled back
+   * repeatedly does not grow.
    */
   private collapsePreviousRollback(key: Key): void {
     const previous = this.reader.writes(key, this.startTs);
@@ -180,9 +181,9 @@ export class MvccTxn {
   }
 }
 
-/** Arguments of the commands beside reader and request. */
+/** Arguments that all commands take in addition to the reader and the request. */
 export interface Rules {
-  /** Seeded defects; empty outside mutant runs. */
+  /** Seeded defects; normally empty. */
   readonly bugs: Bugs;
 }
 
@@ -190,8 +191,8 @@ export interface Rules {
 export const SOUND: Rules = { bugs: NO_BUGS };
 
 /**
- * Outcome of a command that answers only with errors. With an error there are no modifies: a
- * command is applied whole or not at all.
+ * Result of a command that returns only errors. A command is atomic, so with an error there are no
+ * modifies.
  */
 export interface CommandResult {
   readonly modifies: readonly Modify[];

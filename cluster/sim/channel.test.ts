@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Channel, type Process, type Wait, World } from './index.ts';
 
-/** A process, and a list of what its tasks have noted. */
+/** A process, and the notes that its tasks record. */
 function setting(): { process: Process; notes: string[] } {
   const world = new World('1', { minUs: 80, tailUs: 20 });
   return { process: world.start(1, 'a'), notes: [] };
@@ -21,7 +21,7 @@ function* receiveAll(channel: Channel<number>, notes: string[]): Wait<void> {
   }
 }
 
-test('a sender waits when the channel is full, and goes on as values are taken', () => {
+test('a sender blocks while the channel is full, and resumes as values are received', () => {
   const { process, notes } = setting();
   const channel = new Channel<number>(process, 2);
   process.spawn(sendAll(channel, [1, 2, 3, 4], notes));
@@ -37,7 +37,7 @@ test('a sender waits when the channel is full, and goes on as values are taken',
   expect(notes).toContain('4 sent');
 });
 
-test('without room a value goes from hand to hand', () => {
+test('an unbuffered channel hands each value directly to a receiver', () => {
   const { process, notes } = setting();
   const channel = new Channel<number>(process, 0);
   process.spawn(sendAll(channel, [1], notes));
@@ -46,7 +46,7 @@ test('without room a value goes from hand to hand', () => {
   expect(notes).toEqual(['1 sent', 'got 1']);
 });
 
-test('values are taken in the order of sending, by the receivers in order of arrival', () => {
+test('values are received in the order of sending, by the receivers in order of arrival', () => {
   const { process, notes } = setting();
   const channel = new Channel<number>(process, 1);
   for (let i = 0; i < 3; i++) {
@@ -56,7 +56,7 @@ test('values are taken in the order of sending, by the receivers in order of arr
   expect(notes).toEqual(['0: 7', '1: 8', '2: 9']);
 });
 
-test('a closed channel gives the values that it holds, then nothing', () => {
+test('a closed channel yields its buffered values, then undefined', () => {
   const { process, notes } = setting();
   const channel = new Channel<number>(process, 2);
   process.spawn(sendAll(channel, [1, 2], []));
@@ -65,7 +65,7 @@ test('a closed channel gives the values that it holds, then nothing', () => {
   expect(notes).toEqual(['got 1', 'got 2', 'got undefined']);
 });
 
-test('no task waits at an abandoned channel', () => {
+test('no task blocks on an abandoned channel', () => {
   const { process, notes } = setting();
   const channel = new Channel<number>(process, 1);
   process.spawn(sendAll(channel, [1, 2], notes));
@@ -75,7 +75,7 @@ test('no task waits at an abandoned channel', () => {
   expect(notes).toEqual(['1 sent', '2 dropped', '3 dropped', 'got undefined']);
 });
 
-test('a waiting receiver can be given a value out of turn, once', () => {
+test('a blocked receiver can be interrupted with a value, once', () => {
   const { process, notes } = setting();
   const channel = new Channel<number>(process, 1);
   expect(channel.interrupt(0)).toBe(false);

@@ -15,7 +15,7 @@ const LINK = { minUs: 100, tailUs: 0 };
 const SECOND_US = 1_000_000;
 const PATIENCE_US = 3600 * SECOND_US;
 
-/** A client (0) and a server (1) that answers at once and writes down all that reaches it. */
+/** A client (0), and a server (1) that responds at once and records all that it receives. */
 class Pair {
   readonly world: World;
   readonly client: Process;
@@ -78,7 +78,7 @@ describe('a link', () => {
     expect(pair.messages).toEqual(Array.from({ length: 200 }, (_, i) => i));
   });
 
-  test('that is blocked one way lets a call in, but not its answer out', () => {
+  test('that is blocked one way delivers a request, but not its response', () => {
     const pair = new Pair();
     pair.world.network.link(1, 0).impose('cut', { kind: 'block' });
     pair.call('ping');
@@ -88,7 +88,7 @@ describe('a link', () => {
     expect(pair.answers).toEqual([LOST]);
   });
 
-  test('that was blocked for a while delivers when TCP next tries again', () => {
+  test('that was blocked for a while delivers at the next TCP retransmission', () => {
     const pair = new Pair();
     pair.way.impose('cut', { kind: 'block' });
     pair.send('early');
@@ -113,7 +113,7 @@ describe('a link', () => {
     expect([pair.messages, pair.calls, pair.answers]).toEqual([['late'], [], [LOST]]);
   });
 
-  test('that is clogged holds everything, and lets go in order', () => {
+  test('that is clogged holds everything, and releases it in order', () => {
     const pair = new Pair();
     pair.way.impose('clog', { kind: 'clog' });
     pair.send(1, 2, 3);
@@ -123,7 +123,7 @@ describe('a link', () => {
     expect([pair.messages, pair.answers]).toEqual([[], [LOST]]);
     pair.way.lift('clog');
     pair.runTo(21 * SECOND_US);
-    // The caller has given up, but its request comes all the same.
+    // The caller has timed out, but its request still arrives.
     expect([pair.messages, pair.calls]).toEqual([[1, 2, 3, 4], ['held']]);
     expect(pair.answers).toEqual([LOST]);
   });
@@ -141,11 +141,11 @@ describe('a link', () => {
     expect(pair.messages).toEqual(['held']);
   });
 
-  test('refuses a second fault of one name, and to lift one that does not lie on it', () => {
+  test('rejects a duplicate label, and lifting a fault that is not active', () => {
     const { way } = new Pair();
     way.impose('cut', { kind: 'block' });
-    expect(() => way.impose('cut', { kind: 'clog' })).toThrow('fault "cut" is in force already');
-    expect(() => way.lift('clog')).toThrow('fault "clog" is not in force');
+    expect(() => way.impose('cut', { kind: 'clog' })).toThrow('fault "cut" is already active');
+    expect(() => way.lift('clog')).toThrow('fault "clog" is not active');
   });
 
   test.each(['loss', 'corrupt'] as const)('with %s shows delay, not gaps', (kind) => {
@@ -154,7 +154,7 @@ describe('a link', () => {
     for (let i = 0; i < 400; i++) pair.client.after(i * SECOND_US, () => pair.call(i));
     pair.runTo(500 * SECOND_US);
     expect(pair.answers).toHaveLength(400);
-    const hits = pair.way.inForce[0]?.hits as number;
+    const hits = pair.way.activeFaults[0]?.hits as number;
     expect(hits).toBeGreaterThan(40);
     expect(hits).toBeLessThan(200);
   });
@@ -170,7 +170,7 @@ describe('a link', () => {
     expect(broken.length).toBeLessThan(400);
   });
 
-  test('with delay is late by latency and jitter, in order all the same', () => {
+  test('with delay adds latency and jitter, but keeps the order', () => {
     const pair = new Pair('1');
     const delay = { kind: 'delay', latencyUs: 90_000, jitterUs: 90_000, correlation: 25 } as const;
     pair.way.impose('slow', delay);
@@ -183,18 +183,18 @@ describe('a link', () => {
     expect(Math.max(...late) - Math.min(...late)).toBeGreaterThan(90_000);
   });
 
-  test('that duplicates brings every message, some of them twice', () => {
+  test('that duplicates delivers every message, some of them twice', () => {
     const pair = new Pair('1');
     pair.way.impose('twice', chance('duplicate'));
     const sent = Array.from({ length: 100 }, (_, i) => i);
     pair.send(...sent);
     pair.runTo(10 * SECOND_US);
     expect(new Set(pair.messages)).toEqual(new Set(sent));
-    expect(pair.messages.length).toBe(100 + (pair.way.inForce[0]?.hits as number));
+    expect(pair.messages.length).toBe(100 + (pair.way.activeFaults[0]?.hits as number));
     expect(pair.messages.length).toBeGreaterThan(110);
   });
 
-  test('that reorders brings every message once, some of them late', () => {
+  test('that reorders delivers every message once, some of them late', () => {
     const pair = new Pair('1');
     pair.way.impose('mix', chance('reorder'));
     const sent = Array.from({ length: 100 }, (_, i) => i);
@@ -206,7 +206,7 @@ describe('a link', () => {
 });
 
 describe('a paused process', () => {
-  test('gets everything late, in order, and its clock went on', () => {
+  test('receives everything late and in order, while its clock kept running', () => {
     const pair = new Pair();
     const seen: string[] = [];
     const { server, world } = pair;
@@ -232,7 +232,7 @@ describe('a paused process', () => {
     ]);
   });
 
-  test('answers a call late when it was paused for less than keep-alive takes', () => {
+  test('responds late if the pause is shorter than the keep-alive timeout', () => {
     const pair = new Pair();
     pair.world.pause(1);
     pair.call('ping');
@@ -242,7 +242,7 @@ describe('a paused process', () => {
     expect(pair.answers).toEqual(['ping']);
   });
 
-  test('is taken for dead by its peers, yet handles earlier calls and messages', () => {
+  test('is considered dead by its peers, but still handles earlier calls and messages', () => {
     const pair = new Pair();
     pair.world.pause(1);
     pair.call('before');
@@ -258,7 +258,7 @@ describe('a paused process', () => {
     pair.runTo(80 * SECOND_US);
     expect([pair.calls, pair.messages]).toEqual([['before', 'now'], ['before']]);
     expect(pair.answers).toEqual([LOST, LOST, 'now']);
-    expect(pair.way.inForce).toEqual([]);
+    expect(pair.way.activeFaults).toEqual([]);
   });
 
   test('that is killed is dead, and its next incarnation is not paused', () => {
@@ -301,20 +301,20 @@ describe('a disk', () => {
     return { disk, durable, told, write };
   }
 
-  test('that is slow takes a multiple of its time, and its own time again when healed', () => {
+  test('that is slow takes a multiple of its sync time, and the normal time once healed', () => {
     const pair = new Pair();
     const { disk, told, write } = diskOf(pair);
     disk.impose('slow', { kind: 'slow', factor: 10 });
     write('a');
     pair.runTo(5000);
-    expect(disk.inForce[0]?.hits).toBe(1);
+    expect(disk.activeFaults[0]?.hits).toBe(1);
     disk.lift('slow');
     write('b');
     pair.runTo(10_000);
     expect(told).toEqual(['a@3000', 'b@5300']);
   });
 
-  test('that is healed amid a slow sync ends that one in its own time, too', () => {
+  test('that is healed during a slow sync completes that sync at normal speed', () => {
     const pair = new Pair();
     const { disk, told, write } = diskOf(pair);
     disk.impose('slow', { kind: 'slow', factor: 1000 });
@@ -325,7 +325,7 @@ describe('a disk', () => {
     expect(told).toEqual(['a@5300']);
   });
 
-  test('that stalls ends no sync until it is healed', () => {
+  test('that stalls completes no sync until it is healed', () => {
     const pair = new Pair();
     const { disk, told, durable, write } = diskOf(pair);
     write('a');
@@ -370,7 +370,7 @@ describe('a wall clock', () => {
     expect(server.wallUs()).toBe(1_000_000);
   });
 
-  test('strobes: off for a period, right for a period', () => {
+  test('strobes: skewed for one period, correct for the next', () => {
     const { world, server } = new Pair();
     world.scheduler.runUntil(500);
     world.clocks.of(1).impose('s', { offsetUs: 7, strobeUs: 100 });
@@ -382,7 +382,7 @@ describe('a wall clock', () => {
   });
 });
 
-/** A fault, and when it is laid on and lifted, in ms. */
+/** A fault, and when it is imposed and lifted, in ms. */
 const LINK_FAULT: fc.Arbitrary<LinkFault> = fc.oneof(
   fc.constantFrom<LinkFault>({ kind: 'block' }, { kind: 'clog' }),
   fc.record({
@@ -438,7 +438,7 @@ const TROUBLED = [
 const PROPERTY = { seed: 32624, numRuns: 150 };
 
 describe('with any faults on the links', () => {
-  test('a call is answered exactly once, and reaches the server at most once', () => {
+  test('a call completes exactly once, and reaches the server at most once', () => {
     fc.assert(
       fc.property(...TROUBLED, (...trouble) => {
         const { answers, calls } = troubled(...trouble);
@@ -472,7 +472,7 @@ describe('with any faults on the links', () => {
     );
   });
 
-  test('a healed link is as it was before, down to its draws', () => {
+  test('a healed link behaves as before, down to its random numbers', () => {
     fc.assert(
       fc.property(fc.nat(1_000_000), LINK_FAULT, (seed, fault) => {
         const arrivals = [true, false].map((faulty) => {

@@ -1,45 +1,47 @@
 /**
- * Something physical that can be made to misbehave: a directed link, a node's clock, its disk.
+ * Hardware that faults can be injected into: a directed link, a node's clock, its disk.
  *
- * Faults are laid on by name and taken off by name. Several may lie on one thing at once, of one
- * kind or of several, and taking one off leaves the others as they are; with the last one gone the
- * thing behaves as if it had never been touched, down to its next draw of chance.
+ * Faults are imposed and lifted by label. Several may be active at once, and lifting one does not
+ * affect the others. After the last one is lifted, the hardware behaves as if it had never had a
+ * fault, down to its next random number.
  */
 export interface Faulty<F> {
-  /** Lays a fault on, from now. Throws if one of that name is in force already: a bug of ours. */
+  /** Activates a fault. Throws if one with that label is already active, which is a harness bug. */
   impose(label: string, fault: F): void;
-  /** Takes a fault off. Throws if none of that name is in force. */
+  /** Deactivates a fault. Throws if none with that label is active. */
   lift(label: string): void;
-  /** The faults in force now, in the order in which they were laid on. */
-  readonly inForce: readonly FaultInForce<F>[];
+  /** The active faults, in the order in which they were imposed. */
+  readonly activeFaults: readonly ActiveFault<F>[];
 }
 
-/** A fault that lies on something now. */
-export interface FaultInForce<F> {
-  /** Its name: unique on the thing it lies on, and the key of its stream of chances. */
+/** A fault that has been imposed and not lifted yet. */
+export interface ActiveFault<F> {
+  /**
+   * Unique among the faults of one link, clock or disk; also the key of the fault's random stream.
+   */
   readonly label: string;
   readonly fault: F;
-  /** How often it has struck so far: packets lost or held, reads of a skewed clock, slow syncs. */
+  /** How often it has had an effect: packets lost or held, reads of a skewed clock, slow syncs. */
   readonly hits: number;
 }
 
-/** Adds a fault to those in force; gives a new list. */
+/** Returns a new list with the fault added. */
 export function withFault<T extends { readonly label: string }>(
-  inForce: readonly T[],
+  activeFaults: readonly T[],
   fault: T,
 ): readonly T[] {
-  if (inForce.some(({ label }) => label === fault.label)) {
-    throw new Error(`fault "${fault.label}" is in force already`);
+  if (activeFaults.some(({ label }) => label === fault.label)) {
+    throw new Error(`fault "${fault.label}" is already active`);
   }
-  return [...inForce, fault];
+  return [...activeFaults, fault];
 }
 
-/** Takes the fault of that name out of those in force; gives a new list. */
+/** Returns a new list without the fault that has this label. */
 export function withoutFault<T extends { readonly label: string }>(
-  inForce: readonly T[],
+  activeFaults: readonly T[],
   label: string,
 ): readonly T[] {
-  const rest = inForce.filter((fault) => fault.label !== label);
-  if (rest.length === inForce.length) throw new Error(`fault "${label}" is not in force`);
+  const rest = activeFaults.filter((fault) => fault.label !== label);
+  if (rest.length === activeFaults.length) throw new Error(`fault "${label}" is not active`);
   return rest;
 }

@@ -1,9 +1,9 @@
 /**
  * # The simulated world
  *
- * Physics, and nothing of databases. Time is virtual: integer microseconds from 0, advanced by one
- * event queue ordered by (time, sequence). Idle time costs nothing; an hour with nothing to do is
- * one comparison.
+ * Time, network, disks and processes; nothing here knows about databases. Time is virtual: integer
+ * microseconds from 0, advanced by one event queue ordered by (time, sequence). Idle time is free:
+ * an hour without events costs one comparison.
  *
  * ```
  *   Scheduler ── fires ──▶ Network  (a call, a reply, a message arrives)
@@ -13,40 +13,40 @@
  *   Trace  (hash of every event)
  * ```
  *
- * **Two kinds of code.** Protocol rules are synchronous: a message comes in, a state changes,
- * messages go out. Code that must wait (a SQL session, two-phase commit) is a generator: `yield*`
- * reads "may wait", and a `Task` drives it. No promise exists in here.
+ * **Two kinds of code.** Protocol logic is synchronous: a message comes in, state changes, messages
+ * go out. Code that must wait (a SQL session, two-phase commit) is a generator: `yield*` means "may
+ * wait", and a `Task` drives it. There are no promises in here.
  *
- * **A kill drops the frames.** A process is an incarnation. `World.kill` marks it dead; its tasks
- * and timers still in the queue fire into nothing, no `finally` runs, only the kernel of each peer
- * is told, which sees its connections reset. The data that the node's `Disk` had synced survives.
+ * **A kill drops the stack frames.** A `Process` is one incarnation of a node. `World.kill` marks
+ * it dead. Its queued tasks and timers are ignored, no `finally` block runs, and its peers see
+ * their connections reset. The data that the node's `Disk` had synced survives.
  *
- * **Determinism contract.** Every draw comes from a `Rng` stream keyed by seed and label; ties in
- * time are broken by order of scheduling; no platform clock, timer, promise or randomness is
- * reachable. The same seed gives the same sequence of events, hence the same trace hash, in every
- * process.
+ * **Determinism contract.** Every random number comes from an `Rng` stream keyed by seed and label.
+ * Ties in time are broken by the order of scheduling. No platform clock, timer, promise or random
+ * source is reachable. The same seed gives the same sequence of events, and so the same trace hash,
+ * in every process.
  *
- * **Faults.** `Faulty` is anything a fault can be laid on: a directed link (`link-fault.ts`), a
- * wall clock, a disk. A fault has a name, draws from a stream of its own, counts how often it
- * struck, and leaves no trace when it is lifted. Processes are killed, or paused: a paused one
- * misses nothing, it only gets everything late and at once. `World.kill` takes the process;
- * `Disk.processDied` or `Disk.lostPower` decides the fate of unsynced writes.
+ * **Faults.** `Faulty` is anything that a fault can be imposed on: a directed link
+ * (`link-fault.ts`), a wall clock, a disk. A fault has a label and its own random stream, counts
+ * its hits, and leaves nothing behind when it is lifted. Processes can be killed or paused; a
+ * paused process loses no events, but receives them late and all at once. `World.kill` ends the
+ * process; `Disk.processDied` or `Disk.lostPower` decides what happens to unsynced writes.
  *
  * ```
  *   a packet on a link with faults
- *     blocked ── held; sent again when TCP next tries; given up by keep-alive after 13 s
+ *     blocked ── held until TCP's next retransmission; keep-alive times out after 13 s
  *     clogged ── held; released in order when the clog is lifted
- *     lost or corrupt ── sent again after 10 ms, 210 ms, 610 ms, …; the eighth time is too late
+ *     lost or corrupt ── retransmitted after 10 ms, 210 ms, 610 ms, …; eight losses time out
  *     delayed ── later; one-way messages keep their order, as on a stream
- *     duplicated, reordered ── one-way messages only: calls are answered once
+ *     duplicated, reordered ── one-way messages only: a call gets one response
  * ```
  *
- * Left out: bandwidth and memory; calls of one connection overtake each other freely.
+ * Not modelled: bandwidth and memory. Calls on one connection may overtake each other.
  */
 export { Channel } from './channel.ts';
 export type { Cpu } from './cpu.ts';
 export { Disk, type DiskFault, type DiskProfile } from './disk.ts';
-export type { FaultInForce, Faulty } from './faulty.ts';
+export type { ActiveFault, Faulty } from './faulty.ts';
 export type { LinkFault } from './link-fault.ts';
 export { Mutex } from './mutex.ts';
 export type { LinkProfile } from './network.ts';

@@ -1,12 +1,12 @@
 import type { Process } from './process.ts';
 import { Gate, type Wait } from './task.ts';
 
-/** A lock of one process: a task that finds it held waits, and gets it in order of arrival. */
+/** A first-in, first-out lock between tasks of one process. */
 export class Mutex {
   private held = false;
   private readonly waiting: Gate[] = [];
 
-  /** Takes the lock if it is free. Where that fails, `wait` is next. */
+  /** Takes the lock if it is free. If this fails, call `wait`. */
   tryLock(): boolean {
     if (this.held) return false;
     this.held = true;
@@ -20,14 +20,14 @@ export class Mutex {
     yield* gate.wait(process);
   }
 
-  /** Gives the lock back: to the task that has waited longest, which goes on at once. */
+  /** Hands the lock to the task that has waited longest, which resumes at once. */
   unlock(): void {
     const next = this.waiting.shift();
     if (next === undefined) this.held = false;
     else next.open(undefined);
   }
 
-  /** How many wait. */
+  /** Number of waiting tasks. */
   get length(): number {
     return this.waiting.length;
   }

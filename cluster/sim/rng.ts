@@ -1,7 +1,8 @@
 /**
- * Keyed randomness. A stream belongs to (seed, label): a link, a worker, a nemesis each draw from
- * their own, so removing one shifts no draw of another. xoshiro128** (Blackman, Vigna 2018), seeded
- * through splitmix32; siblings are separated by hashing the label, never by consecutive seeds.
+ * Keyed random streams. A stream is identified by (seed, label). Each link, worker and nemesis has
+ * its own, so removing one does not change the numbers of another. The generator is xoshiro128**
+ * (Blackman, Vigna 2018), seeded through splitmix32. Streams are separated by hashing the label,
+ * never by consecutive seeds.
  */
 export class Rng {
   private a: number;
@@ -9,7 +10,7 @@ export class Rng {
   private c: number;
   private d: number;
 
-  /** The stream of `label` under `seed` (any text; the decimal spelling of a 64-bit number). */
+  /** `seed` is any string, usually a 64-bit number in decimal. */
   constructor(seed: string, label: string) {
     let state = hashText(`${seed}\u0000${label}`);
     const next = (): number => {
@@ -26,8 +27,8 @@ export class Rng {
     for (let i = 0; i < 8; i++) this.nextU32();
   }
 
-  /** From now on it draws others than it would have drawn, the same again for the same salt. */
-  turn(salt: number): void {
+  /** Switches to a different sequence, determined by the current state and the salt. */
+  reseed(salt: number): void {
     this.b ^= hashText(`turn ${salt}`);
     this.d |= 1;
     for (let i = 0; i < 8; i++) this.nextU32();
@@ -80,8 +81,8 @@ export function hashText(text: string): number {
 }
 
 /**
- * −ln(1−u) at the middles of 256 equal slices of [0,1), by series: Math.log may differ in its last
- * digit between engines, and a trace hash must not.
+ * −ln(1−u) at the midpoints of 256 equal slices of [0,1), by series: Math.log may differ in its
+ * last digit between engines, and a trace hash must not.
  */
 const EXPONENTIAL = new Float64Array(256);
 for (let i = 0; i < 256; i++) EXPONENTIAL[i] = negativeLog(1 - (i + 0.5) / 256);

@@ -2,7 +2,7 @@ import { Trace } from './trace.ts';
 
 /** Kinds of events, as the trace hashes them. */
 export const EVENT_DELIVER = 1;
-/** A reply, or the news that none will come. */
+/** A reply, or a connection failure. */
 export const EVENT_REPLY = 2;
 /** A sleeping task wakes or a timer fires. */
 export const EVENT_TIMER = 3;
@@ -25,30 +25,32 @@ interface Event {
   readonly digest: number;
   readonly target: EventTarget;
   readonly payload: unknown;
-  /** The next one in the list of those that come soon. */
+  /** The next event in the short list of imminent events. */
   later: Event | undefined;
 }
 
-/** An event comes soon within this time, and with fewer than so many others before it. */
+/** An event is imminent if it is due within this time and has fewer than this many before it. */
 const SOON_US = 2000;
-const SOON_PLACES = 32;
+const SOON_MAX_EVENTS = 32;
 
 /**
- * Virtual time and its events, ordered by time and then by the order of scheduling. Most are a
- * message or a sync away, and wait in a short sorted list. The others, mostly timers of idle
- * clients, wait in a binary heap, through which each message would else have to climb.
+ * Virtual time and its events, ordered by time and then by the order of scheduling. Most events are
+ * only a message or a sync away, and wait in a short sorted list. The others, mostly timers of idle
+ * clients, wait in a binary heap, which every message would otherwise have to sift through.
  */
 export class Scheduler {
   readonly trace = new Trace();
   /** Set when a promise of user code was settled: the loop must let that code run. */
   userWork = false;
-  /** Events still to come. */
+  /** Number of pending events. */
   pending = 0;
 
   private sequence = 0;
   private soon: Event | undefined = undefined;
   private readonly heap: Event[] = [];
-  /** Events that came due while their node was frozen, in that order; undefined: none is. */
+  /**
+   * Events that became due while their node was frozen, in order; undefined if no node is frozen.
+   */
   private frozen: Map<number, Event[]> | undefined = undefined;
 
   constructor(private readonly time: { nowUs: number }) {
@@ -80,15 +82,15 @@ export class Scheduler {
     if (atUs > this.time.nowUs + SOON_US || !this.putSoon(event)) this.push(event);
   }
 
-  /** From now on nothing happens to a node; events that come due wait for `thaw`. */
+  /** Defers all events of a node until `thaw`. */
   freeze(node: number): void {
     this.frozen ??= new Map();
     if (!this.frozen.has(node)) this.frozen.set(node, []);
   }
 
   /**
-   * Fires the events that a frozen node missed, before all others and in the order of their times.
-   * The heap gives that order by itself: those times are past.
+   * Requeues the events that a frozen node missed. Their times are in the past, so the heap fires
+   * them first and in order.
    */
   thaw(node: number): void {
     const missed = this.frozen?.get(node);
@@ -105,8 +107,8 @@ export class Scheduler {
   }
 
   /**
-   * Runs events up to and including `untilUs`. Returns true as soon as user code was touched, false
-   * when time has come to `untilUs`.
+   * Runs events up to and including `untilUs`. Returns true as soon as user code has work to do,
+   * and false when time reaches `untilUs`.
    */
   runUntil(untilUs: number): boolean {
     for (let event = this.take(untilUs); event !== undefined; event = this.take(untilUs)) {
@@ -126,7 +128,7 @@ export class Scheduler {
     return false;
   }
 
-  /** Takes the next event out, if it is due by then. */
+  /** Removes and returns the next event, if it is due by `untilUs`. */
   private take(untilUs: number): Event | undefined {
     const { soon } = this;
     const top = this.heap[0];
@@ -142,8 +144,8 @@ export class Scheduler {
   private putSoon(event: Event): boolean {
     let earlier: Event | undefined;
     let later = this.soon;
-    for (let place = 0; later !== undefined && later.atUs <= event.atUs; place++) {
-      if (place === SOON_PLACES) return false;
+    for (let position = 0; later !== undefined && later.atUs <= event.atUs; position++) {
+      if (position === SOON_MAX_EVENTS) return false;
       earlier = later;
       later = later.later;
     }

@@ -17,7 +17,7 @@ function world(seed = '1'): World {
   return new World(seed, LINK);
 }
 
-/** A server that answers after `us`, and counts the calls that it served. */
+/** A server that responds after `us`, and counts the calls that it served. */
 function echo(process: Process, us: number): { served: number } {
   const state = { served: 0 };
   process.handle({
@@ -40,16 +40,16 @@ function run(process: Process, body: Wait<unknown>): { value?: unknown; error?: 
   return end;
 }
 
-function* ask(client: Process, request: string, timeoutUs: number): Wait<unknown> {
-  client.request(1, request, 0, timeoutUs);
+function* request(client: Process, body: string, timeoutUs: number): Wait<unknown> {
+  client.request(1, body, 0, timeoutUs);
   return yield;
 }
 
-test('a request takes a round trip and the time of the server', () => {
+test('a request takes a round trip plus the processing time of the server', () => {
   const w = world();
   const client = w.start(0, 'client');
   echo(w.start(1, 'server'), 50);
-  const end = run(client, ask(client, 'ping', 1e6));
+  const end = run(client, request(client, 'ping', 1e6));
   w.scheduler.runUntil(249);
   expect(end).toEqual({});
   w.scheduler.runUntil(250);
@@ -60,7 +60,7 @@ test('a killed server resets its connections: the call fails, though it may be s
   const w = world();
   const client = w.start(0, 'client');
   echo(w.start(1, 'server'), 1_000_000);
-  const end = run(client, ask(client, 'ping', 1e9));
+  const end = run(client, request(client, 'ping', 1e9));
   w.scheduler.runUntil(500);
   w.kill(1);
   w.scheduler.runUntil(10_000);
@@ -72,21 +72,21 @@ test('a node that is down refuses at once, and serves again after its restart', 
   const client = w.start(0, 'client');
   w.start(1, 'server');
   w.kill(1);
-  const refused = run(client, ask(client, 'ping', 1e9));
+  const refused = run(client, request(client, 'ping', 1e9));
   w.scheduler.runUntil(1_000);
   expect(isRpcError(refused.value)).toBe(true);
   echo(w.start(1, 'server'), 0);
-  const served = run(client, ask(client, 'again', 1e9));
+  const served = run(client, request(client, 'again', 1e9));
   w.scheduler.runUntil(2_000);
   expect(served.value).toBe('again');
 });
 
-test('a blocked link lets a call hang until keep-alive notices', () => {
+test('a blocked link makes a call hang until keep-alive times out', () => {
   const w = world();
   const client = w.start(0, 'client');
   const server = echo(w.start(1, 'server'), 0);
   w.network.link(1, 0).impose('cut', { kind: 'block' });
-  const end = run(client, ask(client, 'ping', 60e6));
+  const end = run(client, request(client, 'ping', 60e6));
   w.scheduler.runUntil(12e6);
   expect([end, server.served]).toEqual([{}, 1]);
   w.scheduler.runUntil(14e6);
@@ -97,9 +97,9 @@ test('calls expire at their deadline, oldest first', () => {
   const w = world();
   const client = w.start(0, 'client');
   w.start(1, 'silent').handle({ onCall: () => {} });
-  const first = run(client, ask(client, 'a', 1000));
+  const first = run(client, request(client, 'a', 1000));
   w.scheduler.runUntil(400);
-  const second = run(client, ask(client, 'b', 1000));
+  const second = run(client, request(client, 'b', 1000));
   w.scheduler.runUntil(1000);
   expect([isRpcError(first.value), second]).toEqual([true, {}]);
   w.scheduler.runUntil(1400);
@@ -144,19 +144,19 @@ test('several computations run at once, and an error of one does not stop the ot
   ]);
 });
 
-test('a write is durable when its sync has ended; a kill spares a prefix of the others', () => {
+test('a write is durable when its sync completes; a power cut keeps a prefix of the others', () => {
   const outcomes = new Set<string>();
   for (let seed = 0; seed < 40; seed++) {
     const w = world(String(seed));
     const process = w.start(1, 'node');
     const disk = new Disk(w, 1, { minUs: 300, tailUs: 0 });
     const durable: string[] = [];
-    const told: string[] = [];
+    const acknowledged: string[] = [];
     const write = (name: string): void =>
       disk.write(
         process,
         () => durable.push(name),
-        () => told.push(name),
+        () => acknowledged.push(name),
       );
     write('a');
     w.scheduler.runUntil(310);
@@ -166,7 +166,7 @@ test('a write is durable when its sync has ended; a kill spares a prefix of the 
     w.kill(1);
     disk.lostPower();
     w.scheduler.runUntil(5000);
-    expect(told).toEqual(['a']);
+    expect(acknowledged).toEqual(['a']);
     outcomes.add(durable.join(''));
   }
   expect([...outcomes].sort()).toEqual(['a', 'ab', 'abc']);
@@ -182,7 +182,7 @@ test('streams of one seed are independent: drawing from one shifts no other', ()
   expect(new Rng('8', 'net/1/3').nextU32()).not.toBe(before[0]);
 });
 
-test('draws of seed 42 never change between versions', () => {
+test('the random numbers of seed 42 never change between versions', () => {
   const rng = new Rng('42', 'frozen');
   expect([
     rng.nextU32(),
@@ -199,7 +199,7 @@ test('draws of seed 42 never change between versions', () => {
   `);
 });
 
-test('events come by their time, and at the same time in the order of scheduling', () => {
+test('events fire in time order, and ties in the order of scheduling', () => {
   const time = world();
   const { scheduler } = time;
   const rng = new Rng('1', 'events');

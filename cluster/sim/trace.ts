@@ -1,7 +1,7 @@
 /**
  * The trace: a rolling 64-bit hash over every event (time, sequence, kind, node, payload digest),
  * with a checkpoint every 4,096 events. Two runs are the same run iff their hashes agree; if not,
- * the first differing checkpoint bounds where they parted.
+ * the first differing checkpoint bounds where they diverged.
  */
 
 /** Events between two checkpoints. */

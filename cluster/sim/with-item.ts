@@ -1,6 +1,6 @@
 /**
- * The list with one more item; it may be the same list. Most lists of an event get one item, and
- * at the first `push` V8 makes room for seventeen.
+ * Appends an item, and returns the same list or a new one. Most lists of an event get only one
+ * item, but V8 allocates seventeen slots at the first `push`.
  */
 export function withItem<T>(list: T[], item: T): T[] {
   if (list.length === 0) return [item];

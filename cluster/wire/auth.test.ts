@@ -17,16 +17,19 @@ describe('proofs', () => {
   test.each([
     ['mysql_native_password', 20],
     ['caching_sha2_password', 32],
-  ] as const)('%s proves a password in %i bytes, and no other password', (plugin, length) => {
-    const right = proof(plugin, 'secret');
-    expect(right).toHaveLength(length);
-    expect(isSameProof(right, proof(plugin, 'secret'))).toBe(true);
-    expect(isSameProof(right, proof(plugin, 'Secret'))).toBe(false);
-    expect(isSameProof(right, right.subarray(1))).toBe(false);
-    expect(isSameProof(right, new Uint8Array(0))).toBe(false);
-  });
+  ] as const)(
+    '%s proves a password in %i bytes, and rejects any other password',
+    (plugin, length) => {
+      const right = proof(plugin, 'secret');
+      expect(right).toHaveLength(length);
+      expect(isSameProof(right, proof(plugin, 'secret'))).toBe(true);
+      expect(isSameProof(right, proof(plugin, 'Secret'))).toBe(false);
+      expect(isSameProof(right, right.subarray(1))).toBe(false);
+      expect(isSameProof(right, new Uint8Array(0))).toBe(false);
+    },
+  );
 
-  test('an empty password is proved by nothing, or by one zero byte, and by nothing else', () => {
+  test('an empty password is proved only by an empty response or one zero byte', () => {
     const empty = proof('caching_sha2_password', '');
     expect(empty).toHaveLength(0);
     expect(isSameProof(empty, new Uint8Array(0))).toBe(true);
@@ -34,7 +37,7 @@ describe('proofs', () => {
     expect(isSameProof(empty, proof('caching_sha2_password', 'x'))).toBe(false);
   });
 
-  test('the hash of a hash undoes a native proof, as a server that stores only that would', () => {
+  test('a native proof can be verified from the double hash alone, as MySQL stores it', () => {
     const once = DIGESTS.sha1(new TextEncoder().encode('secret'));
     const stored = DIGESTS.sha1(once);
     const mask = DIGESTS.sha1(new Uint8Array([...NONCE, ...stored]));

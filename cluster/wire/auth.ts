@@ -11,7 +11,7 @@ import { concatBytes } from './byte-writer.ts';
  *   authentication"). This server is given its account's password when it starts, so its cache is
  *   never cold: the fast path always decides, and neither TLS nor RSA is needed.
  *
- * Hash functions are handed in: the protocol itself touches no platform.
+ * Hash functions are injected, so that the protocol uses no platform API.
  */
 
 /** The plugins, by MySQL's names. */
@@ -33,13 +33,16 @@ export interface Digests {
 
 export interface Account {
   readonly user: string;
-  /** Empty: none is asked for. */
+  /** Empty: no password is required. */
   readonly password: string;
-  /** The plugin that checks its password; a client that begins with another is told to switch. */
+  /**
+   * The plugin that checks its password; a client that starts with another gets an auth switch
+   * request.
+   */
   readonly plugin: AuthPlugin;
 }
 
-/** The answer to `nonce` by a client that knows the password; nothing for an empty password. */
+/** The response to `nonce` of a client that knows the password; empty for an empty password. */
 export function scramble(
   plugin: AuthPlugin,
   password: string,
@@ -56,13 +59,13 @@ export function scramble(
   return xor(once, digests.sha256(concatBytes(digests.sha256(once), nonce)));
 }
 
-/** Whether a client's answer is the expected one. An empty password may come as one zero byte. */
-export function isSameProof(expected: Uint8Array, answer: Uint8Array): boolean {
-  const blank = answer.length === 1 && answer[0] === 0;
-  if (expected.length === 0) return answer.length === 0 || blank;
-  if (expected.length !== answer.length) return false;
+/** Whether a client's proof is the expected one. An empty password may be sent as one zero byte. */
+export function isSameProof(expected: Uint8Array, actual: Uint8Array): boolean {
+  const blank = actual.length === 1 && actual[0] === 0;
+  if (expected.length === 0) return actual.length === 0 || blank;
+  if (expected.length !== actual.length) return false;
   let difference = 0;
-  for (const [i, byte] of expected.entries()) difference |= byte ^ (answer[i] as number);
+  for (const [i, byte] of expected.entries()) difference |= byte ^ (actual[i] as number);
   return difference === 0;
 }
 

@@ -11,7 +11,7 @@ import type {
 export type Reply =
   | Results
   | { readonly kind: 'prepared'; readonly prepared: PreparedText; readonly state: SessionState }
-  /** No answer will come: the session is gone, and the connection with it. */
+  /** No response will come: the session and its connection are gone. */
   | { readonly kind: 'lost' };
 
 export interface Results {
@@ -29,16 +29,16 @@ export type Done = (reply: Reply) => void;
 export interface TextToRun {
   readonly sql: string;
   readonly params: readonly Parameter[];
-  /** Several statements in it are error 8130. */
+  /** If true, several statements are error 8130. */
   readonly single: boolean;
 }
 
 /** The session behind a connection. One request at a time. */
 export interface Backend {
   execute(text: TextToRun, done: Done): void;
-  /** Answered by the prepared text, or by results that hold nothing but a failure. */
+  /** Replies with the prepared statement, or with results that contain only a failure. */
   prepare(sql: string, done: Done): void;
-  /** As if the connection were new. Answered by results. */
+  /** Resets the session to that of a new connection. Replies with results. */
   reset(done: Done): void;
   /** The connection is over. */
   close(): void;
@@ -48,26 +48,30 @@ export interface Backend {
 export class SessionBackend implements Backend {
   constructor(
     private readonly session: ProtocolSession,
-    /** Takes an error that only a broken harness can cause: it is not told to a client. */
+    /** Receives errors that only a harness bug can cause; they are not sent to the client. */
     private readonly onTrouble: (error: unknown) => void,
   ) {}
 
   execute({ sql, params, single }: TextToRun, done: Done): void {
     const { session } = this;
-    // A prepared statement holds one statement anyway, and a direct session asks for no more.
+    // A prepared statement contains only one statement anyway, and a direct session does not check.
     const alone = single && params.length === 0;
-    const answer = alone ? session.executeSingle(sql) : session.execute(sql, params);
-    this.tell(answer, done, (last) => this.results([...(last.earlier ?? []), last]));
+    const response = alone ? session.executeSingle(sql) : session.execute(sql, params);
+    this.settle(response, done, (last) => this.results([...(last.earlier ?? []), last]));
   }
 
   prepare(sql: string, done: Done): void {
     const { session } = this;
-    const answer = session.prepare(sql);
-    this.tell(answer, done, (prepared) => ({ kind: 'prepared', prepared, state: session.state }));
+    const response = session.prepare(sql);
+    this.settle(response, done, (prepared) => ({
+      kind: 'prepared',
+      prepared,
+      state: session.state,
+    }));
   }
 
   reset(done: Done): void {
-    this.tell(this.session.reset(), done, () => this.results([]));
+    this.settle(this.session.reset(), done, () => this.results([]));
   }
 
   close(): void {
@@ -78,11 +82,11 @@ export class SessionBackend implements Backend {
     return { kind: 'results', results, failure, state: this.session.state };
   }
 
-  private tell<T>(answer: Promise<T>, done: Done, replyOf: (value: T) => Reply): void {
+  private settle<T>(response: Promise<T>, done: Done, replyOf: (value: T) => Reply): void {
     const fail = (error: unknown): void => {
       if (!(error instanceof SqlError || error instanceof ConnectionLost)) this.onTrouble(error);
       done(error instanceof SqlError ? this.results(error.earlier, error) : { kind: 'lost' });
     };
-    answer.then((value) => done(replyOf(value)), fail);
+    response.then((value) => done(replyOf(value)), fail);
   }
 }

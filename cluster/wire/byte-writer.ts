@@ -1,8 +1,8 @@
 const UTF8 = new TextEncoder();
 const FIRST_CAPACITY = 1024;
-/** A UTF-16 unit takes at most this many bytes of UTF-8. */
+/** A UTF-16 unit takes at maxBytes this many bytes of UTF-8. */
 const BYTES_PER_UNIT = 3;
-/** Stands for NULL where a length is expected, in rows of text. */
+/** Marks NULL in place of a length in text rows. */
 const LENENC_NULL = 0xfb;
 
 export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
@@ -16,8 +16,8 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Bytes in the making, in the protocol's spelling: little-endian integers, length-encoded integers
- * (1, 3, 4 or 9 bytes) and strings led by one. Grows as needed.
+ * A growing buffer for the protocol's encodings: little-endian integers, length-encoded integers
+ * (1, 3, 4 or 9 bytes) and length-prefixed strings.
  */
 export class ByteWriter {
   private bytes = new Uint8Array(FIRST_CAPACITY);
@@ -29,7 +29,7 @@ export class ByteWriter {
     return this.end;
   }
 
-  /** Leaves room, filled with zeros; gives where it begins. */
+  /** Reserves zero-filled bytes, and returns their offset. */
   skip(count: number): number {
     this.reserve(count);
     const at = this.end;
@@ -112,27 +112,30 @@ export class ByteWriter {
     }
   }
 
-  /** Bytes led by their number. */
+  /** Length-prefixed bytes. */
   lenencBytes(bytes: Uint8Array): void {
     this.lenenc(bytes.length);
     this.raw(bytes);
   }
 
-  /** UTF-8 led by its number of bytes. */
+  /** Length-prefixed UTF-8. */
   lenencText(text: string): void {
-    const most = text.length * BYTES_PER_UNIT;
-    if (most >= LENENC_NULL) {
+    const maxBytes = text.length * BYTES_PER_UNIT;
+    if (maxBytes >= LENENC_NULL) {
       this.lenencBytes(UTF8.encode(text));
       return;
     }
-    // The length fits one byte, so the text can be encoded in its place.
-    this.reserve(most + 1);
+    // The length fits in one byte, so the string can be encoded in place.
+    this.reserve(maxBytes + 1);
     const written = this.encode(text, this.end + 1);
     this.bytes[this.end] = written;
     this.end += written + 1;
   }
 
-  /** One byte per character: a binary string. Gives false, writing nothing, for any other. */
+  /**
+   * A binary string, one byte per character. For any other string, writes nothing and returns
+   * false.
+   */
   lenencBinary(text: string): boolean {
     for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0xff) return false;
     this.lenenc(text.length);
@@ -146,7 +149,7 @@ export class ByteWriter {
     this.u8(LENENC_NULL);
   }
 
-  /** Writes four bytes where room was left. */
+  /** Overwrites four reserved bytes. */
   patchU32(at: number, value: number): void {
     this.view.setUint32(at, value, true);
   }
@@ -161,7 +164,7 @@ export class ByteWriter {
     this.bytes.copyWithin(to, from, until);
   }
 
-  /** All bytes written; the writer begins anew. */
+  /** Returns all bytes written, and resets the writer. */
   take(): Uint8Array {
     const taken = this.bytes.slice(0, this.end);
     this.end = 0;
@@ -169,7 +172,7 @@ export class ByteWriter {
   }
 
   private encode(text: string, at: number): number {
-    // Short texts are mostly ASCII: a loop beats the call out of the engine.
+    // Short strings are mostly ASCII, for which a loop is faster than a native call.
     if (text.length <= 32) {
       let i = 0;
       for (; i < text.length; i++) {

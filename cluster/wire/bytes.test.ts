@@ -24,7 +24,7 @@ describe('length-encoded values', () => {
     expect(new ByteReader(new Uint8Array(bytes)).lenenc()).toBe(value);
   });
 
-  test('any text comes back, beside the value written after it', () => {
+  test('any string round-trips, and so does the value after it', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: 'binary', maxLength: 300 })), (texts) => {
         const bytes = written((out) => {
@@ -38,7 +38,7 @@ describe('length-encoded values', () => {
     );
   });
 
-  test('a string of bytes takes one byte a character, and refuses other characters', () => {
+  test('a binary string takes one byte per character, and rejects other characters', () => {
     const bytes = Uint8Array.from({ length: 256 }, (_, i) => i);
     const text = String.fromCharCode(...bytes);
     const out = written((writer) => expect(writer.lenencBinary(text)).toBe(true));
@@ -80,7 +80,7 @@ describe('dates and times', () => {
     expect(readTime(new ByteReader(bytes))).toBe(text);
   });
 
-  test('a length that no date has is malformed', () => {
+  test('an invalid length of a date is malformed', () => {
     expect(() => readDatetime(new ByteReader(new Uint8Array([5, 1, 1, 1, 1, 1])), false)).toThrow(
       MalformedPacket,
     );

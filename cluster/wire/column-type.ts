@@ -1,7 +1,7 @@
 import type { Datum } from '../shared/datum.ts';
 import type { ColumnType } from '../shared/session.ts';
 
-/** MySQL's codes of types. Source: `enum_field_types`. */
+/** MySQL's type codes. Source: `enum_field_types`. */
 export const FIELD = {
   decimal: 0x00,
   tiny: 0x01,
@@ -38,13 +38,13 @@ export const FIELD_FLAG = { notNull: 1, blob: 16, unsigned: 32, binary: 128, enu
 export const UTF8MB4_BIN = 46;
 /** Collation of everything that is not text. */
 export const BINARY_COLLATION = 63;
-/** utf8mb4 takes at most this many bytes a character; lengths are told in bytes. */
+/** Maximum bytes per character in utf8mb4; lengths are reported in bytes. */
 const BYTES_PER_CHARACTER = 4;
-/** Length of a type without a bound that fits. */
+/** Length reported for a type whose maximum does not fit. */
 const LONGEST = 0xffff_ffff;
-/** Decimals of a moment that has as many digits of a second as it takes. */
+/** Decimals of a DATETIME without a fixed fractional precision. */
 const MOST_DIGITS = 6;
-/** Decimals of a DOUBLE without a scale: as many digits as it takes. */
+/** Decimals of a DOUBLE without a fixed scale. */
 const FLOATING = 31;
 
 /** A type on the wire: code, flags, and the sizes that a client needs to lay out columns. */
@@ -81,7 +81,7 @@ const FIELD_OF: ReadonlyMap<string, number> = new Map([
   ['NULL', FIELD.null],
 ]);
 
-/** How a value of `type` travels. */
+/** How a value of `type` is encoded. */
 export function wireType(type: ColumnType): WireType {
   const bytes = /BINARY|BLOB/.test(type.name);
   const field = FIELD_OF.get(type.name) ?? FIELD.blob;
@@ -108,8 +108,8 @@ const BIGINT: ColumnType = { kind: 'int', name: 'BIGINT', unsigned: false, lengt
 const TEXT: ColumnType = { ...BIGINT, kind: 'string', name: 'VARCHAR', length: 256 };
 
 /**
- * The type of a column that no plan gave one: SHOW and its like make rows by hand. Integers are
- * BIGINT, everything else is text.
+ * The type of a column without a plan, as in SHOW statements. Integers are BIGINT, and everything
+ * else is a string.
  */
 export function guessedType(rows: readonly (readonly Datum[])[], column: number): ColumnType {
   const values = rows.map((row) => row[column] ?? null).filter((value) => value !== null);

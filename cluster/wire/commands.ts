@@ -1,5 +1,8 @@
 import { SqlError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
+import type { ByteReader } from './byte-reader.ts';
+import type { WireConnection } from './connection.ts';
+import { MAX_PREPARED, PreparedStatement } from './prepared.ts';
 import {
   columnsOf,
   NOTHING,
@@ -7,21 +10,18 @@ import {
   type WireColumn,
   writeColumn,
   writeEnd,
-} from './answers.ts';
-import type { ByteReader } from './byte-reader.ts';
-import type { WireConnection } from './connection.ts';
-import { MAX_PREPARED, PreparedStatement } from './prepared.ts';
+} from './responses.ts';
 import { writeBinaryRow, writeTextRow } from './rows.ts';
 
-/** Carries out one command, whose arguments are still in the reader. */
+/** Executes one command, whose arguments are still in the reader. */
 type Command = (ctx: WireConnection, reader: ByteReader) => void;
 
 const query: Command = (ctx, reader) => {
   const text = { sql: reader.rest(), params: [], single: !ctx.multiStatements };
-  ctx.run(text, (reply) => ctx.tell(reply, writeTextRow));
+  ctx.run(text, (reply) => ctx.sendResults(reply, writeTextRow));
 };
 
-/** Runs a statement of our own and tells no more than whether it succeeded. */
+/** Runs an internal statement, and reports only success or failure. */
 function runSilently(ctx: WireConnection, sql: string): void {
   ctx.run(sql, ({ failure }) => (failure === undefined ? ctx.ok() : ctx.fail(failure)));
 }
@@ -34,7 +34,7 @@ function endList(ctx: WireConnection): void {
 const fieldList: Command = (ctx, reader) => {
   const sql = `SELECT * FROM ${quoted(reader.zeroEnded())} LIMIT 0`;
   ctx.run(sql, ({ results: [result], failure }) => {
-    if (failure !== undefined || result === undefined) return ctx.fail(failure ?? noAnswer());
+    if (failure !== undefined || result === undefined) return ctx.fail(failure ?? noResponse());
     for (const column of columnsOf(result)) {
       ctx.packet((out) => {
         writeColumn(out, column);
@@ -46,13 +46,13 @@ const fieldList: Command = (ctx, reader) => {
   });
 };
 
-const noAnswer = (): SqlError => new SqlError(1105, 'no answer');
+const noResponse = (): SqlError => new SqlError(1105, 'no response');
 
 const prepare: Command = (ctx, reader) => {
   const sql = reader.rest();
   if (ctx.statements.size >= MAX_PREPARED) return ctx.fail(new SqlError(1461, TOO_MANY_STATEMENTS));
   const done = ctx.onReply((reply) => {
-    if (reply.kind === 'results') return ctx.fail(reply.failure ?? noAnswer());
+    if (reply.kind === 'results') return ctx.fail(reply.failure ?? noResponse());
     const { parameterCount, columns, types } = reply.prepared;
     const id = ctx.statements.add(new PreparedStatement(sql, parameterCount));
     ctx.packet((out) => {
@@ -80,7 +80,9 @@ function definitions(ctx: WireConnection, columns: readonly WireColumn[]): void 
   if (!ctx.withoutEof) endList(ctx);
 }
 
-/** Behind the statement's number: flags for a cursor, of which none is ever opened, and a 1. */
+/**
+ * After the statement id: the cursor flags (cursors are never opened) and the iteration count, 1.
+ */
 const EXECUTE_FIXED = 5;
 
 const execute: Command = (ctx, reader) => {
@@ -89,10 +91,10 @@ const execute: Command = (ctx, reader) => {
   if (statement === undefined) return ctx.fail(unknownStatement(id, 'mysqld_stmt_execute'));
   reader.skip(EXECUTE_FIXED);
   const text = { sql: statement.sql, params: statement.readParameters(reader), single: true };
-  ctx.run(text, (reply) => ctx.tell(reply, writeBinaryRow));
+  ctx.run(text, (reply) => ctx.sendResults(reply, writeBinaryRow));
 };
 
-/** COM_STMT_SEND_LONG_DATA has no answer, not even for a statement that does not exist. */
+/** COM_STMT_SEND_LONG_DATA has no response, even if the statement does not exist. */
 const sendLongData: Command = (ctx, reader) => {
   const statement = ctx.statements.get(reader.u32());
   const parameter = reader.u16();
@@ -118,7 +120,10 @@ const statistics: Command = (ctx) => {
   ctx.finish();
 };
 
-/** COM_STMT_FETCH: a server may answer every execution whole, and this one does. */
+/**
+ * COM_STMT_FETCH: a server may return every result in full instead of opening a cursor, as this one
+ * does.
+ */
 const fetchRows: Command = (ctx, reader) => {
   const id = reader.u32();
   const known = ctx.statements.get(id) !== undefined;
@@ -159,7 +164,7 @@ export const COMMANDS: ReadonlyMap<number, Command> = new Map<number, Command>([
   [0x1f, resetConnection],
 ]);
 
-/** The answer to any other command. */
+/** The response to any other command. */
 export function unknownCommand(): SqlError {
   return new SqlError(1047, 'Unknown command');
 }

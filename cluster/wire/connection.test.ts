@@ -38,7 +38,7 @@ function loggedIn(capabilities = 0): RawClient {
 }
 
 describe('the login', () => {
-  test('a proof by the plugin of the account is enough', () => {
+  test('succeeds with a proof by the plugin of the account', () => {
     const sha2 = new RawClient(SHA2);
     const answer = sha2.login({ plugin: 'caching_sha2_password', password: 'secret' });
     expect(answer.map((payload) => [...payload.subarray(0, 2)])).toEqual([
@@ -51,7 +51,7 @@ describe('the login', () => {
     ]);
   });
 
-  test('a client that begins with another plugin is told to switch, and proves it again', () => {
+  test('asks a client that starts with another plugin to switch', () => {
     const client = new RawClient(SHA2);
     const [request] = client.login({ plugin: 'mysql_native_password', password: 'secret' });
     expect(request?.[0]).toBe(0xfe);
@@ -59,7 +59,7 @@ describe('the login', () => {
     expect(heads(client.prove('caching_sha2_password', 'secret'))).toEqual([1, 0]);
   });
 
-  test('a client that knows of no plugins proves it by the oldest', () => {
+  test('uses the oldest plugin for a client without plugin support', () => {
     expect(heads(new RawClient(SHA2).login({ password: 'secret' }))).toEqual([0]);
   });
 
@@ -77,7 +77,7 @@ describe('the login', () => {
     expect([client.ended, client.backend.closed]).toEqual([true, 1]);
   });
 
-  test('a database is entered before the client is let in', () => {
+  test('selects the database before it succeeds', () => {
     const client = new RawClient(OPEN);
     const plugin = 'caching_sha2_password';
     expect(client.login({ plugin, database: 'we`ird' })).toEqual([]);
@@ -86,7 +86,7 @@ describe('the login', () => {
     expect(heads(client.received())).toEqual([0]);
   });
 
-  test('the collation of the client is set first, whether the server has it or not', () => {
+  test('sets the collation of the client first, whether or not the server has it', () => {
     const client = new RawClient(OPEN);
     client.login({ plugin: 'caching_sha2_password', database: 'd', collation: 255 });
     const failure = new SqlError(1273, "Unknown collation: 'utf8mb4_0900_ai_ci'");
@@ -98,7 +98,7 @@ describe('the login', () => {
     expect(heads(client.received())).toEqual([0]);
   });
 
-  test('a database that does not exist is the end of it', () => {
+  test('fails for a database that does not exist', () => {
     const client = new RawClient(OPEN);
     client.login({ plugin: 'caching_sha2_password', database: 'nowhere' });
     const failure = new SqlError(1049, "Unknown database 'nowhere'");
@@ -109,7 +109,7 @@ describe('the login', () => {
 });
 
 describe('commands', () => {
-  test('small ones are answered at once', () => {
+  test('simple ones get a response at once', () => {
     const client = loggedIn();
     expect(heads(client.command(0x0e))).toEqual([0]);
     expect(client.command(0x09).map((payload) => new TextDecoder().decode(payload))).toEqual([
@@ -119,7 +119,7 @@ describe('commands', () => {
     expect(client.backend.asked).toEqual(['reset']);
   });
 
-  test('an unknown one, or one cut short, is an error, and the connection goes on', () => {
+  test('an unknown or truncated one is an error, and the connection stays open', () => {
     const client = loggedIn();
     expect(client.command(0x55).map(errorIn)).toEqual(['1047 #08S01Unknown command']);
     expect(client.command(0x17, (out) => out.u16(1)).map(errorIn)).toEqual([
@@ -128,7 +128,7 @@ describe('commands', () => {
     expect(heads(client.command(0x0e))).toEqual([0]);
   });
 
-  test('a command that is numbered as the middle of one ends the connection', () => {
+  test('a command with a nonzero sequence id closes the connection', () => {
     const client = loggedIn();
     expect(client.send(4, (out) => out.u8(0x0e)).map(errorIn)).toEqual([
       '1156 #08S01Got packets out of order',
@@ -136,7 +136,7 @@ describe('commands', () => {
     expect(client.ended).toBe(true);
   });
 
-  test('a command sent while one is under way waits for its turn', () => {
+  test('a command sent while another is running is queued', () => {
     const client = loggedIn();
     client.command(0x03, (out) => out.text('SELECT 1'));
     expect(client.command(0x0e)).toEqual([]);
@@ -144,7 +144,7 @@ describe('commands', () => {
     expect(heads(client.received())).toEqual([0, 0]);
   });
 
-  test('without the capability for several statements, a text is asked to hold one', () => {
+  test('without the multi-statement capability, a query must be a single statement', () => {
     const one = loggedIn();
     one.command(0x03, (out) => out.text('SELECT 1'));
     expect(one.backend.asked).toEqual([{ sql: 'SELECT 1', params: [], single: true }]);
@@ -158,7 +158,7 @@ describe('commands', () => {
     expect(several.backend.asked[1]).toEqual({ sql: 'SELECT 2', params: [], single: true });
   });
 
-  test('a session that is lost takes the connection with it, without a word', () => {
+  test('a lost session closes the connection without a response', () => {
     const client = loggedIn();
     client.command(0x03, (out) => out.text('SELECT 1'));
     client.backend.answer({ kind: 'lost' });
@@ -167,7 +167,7 @@ describe('commands', () => {
 });
 
 describe('results', () => {
-  test('end with EOF packets, or with an OK where the client knows that', () => {
+  test('end with EOF packets, or with OK if the client supports that', () => {
     for (const [capabilities, expected] of [
       [0, [1, 3, 0xfe, 1, 0xfe]],
       [CAPABILITY.deprecateEof, [1, 3, 1, 0xfe]],
@@ -179,7 +179,7 @@ describe('results', () => {
     }
   });
 
-  test('of a change tell what it has counted', () => {
+  test('of a write report the row counts', () => {
     const client = loggedIn();
     client.command(0x03, (out) => out.text('UPDATE t SET a = 1'));
     client.backend.answer(results({ ...OK_RESULT, counted: ['Rows matched', 5, 'Changed', 3] }));
@@ -200,7 +200,7 @@ describe('results', () => {
     expect(errorIn(payloads[5])).toBe('1062 #23000Duplicate entry');
   });
 
-  test('of any size are sent in slices, the next when the peer has room again', () => {
+  test('of any size are sent in slices, each when the peer has drained', () => {
     const client = loggedIn();
     client.command(0x03, (out) => out.text('SELECT …'));
     const text = { kind: 'string', name: 'VARCHAR', unsigned: false, length: 1000, scale: 0 };
@@ -221,7 +221,7 @@ describe('results', () => {
     expect(heads(payloads).slice(-2)).toEqual([0xfe, 0]);
   });
 
-  test('stop in the middle when the client goes away', () => {
+  test('stop when the client disconnects', () => {
     const client = loggedIn();
     client.command(0x03, (out) => out.text('SELECT …'));
     client.room = false;
@@ -270,7 +270,7 @@ describe('prepared statements', () => {
     expect(execute(client, FIELD.varString, false, true)).toEqual({ ...text, params: [null] });
   });
 
-  test('pieces of a parameter are joined before their characters are read, and used once', () => {
+  test('chunks of a parameter are joined before they are decoded, and used once', () => {
     const client = prepared(1);
     const euro = new TextEncoder().encode('12 €');
     for (const piece of [euro.subarray(0, 4), euro.subarray(4)]) {
@@ -301,7 +301,7 @@ describe('prepared statements', () => {
     expect(run().map(errorIn)).toEqual(['1835 #HY000Malformed communication packet.']);
   });
 
-  test('one that was closed, or never was, cannot be run; none has a cursor', () => {
+  test('a closed or unknown one cannot be executed; none has a cursor', () => {
     const client = prepared(0);
     expect(client.command(0x1c, (out) => out.u32(1)).map(errorIn)).toEqual([
       '1421 #HY000The statement (1) has no open cursor.',

@@ -6,7 +6,7 @@ import { UTF8MB4_BIN } from './column-type.ts';
 import type { WireOptions } from './connection.ts';
 
 const PROTOCOL_VERSION = 10;
-/** Length of the part of the nonce that the first protocol knew. */
+/** Length of the first part of the nonce, which is all that the old protocol had. */
 const NONCE_HEAD = 8;
 const RESERVED_GREETING = 10;
 const RESERVED_RESPONSE = 23;
@@ -30,15 +30,15 @@ export function writeGreeting(out: ByteWriter, options: WireOptions): void {
   out.zeroEnded(account.plugin);
 }
 
-/** The client's answer, or its request to change the user. */
+/** The client's handshake response, or its request to change the user. */
 export interface Login {
-  /** Of those that both sides have. */
+  /** Those that both sides support. */
   readonly capabilities: number;
   readonly user: string;
   readonly proof: Uint8Array;
   /** Empty: none was named. */
   readonly database: string;
-  /** Plugin of the proof; undefined: the client does not say, so it is the oldest. */
+  /** Plugin of the proof; undefined if the client names none, which means the oldest. */
   readonly plugin: string | undefined;
   /** Number of the collation that the client's literals have. */
   readonly collation: number;
@@ -64,7 +64,7 @@ function readProof(reader: ByteReader, capabilities: number): Uint8Array {
   return new TextEncoder().encode(reader.zeroEnded());
 }
 
-/** Reads COM_CHANGE_USER behind its command byte. */
+/** Reads COM_CHANGE_USER after its command byte. */
 export function readChangeUser(reader: ByteReader, capabilities: number): Login {
   const user = reader.zeroEnded();
   const proof = reader.raw(reader.u8());
@@ -75,7 +75,7 @@ export function readChangeUser(reader: ByteReader, capabilities: number): Login 
   return { capabilities, user, proof, database, plugin, collation };
 }
 
-/** Writes the request to answer anew, by another plugin. */
+/** Writes `AuthSwitchRequest`. */
 export function writeAuthSwitch(out: ByteWriter, plugin: AuthPlugin, nonce: Uint8Array): void {
   out.u8(0xfe);
   out.zeroEnded(plugin);
@@ -83,7 +83,7 @@ export function writeAuthSwitch(out: ByteWriter, plugin: AuthPlugin, nonce: Uint
   out.u8(0);
 }
 
-/** Writes caching_sha2_password's "your proof is right, nothing more is needed". */
+/** Writes caching_sha2_password's "fast auth success". */
 export function writeFastAuthOk(out: ByteWriter): void {
   out.u8(1);
   out.u8(3);

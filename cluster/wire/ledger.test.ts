@@ -13,7 +13,7 @@ const SETTINGS = {
   concurrency: 6,
   intervalUs: 20_000,
 } as const;
-/** A TiDB node dies with connections open, and a store with requests under way. */
+/** A TiDB node dies with open connections, and a store with requests in flight. */
 const PLAN: Plan = {
   faults: [
     kill('tidb-0', 0.2 * SECOND_US, 0.45 * SECOND_US),
@@ -33,7 +33,7 @@ async function throughMysql2() {
 }
 
 describe('the ledger, through mysql2 and the MySQL protocol', () => {
-  test('leaves the trace that it leaves through direct sessions, each time', async () => {
+  test('has the same trace as through direct sessions, every time', async () => {
     const direct = await runInMemory(SETTINGS, async () => setImmediate(), PLAN);
     const first = await throughMysql2();
     const second = await throughMysql2();
@@ -42,12 +42,12 @@ describe('the ledger, through mysql2 and the MySQL protocol', () => {
     const lost = direct.ops.filter(({ error }) => error?.includes('Lost connection') === true);
     expect(lost).not.toHaveLength(0);
     expect(first.seen.packets).toBeGreaterThan(500);
-    // The protocol has no word for the timestamps that a transaction began and read at.
-    const told = direct.ops.map(({ startTs: _, value, ...op }) => {
+    // The protocol does not report a transaction's start and read timestamps.
+    const expected = direct.ops.map(({ startTs: _, value, ...op }) => {
       const hasTs = typeof value === 'object' && value !== null && 'readTs' in value;
       return { ...op, value: hasTs ? { ...value, readTs: undefined } : value };
     });
-    expect(first.ops).toEqual(told);
+    expect(first.ops).toEqual(expected);
     expect(first.result.events).toBe(direct.result.events);
     expect([first.result.hash, second.result.hash]).toEqual([
       direct.result.hash,

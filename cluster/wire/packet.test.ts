@@ -28,7 +28,7 @@ function all(reader: PacketReader): (Received | FramingError)[] {
 }
 
 describe('packets', () => {
-  test('payloads come out as they went in, however the bytes are cut', () => {
+  test('payloads round-trip, however the bytes are fragmented', () => {
     const payload = fc.uint8Array({ maxLength: 600 });
     const cuts = fc.array(fc.nat(200), { maxLength: 40 });
     fc.assert(
@@ -55,22 +55,25 @@ describe('packets', () => {
     ['exactly full: an empty packet follows', FULL_PACKET, 2],
     ['one byte more', FULL_PACKET + 1, 2],
     ['two and a bit', 2 * FULL_PACKET + 5, 3],
-  ])('a payload that is %s takes the right count of packets and survives', (_, length, packets) => {
-    const payload = new Uint8Array(length);
-    for (let at = 0; at < length; at += 65_521) payload[at] = at % 251;
-    payload[length - 1] = 77;
-    const bytes = framed([payload], 3);
-    expect(bytes.length).toBe(length + packets * HEADER_LENGTH);
-    const reader = new PacketReader(LIMIT);
-    reader.feed(bytes);
-    const [received] = all(reader);
-    if (typeof received !== 'object') throw new Error(String(received));
-    expect(received.nextSequence).toBe(3 + packets);
-    expect(received.payload.length).toBe(length);
-    expect(Buffer.compare(received.payload, payload)).toBe(0);
-  });
+  ])(
+    'a payload that is %s takes the right number of packets and round-trips',
+    (_, length, packets) => {
+      const payload = new Uint8Array(length);
+      for (let at = 0; at < length; at += 65_521) payload[at] = at % 251;
+      payload[length - 1] = 77;
+      const bytes = framed([payload], 3);
+      expect(bytes.length).toBe(length + packets * HEADER_LENGTH);
+      const reader = new PacketReader(LIMIT);
+      reader.feed(bytes);
+      const [received] = all(reader);
+      if (typeof received !== 'object') throw new Error(String(received));
+      expect(received.nextSequence).toBe(3 + packets);
+      expect(received.payload.length).toBe(length);
+      expect(Buffer.compare(received.payload, payload)).toBe(0);
+    },
+  );
 
-  test('a payload beyond the limit is refused before it has come', () => {
+  test('a payload over the limit is rejected before it has arrived', () => {
     const reader = new PacketReader(1000);
     reader.feed(new Uint8Array([0xe9, 0x03, 0, 0]));
     expect(reader.next()).toBe('too large');

@@ -23,10 +23,10 @@ export const writeTextRow: WriteRow = (out, row, types) => {
   }
 };
 
-/** First bits of a binary row's NULL bitmap that stand for no column. */
+/** The first two bits of a binary row's NULL bitmap are unused. */
 const NULL_BITMAP_OFFSET = 2;
 
-/** A row of the binary protocol: a bitmap of NULLs, then each value as its type has it. */
+/** A row of the binary protocol: a NULL bitmap, then each value in the encoding of its type. */
 export const writeBinaryRow: WriteRow = (out, row, types) => {
   out.u8(0);
   const nulls = out.skip((types.length + NULL_BITMAP_OFFSET + 7) >> 3);

@@ -2,18 +2,18 @@ import { type ByteReader, MalformedPacket } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 
 /**
- * Dates and times in the binary protocol: a length, then as many fields as differ from zero. Inside
- * the cluster they travel as MySQL's text, so they are read into text and written out of it.
+ * Dates and times in the binary protocol: a length, then the fields up to the last nonzero one.
+ * Inside the cluster they are strings in MySQL's format.
  */
 
 const DATETIME = /^(\d+)-(\d+)-(\d+)(?: (\d+):(\d+):(\d+)(?:\.(\d{1,6}))?)?$/;
 const TIME = /^(-?)(\d+):(\d+):(\d+)(?:\.(\d{1,6}))?$/;
 const HOURS_PER_DAY = 24;
 
-/** Writes a DATE, DATETIME or TIMESTAMP given as text. Throws for a text that is none. */
+/** Writes a DATE, DATETIME or TIMESTAMP given as a string. Throws if it is not a date. */
 export function writeDatetime(out: ByteWriter, text: string): void {
   const fields = DATETIME.exec(text);
-  if (fields === null) throw new Error(`"${text}" is no date`);
+  if (fields === null) throw new Error(`"${text}" is not a date`);
   const [, year, month, day, hour = '0', minute = '0', second = '0', fraction = ''] = fields;
   const micros = microsOf(fraction);
   const timed = micros > 0 || [hour, minute, second].some((part) => Number(part) !== 0);
@@ -26,10 +26,10 @@ export function writeDatetime(out: ByteWriter, text: string): void {
   if (micros > 0) out.u32(micros);
 }
 
-/** Writes a TIME given as text. Throws for a text that is none. */
+/** Writes a TIME given as a string. Throws if it is not a time. */
 export function writeTime(out: ByteWriter, text: string): void {
   const fields = TIME.exec(text);
-  if (fields === null) throw new Error(`"${text}" is no time`);
+  if (fields === null) throw new Error(`"${text}" is not a time`);
   const [, sign, hour, minute, second, fraction = ''] = fields;
   const micros = microsOf(fraction);
   const zero = micros === 0 && [hour, minute, second].every((part) => Number(part) === 0);

@@ -44,7 +44,7 @@ function blocked(host: BareHost): string[] {
 function under(kind: string): (host: BareHost) => string[] {
   return (host) =>
     ways((from, to) =>
-      host.world.network.link(from, to).inForce.some(({ fault }) => fault.kind === kind),
+      host.world.network.link(from, to).activeFaults.some(({ fault }) => fault.kind === kind),
     );
 }
 
@@ -130,7 +130,7 @@ describe('a clock and a disk', () => {
   });
 
   test('are slow, or do not answer at all', () => {
-    const kinds = (host: BareHost) => host.disk(TIKV1)?.inForce.map(({ fault }) => fault.kind);
+    const kinds = (host: BareHost) => host.disk(TIKV1)?.activeFaults.map(({ fault }) => fault.kind);
     const slow = during(fault('slow_disk', 'tikv-1', { factor: 50 }), kinds);
     expect([slow.meanwhile, slow.effect]).toEqual([['slow'], 'slowed 0 syncs']);
     expect(during(fault('stall_disk', 'tikv-1'), kinds).meanwhile).toEqual(['stall']);
@@ -175,7 +175,7 @@ describe('every nemesis', () => {
       for (const from of ids) {
         expect([host.isPaused(from), host.world.clocks.of(from).skewUs]).toEqual([false, 0]);
         expect(host.disk(from)?.inForce ?? []).toEqual([]);
-        for (const to of ids) expect(host.world.network.link(from, to).inForce).toEqual([]);
+        for (const to of ids) expect(host.world.network.link(from, to).activeFaults).toEqual([]);
       }
     },
   );

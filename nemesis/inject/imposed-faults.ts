@@ -10,7 +10,7 @@ type Effect = (hits: number) => string;
 
 /** A fault that is imposed on links, clocks or disks by name, and lifted by name. */
 function imposed<F>(fault: F, label: string, things: Faulty<F>[], effect: Effect) {
-  const force = (thing: Faulty<F>) => thing.inForce.find((one) => one.label === label);
+  const force = (thing: Faulty<F>) => thing.activeFaults.find((one) => one.label === label);
   return {
     inject(): undefined {
       for (const thing of things) thing.impose(label, fault);

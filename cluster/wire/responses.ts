@@ -45,19 +45,19 @@ export function writeError(out: ByteWriter, { code, sqlState, message }: SqlErro
   out.text(`#${sqlState}${message}`);
 }
 
-/** A column of a result, as its definition tells it. */
+/** A column of a result, as its column definition describes it. */
 export interface WireColumn {
   readonly name: string;
   readonly type: WireType;
 }
 
-/** The columns of a result. Types that no plan gave are taken from the values. */
+/** The columns of a result. Types that the plan does not provide are inferred from the values. */
 export function columnsOf(result: Pick<QueryResult, 'columns' | 'types' | 'rows'>): WireColumn[] {
   const { columns, types, rows } = result;
   return columns.map((name, i) => ({ name, type: wireType(types?.[i] ?? guessedType(rows, i)) }));
 }
 
-/** The definition of a parameter: its type is the client's to say. */
+/** The definition of a parameter; the client chooses its type. */
 export const PARAMETER: WireColumn = {
   name: '?',
   type: wireType({ kind: 'string', name: 'VARCHAR', unsigned: false, length: 0, scale: 0 }),
@@ -76,11 +76,11 @@ export function writeColumn(out: ByteWriter, { name, type }: WireColumn): void {
   out.u16(0);
 }
 
-/** This many bytes are made before the peer is asked whether it can take more. */
+/** Bytes to encode before checking whether the peer can accept more. */
 const SLICE_BYTES = 64 * 1024;
 
-/** How results are to be told. */
-interface Telling {
+/** How results are encoded. */
+interface ResultFormat {
   readonly writeRow: WriteRow;
   /** Status flags of the session. */
   readonly status: number;
@@ -91,21 +91,21 @@ interface Telling {
 }
 
 /**
- * Writes results, one after another, and the failure that came after them if any. Yields whenever a
- * slice of bytes is ready: a result of any size needs the memory of a slice.
+ * Writes the results in order, then the failure that followed them, if any. Yields after each slice
+ * of bytes, so a result of any size needs only the memory of one slice.
  */
 export function* resultPackets(
   packets: PacketWriter,
   results: readonly QueryResult[],
   failure: SqlError | undefined,
-  telling: Telling,
+  format: ResultFormat,
 ): Generator<void, void, void> {
   for (const [i, result] of results.entries()) {
     const more = failure !== undefined || i < results.length - 1;
-    const status = telling.status | (more ? STATUS.moreResults : 0);
-    if (result.columns.length > 0) yield* resultSet(packets, result, { ...telling, status });
+    const status = format.status | (more ? STATUS.moreResults : 0);
+    if (result.columns.length > 0) yield* resultSet(packets, result, { ...format, status });
     else {
-      const affectedRows = (telling.found ? result.foundRows : undefined) ?? result.affectedRows;
+      const affectedRows = (format.found ? result.foundRows : undefined) ?? result.affectedRows;
       packets.packet((out) => writeOk(out, { ...result, affectedRows }, status));
     }
   }
@@ -115,7 +115,7 @@ export function* resultPackets(
 function* resultSet(
   packets: PacketWriter,
   result: QueryResult,
-  { writeRow, status, withoutEof }: Telling,
+  { writeRow, status, withoutEof }: ResultFormat,
 ): Generator<void, void, void> {
   const { bytes } = packets;
   const columns = columnsOf(result);
