@@ -1,4 +1,4 @@
-/** The nemeses that this project adds to tipocket's, but for the storm. */
+/** The nemeses that this project adds to tipocket's, except the storm. */
 
 import type { FaultOfRound, NemesisEntry, Occasion } from './nemesis.ts';
 import {
@@ -16,19 +16,18 @@ import {
 import { nodesOfKind, oneOf, someOf } from './targets.ts';
 import { netem, PICKS, regionOperation } from './tipocket.ts';
 
-/** How long a disk hangs before its power goes. */
-const HANG_US = SECOND_US;
+/** How long a disk stalls before the power is cut. */
+const STALL_US = SECOND_US;
 
 export const ADDITIONS = {
   partition_one_way: {
-    summary: 'cut one node off in one direction only for 60 to 179 s: deaf, or mute',
+    summary: 'partition one node in one direction only (inbound or outbound) for 60 to 179 s',
     generate: (occasion) =>
       onOneNode(occasion, 'partition', { direction: oneOf(occasion.random, ['in', 'out']) }),
   },
-  // Jepsen's: quorums that overlap in one node only, and a leader in each half that thinks the
-  // bridge is on its side.
+  // From Jepsen: quorums overlap in a single node, and a leader in each half counts on that node.
   bridge: {
-    summary: 'split the cluster in halves that only one node can see both of, for 60 to 179 s',
+    summary: 'partition the cluster into halves that only one node connects, for 60 to 179 s',
     generate(occasion) {
       const names = occasion.topology.nodes.map(({ name }) => name);
       const [target, ...others] = someOf(occasion.random, names, names.length);
@@ -38,9 +37,9 @@ export const ADDITIONS = {
       return roundOf(occasion, [{ fault: 'bridge', target, parameters: { side } }]);
     },
   },
-  // A clog may be shorter or longer than the 13 s after which keep-alive notices.
+  // A clog may be shorter or longer than the keep-alive timeout of 13 s.
   clog: {
-    summary: 'hold all traffic of one node for up to 20 s, let it go in order, and again',
+    summary: 'repeatedly hold all traffic of one node for up to 20 s, then release it in order',
     generate({ random, topology, startUs }) {
       const target = oneOf(random, topology.nodes).name;
       const untilUs = startUs + oneToThreeMinutesUs(random);
@@ -53,9 +52,9 @@ export const ADDITIONS = {
       return { faults, untilUs };
     },
   },
-  // FoundationDB's: each moment has a different set of nodes that can talk.
+  // From FoundationDB: the set of connected nodes keeps changing.
   swizzle: {
-    summary: 'clog several nodes one after the other, then let them go in another order',
+    summary: 'clog several nodes one after the other, then release them in a different order',
     generate({ random, topology: { nodes }, startUs }) {
       let us = startUs;
       const clogs = someOf(random, nodes, between(random, 1, nodes.length + 1)).map(({ name }) => {
@@ -70,14 +69,14 @@ export const ADDITIONS = {
       return untilTheLast(clogs);
     },
   },
-  // One-way messages only, as on links without a stream.
+  // Affects one-way messages only.
   reorder: {
-    summary: '40 % of the messages between nodes are overtaken by later ones for 60 to 179 s',
+    summary: 'reorder 40 % of the one-way messages between nodes for 60 to 179 s',
     generate: netem('reorder', { percent: 40, correlation: 25 }),
   },
-  // Its news hold no longer when they arrive.
+  // Its messages are out of date by the time they arrive.
   far_node: {
-    summary: 'packets of one node are late by 1 to 1023 ms for 60 to 179 s',
+    summary: 'delay the packets of one node by up to about 1 s, for 60 to 179 s',
     generate(occasion) {
       const { random } = occasion;
       const latencyUs = between(random, 1, 2 ** (1 + random.nextInt(10))) * MS_US;
@@ -85,16 +84,17 @@ export const ADDITIONS = {
       return onOneNode(occasion, 'delay', { latencyUs, jitterUs, correlation: 0 });
     },
   },
-  // Connections break although both ends live: an answer is lost, and its work is done.
+  // Connections break although both ends are alive, so a request is executed but its response is
+  // lost.
   reset: {
-    summary: 'break off 1 to 30 % of the calls and answers of one node for 60 to 179 s',
+    summary: 'reset 1 to 30 % of the requests and responses of one node for 60 to 179 s',
     generate: (occasion) =>
       onOneNode(occasion, 'reset', { percent: between(occasion.random, 1, 31), correlation: 0 }),
   },
-  // As by a long collection of garbage, a debugger or a moved virtual machine: it comes back with
-  // old leases in hand and does not know how long it was away. Keep-alive may miss a short pause.
+  // Like a long GC pause, a debugger or a VM migration: the process resumes with expired leases and
+  // does not know how long it was paused. Keep-alive may miss a short pause.
   pause: {
-    summary: 'stop one process (SIGSTOP) for 1 to 19 s or for 60 to 179 s, then let it go on',
+    summary: 'pause one process (SIGSTOP) for 1 to 19 s or for 60 to 179 s, then resume it',
     generate(occasion) {
       const { random, topology } = occasion;
       const specs = [{ fault: 'pause', target: oneOf(random, topology.nodes).name }];
@@ -103,7 +103,7 @@ export const ADDITIONS = {
     },
   },
 
-  // A sync takes 5 ms to 50 ms instead of a quarter of one.
+  // A sync takes 5 ms to 50 ms instead of 0.25 ms.
   slow_disk: {
     summary: 'one store or PD member syncs 20 to 200 times slower for 60 to 179 s',
     generate(occasion) {
@@ -112,7 +112,7 @@ export const ADDITIONS = {
       return roundOf(occasion, [{ fault: 'slow_disk', target, parameters }]);
     },
   },
-  // As a disk whose controller resets.
+  // Like a disk whose controller resets.
   stall_disk: {
     summary: 'one store or PD member cannot sync at all for 1 to 30 s',
     generate(occasion) {
@@ -120,33 +120,36 @@ export const ADDITIONS = {
       return roundOf(occasion, [spec], secondsUs(occasion.random, 1, 31));
     },
   },
-  // It hangs first so that there is something to lose: nothing held back may be acknowledged.
+  // The disk stalls first, so that there are unsynced writes to lose. None may have been
+  // acknowledged.
   lost_unsynced: {
     summary:
-      'hang the disk of one store or PD member, then cut its power: unsynced writes are lost',
+      'stall the disk of one store or PD member, then cut its power: unsynced writes are lost',
     generate(occasion) {
       const { random, startUs } = occasion;
       const name = nodeWithDisk(occasion);
-      return untilTheLast([hang(name, startUs), cut(name, startUs, oneToThreeMinutesUs(random))]);
+      return untilTheLast([stall(name, startUs), cut(name, startUs, oneToThreeMinutesUs(random))]);
     },
   },
-  // The hardest test of acknowledged writes: every copy keeps only the data that its disk had
-  // synced. A leader on the disk that does not hang may be alone with entries that it believes a
-  // quorum has. The time is that from power to a serving process.
+  // The hardest test of acknowledged writes: every replica keeps only what its disk had synced. A
+  // leader on the healthy disk may be the only one with entries that it believes a quorum has. The
+  // duration runs from the power cut until the process serves again.
   power_cut: {
-    summary: 'hang the disks of all stores but one, then cut the power of all for 20 to 60 s',
+    summary: 'stall the disks of all stores but one, then cut the power of all for 20 to 60 s',
     generate({ random, topology, startUs }) {
       const stores = nodesOfKind(topology, 'tikv');
-      const hung = someOf(random, stores, stores.length - 1).map(({ name }) => hang(name, startUs));
+      const stalls = someOf(random, stores, stores.length - 1).map(({ name }) =>
+        stall(name, startUs),
+      );
       const cuts = stores.map(({ name }) => cut(name, startUs, secondsUs(random, 20, 61)));
-      return withRest(untilTheLast([...hung, ...cuts]));
+      return withRest(untilTheLast([...stalls, ...cuts]));
     },
   },
 
-  // The first region, that of `leader-shuffle`, mostly holds no rows of the clients.
+  // `leader-shuffle` works on the first region, which usually has none of the clients' rows.
   'region-shuffle': {
     summary:
-      '16 operations on any regions within 4 s: move leaders and peers, merge, split; then rest',
+      '16 operations on random regions within 4 s (transfer leader, move peer, merge, split), then rest',
     generate({ random, startUs }) {
       const timeOf = (turn: number): number => startUs + (turn * SECOND_US) / 4;
       const faults = Array.from({ length: 16 }, (_, turn) => {
@@ -163,12 +166,12 @@ function nodeWithDisk({ random, topology }: Occasion): string {
   return oneOf(random, nodesOfKind(topology, 'tikv', 'pd')).name;
 }
 
-/** The disk hangs from shortly before the power goes until after. */
-function hang(target: string, startUs: number): FaultOfRound {
-  return faultBetween({ fault: 'stall_disk', target }, startUs, startUs + 2 * HANG_US);
+/** The disk stalls from shortly before the power cut until after it. */
+function stall(target: string, startUs: number): FaultOfRound {
+  return faultBetween({ fault: 'stall_disk', target }, startUs, startUs + 2 * STALL_US);
 }
 
-/** The power goes while the disk, if it is made to, hangs. */
+/** A power cut in the middle of `stall`. */
 function cut(target: string, startUs: number, lengthUs: number): FaultOfRound {
-  return faultBetween({ fault: 'power_cut', target }, startUs + HANG_US, startUs + lengthUs);
+  return faultBetween({ fault: 'power_cut', target }, startUs + STALL_US, startUs + lengthUs);
 }

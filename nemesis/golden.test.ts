@@ -8,7 +8,7 @@ import { topologyOf } from './targets.ts';
 
 const SECOND_US = 1_000_000;
 
-/** `plan <nemesis,…> seed=… nodes=<tidb>,<tikv>,<pd> seconds=… [overlap]`: a line a fault. */
+/** `plan <nemesis,…> seed=… nodes=<tidb>,<tikv>,<pd> seconds=… [overlap]`: one line per fault. */
 function plan({ args }: Command): string[] {
   const names = args.next('the nemeses').split(',');
   const seed = args.text('seed');
@@ -32,8 +32,8 @@ function plan({ args }: Command): string[] {
 function shown({ atUs, untilUs, fault, target, parameters, nemesis }: PlannedFault): string {
   const from = `${atUs / SECOND_US}s`.padEnd(5);
   const until = `${untilUs / SECOND_US}s`.padEnd(5);
-  const told = Object.entries(parameters).map(([name, value]) => ` ${name}=${value}`);
-  return `${from} to ${until} ${fault} ${target}${told.join('')} (${nemesis})`;
+  const parameterTexts = Object.entries(parameters).map(([name, value]) => ` ${name}=${value}`);
+  return `${from} to ${until} ${fault} ${target}${parameterTexts.join('')} (${nemesis})`;
 }
 
 runGoldenScripts(new URL('./testdata/', import.meta.url), () => ({

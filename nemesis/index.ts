@@ -1,52 +1,51 @@
 import { ADDITIONS } from './additions.ts';
 import type { Nemesis } from './nemesis.ts';
 import { stormOf } from './storm.ts';
-import { OF_TIPOCKET } from './tipocket.ts';
+import { TIPOCKET_NEMESES } from './tipocket.ts';
 
 /**
  * Nemeses: the faults of a run, and the plan that says when each happens.
  *
- * A *nemesis* is a pure function that turns a stream of chances, a topology and a moment into
- * faults (`nemesis.ts`). A *fault* is one thing done to one target and undone later (`fault.ts`,
+ * A *nemesis* is a pure function from a random stream, a topology and a start time to faults
+ * (`nemesis.ts`). A *fault* is injected into one target and healed later (`fault.ts`,
  * `fault-kinds.ts`). A *plan* is the list of all faults of a run (`plan.ts`): plain data, decided
- * before the run starts. It can be printed without running, kept beside the history, edited by
- * hand, made smaller by a shrinker, or given to another cluster.
+ * before the run starts. It can be printed without running, saved with the history, edited by hand,
+ * shrunk, or run against another cluster. `inject/` executes it.
  *
  * ```
  *   random_kill ──┐ one at a time,      ┌──────────────────────────────┐ the runner
  *   (the next) ───┼─ in turn, until ──▶ │ 0s to 97s      kill tikv-1   │ ──▶ injects, heals,
- *   (the next) ───┘ the phase is over   │ 97s to 3m2s    loss tikv-0 … │     and looks at both
+ *   (the next) ───┘ the phase is over   │ 97s to 3m2s    loss tikv-0 … │     and verifies both
  *                                       └──────────────────────────────┘
  * ```
  *
- * Names, targets and durations are tipocket's, so that a failure seen there can be asked for here;
- * additions of this project say so (`origin`). Three things differ. Inject and heal travel together
- * in one fault. Each round of each nemesis draws from its own stream of chances, so that leaving
- * one out does not change the choices of another. Where tipocket misspells a name, hits the wrong
- * node or overlooks a failure (`kill_pd_nonleader_5min`, `strobe_skews`, the schedulers), the fault
- * is done as it was meant.
+ * Names, targets and durations are tipocket's, so that a failure seen there can be reproduced here;
+ * `origin` marks this project's additions. Three things differ. One fault describes both the
+ * injection and the heal. Each round of each nemesis has its own random stream, so that omitting
+ * one nemesis does not change the choices of another. Where tipocket misspells a name, hits the
+ * wrong node or ignores a failure (`kill_pd_nonleader_5min`, `strobe_skews`, the schedulers), the
+ * fault works as intended.
  *
- * A few targets are roles, as only the running cluster knows which node has them: `pd-leader` is
- * looked up when the fault begins, and the fault's record says which node that was.
+ * A few targets are roles, because only the running cluster knows which node has them: `pd-leader`
+ * is resolved when the fault begins, and the fault's record names the node.
  *
- * To add one: write an entry into the table of `additions.ts`.
- * If its fault is of a new kind, add that to `fault-kinds.ts` and tell `nemesis/inject/` how to do
- * it and how to see that it is done.
+ * To add a nemesis, add an entry to `additions.ts`. To add a kind of fault, start with `FaultName`
+ * in `fault-kinds.ts` and follow the compiler's errors.
  */
 
-const ENTRIES = { ...OF_TIPOCKET, ...ADDITIONS };
+const ENTRIES = { ...TIPOCKET_NEMESES, ...ADDITIONS };
 
 type EntryName = keyof typeof ENTRIES;
 
 export function nemesisOf(name: EntryName): Nemesis {
-  return { name, origin: name in OF_TIPOCKET ? 'tipocket' : 'wavetank', ...ENTRIES[name] };
+  return { name, origin: name in TIPOCKET_NEMESES ? 'tipocket' : 'wavetank', ...ENTRIES[name] };
 }
 
 /**
- * Parts of a storm, some of them more often: lost answers and leaders that change are what most
- * rules of a commit are for. Those left out leave too few nodes alive for too long.
+ * The nemeses of a storm. Some are listed several times, because most rules of a commit exist for
+ * lost responses and leader changes. Those omitted leave too few nodes alive for too long.
  */
-const STORMY: readonly EntryName[][] = [
+const STORM_PARTS: readonly EntryName[][] = [
   ['reset', 'reset', 'reset', 'region-shuffle', 'random_kill', 'pause'],
   ['random_kill', 'short_kill_pd_leader', 'short_kill_pd_leader', 'pause'],
   ['partition_one', 'partition_one_way', 'bridge', 'swizzle'],
@@ -57,13 +56,13 @@ const STORMY: readonly EntryName[][] = [
   ['leader-shuffle', 'region-shuffle'],
 ];
 
-/** Conditions that a cluster can live with for long, and that many rules are there for. */
-const CLIMATE: readonly EntryName[] = ['huge_skews', 'duplicate', 'reorder', 'reset'];
+/** Background conditions that a cluster can tolerate for a long time. */
+const STORM_BACKGROUND: readonly EntryName[] = ['huge_skews', 'duplicate', 'reorder', 'reset'];
 
 /** Every nemesis, in the order `list nemeses` shows them: tipocket's, then this project's. */
 export const NEMESES: readonly Nemesis[] = [
   ...(Object.keys(ENTRIES) as EntryName[]).map(nemesisOf),
-  stormOf(STORMY.flat().map(nemesisOf), CLIMATE.map(nemesisOf)),
+  stormOf(STORM_PARTS.flat().map(nemesisOf), STORM_BACKGROUND.map(nemesisOf)),
 ];
 
 /** The nemesis of that name, if there is one. */

@@ -1,25 +1,23 @@
 import type { Moment } from '../cluster/shared/moment.ts';
 
 /**
- * Events that a fault can wait for. They are the moments at which the rules of a cluster are
- * hardest to keep, and last for milliseconds: a fault that begins at a time of its own hardly ever
- * meets one.
+ * Events that a fault can wait for. Around them the cluster's invariants are hardest to maintain,
+ * but only for milliseconds, so a fault at a fixed time rarely hits one.
  */
 export const MOMENTS: Readonly<Record<Moment, string>> = {
-  leader: 'a region gets a leader',
+  leader: 'a region elects a leader',
   split: 'a region is split',
   merge: 'a region is merged into another',
-  members: 'a region changes its members',
+  members: 'a region changes its membership',
   lock: 'a store is about to lock rows for a transaction that will write them',
   prewrite: 'a store is about to prewrite rows of a transaction',
   commit: 'a store is about to commit a transaction',
-  'pd-leader': 'PD gets another leader',
+  'pd-leader': 'PD elects a new leader',
 };
 
-/** Whether a text names one of them. */
 export function isMoment(text: string): text is Moment {
   return Object.hasOwn(MOMENTS, text);
 }
 
-/** Target that stands for the node at which the event happened. */
+/** The target that means the node at which the event happened. */
 export const THERE = 'there';

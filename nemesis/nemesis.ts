@@ -1,13 +1,13 @@
 import type { UncheckedFault } from './fault.ts';
 import type { Topology } from './targets.ts';
 
-/** Where a nemesis gets its chances from: a stream of its own, so no other draw shifts with it. */
+/** A nemesis's own random stream, so that its choices do not affect any others. */
 export interface RandomSource {
   /** A uniform integer in `[0, bound)`. */
   nextInt(bound: number): number;
 }
 
-/** The only input of one generation of faults, so that a plan is known before the run. */
+/** The only input for generating one round of faults, so that the plan is known before the run. */
 export interface Occasion {
   readonly random: RandomSource;
   readonly topology: Topology;
@@ -25,11 +25,11 @@ export interface Round {
   readonly untilUs: number;
 }
 
-/** A fault whose nemesis goes without saying. */
+/** A fault as a nemesis returns it, without the name of the nemesis. */
 export interface FaultOfRound extends Omit<UncheckedFault, 'nemesis' | 'parameters'> {
   /**
-   * Absent for a kill. TypeScript gives each fault of a list the parameters of all others, as
-   * undefined.
+   * Absent for a kill. Values may be undefined, because TypeScript infers that for the parameters
+   * of the other faults in an array literal.
    */
   readonly parameters?: Readonly<Record<string, number | string | undefined>> | undefined;
 }
@@ -38,16 +38,16 @@ export interface FaultOfRound extends Omit<UncheckedFault, 'nemesis' | 'paramete
 export type Origin = 'tipocket' | 'wavetank';
 
 /**
- * Something that goes wrong in the world. A nemesis is a pure function: it does nothing itself, it
- * only says which fault begins and ends when, on which target. tipocket calls it a generator.
+ * A generator of faults. A nemesis is a pure function: it injects nothing itself, and only decides
+ * which fault hits which target, and when. tipocket calls it a generator.
  */
 export interface Nemesis {
-  /** Name on the command line, spelt as tipocket spells it. */
+  /** Name on the command line, spelled as in tipocket. */
   readonly name: string;
   readonly origin: Origin;
   /** One line for `wavetank list nemeses`. */
   readonly summary: string;
-  /** Members of PD without which it could do nothing; 1 if absent. */
+  /** Minimum number of PD members that it needs; 1 if absent. */
   readonly leastPd?: number;
   generate(occasion: Occasion): Round;
 }
@@ -58,10 +58,10 @@ export type NemesisEntry = Omit<Nemesis, 'name' | 'origin'>;
 /** A nemesis as its author writes it. */
 export type NemesisDefinition = Omit<Nemesis, 'origin'>;
 
-/** Why a value is no nemesis; empty if it is one. */
+/** Why a value is not a nemesis; empty if it is one. */
 export function problemOfNemesis(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return 'it is no object';
+  if (typeof value !== 'object' || value === null) return 'it is not an object';
   const { name, generate }: Partial<Record<keyof Nemesis, unknown>> = value;
-  if (typeof name !== 'string' || name === '') return '"name" must be a text';
+  if (typeof name !== 'string' || name === '') return '"name" must be a non-empty string';
   return typeof generate === 'function' ? '' : '"generate" must be a function';
 }

@@ -3,9 +3,7 @@ import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-
 import { isMoment, MOMENTS, THERE } from './moments.ts';
 import type { Topology } from './targets.ts';
 
-/**
- * Something that makes a plan impossible to carry out; `index` is the fault's place in the plan.
- */
+/** Why a plan cannot be executed; `index` is the position of the fault in the plan. */
 export interface PlanProblem {
   readonly index: number;
   readonly field: 'after' | 'at' | 'until' | 'fault' | 'target' | 'parameters';
@@ -15,10 +13,10 @@ export interface PlanProblem {
 type Report = (field: PlanProblem['field'], message: string) => void;
 
 /**
- * Problems of a plan for a cluster and a safety phase of `lengthUs`: unknown kinds of fault,
- * targets and parameters, faults that end before they begin or begin too late, and a nemesis that
- * does the same thing twice at once to one target. Different nemeses may: it is over when both are.
- * PD runs several schedulers side by side.
+ * Validates a plan for a cluster and a safety phase of `lengthUs`. It reports unknown kinds,
+ * targets and parameters, faults that end before they begin or begin too late, and overlapping
+ * identical faults of one nemesis. Faults of different nemeses may overlap, and so may different
+ * schedulers.
  */
 export function planProblems(
   plan: { readonly faults: readonly UncheckedFault[] },
@@ -32,16 +30,16 @@ export function planProblems(
     const { fault, target, atUs, untilUs } = planned;
     if (isFaultName(fault)) checkKind(planned, FAULT_KINDS[fault], topology, report);
     else report('fault', unknownFault(fault));
-    if (untilUs <= atUs) report('until', 'expected a moment after "at"');
+    if (untilUs <= atUs) report('until', 'expected a time later than "at"');
     if (atUs >= lengthUs) report('at', 'the fault begins after the run time is over');
-    if (repeated.has(planned)) report('at', `${target} is still under an earlier ${fault}`);
+    if (repeated.has(planned)) report('at', `an earlier ${fault} of ${target} is still active`);
   }
   return problems;
 }
 
 /**
- * Faults that begin while the same one, of the same nemesis, still lasts. When those begin that
- * wait for an event, nobody knows.
+ * Faults that begin while an identical fault of the same nemesis is active. Faults that wait for an
+ * event are ignored, because their times are not known.
  */
 export function repeatedTooEarly(faults: readonly UncheckedFault[]): ReadonlySet<UncheckedFault> {
   const endsUs = new Map<string, number>();
@@ -60,20 +58,20 @@ export function repeatedTooEarly(faults: readonly UncheckedFault[]): ReadonlySet
 function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology, report: Report) {
   const { fault, target, after, parameters } = planned;
   const names = kind.target.names(topology);
-  const aims = kind.target.asOne === true ? target.split(',') : [target];
-  const unknown = aims.find((name) => !names.includes(name));
+  const targets = kind.target.asOne === true ? target.split(',') : [target];
+  const unknown = targets.find((name) => !names.includes(name));
   if (unknown !== undefined && !(target === THERE && names.includes('pd-leader'))) {
     report('target', `no node "${unknown}", expected one of ${names.join(', ')}`);
   }
 
   if (after === undefined) {
-    const message = `the target "${THERE}" is the node of an event: add after, such as { event: split }`;
+    const message = `the target "${THERE}" means the node of an event: add after, such as { event: split }`;
     if (target === THERE) report('target', message);
   } else if (!isMoment(after.event)) {
     const known = Object.keys(MOMENTS).join(', ');
     report('after', `unknown event "${after.event}", expected one of ${known}`);
   } else if (!Number.isSafeInteger(after.nth) || after.nth < 1) {
-    report('after', `nth: expected a whole number from 1 on, got ${after.nth}`);
+    report('after', `nth: expected a whole number of at least 1, got ${after.nth}`);
   }
 
   const wrong = (message: string): void => report('parameters', message);

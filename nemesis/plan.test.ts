@@ -21,7 +21,7 @@ function request(
   return { nemeses, mode, topology, lengthUs: seconds * SECOND_US, stream };
 }
 
-/** A nemesis that does the same thing each time and draws nothing. */
+/** A nemesis that returns the same fault every time, and uses no random numbers. */
 function fixed(name: string, seconds: number): Nemesis {
   return {
     name,
@@ -45,7 +45,7 @@ describe('a plan', () => {
     expect(shown).toEqual(['a@10', 'b@40', 'a@60', 'b@90']);
   });
 
-  test('leaves the clients time to commit something that the first fault can destroy', () => {
+  test('gives the clients time to commit something before the first fault', () => {
     for (const mode of ['round-robin', 'overlap'] as const) {
       const begin = (seconds: number) =>
         makePlan(request('1', seconds, [fixed('a', 30)], mode)).faults[0]?.atUs;
@@ -57,11 +57,11 @@ describe('a plan', () => {
     expect(makePlan(request('1', 100, [])).faults).toEqual([]);
   });
 
-  test('refuses a nemesis that takes no time, for it would never end', () => {
+  test('rejects a nemesis whose round takes no time, which would loop forever', () => {
     expect(() => makePlan(request('1', 100, [fixed('still', 0)]))).toThrow(/takes no time/);
   });
 
-  test('has a server that is alone back within seconds: without it nothing is learnt', () => {
+  test('restarts a single server within seconds, because nothing is tested while it is down', () => {
     const alone = { nodes: [{ name: 'mariadb-0', kind: 'server' }] } as const;
     const { faults } = makePlan({
       ...request('1', 600, [nemesisOf('random_kill')]),
@@ -73,7 +73,7 @@ describe('a plan', () => {
     }
   });
 
-  test('of random kills is whole seconds, one node at a time, and repeatable', () => {
+  test('of random kills uses whole seconds, hits one node at a time, and is repeatable', () => {
     const seeds = fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }).map(String);
     const lengths = fc.integer({ min: 1, max: 40_000 });
     fc.assert(
@@ -98,7 +98,7 @@ describe('a plan', () => {
     );
   });
 
-  test('keeps the draws of one nemesis when another joins it', () => {
+  test('keeps the choices of one nemesis when another is added', () => {
     const alone = makePlan(request('5', 3600, [nemesisOf('random_kill')]));
     const joined = makePlan(request('5', 3600, [nemesisOf('random_kill'), fixed('other', 10)]));
     const targets = joined.faults.filter((f) => f.nemesis === 'random_kill').map((f) => f.target);
@@ -117,13 +117,13 @@ describe('for any choice of nemeses', () => {
   const chosen = fc.shuffledSubarray([...NEMESES]);
   const modes = fc.constantFrom<NemesisMode>('round-robin', 'overlap');
 
-  test('a plan can be carried out, is in order, and is the same again', () => {
+  test('a plan is valid, sorted and repeatable', () => {
     fc.assert(
       fc.property(SEEDS, SIZES, chosen, modes, (seed, size, nemeses, mode) => {
-        const asked = { ...request(seed, 3000, nemeses, mode), topology: topologyOf(size) };
-        const plan = makePlan(asked);
-        expect(planProblems(plan, asked.topology, asked.lengthUs)).toEqual([]);
-        expect(makePlan(asked)).toEqual(plan);
+        const planRequest = { ...request(seed, 3000, nemeses, mode), topology: topologyOf(size) };
+        const plan = makePlan(planRequest);
+        expect(planProblems(plan, planRequest.topology, planRequest.lengthUs)).toEqual([]);
+        expect(makePlan(planRequest)).toEqual(plan);
         const times = plan.faults.map(({ atUs }) => atUs);
         expect(times).toEqual([...times].sort((a, b) => a - b));
       }),
@@ -131,12 +131,12 @@ describe('for any choice of nemeses', () => {
     );
   });
 
-  test('to leave one out changes the times of the others, but not their faults', () => {
+  test('omitting one changes the times of the others, but not their faults', () => {
     fc.assert(
       fc.property(SEEDS, chosen, fc.nat(), (seed, nemeses, which) => {
         const without = nemeses.filter((_, i) => i !== which % nemeses.length);
-        const doings = (all: readonly Nemesis[]) => firstRounds(request(seed, 8000, all));
-        const [some, rest] = [doings(nemeses), doings(without)];
+        const faultsByNemesis = (all: readonly Nemesis[]) => firstRounds(request(seed, 8000, all));
+        const [some, rest] = [faultsByNemesis(nemeses), faultsByNemesis(without)];
         for (const { name } of without) expect(rest.get(name)).toEqual(some.get(name));
       }),
       { seed: 32624, numRuns: 30 },
@@ -145,27 +145,27 @@ describe('for any choice of nemeses', () => {
 });
 
 /** The faults of each nemesis in its first round, without their times. */
-function firstRounds(asked: PlanRequest): Map<string, unknown[]> {
-  const doings = new Map<string, unknown[]>();
-  const { faults } = makePlan(asked);
-  for (const nemesis of asked.nemeses) {
-    // Those that wait for an event have no place among the others.
+function firstRounds(planRequest: PlanRequest): Map<string, unknown[]> {
+  const faultsByNemesis = new Map<string, unknown[]>();
+  const { faults } = makePlan(planRequest);
+  for (const nemesis of planRequest.nemeses) {
+    // Faults that wait for an event have no fixed position among the others.
     const isTimed = ({ after }: Pick<PlannedFault, 'after'>): boolean => after === undefined;
     const alone = faults.filter((fault) => fault.nemesis === nemesis.name).filter(isTimed);
     const count = nemesis
-      .generate({ random: asked.stream(`nemesis/${nemesis.name}/0`), topology, startUs: 0 })
+      .generate({ random: planRequest.stream(`nemesis/${nemesis.name}/0`), topology, startUs: 0 })
       .faults.filter(isTimed).length;
     const first = alone.slice(0, count).map(({ atUs, untilUs, ...rest }) => ({
       ...rest,
       lengthUs: untilUs - atUs,
     }));
-    doings.set(nemesis.name, first);
+    faultsByNemesis.set(nemesis.name, first);
   }
-  return doings;
+  return faultsByNemesis;
 }
 
 describe('nemeses that overlap', () => {
-  test('each go on by themselves, with a rest of less than a minute after each round', () => {
+  test('run independently, each with a rest of less than a minute after each round', () => {
     const nemeses = [fixed('a', 30), fixed('b', 20)];
     const { faults } = makePlan(request('1', 600, nemeses, 'overlap'));
     for (const { name } of nemeses) {
@@ -183,7 +183,7 @@ describe('nemeses that overlap', () => {
 });
 
 describe('a plan made by hand', () => {
-  test('is told which parameters a fault needs, and which it does not know', () => {
+  test('is rejected for missing, invalid and unknown parameters', () => {
     const fault = (
       kind: PlannedFault['fault'],
       parameters: PlannedFault['parameters'],
@@ -212,7 +212,7 @@ describe('a plan made by hand', () => {
     expect(wrong(fault('kill', {}, 'pd-leader'))).toEqual([]);
   });
 
-  test('may have two nemeses do the same thing at once, but not one twice', () => {
+  test('may overlap identical faults of two nemeses, but not of one', () => {
     const [one, other] = [kill(0, 10, 'tikv-0'), kill(5, 15, 'tikv-0')];
     expect(planProblems({ faults: [one, { ...other, nemesis: 'b' }] }, topology, 100)).toEqual([]);
     expect(planProblems({ faults: [one, other] }, topology, 100)).toHaveLength(1);
@@ -235,7 +235,7 @@ describe('a plan made by hand', () => {
     expect(planProblems({ faults: [leaders, { ...leaders }] }, topology, 100)).toHaveLength(1);
   });
 
-  test('reports faults that cannot be carried out', () => {
+  test('reports faults that cannot be executed', () => {
     const faults = [
       kill(0, 10, 'tikv-0'),
       kill(5, 20, 'tikv-0'),
@@ -252,6 +252,6 @@ describe('a plan made by hand', () => {
       [4, 'until'],
       [5, 'at'],
     ]);
-    expect(problems[0]?.message).toBe('tikv-0 is still under an earlier kill');
+    expect(problems[0]?.message).toBe('an earlier kill of tikv-0 is still active');
   });
 });

@@ -13,8 +13,8 @@ export interface Plan {
 }
 
 /**
- * How several nemeses share the time. `round-robin`: one at a time, in turn, as tipocket has it.
- * `overlap`: each on its own, without regard to the others, with a rest between its rounds.
+ * How several nemeses share the time. `round-robin`: one at a time, in turn, as in tipocket.
+ * `overlap`: all independently, each with a rest between its rounds.
  */
 export const NEMESIS_MODES = ['round-robin', 'overlap'] as const;
 
@@ -27,29 +27,29 @@ export const MAX_FAULTS = 100_000;
 export class PlanTooLarge extends Error {}
 
 export interface PlanRequest {
-  /** In the order of the command line. Empty: nothing goes wrong. */
+  /** In the order of the command line. Empty: no faults. */
   readonly nemeses: readonly Nemesis[];
   readonly mode: NemesisMode;
   readonly topology: Topology;
   /** Length of the safety phase in µs; no fault outlives it. */
   readonly lengthUs: number;
-  /** A stream of chances for each label; the same label gives the same stream. */
+  /** Returns the random stream of a label; the same label gives the same stream. */
   readonly stream: (label: string) => RandomSource;
 }
 
 /** In `overlap` a nemesis rests for less than this many seconds after each round. */
 const REST_SECONDS = 60;
 
-/** Peace at the start: a fault that comes before any commit has nothing to destroy. */
-const PEACE_US_MAX = 10 * SECOND_US;
+/** Limit on the delay before the first fault. A fault before any commit has nothing to destroy. */
+const MAX_INITIAL_DELAY_US = 10 * SECOND_US;
 
 /**
- * Decides the whole plan. Each round of each nemesis draws from a stream of its own, so that
- * leaving a nemesis out changes the times of the others, but not their faults.
+ * Generates the whole plan. Each round of each nemesis has its own random stream, so that omitting
+ * a nemesis changes the times of the others, but not their faults.
  */
 export function makePlan(request: PlanRequest): Plan {
   const { mode, nemeses, lengthUs } = request;
-  // On its own, one that is named twice acts once.
+  // In `overlap`, a nemesis that is listed twice runs once.
   const teams = mode === 'overlap' ? [...new Set(nemeses)].map((each) => [each]) : [nemeses];
   let faults: PlannedFault[] = [];
   for (const team of teams)
@@ -64,14 +64,14 @@ export function makePlan(request: PlanRequest): Plan {
 }
 
 /**
- * The nemeses take turns, one at a time, in the order given, for ever; the next begins when the
- * round of the one before is over (tipocket's `dispatchNemesis`).
+ * The nemeses take turns in the given order; each starts when the previous round is over
+ * (tipocket's `dispatchNemesis`).
  */
 function inTurn(nemeses: readonly Nemesis[], request: PlanRequest, room: number): PlannedFault[] {
   const { mode, topology, stream, lengthUs } = request;
   const faults: PlannedFault[] = [];
   const rounds = new Map<string, number>();
-  let startUs = Math.min(PEACE_US_MAX, Math.ceil(lengthUs / 10));
+  let startUs = Math.min(MAX_INITIAL_DELAY_US, Math.ceil(lengthUs / 10));
   for (let turn = 0; nemeses.length > 0 && startUs < lengthUs; turn++) {
     const nemesis = nemeses[turn % nemeses.length] as Nemesis;
     const { name } = nemesis;

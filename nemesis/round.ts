@@ -9,7 +9,7 @@ export function secondsUs(random: RandomSource, from: number, to: number): numbe
   return between(random, from, to) * SECOND_US;
 }
 
-/** How long most faults last, as tipocket draws it. */
+/** The duration of most faults in tipocket. */
 export function oneToThreeMinutesUs(random: RandomSource): number {
   return secondsUs(random, 60, 180);
 }
@@ -22,7 +22,7 @@ export function between(random: RandomSource, from: number, to: number): number 
 /** One fault on one target, without its times. */
 export type FaultSpec = Pick<FaultOfRound, 'fault' | 'target' | 'parameters'>;
 
-/** A round in which several things go wrong at once, for so long. */
+/** A round of simultaneous faults with the same duration. */
 export function roundOf(
   { startUs, random }: Occasion,
   specs: readonly FaultSpec[],
@@ -50,12 +50,12 @@ export function untilTheLast(faults: readonly FaultOfRound[]): Round {
   return { faults, untilUs };
 }
 
-/** Elections, back-offs and a whole statement fit into it. */
+/** Long enough for elections, backoffs and a whole statement. */
 const REST_US = 60 * SECOND_US;
 
 /**
- * A round that may leave no majority alive, and then a rest: back to back such rounds would keep
- * the clients from ever meeting a cluster that works, and a run of them would show nothing.
+ * Adds a rest after a round that may leave no majority alive. Without it, consecutive rounds would
+ * never let the clients reach a working cluster, and the run would test nothing.
  */
 export function withRest(round: Round): Round {
   return { ...round, untilUs: round.untilUs + REST_US };

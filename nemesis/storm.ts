@@ -6,8 +6,8 @@ import { repeatedTooEarly } from './plan-problems.ts';
 import { SECOND_US, withRest } from './round.ts';
 import { nodesOfKind, someOf, type Topology } from './targets.ts';
 
-/** Up to the how-manieth event of a kind a fault may wait. */
-const PATIENCE: Readonly<Record<keyof typeof MOMENTS, number>> = {
+/** The largest `nth` for each event that a fault may wait for. */
+const MAX_NTH: Readonly<Record<keyof typeof MOMENTS, number>> = {
   leader: 8,
   split: 4,
   merge: 4,
@@ -17,40 +17,40 @@ const PATIENCE: Readonly<Record<keyof typeof MOMENTS, number>> = {
   prewrite: 512,
   commit: 512,
 };
-/** Steps of a transaction take less than a millisecond, and come by the hundred. */
+/** The steps of a transaction take less than a millisecond, and occur by the hundred. */
 const STEPS = ['lock', 'prewrite', 'commit'] as const;
-const EVENTS = [...(Object.keys(PATIENCE) as (keyof typeof PATIENCE)[]), ...STEPS, ...STEPS];
+const EVENTS = [...(Object.keys(MAX_NTH) as (keyof typeof MAX_NTH)[]), ...STEPS, ...STEPS];
 /** How many times a brief fault is injected at the same transaction step. */
 const REPEATS = 8;
 
 /**
- * Rounds of a few other nemeses, each pressed into moments. Most defects take two things at once: a
- * leader that changes between two steps of a commit, a node that dies while its disk hangs. Faults
- * of minutes meet that once an hour, many short ones within a minute.
+ * Rounds of a few other nemeses, each compressed into a short time. Most defects need a
+ * coincidence: a leader change between two steps of a commit, or a crash during a disk stall.
+ * Faults that last minutes produce one about once an hour; many short faults, within a minute.
  *
- * @param climate each of these lasts through one storm of three, as clocks that disagree do, or a
- *   link that loses answers
+ * @param background each of these is active throughout one storm in three, such as clock skew or a
+ *   link that loses responses
  */
-export function stormOf(arsenal: readonly Nemesis[], climate: readonly Nemesis[]): Nemesis {
+export function stormOf(candidates: readonly Nemesis[], background: readonly Nemesis[]): Nemesis {
   return {
     name: 'storm',
     origin: 'wavetank',
     summary:
-      'up to 32 rounds of up to 4 other nemeses within 4 to 128 s, each round pressed into 10 ms to ' +
-      '32 s; some wait for an event, such as a commit, and strike there; then rest 60 s',
+      'up to 32 rounds of up to 4 other nemeses within 4 to 128 s, each compressed to between 10 ms and ' +
+      '32 s; some wait for an event, such as a commit, and hit its node; then rest 60 s',
     generate({ random, topology, startUs, endUs = Number.POSITIVE_INFINITY }) {
       const members = nodesOfKind(topology, 'pd').length;
-      const fit = arsenal.filter(({ leastPd = 1 }) => leastPd <= members);
+      const fit = candidates.filter(({ leastPd = 1 }) => leastPd <= members);
       const chosen = someOf(random, fit, 1 + random.nextInt(4));
-      // Faults that came after the end of a short run would be none.
-      const spanUs = Math.min(anySize(random, 4 * SECOND_US, 128 * SECOND_US), endUs - startUs);
-      // None of them wait for an event, half, or all.
+      // A short run must not end before the faults begin.
+      const spanUs = Math.min(logUniform(random, 4 * SECOND_US, 128 * SECOND_US), endUs - startUs);
+      // None, half or all of the rounds wait for an event.
       const waiting = random.nextInt(3);
-      const faults = climate
+      const faults = background
         .filter(() => random.nextInt(3) === 0)
-        .flatMap((lasting) => lasting.generate({ random, topology, startUs: 0 }).faults)
+        .flatMap((each) => each.generate({ random, topology, startUs: 0 }).faults)
         .map((fault) => ({ ...fault, untilUs: 1 }))
-        .map((whole) => pressed(whole, [whole], startUs, spanUs));
+        .map((whole) => compressed(whole, [whole], startUs, spanUs));
       for (let left = 4 * 2 ** random.nextInt(4); left > 0; left--) {
         const nemesis = chosen[random.nextInt(chosen.length)] as Nemesis;
         const round = nemesis.generate({ random, topology, startUs: 0 }).faults;
@@ -59,15 +59,15 @@ export function stormOf(arsenal: readonly Nemesis[], climate: readonly Nemesis[]
         const fromUs =
           after === undefined
             ? startUs + random.nextInt(spanUs)
-            : anySize(random, 50, isStep ? SECOND_US / 100 : SECOND_US);
+            : logUniform(random, 50, isStep ? SECOND_US / 100 : SECOND_US);
         const last = faults.findLast(({ target }) => target !== THERE)?.target;
         const aim = random.nextInt(4) === 0 ? undefined : after === undefined ? last : THERE;
-        const lengthUs = Math.min(anySize(random, 10_000, 32 * SECOND_US), spanUs);
+        const lengthUs = Math.min(logUniform(random, 10_000, 32 * SECOND_US), spanUs);
         for (const aimed of aimedAt(aim, round, topology)) {
-          const fault = pressed(aimed, round, fromUs, lengthUs);
+          const fault = compressed(aimed, round, fromUs, lengthUs);
           const isBrief = isStep && lengthUs < BRIEF_US && !takesNodeDown(fault);
           if (after === undefined) faults.push(fault);
-          else faults.push(...strikesAt(after, fault, isBrief ? REPEATS : 1));
+          else faults.push(...repeatedAt(after, fault, isBrief ? REPEATS : 1));
         }
       }
       const early = repeatedTooEarly(faults);
@@ -83,19 +83,22 @@ function takesNodeDown({ fault }: UncheckedFault): boolean {
   return isFaultName(fault) && FAULT_KINDS[fault].impact === 'down';
 }
 
-/** The fault at every n-th event, so many times. */
-function strikesAt(after: AwaitedEvent, fault: UncheckedFault, times: number): UncheckedFault[] {
+/** Repeats a fault at every n-th event. */
+function repeatedAt(after: AwaitedEvent, fault: UncheckedFault, times: number): UncheckedFault[] {
   return Array.from({ length: times }, (_, i) => ({
     ...fault,
     after: { ...after, nth: (i + 1) * after.nth },
   }));
 }
 
-/** For less than this a link is bad for every packet: a chance would mostly miss the moment. */
+/** A link fault shorter than this hits every packet, or it would usually have no effect. */
 const BRIEF_US = SECOND_US / 4;
 
-/** A fault of a round that began at 0, if the round lasts from then on for so long. */
-function pressed(
+/**
+ * Scales a fault of a round that began at 0, so that the round starts at `fromUs` and lasts
+ * `lengthUs`.
+ */
+function compressed(
   { parameters = {}, ...fault }: FaultOfRound,
   round: readonly FaultOfRound[],
   fromUs: number,
@@ -116,7 +119,7 @@ function pressed(
   };
 }
 
-/** The same faults on another node, if they all hit one, and it could have them. */
+/** Retargets the faults of a round, if they all hit one node and the new node is a valid target. */
 function aimedAt(
   aim: string | undefined,
   round: readonly FaultOfRound[],
@@ -126,7 +129,7 @@ function aimedAt(
   const fits = ({ fault, target }: FaultOfRound): boolean => {
     if (!isFaultName(fault) || fault === 'bridge' || target !== first?.target) return false;
     const kind: FaultKind = FAULT_KINDS[fault];
-    // Events happen at stores and members of PD, which have all that PD's leader has.
+    // Events happen at stores and PD members, which accept the same faults as `pd-leader`.
     return kind.target.names(topology).includes(aim === THERE ? 'pd-leader' : (aim ?? ''));
   };
   return aim !== undefined && round.every(fits)
@@ -136,11 +139,11 @@ function aimedAt(
 
 function eventOf(random: RandomSource): AwaitedEvent {
   const event = EVENTS[random.nextInt(EVENTS.length)] as (typeof EVENTS)[number];
-  return { event, nth: anySize(random, 1, PATIENCE[event]) };
+  return { event, nth: logUniform(random, 1, MAX_NTH[event]) };
 }
 
-/** A whole number between the two: each doubling is as likely as the next. */
-function anySize(random: RandomSource, from: number, to: number): number {
+/** An integer between the two bounds, distributed roughly log-uniformly. */
+function logUniform(random: RandomSource, from: number, to: number): number {
   let doublings = 0;
   while (from * 2 ** (doublings + 1) <= to) doublings++;
   const least = from * 2 ** random.nextInt(doublings + 1);

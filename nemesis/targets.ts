@@ -1,7 +1,7 @@
 import type { NodeKind } from '../cluster/shared/node-kind.ts';
 import type { RandomSource } from './nemesis.ts';
 
-/** A kind of node: of a TiDB cluster, or a database that is one server. */
+/** A component of a TiDB cluster, or a standalone database server. */
 export type TargetKind = NodeKind | 'server';
 
 /** A node that a fault may be aimed at. */
@@ -17,8 +17,8 @@ export interface Topology {
 }
 
 /**
- * Targets whose node is known only when the fault begins: the member of PD that leads then, and one
- * of those that do not (which one, the fault's parameter `pick` says).
+ * Targets that are resolved only when the fault begins: PD's current leader, and one of its
+ * followers, selected by the fault's parameter `pick`.
  */
 export const ROLES = ['pd-leader', 'pd-follower'] as const;
 
@@ -37,7 +37,7 @@ export function topologyOf(size: Readonly<Record<NodeKind, number>>): Topology {
   return { nodes };
 }
 
-/** A cluster that nobody has described: it may have any number of nodes. */
+/** For validating a plan when the size of the cluster is unknown. */
 export const ANY_SIZE: Topology = topologyOf({ tidb: 64, tikv: 64, pd: 64 });
 
 /** The nodes of these kinds, in the order of the topology. */
@@ -48,7 +48,7 @@ export function nodesOfKind(
   return topology.nodes.filter(({ kind }) => kinds.includes(kind));
 }
 
-/** One of some nodes, or of other things, each as likely as the next. */
+/** One item, chosen uniformly at random. */
 export function oneOf<T>(random: RandomSource, nodes: readonly T[]): T {
   const [node] = someOf(random, nodes, 1);
   if (node === undefined) throw new Error('a topology without nodes has no target');

@@ -1,8 +1,8 @@
 /**
- * tipocket's nemeses, with its names and figures. Of its kills, a *pod failure* replaces the
- * container by one that does nothing: the process ends as by SIGKILL and stays away for the whole
- * time. A *container kill* lets the kubelet start the process again at once; a *pod kill* has the
- * pod made anew.
+ * tipocket's nemeses, with its names and figures. It has three kinds of kill. A *pod failure*
+ * replaces the container with an idle one, so the process is killed and stays down for the whole
+ * fault. After a *container kill* the kubelet restarts the process at once. After a *pod kill* the
+ * pod is recreated.
  */
 
 import { REGION_OPERATIONS } from './fault-kinds.ts';
@@ -24,14 +24,16 @@ import { nodesOfKind, oneOf, someOf, type Target } from './targets.ts';
 
 /** Longer than an election, shorter than it takes for a store to count as down. */
 const FIVE_MINUTES_US = 300 * SECOND_US;
-/** A kubelet starts a container that ended again without delay, but the server takes a moment. */
+/** The kubelet restarts a container at once, but the server needs time to start. */
 const CONTAINER_SECONDS = [1, 5] as const;
 /** A pod has to be scheduled and its volume mounted too. */
 const POD_SECONDS = [5, 20] as const;
-/** Bound of `pick`, which chooses when the fault begins: any count of up to 6 divides it. */
+/**
+ * Upper bound of `pick`. Every number of candidates up to 6 divides it, so the choice is uniform.
+ */
 export const PICKS = 60;
 
-export const OF_TIPOCKET = {
+export const TIPOCKET_NEMESES = {
   random_kill: {
     summary: 'kill one node of any component for 60 to 179 s, then restart it',
     generate: (occasion) => podFailure(occasion, [oneOf(occasion.random, occasion.topology.nodes)]),
@@ -52,17 +54,17 @@ export const OF_TIPOCKET = {
     summary: 'kill one TiKV store for 5 min',
     generate: (occasion) => killStores(occasion, 1),
   },
-  // Of three replicas most regions lose their quorum.
+  // With three replicas, most regions lose their quorum.
   kill_tikv_2node_5min: {
     summary: 'kill two TiKV stores at once for 5 min, then rest 60 s',
     generate: (occasion) => withRest(killStores(occasion, 2)),
   },
-  // tipocket asks for the leader when it generates, and ends the run if that does not answer.
+  // tipocket looks up the leader when it generates the fault, and aborts the run if that fails.
   kill_pd_leader_5min: {
     summary: 'kill the PD member that leads when the fault begins, for 5 min',
     generate: (occasion) => roundOf(occasion, [kill({ name: 'pd-leader' })], FIVE_MINUTES_US),
   },
-  // In tipocket a misspelling turns this one into `random_kill`; here it does as its name says.
+  // In tipocket a misspelling turns this one into `random_kill`; here it does what its name says.
   kill_pd_nonleader_5min: {
     summary: 'kill a PD member that does not lead when the fault begins, for 5 min',
     leastPd: 2,
@@ -72,45 +74,45 @@ export const OF_TIPOCKET = {
     },
   },
   short_kill_tikv_1node: {
-    summary: 'kill one TiKV store that is back within 5 s, then wait 60 to 179 s',
+    summary: 'kill one TiKV store, restart it within 5 s, then wait 60 to 179 s',
     generate(occasion) {
       const store = oneOf(occasion.random, nodesOfKind(occasion.topology, 'tikv'));
-      return comesBack(occasion, [store], CONTAINER_SECONDS);
+      return briefKills(occasion, [store], CONTAINER_SECONDS);
     },
   },
   short_kill_pd_leader: {
-    summary: 'kill the PD leader, which is back within 5 s, then wait 60 to 179 s',
-    generate: (occasion) => comesBack(occasion, [{ name: 'pd-leader' }], CONTAINER_SECONDS),
+    summary: 'kill the PD leader, restart it within 5 s, then wait 60 to 179 s',
+    generate: (occasion) => briefKills(occasion, [{ name: 'pd-leader' }], CONTAINER_SECONDS),
   },
   pod_kill: {
-    summary: 'kill all nodes at once; each is back within 20 s; then wait 60 to 179 s',
-    generate: (occasion) => comesBack(occasion, occasion.topology.nodes, POD_SECONDS),
+    summary: 'kill all nodes at once, restart each within 20 s, then wait 60 to 179 s',
+    generate: (occasion) => briefKills(occasion, occasion.topology.nodes, POD_SECONDS),
   },
 
-  // The machine of the case's sessions is in no partition: it can talk to a node that is cut off.
+  // The client machine is never partitioned, so it can still reach an isolated node.
   partition_one: {
-    summary: 'cut one node off from all others, both ways, for 60 to 179 s',
+    summary: 'partition one node from all others, in both directions, for 60 to 179 s',
     generate: (occasion) => onOneNode(occasion, 'partition', { direction: 'both' }),
   },
-  // TCP sends them again, so it shows as delay.
+  // TCP retransmits them, so the loss shows as delay.
   loss: {
     summary: 'every node loses 25 % of its packets for 60 to 179 s',
     generate: netem('loss', { percent: 25, correlation: 25 }),
   },
   delay: {
-    summary: 'packets of every node are late by 90 ms, give or take 90 ms, for 60 to 179 s',
+    summary: 'delay the packets of every node by 90 ms ± 90 ms for 60 to 179 s',
     generate: netem('delay', { latencyUs: 90_000, jitterUs: 90_000, correlation: 25 }),
   },
-  // One-way messages only; of a call, TCP drops the copy.
+  // Affects one-way messages only; for a call, TCP drops the duplicate.
   duplicate: {
     summary:
-      'every node sends 40 % of its packets twice for 60 to 179 s; messages arrive twice, late',
+      'duplicate 40 % of the packets of every node for 60 to 179 s; one-way messages arrive twice',
     generate: netem('duplicate', { percent: 40, correlation: 25 }),
   },
-  // They are sent again, and now and then a connection breaks.
+  // They are retransmitted, and occasionally a connection breaks.
   corrupt: {
     summary:
-      'a bit flips in 40 % of the packets of every node for 60 to 179 s; the checksum drops them',
+      'corrupt 40 % of the packets of every node for 60 to 179 s; they fail the checksum and are dropped',
     generate: netem('corrupt', { percent: 40, correlation: 25 }),
   },
 
@@ -119,7 +121,7 @@ export const OF_TIPOCKET = {
   critical_skews: skews(200, 250),
   big_skews: skews(250, 500),
   huge_skews: skews(500, 5000),
-  // A misspelling makes tipocket end the run when asked for this one, and it would not strobe.
+  // In tipocket a misspelling aborts the run for this one, and its implementation does not strobe.
   strobe_skews: {
     summary: "every node's wall clock jumps up to 199 ms ahead and back for 60 to 179 s",
     generate: everyClock('strobe', (random) => ({
@@ -128,18 +130,19 @@ export const OF_TIPOCKET = {
     })),
   },
 
-  // The three that the run of TiDB's issue 32624 had on.
+  // The three that were enabled in the run of TiDB issue 32624.
   'shuffle-leader-scheduler': scheduler('shuffle-leader', 'moves leaders between stores'),
   'shuffle-region-scheduler': scheduler('shuffle-region', 'moves peers between stores'),
   'random-merge-scheduler': scheduler('random-merge', 'merges neighbouring regions'),
   // tipocket's `pd-leader-shuffler`, which works on the region of key "0".
   'leader-shuffle': {
-    summary: 'one operation on the first region each 10 s: move its leader or a peer, merge, split',
+    summary:
+      'one operation on the first region every 10 s: transfer its leader, move a peer, merge or split',
     generate: (occasion) => roundOf(occasion, [regionOperation(occasion.random)], 10 * SECOND_US),
   },
-  // tipocket adds members of PD, too; here their group is fixed.
+  // tipocket also adds PD members; here PD's membership is fixed.
   scaling: {
-    summary: 'add two TiDB nodes and two stores for 60 to 179 s, then have them leave again',
+    summary: 'add two TiDB nodes and two stores for 60 to 179 s, then remove them',
     generate(occasion) {
       const twoMore = { fault: 'scale_out', parameters: { count: 2 } };
       const specs = ['tidb', 'tikv'].map((target) => ({ ...twoMore, target }));
@@ -157,9 +160,9 @@ function killStores(occasion: Occasion, count: number): Round {
   return roundOf(occasion, stores.map(kill), FIVE_MINUTES_US);
 }
 
-/** A server that is all there is comes back at once: nothing can be learnt while it is away. */
+/** A standalone server is restarted within seconds, because nothing is tested while it is down. */
 function podFailure(occasion: Occasion, nodes: readonly Target[]): Round {
-  if (occasion.topology.nodes.length === 1) return comesBack(occasion, nodes, CONTAINER_SECONDS);
+  if (occasion.topology.nodes.length === 1) return briefKills(occasion, nodes, CONTAINER_SECONDS);
   const round = roundOf(occasion, nodes.map(kill));
   return nodes.length > 1 ? withRest(round) : round;
 }
@@ -169,8 +172,8 @@ function half({ random, topology: { nodes } }: Occasion, extra: number): readonl
   return someOf(random, nodes, Math.max(1, Math.floor(nodes.length / 2) + extra));
 }
 
-/** The targets are gone for some seconds each; then there is peace for the rest of the round. */
-function comesBack(
+/** Each target is down for a few seconds; the rest of the round has no faults. */
+function briefKills(
   { random, startUs }: Occasion,
   targets: readonly Pick<Target, 'name'>[],
   seconds: readonly [from: number, to: number],
@@ -182,7 +185,7 @@ function comesBack(
   return { faults, untilUs };
 }
 
-/** On the packets that every node sends, also those to the machine of the case's sessions. */
+/** Affects the packets that every node sends, including those to the client machine. */
 export function netem(fault: string, parameters: FaultSpec['parameters']): Nemesis['generate'] {
   return (occasion) => {
     const specs = occasion.topology.nodes.map(({ name }) => ({ fault, target: name, parameters }));
@@ -191,7 +194,7 @@ export function netem(fault: string, parameters: FaultSpec['parameters']): Nemes
 }
 
 /**
- * Each by its own amount and for its own time. Only CLOCK_REALTIME is touched; Raft's leases run on
+ * Each node gets its own offset and duration. Only CLOCK_REALTIME is affected; Raft's leases use
  * the monotonic clock.
  */
 function everyClock(fault: string, draw: (random: RandomSource) => FaultSpec['parameters']) {
@@ -206,19 +209,19 @@ function everyClock(fault: string, draw: (random: RandomSource) => FaultSpec['pa
 
 function skews(fromMs: number, toMs: number): NemesisEntry {
   return {
-    summary: `set every node's wall clock off by ±${fromMs} to ${toMs - 1} ms, 60 to 179 s each`,
+    summary: `skew every node's wall clock by ±${fromMs} to ${toMs - 1} ms, for 60 to 179 s each`,
     generate: everyClock('skew', (random) => {
       const ms = between(random, fromMs, toMs) * (random.nextInt(2) === 0 ? 1 : -1);
-      // A skew of -0 ms is spelt 0.
+      // Adding 0 turns -0 into 0.
       return { offsetUs: ms * MS_US + 0 };
     }),
   };
 }
 
 /**
- * PD's own schedulers fight the balancers, so leaders, peers and borders of regions never come to
- * rest. tipocket asks the first PD in its list and overlooks that it refused; here the current
- * leader is asked, until it is done, and asked again to take it back.
+ * These schedulers work against the balancers, so leaders, peers and region boundaries keep
+ * changing. tipocket sends the request to the first PD in its list and ignores a refusal; here it
+ * goes to the current leader and is retried, and so is the removal.
  */
 function scheduler(name: string, does: string): NemesisEntry {
   const spec = { fault: 'scheduler', target: 'pd', parameters: { scheduler: `${name}-scheduler` } };

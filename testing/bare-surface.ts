@@ -10,14 +10,14 @@ import type {
   Scaling,
 } from '../cluster/surface.ts';
 
-/** Nodes that do nothing, in a real world: all that a fault can be done to, and nothing besides. */
+/** Idle nodes in a real simulated world: just enough to inject faults into. */
 export class BareSurface implements FaultSurface {
   readonly clientId = 0;
   /** The member of PD that leads; set by hand. */
   leader: number | undefined = undefined;
-  /** Has an event happen that faults can wait for. */
+  /** Emits an event that faults can wait for. */
   happens: (event: Moment, node: number) => void = () => {};
-  /** PD's reason for refusing every request; undefined: it serves them. */
+  /** PD's reason for refusing every request; undefined if it serves them. */
   refusal: Refusal | undefined = undefined;
   readonly world = new World('1', { minUs: 100, tailUs: 0 });
   readonly pdControl: PdControl;
@@ -94,13 +94,13 @@ export class BareSurface implements FaultSurface {
 
   private makePdControl(): PdControl {
     const running = new Set<string>();
-    const asked = (act: () => void): Refusal | undefined => {
+    const unlessRefused = (act: () => void): Refusal | undefined => {
       if (this.refusal === undefined) act();
       return this.refusal;
     };
     return {
-      addScheduler: (name) => asked(() => void running.add(name)),
-      removeScheduler: (name) => asked(() => void running.delete(name)),
+      addScheduler: (name) => unlessRefused(() => void running.add(name)),
+      removeScheduler: (name) => unlessRefused(() => void running.delete(name)),
       schedulers: () => (this.refusal === undefined ? [...running] : undefined),
       operate: (operation, key): RegionOperationProgress | Refusal =>
         this.refusal ?? { description: `${operation} of ${key}`, status: () => 'finished' },

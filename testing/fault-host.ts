@@ -28,7 +28,7 @@ export class BareHost extends BareSurface implements FaultHost {
     this.world.scheduler.schedule(timeUs, EVENT_HARNESS, this.clientId, 0, { fire: action }, 0);
   }
 
-  /** Lets time pass. */
+  /** Advances virtual time. */
   advanceTo(timeUs: number): void {
     this.world.scheduler.runUntil(timeUs);
   }

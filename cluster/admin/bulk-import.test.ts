@@ -21,7 +21,7 @@ function small(): LoadableCluster {
   });
 }
 
-/** Lets the world run until `work` is done. */
+/** Advances the simulation until `work` is done. */
 async function during<T>(cluster: LoadableCluster, work: Promise<T>): Promise<T> {
   const box = { settled: false };
   const settle = (): void => {
@@ -32,7 +32,7 @@ async function during<T>(cluster: LoadableCluster, work: Promise<T>): Promise<T>
   return work;
 }
 
-/** Statements, one after the other; the rows of the last. */
+/** Runs statements in order; returns the rows of the last. */
 async function rowsOf(
   cluster: LoadableCluster,
   ...statements: readonly string[]

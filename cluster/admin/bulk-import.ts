@@ -16,32 +16,32 @@ import {
 import type { Leaf } from '../tikv/columns/leaf.ts';
 import { runWithin, sortIntoLeaves } from '../tikv/columns/sorted-run.ts';
 
-/** How long one region may take to take its records in, ms of back-off. */
-const PATIENCE_MS = 20_000;
+/** Backoff budget for ingesting into one region, ms. */
+const BACKOFF_BUDGET_MS = 20_000;
 
 /** The parts of a cluster that an import needs. */
 export interface ImportContext {
-  /** A client of its own for each import. */
+  /** Creates a separate client for each import. */
   readonly client: () => TxnClient;
   readonly schema: SchemaStore;
   readonly dictionary: Dictionary;
-  /** Records of a region that is full. */
+  /** Number of records in a full region. */
   readonly regionKeys: number;
 }
 
-/** Records of one key space, before they are cut at the borders of regions. */
+/** Records of one key space, before they are divided at region boundaries. */
 interface SpaceRows {
   readonly space: KeySpace;
   readonly columns: readonly Column[];
 }
 
 /**
- * Physical import, as TiDB Lightning's local backend and IMPORT INTO do it: rows become records and
- * index entries, which are sorted here, outside the cluster; regions are cut where each will be
- * full; each region's Raft then agrees on one entry that makes its part of the sorted records its
- * own (`tikv/ingest.ts`). They are the records that transactions would have left behind, with a
- * commit timestamp of PD's, in the columns that every read scans, without the cost of transactions.
- * The table must be empty, and no client may write to it meanwhile.
+ * Physical import, as in TiDB Lightning's local backend and IMPORT INTO. Rows are converted to
+ * records and index entries and sorted outside the cluster. Regions are pre-split at their full
+ * size, and each region ingests its part of the sorted records through one Raft entry
+ * (`tikv/ingest.ts`). The result equals what transactions would have written, with a commit
+ * timestamp from PD, at a fraction of the cost. The table must be empty, and no client may write to
+ * it meanwhile.
  */
 export class BulkImport implements Importer {
   constructor(private readonly context: ImportContext) {}
@@ -103,7 +103,7 @@ export class BulkImport implements Importer {
     }
   }
 
-  /** Of a unique index only entries with a NULL need the handle to be told apart. */
+  /** In a unique index, only entries with a NULL need the handle to be distinct. */
   private handlesInKey(
     { unique, space }: IndexInfo,
     keys: readonly Column[],
@@ -121,7 +121,7 @@ export class BulkImport implements Importer {
     });
   }
 
-  /** First keys of the regions: the space begins one, so that no other table's data is in it. */
+  /** Start keys of the regions. The space starts a new one, so that no other table shares it. */
   private borders(space: KeySpace, leaves: readonly Leaf[]): string[] {
     if (leaves.length === 0) return [];
     const borders = [space.prefix];
@@ -136,11 +136,11 @@ export class BulkImport implements Importer {
     return borders;
   }
 
-  /** Gives every region its part, one region after the other. */
+  /** Ingests each region's part, one region at a time. */
   private *ingest(client: TxnClient, space: KeySpace, leaves: readonly Leaf[]): Wait<void> {
     const { sender } = client;
     const end = prefixEnd(space.prefix);
-    const backoff = client.backoff(PATIENCE_MS);
+    const backoff = client.backoff(BACKOFF_BUDGET_MS);
     let start = space.prefix;
     while (start < end) {
       const region = yield* sender.regions.locate(start);
@@ -157,7 +157,7 @@ export class BulkImport implements Importer {
   }
 }
 
-/** The column as keys hold it (`keyValue`): itself, where no string ends with a blank. */
+/** The column as keys store it (`keyValue`); unchanged if no string has trailing spaces. */
 function withoutPadding(column: Column): Column {
   if (column.allNull || column.kind !== 'string') return column;
   const { dictionary, length } = column;

@@ -8,12 +8,13 @@ import type {
   RegionOperationProgress,
 } from '../surface.ts';
 
-/** The answer while PD has no leader. */
-const NO_LEADER: Refusal = 'no member of PD leads';
+/** The refusal while PD has no leader. */
+const NO_LEADER: Refusal = 'PD has no leader';
 
 /**
- * An administrator with `pd-ctl`: asks the member that leads. Schedulers are kept in etcd, so that
- * a later leader runs them too; operations on regions end with the leader that began them.
+ * An administrator with `pd-ctl`, who sends requests to PD's leader. Schedulers are stored in etcd,
+ * so that a later leader runs them too; operations on regions end with the leader that started
+ * them.
  */
 export class PdAdmin implements PdControl {
   /** @param leader the member that leads PD now */
@@ -24,11 +25,11 @@ export class PdAdmin implements PdControl {
 
   addScheduler(name: string): Refusal | undefined {
     return this.changeSchedulers((coordinator) =>
-      coordinator.scheduling.add(name, this.nowUs()) ? undefined : `${name} runs already`,
+      coordinator.scheduling.add(name, this.nowUs()) ? undefined : `${name} is already running`,
     );
   }
 
-  /** Also if it does not run: an earlier request to a leader may not have been saved. */
+  /** Succeeds even if it is not running, because an earlier removal may not have been persisted. */
   removeScheduler(name: string): Refusal | undefined {
     return this.changeSchedulers((coordinator) => {
       coordinator.scheduling.remove(name);
@@ -98,12 +99,14 @@ export class PdAdmin implements PdControl {
   }
 }
 
-/** PD leads, and sees that this cannot be done. */
+/** PD has a leader, but the operation is impossible. */
 function refused(operation: RegionOperation, why: Refusal): RegionOperationProgress {
   return { description: operation, status: () => `refused: ${why}` };
 }
 
-/** The request to PD, with places drawn from the suitable ones; or why there is none. */
+/**
+ * The request to PD, with stores and regions picked from the eligible ones; or why there is none.
+ */
 function requestFor(
   { cluster }: Coordinator,
   operation: RegionOperation,
@@ -112,26 +115,27 @@ function requestFor(
   nowUs: number,
 ): AdminRequest | Refusal {
   const region = cluster.regionByKey(key);
-  if (region === undefined) return 'no region holds that key';
+  if (region === undefined) return 'no region contains that key';
   const { id, peers } = region.region;
-  const drawn = <T>(places: readonly T[]): T | undefined => places[pick % places.length];
-  const isHome = (store: number): boolean => peers.some((peer) => peer.store === store);
+  const picked = <T>(candidates: readonly T[]): T | undefined =>
+    candidates[pick % candidates.length];
+  const hasPeer = (store: number): boolean => peers.some((peer) => peer.store === store);
   const up = cluster.stores.filter((store) => store.state(nowUs) === 'up').map((store) => store.id);
   switch (operation) {
     case 'transfer-leader': {
-      const store = drawn(peers.filter((peer) => peer.id !== region.leader))?.store;
+      const store = picked(peers.filter((peer) => peer.id !== region.leader))?.store;
       return store === undefined ? 'no other peer' : { kind: operation, region: id, store };
     }
     case 'move-region': {
-      const to = drawn(up.filter((store) => !isHome(store)));
-      const from = drawn(peers)?.store;
-      if (to === undefined || from === undefined) return 'no store without a peer of it';
+      const to = picked(up.filter((store) => !hasPeer(store)));
+      const from = picked(peers)?.store;
+      if (to === undefined || from === undefined) return 'every store already has a peer of it';
       return { kind: 'move-peer', region: id, from, to };
     }
     case 'move-neighbour-in':
       return moveIn(cluster.neighbours(region), region, pick);
     case 'merge-with-sibling': {
-      const target = drawn(neighboursOf(cluster.neighbours(region)))?.region.id;
+      const target = picked(neighboursOf(cluster.neighbours(region)))?.region.id;
       return target === undefined ? 'no sibling' : { kind: 'merge-region', region: id, target };
     }
     case 'split':
@@ -145,7 +149,7 @@ function neighboursOf(neighbours: Neighbours): RegionHeartbeat[] {
   return neighbours.filter((neighbour) => neighbour !== undefined);
 }
 
-/** A peer of a neighbour comes to a store that keeps this region. */
+/** Moves a peer of a neighbouring region to a store that has a peer of this region. */
 function moveIn(
   neighbours: Neighbours,
   { region }: RegionHeartbeat,
@@ -157,5 +161,5 @@ function moveIn(
     if (to === undefined || from === undefined) continue;
     return { kind: 'move-peer', region: other.id, from: from.store, to: to.store };
   }
-  return 'the neighbours keep to the same stores';
+  return 'the neighbours are already on the same stores';
 }

@@ -6,7 +6,7 @@ import type { SimulatedCluster } from '../surface.ts';
 const SECOND_US = 1_000_000;
 const PATIENCE_S = 1200;
 
-/** Lets time pass until something is so; gives up after a while. */
+/** Advances time until a condition holds, with a timeout. */
 async function until(cluster: SimulatedCluster, isSo: () => boolean): Promise<boolean> {
   for (let second = 0; second < PATIENCE_S && !isSo(); second++) {
     await cluster.advanceTo(cluster.nowUs() + SECOND_US);
@@ -27,7 +27,7 @@ async function answerOf(cluster: SimulatedCluster, sql: string): Promise<unknown
   return box.rows;
 }
 
-test('a store joins, an old one leaves once its peers are elsewhere, no row is lost', async () => {
+test('a store joins, an old one leaves once its peers have moved, and no row is lost', async () => {
   const cluster = createCluster({
     seed: '1',
     tidb: 1,
@@ -53,11 +53,11 @@ test('a store joins, an old one leaves once its peers are elsewhere, no row is l
     cluster.scaling.removeNode(old?.id ?? -1);
     return !names().includes('tikv-0');
   };
-  // While its peers are here it is only leaving; it goes as a tombstone.
+  // While it has peers it is only offline; then it becomes a tombstone.
   expect(isGone()).toBe(false);
   expect(await until(cluster, isGone)).toBe(true);
   expect(cluster.counters().peerMoves).toBeGreaterThan(before);
-  // The peers went to the new store, the only one that had none: it can stand in for another.
+  // The peers moved to the new store, the only one that had none.
   const other = cluster.nodes().find(({ name }) => name === 'tikv-1');
   cluster.kill(other?.id ?? -1);
   expect(await answerOf(cluster, 'SELECT COUNT(*), MAX(v) FROM t')).toEqual([[50, 49 * 49]]);

@@ -5,21 +5,21 @@ import type { NodeInfo, Refusal, Scaling } from '../surface.ts';
 /** The operations of a cluster that change its size. */
 export interface Roster {
   nodes(): readonly NodeInfo[];
-  /** Starts a new node; gives its id, which no node has had before. */
+  /** Starts a new node, and returns its id, which is never reused. */
   join(kind: NodeKind, name: string): number;
-  /** Ends a node for good. */
+  /** Removes a node permanently. */
   leave(id: number): void;
-  /** Of the member that leads PD. */
+  /** The coordinator of PD's leader. */
   coordinator(): Coordinator | undefined;
 }
 
 /**
- * A cluster grows and shrinks. A TiDB node keeps nothing: it comes and goes. A store reports to PD,
- * which balances peers over to it; before it goes PD has to move them away again, and only a store
- * that PD has buried is ended. Whether a store is leaving is known to the PD leader that was told,
- * so `removeNode` is to be asked again until the node is gone.
+ * Scales a cluster out and in. A TiDB node is stateless, so it simply starts or stops. A new store
+ * registers with PD, which balances peers onto it. Before a store leaves, PD must move its peers
+ * away, and it is stopped only when it is a tombstone. Only the PD leader that received the request
+ * knows that a store is offline, so call `removeNode` repeatedly until the node is gone.
  *
- * Left out: members of PD. The group of etcd and everybody's list of members are fixed.
+ * Not simulated: scaling PD. The etcd group and every node's list of PD members are fixed.
  */
 export class ClusterScaling implements Scaling {
   constructor(private readonly roster: Roster) {}
@@ -44,9 +44,9 @@ export class ClusterScaling implements Scaling {
 
   private removeStore(id: number): Refusal | undefined {
     const coordinator = this.roster.coordinator();
-    if (coordinator === undefined) return 'no member of PD leads';
+    if (coordinator === undefined) return 'PD has no leader';
     const store = coordinator.cluster.store(id);
-    if (store === undefined) return 'PD has not heard of the store yet';
+    if (store === undefined) return 'the store has not registered with PD yet';
     if (store.isTombstone) this.roster.leave(id);
     else coordinator.cluster.removeStore(id);
     return undefined;

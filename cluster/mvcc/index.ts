@@ -25,10 +25,10 @@
  * 4. *Prewrite* (`prewrite.ts`). Every mutation becomes a lock that names one key of the
  *    transaction, the primary. An optimistic transaction checks for newer versions only here.
  * 5. *Commit* (`commit.ts`). `commitTs` is taken from the oracle; replacing the primary's lock by a
- *    write record decides the transaction in one atomic step. The other keys follow in the leisure.
- *    A transaction that meets one of their locks meanwhile asks the primary (`txn-status.ts`:
- *    committed, rolled back, alive, or expired and rolled back there and then) and finishes
- *    the work (`resolveLock`).
+ *    write record decides the transaction in one atomic step. The other keys follow in the
+ *    background. A transaction that encounters one of their locks checks the primary
+ *    (`txn-status.ts`: committed, rolled back, alive, or expired and rolled back at once) and
+ *    resolves the lock (`resolveLock`).
  *
  * ## Without the second phase
  *

@@ -217,7 +217,7 @@ function historyProperty(bugs: Bugs) {
 }
 
 describe('transactions interleaved in any order, with repeated requests and dead clients', () => {
-  it('keep one lock a key, one outcome a transaction, and every snapshot as it was', () => {
+  it('keep one lock per key, one outcome per transaction, and every snapshot stable', () => {
     fc.assert(historyProperty(NO_BUGS), { seed: 20221, numRuns: 1500 });
   });
 

@@ -9,7 +9,7 @@ import { type Operator, OperatorKind, Priority } from './operators/operator.ts';
 import { splitRegion } from './operators/steps.ts';
 import type { ScheduleContext } from './schedule-context.ts';
 
-/** Operations on regions for an administrator (`pd-ctl operator add …`). Stores by node. */
+/** An administrator's operations on regions (`pd-ctl operator add …`). Stores are node ids. */
 export type AdminRequest =
   | { readonly kind: 'transfer-leader'; readonly region: number; readonly store: number }
   | {
@@ -21,7 +21,10 @@ export type AdminRequest =
   | { readonly kind: 'merge-region'; readonly region: number; readonly target: number }
   | { readonly kind: 'split-region'; readonly region: number };
 
-/** The operators of a decree, or why there are none. Source: PD `server/handler.go`. */
+/**
+ * The operators for an administrator's request, or why there are none. Source: PD
+ * `server/handler.go`.
+ */
 export function adminOperators(
   context: ScheduleContext,
   request: AdminRequest,
@@ -40,7 +43,8 @@ export function adminOperators(
     case 'merge-region': {
       const target = context.cluster.region(request.target);
       if (target === undefined) return `no region ${request.target}`;
-      if (!context.cluster.neighbours(region).includes(target)) return 'they are no neighbours';
+      if (!context.cluster.neighbours(region).includes(target))
+        return 'the regions are not adjacent';
       return mergeOperators(context, purpose, region, target);
     }
   }

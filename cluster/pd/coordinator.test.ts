@@ -44,7 +44,7 @@ function heartbeat(id: number, last: number): RegionHeartbeat {
   };
 }
 
-/** How often a coordinator wants to be called within a time, with stores that stay alive. */
+/** How often a coordinator needs a tick within a period, while all stores stay alive. */
 function ticks(pd: Coordinator, fromUs: number, untilUs: number): number {
   let count = 0;
   for (let nowUs = fromUs; nowUs < untilUs; count++) {
@@ -58,8 +58,8 @@ function ticks(pd: Coordinator, fromUs: number, untilUs: number): number {
   return count;
 }
 
-describe('a cluster at rest', () => {
-  test('is looked at every five seconds, by each balancer and by the patrol', () => {
+describe('an idle cluster', () => {
+  test('is checked every five seconds, by each balancer and by the patrol', () => {
     const pd = coordinator(20);
     expect(pd.scheduling.names()).toEqual(['balance-leader-scheduler', 'balance-region-scheduler']);
     ticks(pd, 0, 60 * SECOND_US);
@@ -68,7 +68,7 @@ describe('a cluster at rest', () => {
     expect(count).toBeGreaterThanOrEqual(20);
   });
 
-  test('of ten thousand regions costs a batch at a time', () => {
+  test('of ten thousand regions is checked one batch at a time', () => {
     const pd = coordinator(10_000);
     let most = 0;
     const { cluster } = pd;

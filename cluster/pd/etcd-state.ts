@@ -1,11 +1,11 @@
 import { DEFAULT_SCHEDULERS } from './schedule-config.ts';
 
 export interface EtcdState {
-  /** Upper bound of handed-out timestamps, ms. */
+  /** Upper bound of issued timestamps, ms. */
   readonly savedMs: number;
   /** Node that holds the leader key; undefined while it is free. */
   readonly leader: number | undefined;
-  /** Counts how often the key was taken: a revocation names the lease it means. */
+  /** Incremented whenever the key is acquired, so that a revocation can name its lease. */
   readonly lease: number;
   readonly nextId: number;
   readonly schedulers: readonly string[];
@@ -19,7 +19,7 @@ export const INITIAL_STATE: EtcdState = {
   schedulers: DEFAULT_SCHEDULERS,
 };
 
-/** A transaction of PD on etcd; those of a leader are void once it holds the key no more. */
+/** A PD transaction on etcd. A leader's transactions fail once it has lost the leader key. */
 export type EtcdCommand =
   /** Takes the leader key if it is free. */
   | { readonly kind: 'campaign'; readonly member: number }
@@ -35,7 +35,7 @@ export interface EtcdResult {
   readonly ok: boolean;
 }
 
-/** Applies one transaction. Pure: every member comes to the same state. */
+/** Applies one transaction. Deterministic, so that every member reaches the same state. */
 export function applyEtcd(state: EtcdState, command: EtcdCommand): EtcdResult {
   switch (command.kind) {
     case 'campaign':

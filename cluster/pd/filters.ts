@@ -1,8 +1,7 @@
 /**
- * Which stores may give something, and which may get it. Schedulers choose at random among those
- * that pass. Left out, since no simulated store has them: labels, placement
- * rules, pauses, and reports of being busy, slow or full. Source: PD
- * `server/schedule/filter/filters.go`, `StoreStateFilter`.
+ * Which stores may be the source or the target of a leader or a peer. Schedulers choose among those
+ * that pass. Not simulated: labels, placement rules, pauses, and stores that report being busy,
+ * slow or full. Source: PD `server/schedule/filter/filters.go`, `StoreStateFilter`.
  *
  * | | gone | removing | down | silent | limit | pending |
  * |---|---|---|---|---|---|---|
@@ -29,7 +28,7 @@ export function regionSources({ cluster, nowUs }: ScheduleContext): StoreInfo[] 
   return cluster.stores.filter((store) => store.removeLimit.isAvailable(nowUs));
 }
 
-/** Of those that have no peer of the region yet. */
+/** Only stores that have no peer of the region yet. */
 export function regionTargets(context: ScheduleContext, region: RegionHeartbeat): StoreInfo[] {
   return leaderTargets(context).filter(
     ({ id, addLimit, pending }) =>
@@ -39,10 +38,10 @@ export function regionTargets(context: ScheduleContext, region: RegionHeartbeat)
   );
 }
 
-/** The least score first; of equals, the least id. */
+/** Sorts by ascending score, then by id. */
 export function ranked(stores: StoreInfo[], score: (store: StoreInfo) => number): StoreInfo[] {
   const order = (a: StoreInfo, b: StoreInfo): number => score(a) - score(b) || a.id - b.id;
-  // They mostly are ranked already, and to begin a sort costs more than to look.
+  // They are usually sorted already, and checking is cheaper than starting a sort.
   const isRanked = stores.every((store, i) => i === 0 || order(stores[i - 1] ?? store, store) < 0);
   return isRanked ? stores : stores.toSorted(order);
 }

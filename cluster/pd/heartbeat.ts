@@ -6,9 +6,9 @@ export interface RegionHeartbeat {
   /** Peer id of the leader. */
   readonly leader: number;
   readonly term: number;
-  /** Peers that have not been heard of for ten minutes. */
+  /** Peers that have not responded for ten minutes. */
   readonly downPeers: readonly number[];
-  /** Peers whose log lags so far that a snapshot is on its way, or will be. */
+  /** Peers that lag so far behind that they need a snapshot. */
   readonly pendingPeers: readonly number[];
   readonly approximateSizeBytes: number;
   readonly approximateKeys: number;
@@ -21,15 +21,15 @@ export interface StoreHeartbeat {
   readonly leaderCount: number;
 }
 
-/** One wish of PD about one peer of a region. */
-export interface PeerWish {
+/** One membership change that PD requests for one peer of a region. */
+export interface PeerChangeRequest {
   readonly kind: 'add-voter' | 'add-learner' | 'remove';
   readonly peer: { readonly id: number; readonly store: number };
 }
 
 /**
- * The step of an operator that a leader is to take. It is void once the region's epoch has moved.
- * Source: kvproto `pdpb.RegionHeartbeatResponse`.
+ * The operator step that a leader should execute. It is ignored once the region's epoch has
+ * changed. Source: kvproto `pdpb.RegionHeartbeatResponse`.
  */
 export type RegionHeartbeatResponse = StepCommand & {
   readonly region: number;
@@ -38,8 +38,8 @@ export type RegionHeartbeatResponse = StepCommand & {
 
 export type StepCommand =
   | { readonly kind: 'transfer-leader'; readonly peer: number }
-  /** One wish is a simple change, several are a joint one, none ends a joint phase. */
-  | { readonly kind: 'change-peer'; readonly wishes: readonly PeerWish[] }
+  /** One change is a simple change, several are a joint one, and none leaves the joint state. */
+  | { readonly kind: 'change-peer'; readonly requests: readonly PeerChangeRequest[] }
   | { readonly kind: 'merge'; readonly target: RegionInfo }
   /** Split in the middle. */
   | { readonly kind: 'split-region' };

@@ -1,22 +1,22 @@
 /**
  * # PD, the placement driver
  *
- * PD owns two things a distributed transaction cannot do without: the one clock that all timestamps
- * come from, and the knowledge of which region lives where.
+ * PD provides two things that distributed transactions need: the single source of timestamps, and
+ * the location of each region.
  *
- * **The clock.** A timestamp is `physical ms × 2^18 + logical`. Only the leader hands them out, and
- * only from a window whose upper end was saved in etcd beforehand (`tso.ts`). A new leader starts
- * above the saved end, so time never repeats, whenever a member dies. If the leader's wall clock
- * goes back, the physical part stands still and logical values carry on; if it jumps forward, the
- * oracle follows and stays there.
+ * **The clock.** A timestamp is `physical ms × 2^18 + logical`. Only the leader issues them, and
+ * only from a window whose upper bound was first persisted in etcd (`tso.ts`). A new leader starts
+ * above that bound, so timestamps never repeat, whenever a member dies. If the leader's wall clock
+ * goes back, the physical part stays constant while the logical part keeps counting; if it jumps
+ * forward, the oracle follows and never goes back.
  *
- * **The leader** is the holder of a 3 s lease on a key in etcd, and only the member that leads etcd
- * reaches for it (`member.ts`). etcd is a Raft group over the members (`etcd.ts`) with a handful of
- * keys (`etcd-state.ts`). When a leader dies, etcd elects (3 to 6 s), its new leader lets the old
- * lease run out (3 s more), and the new leader of PD saves a window before it serves.
+ * **The leader** holds a 3 s lease on a key in etcd, and only the member that leads etcd campaigns
+ * for it (`member.ts`). etcd is a Raft group of the members (`etcd.ts`) with a few keys
+ * (`etcd-state.ts`). When a leader dies, etcd holds an election (3 to 6 s), its new leader waits
+ * for the old lease to expire (3 s more), and the new PD leader persists a window before it serves.
  *
- * **Regions** are known from heartbeats (`heartbeat.ts`): the leader keeps them on disk and passes
- * them on to the other members (`region-tree.ts`), so that a successor knows the way.
+ * **Regions** are known from heartbeats (`heartbeat.ts`). The leader stores them on disk and syncs
+ * them to the other members (`region-tree.ts`), so that a successor can route requests at once.
  */
 export { Coordinator } from './coordinator.ts';
 export { EtcdStorage } from './etcd.ts';

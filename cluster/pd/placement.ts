@@ -7,12 +7,12 @@ import type { MemberContext } from './member.ts';
 import type { SplitIds } from './request.ts';
 import type { PdWitness } from './witness.ts';
 
-/** Ids a round of schedulers may use up at most. */
-const IDS_AT_HAND = 100;
+/** Maximum number of ids that one round of the schedulers may use. */
+const MIN_AVAILABLE_IDS = 100;
 
 /**
- * The coordinator in the life of a leader: given time, ids from etcd, and a way to push steps to
- * stores. It ends with the leadership.
+ * Runs the coordinator while a member leads: provides time, ids from etcd, and a way to push steps
+ * to stores.
  */
 export class Placement {
   readonly coordinator: Coordinator;
@@ -46,7 +46,7 @@ export class Placement {
     this.arm();
   }
 
-  /** Takes the heartbeats of regions; returns the next steps for their leaders. */
+  /** Handles region heartbeats; returns the next steps for their leaders. */
   regionHeartbeats(heartbeats: readonly RegionHeartbeat[]): RegionHeartbeatResponse[] {
     const steps = heartbeats.map((one) => this.coordinator.regionHeartbeat(one, this.nowUs));
     this.show();
@@ -54,7 +54,7 @@ export class Placement {
     return steps.filter((step) => step !== undefined);
   }
 
-  /** Ids for the parts of a region; undefined if there are not enough at hand. */
+  /** Ids for the new regions of a split; undefined if not enough are available. */
   askBatchSplit(region: RegionInfo, count: number): SplitIds[] | undefined {
     if (this.ids.size < count * (region.peers.length + 1)) return undefined;
     return this.coordinator.askBatchSplit(region, count, this.nowUs);
@@ -64,9 +64,7 @@ export class Placement {
     this.ended = true;
   }
 
-  /**
-   * Sets a timer for the next work that is due. To be called after the coordinator was changed.
-   */
+  /** Sets a timer for the next due work. Call it after every change to the coordinator. */
   arm(): void {
     const dueUs = Math.max(this.coordinator.nextDueUs, this.nowUs);
     if (dueUs >= this.armedUs) return;
@@ -77,7 +75,7 @@ export class Placement {
   private tick(dueUs: number): void {
     if (this.ended || dueUs !== this.armedUs) return;
     this.armedUs = Number.POSITIVE_INFINITY;
-    if (this.ids.size < IDS_AT_HAND) {
+    if (this.ids.size < MIN_AVAILABLE_IDS) {
       this.armedUs = this.nowUs + 10_000;
       this.process.after(10_000, () => this.tick(this.armedUs));
       return;

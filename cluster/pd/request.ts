@@ -1,9 +1,9 @@
-/** The wire to PD. Names are kvproto's `pdpb`. */
+/** PD's RPC interface. Names are kvproto's `pdpb`. */
 
 import type { RegionInfo } from '../tikv/request.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse, StoreHeartbeat } from './heartbeat.ts';
 
-/** Requests that PD answers; only its leader does. */
+/** Requests to PD; only its leader serves them. */
 export type PdRequest =
   | { readonly kind: 'tso'; readonly count: number }
   | { readonly kind: 'get-region'; readonly key: string }
@@ -14,7 +14,7 @@ export type PdRequest =
       readonly endKey: string;
       readonly limit: number;
     }
-  /** Fresh ids for tables, indexes and sessions: `count` of them, never given twice. */
+  /** Allocates `count` unique ids for tables, indexes and sessions. */
   | { readonly kind: 'alloc-id'; readonly count: number }
   | { readonly kind: 'get-region-by-id'; readonly id: number }
   | { readonly kind: 'store-heartbeat'; readonly stats: StoreHeartbeat }
@@ -28,7 +28,7 @@ export interface RegionRoute {
   readonly leaderStore: number;
 }
 
-/** PD's answers. `not-leader` names the leader's node if this member knows it. */
+/** PD's responses. `not-leader` names the leader's node if this member knows it. */
 export type PdReply =
   /** The last of `count` timestamps: `ts - count + 1 … ts` are the caller's. */
   | { readonly kind: 'tso'; readonly ts: number }
@@ -42,7 +42,7 @@ export type PdReply =
   | { readonly kind: 'not-leader'; readonly leader: number | undefined }
   | { readonly kind: 'error'; readonly message: string };
 
-/** The ids of a region that a split makes: its own, and one for each peer. */
+/** The ids for a new region of a split: its own, and one for each peer. */
 export interface SplitIds {
   readonly region: number;
   readonly peers: readonly number[];

@@ -14,6 +14,6 @@ export interface ScheduleContext {
   /** A fresh id for a peer. */
   readonly allocId: () => number;
   readonly nowUs: number;
-  /** Mutant `pd.mergeLimitIgnored`. */
+  /** For the seeded defect `pd.mergeLimitIgnored`. */
   readonly bugs: Bugs;
 }

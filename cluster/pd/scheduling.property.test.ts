@@ -1,7 +1,7 @@
 /**
- * With any schedulers, any administrator and one failing store at a time, PD never asks for
- * anything that costs a region its quorum or puts two of its peers on one store; and left in peace,
- * it brings every region back to three voters.
+ * With any schedulers, any administrator and one failing store at a time, PD never issues a command
+ * that costs a region its quorum or puts two of its peers on one store. Once the faults stop, it
+ * brings every region back to three voters.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -133,20 +133,20 @@ class Trial {
     this.look();
   }
 
-  /** Everything heals, the schedulers end, and a quarter of an hour goes by. */
+  /** Heals everything, removes the schedulers, and lets a quarter of an hour pass. */
   settle(): void {
     for (const name of SCHEDULERS.keys()) this.world.pd.scheduling.remove(name);
     this.do({ kind: 'restart' });
     this.do({ kind: 'run', us: 15 * MINUTE_US });
   }
 
-  /** A command when it is given: it gives no vote to a peer that lags behind. */
+  /** Checks a command when it is issued: it must not promote a lagging peer. */
   private judge(response: RegionHeartbeatResponse): void {
     this.look();
     if (response.kind !== 'change-peer') return;
     const { model } = this.world;
     const behind = model.regions.get(response.region)?.behind;
-    for (const { kind, peer } of response.wishes) {
+    for (const { kind, peer } of response.requests) {
       if (kind === 'add-voter' && behind?.has(peer.id) && model.isUp(peer.store)) {
         this.broken.push(`region ${response.region} gives a vote to ${peer.id}, which lags`);
       }
@@ -182,7 +182,7 @@ describe('PD', () => {
     );
   });
 
-  test('brings every region back to three voters once it is left in peace', () => {
+  test('brings every region back to three voters once the faults stop', () => {
     fc.assert(
       fc.property(fc.array(action, { minLength: 5, maxLength: 30 }), (actions) => {
         const trial = new Trial();
@@ -215,7 +215,7 @@ describe('PD', () => {
     expect(trial.broken).toEqual([]);
   });
 
-  test('random-merge goes on until one region is left', () => {
+  test('random-merge continues until one region is left', () => {
     const trial = new Trial();
     trial.do({ kind: 'scheduler', name: 'random-merge-scheduler', on: true });
     trial.do({ kind: 'run', us: 10 * MINUTE_US });
@@ -223,7 +223,7 @@ describe('PD', () => {
     expect(trial.broken).toEqual([]);
   });
 
-  test('all schedulers at once, with stores failing in turn, leave a whole cluster behind', () => {
+  test('all schedulers at once, with stores failing in turn, leave an intact cluster', () => {
     const trial = new Trial();
     for (const name of SCHEDULERS.keys()) trial.do({ kind: 'scheduler', name, on: true });
     for (let round = 0; round < STORES.length; round++) {

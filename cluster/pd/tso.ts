@@ -1,11 +1,11 @@
 /**
- * The timestamp oracle's rules, as a machine without time or disk of its own. A window of
- * timestamps is saved *before* any of it is used: were it the other way round, a leader could hand
- * out a timestamp, die before remembering it, and its successor hand out the same one again.
+ * The timestamp oracle, as a state machine without its own clock or disk. A window of timestamps is
+ * persisted *before* any of it is used. Otherwise a leader could issue a timestamp and die before
+ * persisting it, and its successor could issue the same one again.
  *
  * ```
  *   physical ──────▶            saved
- *   ├── handed out ──┼── may be handed out ──┤  never without saving first
+ *   ├──── issued ────┼──── may be issued ────┤  never without saving first
  * ```
  *
  * Source: PD `server/tso` (v6.0.0).
@@ -15,10 +15,10 @@ import { composeTs, LOGICAL_PER_MS } from '../shared/timestamp.ts';
 
 /** How far ahead a window reaches, ms (`tso-save-interval`). */
 export const SAVE_INTERVAL_MS = 3000;
-/** Differences up to this count as none, ms (`updateTimestampGuard`). */
+/** Differences up to this are ignored, ms (`updateTimestampGuard`). */
 const GUARD_MS = 1;
 
-/** The window that the oracle must have saved before it goes on. */
+/** The window that the oracle must persist before it continues. */
 export interface TsoStep {
   /** New upper bound to save, ms; undefined if the saved one will do. */
   readonly saveMs: number | undefined;
@@ -39,14 +39,17 @@ export class Tso {
     this.followsBack = bugs.has('tso.physicalFollowsClockBack');
   }
 
-  /** Becoming leader: time must lie beyond everything a predecessor may have handed out. */
+  /** On becoming leader: starts above everything that a predecessor may have issued. */
   sync(nowMs: number, savedMs: number): TsoStep {
     this.savedMs = savedMs;
     const physicalMs = nowMs - savedMs < GUARD_MS ? savedMs + GUARD_MS : nowMs;
     return { saveMs: physicalMs + SAVE_INTERVAL_MS, physicalMs };
   }
 
-  /** The 50 ms tick. A clock that went back freezes the physical part; logical values carry on. */
+  /**
+   * The 50 ms tick. If the clock went back, the physical part stays and the logical part keeps
+   * counting.
+   */
   tick(nowMs: number): TsoStep | undefined {
     if (!this.serving) return undefined;
     let next = this.physicalMs;
@@ -78,7 +81,10 @@ export class Tso {
     this.logical = 0;
   }
 
-  /** The last of `count` fresh timestamps, or undefined until the next tick makes room. */
+  /**
+   * The last of `count` new timestamps; undefined if the logical part is exhausted until the next
+   * tick.
+   */
   allocate(count: number): number | undefined {
     if (!this.serving || this.logical + count >= LOGICAL_PER_MS) return undefined;
     this.logical += count;

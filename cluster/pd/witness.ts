@@ -1,16 +1,16 @@
 import type { BasicCluster } from './inventory/basic-cluster.ts';
 import type { Operator } from './operators/operator.ts';
 
-/** Counters and assertions that are told of PD's timestamps and leases. They are never asked. */
+/** Receives PD's timestamps and leases, for counters and invariants. PD never queries it. */
 export interface PdWitness {
-  /** `count` timestamps up to `ts` were given by a member that believes to lead. */
+  /** A member that believes it leads issued `count` timestamps up to `ts`. */
   granted(ts: number, count: number, savedMs: number, node: number): void;
-  /** A message about consensus between the members has arrived. */
+  /** A member received a Raft message from another. */
   heard(node: number, from: number): void;
-  /** One of so many members believes to hold the leader lease until then, µs. */
+  /** A member believes that it holds the leader lease until `untilUs`; `members` is PD's size. */
   leased(node: number, untilUs: number, members: number): void;
-  /** It gave the lease up. */
+  /** It released the lease. */
   released(node: number): void;
-  /** The leader has dealt with heartbeats, or with work that was due; these operators run now. */
+  /** The leader has handled heartbeats or due work; these operators are now running. */
   scheduled(operators: Iterable<Operator>, cluster: BasicCluster): void;
 }

@@ -5,7 +5,7 @@ import { playScript } from '../../testing/golden-script.ts';
 import { RaftScript } from '../../testing/raft/raft-script.ts';
 import { RAFT_BUGS, type RaftBug } from './index.ts';
 
-/** For each defect the script that shows the rule it breaks. */
+/** For each seeded defect, the golden test that shows the rule it breaks. */
 const SHOWN_BY: Readonly<Record<RaftBug, string>> = {
   'commit-old-term-by-count': 'commit-figure-8',
   'vote-not-persisted-before-reply': 'vote-waits-for-disk',
@@ -36,7 +36,7 @@ async function playWith(bug: RaftBug, script: string): Promise<string> {
   }
 }
 
-describe('a seeded defect changes what its script prints', () => {
+describe('a seeded defect changes the output of its golden test', () => {
   test.each(Object.keys(RAFT_BUGS) as RaftBug[])('%s', async (bug) => {
     const path = new URL(`testdata/${SHOWN_BY[bug]}.txt`, import.meta.url);
     const script = readFileSync(fileURLToPath(path), 'utf8');

@@ -1,7 +1,7 @@
 /**
- * Changes of the membership (thesis §4). A change takes effect when it is applied, not when it is
- * appended as in the thesis; that is as safe as long as a leader proposes none before the last one
- * has been applied, and no peer campaigns while a committed one is not applied yet.
+ * Membership changes (thesis §4). A change takes effect when it is applied, not when it is appended
+ * as in the thesis. That is safe as long as a leader proposes no change before the previous one is
+ * applied, and no peer campaigns while it has a committed change that is not applied.
  */
 
 import { type Entry, newEntry } from './entry.ts';
@@ -12,7 +12,7 @@ import { appendEntry, commitByQuorum, trackMembers } from './replication.ts';
 /** A membership change names a handful of peers. */
 const CONF_CHANGE_BYTES = 64;
 
-/** Proposes a change; undefined if this is not the time for it, or if it makes no sense. */
+/** Proposes a change; undefined if that is not allowed now, or if the change is invalid. */
 export function proposeConfChange<P>(
   node: RaftNode<P>,
   change: ConfChange,
@@ -27,14 +27,14 @@ export function proposeConfChange<P>(
   return appendEntry(node, newEntry(node.term, index, payload, CONF_CHANGE_BYTES, change));
 }
 
-/** The driver applies a change. Every peer does so at the same place of its log. */
+/** The driver applies a change. Every peer does so at the same log index. */
 export function applyConfChange<P>(node: RaftNode<P>, { index, change }: Entry<P>): ConfState {
   const next = change === undefined ? undefined : changed(node.conf, change);
   if (next === undefined) {
-    throw broken(node, `was given entry ${index}, which changes no members`);
+    throw broken(node, `was asked to apply entry ${index}, which is not a valid membership change`);
   }
-  const hasty = isJoint(next) && node.bugs.has('single-step-joint');
-  node.conf = (hasty ? changed(next, { kind: 'leave-joint' }) : next) ?? next;
+  const skipsJoint = isJoint(next) && node.bugs.has('single-step-joint');
+  node.conf = (skipsJoint ? changed(next, { kind: 'leave-joint' }) : next) ?? next;
   if (node.role === 'leader') adjustLeader(node);
   return node.conf;
 }
@@ -42,7 +42,7 @@ export function applyConfChange<P>(node: RaftNode<P>, { index, change }: Entry<P
 function adjustLeader<P>(node: RaftNode<P>): void {
   const { conf, id, term } = node;
   if (!isVoter(conf, id)) {
-    // It was a leader for the sake of this very change (thesis §4.2.2).
+    // It stayed leader only to commit its own removal (thesis §4.2.2).
     becomeFollower(node, term, 0);
     return;
   }
@@ -52,7 +52,7 @@ function adjustLeader<P>(node: RaftNode<P>): void {
   commitByQuorum(node);
 }
 
-/** Ends the joint phase where that was left to the leader. */
+/** Leaves the joint state, if the change asked for that to be automatic. */
 export function leaveJointIfDue<P>(node: RaftNode<P>): void {
   if (node.role !== 'leader' || !node.conf.autoLeave || !isJoint(node.conf)) return;
   proposeConfChange(node, { kind: 'leave-joint' }, undefined);

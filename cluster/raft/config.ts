@@ -4,44 +4,46 @@ import { type ConfState, NO_MEMBERS } from './membership.ts';
 
 /** How one peer of a group behaves. Times are in ticks; the driver says how long a tick is. */
 export interface RaftConfig {
-  /** Peer id; unique for all time, never 0. A peer that was removed does not come back under it. */
+  /** Peer id; never 0, and never reused after the peer is removed. */
   readonly id: number;
-  /** The peer as errors call it. */
+  /** The peer's name in error messages. */
   readonly name: string;
   /**
-   * Silence after which a follower suspects its leader, drawn from `[n, 2n)` for each attempt. It
-   * is also the lease a follower grants its leader, and how often a leader looks for its quorum.
+   * Election timeout; each attempt picks a random value from `[n, 2n)`. It is also the lease that a
+   * follower grants its leader, and the interval of a leader's quorum check.
    */
   readonly electionTicks: number;
   /** Pause between heartbeats. */
   readonly heartbeatTicks: number;
-  /** Appends that may be under way to one peer. */
+  /** Maximum appends in flight to one peer. */
   readonly maxInflight: number;
-  /** Weight of entries in one append; an entry heavier than that travels alone. */
+  /** Maximum size of the entries in one append; a larger entry is sent alone. */
   readonly maxBytesPerMessage: number;
   /** A uniform integer in `[0, bound)`. */
   readonly random: (bound: number) => number;
-  /** Ask whether an election could be won before starting one (thesis §9.6). */
+  /** Check whether an election could be won before starting one (thesis §9.6). */
   readonly preVote: boolean;
-  /** A leader without a quorum steps down, and peers that hear a leader refuse votes (§6.2). */
+  /**
+   * A leader without a quorum steps down, and peers that have a live leader reject votes (§6.2).
+   */
   readonly checkQuorum: boolean;
   /**
-   * Tell followers of a new commit index at once. Otherwise they learn of it with the next append
-   * or heartbeat, which saves half of all messages (TiKV `skip_bcast_commit`). Membership changes
-   * and urgent commands are always told at once.
+   * Send a new commit index to followers at once. Otherwise it goes with the next append or
+   * heartbeat, which saves half of all messages (TiKV `skip_bcast_commit`). Membership changes and
+   * urgent commands are always broadcast at once.
    */
   readonly broadcastCommit: boolean;
   /**
-   * Ticks after the start in which votes are refused. Before it went down a peer may have assured a
-   * leader of its loyalty for an election timeout, and it cannot remember. 0 for a peer that has
-   * just been created.
+   * Ticks after the start during which votes are rejected. Before it crashed, a peer may have
+   * granted a leader a lease for an election timeout, and it does not remember that. 0 for a new
+   * peer.
    */
   readonly voteRefusalTicks: number;
   /** Seeded defects. */
   readonly bugs?: RaftBugs;
 }
 
-/** TiKV's values, with a tick of a second; `id`, `name` and `random` are the driver's to give. */
+/** TiKV's values, with a tick of one second; the driver provides `id`, `name` and `random`. */
 export const DEFAULT_RAFT_CONFIG: Omit<RaftConfig, 'id' | 'name' | 'random'> = {
   electionTicks: 10,
   heartbeatTicks: 2,
@@ -53,12 +55,12 @@ export const DEFAULT_RAFT_CONFIG: Omit<RaftConfig, 'id' | 'name' | 'random'> = {
   voteRefusalTicks: 0,
 };
 
-/** State of a peer when it starts: from its disk after a crash, or as its creator made it. */
+/** State of a peer when it starts: restored from its disk, or initial. */
 export interface Restored<P> {
   readonly hardState: HardState;
   /** Membership as of `applied`; none for a peer that waits for its first snapshot. */
   readonly conf: ConfState;
-  /** A log with members begins behind an index of at least 1, see {@link founded}. */
+  /** A log with members starts after an index of at least 1; see {@link founded}. */
   readonly log: {
     readonly truncatedIndex: number;
     readonly truncatedTerm: number;
@@ -69,9 +71,8 @@ export interface Restored<P> {
 }
 
 /**
- * A peer of a group that begins to exist with these members. Its log begins behind `index`: a peer
- * that joins later cannot be brought in by entries alone, for the founders are named in none. (TiKV
- * begins at index 5 of term 5.)
+ * A peer of a new group with these members. Its log starts after `index`, so that a peer that joins
+ * later needs a snapshot: no entry names the founding members. (TiKV starts at index 5 of term 5.)
  */
 export function founded(conf: ConfState, index = 1, term = 1): Restored<never> {
   return {
@@ -82,7 +83,7 @@ export function founded(conf: ConfState, index = 1, term = 1): Restored<never> {
   };
 }
 
-/** A peer that knows nothing and waits to be told. */
+/** An uninitialized peer, which waits for a snapshot. */
 export const EMPTY_RESTORED: Restored<never> = {
   hardState: { term: 0, vote: 0, commit: 0 },
   conf: NO_MEMBERS,

@@ -1,5 +1,5 @@
 /**
- * Elections (§5.2, §5.4.1), with a trial vote before the real one (thesis §9.6).
+ * Elections (§5.2, §5.4.1), with pre-vote (thesis §9.6).
  *
  * ```
  *              silence            majority would               majority
@@ -8,8 +8,9 @@
  *      └───────────────────────┴────────────────────────┴──────────────────┘ no quorum, removed
  * ```
  *
- * A pre-candidate asks in the name of the term after its own and changes nothing, at home or
- * elsewhere: a peer that comes back from a partition cannot depose anybody by its high term alone.
+ * A pre-candidate requests votes for the next term without changing any state, its own or another
+ * peer's. So a peer that returns from a partition cannot depose a leader merely by having a high
+ * term.
  */
 
 import { newEntry } from './entry.ts';
@@ -27,24 +28,24 @@ import {
 import { voteResult } from './quorum.ts';
 import { appendEntry, trackMembers } from './replication.ts';
 
-/** Stands for election, unless this peer has no vote or must first learn who has. */
-export function campaign<P>(node: RaftNode<P>, byOrder: boolean): void {
+/** Campaigns, unless this peer is not a voter or has an unapplied membership change. */
+export function campaign<P>(node: RaftNode<P>, isTransfer: boolean): void {
   if (node.role === 'leader' || !isPromotable(node)) return;
-  if (node.config.preVote && !byOrder) tryElection(node);
-  else holdElection(node, byOrder);
+  if (node.config.preVote && !isTransfer) startPreVote(node);
+  else holdElection(node, isTransfer);
 }
 
 function isPromotable<P>(node: RaftNode<P>): boolean {
   const { conf, id, applied, commit, log } = node;
   if (!isVoter(conf, id) || applied < log.truncatedIndex) return false;
-  // A change that is committed but not applied here may have given the vote to others.
+  // A committed but unapplied change may have changed the voters.
   for (let at = applied + 1; at <= commit; at++)
     if (log.at(at)?.kind === 'conf-change') return false;
   return true;
 }
 
-/** Asks whether an election could be won. */
-function tryElection<P>(node: RaftNode<P>): void {
+/** Starts a pre-vote. */
+function startPreVote<P>(node: RaftNode<P>): void {
   node.role = 'pre-candidate';
   node.leader = 0;
   node.electionElapsed = 0;
@@ -55,25 +56,25 @@ function tryElection<P>(node: RaftNode<P>): void {
 }
 
 /**
- * Votes for itself and asks the others. The own vote counts once it is on disk; the requests wait
- * for that as well.
+ * Votes for itself and requests votes. Its own vote counts once it is on disk, and the requests are
+ * sent only then.
  */
-function holdElection<P>(node: RaftNode<P>, byOrder: boolean): void {
+function holdElection<P>(node: RaftNode<P>, isTransfer: boolean): void {
   reset(node, node.term + 1);
   node.role = 'candidate';
   node.vote = node.id;
-  askForVotes(node, 'vote', byOrder);
+  askForVotes(node, 'vote', isTransfer);
 }
 
-function askForVotes<P>(node: RaftNode<P>, kind: 'vote' | 'pre-vote', byOrder: boolean): void {
+function askForVotes<P>(node: RaftNode<P>, kind: 'vote' | 'pre-vote', isTransfer: boolean): void {
   for (const id of members(node.conf)) {
     if (id === node.id || !isVoter(node.conf, id)) continue;
     const message = begin(node, kind, id);
     if (kind === 'pre-vote') message.term++;
     message.index = node.log.lastIndex;
     message.logTerm = node.log.lastTerm;
-    if (byOrder) message.mark = 'transfer';
-    tellCommit(node, message);
+    if (isTransfer) message.mark = 'transfer';
+    attachCommit(node, message);
     send(node, message);
   }
 }
@@ -83,41 +84,41 @@ export function countOwnVote<P>(node: RaftNode<P>, durableTerm: number): void {
   if (node.role === 'candidate' && durableTerm === node.term) count(node, node.id, true);
 }
 
-/** Grants or refuses a vote. */
+/** Grants or rejects a vote. */
 export function handleVoteRequest<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   const { kind, from, term, index, logTerm } = message;
   learnCommit(node, message);
-  const isTrial = kind === 'pre-vote';
+  const isPreVote = kind === 'pre-vote';
   const granted =
-    mayVoteFor(node, from, isTrial && term > node.term) &&
+    mayVoteFor(node, from, isPreVote && term > node.term) &&
     (node.log.isUpToDate(index, logTerm) || node.bugs.has('vote-ignores-log'));
-  const answer = begin(node, isTrial ? 'pre-vote-response' : 'vote-response', from);
+  const response = begin(node, isPreVote ? 'pre-vote-response' : 'vote-response', from);
   if (granted) {
-    // An answer to a trial speaks of the term that was asked about.
-    answer.term = term;
-    if (!isTrial) {
+    // A granted pre-vote carries the term that was requested.
+    response.term = term;
+    if (!isPreVote) {
       node.vote = from;
       node.electionElapsed = 0;
     }
   } else {
-    answer.reject = true;
-    tellCommit(node, answer);
+    response.reject = true;
+    attachCommit(node, response);
   }
-  send(node, answer);
+  send(node, response);
 }
 
 /**
- * Requests for votes and refusals tell the commit index, since that is a fact in any term. A peer
- * may need it to know who has a vote at all: if the leader of two is removed and its log is the
- * longer one, it can neither be elected nor vote for the other, which has the change in its log but
- * does not know that it is committed. (raft-rs: fast commit by vote.)
+ * Vote requests and rejections carry the commit index, which is valid in any term. A peer may need
+ * it to know who the voters are. If the leader of two peers is removed and has the longer log, it
+ * can neither be elected nor vote for the other, which has the change in its log but does not know
+ * that it is committed. (raft-rs: fast commit by vote.)
  */
-function tellCommit<P>({ commit, log }: RaftNode<P>, message: Draft<P>): void {
+function attachCommit<P>({ commit, log }: RaftNode<P>, message: Draft<P>): void {
   message.commit = commit;
   message.hint = log.term(commit) ?? 0;
 }
 
-/** An entry that a candidate or a voter knows to be committed is so here too, if it is the same. */
+/** An entry that the sender knows to be committed is committed here too, if its term matches. */
 function learnCommit<P>(node: RaftNode<P>, { commit, hint }: RaftMessage<P>): void {
   if (node.role === 'leader' || commit <= node.commit || !node.log.matches(commit, hint)) return;
   commitTo(node, commit);
@@ -131,13 +132,13 @@ function mayVoteFor<P>(node: RaftNode<P>, candidate: number, trialOfLaterTerm: b
   return node.vote === 0 && node.leader === 0;
 }
 
-/** An answer to a request of either kind. */
+/** Handles the response to a vote or a pre-vote. */
 export function handleVote<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   const { kind, from, term, reject } = message;
   learnCommit(node, message);
   const wanted = kind === 'vote-response' ? 'candidate' : 'pre-candidate';
   if (node.role !== wanted) return;
-  // A trial of an earlier term says nothing about this one.
+  // A pre-vote for an earlier term says nothing about this one.
   if (kind === 'pre-vote-response' && !reject && term !== node.term + 1) return;
   count(node, from, !reject);
 }
@@ -152,8 +153,8 @@ function count<P>(node: RaftNode<P>, from: number, granted: boolean): void {
 }
 
 /**
- * Leads. An empty entry is proposed at once: only when an entry of its own term is committed does a
- * leader know its commit index (§5.4.2, §8).
+ * An empty entry is proposed at once, because a leader knows its commit index only after it has
+ * committed an entry of its own term (§5.4.2, §8).
  */
 function becomeLeader<P>(node: RaftNode<P>): void {
   reset(node, node.term);

@@ -1,12 +1,12 @@
 import type { ConfChange } from './membership.ts';
 
-/** One entry of the log; never changed once made, hence shared between logs and messages. */
+/** One log entry. Immutable, so logs and messages share it. */
 export interface Entry<P> {
   /** Term of the leader that made it. */
   readonly term: number;
-  /** Place in the log, from 1. */
+  /** Position in the log, from 1. */
   readonly index: number;
-  /** The driver's command. Absent in entries that a leader proposes of its own accord. */
+  /** The driver's command. Absent in entries that a leader proposes itself. */
   readonly payload: P | undefined;
   readonly kind: 'normal' | 'conf-change';
   /** A change of the membership; the payload is then the driver's own data about it. */
@@ -21,13 +21,13 @@ export interface HardState {
   /** The peer that it voted for in that term; 0 is none. */
   readonly vote: number;
   /**
-   * The commit index when last written. It may be older than the truth: a commit index alone is
-   * never worth a sync.
+   * The commit index when last written. It may be stale, because a commit index alone is never
+   * synced.
    */
   readonly commit: number;
 }
 
-/** All entries are made here, so that they share one shape. */
+/** All entries are created here, so that they share one hidden class. */
 export function newEntry<P>(
   term: number,
   index: number,
@@ -39,9 +39,9 @@ export function newEntry<P>(
 }
 
 /**
- * A hard state that is written without a sync, because only its commit index is new: cut to the
- * durable log, which ends at `lastIndex`. Entries behind it may still be on their way to the disk,
- * and a power failure loses writes from the end, this one included.
+ * For a hard state that is written without a sync because only its commit index changed: clamps it
+ * to the durable log, which ends at `lastIndex`. Later entries may still be unsynced, and a power
+ * cut can lose them.
  */
 export function withinLog({ term, vote, commit }: HardState, lastIndex: number): HardState {
   return { term, vote, commit: Math.min(commit, lastIndex) };

@@ -1,5 +1,5 @@
 /**
- * The follower's side of the log: compare the leader's entries, take them over, acknowledge them.
+ * The follower's side of replication: match the leader's entries, append them, acknowledge them.
  */
 
 import type { Entry } from './entry.ts';
@@ -12,26 +12,26 @@ export function handleAppend<P>(node: RaftNode<P>, message: RaftMessage<P>): voi
   const { log, bugs } = node;
   const { index, logTerm, entries } = message;
   if (index < node.commit) {
-    // Sent before the leader heard how far this peer is: all of it agrees already.
+    // A stale append: everything up to the commit index already matches.
     acknowledge(node, message.from, node.commit);
     return;
   }
-  const blind = bugs.has('skip-log-matching-check') && index <= log.lastIndex;
-  if (!log.matches(index, logTerm) && !blind) {
+  const skipsCheck = bugs.has('skip-log-matching-check') && index <= log.lastIndex;
+  if (!log.matches(index, logTerm) && !skipsCheck) {
     refuse(node, message);
     return;
   }
-  takeOver(node, message);
+  appendNew(node, message);
   const last = index + entries.length;
   commitTo(node, Math.min(message.commit, last));
   acknowledge(node, message.from, last);
 }
 
 /**
- * Writes the new entries, from the first one that differs on. Entries that agree must stay, and so
- * must those behind them: the message may be older than they are.
+ * Appends the new entries, starting at the first conflict. Matching entries must stay, and so must
+ * those after them, because the message may be older than they are.
  */
-function takeOver<P>(node: RaftNode<P>, { entries }: RaftMessage<P>): void {
+function appendNew<P>(node: RaftNode<P>, { entries }: RaftMessage<P>): void {
   const { log, persistence, bugs } = node;
   let start = 0;
   if (!bugs.has('stale-append-truncates-committed')) {
@@ -66,14 +66,14 @@ function refuse<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   send(node, answer);
 }
 
-/** A state in place of entries the leader no longer has (§7, figure 13). */
+/** A snapshot replaces entries that the leader has compacted (§7, figure 13). */
 export function handleSnapshot<P>(node: RaftNode<P>, { from, snapshot }: RaftMessage<P>): void {
   if (snapshot === undefined) return;
   const { index, term, conf } = snapshot.meta;
   if (index <= node.commit && !node.bugs.has('stale-snapshot-rolls-back')) {
     acknowledge(node, from, node.commit);
   } else if (node.log.matches(index, term)) {
-    // The log reaches there and agrees: better than any snapshot.
+    // The log already contains the snapshot's last entry, so the snapshot is not needed.
     commitTo(node, index);
     acknowledge(node, from, index);
   } else if (members(conf).includes(node.id)) {
@@ -84,8 +84,8 @@ export function handleSnapshot<P>(node: RaftNode<P>, { from, snapshot }: RaftMes
 
 function install<P>(node: RaftNode<P>, snapshot: Snapshot): void {
   const { index, term, conf } = snapshot.meta;
-  // Of the old log only the committed entries are covered by the snapshot; writes under way of
-  // later ones prove nothing any more.
+  // The snapshot covers only the committed entries of the old log; pending writes of later entries
+  // no longer count.
   node.persistence.replacedBy(index, Math.min(node.commit, index));
   node.log.reset(index, term);
   node.commit = index;

@@ -1,10 +1,10 @@
 /**
  * Hibernation (TiKV `hibernate-regions`). A group in which every peer has all entries needs no
- * heartbeats: its leader says good night and its peers stop ticking. A peer that is addressed
- * afterwards wakes, and a leader that wakes wakes the others.
+ * heartbeats: its leader sends a hibernate message, and its peers stop ticking. A peer wakes when
+ * it receives a message, and a leader that wakes wakes the others.
  *
- * The price: followers of a sleeping group do not notice that their leader died; a request must
- * wake them.
+ * The drawback: followers of a hibernating group do not notice that their leader died until a
+ * request wakes them.
  */
 
 import { broadcastHeartbeats } from './heartbeat.ts';
@@ -12,8 +12,8 @@ import { isJoint } from './membership.ts';
 import type { RaftMessage } from './message.ts';
 import { begin, commitTo, type RaftNode, send } from './node.ts';
 
-/** Whether a leader's group is at rest: everything committed, applied and known to everybody. */
-export function canHibernate<P>(node: RaftNode<P>): boolean {
+/** Whether a leader's group is idle: everything is committed, applied and known to all peers. */
+function canHibernate<P>(node: RaftNode<P>): boolean {
   const { role, log, commit, applied, transferee, reads, conf, persistence } = node;
   const { lastIndex } = log;
   if (role !== 'leader' || transferee !== 0 || !reads.isEmpty || isJoint(conf)) return false;
@@ -25,50 +25,50 @@ export function canHibernate<P>(node: RaftNode<P>): boolean {
   return true;
 }
 
-/** Puts the leader to sleep and tells the others; false if the group is not at rest. */
+/** Hibernates the leader and notifies the others; false if the group is not idle. */
 export function hibernate<P>(node: RaftNode<P>): boolean {
   if (node.hibernated || !canHibernate(node)) return false;
   node.hibernated = true;
-  node.night++;
+  node.hibernation++;
   for (const peer of node.peers) {
     if (peer.id === node.id) continue;
     const message = begin(node, 'heartbeat', peer.id);
     message.mark = 'hibernate';
     message.commit = node.commit;
-    message.context = node.night;
+    message.context = node.hibernation;
     send(node, message);
   }
   return true;
 }
 
 /**
- * Whether a heartbeat is the good night of a night that has passed. Each night has a number: a copy
- * that comes late must not put a follower back to sleep that was woken because the leader is dead,
- * nor be taken for a sign of life.
+ * Whether a heartbeat is the hibernate message of an earlier hibernation; each has a number. A late
+ * copy must neither count as a sign of life, nor hibernate a follower that was woken because the
+ * leader is dead.
  */
-export function isLateGoodNight<P>(node: RaftNode<P>, message: RaftMessage<P>): boolean {
+export function isStaleHibernate<P>(node: RaftNode<P>, message: RaftMessage<P>): boolean {
   const { mark, term, context } = message;
   if (mark !== 'hibernate' || node.bugs.has('late-good-night')) return false;
-  return term === node.term && context <= node.night;
+  return term === node.term && context <= node.hibernation;
 }
 
-/** The leader says good night. */
-export function handleGoodNight<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
+/** A follower receives the hibernate message. */
+export function handleHibernate<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   commitTo(node, message.commit);
-  node.night = message.context;
+  node.hibernation = message.context;
   if (node.log.lastIndex === message.commit) node.hibernated = true;
   else send(node, wakeUpCall(node, message.from));
 }
 
-/** Whether a message ends a peer's sleep. Answers that were under way do not. */
+/** Whether a message wakes a hibernating peer. Responses that were in flight do not. */
 export function wakes<P>({ kind, mark }: RaftMessage<P>): boolean {
   if (kind === 'append-response' || kind === 'heartbeat-response') return mark === 'wake';
   return mark !== 'hibernate';
 }
 
 /**
- * Ends the sleep. A follower that slept for `sleptTicks` has been without its leader for so long;
- * it is free to vote, but gives the leader a while to speak before it campaigns itself.
+ * Wakes the peer. A follower has not heard from its leader for `sleptTicks`, so it may vote, but it
+ * gives the leader time to respond before it campaigns itself.
  */
 export function wakeUp<P>(node: RaftNode<P>, sleptTicks: number): void {
   if (!node.hibernated) return;

@@ -2,14 +2,14 @@
  * # Raft: one log on several disks
  *
  * A group of peers agrees on a log of commands. A committed entry is on the disks of a majority,
- * stays where it is in the log for ever, and is applied by every peer in the same order. TiKV runs
- * one group per region, PD one for its members.
+ * never changes, and is applied by every peer in the same order. TiKV runs one group per region,
+ * and PD one for its members.
  *
- * ## A machine that is driven
+ * ## A driven state machine
  *
- * `Raft` neither waits, sends, writes nor reads a clock. Its driver tells it what happened (`step`
- * a message, `tick`, `propose`, `persisted`), it changes its state at once, and `ready` lists the
- * work that follows:
+ * `Raft` never waits, sends, writes or reads a clock. Its driver reports what happened (`step` for
+ * a message, `tick`, `propose`, `persisted`), it updates its state at once, and `ready` returns the
+ * resulting work:
  *
  * ```
  *            tick, step, propose                      messages ──▶ network
@@ -17,69 +17,67 @@
  *            persisted, appliedTo                     committed ──▶ state machine ──▶ appliedTo
  * ```
  *
- * The disk is slow, so the machine does not wait for it: the next Ready may be taken while it still
- * writes the last one. Messages come in two lists. Those that promise something that must outlast a
- * crash (an acknowledged append, a vote, a request for votes) wait until the Ready they came with
- * is on disk. All others leave at once, a leader's appends among them: its own disk and its
- * followers' work at the same time, and it counts its own copy like any other, when it is there
+ * The state machine does not wait for the disk: the next Ready may be taken while the last one is
+ * still being written. Messages come in two lists. Those that promise something that must survive a
+ * crash (an append response, a vote, a vote request) wait until their Ready is on disk. All others
+ * are sent at once, including a leader's appends. So the leader's disk and the followers' disks
+ * work in parallel, and the leader counts its own copy like any other, once it is persisted
  * (`persistence.ts`).
  *
- * ## The life of a proposal
+ * ## Lifecycle of a proposal
  *
  * 1. `propose` appends an entry to the leader's log (`replication.ts`).
  * 2. `ready` sends each follower the entries it lacks, all since the last Ready in one append,
- *    ahead of its answers (`progress.ts`).
- * 3. A follower compares the entry before, cuts off conflicts, appends, writes, and answers
- *    (`follower.ts`). If it has something else there it says how far it may agree, and the leader
- *    skips a whole term of disagreement in one attempt.
- * 4. When a majority has it (`quorum.ts`), and it is of the leader's own term, it is committed, and
- *    with it all that stands before it.
- * 5. Followers hear of that with the next message.
+ *    without waiting for responses (`progress.ts`).
+ * 3. A follower checks the previous entry, truncates conflicts, appends, persists and responds
+ *    (`follower.ts`). On a mismatch it returns a hint, and the leader skips a whole conflicting
+ *    term in one attempt.
+ * 4. When a majority has it (`quorum.ts`), and it is of the leader's own term, it is committed,
+ *    together with all earlier entries.
+ * 5. Followers learn that from the next message.
  *
- * ## The life of a leader
+ * ## Lifecycle of a leader
  *
- * A follower that hears nothing for an election timeout asks whether it would be elected
- * (pre-vote), then stands for election in a new term (`election.ts`). A peer gives one vote per
- * term, and only to a log at least as complete as its own: so each leader has everything committed
- * before. It appends an empty entry; until that is committed it knows what its log holds, but not
- * how much of it is committed, and answers no reads.
+ * A follower that hears nothing for an election timeout starts a pre-vote, then campaigns in a new
+ * term (`election.ts`). A peer grants one vote per term, and only to a log at least as up to date
+ * as its own, so each leader has all committed entries. A new leader appends an empty entry. Until
+ * that is committed, it does not know its commit index and serves no reads.
  *
- * Followers that hear their leader refuse votes for an election timeout, in any term. With that
- * promise a leader that was answered by a majority a moment ago may serve reads from memory for
- * less than that timeout: the lease, which is the driver's, because it is measured with a clock.
- * Without a lease `readIndex` asks a majority, once for all reads that have gathered (`reads.ts`).
- * A leader that hears of no majority for an election timeout steps down (check-quorum).
+ * Followers that have heard from their leader reject votes for an election timeout, in any term. So
+ * a leader that a majority has just acknowledged may serve local reads for less than that timeout.
+ * This lease is implemented by the driver, because it needs a clock. Without a lease, `readIndex`
+ * confirms leadership with a majority, once for all pending reads (`reads.ts`). A leader that hears
+ * from no majority for an election timeout steps down (check-quorum).
  *
  * ## Membership
  *
- * One voter more or less is a simple change: any two majorities before and after have a peer in
- * common. To exchange several, the group passes through a joint configuration, in which every
- * decision needs a majority of the old and one of the new voters (`membership.ts`). Changes take
- * effect when they are applied; one at a time (`conf-change.ts`). Learners receive the log and have
- * no voice. A new peer knows nothing and is sent a snapshot: the founders stand in no entry, hence
- * a log with members never begins at index 0.
+ * Adding or removing one voter is a simple change: any two majorities before and after have a peer
+ * in common. To change several, the group passes through a joint configuration, in which every
+ * decision needs a majority of both the old and the new voters (`membership.ts`). Changes take
+ * effect when they are applied, one at a time (`conf-change.ts`). Learners receive the log but do
+ * not vote. A new peer starts empty and needs a snapshot, because no entry names the founding
+ * members; so a log with members never starts at index 0.
  *
- * ## Sleep
+ * ## Hibernation
  *
- * Most regions are idle. A leader whose followers have everything says good night, and its peers
- * stop ticking (`hibernation.ts`).
+ * Most regions are idle. When all followers have caught up, the leader sends a hibernate message,
+ * and the peers stop ticking (`hibernation.ts`).
  *
  * ## Duties of a driver
  *
- * - It writes Readys in their order, and tells `persisted` no earlier than they are synced.
- * - It saves the votes of a peer without members, too: that peer may be asked again.
- * - It reports the fate of each snapshot (`reportSnapshot`), and answers `snapshotsWanted`.
- * - It gives a peer id out once. A removed peer that returns empty under its old id has forgotten
+ * - It writes Readys in their order, and calls `persisted` only after they are synced.
+ * - It also persists the votes of an uninitialized peer, which may get another vote request.
+ * - It reports the outcome of each snapshot (`reportSnapshot`), and serves `snapshotsWanted`.
+ * - It never reuses a peer id. A removed peer that returns empty under its old id has forgotten
  *   what it acknowledged.
  * - After a restart it sets `voteRefusalTicks`, if leaders hold leases.
- * - It asks again when a read or a proposal is not heard of any more: both may be lost with a
- *   leader.
+ * - It retries a read or a proposal that gets no result: both may be lost in a leader change.
  *
  * ## Left out
  *
- * Lease reads without a clock outside (thesis §6.4.1, the driver's business) · witnesses, flexible
- * quorums, election priorities · commit groups of raft-rs · snapshots asked for by followers
- * (`request_snapshot`) · proposals forwarded by followers: TiKV refuses them with `NotLeader`.
+ * Lease reads (thesis §6.4.1; the driver implements them) · witnesses, flexible quorums, election
+ * priorities · raft-rs's commit groups · snapshots requested by followers (`request_snapshot`) ·
+ * proposals forwarded by followers, which TiKV rejects with `NotLeader`.
  *
  * Sources: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (sections
  * and figures are quoted as §5.4.2, figure 8); Ongaro's thesis; the design of etcd's raft and of

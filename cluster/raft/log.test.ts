@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { newEntry } from './entry.ts';
 import { RaftInvariantError, RaftLog } from './log.ts';
 
-/** A log that begins behind index 2 of term 1, with entries of these terms. */
+/** A log that starts after index 2 of term 1, with entries of these terms. */
 function logOf(...terms: number[]): RaftLog<string> {
   return new RaftLog(2, 1, entriesFrom(3, ...terms));
 }
@@ -14,7 +14,7 @@ function entriesFrom(index: number, ...terms: number[]) {
 const termsOf = (log: RaftLog<string>): number[] => log.entries.map(({ term }) => term);
 
 describe('a log', () => {
-  test('knows the terms of its entries, and of the last entry that was cut off', () => {
+  test('knows the terms of its entries, and of the last compacted entry', () => {
     const log = logOf(1, 2);
     expect([1, 2, 3, 4, 5].map((index) => log.term(index))).toEqual([
       undefined,
@@ -30,7 +30,7 @@ describe('a log', () => {
     expect([logOf().lastIndex, logOf().lastTerm]).toEqual([2, 1]);
   });
 
-  test('is written over from the first of the new entries on', () => {
+  test('is overwritten from the first new entry on', () => {
     const log = logOf(1, 2, 2, 2);
     log.append(entriesFrom(4, 3, 3));
     expect(termsOf(log)).toEqual([1, 3, 3]);
@@ -40,7 +40,7 @@ describe('a log', () => {
     expect(() => logOf(1).append(entriesFrom(5, 2))).toThrow(RaftInvariantError);
   });
 
-  test('loses its beginning, and throws where there is nothing to lose', () => {
+  test('is compacted, and throws for an index that it does not have', () => {
     const log = logOf(1, 2, 3);
     log.compact(4);
     expect([log.truncatedIndex, log.truncatedTerm, ...termsOf(log)]).toEqual([4, 2, 3]);
@@ -50,7 +50,7 @@ describe('a log', () => {
     expect(() => log.truncateFrom(4)).toThrow(RaftInvariantError);
   });
 
-  test('starts anew behind a snapshot', () => {
+  test('restarts after a snapshot', () => {
     const log = logOf(1, 2, 3);
     log.reset(10, 4);
     expect([log.lastIndex, log.lastTerm, ...termsOf(log)]).toEqual([10, 4]);
@@ -62,7 +62,7 @@ describe('a log', () => {
     [29, [1, 2]],
     [10, [1]],
     [0, [1]],
-  ])('gives out no more than %i bytes, but at least an entry', (bytes, terms) => {
+  ])('returns at most %i bytes, but at least one entry', (bytes, terms) => {
     expect(
       logOf(1, 2, 3)
         .slice(3, 5, bytes)
@@ -76,7 +76,7 @@ describe('a log', () => {
     [4, 2, false],
     [9, 1, false],
     [2, 9, true],
-  ])('judges a log that ends at %i in term %i', (index, term, upToDate) => {
+  ])('compares itself with a log that ends at %i in term %i', (index, term, upToDate) => {
     expect(logOf(2, 2, 2).isUpToDate(index, term)).toBe(upToDate);
   });
 
@@ -86,7 +86,7 @@ describe('a log', () => {
     [7, 3, 3],
     [8, 2, 3],
     [8, 0, 2],
-  ])('agrees at most, behind index %i of term %i, up to %i', (index, term, last) => {
+  ])('for index %i of term %i, can match at most up to %i', (index, term, last) => {
     expect(logOf(1, 4, 4, 4, 5, 5).lastIndexWithin(index, term)).toBe(last);
   });
 });

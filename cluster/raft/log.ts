@@ -1,8 +1,8 @@
 import type { Entry } from './entry.ts';
 
 /**
- * A log whose beginning may have been cut off: entries `truncatedIndex + 1 … lastIndex`. A peer
- * keeps one in memory; its driver may keep another one as the copy on disk.
+ * A log whose prefix may have been compacted: entries `truncatedIndex + 1 … lastIndex`. A peer
+ * keeps one in memory; its driver may keep another as the copy on disk.
  *
  * ```
  *   ░░░░░░░░│ 6 │ 7 │ 8 │ 9 │
@@ -11,16 +11,16 @@ import type { Entry } from './entry.ts';
  * ```
  */
 export class RaftLog<P> {
-  /** Of the last entry, cut off or not. Only the log sets them. */
+  /** Index and term of the last entry, even if it was compacted. Only the log sets them. */
   lastIndex: number;
   lastTerm: number;
   private kept: Entry<P>[] = [];
 
   /** Entries must follow one another from `truncatedIndex + 1` on. */
   constructor(
-    /** Index of the last entry that was cut off; 0 if none was. */
+    /** Index of the last compacted entry; 0 if there is none. */
     public truncatedIndex = 0,
-    /** Its term, which is still needed to match the entry behind it. */
+    /** Its term, which is still needed to match the next entry. */
     public truncatedTerm = 0,
     entries: readonly Entry<P>[] = [],
   ) {
@@ -29,24 +29,24 @@ export class RaftLog<P> {
     for (const entry of entries) this.push(entry);
   }
 
-  /** The entries that were not cut off. */
+  /** The entries that have not been compacted. */
   get entries(): readonly Entry<P>[] {
     return this.kept;
   }
 
-  /** The entry at an index; undefined if it was cut off or is not there yet. */
+  /** The entry at an index; undefined if it was compacted or does not exist yet. */
   at(index: number): Entry<P> | undefined {
     return this.kept[index - this.truncatedIndex - 1];
   }
 
-  /** The term at an index; undefined if it was cut off or is not there yet. */
+  /** The term at an index; undefined if the entry was compacted or does not exist yet. */
   term(index: number): number | undefined {
     if (index >= this.lastIndex) return index === this.lastIndex ? this.lastTerm : undefined;
     if (index === this.truncatedIndex) return this.truncatedTerm;
     return this.kept[index - this.truncatedIndex - 1]?.term;
   }
 
-  /** Appends the next entry. Throws on a gap: the caller has compared the index before. */
+  /** Appends the next entry. Throws on a gap, which the caller must have ruled out. */
   push(entry: Entry<P>): void {
     if (entry.index !== this.lastIndex + 1) {
       throw new RaftInvariantError(`entry ${entry.index} cannot follow entry ${this.lastIndex}`);
@@ -56,7 +56,7 @@ export class RaftLog<P> {
     this.lastTerm = entry.term;
   }
 
-  /** Writes entries over the log, from the first one's index on. */
+  /** Overwrites the log from the first entry's index on. */
   append(entries: readonly Entry<P>[]): void {
     const first = entries[0];
     if (first === undefined) return;
@@ -64,7 +64,7 @@ export class RaftLog<P> {
     for (const entry of entries) this.push(entry);
   }
 
-  /** Drops the entry at `index` and all behind it. */
+  /** Drops the entry at `index` and all after it. */
   truncateFrom(index: number): void {
     if (index <= this.truncatedIndex) throw new RaftInvariantError(`entry ${index} was compacted`);
     if (index > this.lastIndex) return;
@@ -78,13 +78,13 @@ export class RaftLog<P> {
     if (index <= this.truncatedIndex) return;
     const term = this.term(index);
     if (term === undefined)
-      throw new RaftInvariantError(`entry ${index} is not there to compact to`);
+      throw new RaftInvariantError(`cannot compact to entry ${index}, which is not in the log`);
     this.kept.splice(0, index - this.truncatedIndex);
     this.truncatedIndex = index;
     this.truncatedTerm = term;
   }
 
-  /** Forgets everything; a snapshot stands for the log up to `index`. */
+  /** Drops all entries; a snapshot replaces the log up to `index`. */
   reset(index: number, term: number): void {
     this.kept = [];
     this.lastIndex = index;
@@ -94,8 +94,8 @@ export class RaftLog<P> {
   }
 
   /**
-   * Entries from `from` up to `to` (inclusive), as many as weigh no more than `maxBytes`, but at
-   * least one. Both ends must lie in the log.
+   * Entries from `from` to `to` (inclusive), limited to `maxBytes` but at least one. Both ends must
+   * be in the log.
    */
   slice(from: number, to: number, maxBytes = Number.POSITIVE_INFINITY): readonly Entry<P>[] {
     const { kept } = this;
@@ -115,15 +115,15 @@ export class RaftLog<P> {
     return this.term(index) === term;
   }
 
-  /** Whether a log that ends so is at least as complete as this one (§5.4.1). */
+  /** Whether a log with this last index and term is at least as up to date as this one (§5.4.1). */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
 
   /**
-   * The last index up to `index` whose term is at most `term`: everything behind it disagrees for
-   * sure with a log that has `term` at `index`. This is how an append skips a whole term of
-   * conflicts in one round (§5.3, last paragraph).
+   * The last index up to `index` whose term is at most `term`. Every later entry conflicts with a
+   * log that has `term` at `index`. This lets an append skip a whole conflicting term in one round
+   * (§5.3, last paragraph).
    */
   lastIndexWithin(index: number, term: number): number {
     let at = Math.min(index, this.lastIndex);
@@ -132,7 +132,7 @@ export class RaftLog<P> {
   }
 }
 
-/** Something that Raft rules out has happened: entries lost from a disk, two leaders in a term. */
+/** Something that Raft rules out has happened, such as lost entries or two leaders in one term. */
 export class RaftInvariantError extends Error {
   override readonly name = 'RaftInvariantError';
 }

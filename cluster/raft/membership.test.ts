@@ -57,7 +57,7 @@ describe('a joint phase', () => {
     autoLeave: false,
   };
 
-  test('lets the old voters vote beside the new ones; a demoted one is no learner yet', () => {
+  test('lets old and new voters vote; a demoted voter is not a learner yet', () => {
     expect(changed(confOf([1, 2, 3]), ENTER_1_TO_4)).toEqual(joint);
   });
 
@@ -65,7 +65,7 @@ describe('a joint phase', () => {
     expect(changed(joint, LEAVE)).toEqual(confOf([2, 3, 4], [1]));
   });
 
-  test('does not begin within another one, nor does it end twice', () => {
+  test('cannot be nested, or left twice', () => {
     expect(changed(joint, ENTER_1_TO_4)).toBeUndefined();
     expect(changed(confOf([1, 2, 3]), LEAVE)).toBeUndefined();
     expect(changed(NO_MEMBERS, LEAVE)).toBeUndefined();

@@ -7,13 +7,13 @@
 export interface ConfState {
   /** Peers that vote and count. */
   readonly voters: readonly number[];
-  /** In a joint configuration the voters before the change, which vote as well; else empty. */
+  /** In a joint configuration, the voters before the change, which also vote; otherwise empty. */
   readonly outgoing: readonly number[];
-  /** Peers that receive the log without a voice. */
+  /** Peers that receive the log but do not vote. */
   readonly learners: readonly number[];
   /** Outgoing voters that become learners when the joint phase ends. */
   readonly learnersNext: readonly number[];
-  /** Whether the leader ends the joint phase by itself as soon as it has been applied. */
+  /** Whether the leader leaves the joint state automatically once it has been applied. */
   readonly autoLeave: boolean;
 }
 
@@ -42,7 +42,7 @@ export const NO_MEMBERS: ConfState = {
   autoLeave: false,
 };
 
-/** A settled configuration. */
+/** A configuration that is not joint. */
 export function confOf(voters: readonly number[], learners: readonly number[] = []): ConfState {
   return { ...NO_MEMBERS, voters: sorted(voters), learners: sorted(learners) };
 }
@@ -63,8 +63,8 @@ export function members({ voters, outgoing, learners }: ConfState): number[] {
 }
 
 /**
- * The configuration after a change; undefined where the change makes no sense: a joint phase within
- * a joint phase, an end of none, or no voter left.
+ * The configuration after a change. Undefined if the change is invalid: it nests joint states,
+ * leaves one that was not entered, or removes the last voter.
  */
 export function changed(conf: ConfState, change: ConfChange): ConfState | undefined {
   if (change.kind === 'leave-joint') {
@@ -85,8 +85,7 @@ function enterJoint(
   autoLeave: boolean,
 ): ConfState {
   const target = withChanges(conf, changes);
-  // A voter on its way to be a learner goes on voting in the outgoing half, so that it must not be
-  // counted among the learners yet.
+  // A voter that is being demoted still votes in the outgoing half, so it is not a learner yet.
   const demoted = target.learners.filter((id) => conf.voters.includes(id));
   return {
     voters: target.voters,

@@ -17,7 +17,7 @@ export type MessageKind =
   | 'read-index'
   | 'read-index-response';
 
-/** The place in the log that a snapshot stands for, and the members there. */
+/** The log position that a snapshot replaces, and the membership there. */
 export interface SnapshotMeta {
   readonly index: number;
   readonly term: number;
@@ -27,16 +27,16 @@ export interface SnapshotMeta {
 /** A state that replaces the log up to and including `meta.index`. */
 export interface Snapshot {
   readonly meta: SnapshotMeta;
-  /** The driver's own; handed on by reference. */
+  /** Opaque to Raft; passed by reference. */
   readonly data: unknown;
   /** Size on the wire. */
   readonly bytes: number;
 }
 
 /**
- * A message between two peers of a group. All kinds have one shape, so that the machine that reads
- * them stays fast; a field that says nothing to a kind is 0, empty or undefined. Never changed once
- * made: it may be delivered twice.
+ * A message between two peers of a group. All kinds have the same fields, which keeps the code
+ * monomorphic; an unused field is 0, empty or undefined. Immutable, because it may be delivered
+ * twice.
  *
  * | kind | index | logTerm | commit | context |
  * |---|---|---|---|---|
@@ -58,25 +58,25 @@ export interface RaftMessage<P> {
   /** Peer ids. */
   readonly from: number;
   readonly to: number;
-  /** Term of the sender; in a pre-vote and its granting that of the election it would hold. */
+  /** Term of the sender; in a pre-vote and its grant, the term of the proposed election. */
   readonly term: number;
   readonly index: number;
   readonly logTerm: number;
   readonly commit: number;
   readonly entries: readonly Entry<P>[];
-  /** Weight of entries or snapshot. */
+  /** Size of the entries or the snapshot. */
   readonly bytes: number;
-  /** An answer in the negative. */
+  /** The request was rejected. */
   readonly reject: boolean;
   /**
-   * With a refused append: the highest index that may still agree. With a request for a vote, or
-   * its refusal: the term of the entry at `commit`.
+   * In a rejected append: the highest index that may still match. In a vote request or its
+   * rejection: the term of the entry at `commit`.
    */
   readonly hint: number;
   readonly context: number;
   /**
-   * `transfer`: a vote asked for by order of the leader; `hibernate`: a heartbeat that says good
-   * night (its number is `context`); `wake`: an unasked heartbeat-response that ends the night.
+   * `transfer`: a vote request during a leader transfer. `hibernate`: a heartbeat that starts a
+   * hibernation, numbered by `context`. `wake`: an unsolicited heartbeat response that ends it.
    */
   readonly mark: 'none' | 'transfer' | 'hibernate' | 'wake';
   readonly snapshot: Snapshot | undefined;
@@ -84,10 +84,10 @@ export interface RaftMessage<P> {
 
 const NO_ENTRIES: readonly never[] = [];
 
-/** A message being written. */
+/** A message under construction. */
 export type Draft<P> = { -readonly [K in keyof RaftMessage<P>]: RaftMessage<P>[K] };
 
-/** A message that says nothing yet but its addresses. All messages are made here. */
+/** A message with only its kind, addresses and term set. All messages are created here. */
 export function draft<P>(kind: MessageKind, from: number, to: number, term: number): Draft<P> {
   return {
     kind,

@@ -19,7 +19,7 @@ describe('an entry counts as on disk', () => {
     expect([persistence.persisted, persistence.isBehind]).toEqual([12, false]);
   });
 
-  test('unless it has been replaced in the meantime, even by the same entry once more', () => {
+  test('unless it has been replaced in the meantime, even by the same entry', () => {
     const persistence = new Persistence(4);
     persistence.hand(1, 5, 2);
     persistence.truncatedFrom(5);
@@ -34,7 +34,7 @@ describe('an entry counts as on disk', () => {
     expect(persistence.persisted).toBe(5);
   });
 
-  test('unless it has been cut from the log', () => {
+  test('unless it has been truncated', () => {
     const persistence = new Persistence(9);
     persistence.truncatedFrom(6);
     expect([persistence.persisted, persistence.handed]).toEqual([5, 5]);

@@ -1,7 +1,7 @@
 /**
- * Tracks the part of a log that is on disk, while the disk works behind the machine's back. A Ready
- * hands out entries; the driver writes them, and says when that Ready is on disk. Meanwhile the log
- * may have been cut and written anew:
+ * Tracks which part of a log is on disk while writes are asynchronous. A Ready hands out entries;
+ * the driver writes them, and reports when that Ready is on disk. Meanwhile the log may have been
+ * truncated and rewritten:
  *
  * ```
  *   Ready 1: entry 5 of term 2    being written
@@ -9,16 +9,15 @@
  *   Ready 1 is on disk            does not count for index 5: the entry there will be overwritten
  * ```
  *
- * So every cut lowers the index that the Readys under way can prove. The disk works in order: a
- * Ready is on disk only if all before it are.
+ * So every truncation lowers the index that pending Readys can confirm. Writes complete in order: a
+ * Ready is on disk only if all earlier ones are.
  */
 export class Persistence {
   /** Last index handed out for writing. */
   handed: number;
   /** Last index known to be on disk and still in the log. */
   persisted: number;
-  private readonly underWay: { readonly number: number; last: number; readonly term: number }[] =
-    [];
+  private readonly pending: { readonly number: number; last: number; readonly term: number }[] = [];
 
   constructor(lastIndex: number) {
     this.handed = lastIndex;
@@ -27,13 +26,13 @@ export class Persistence {
 
   /** Whether something handed out is not known to be on disk. */
   get isBehind(): boolean {
-    return this.underWay.length > 0;
+    return this.pending.length > 0;
   }
 
   /** Ready `number` hands out the log up to `last`, and the hard state of `term`. */
   hand(number: number, last: number, term: number): void {
     this.handed = last;
-    this.underWay.push({ number, last, term });
+    this.pending.push({ number, last, term });
   }
 
   /** Entries from `index` on are no longer in the log. */
@@ -41,20 +40,22 @@ export class Persistence {
     const last = index - 1;
     if (this.handed > last) this.handed = last;
     if (this.persisted > last) this.persisted = last;
-    for (const write of this.underWay) if (write.last > last) write.last = last;
+    for (const write of this.pending) if (write.last > last) write.last = last;
   }
 
-  /** A snapshot up to `index` takes the log's place; it agrees with the log up to `agreed`. */
+  /** A snapshot up to `index` replaces the log; it matches the log up to `agreed`. */
   replacedBy(index: number, agreed: number): void {
     this.truncatedFrom(agreed + 1);
     this.handed = index;
   }
 
-  /** Ready `number` is on disk. The term it brought there, or 0 if it had been told already. */
+  /**
+   * Ready `number` is on disk. Returns the term that it persisted, or 0 if it was already reported.
+   */
   done(number: number): number {
     let term = 0;
-    for (let write = this.underWay[0]; write && write.number <= number; write = this.underWay[0]) {
-      this.underWay.shift();
+    for (let write = this.pending[0]; write && write.number <= number; write = this.pending[0]) {
+      this.pending.shift();
       term = write.term;
       if (write.last > this.persisted) this.persisted = write.last;
     }

@@ -55,7 +55,7 @@ describe('votes', () => {
     ['win with a majority', confOf([1, 2, 3]), [1, 3], [2], 'won'],
     ['are lost when a majority is out of reach', confOf([1, 2, 3]), [1], [2, 3], 'lost'],
     ['are lost at a tie of all', confOf([1, 2, 3, 4]), [1, 2], [3, 4], 'lost'],
-    ['of strangers do not count', confOf([1, 2, 3]), [1, 7, 8], [], 'pending'],
+    ['of non-members do not count', confOf([1, 2, 3]), [1, 7, 8], [], 'pending'],
     ['need both halves', joint, [3, 4], [], 'pending'],
     ['win in both halves', joint, [1, 3, 4], [], 'won'],
     ['are lost in one half', joint, [3, 4, 5], [1, 2], 'lost'],
@@ -69,7 +69,7 @@ describe('votes', () => {
   });
 });
 
-test('a quorum is active if a majority of each half was heard of, oneself included', () => {
+test('a quorum is active if a majority of each half has responded, counting the leader', () => {
   const peers = members({ 3: 0, 4: 0, 5: 0 }, { 1: 0, 2: 0, 3: 0 });
   for (const peer of peers) peer.recentActive = peer.id === 4;
   expect(isQuorumActive(peers, 3)).toBe(false);

@@ -16,12 +16,12 @@ export function quorumMatch(peers: readonly Progress[]): number {
   return Math.min(reached(peers, true, false), reached(peers, false, false));
 }
 
-/** The latest round of heartbeats that a quorum has answered. */
+/** The latest heartbeat round that a quorum has acknowledged. */
 export function quorumRound(peers: readonly Progress[]): number {
   return Math.min(reached(peers, true, true), reached(peers, false, true));
 }
 
-/** Sorted numbers of the half at hand, largest first; kept to spare an array per decision. */
+/** The values of one half, largest first; reused to avoid an allocation per decision. */
 const scratch: number[] = [];
 
 /** The number that a majority of one half has reached; no limit if the half is empty. */
@@ -40,7 +40,7 @@ function reached(peers: readonly Progress[], incoming: boolean, rounds: boolean)
   return count === 0 ? Number.POSITIVE_INFINITY : (scratch[majority(count) - 1] as number);
 }
 
-/** Whether a quorum has been heard of; a leader hears itself. */
+/** Whether a quorum has responded recently; the leader counts itself. */
 export function isQuorumActive(peers: readonly Progress[], self: number): boolean {
   const isActive = (half: readonly Progress[]): boolean =>
     half.filter(({ id, recentActive }) => recentActive || id === self).length * 2 > half.length;
@@ -50,7 +50,7 @@ export function isQuorumActive(peers: readonly Progress[], self: number): boolea
   );
 }
 
-/** How an election stands. */
+/** The state of an election. */
 export type VoteResult = 'won' | 'lost' | 'pending';
 
 /** Counts votes; peers that have no vote in the configuration are not counted. */

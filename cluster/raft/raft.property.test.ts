@@ -7,14 +7,14 @@ import type { RaftBug } from './index.ts';
 const SEED = 20260101;
 
 describe('under random schedules of loss, delay, crashes and membership changes', () => {
-  test('a group keeps the promises of Raft, and makes progress once it is healed', () => {
+  test('a group keeps the safety properties of Raft, and makes progress once it is healed', () => {
     const kept = fc.property(chaosSetting, chaosSteps, (setting, steps) => {
       expect(playChaos(setting, steps)).toEqual([]);
     });
     fc.assert(kept, { seed: SEED, numRuns: 600 });
   });
 
-  /** Defects that do harm often enough to be met by chance; the scripts notice the others. */
+  /** Defects that random schedules trigger often enough; the golden tests detect the others. */
   test.each<RaftBug>([
     'vote-twice-per-term',
     'vote-ignores-log',
@@ -25,7 +25,7 @@ describe('under random schedules of loss, delay, crashes and membership changes'
     'skip-log-matching-check',
     'stale-append-truncates-committed',
     'conf-change-while-pending',
-  ])('the defect %s is noticed', (bug) => {
+  ])('the seeded defect %s is detected', (bug) => {
     const kept = fc.property(chaosSetting, chaosSteps, (setting, steps) => {
       return playChaos(setting, steps, [bug]).length === 0;
     });

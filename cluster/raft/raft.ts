@@ -2,7 +2,7 @@ import { applyConfChange, leaveJointIfDue, proposeConfChange } from './conf-chan
 import type { RaftConfig, Restored } from './config.ts';
 import { campaign, countOwnVote } from './election.ts';
 import { type Entry, newEntry } from './entry.ts';
-import { canHibernate, hibernate, wakeGroup } from './hibernation.ts';
+import { hibernate, wakeGroup } from './hibernation.ts';
 import type { RaftLog } from './log.ts';
 import type { ConfChange, ConfState } from './membership.ts';
 import type { RaftMessage, Snapshot } from './message.ts';
@@ -15,11 +15,11 @@ import { step } from './step.ts';
 import { tick } from './tick.ts';
 
 /**
- * One peer of a group. It is driven from outside: told of time (`tick`), of messages (`step`) and
- * of clients' wishes, it changes its state at once and says through `ready` what is to be sent,
- * written and applied. `P` is the driver's command.
+ * One peer of a group. Its driver passes in time (`tick`), messages (`step`) and client requests.
+ * It updates its state at once, and `ready` returns what must be sent, written and applied. `P` is
+ * the driver's command.
  *
- * Every call may throw `RaftInvariantError`; the peer is then not to be used any more.
+ * Every call may throw `RaftInvariantError`, after which the peer must not be used.
  */
 export class Raft<P> {
   private readonly node: RaftNode<P>;
@@ -52,7 +52,7 @@ export class Raft<P> {
     return this.node.leader;
   }
 
-  /** The peer that leadership is handed to; 0 is none. Leases must not be relied on meanwhile. */
+  /** The target of a leader transfer in progress; 0 is none. Leases are invalid meanwhile. */
   get transferee(): number {
     return this.node.transferee;
   }
@@ -74,7 +74,7 @@ export class Raft<P> {
     return this.node.conf;
   }
 
-  /** The log in memory, to be read only. */
+  /** The log in memory, read-only. */
   get log(): Readonly<Omit<RaftLog<P>, 'push' | 'append' | 'truncateFrom' | 'compact' | 'reset'>> {
     return this.node.log;
   }
@@ -88,7 +88,7 @@ export class Raft<P> {
     return this.node.hibernated;
   }
 
-  /** A leader's knowledge of a member; undefined on others, and for strangers. */
+  /** The leader's progress of a member; undefined on other peers, and for non-members. */
   progress(id: number): Readonly<Progress> | undefined {
     return progressOf(this.node, id);
   }
@@ -102,18 +102,18 @@ export class Raft<P> {
     step(this.node, message);
   }
 
-  /** Stands for election now instead of after a timeout; for a group that has just been made. */
+  /** Campaigns now instead of after a timeout; for a new group. */
   campaign(): void {
     this.wake(0);
     campaign(this.node, false);
   }
 
   /**
-   * Proposes a command that weighs `bytes`; its index, under which it will be applied unless
-   * another leader's entry takes that place: then its term differs. Undefined if this peer does not
-   * lead, or is handing over.
+   * Proposes a command of size `bytes`, and returns its index. It will be applied at that index
+   * unless another leader's entry, with a different term, replaces it. Undefined if this peer is
+   * not the leader, or is transferring leadership.
    *
-   * @param urgent followers are told as soon as it is committed
+   * @param urgent broadcast the commit as soon as it happens
    */
   propose(payload: P, bytes: number, urgent = false): number | undefined {
     this.wake(0);
@@ -124,9 +124,8 @@ export class Raft<P> {
   }
 
   /**
-   * Proposes a change of the membership. Undefined also if the last one has not been applied, or if
-   * it does not fit the present configuration. `payload` travels with it to all peers that apply
-   * it.
+   * Proposes a membership change. Also undefined if the previous one has not been applied, or if it
+   * does not fit the current configuration. `payload` is passed to all peers that apply it.
    */
   proposeConfChange(change: ConfChange, payload?: P): number | undefined {
     this.wake(0);
@@ -139,32 +138,32 @@ export class Raft<P> {
   }
 
   /**
-   * Asks for an index at which a read sees all that was committed before the call. The answer comes
-   * as a read state with the same `context`, or never if leadership changes or a message is lost.
-   * False if no peer can be asked: no leader, or a leader that has not committed in its term yet.
+   * Requests an index at which a read sees everything committed before the call. The result is a
+   * read state with the same `context`; it never arrives if leadership changes or a message is
+   * lost. False if there is no leader, or the leader has not committed in its term yet.
    */
   readIndex(context: number): boolean {
     this.wake(0);
     return readIndex(this.node, context);
   }
 
-  /** Hands leadership over to a voter; a follower asks its leader to. */
+  /** Transfers leadership to a voter; a follower forwards the request to its leader. */
   transferLeader(to: number): void {
     this.wake(0);
     transferLeader(this.node, to);
   }
 
-  /** A snapshot has, or has not, arrived. The driver must tell of one or the other. */
+  /** Reports whether a snapshot arrived. The driver must call this for every snapshot. */
   reportSnapshot(id: number, ok: boolean): void {
     const peer = progressOf(this.node, id);
     if (peer?.state !== 'snapshot') return;
     if (!ok) peer.pendingSnapshot = 0;
     peer.becomeProbe();
-    // Its own answer, or the next heartbeat's, will show where to go on.
+    // Its response, or that to the next heartbeat, will show where to continue.
     peer.paused = true;
   }
 
-  /** Answers `snapshotsWanted`; undefined if none can be made now. */
+  /** Serves `snapshotsWanted`; pass undefined if no snapshot can be generated now. */
   provideSnapshot(to: number, snapshot: Snapshot | undefined): void {
     const peer = progressOf(this.node, to);
     if (peer?.state !== 'snapshot' || peer.pendingSnapshot !== 0) return;
@@ -179,12 +178,12 @@ export class Raft<P> {
     send(this.node, message);
   }
 
-  /** Whether `ready` would say anything. */
+  /** Whether `ready` would return any work. */
   hasReady(): boolean {
     return this.collector.hasReady();
   }
 
-  /** Takes over the work to be done. */
+  /** Returns the pending work. */
   ready(): Ready<P> {
     return this.collector.collect();
   }
@@ -201,34 +200,35 @@ export class Raft<P> {
   appliedTo(index: number): void {
     const { node } = this;
     if (index > node.handedToApply || index < node.applied) {
-      throw broken(node, `applied ${index}, not within ${node.applied} and ${node.handedToApply}`);
+      throw broken(
+        node,
+        `applied index ${index}, outside of ${node.applied} to ${node.handedToApply}`,
+      );
     }
     node.applied = index;
     leaveJointIfDue(node);
   }
 
-  /** Forgets the log up to `index`, which has been applied. */
+  /** Compacts the log up to `index`, which must have been applied. */
   compact(index: number): void {
     const { node } = this;
     if (index > node.applied) {
-      throw broken(node, `was to compact to ${index}, but applied ${node.applied}`);
+      throw broken(
+        node,
+        `cannot compact to index ${index}, because it has applied only ${node.applied}`,
+      );
     }
     node.log.compact(index);
   }
 
-  /** Whether a leader's group is at rest. */
-  canHibernate(): boolean {
-    return canHibernate(this.node);
-  }
-
-  /** Puts the group to sleep; false if it is not at rest, or already asleep. */
+  /** Hibernates the group; false if it is not idle, or is already hibernating. */
   hibernate(): boolean {
     return hibernate(this.node);
   }
 
   /**
-   * Wakes this peer and lets its leader know. `sleptTicks` is for how many ticks it was left alone:
-   * a follower takes that for silence of its leader. Anything but an answer also wakes.
+   * Wakes this peer and notifies its leader. A follower counts `sleptTicks` as time without a
+   * message from its leader. Any message except a response also wakes a peer.
    */
   wake(sleptTicks: number): void {
     wakeGroup(this.node, sleptTicks);

@@ -1,12 +1,12 @@
 /** A read whose index is known: it may be served once that index has been applied. */
 export interface ReadState {
-  /** The driver's name for the read. */
+  /** The driver's id for the read. */
   readonly context: number;
   readonly index: number;
 }
 
 interface Read {
-  /** The peer that asked. */
+  /** The requesting peer. */
   readonly from: number;
   readonly context: number;
 }
@@ -20,9 +20,9 @@ interface Batch {
 }
 
 /**
- * Reads that wait for a proof of leadership (thesis §6.4). All reads that arrive between two
- * Readys share a round; rounds are numbered within a term, every heartbeat carries the number of
- * the latest one, and an answer to a round also answers the rounds before it.
+ * Reads that wait for a confirmation of leadership (thesis §6.4). All reads that arrive between two
+ * Readys share a round. Rounds are numbered within a term, every heartbeat carries the latest
+ * number, and a response to a round also confirms the earlier ones.
  */
 export class ReadQueue {
   /** Number of the latest round; 0 if there was none in this term. */

@@ -1,17 +1,17 @@
 /**
- * ReadIndex (thesis §6.4): a linearizable read without an entry in the log. The leader notes its
- * commit index, makes sure with a round of heartbeats that it still leads, and the reader waits
- * until that index is applied.
+ * ReadIndex (thesis §6.4): a linearizable read without a log entry. The leader records its commit
+ * index, confirms its leadership with a round of heartbeats, and the reader waits until that index
+ * is applied.
  *
- * A new leader may know an older commit index than its predecessor, until it has committed an entry
- * of its own term; before that it answers no reads (§8).
+ * A new leader's commit index may be behind its predecessor's until it has committed an entry of
+ * its own term; before that it serves no reads (§8).
  */
 import { begin, progressOf, type RaftNode, send } from './node.ts';
 import { quorumRound } from './quorum.ts';
 
 /**
- * Asks for an index to read at. False if no peer can be asked now; otherwise an answer may come as
- * a read state, or never: the driver asks again.
+ * Requests a read index. False if there is no leader that can serve it now. Otherwise the result
+ * arrives as a read state, or never, and then the driver retries.
  */
 export function readIndex<P>(node: RaftNode<P>, context: number): boolean {
   if (node.role === 'leader') return acceptRead(node, node.id, context);

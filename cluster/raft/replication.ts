@@ -1,7 +1,7 @@
 /**
- * The leader's side of the log (§5.3): append, replicate, commit. Nothing is sent while messages
- * are being stepped; `sendAppends` runs when the driver collects a Ready, so that everything
- * proposed since the last one travels in one append per follower.
+ * The leader's side of replication (§5.3): append, replicate, commit. Nothing is sent while
+ * messages are being stepped. `sendAppends` runs when the driver collects a Ready, so that
+ * everything proposed since the last one is batched into one append per follower.
  */
 
 import type { Entry } from './entry.ts';
@@ -19,7 +19,9 @@ export function appendEntry<P>(node: RaftNode<P>, entry: Entry<P>): number {
   return entry.index;
 }
 
-/** Follows the configuration: newcomers are probed, former members are forgotten. */
+/**
+ * Updates the progress list from the configuration: new members are probed, former ones dropped.
+ */
 export function trackMembers<P>(node: RaftNode<P>): void {
   const { conf, log } = node;
   node.peers = members(conf).map((id) => {
@@ -47,7 +49,7 @@ export function commitByQuorum<P>(node: RaftNode<P>): void {
   if (index <= node.commit) return;
   if (log.term(index) !== node.term && !bugs.has('commit-old-term-by-count')) return;
   for (let at = node.commit + 1; at <= index; at++) {
-    // A peer that is about to join or leave should hear of it soon.
+    // A peer that is about to join or leave should learn of it soon.
     if (log.at(at)?.kind === 'conf-change') node.commitDue = true;
   }
   if (node.config.broadcastCommit || node.urgentIndex > node.commit) node.commitDue = true;
@@ -59,14 +61,14 @@ export function hasAppendsDue<P>(node: RaftNode<P>): boolean {
   return node.appendsDue || node.commitDue;
 }
 
-/** Writes the appends that followers are due. */
+/** Queues the appends that followers need. */
 export function sendAppends<P>(node: RaftNode<P>): void {
-  const tellCommit = node.commitDue;
+  const broadcastsCommit = node.commitDue;
   node.appendsDue = false;
   node.commitDue = false;
   for (const peer of node.peers) {
     if (peer.id === node.id) continue;
-    if (tellCommit && peer.sentCommit < node.commit) peer.due = true;
+    if (broadcastsCommit && peer.sentCommit < node.commit) peer.due = true;
     const { lastIndex } = node.log;
     while (!peer.isPaused(node.config.maxInflight) && (peer.due || peer.next <= lastIndex)) {
       if (!sendAppend(node, peer)) break;
@@ -74,14 +76,16 @@ export function sendAppends<P>(node: RaftNode<P>): void {
   }
 }
 
-/** One append from `next` on; false if the entries are gone and a snapshot is wanted. */
+/**
+ * Sends one append from `next` on; false if the entries were compacted and a snapshot is needed.
+ */
 function sendAppend<P>(node: RaftNode<P>, peer: Progress): boolean {
   const { log, commit } = node;
   const index = peer.next - 1;
   const logTerm = log.term(index);
   peer.due = false;
   if (logTerm === undefined) {
-    // A peer that is down would only make the driver build snapshots in vain.
+    // Generating a snapshot for a peer that is down would be wasted work.
     if (!peer.recentActive) return false;
     peer.becomeSnapshot();
     node.snapshotsWanted.push(peer.id);
@@ -102,7 +106,7 @@ function sendAppend<P>(node: RaftNode<P>, peer: Progress): boolean {
   return true;
 }
 
-/** A follower answers an append. */
+/** Handles a follower's response to an append. */
 export function handleAppendResponse<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   const peer = progressOf(node, message.from);
   if (peer === undefined) return;
@@ -119,11 +123,11 @@ export function handleAppendResponse<P>(node: RaftNode<P>, message: RaftMessage<
   if (peer.due || peer.next <= node.log.lastIndex) node.appendsDue = true;
   if (!news) return;
   commitByQuorum(node);
-  if (peer.id === node.transferee) hurry(node, peer);
+  if (peer.id === node.transferee) sendTimeoutNowIfReady(node, peer);
 }
 
 /** The successor may campaign as soon as it has the whole log (thesis §3.10). */
-export function hurry<P>(node: RaftNode<P>, peer: Progress): void {
+export function sendTimeoutNowIfReady<P>(node: RaftNode<P>, peer: Progress): void {
   if (peer.match === node.log.lastIndex) {
     send(node, begin(node, 'timeout-now', peer.id));
     return;
@@ -133,9 +137,9 @@ export function hurry<P>(node: RaftNode<P>, peer: Progress): void {
 }
 
 /**
- * Hands over to a voter, or asks the leader to (thesis §3.10): no more proposals, the successor is
- * brought up to date, then told to hold an election at once. Its votes are asked for by order of
- * the leader, so that peers that still hear the leader may grant them.
+ * Transfers leadership to a voter, or asks the leader to (thesis §3.10). The leader stops accepting
+ * proposals, brings the successor up to date, and sends it `timeout-now`. Its vote requests are
+ * marked as a transfer, so that peers grant them although they have a live leader.
  */
 export function transferLeader<P>(node: RaftNode<P>, to: number): void {
   if (node.role === 'leader') {
@@ -143,7 +147,7 @@ export function transferLeader<P>(node: RaftNode<P>, to: number): void {
     if (!peer || to === node.transferee || to === node.id || !node.conf.voters.includes(to)) return;
     node.transferee = to;
     node.transferElapsed = 0;
-    hurry(node, peer);
+    sendTimeoutNowIfReady(node, peer);
   } else if (node.leader !== 0) {
     const message = begin(node, 'transfer-leader', node.leader);
     message.context = to;

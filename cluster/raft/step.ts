@@ -1,19 +1,19 @@
-/** A message arrives: first its term is compared, then the rule for its kind is applied. */
+/** Handles an incoming message: first compares its term, then dispatches on its kind. */
 
 import { campaign, handleVote, handleVoteRequest } from './election.ts';
 import { handleAppend, handleSnapshot } from './follower.ts';
 import { handleHeartbeat, handleHeartbeatResponse } from './heartbeat.ts';
-import { handleGoodNight, isLateGoodNight, wakes, wakeUp } from './hibernation.ts';
+import { handleHibernate, isStaleHibernate, wakes, wakeUp } from './hibernation.ts';
 import type { MessageKind, RaftMessage } from './message.ts';
 import { becomeFollower, begin, broken, type RaftNode, send } from './node.ts';
 import { acceptRead } from './reads.ts';
 import { handleAppendResponse, transferLeader } from './replication.ts';
 
-/** Takes in one message. One for another peer is ignored: its addressee lived here before. */
+/** A message for another peer id is ignored: it is for an earlier peer on this store. */
 export function step<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   if (message.to !== node.id) return;
   if (message.term < node.term) {
-    answerOutdated(node, message);
+    respondToStale(node, message);
     return;
   }
   if (node.hibernated && wakes(message)) wakeUp(node, 0);
@@ -21,12 +21,12 @@ export function step<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   handle(node, message);
 }
 
-/** Enters a later term, where the message demands it; false if it is to be ignored. */
+/** Moves to a later term if the message requires it; false if the message must be ignored. */
 function acceptTerm<P>(node: RaftNode<P>, message: RaftMessage<P>): boolean {
   const { kind, from, term, mark, reject } = message;
   const asksForVote = kind === 'vote' || kind === 'pre-vote';
-  if (asksForVote && mark !== 'transfer' && isLoyal(node)) return false;
-  // A trial speaks of a term that may never come, and so does its granting.
+  if (asksForVote && mark !== 'transfer' && isInLease(node)) return false;
+  // A pre-vote and its grant refer to a term that may never start.
   if (kind === 'pre-vote' && !node.bugs.has('pre-vote-bumps-term')) return true;
   if (kind === 'pre-vote-response' && !reject) return true;
   const isFromLeader = kind === 'append' || kind === 'heartbeat' || kind === 'snapshot';
@@ -34,27 +34,27 @@ function acceptTerm<P>(node: RaftNode<P>, message: RaftMessage<P>): boolean {
   return true;
 }
 
-/** Whether this peer owes a leader its loyalty: one that it hears, or heard before it restarted. */
-function isLoyal<P>(node: RaftNode<P>): boolean {
+/** Whether this peer has granted a lease to a leader, now or possibly before it restarted. */
+function isInLease<P>(node: RaftNode<P>): boolean {
   if (!node.config.checkQuorum || node.bugs.has('vote-ignores-lease')) return false;
   if (node.refusalTicks > 0) return true;
   return node.leader !== 0 && node.electionElapsed < node.config.electionTicks;
 }
 
 /**
- * A sender that missed an election learns of the later term where it must: a candidate, so that it
- * does not lag one term behind for ever, and a leader that no other peer would tell, because its
- * followers are loyal.
+ * Responds to a sender with a stale term where it must learn the new one: a candidate, so that it
+ * does not stay one term behind forever, and a leader that would not find out otherwise, because
+ * its followers are in its lease.
  */
-function answerOutdated<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
-  const kind = ANSWERS[message.kind];
+function respondToStale<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
+  const kind = RESPONSE_KINDS[message.kind];
   if (kind === undefined) return;
   const answer = begin(node, kind, message.from);
   answer.reject = true;
   send(node, answer);
 }
 
-const ANSWERS: Partial<Record<MessageKind, MessageKind>> = {
+const RESPONSE_KINDS: Partial<Record<MessageKind, MessageKind>> = {
   append: 'append-response',
   heartbeat: 'append-response',
   snapshot: 'append-response',
@@ -69,9 +69,9 @@ function handle<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
       handleAppend(node, message);
       break;
     case 'heartbeat':
-      if (isLateGoodNight(node, message)) break;
+      if (isStaleHibernate(node, message)) break;
       follow(node, message.from);
-      if (message.mark === 'hibernate') handleGoodNight(node, message);
+      if (message.mark === 'hibernate') handleHibernate(node, message);
       else handleHeartbeat(node, message);
       break;
     case 'snapshot':
@@ -106,10 +106,10 @@ function handle<P>(node: RaftNode<P>, message: RaftMessage<P>): void {
   }
 }
 
-/** The leader of this term has spoken. */
+/** Handles a message from the leader of this term. */
 function follow<P>(node: RaftNode<P>, leader: number): void {
   if (node.role === 'leader') {
-    throw broken(node, `leads in term ${node.term}, and so does peer ${leader}`);
+    throw broken(node, `is leader in term ${node.term}, and so is peer ${leader}`);
   }
   if (node.role !== 'follower') becomeFollower(node, node.term, leader);
   node.leader = leader;

@@ -1,4 +1,6 @@
-/** Time passes: timeouts of followers and candidates, duties of leaders. */
+/**
+ * Timers: election timeouts of followers and candidates, heartbeats and quorum checks of leaders.
+ */
 
 import { leaveJointIfDue } from './conf-change.ts';
 import { campaign } from './election.ts';
@@ -6,13 +8,13 @@ import { broadcastHeartbeats } from './heartbeat.ts';
 import { becomeFollower, type RaftNode } from './node.ts';
 import { isQuorumActive } from './quorum.ts';
 
-/** One tick. A sleeping peer does not feel it. */
+/** One tick. A hibernating peer ignores it. */
 export function tick<P>(node: RaftNode<P>): void {
   if (node.hibernated) return;
   if (node.refusalTicks > 0) node.refusalTicks--;
   node.electionElapsed++;
   if (node.role === 'leader') tickLeader(node);
-  // One that may not stand for election goes on counting: it must not owe a silent leader loyalty.
+  // A peer that cannot campaign keeps counting, so that its lease to a silent leader expires.
   else if (node.electionElapsed >= node.electionTimeout) campaign(node, false);
 }
 

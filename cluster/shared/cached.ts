@@ -1,4 +1,4 @@
-/** The value of a key in a map, weak or not; made when it is first asked for. */
+/** The value of a key in a `Map` or `WeakMap`, created on first use. */
 export function cached<K, V>(
   map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
   key: K,

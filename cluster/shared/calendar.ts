@@ -14,7 +14,7 @@ export function daysOf(year: number, month: number, day: number): number {
 
 /** The date of a day count since 1970. */
 export function civilOf(days: number): readonly [year: number, month: number, day: number] {
-  // Both begin with a guess that is right or a little too low.
+  // Both start from an estimate that is exact or slightly too low.
   let year = 1969 + Math.floor(days / 365.2425);
   while (daysOf(year + 1, 1, 1) <= days) year++;
   let month = 1 + Math.floor((days - daysOf(year, 1, 1)) / 31);

@@ -68,7 +68,7 @@ export function collationNumbered(id: number): Collation | undefined {
   return COLLATIONS.find((each) => each.id === id);
 }
 
-/** Collations that TiDB knows by name and has not. */
+/** Collations that TiDB recognizes by name but does not support. */
 const OF_MYSQL =
   /^(?:armscii8|ascii|big5|cp\d+|dec8|eucjpms|euckr|gb18030|gb2312|gbk|geostd8|greek|hebrew|hp8|keybcs2|koi8[ru]|latin\d|mac\w+?|sjis|swe7|tis620|ucs2|ujis|utf8|utf8mb4|utf16|utf16le|utf32)_\w*(?:ci|cs|bin)$/;
 
@@ -84,7 +84,7 @@ export function charsetOf(name: string): Charset {
   return found;
 }
 
-/** The collation of a name, as far as the version has it. Throws 1273. */
+/** The collation of a name, if the version supports it. Throws 1273. */
 export function collationOf(name: string, version: ProfileName): Collation {
   const lower = name.toLowerCase();
   const found = collationsOf(version).find((each) => each.name === lower);

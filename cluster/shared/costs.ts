@@ -1,37 +1,38 @@
 /**
- * All costs in virtual time. One place, so that a figure can be checked against its source and
- * changed in a plan. All times are µs unless the name says otherwise. [D] TiDB documentation, [L]
- * log of the seed run, [M] our own modelling.
+ * All costs in virtual time, in one place, so that each figure can be checked against its source.
+ * Times are µs unless the name says otherwise. Sources: [D] TiDB documentation, [L] the log of TiDB
+ * issue 32624, [M] our own model.
  */
 
 /** Costs and sizes of one simulated cluster. */
 export interface Costs {
   /**
-   * One-way network latency: least, and mean of the exponential tail. [D] ≈ 0.2 ms a round trip.
+   * One-way network latency: the minimum, and the mean of the exponential tail. [D] ≈ 0.2 ms per
+   * round trip.
    */
   readonly linkMinUs: number;
   readonly linkTailUs: number;
   /** A synced write of a store. [D] append-log 0.27–0.45 ms on NVMe. */
   readonly syncMinUs: number;
   readonly syncTailUs: number;
-  /** Cores of a store's pools and of a TiDB node. [M] the seed's pods. */
+  /** Cores of a store's pools and of a TiDB node. [M] the pods of TiDB issue 32624. */
   readonly storeCores: number;
   readonly tidbCores: number;
   /** A store's own work for a point read or a scan, before rows. [M] */
   readonly kvReadUs: number;
   /** A store's own work for a write command. [D] prewrite 0.72 ms in TiKV, sync included. */
   readonly kvWriteUs: number;
-  /** Looking at one record in a scan. [L] 300 keys/ms on a healthy core; grows with the scale. */
+  /** Scanning one record. [L] 300 keys/ms on a healthy core; grows with the scale. */
   readonly scanKeyUs: number;
-  /** A store's work for each row that a pushed-down executor takes in; grows with the scale. [M] */
+  /** A store's work per input row of a pushed-down executor; grows with the scale. [M] */
   readonly copRowUs: number;
-  /** TiDB's work per row that an executor takes in; grows with the scale. [M] */
+  /** TiDB's work per input row of an executor; grows with the scale. [M] */
   readonly executorRowUs: number;
-  /** A worker's work for a row that it aggregates: hashing, and a place in a map. [M] */
+  /** A worker's work per aggregated row: hashing and a map lookup. [M] */
   readonly hashRowUs: number;
   /**
-   * Bytes that TiDB writes to, or reads from, a temporary file in a microsecond; falls with the
-   * scale, so that spilling a statement takes as long as it would. [M] 400 MB/s.
+   * Throughput of TiDB's temporary files in bytes per µs. It shrinks with the scale, so that a
+   * spill takes as long as at full size. [M] 400 MB/s.
    */
   readonly spillBytesPerUs: number;
   /** Parsing, planning, and starting a statement. [D] parse 12–85 µs, compile 50 µs cached. */
@@ -44,12 +45,12 @@ export interface Costs {
   readonly memoryBytes: number;
   /** Memory of a node without sessions. [M] caches, connections, the schema */
   readonly idleHeapBytes: number;
-  /** Least `tidb_server_memory_limit`, and default of its `…_sess_min_size`. */
+  /** Minimum `tidb_server_memory_limit`, and the default of its `…_sess_min_size`. */
   readonly leastServerLimitBytes: number;
   readonly serverLimitSessMinBytes: number;
   /**
-   * Records of a region that was split off: `region-split-size` in records of 153 bytes, divided by
-   * the scale. It splits at half as much again. [L] 655,908 keys a region of 96 MiB.
+   * Records in a newly split region: `region-split-size` in records of 153 bytes, divided by the
+   * scale. A region splits at 1.5 times this size. [L] 655,908 keys per region of 96 MiB.
    */
   readonly regionSplitKeys: number;
 }

@@ -1,8 +1,7 @@
 /**
  * A SQL value outside a column. BIGINT is exact over all 64 bits: an integer is a `number` while it
  * is a safe integer and a `bigint` beyond that, never both (see `toInt`). DECIMAL is a `Decimal`.
- * DATETIME and TIMESTAMP travel as strings at the session's surface and as microsecond integers in
- * columns.
+ * DATETIME and TIMESTAMP are strings in the session's API and microsecond integers in columns.
  */
 export type Datum = number | bigint | string | null | Decimal | Real;
 
@@ -17,13 +16,13 @@ export interface Decimal {
 export interface Real {
   readonly kind: 'real';
   readonly value: number;
-  /** Digits behind the point in its text; undefined: as many as it takes. */
+  /** Digits after the decimal point when formatted; undefined: as many as needed. */
   readonly digits?: number;
 }
 
 /**
- * Bytes as statements give them: lower-case hexadecimal digits, two a byte. In an answer they are a
- * string of one character a byte.
+ * A binary parameter: lower-case hexadecimal digits, two per byte. In a result, bytes are a string
+ * with one character per byte.
  */
 export interface Bytes {
   readonly hex: string;
@@ -32,7 +31,7 @@ export interface Bytes {
 /** A value that a `?` may stand for. */
 export type Parameter = Datum | Bytes;
 
-/** Largest integers of 64 bits, with a sign and without. */
+/** The largest signed and unsigned 64-bit integers. */
 export const MAX_SIGNED = 0x7fff_ffff_ffff_ffffn;
 export const MAX_UNSIGNED = 0xffff_ffff_ffff_ffffn;
 

@@ -1,4 +1,4 @@
-/** How long something lasted, over all the times it happened; µs. */
+/** Statistics of a set of durations, µs. */
 export interface DurationSummary {
   readonly count: number;
   readonly shortestUs: number;
@@ -8,7 +8,7 @@ export interface DurationSummary {
 
 export const NO_DURATIONS: DurationSummary = { count: 0, shortestUs: 0, medianUs: 0, longestUs: 0 };
 
-/** Collects how long something lasted each time. */
+/** Collects durations. */
 export class Durations {
   private readonly lengths: number[] = [];
 

@@ -12,11 +12,11 @@ test.each([
   [2013, 'info'],
   [2999, 'info'],
   [3000, 'fail'],
-])('error %i, answered to COMMIT, is %s', (code, outcome) => {
+])('error %i in response to COMMIT is %s', (code, outcome) => {
   expect(classifyFailure(new SqlError(code, ''), true)).toBe(outcome);
 });
 
-test('nothing can have been applied before COMMIT, and anything when no answer came', () => {
+test('nothing can have been applied before COMMIT, and anything if COMMIT got no response', () => {
   expect(classifyFailure(new SqlError(2013, ''), false)).toBe('fail');
   expect(classifyFailure(new ConnectionLost(), true)).toBe('info');
 });

@@ -11,7 +11,7 @@ const SPACE = keySpace({
   valueKinds: [],
 });
 
-test('it answers as a Map does, in the same order', () => {
+test('it behaves as a Map does, including the order of iteration', () => {
   const step = tuple(constantFrom('set', 'set', 'delete', 'get'), integer({ min: 0, max: 40 }));
   assert(
     property(array(step, { maxLength: 200 }), (steps) => {

@@ -15,14 +15,14 @@ test('the latest entries are remembered, and not many more', () => {
   expect(known.filter(Boolean).length).toBeLessThan(20);
 });
 
-test('a key that is set again has its new value', () => {
+test('setting a key again replaces its value', () => {
   const latest = new Latest<string>(2);
   for (const key of [1, 2, 3]) latest.set(key, 'old');
   latest.set(1, 'new');
   expect(latest.get(1)).toBe('new');
 });
 
-test('transactions are found in whatever order they come', () => {
+test('transactions are found regardless of their order of arrival', () => {
   const property = fc.property(
     fc.array(fc.nat(200), { size: 'large', maxLength: 300 }),
     (starts) => {
@@ -36,7 +36,7 @@ test('transactions are found in whatever order they come', () => {
   fc.assert(property, { seed: 1 });
 });
 
-test('a row has its own newest timestamp or none, and the latest rows have it', () => {
+test('a row has its own newest timestamp or none, and recent rows always have it', () => {
   const space = keySpace({ tableId: 1, indexId: 0, name: 't', keyKinds: ['int'], valueKinds: [] });
   const keys = Array.from({ length: 60_000 }, (_, i) => makeKey(space, [i]));
   const times = new RowTimes();

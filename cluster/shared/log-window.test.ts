@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LogWindow } from './log-window.ts';
 
-it('remembers the term of each entry as it was applied first', () => {
+it('remembers the term with which each entry was first applied', () => {
   const log = new LogWindow();
   for (let index = 6; index < 3000; index++) log.applied(index, index % 7);
   for (let index = 6; index < 3000; index++) expect(log.termAt(index)).toBe(index % 7);
@@ -9,7 +9,7 @@ it('remembers the term of each entry as it was applied first', () => {
   expect(log.termAt(3000)).toBeUndefined();
 });
 
-it('forgets an entry that 4,096 others have followed, and lets nothing older in', () => {
+it('evicts an entry after 4,096 newer ones, and accepts nothing older', () => {
   const log = new LogWindow();
   for (let index = 1; index <= 5000; index++) log.applied(index, 3);
   expect(log.termAt(904)).toBeUndefined();
@@ -18,7 +18,7 @@ it('forgets an entry that 4,096 others have followed, and lets nothing older in'
   expect(log.termAt(10)).toBeUndefined();
 });
 
-it('knows when a leader applied an entry first, and that another does so again', () => {
+it('remembers when a leader first applied an entry, and detects a repetition', () => {
   const log = new LogWindow();
   for (let index = 1; index <= 200; index++) expect(log.led(index, index * 10)).toBe(true);
   expect(log.led(150, 9999)).toBe(false);

@@ -1,18 +1,18 @@
-/** Most entries that a region remembers: a peer that lags further is not compared. */
-const MOST = 4096;
-/** Room for entries at first: most regions never see more, and there may be thousands. */
-const FIRST = 64;
+/** Maximum entries remembered per region; a peer that lags further is not compared. */
+const MAX_CAPACITY = 4096;
+/** Initial capacity. Most regions never see more entries, and there may be thousands of regions. */
+const INITIAL_CAPACITY = 64;
 
 /** Remembers the latest entries of one log, by index. */
 export class LogWindow {
-  private capacity = FIRST;
-  private indices = new Float64Array(FIRST);
-  private terms = new Float64Array(FIRST);
-  /** When a leader applied an entry first, in the slots of `ledIndices`. */
-  private ledIndices = new Float64Array(FIRST);
-  private ledUs = new Float64Array(FIRST);
+  private capacity = INITIAL_CAPACITY;
+  private indices = new Float64Array(INITIAL_CAPACITY);
+  private terms = new Float64Array(INITIAL_CAPACITY);
+  /** When a leader first applied an entry, in the slots of `ledIndices`. */
+  private ledIndices = new Float64Array(INITIAL_CAPACITY);
+  private ledUs = new Float64Array(INITIAL_CAPACITY);
 
-  /** The term of the entry at an index as it was applied first; undefined if that is forgotten. */
+  /** The term with which the entry at an index was first applied; undefined if it was evicted. */
   termAt(index: number): number | undefined {
     const slot = index & (this.capacity - 1);
     return this.indices[slot] === index ? this.terms[slot] : undefined;
@@ -20,22 +20,24 @@ export class LogWindow {
 
   /** An entry was applied. */
   applied(index: number, term: number): void {
-    while (this.isInTheWay(this.indices, index)) this.grow();
+    while (this.collides(this.indices, index)) this.grow();
     const slot = index & (this.capacity - 1);
     if ((this.indices[slot] as number) >= index) return;
     this.indices[slot] = index;
     this.terms[slot] = term;
   }
 
-  /** When a leader applied an entry first, µs; undefined if none has, or that is forgotten. */
+  /** When a leader first applied an entry, µs; undefined if none has, or it was evicted. */
   ledAt(index: number): number | undefined {
     const slot = index & (this.capacity - 1);
     return this.ledIndices[slot] === index ? this.ledUs[slot] : undefined;
   }
 
-  /** A leader applied an entry. False: one has done so before, as far as is known. */
+  /**
+   * Records that a leader applied an entry. Returns false if one is known to have done so before.
+   */
   led(index: number, nowUs: number): boolean {
-    while (this.isInTheWay(this.ledIndices, index)) this.grow();
+    while (this.collides(this.ledIndices, index)) this.grow();
     const slot = index & (this.capacity - 1);
     if ((this.ledIndices[slot] as number) >= index) return false;
     this.ledIndices[slot] = index;
@@ -43,10 +45,10 @@ export class LogWindow {
     return true;
   }
 
-  /** Whether another entry stands in the slot of an index, though there could be room for both. */
-  private isInTheWay(indices: Float64Array, index: number): boolean {
+  /** Whether another entry occupies the slot of an index while the window can still grow. */
+  private collides(indices: Float64Array, index: number): boolean {
     const other = indices[index & (this.capacity - 1)] as number;
-    return other !== 0 && other !== index && this.capacity < MOST;
+    return other !== 0 && other !== index && this.capacity < MAX_CAPACITY;
   }
 
   private grow(): void {

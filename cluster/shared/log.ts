@@ -61,9 +61,9 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
 const NEEDS_QUOTES = /[^!-\uffff]|[\\"[\]=]/;
 
 /**
- * A message, a name or a value: quoted when it holds blanks, control characters, quotes,
- * backslashes, brackets or an equals sign. An unquoted text stays as it is, an empty one too. Half
- * of a surrogate pair cannot be encoded, and is spelt as Go spells such bytes.
+ * Quotes a message, name or value if it contains spaces, control characters, quotes, backslashes,
+ * brackets or an equals sign. Other strings, including the empty one, are unchanged. A lone
+ * surrogate cannot be encoded, and is escaped as Go escapes invalid bytes.
  */
 function quote(text: string): string {
   const quoted = NEEDS_QUOTES.test(text);

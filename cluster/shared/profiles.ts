@@ -1,13 +1,14 @@
 /**
  * # Versions of TiDB
  *
- * The same node in several versions: all that the code asks of a version stands here, one fact a
- * line and one version a column, so that "what does v8.5.0 do differently?" has one answer. Another
- * version is another column. Sources: the release notes of TiDB, its sources, and the answers of
+ * Every difference between versions that the code depends on is in this table, one row per fact and
+ * one column per version, so that "what does v8.5.0 do differently?" has one answer. To add a
+ * version, add a column. Sources: TiDB's release notes and source code, and the behaviour of real
  * servers of these versions.
  *
- * Lists by version lie beside what they are lists of: system variables (`tidb/settings/catalog/`),
- * columns of INFORMATION_SCHEMA (`since`), keywords of digests, functions that are not simulated.
+ * Lists that depend on the version are kept with their subject: system variables
+ * (`tidb/settings/catalog/`), columns of INFORMATION_SCHEMA (`since`), keywords of digests, and
+ * functions that are not simulated.
  */
 
 /** Versions whose behaviour can be chosen. */
@@ -16,7 +17,7 @@ export const PROFILE_NAMES = ['v5.5.0-nightly', 'v6.5.0', 'v8.5.0'] as const;
 export type ProfileName = (typeof PROFILE_NAMES)[number];
 
 const GENERAL = {
-  /** The version of MySQL that a server says it is. */
+  /** The MySQL version that the server reports. */
   mysqlVersion: ['5.7.25', '5.7.25', '8.0.11'],
   /**
    * `tidb_enable_clustered_index`. With INT_ONLY, a composite or string primary key is a unique
@@ -29,8 +30,8 @@ const GENERAL = {
    */
   pessimisticLocks: ['pipelined', 'in-memory', 'in-memory'],
   /**
-   * A region is split into pieces of `splitMib` when it is half as large again, and merged when it
-   * is smaller than `mergeMib` (from v8.4 larger).
+   * `region-split-size` and `max-merge-region-size`: a region is split into pieces of `splitMib` at
+   * 1.5 times that size, and merged when it is smaller than `mergeMib` (both larger from v8.4).
    */
   regions: [
     { splitMib: 96, mergeMib: 20 },
@@ -40,97 +41,98 @@ const GENERAL = {
 } as const;
 
 const PLANNER = {
-  /** Cost model (2 from v6.2). */
+  /** `tidb_cost_model_version` (2 from v6.2). */
   costModel: [1, 2, 2],
   /** The hint INL_MERGE_JOIN has an effect. */
   mergesLookUps: [true, true, false],
-  /** A common table expression with one reference is planned in its place (from v6.2). */
+  /** A CTE with a single reference is inlined (from v6.2). */
   inlinesCommonTables: [false, true, true],
-  /** FOR SHARE locks a row that is read by its key, as FOR UPDATE does, and is no error there. */
+  /** FOR SHARE in a point get locks the row as FOR UPDATE does, instead of being an error. */
   locksForShare: [true, true, false],
-  /** EXPLAIN has a line for where the workers of a Shuffle get their rows. */
+  /** EXPLAIN shows a ShuffleReceiver below a Shuffle. */
   showsReceivers: [false, false, true],
   /** EXPLAIN shows the new name of a column that a projection repeats: `test.t.a->Column#5`. */
   showsRenaming: [false, false, true],
-  /** EXPLAIN shows texts of a range as their collation weighs them. */
+  /** EXPLAIN shows the strings of a range as collation sort keys. */
   showsWeights: [false, false, true],
 } as const;
 
 /** The statements, functions and errors of SQL. */
 const SQL = {
-  /** Foreign keys are checked; before v6.6 they are kept, and have no effect. */
+  /** Foreign keys are enforced; before v6.6 they are stored but have no effect. */
   checksForeignKeys: [false, false, true],
   /** Foreign keys without a name are numbered. */
   numbersForeignKeys: [false, true, true],
-  /** SHOW CREATE TABLE marks foreign keys as invalid, since nothing checks them. */
+  /** SHOW CREATE TABLE marks foreign keys as invalid, because they are not enforced. */
   marksForeignKeys: [false, true, false],
-  /** SAVEPOINT is there. */
+  /** SAVEPOINT is supported. */
   savepoints: [false, true, true],
   /** ALTER TABLE may make several changes at once. */
   altersTogether: [false, true, true],
-  /** REGEXP_LIKE and its like. */
+  /** REGEXP_LIKE and related functions are supported. */
   regexpFunctions: [false, true, true],
   /** The collations of Unicode 9.0 (from v7.4). */
   unicode9: [false, false, true],
   /** An AUTO_INCREMENT column has to be a key. */
   autoIsKey: [true, true, false],
-  /** A node gives up numbers of AUTO_INCREMENT that it has taken and not used for some time. */
+  /** A node discards cached AUTO_INCREMENT ids that it has not used for some time. */
   agesNumbers: [true, false, false],
   /**
-   * The last id is also the number that ON DUPLICATE KEY UPDATE gives a column of AUTO_INCREMENT.
+   * The last insert id also reflects the value that ON DUPLICATE KEY UPDATE assigns to an
+   * AUTO_INCREMENT column.
    */
   tellsUpdatedId: [false, false, true],
-  /** ON DUPLICATE KEY UPDATE takes the largest number where there are no more (from v7.0). */
+  /** ON DUPLICATE KEY UPDATE uses the maximum id when AUTO_INCREMENT is exhausted (from v7.0). */
   takesLargestId: [false, false, true],
-  /** NULL in a column of an INSERT of one row that may hold none: an error without strict mode. */
+  /** A single-row INSERT of NULL into a NOT NULL column is an error even without strict mode. */
   refusesNull: [false, false, true],
-  /** The number in LIMIT ? must be one; before, it may be a text that reads like one. */
+  /** The parameter of LIMIT ? must be a number; earlier versions also accept a numeric string. */
   limitIsNumber: [false, false, true],
-  /** Numbers are moments beside a column of moments (from v6.6). */
+  /** A number compared with a DATETIME column is converted to DATETIME (from v6.6). */
   numbersAreMoments: [false, false, true],
-  /** Decimals that IF, IFNULL and CASE choose have the digits of their common type (from v7.2). */
+  /** DECIMAL results of IF, IFNULL and CASE have the scale of their common type (from v7.2). */
   chosenDigitsAgree: [false, false, true],
-  /** The hint SET_VAR is followed for any variable of the session, with a warning. */
+  /** The hint SET_VAR applies to any session variable, with a warning. */
   hintsSetAll: [false, false, true],
-  /** Lists of lists are one list in a digest, and a last semicolon is left out. */
+  /** A statement digest collapses lists of lists into one list, and omits a trailing semicolon. */
   digestJoinsLists: [false, false, true],
   /** Variables that v6 removed are gone. */
   removedInV6: [false, true, true],
 } as const;
 
-/** Small differences in what clients are shown. */
+/** Small differences in the output that clients see. */
 const SHOWN = {
-  /** Errors of an unknown or taken key name it with its table. */
+  /** Errors about an unknown or duplicate key qualify its name with the table. */
   keysWithTable: [false, true, true],
   /** Integers have a display width: `int(11)`. */
   integerWidths: [true, true, false],
-  /** Errors and warnings are worded as today, not as before v8.5. */
+  /** Errors and warnings use the wording of v8.5. */
   newWords: [false, false, true],
-  /** Warnings of INSERT about a value name the column, as its errors do. */
+  /** INSERT warnings about a value name the column, as its errors do. */
   warningsNameColumn: [false, true, true],
-  /** The pattern of SHOW … LIKE stands in the head of the column. */
+  /** The column header of SHOW … LIKE includes the pattern. */
   patternInHead: [false, true, true],
-  /** SHOW VARIABLES leaves out a few. */
+  /** SHOW VARIABLES omits a few hidden variables. */
   hidesVariables: [true, false, false],
-  /** The last columns of SHOW INDEX, SHOW COLLATION, SHOW STATS_META and the like (from v8.5). */
+  /** SHOW INDEX, SHOW COLLATION, SHOW STATS_META and others have additional columns (from v8.5). */
   newColumns: [false, false, true],
-  /** All tables of INFORMATION_SCHEMA that Wavetank knows. */
+  /** All INFORMATION_SCHEMA tables that Wavetank simulates exist. */
   allSystemTables: [false, true, true],
 } as const;
 
-/** The control of SQL's memory, the quota of statements and the limit of servers. */
+/** Memory control: the quota of a statement and the limit of a server. */
 const MEMORY = {
-  /** Memory quota of a statement, or of a session as a whole (from v6.4). */
+  /** `tidb_mem_quota_query` applies to a statement, or to the whole session (from v6.4). */
   quotaAt: ['statement', 'session', 'session'],
-  /** Of memory actions with equal priority, the older or the newer one runs first (from v6.3). */
+  /** Which of two OOM actions with equal priority runs first (the newer one from v6.3). */
   equalActions: ['older-first', 'newer-first', 'newer-first'],
-  /** Limit whose actions run first: soft, or hard (from v6.4). */
+  /** Which limit's actions run first: soft, or hard (from v6.4). */
   firstLimit: ['soft', 'hard', 'hard'],
   /** Actions of closed operators are dropped (from v6.4). */
   dropsFinishedActions: [false, true, true],
   /** The quota cancels the first operator that exceeds it, or each one (from v6.3). */
   panics: ['once', 'always', 'always'],
-  /** Error of a cancelled statement: 1105 with a short text, or 8175 and 8176 (from v7.6). */
+  /** Error of a cancelled statement: 1105 with a short message, or 8175 and 8176 (from v7.6). */
   quotaError: ['short', 'short', 'typed'],
   /** Folder of TiDB's packages in stack traces (`pkg/` from v7.4). */
   packageRoot: ['', '', 'pkg/'],
@@ -142,51 +144,53 @@ const MEMORY = {
   expensiveQueries: ['once', 'once', 'repeated'],
   /** Syntax of `tidb_server_memory_limit` (from v6.4; v8 also reads binary units). */
   serverLimit: ['none', 'v6', 'v8'],
-  /** Writes that a transaction buffers count as memory of its session (from v6.4). */
+  /** A transaction's write buffer is tracked as memory of its session (from v6.4). */
   chargesMemBuffer: [false, true, true],
 } as const;
 
-/** How operators spill, and what their tables in Go's memory are charged for. */
+/** How operators spill, and how many bytes they track for their Go data structures. */
 const OPERATORS = {
-  /** Aggregations with several workers, and sorts, spill by a flag (`FlaggedSpill`, from v8.0). */
+  /** Parallel aggregations and sorts spill when a flag is set (`FlaggedSpill`, from v8.0). */
   flaggedSpill: [false, false, true],
-  /** Buckets of Go's maps are charged with this part of their size. */
+  /** Factor applied to the tracked size of Go map buckets. */
   mapSlack: [1, 1.5, 1.5],
   /** A partial worker keeps a map for each final worker, not one for all (from v7.2). */
   mapPerFinalWorker: [false, false, true],
-  /** A final worker takes over the map of a partial worker (from v8.0); before, it has its own. */
+  /**
+   * A final worker takes over the map of a partial worker (from v8.0) instead of building its own.
+   */
   finalTakesOver: [false, false, true],
-  /** Several workers are charged for an entry's slice of partial results. */
+  /** Parallel workers track each entry's slice of partial results. */
   resultSlice: [false, true, true],
-  /** A place in a list of group keys: a slice, which was taken for smaller at first. */
+  /** Bytes tracked per group-key slot (undercounted in v5). */
   keyPlace: [12, 24, 24],
-  /** Larger objects with pointers begin with a header (Go 1.22). */
+  /** Bytes of the allocation header of larger objects with pointers (Go 1.22). */
   objectHeader: [0, 0, 8],
-  /** A partial worker is charged once more for its largest chunk (from v8.2). */
+  /** A partial worker additionally tracks its largest chunk (from v8.2). */
   chargesSwaps: [false, false, true],
-  /** A set of group keys counts their bytes, not only its buckets. */
+  /** A set of group keys tracks the bytes of the keys, not only its buckets. */
   setCountsKeys: [true, false, false],
-  /** A row pointer of a sort; for none, by a slip, until v6.0. */
+  /** Bytes tracked per sort row pointer (0 before v6.0, a TiDB bug). */
   rowPointer: [0, 8, 16],
   /** The table of a hash join is tracked. */
   tracksJoinTable: [false, true, true],
 } as const;
 
-/** How the coprocessors of stores are asked. */
+/** How coprocessor requests are sent. */
 const COPROCESSOR = {
-  /** A rate limit that is off stands among the actions all the same (until v6.0). */
+  /** The rate-limit action is registered even when it is disabled (until v6.0). */
   registersWhenOff: [true, false, false],
-  /** How large a page of a paged task may be, in rows. Source: TiDB `util/paging`. */
+  /** First and largest page size of a paged task, in rows. Source: TiDB `util/paging`. */
   pages: [
     { first: 64, largest: 8192 },
     { first: 128, largest: 50_000 },
     { first: 128, largest: 50_000 },
   ],
-  /** Answers are handed over, not buffered, where their order does not matter (from v6.2). */
+  /** Responses of an unordered scan are passed through an unbuffered channel (from v6.2). */
   handsOver: [false, true, true],
-  /** Most tasks under way at once where order matters (from v6.2). */
+  /** Maximum concurrent tasks of an ordered scan (from v6.2). */
   orderedConcurrency: [Number.POSITIVE_INFINITY, 2, 2],
-  /** Room for the answers of one task where order matters. */
+  /** Capacity of the response channel of one task in an ordered scan. */
   orderedRoom: [2, 18, 18],
 } as const;
 
@@ -223,7 +227,7 @@ function profileOf(name: ProfileName): Profile {
   };
 }
 
-/** The table, a version at a time. */
+/** The table, by version. */
 export const PROFILES = Object.fromEntries(
   PROFILE_NAMES.map((name) => [name, profileOf(name)]),
 ) as Readonly<Record<ProfileName, Profile>>;

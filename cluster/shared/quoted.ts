@@ -1,4 +1,4 @@
-/** A name as an identifier of SQL, in backticks. */
+/** Quotes a SQL identifier in backticks. */
 export function quoted(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``;
 }

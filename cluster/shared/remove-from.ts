@@ -1,6 +1,6 @@
 /**
- * Takes an item out of a short list, most often the last. Where one comes and goes all the time a
- * list is cheaper than a `Set`, whose table is made anew whenever it becomes empty.
+ * Removes an item from a short list, usually the last one. With high churn a list is cheaper than a
+ * `Set`, which reallocates its table whenever it becomes empty.
  */
 export function removeFrom<T>(list: T[], item: T): void {
   if (list[list.length - 1] === item) {

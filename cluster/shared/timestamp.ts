@@ -3,12 +3,12 @@
  * they stay exact in a double for 397 days. Source: TiKV `txn_types::TimeStamp`.
  */
 
-/** 2^18 logical values a millisecond. */
+/** 2^18 logical values per millisecond. */
 export const LOGICAL_PER_MS = 262144;
 
 /**
- * The oracle's milliseconds at virtual time 0: a clock that is set back must not go below 0 at the
- * very start.
+ * The oracle's physical time at virtual time 0, so that a clock that is set back does not go below
+ * 0.
  */
 export const TSO_START_MS = 1000;
 
@@ -23,7 +23,7 @@ export function physicalMs(ts: number): number {
   return Math.floor(ts / LOGICAL_PER_MS);
 }
 
-/** Virtual time of a timestamp, µs, if no clock was wrong. */
+/** Virtual time of a timestamp, µs, if no clock was skewed. */
 export function virtualUs(ts: number): number {
   return (physicalMs(ts) - TSO_START_MS) * 1000;
 }

@@ -1,7 +1,4 @@
-/**
- * Bytes of a text in UTF-8. The core runs where there is no `TextEncoder`: see the house rule on
- * the imports of `cluster`.
- */
+/** Encodes a string as UTF-8. The core must also run where there is no `TextEncoder`. */
 export function utf8(text: string): number[] {
   const bytes: number[] = [];
   for (const character of text) {

@@ -5,9 +5,8 @@ import { isRegionOperation } from '../fault-kinds.ts';
 import { type FaultHandler, type FaultHost, onNode, wholeOf, wordOf } from './handler.ts';
 
 /**
- * Faults that take a process away. They share one state of the world, *this process does not
- * answer*: two of them on one node at once are over when the later one ends, and a pause of a node
- * that is down anyway adds nothing.
+ * Faults that make a process unavailable. They share one state: two of them on the same node are
+ * healed when the later one ends, and pausing a node that is already down has no effect.
  */
 export function processFault(act: 'kill' | 'powerCut' | 'pause'): FaultHandler {
   return onNode(({ id, name }, host) => ({
@@ -25,7 +24,7 @@ export function processFault(act: 'kill' | 'powerCut' | 'pause'): FaultHandler {
 
 const KINDS: readonly NodeKind[] = ['tidb', 'tikv', 'pd'];
 
-/** Adds nodes of one component; the heal has the same nodes leave. */
+/** Adds nodes of one component; the heal removes the same nodes. */
 export const scaleOut: FaultHandler = (host, planned) => {
   const kind = KINDS.find((known) => known === planned.target);
   if (kind === undefined) throw new Error(`no component "${planned.target}"`);
@@ -52,7 +51,7 @@ export const scaleOut: FaultHandler = (host, planned) => {
   };
 };
 
-/** Has PD run a scheduler, and stop it again. */
+/** Adds a scheduler to PD; the heal removes it. */
 export const scheduler: FaultHandler = (host, planned) => {
   const name = wordOf(planned, 'scheduler');
   const { pdControl } = host;
@@ -67,10 +66,12 @@ export const scheduler: FaultHandler = (host, planned) => {
   };
 };
 
-/** tipocket's target: the region that holds this key, the first one in a cluster with tables. */
+/**
+ * tipocket's target is the region that contains this key: the first one in a cluster with tables.
+ */
 const KEY = '0';
 
-/** A key of the region that is meant: its number is counted round and round. */
+/** A key of the region selected by the parameter `region`, modulo the number of regions. */
 function keyOf({ pdControl }: FaultHost, { parameters }: PlannedFault): string {
   const { regions = [] } = pdControl.view() ?? {};
   const { region: nth } = parameters;
@@ -78,8 +79,8 @@ function keyOf({ pdControl }: FaultHost, { parameters }: PlannedFault): string {
 }
 
 /**
- * Has PD start one operation on a region. It ends by itself, done or given up, so there is
- * nothing to heal; the record says how far it had come.
+ * Starts one PD operation on a region. It finishes or is cancelled on its own, so there is nothing
+ * to heal; the record reports its last status.
  */
 export const regionOperation: FaultHandler = (host, planned) => {
   const operation = wordOf(planned, 'operation');
@@ -89,9 +90,9 @@ export const regionOperation: FaultHandler = (host, planned) => {
     hit: host.nodes().find(({ id }) => id === host.pdLeader())?.name ?? planned.target,
     inject() {
       const key = keyOf(host, planned);
-      const answer = host.pdControl.operate(operation, key, wholeOf(planned, 'pick'));
-      if (typeof answer === 'string') return answer;
-      progress = answer;
+      const result = host.pdControl.operate(operation, key, wholeOf(planned, 'pick'));
+      if (typeof result === 'string') return result;
+      progress = result;
       return undefined;
     },
     heal: () => {},

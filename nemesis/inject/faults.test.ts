@@ -35,12 +35,12 @@ function during<T>(planned: PlannedFault, look: (host: BareHost) => T) {
   return { meanwhile, effect: record?.effect };
 }
 
-/** Ways that are blocked, as `from>to`. */
+/** Blocked links, as `from>to`. */
 function blocked(host: BareHost): string[] {
   return ways((from, to) => host.world.network.link(from, to).blocked);
 }
 
-/** Ways on which a fault of a kind lies. */
+/** Links with an active fault of a kind. */
 function under(kind: string): (host: BareHost) => string[] {
   return (host) =>
     ways((from, to) =>
@@ -56,19 +56,19 @@ function ways(holds: (from: number, to: number) => boolean): string[] {
 }
 
 describe('a partition', () => {
-  test('cuts a node off from the others, but not from the client', () => {
+  test('isolates a node from the others, but not from the client', () => {
     const { meanwhile } = during(fault('partition', 'tikv-0', { direction: 'both' }), blocked);
     expect(meanwhile).toEqual(['1>2', '2>1', '2>3', '2>4', '3>2', '4>2']);
   });
 
-  test('may make a node deaf or mute', () => {
+  test('may block only inbound or only outbound traffic', () => {
     const deaf = during(fault('partition', 'tikv-0', { direction: 'in' }), blocked);
     expect(deaf.meanwhile).toEqual(['1>2', '3>2', '4>2']);
     const mute = during(fault('partition', 'tikv-0', { direction: 'out' }), blocked);
     expect(mute.meanwhile).toEqual(['2>1', '2>3', '2>4']);
   });
 
-  test('with a bridge leaves one node that sees both sides', () => {
+  test('with a bridge leaves one node connected to both sides', () => {
     const { meanwhile } = during(fault('bridge', 'tikv-1', { side: 'tikv-0' }), blocked);
     expect(meanwhile).toEqual(['1>2', '2>1', '2>4', '4>2']);
   });
@@ -85,7 +85,7 @@ describe('a link', () => {
     },
   );
 
-  test('is late on all that a node sends', () => {
+  test('delays all that a node sends', () => {
     const parameters = { latencyUs: 90_000, jitterUs: 90_000, correlation: 25 };
     const { meanwhile } = during(fault('delay', 'pd-0', parameters), under('delay'));
     expect(meanwhile).toEqual(['4>0', '4>1', '4>2', '4>3']);
@@ -96,7 +96,7 @@ describe('a link', () => {
     expect(meanwhile).toEqual(['0>1', '1>0', '1>2', '1>3', '1>4', '2>1', '3>1', '4>1']);
   });
 
-  test('says how many packets a fault has struck', () => {
+  test('reports how many packets a fault has hit', () => {
     const host = new BareHost(NAMES);
     const injector = new Injector(simulatedSite(host), { faults: [fault('clog', 'tikv-0')] }, 0);
     host.at(15, () => host.world.process(PD)?.send(TIKV0, 'hello', 0));
@@ -117,7 +117,7 @@ describe('a process', () => {
 });
 
 describe('a clock and a disk', () => {
-  test('are skewed, and said by how much', () => {
+  test('are skewed, and the record says by how much', () => {
     const skew = fault('skew', 'pd-0', { offsetUs: -150_000 });
     const { meanwhile, effect } = during(skew, (host) => host.world.clocks.of(PD).skewUs);
     expect([meanwhile, effect]).toEqual([-150_000, 'the clock was 150 ms behind when it ended']);
@@ -125,11 +125,11 @@ describe('a clock and a disk', () => {
 
   test('strobe', () => {
     const strobe = fault('strobe', 'pd-0', { offsetUs: 5000, periodUs: 3 });
-    // At 15 µs it has been off from 10 to 13, right until 16.
+    // At 15 µs it was skewed from 10 to 13, and is correct until 16.
     expect(during(strobe, (host) => host.world.clocks.of(PD).skewUs).meanwhile).toBe(0);
   });
 
-  test('are slow, or do not answer at all', () => {
+  test('are slow, or stall', () => {
     const kinds = (host: BareHost) => host.disk(TIKV1)?.activeFaults.map(({ fault }) => fault.kind);
     const slow = during(fault('slow_disk', 'tikv-1', { factor: 50 }), kinds);
     expect([slow.meanwhile, slow.effect]).toEqual([['slow'], 'slowed 0 syncs']);
@@ -163,7 +163,7 @@ describe('every nemesis', () => {
       const injector = new Injector(simulatedSite(host), plan, 0);
       host.advanceTo(HOUR_US);
       injector.healAll();
-      // Those that wait for an event do not happen where there is none.
+      // Faults that wait for an event do not begin, because there are no events here.
       const timed = plan.faults.filter(({ after }) => after === undefined);
       expect(injector.records()).toHaveLength(timed.length);
       expect(injector.records().filter((record) => !record.tookEffect)).toEqual([]);
@@ -174,7 +174,7 @@ describe('every nemesis', () => {
       const ids = [host.clientId, ...host.nodes().map(({ id }) => id)];
       for (const from of ids) {
         expect([host.isPaused(from), host.world.clocks.of(from).skewUs]).toEqual([false, 0]);
-        expect(host.disk(from)?.inForce ?? []).toEqual([]);
+        expect(host.disk(from)?.activeFaults ?? []).toEqual([]);
         for (const to of ids) expect(host.world.network.link(from, to).activeFaults).toEqual([]);
       }
     },

@@ -8,56 +8,56 @@ export interface FaultHost extends FaultSurface {
   at(timeUs: number, action: () => void): void;
 }
 
-/** A fault that knows whom it will hit, and has not done so yet. */
+/** A fault whose target has been resolved, ready to be injected. */
 export interface ArmedFault {
-  /** The node or thing it is done to, by name. */
+  /** Name of the node or other thing that it is injected into. */
   readonly hit: string;
   /**
-   * The state of the world it brings about, if others may bring about the same one: it is over when
-   * the last of them ends. Absent: this fault's state is its own.
+   * Names the faulty state, if other faults can cause the same one; it is healed when the last of
+   * them ends. Absent: no other fault shares its state.
    */
   readonly state?: string;
-  /** Does it; answers why it could not be done now. */
+  /** Injects the fault, or returns why that is not possible now. */
   inject(): NotNow | undefined;
-  /** Takes it back; asked again for a while when `isOver` says that it is not. */
+  /** Heals the fault. Retried for a while until `isOver` returns true. */
   heal(): void;
-  /** Whether the cluster is in the faulty state now: asked of the cluster, never remembered. */
+  /** Whether the cluster is in the faulty state now. Must query the cluster, not a flag. */
   inForce(): boolean;
-  /** Whether nothing of that state is left; asked likewise. */
+  /** Whether the faulty state is completely gone. Must also query the cluster. */
   isOver(): boolean;
-  /** Whether asking again to take it back is in vain. */
+  /** Whether further attempts to heal are pointless. */
   isHopeless?(): boolean;
-  /** Why it could not be done or undone, as far as somebody said so; absent: nobody does. */
+  /** The last error of an injection or a heal, if the target reports errors. */
   trouble?(): string;
-  /** The effect so far, for a reader; absent where it cannot be counted. */
+  /** The effect so far, for the report; absent if it cannot be measured. */
   effect?(): string;
 }
 
-/** Why a fault cannot be done at this moment, as one clause; it is tried again. */
+/** Why a fault cannot be injected right now, as one clause. The injection is retried. */
 export type NotNow = Refusal;
 
 export type FaultHandler = (
   host: FaultHost,
   planned: PlannedFault,
-  /** Names this very fault among all of the plan. */
+  /** Unique among the faults of the plan. */
   label: string,
 ) => ArmedFault | NotNow;
 
-/** A whole number among a fault's parameters; throws if it is not there. */
+/** Throws if the parameter is missing or not a number. */
 export function wholeOf({ fault, parameters }: PlannedFault, name: string): number {
   const value = parameters[name];
   if (typeof value !== 'number') throw new Error(`${fault} needs the parameter ${name}`);
   return value;
 }
 
-/** A word among a fault's parameters; throws if it is not there. */
+/** Throws if the parameter is missing or not a string. */
 export function wordOf({ fault, parameters }: PlannedFault, name: string): string {
   const value = parameters[name];
   if (typeof value !== 'string') throw new Error(`${fault} needs the parameter ${name}`);
   return value;
 }
 
-/** A handler of faults that hit one node; the fault waits while no node fills its role. */
+/** A handler for faults that hit one node. The fault waits while no node has the target's role. */
 export function onNode(
   arm: (node: NodeInfo, ...given: Parameters<FaultHandler>) => ArmedFault | NotNow,
 ): FaultHandler {
@@ -67,7 +67,7 @@ export function onNode(
   };
 }
 
-/** The node that a name in a fault means; roles are filled in as the cluster is now. */
+/** Resolves a node name or a role in the current state of the cluster. */
 function nodeFor(host: FaultHost, { parameters }: PlannedFault, name: string): NodeInfo | NotNow {
   if (!isRole(name)) {
     const node = host.nodes().find((candidate) => candidate.name === name);
@@ -75,21 +75,21 @@ function nodeFor(host: FaultHost, { parameters }: PlannedFault, name: string): N
     return node;
   }
   const leader = host.pdLeader();
-  if (leader === undefined) return VACANT[name];
+  if (leader === undefined) return NO_HOLDER[name];
   const members = host.nodes().filter(({ kind, alive }) => kind === 'pd' && alive);
   const holders = members.filter(({ id }) => (id === leader) === (name === 'pd-leader'));
   const { pick } = parameters;
-  return holders[(typeof pick === 'number' ? pick : 0) % holders.length] ?? VACANT[name];
+  return holders[(typeof pick === 'number' ? pick : 0) % holders.length] ?? NO_HOLDER[name];
 }
 
-/** The nodes of a list of names; or the reason, if no node fills one of the roles among them. */
+/** Resolves a comma-separated list of names, or returns why one of its roles has no node. */
 export function nodesFor(host: FaultHost, fault: PlannedFault, names: string): NodeInfo[] | NotNow {
   const nodes = (names.match(/[^,]+/g) ?? []).map((name) => nodeFor(host, fault, name));
-  const vacancy = nodes.find((node) => typeof node === 'string');
-  return vacancy ?? nodes.filter((node) => typeof node !== 'string');
+  const refusal = nodes.find((node) => typeof node === 'string');
+  return refusal ?? nodes.filter((node) => typeof node !== 'string');
 }
 
-const VACANT: Readonly<Record<Role, NotNow>> = {
-  'pd-leader': 'no member of PD leads',
-  'pd-follower': 'PD has no leader, or no other member that is alive',
+const NO_HOLDER: Readonly<Record<Role, NotNow>> = {
+  'pd-leader': 'PD has no leader',
+  'pd-follower': 'PD has no leader, or no live follower',
 };

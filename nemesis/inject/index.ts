@@ -1,7 +1,7 @@
 /**
- * How each kind of fault is done, undone, and seen. A handler arms a fault: it finds out whom the
- * fault will hit and how that could be seen; the injector (`inject.ts`) then injects it,
- * looks, waits, heals it and looks again. A new kind of fault is one line here.
+ * How each kind of fault is injected into the simulated cluster, healed and observed. A handler
+ * arms a fault by resolving its target. The injector (`inject.ts`) then injects it, verifies the
+ * effect, waits, heals it and verifies again.
  */
 
 import type { Moment } from '../../cluster/shared/moment.ts';
@@ -15,7 +15,7 @@ import {
   type NotNow,
   wholeOf,
 } from './handler.ts';
-import { bridge, clog, delay, onClock, onDisk, partition, striking } from './imposed-faults.ts';
+import { bridge, clog, delay, onClock, onDisk, packetFault, partition } from './imposed-faults.ts';
 
 export type { ArmedFault, FaultHost, NotNow } from './handler.ts';
 
@@ -26,32 +26,35 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   partition,
   bridge,
   clog,
-  loss: striking('loss'),
-  corrupt: striking('corrupt'),
-  duplicate: striking('duplicate'),
-  reorder: striking('reorder'),
-  reset: striking('reset'),
+  loss: packetFault('loss'),
+  corrupt: packetFault('corrupt'),
+  duplicate: packetFault('duplicate'),
+  reorder: packetFault('reorder'),
+  reset: packetFault('reset'),
   delay,
   skew: onClock,
   strobe: onClock,
-  slow_disk: onDisk('slowed', (planned) => ({ kind: 'slow', factor: wholeOf(planned, 'factor') })),
-  stall_disk: onDisk('held up', () => ({ kind: 'stall' })),
+  slow_disk: onDisk('slowed', (planned) => ({
+    kind: 'slow',
+    factor: wholeOf(planned, 'factor'),
+  })),
+  stall_disk: onDisk('stalled', () => ({ kind: 'stall' })),
   scheduler,
   region_operation: regionOperation,
   scale_out: scaleOut,
 };
 
-/** Where a plan is carried out. */
+/** Where a plan is executed: the simulated cluster or real servers. */
 export interface FaultSite extends Pick<FaultHost, 'nowUs' | 'at'> {
-  /** Finds out whom a fault will hit; or why that cannot be said now. */
+  /** Resolves the target of a fault, or returns why that is not possible now. */
   arm(planned: PlannedFault, label: string): ArmedFault | NotNow;
-  /**
-   * Tells of events that faults can wait for, and of the node of each; absent: nobody sees them.
-   */
+  /** Subscribes to the events that faults can wait for; absent if the site reports none. */
   watch?(listener: (event: Moment, node: string) => void): void;
-  /** Is told whether a fault is in force that keeps nodes from working. */
+  /** Called with whether any fault that is not mild is active. */
   disturbed?(isNow: boolean): void;
-  /** How long an injected fault may take to be seen, µs: real processes do not end at once. */
+  /**
+   * How long an injected fault may take to become visible, µs: real processes do not exit at once.
+   */
   readonly settleUs: number;
 }
 

@@ -232,7 +232,7 @@ describe('a role', () => {
       { hit: 'pd-1', atUs: 2 * SECOND_US + 10, tookEffect: true, note: '' },
     ]);
     expect(carriedOut(members(), kill(10, 20, 'pd-leader'))).toMatchObject([
-      { hit: 'pd-leader', tookEffect: false, healed: true, note: 'no member of PD leads' },
+      { hit: 'pd-leader', tookEffect: false, healed: true, note: 'PD has no leader' },
     ]);
   });
 
@@ -288,11 +288,11 @@ describe('PD', () => {
 
   test('that refuses is asked again, to begin and to end', () => {
     const host = new BareHost(['pd-0']);
-    host.refusal = 'no member of PD leads';
+    host.refusal = 'PD has no leader';
     const times = [3, 9, 12];
     times.forEach((second, i) => {
       host.at(second * SECOND_US, () => {
-        host.refusal = i === 1 ? 'no member of PD leads' : undefined;
+        host.refusal = i === 1 ? 'PD has no leader' : undefined;
       });
     });
     const fault = planned('scheduler', 'pd', SECOND_US, 10 * SECOND_US, SHUFFLE);

@@ -79,7 +79,7 @@ function branching(
     safetyBegins: (startUs) =>
       cluster.at(startUs + atUs, () => {
         cluster.freshChances(salt);
-        for (const stream of streams) stream.turn(salt);
+        for (const stream of streams) stream.reseed(salt);
       }),
   };
 }

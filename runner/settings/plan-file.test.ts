@@ -177,7 +177,7 @@ describe('a plan file', () => {
     [
       'a fault that repeats before it is over',
       'faults:\n  - { at: 0s, until: 1m, every: 30s, fault: kill, target: pd-0 }\n',
-      'p.yaml:2:7 faults[0].at: pd-0 is still under an earlier kill',
+      'p.yaml:2:7 faults[0].at: an earlier kill of pd-0 is still active',
     ],
     [
       'a fault that has no end',
@@ -192,7 +192,7 @@ describe('a plan file', () => {
     [
       'the place of an event and no event',
       'faults:\n  - { at: 0s, until: 1m, fault: kill, target: there }\n',
-      'faults[0].target: the target "there" is the node of an event: add after, such as',
+      'faults[0].target: the target "there" means the node of an event: add after, such as',
     ],
     ['no faults at all', 'fault: []\n', 'p.yaml:1:1 faults: expected a list, got nothing'],
   ];

@@ -1,5 +1,5 @@
 import type {
-  PeerWish,
+  PeerChangeRequest,
   RegionHeartbeat,
   RegionHeartbeatResponse,
 } from '../../cluster/pd/heartbeat.ts';
@@ -60,7 +60,7 @@ export class PdModel {
       case 'transfer-leader':
         return this.transfer(region, response.peer);
       case 'change-peer':
-        return this.changePeers(region, response.wishes, nowUs);
+        return this.changePeers(region, response.requests, nowUs);
       case 'merge':
         return this.prepareMerge(region, response.target, nowUs);
       case 'split-region':
@@ -174,20 +174,20 @@ export class PdModel {
 
   private changePeers(
     region: ModelRegion,
-    wishes: readonly PeerWish[],
+    requests: readonly PeerChangeRequest[],
     nowUs: number,
   ): ModelRegion[] {
     if (region.merging !== undefined) return [];
     const { epoch, peers } = region.info;
-    const next = wishes.length === 0 ? peers.flatMap(settled) : changed(peers, wishes);
+    const next = requests.length === 0 ? peers.flatMap(settled) : changed(peers, requests);
     const leader = next.find(({ id }) => id === region.leader);
     if (leader === undefined || leader.role === 'learner' || areEqual(peers, next)) return [];
-    for (const { kind, peer } of wishes) {
+    for (const { kind, peer } of requests) {
       const isNew = !peers.some(({ id }) => id === peer.id);
       if (isNew && kind !== 'remove') region.behind.set(peer.id, nowUs + CATCH_UP_US);
       if (kind === 'remove') region.behind.delete(peer.id);
     }
-    const confVer = epoch.confVer + Math.max(1, wishes.length);
+    const confVer = epoch.confVer + Math.max(1, requests.length);
     region.info = { ...region.info, peers: next, epoch: { version: epoch.version, confVer } };
     return [region];
   }
@@ -256,10 +256,10 @@ export class PdModel {
   }
 }
 
-function changed(peers: readonly PeerInfo[], wishes: readonly PeerWish[]): PeerInfo[] {
-  const joint = wishes.length > 1;
+function changed(peers: readonly PeerInfo[], requests: readonly PeerChangeRequest[]): PeerInfo[] {
+  const joint = requests.length > 1;
   const next = [...peers];
-  for (const { kind, peer } of wishes) {
+  for (const { kind, peer } of requests) {
     const at = next.findIndex(({ id }) => id === peer.id);
     const wasVoter = next[at]?.role === 'voter';
     if (kind === 'remove') {

@@ -296,10 +296,10 @@ function shownResponse(response: RegionHeartbeatResponse): string {
     case 'split-region':
       return `${to} split`;
     case 'change-peer': {
-      const wishes = response.wishes.map(
+      const requests = response.requests.map(
         ({ kind, peer }) => `${kind} ${peer.id} on store ${peer.store}`,
       );
-      return `${to} change peers: ${wishes.length === 0 ? 'leave joint' : wishes.join(', ')}`;
+      return `${to} change peers: ${requests.length === 0 ? 'leave joint' : requests.join(', ')}`;
     }
   }
 }

@@ -16,7 +16,7 @@ export type Wish = RegionHeartbeatResponse extends infer Response
 
 /**
  * A PD that does nothing by itself: it answers stores, gives out timestamps and ids in order,
- * believes the heartbeats of leaders, and passes the wishes of a test on to them.
+ * believes the heartbeats of leaders, and passes the requests of a test on to them.
  */
 export class ScriptedPd implements Handler {
   /** Its knowledge of the regions. */

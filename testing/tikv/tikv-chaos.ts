@@ -1,4 +1,4 @@
-import type { PeerWish } from '../../cluster/pd/heartbeat.ts';
+import type { PeerChangeRequest } from '../../cluster/pd/heartbeat.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import type { PeerInfo, RegionInfo } from '../../cluster/tikv/request.ts';
 import { keyOf } from '../mvcc/mvcc-world.ts';
@@ -192,8 +192,8 @@ class Chaos {
   private changeMembers(choice: number, target: number): void {
     const region = this.region(choice);
     if (region === undefined) return;
-    const wishes = wishesFor(region, target, () => this.world.pd.allocate());
-    if (wishes !== undefined) this.world.pd.push(region.id, { kind: 'change-peer', wishes });
+    const requests = wishesFor(region, target, () => this.world.pd.allocate());
+    if (requests !== undefined) this.world.pd.push(region.id, { kind: 'change-peer', requests });
   }
 
   private region(choice: number): RegionInfo | undefined {
@@ -206,7 +206,7 @@ function wishesFor(
   { peers }: RegionInfo,
   target: number,
   allocate: () => number,
-): PeerWish[] | undefined {
+): PeerChangeRequest[] | undefined {
   const of = (role: PeerInfo['role']): PeerInfo[] => peers.filter((peer) => peer.role === role);
   if (of('incoming-voter').length + of('demoting-voter').length > 0) return [];
   const [learner] = of('learner');
@@ -219,7 +219,7 @@ function wishesFor(
     return [{ kind: 'add-learner', peer: { id: allocate(), store: free } }];
   }
   if (target % 4 === 0) return [{ kind: 'remove', peer: learner }];
-  const promote: PeerWish = { kind: 'add-voter', peer: learner };
+  const promote: PeerChangeRequest = { kind: 'add-voter', peer: learner };
   return target % 4 === 1 ? [promote] : [promote, { kind: 'add-learner', peer: voter }];
 }
 

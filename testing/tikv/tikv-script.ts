@@ -1,4 +1,4 @@
-import type { PeerWish } from '../../cluster/pd/heartbeat.ts';
+import type { PeerChangeRequest } from '../../cluster/pd/heartbeat.ts';
 import type { RegionRoute } from '../../cluster/pd/index.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
@@ -59,7 +59,7 @@ export class TikvScript implements CommandRunner {
     release: (args) => this.finish('release', args),
     transfer: (args) => this.transfer(args),
     change: (args) => this.change(args),
-    leave: (args) => this.operate(regionIn(args.rest()), { kind: 'change-peer', wishes: [] }),
+    leave: (args) => this.operate(regionIn(args.rest()), { kind: 'change-peer', requests: [] }),
     merge: (args) => this.merge(args),
     halve: (args) => this.operate(regionIn(args.rest()), { kind: 'split-region' }),
     kill: (args) => this.each(args, (name) => this.world.end(nodeOf(name), 'kill')),
@@ -210,7 +210,7 @@ export class TikvScript implements CommandRunner {
   private change(args: Args): Shown {
     const id = regionIn(args.rest());
     const { pd } = this.world;
-    const wishes = args.pairs().map(([kind, where]): PeerWish => {
+    const requests = args.pairs().map(([kind, where]): PeerChangeRequest => {
       if (kind !== 'add-voter' && kind !== 'add-learner' && kind !== 'remove') {
         throw new Error(`unknown change ${kind}`);
       }
@@ -218,7 +218,7 @@ export class TikvScript implements CommandRunner {
       const known = pd.regions.get(id)?.region.peers.find((peer) => peer.store === store);
       return { kind, peer: { id: known?.id ?? pd.allocate(), store } };
     });
-    return this.operate(id, { kind: 'change-peer', wishes });
+    return this.operate(id, { kind: 'change-peer', requests });
   }
 
   private merge(args: Args): Shown {

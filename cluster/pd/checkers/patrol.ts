@@ -8,17 +8,16 @@ import { MergeChecker } from './merge-checker.ts';
 import { checkReplicas } from './replica-checker.ts';
 
 /**
- * Findings after which a batch ends early. Each may take a few ids, and PD has a limited number at
- * hand.
+ * A batch ends early after this many findings, because each may use ids, and PD's pool is limited.
  */
-const MOST_FINDINGS = 16;
+const MAX_FINDINGS = 16;
 const BATCH = 128;
 
 /**
- * Goes round all regions in order of keys, 128 every 10 ms, and asks the checkers about each that
- * has no operator. PD goes round without pause; here, a round in which nothing was begun is
- * followed by a rest that grows as a scheduler's interval does, to 5 s at most, so that a cluster
- * at rest costs next to nothing. Source: PD `coordinator.patrolRegions`, `checker.Controller`.
+ * Scans all regions in key order, 128 every 10 ms, and runs the checkers on each that has no
+ * operator. Real PD scans without pause. Here a pass that starts no operator is followed by a pause
+ * that grows like a scheduler's interval, up to 5 s, so that an idle cluster costs almost nothing.
+ * Source: PD `coordinator.patrolRegions`, `checker.Controller`.
  */
 export class Patrol {
   readonly merges: MergeChecker;
@@ -32,7 +31,7 @@ export class Patrol {
     this.nextDueUs = nowUs + BUSY_INTERVAL_US;
   }
 
-  /** Looks at the next batch, if it is time. */
+  /** Checks the next batch, if it is due. */
   tick(context: ScheduleContext): void {
     const { nowUs, cluster } = context;
     if (this.nextDueUs > nowUs) return;
@@ -41,7 +40,7 @@ export class Patrol {
     let visited = 0;
     for (const region of batch) {
       visited++;
-      if (this.visit(context, region) && ++findings >= MOST_FINDINGS) break;
+      if (this.visit(context, region) && ++findings >= MAX_FINDINGS) break;
     }
     this.nextKey = batch[visited - 1]?.region.endKey ?? '';
     const isRoundOver = this.nextKey === '' || (visited === batch.length && visited < BATCH);
@@ -53,7 +52,7 @@ export class Patrol {
     this.nextDueUs = nowUs + (isRoundOver ? this.restUs : BUSY_INTERVAL_US);
   }
 
-  /** Whether there was something to be done, be it possible now or not. */
+  /** Whether the region needs an operator, even if none can be started now. */
   private visit(context: ScheduleContext, region: RegionHeartbeat): boolean {
     const { operators, nowUs } = context;
     if (operators.operatorOf(region.region.id) !== undefined) return false;
@@ -68,9 +67,10 @@ export class Patrol {
 }
 
 /**
- * Ends joint states that no operator is going to end: one was cancelled half-way, or the leader of
- * PD changed. In a joint state every decision needs two majorities, so a region should not stay in
- * it. A leader that is being demoted hands over first. Source: PD `checker/joint_state_checker.go`.
+ * Leaves joint states that no operator will end, because it was cancelled halfway or PD's leader
+ * changed. In a joint state every decision needs two majorities, so a region should not stay in it.
+ * A leader that is being demoted transfers its leadership first. Source: PD
+ * `checker/joint_state_checker.go`.
  */
 function checkJointState(context: ScheduleContext, region: RegionHeartbeat): readonly Operator[] {
   if (!isInJointState(region)) return [];

@@ -49,19 +49,19 @@ describe('regions by key', () => {
     { id: 3, startKey: 'e', endKey: '' },
   );
 
-  test('a key belongs to the region whose range holds it, or to none that is known', () => {
+  test('a key belongs to the region whose range contains it, or to no known region', () => {
     const keys = ['', 'a', 'b', 'c', 'd', 'e', 'z'];
     expect(ids(keys.map((key) => made.regionByKey(key)))).toEqual([1, 1, 2, 2, undefined, 3, 3]);
   });
 
-  test('neighbours are those that meet, not those behind a gap', () => {
+  test('neighbours are adjacent regions, not those beyond a gap', () => {
     const [first, second, third] = made.scanRegions('', 10);
     expect(ids(made.neighbours(first as RegionHeartbeat))).toEqual([undefined, 2]);
     expect(ids(made.neighbours(second as RegionHeartbeat))).toEqual([1, undefined]);
     expect(ids(made.neighbours(third as RegionHeartbeat))).toEqual([undefined, undefined]);
   });
 
-  test('the only region has no neighbours, though its ends are spelt alike', () => {
+  test('a single region has no neighbours, although its start and end keys are equal', () => {
     const alone = cluster({ id: 1, startKey: '', endKey: '' });
     expect(ids(alone.neighbours(alone.region(1) as RegionHeartbeat))).toEqual([
       undefined,
@@ -87,14 +87,14 @@ describe('a heartbeat', () => {
     expect(made.regionHeartbeat(orphan, 0)).toBe(false);
   });
 
-  test('of a region that has moved on since it was last heard of leaves nothing behind', () => {
+  test('of a region that has moved since its last heartbeat leaves no stale entry', () => {
     const made = cluster({ id: 1, startKey: 'a', endKey: 'c', bytes: 7 });
     made.regionHeartbeat(heartbeat({ id: 1, startKey: 'x', endKey: 'z', version: 5 }), 0);
     expect(ids([made.regionByKey('b'), made.regionByKey('y')])).toEqual([undefined, 1]);
     expect([made.regionCount, made.averageRegionBytes]).toEqual([1, 100]);
   });
 
-  test('moves the region from one store’s books to the other’s', () => {
+  test('moves the region from one store’s statistics to the other’s', () => {
     const made = cluster({ id: 1, startKey: 'a', endKey: 'c', bytes: 7, pending: [3] });
     const counts = (id: number): number[] => {
       const store = made.store(id);
@@ -118,7 +118,7 @@ describe('a heartbeat', () => {
   });
 });
 
-test('the state of a store follows from its silence, unless it is to go', () => {
+test('the state of a store follows from its last heartbeat, unless it is being removed', () => {
   const made = cluster();
   made.storeHeartbeat({ store: 1, regionCount: 0, leaderCount: 0 }, 0);
   const store = made.store(1);
@@ -132,7 +132,7 @@ test('the state of a store follows from its silence, unless it is to go', () => 
   expect([made.stores, made.isScalingIn]).toEqual([[], false]);
 });
 
-test('every region that a store leads is drawn, each about as often', () => {
+test('every region that a store leads is picked about equally often', () => {
   const shapes = ['a', 'b', 'c', 'd'].map((startKey, at) => {
     return { id: at + 1, startKey, endKey: String.fromCharCode(98 + at) };
   });
@@ -149,7 +149,7 @@ test('every region that a store leads is drawn, each about as often', () => {
   for (const count of drawn.values()) expect(Math.abs(count - 1000)).toBeLessThan(150);
 });
 
-test('after any heartbeats, ranges never overlap and the books agree with the regions', () => {
+test('after any heartbeats, ranges never overlap and the statistics match the regions', () => {
   const key = fc.constantFrom('', 'a', 'b', 'c', 'd', 'e', 'f');
   const shape = fc.record({
     id: fc.integer({ min: 1, max: 6 }),
@@ -173,7 +173,7 @@ test('after any heartbeats, ranges never overlap and the books agree with the re
   );
 });
 
-/** Compares the books with a new count. */
+/** Compares the statistics with a recount. */
 function checkBooks(made: BasicCluster): void {
   const regions = made.scanRegions('', 100);
   expect(regions).toHaveLength(made.regionCount);

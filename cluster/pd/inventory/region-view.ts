@@ -1,6 +1,6 @@
 /**
- * Questions about a region as PD knows it, from the latest heartbeat of its leader. Source of the
- * definitions: PD `server/core/region.go`, `server/schedule/filter/healthy.go`.
+ * Predicates on a region as PD knows it from the latest heartbeat of its leader. Source: PD
+ * `server/core/region.go`, `server/schedule/filter/healthy.go`.
  */
 
 import type { PeerInfo, RegionEpoch, RegionInfo } from '../../tikv/request.ts';
@@ -33,7 +33,7 @@ export function isInJointState({ region }: RegionHeartbeat): boolean {
   return region.peers.some(({ role }) => role === 'incoming-voter' || role === 'demoting-voter');
 }
 
-/** Whether the peer lags behind, as far as its leader has told. */
+/** Whether the leader reported the peer as lagging. */
 export function isPending(region: RegionHeartbeat, peer: number): boolean {
   return region.pendingPeers.includes(peer);
 }

@@ -1,4 +1,4 @@
-/** The operators that schedulers and checkers ask for. Source: PD `operator/create_operator.go`. */
+/** Creates the operators for schedulers and checkers. Source: PD `operator/create_operator.go`. */
 
 import type { PeerInfo } from '../../tikv/request.ts';
 import type { RegionHeartbeat } from '../heartbeat.ts';
@@ -17,17 +17,17 @@ import { Operator, OperatorKind, type Purpose } from './operator.ts';
 import {
   addLearner,
   mergeRegion,
-  type PeerPlace,
+  type PeerLocation,
   promoteLearner,
   removePeer,
   type Step,
   transferLeader,
 } from './steps.ts';
 
-/** Why there is no operator, in words. */
+/** Why no operator could be created. */
 export type Refusal = string;
 
-/** For schedulers and checkers, to which the reason is of no use. */
+/** For schedulers and checkers, which do not need the reason. */
 export function unlessRefused(made: Operator | readonly Operator[] | Refusal): readonly Operator[] {
   if (typeof made === 'string') return [];
   return made instanceof Operator ? [made] : made;
@@ -43,7 +43,7 @@ export function operatorAlong(
   return new Operator(purpose, region, steps, nowUs, config);
 }
 
-/** The leadership goes to a store that has a healthy voter. */
+/** Transfers leadership to a store that has a healthy voter. */
 export function transferLeaderOperator(
   context: ScheduleContext,
   purpose: Purpose,
@@ -52,10 +52,10 @@ export function transferLeaderOperator(
 ): Operator | Refusal {
   const peer = peerOn(region, store);
   if (peer === undefined || !isVoter(peer)) return `no voter on store ${store}`;
-  if (isDownOrPending(region, peer.id)) return 'the voter is not well';
+  if (isDownOrPending(region, peer.id)) return 'the voter is down or pending';
   if (isInJointState(region)) return 'the region is in a joint state';
   const from = leaderStore(region);
-  if (from === store) return `store ${store} leads already`;
+  if (from === store) return `store ${store} is already the leader`;
   return operatorAlong(context, purpose, region, [transferLeader(from, peer)]);
 }
 
@@ -73,8 +73,8 @@ export function movePeerOperator(
 }
 
 /**
- * The source becomes part of the target: the source's peers are first moved to where the target's
- * are. Two operators, the active one first.
+ * Merges the source into the target, after moving the source's peers to the target's stores.
+ * Returns two operators, the active one first.
  */
 export function mergeOperators(
   context: ScheduleContext,
@@ -103,15 +103,16 @@ export function mergeOperators(
 }
 
 /**
- * The steps after which exactly these stores have a voter and no store has anything else:
+ * The steps after which exactly these stores have a voter, and there are no other peers:
  *
  * 1. A new voter begins as a learner, which fetches the data without counting towards any majority.
  * 2. One voter more or less is a simple change. Anything else is a joint one, in which learners are
  *    promoted and voters demoted at once.
  * 3. Demoted peers are removed.
  *
- * A leader that is to go hands over first: before the joint change to a voter that stays, or, if
- * none does, in the midst of it to one that comes. Source: PD `operator/builder.go`.
+ * A leader that is being removed transfers its leadership first: before the joint change to a voter
+ * that stays, or, if none stays, during the joint state to an incoming one. Source: PD
+ * `operator/builder.go`.
  */
 export function routeTo(
   context: ScheduleContext,
@@ -129,7 +130,7 @@ export function routeTo(
   const promote = [...staying.filter((peer) => !isVoter(peer)).map(place), ...added];
   const demote = leaving.filter(isVoter).map(place);
   const removed = [...demote, ...leaving.filter((peer) => !isVoter(peer)).map(place)];
-  const transfer = handOver(region, [...staying, ...added], leader);
+  const transfer = transferSteps(region, [...staying, ...added], leader);
 
   const steps = added.map(addLearner);
   if (promote.length + demote.length > 1) {
@@ -153,17 +154,21 @@ export function routeOutOfJoint(
   const stores = peers.filter(staysVoter).map(({ store }) => store);
   const leader = chooseLeader(context, region, stores) ?? stores[0];
   if (leader === undefined) return 'no store may lead the region';
-  return [...handOver(region, peers, leader), leaveJoint({ promote, demote })];
+  return [...transferSteps(region, peers, leader), leaveJoint({ promote, demote })];
 }
 
-/** No step if that store leads already. */
-function handOver(region: RegionHeartbeat, peers: readonly PeerPlace[], to: number): Step[] {
+/** Returns no step if that store is already the leader. */
+function transferSteps(
+  region: RegionHeartbeat,
+  peers: readonly PeerLocation[],
+  to: number,
+): Step[] {
   const from = leaderStore(region);
   const peer = peers.find(({ store }) => store === to);
   return peer === undefined || from === to ? [] : [transferLeader(from, peer)];
 }
 
-function place({ id, store }: PeerPlace): PeerPlace {
+function place({ id, store }: PeerLocation): PeerLocation {
   return { id, store };
 }
 
@@ -172,8 +177,8 @@ function staysVoter({ role }: PeerInfo): boolean {
 }
 
 /**
- * The store that leads afterwards, among those that have a voter then: the present one if it may,
- * else one that has a vote already rather than one that gets it.
+ * The leader after the change: the current one if possible, otherwise preferably an existing voter
+ * rather than a new one.
  */
 function chooseLeader(
   context: ScheduleContext,

@@ -78,7 +78,7 @@ function running(): number[] {
   return [...context.operators.operators()].map(({ region }) => region);
 }
 
-describe('an operator that waits', () => {
+describe('a waiting operator', () => {
   test('is dropped if it is not started within three seconds', () => {
     const late = transfer(1);
     const inTime = transfer(2);
@@ -89,7 +89,7 @@ describe('an operator that waits', () => {
     expect(counters.of('test').expired).toBe(1);
   });
 
-  test('is refused where five of the same kind wait already', () => {
+  test('is refused if five of the same kind are already waiting', () => {
     const all = [1, 2, 3, 4, 5, 6, 7].map((id) => transfer(id));
     expect(context.operators.addWaiting(all, 0)).toBe(5);
     expect(running()).toEqual([1, 2, 3, 4, 5]);
@@ -111,12 +111,12 @@ describe('an operator that waits', () => {
 });
 
 describe('adding', () => {
-  test('is refused for a region that is not known, or not as it was', () => {
+  test('is refused for an unknown region or a stale epoch', () => {
     const stale = transfer(1);
     const { region } = heartbeat(1);
     const epoch = { confVer: 2, version: 1 };
     context.cluster.regionHeartbeat({ ...heartbeat(1), region: { ...region, epoch } }, 0);
-    expect(context.operators.addNow([stale], 0)).toBe('the epoch has moved');
+    expect(context.operators.addNow([stale], 0)).toBe('the epoch has changed');
     const unknown = transfer(20);
     expect(context.operators.addNow([unknown], 0)).toBe('no such region');
     expect([stale.status, unknown.status]).toEqual(['refused', 'refused']);
@@ -125,7 +125,7 @@ describe('adding', () => {
   test('replaces an operator of lower priority, and no other', () => {
     const first = transfer(1, Priority.medium);
     expect(context.operators.addNow([first], 0)).toBeUndefined();
-    expect(context.operators.addNow([transfer(1, Priority.medium)], 0)).toBe('test is under way');
+    expect(context.operators.addNow([transfer(1, Priority.medium)], 0)).toBe('test is running');
     expect(context.operators.addNow([transfer(1, Priority.high)], 0)).toBeUndefined();
     expect(first.status).toBe('replaced');
     expect(context.operators.countOf(OperatorKind.leader)).toBe(1);
@@ -143,7 +143,7 @@ describe('adding', () => {
 });
 
 describe('the limit of a store', () => {
-  test('lets one large region pass, and the next one four seconds later', () => {
+  test('admits one large region, and the next one four seconds later', () => {
     expect(context.operators.addNow([move(1)], 0)).toBeUndefined();
     expect(context.operators.addNow([move(2)], 0)).toBe('store 4 is at its limit');
     const inTime = movedAt(4 * SECOND_US - 1);
@@ -151,7 +151,7 @@ describe('the limit of a store', () => {
     expect(context.operators.addNow([movedAt(4 * SECOND_US)], 4 * SECOND_US)).toBeUndefined();
   });
 
-  test('lets five small regions pass, and any number of empty ones', () => {
+  test('admits five small regions, and any number of empty ones', () => {
     for (const id of [1, 2, 3, 4, 5]) {
       expect(context.operators.addNow([move(id, 20 * MIB)], 0)).toBeUndefined();
     }
@@ -167,12 +167,12 @@ describe('the limit of a store', () => {
   }
 });
 
-describe('time allowed', () => {
+describe('the timeout of a step', () => {
   test.each([
     ['a transfer', () => transfer(1), 10],
     ['a move of 96 MiB', () => move(1), 600],
     ['a move of 1 GiB', () => move(1, 1024 * MIB), 6144],
-  ])('%s has its first step time out after its time, and not before', (_name, make, seconds) => {
+  ])('the first step of %s times out exactly at its limit', (_name, make, seconds) => {
     const operator = make();
     context.operators.addNow([operator], 0);
     const region = heartbeat(1);
@@ -182,7 +182,7 @@ describe('time allowed', () => {
     expect(running()).toEqual([]);
   });
 
-  test('a merge has a hundred seconds, whichever half', () => {
+  test('is a hundred seconds for either operator of a merge', () => {
     const merge = mergeOperators(
       context,
       { description: 'merge', kind: 0 },

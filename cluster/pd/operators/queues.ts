@@ -2,13 +2,13 @@ import type { Rng } from '../../sim/index.ts';
 import type { Operator } from './operator.ts';
 import type { Step } from './steps.ts';
 
-/** Chance of a bucket to be served, by priority: low, medium, high, urgent. */
+/** Weights of the buckets by priority: low, medium, high, urgent. */
 const WEIGHTS = [1, 4, 9, 16] as const;
 
 /**
- * Operators that are to be started, in one bucket for each priority. Higher priorities are served
- * more often, yet none starves. The two operators of a merge wait, and are served, together.
- * Source: PD `schedule.RandBuckets`.
+ * Waiting operators, in one bucket per priority. Higher priorities are served more often, but none
+ * starves. The two operators of a merge are queued and served together. Source: PD
+ * `schedule.RandBuckets`.
  */
 export class WaitingOperators {
   private readonly buckets = WEIGHTS.map((weight) => ({ weight, groups: [] as Operator[][] }));
@@ -20,7 +20,7 @@ export class WaitingOperators {
     this.buckets[group[0].priority]?.groups.push(group);
   }
 
-  /** Takes the next group out, by lot among the priorities. */
+  /** Removes the next group, from a bucket chosen at random by weight. */
   take(): readonly Operator[] | undefined {
     const filled = this.buckets.filter(({ groups }) => groups.length > 0);
     if (filled.length === 0) return undefined;
@@ -42,20 +42,20 @@ export class WaitingOperators {
   }
 }
 
-/** An operator that nothing has been heard of for so long is looked at again. */
+/** An operator whose region has not reported for this long is pushed again. */
 const FAST_NOTIFY_US = 2_000_000;
 const SLOW_NOTIFY_US = 5_000_000;
 
 /**
- * When running operators are due to be pushed. There are only two delays, so each has a queue of
- * its own that is in order by itself: a map remembers the order of its insertions. Source: PD
+ * When running operators are due to be pushed. There are only two delays, so each has its own
+ * queue, which stays sorted because a `Map` keeps the order of insertion. Source: PD
  * `operatorQueue`, which is a heap.
  */
 export class NotifyQueue {
   private readonly fast = new Map<Operator, number>();
   private readonly slow = new Map<Operator, number>();
 
-  /** Puts an operator, or puts it back, behind those of its delay. */
+  /** Moves an operator to the end of the queue of its delay. */
   put(operator: Operator, step: Step | undefined, nowUs: number): void {
     this.delete(operator);
     if (step?.isFast === true) this.fast.set(operator, nowUs + FAST_NOTIFY_US);

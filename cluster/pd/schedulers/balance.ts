@@ -1,7 +1,7 @@
 /**
- * The schedulers that even things out. A move must be worth it, or small differences would be
- * pushed round for ever; those under way count against it, in whichever direction they go. Source:
- * PD `schedulers/balance_leader.go`, `balance_region.go`, `balancePlan.shouldBalance`.
+ * The balancing schedulers. A move must exceed a tolerance, or small differences would be moved
+ * back and forth forever; running operators are taken into account in both directions. Source: PD
+ * `schedulers/balance_leader.go`, `balance_region.go`, `balancePlan.shouldBalance`.
  */
 
 import { leaderSources, leaderTargets, ranked, regionSources, regionTargets } from '../filters.ts';
@@ -21,17 +21,17 @@ const BALANCE_LEADER = { description: 'balance-leader', kind: OperatorKind.leade
 const BALANCE_REGION = { description: 'balance-region', kind: OperatorKind.region };
 /** Transfers in one run. */
 const BATCH = 4;
-/** Leaders that giver and taker are each spared. */
+/** Tolerance in leaders, applied to both the source and the target. */
 const TOLERANCE = 5;
 /** With fewer regions than this, empty ones are worth moving too. */
 const SMALL_CLUSTER = 100;
 
-/** One try to find an operator for a store. */
+/** One attempt to find an operator for a store. */
 type Search = (store: StoreInfo) => Operator | undefined;
 
 /**
- * How often a balancer tries a store: a store that gave nothing is tried half as often the next
- * time, down to once, and ten times again when it gave something. Source: PD `retryQuota`.
+ * How many attempts a balancer makes for a store. After a failure the number is halved, down to
+ * one; after a success it is reset to ten. Source: PD `retryQuota`.
  */
 export class RetryQuota {
   private readonly limits = new Map<number, number>();
@@ -50,8 +50,8 @@ export class RetryQuota {
 }
 
 /**
- * From the store with the most leaders a leadership is given away, to the store with the fewest one
- * is brought, in turn. The giver must have more than ten leaders more than the taker.
+ * Alternately transfers a leader away from the store with the most leaders, and to the store with
+ * the fewest. The source must have over ten leaders more than the target.
  */
 export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Operator[] {
   const { cluster, operators, rng } = context;
@@ -102,10 +102,9 @@ export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Oper
 }
 
 /**
- * From the fullest store on, a peer is looked for that can go. It goes to the emptiest store that
- * the region is not on yet, if the giver then still has more than the taker. The score of a store
- * is the sum of its regions' sizes; PD's formula bends that where disks run full, which none here
- * does.
+ * Looks for a movable peer, starting with the fullest store. It moves to the emptiest store that
+ * has no peer of the region, if the source then still has more than the target. A store's score is
+ * the total size of its regions; PD adjusts that for nearly full disks, which are not simulated.
  */
 export function balanceRegion(context: ScheduleContext, quota: RetryQuota): Operator[] {
   const { cluster, operators } = context;
@@ -135,7 +134,7 @@ export function balanceRegion(context: ScheduleContext, quota: RetryQuota): Oper
   return [];
 }
 
-/** Peers that lag come first: they may mean that the store is overloaded. */
+/** Pending peers come first, because they may mean that the store is overloaded. */
 function movableRegion(context: ScheduleContext, source: StoreInfo): RegionHeartbeat | undefined {
   const { cluster, rng, config } = context;
   const isSmall = cluster.regionCount < SMALL_CLUSTER;

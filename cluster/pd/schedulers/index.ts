@@ -1,10 +1,9 @@
 /**
  * # Schedulers
  *
- * Five ways to move leaders and peers, by the names under which PD knows them. Three are there to
- * make trouble (`shuffle-leader`, `shuffle-region`, `random-merge`), two to even things out
- * (`balance-leader`, `balance-region`); switched on together they work against each other, which is
- * the point. A scheduler is one function, and one line here.
+ * Five schedulers, under their names in PD. Three create churn (`shuffle-leader`, `shuffle-region`,
+ * `random-merge`), and two balance the load (`balance-leader`, `balance-region`). Enabled together,
+ * they work against each other, which is intended. A scheduler is one function, and one line here.
  *
  * Left out: hot regions, labels and placement rules, evict-leader and grant-leader, scatter.
  */
@@ -17,9 +16,9 @@ import { balanceLeader, balanceRegion, RetryQuota } from './balance.ts';
 import { randomMerge, shuffleLeader, shuffleRegion } from './shuffle.ts';
 
 interface Scheduler {
-  /** It rests while the operators of this kind are at their limit. */
+  /** It is skipped while the operators of this kind are at their limit. */
   readonly limit: LimitedKind;
-  /** One try to find something to do; empty if it found nothing. */
+  /** One attempt to create operators; empty if there is nothing to do. */
   schedule(context: ScheduleContext, quota: RetryQuota): readonly Operator[];
 }
 
@@ -31,7 +30,7 @@ export const SCHEDULERS: ReadonlyMap<string, Scheduler> = new Map<string, Schedu
   ['shuffle-region-scheduler', { limit: 'region', schedule: shuffleRegion }],
 ]);
 
-/** Tries in one run before the scheduler is taken to have nothing to do. */
+/** Attempts in one run before the scheduler is considered idle. */
 const TRIES = 10;
 
 interface Timed extends Scheduler {
@@ -41,15 +40,15 @@ interface Timed extends Scheduler {
 }
 
 /**
- * When schedulers run: the sooner, the more they find. One whose limit is reached keeps its pace.
- * Source: PD `coordinator.runScheduler`, `scheduleController`.
+ * Decides when schedulers run: more often while they find work. One that is at its limit keeps its
+ * interval. Source: PD `coordinator.runScheduler`, `scheduleController`.
  */
 export class SchedulerController {
   private readonly timed = new Map<string, Timed>();
 
   constructor(private readonly contextOf: (name: string, nowUs: number) => ScheduleContext) {}
 
-  /** Adds a scheduler; false if there is none of this name, or it runs already. */
+  /** Adds a scheduler; false if the name is unknown or it is already running. */
   add(name: string, nowUs: number): boolean {
     const scheduler = SCHEDULERS.get(name);
     if (scheduler === undefined || this.timed.has(name)) return false;
@@ -58,7 +57,7 @@ export class SchedulerController {
     return true;
   }
 
-  /** Removes a scheduler; its operators go on. False if it does not run. */
+  /** Removes a scheduler; its operators continue. False if it is not running. */
   remove(name: string): boolean {
     return this.timed.delete(name);
   }
@@ -68,7 +67,7 @@ export class SchedulerController {
     return [...this.timed.keys()];
   }
 
-  /** Lets every scheduler run that is due. */
+  /** Runs every scheduler that is due. */
   tick(nowUs: number): void {
     for (const [name, timed] of this.timed) {
       if (timed.dueUs > nowUs) continue;

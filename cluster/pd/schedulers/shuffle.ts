@@ -1,4 +1,4 @@
-/** The schedulers that act at random, for the sake of trouble. */
+/** The schedulers that act at random, to create churn. */
 
 import type { Rng } from '../../sim/index.ts';
 import { leaderTargets, regionSources, regionTargets } from '../filters.ts';
@@ -17,9 +17,9 @@ import type { ScheduleContext } from '../schedule-context.ts';
 const priority = Priority.high;
 
 /**
- * A random store that may lead gets the leadership of a random healthy region that it follows.
- * Transfers are by decree, so they do not count against the leader limit, and the scheduler goes on
- * as fast as it may. Source: PD `schedulers/shuffle_leader.go`.
+ * Transfers the leadership of a random healthy region to a random eligible store that follows it.
+ * These count as admin operators, so the leader limit does not slow the scheduler down. Source: PD
+ * `schedulers/shuffle_leader.go`.
  */
 export function shuffleLeader(context: ScheduleContext): readonly Operator[] {
   const { cluster, rng } = context;
@@ -32,10 +32,9 @@ export function shuffleLeader(context: ScheduleContext): readonly Operator[] {
 }
 
 /**
- * The stores are gone through in random order until one has a healthy region with all its replicas
- * that it follows, or else leads; the peer there moves to a random store that has none of the
- * region yet. Each move copies the region, so the stores' limits hold it back. Source: PD
- * `schedulers/shuffle_region.go`.
+ * Visits the stores in random order until one follows, or else leads, a healthy and fully
+ * replicated region. That peer moves to a random store without a peer of the region. Each move
+ * copies the region, so the store limits throttle it. Source: PD `schedulers/shuffle_region.go`.
  */
 export function shuffleRegion(context: ScheduleContext): readonly Operator[] {
   const { cluster, config, rng } = context;
@@ -54,10 +53,9 @@ export function shuffleRegion(context: ScheduleContext): readonly Operator[] {
 }
 
 /**
- * Merges a random region that a random store leads with the region behind it or the one before.
- * Unlike the merge checker it asks neither for sizes nor for how long ago the region was split, so
- * it makes regions that the next split check takes apart again. Source: PD
- * `schedulers/random_merge.go`.
+ * Merges a random region that a random store leads with the next or the previous region. Unlike the
+ * merge checker it ignores sizes and recent splits, so the next split check may split the result
+ * again. Source: PD `schedulers/random_merge.go`.
  */
 export function randomMerge(context: ScheduleContext): readonly Operator[] {
   const { cluster, config, rng } = context;
@@ -73,7 +71,7 @@ export function randomMerge(context: ScheduleContext): readonly Operator[] {
   return unlessRefused(mergeOperators(context, purpose, region, target));
 }
 
-/** Fisher and Yates, in place. */
+/** Fisher-Yates shuffle, in place. */
 function shuffle<T>(rng: Rng, items: T[]): T[] {
   for (let last = items.length - 1; last > 0; last--) {
     const other = rng.nextInt(last + 1);

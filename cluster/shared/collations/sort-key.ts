@@ -1,9 +1,9 @@
 import { GENERAL_CI, UNICODE_9_CI, UNICODE_CI, type Weights } from './weights.ts';
 
-/** A collation that gives different characters the same place. */
+/** A collation under which different characters can be equal. */
 interface Folding {
   readonly weights: Weights;
-  /** Blanks at the end count. */
+  /** Trailing spaces are significant. */
   readonly noPad?: true;
 }
 
@@ -16,19 +16,19 @@ const FOLDINGS: ReadonlyMap<string | undefined, Folding> = new Map([
   ['utf8mb4_0900_ai_ci', { weights: UNICODE_9_CI, noPad: true }],
 ]);
 
-/** Whether texts that are spelled differently can be equal, but for blanks at their ends. */
+/** Whether different strings can be equal, apart from trailing spaces. */
 export function folds(collation: string | undefined): boolean {
   return FOLDINGS.has(collation);
 }
 
-/** The text that stands for a text in keys: equal texts have one, and they sort alike. */
+/** The sort key of a string: equal strings have the same key, and keys sort as the strings do. */
 export function sortKey(text: string, collation: string | undefined): string {
   const folding = FOLDINGS.get(collation);
   if (folding === undefined) return trimEnd(text);
   return weightsOf(folding.noPad === true ? text : trimEnd(text), collation).join('');
 }
 
-/** The weights of each character of a text. */
+/** The weights of each character of a string. */
 export function weightsOf(text: string, collation: string | undefined): string[] {
   const folding = FOLDINGS.get(collation);
   const characters = [...text];
@@ -36,7 +36,7 @@ export function weightsOf(text: string, collation: string | undefined): string[]
   return characters.map((each) => folding.weights.of(each.codePointAt(0) as number));
 }
 
-/** Without blanks at the end. */
+/** Removes trailing spaces. */
 export function trimEnd(text: string): string {
   let end = text.length;
   while (end > 0 && text.charCodeAt(end - 1) === 32) end--;

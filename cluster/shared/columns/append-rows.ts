@@ -13,7 +13,7 @@ export function appendRows(
   start: number,
   count: number,
 ): void {
-  if (to.allNull) to.furnish();
+  if (to.allNull) to.allocate();
   if (to.kind === 'int' && from.kind === 'int' && from.bigs !== undefined) to.widen();
   const at = to.length;
   to.reserve(at + count);
@@ -53,7 +53,7 @@ function appendWide(
   }
 }
 
-/** So few are copied one by one: a view of them would cost more to make. */
+/** Up to this many rows are copied one by one, because creating a view would cost more. */
 const FEW_ROWS = 48;
 
 function appendRun<T extends Typed>(
@@ -67,7 +67,7 @@ function appendRun<T extends Typed>(
   else for (let i = 0; i < count; i++) to[at + i] = from[start + i] as never;
 }
 
-/** One for each kind of array: a loop that meets several kinds runs three times as long. */
+/** One function per array type: a polymorphic loop runs three times as long. */
 type Gather<T> = (to: T, at: number, from: T, rows: Int32Array, count: number) => void;
 
 const gatherFloats: Gather<Float64Array> = (to, at, from, rows, count) => {
@@ -82,7 +82,7 @@ const gatherFlags: Gather<Uint8Array> = (to, at, from, rows, count) => {
   for (let i = 0; i < count; i++) to[at + i] = from[rows[i] as number] as number;
 };
 
-/** 64-bit integers in two words each: to read one whole would make an object. */
+/** Copies 64-bit integers as two words each, because reading one whole would allocate a BigInt. */
 const gatherWords: Gather<Int32Array> = (to, at, from, rows, count) => {
   for (let i = 0; i < count; i++) {
     const row = rows[i] as number;

@@ -1,4 +1,4 @@
-/** Where columns hold NULL. */
+/** Finds NULLs in columns. */
 import type { Column } from './column.ts';
 
 /** Whether one of the first `rows` rows is NULL. */

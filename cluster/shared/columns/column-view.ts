@@ -1,4 +1,4 @@
-/** Columns that share the arrays of others: to be read only. */
+/** Read-only, zero-copy views of columns. */
 import { type Column, NumberColumn, StringColumn } from './column.ts';
 import { SharedArray, type SharedOrigin } from './shared-array.ts';
 
@@ -10,7 +10,7 @@ export function emptyLike(column: Column, capacity = 32): Column {
   return new NumberColumn(capacity, column.kind);
 }
 
-/** A run of a column's rows. Dear where little is taken of much and kept for long. */
+/** A view of consecutive rows. It keeps the whole array alive, so avoid small, long-lived views. */
 export function columnView(column: Column, start: number, count: number): Column {
   const part = emptyLike(column, 0);
   part.length = count;
@@ -52,7 +52,7 @@ export function sharedAggregation(
   return from === 0 && to === length && length === shared.rows ? shared : undefined;
 }
 
-/** Whether the rows of `next` from `from` on lie in memory right behind those of a view. */
+/** Whether the rows of `next` starting at `from` directly follow those of a view in memory. */
 export function adjoins(view: Column, next: Column, from: number): boolean {
   if (view.allNull || next.allNull || !follows(valuesOf(view), valuesOf(next), from)) return false;
   if (view.kind !== 'int' || view.nulls === undefined) return true;
@@ -60,7 +60,7 @@ export function adjoins(view: Column, next: Column, from: number): boolean {
   return nulls !== undefined && follows(view.nulls, nulls, from);
 }
 
-/** Lengthens a view by rows that lie right behind it in memory. */
+/** Extends a view by rows that directly follow it in memory. */
 export function lengthenView(view: Column, count: number): void {
   view.length += count;
   if (view.kind === 'string') {

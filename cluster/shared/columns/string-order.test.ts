@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Dictionary } from './dictionary.ts';
 
-test('labels sort as the strings they stand for, however those arrive', () => {
+test('labels sort as their strings do, in any order of insertion', () => {
   const law = fc.property(fc.array(fc.string({ maxLength: 4 }), { maxLength: 2000 }), (texts) => {
     const dictionary = new Dictionary();
     for (const text of texts) dictionary.order.label(dictionary.code(text));
@@ -15,7 +15,7 @@ test('labels sort as the strings they stand for, however those arrive', () => {
   fc.assert(law, { seed: 5, numRuns: 60 });
 });
 
-test('strings that always fall between the same two force the labels to be spread anew', () => {
+test('repeated insertions between the same two strings force a relabelling', () => {
   const dictionary = new Dictionary();
   const label = (text: string): number => dictionary.order.label(dictionary.code(text));
   label('a');

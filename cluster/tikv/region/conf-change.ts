@@ -1,4 +1,4 @@
-import type { PeerWish } from '../../pd/heartbeat.ts';
+import type { PeerChangeRequest } from '../../pd/heartbeat.ts';
 import type { ConfChange, Entry, PeerChange } from '../../raft/index.ts';
 import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
@@ -19,7 +19,7 @@ import type { PeerInfo, RegionError, RegionInfo } from '../request.ts';
  */
 export function proposeMembers(
   peer: Peer,
-  wishes: readonly PeerWish[],
+  wishes: readonly PeerChangeRequest[],
   proposer: Proposer,
 ): RegionError | undefined {
   const { region, raft } = peer;
@@ -62,7 +62,7 @@ export function applyMembers(
   return true;
 }
 
-function confChangeOf(wishes: readonly PeerWish[]): ConfChange {
+function confChangeOf(wishes: readonly PeerChangeRequest[]): ConfChange {
   const changes: PeerChange[] = wishes.map(({ kind, peer }) => ({ kind, id: peer.id }));
   const [change] = changes;
   if (change === undefined) return { kind: 'leave-joint' };
@@ -91,7 +91,7 @@ function settled({ peers }: RegionInfo): PeerInfo[] {
   });
 }
 
-function changed(region: RegionInfo, wishes: readonly PeerWish[]): PeerInfo[] {
+function changed(region: RegionInfo, wishes: readonly PeerChangeRequest[]): PeerInfo[] {
   const joint = wishes.length > 1;
   const peers = [...region.peers];
   for (const { kind, peer } of wishes) {
