@@ -55,7 +55,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     [
       'no nemesis beside another one',
       'run ledger --nemesis none,random_kill',
-      /--nemesis: none stands alone, got none,random_kill/,
+      /--nemesis: none cannot be combined with other names, got none,random_kill/,
     ],
     [
       'a scale of nothing',

@@ -142,7 +142,7 @@ describe('a store written by version 0.2.0', () => {
     });
   });
 
-  test('serve opens the new time of the failure, and PD responds while time is paused', async () => {
+  test('serve opens the new failure, and PD responds while time is paused', async () => {
     const server = wavetank('serve', '--port=0', '--pd-port=0', `--at=${FAILED}@failure`);
     try {
       const [banner] = await once(server.stdout, 'data');

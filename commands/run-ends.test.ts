@@ -40,7 +40,7 @@ function recordIn(run: string): RunRecord {
   return JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunRecord;
 }
 
-describe('a full disk is reported in one line, with exit code 5 and no verdict on the terminal', () => {
+describe('a full disk is reported in one line, with exit code 5 and no printed verdict', () => {
   const brief = ['run', 'ledger', ...SMALL, '--run-time', '100ms'];
 
   test('before the run', async () => {

@@ -17,7 +17,7 @@ export const MANY_ACCOUNTS = 500_000;
 const CHILD_MARK = 'WAVETANK_HAS_PARENT';
 /** Time for the child to exit with its verdict after a second signal; wall ms. */
 const EXIT_GRACE_MS = 300;
-/** Time for a child that is still loading to react to a signal, or for an orphan to end; wall ms. */
+/** Time for a loading child to react to a signal, or for an orphan to end; wall ms. */
 const STOP_GRACE_MS = 3000;
 
 export function isSupervised(): boolean {

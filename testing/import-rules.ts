@@ -69,7 +69,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   reports: {
     from: REPORTS,
     may: ['^(?!\\w+/)', 'node_modules/', '^nemesis/fault-kinds\\.ts$'],
-    mayKnow: [RUNNER, COMMANDS, CHECKER, NEMESIS, CLUSTER],
+    mayKnow: [RUNNER, CHECKER, NEMESIS, CLUSTER],
   },
 };
 
@@ -132,6 +132,12 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
       ],
     },
     to: { path: ['^cli\\.ts$', '^commands/[\\w-]+\\.ts$', '^commands/(?:flags|shared)/'] },
+  },
+  {
+    name: 'the-runner-imports-no-command',
+    severity: 'error',
+    from: { path: RUNNER, pathNot: TESTS },
+    to: { path: COMMANDS },
   },
   {
     name: 'only-tests-import-testing',

@@ -34,7 +34,7 @@ const FILES = {
     test('fails', () => { throw new Error('a real failure'); });`,
 };
 
-test('only tests that lack a program are skipped, and the run ends with what to install', async () => {
+test('only tests that lack a program are skipped, and what to install is listed', async () => {
   const folder = join(inject('programs'), 'missing-programs');
   mkdirSync(folder);
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);

@@ -20,15 +20,15 @@ const CONFIG_HELP =
   'configuration file; flags override it (default: harness.config.yaml if it exists)';
 
 const DEFAULTS_OF = `
-These defaults hold for --preset ${DEFAULTS.preset}, --tidb-version ${DEFAULTS.profile} and the simulated cluster.
-Flags of tipocket also work, with one dash; those without a meaning here are reported and ignored.`;
+These defaults apply to --preset ${DEFAULTS.preset}, --tidb-version ${DEFAULTS.profile} and the simulated cluster.
+Flags of tipocket also work, with one dash; those without an effect here are reported and ignored.`;
 
-/** Settings in help, by what they are about; all others are about the case. */
+/** Groups of settings in help; all others belong to the case. */
 const GROUPS: readonly (readonly [heading: string, names: readonly SettingName[]])[] = [
   ['Run:', ['runTimeUs', 'seed', 'preset', 'scaleDenominator', 'out']],
   ['Faults:', ['nemeses', 'nemesisMode', 'bugs']],
   ['Cluster:', ['tidb', 'tikv', 'pd', 'profile', 'target', 'passwordFile']],
-  ['Memory of SQL:', MEMORY_SETTINGS],
+  ['SQL memory:', MEMORY_SETTINGS],
 ];
 
 /** Gives a command one flag for each setting of a run, and those for the configuration file. */
@@ -89,14 +89,14 @@ export function defaultOf(name: SettingName): string {
   return WITHOUT_VALUE[name] ?? usualValue(name);
 }
 
-/** More cases than this are called the others. */
+/** A longer list of cases is shortened to "other cases". */
 const CASES_NAMED = 3;
 
 /** Made once: help asks for many defaults. */
 let variables: GlobalVariables | undefined;
 
 /**
- * The value of a setting that is left out, printed as a flag would give it. It is asked of the
+ * The value of a setting that is left out, printed as a flag would give it. It comes from the
  * preset, the version and the cases themselves: `200; other cases: 20`. Empty if there is none.
  */
 function usualValue(name: SettingName): string {
@@ -111,15 +111,15 @@ function usualValue(name: SettingName): string {
   return printed(name, value);
 }
 
-/** Cases have defaults of their own; the first case that has the setting goes without its name. */
+/** Cases have defaults of their own; that of the first case with the setting is shown unnamed. */
 function valueByCase(name: SettingName, scaleDenominator: number): string {
   const values = Object.entries(CASES).flatMap(([caseName, kind]) => {
     const defaults: Settings = kind.defaults({ preset: DEFAULTS.preset, scaleDenominator });
     return defaults[name] === undefined ? [] : { caseName, value: printed(name, defaults[name]) };
   });
-  const told = [...groupBy(values, ({ value }) => value)].map(([value, cases], i) => {
+  const parts = [...groupBy(values, ({ value }) => value)].map(([value, cases], i) => {
     const names = cases.map(({ caseName }) => caseName).join(', ');
     return i === 0 ? value : `${cases.length > CASES_NAMED ? 'other cases' : names}: ${value}`;
   });
-  return told.join('; ');
+  return parts.join('; ');
 }

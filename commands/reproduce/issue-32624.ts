@@ -27,7 +27,7 @@ export const ISSUE_RUN = {
 export const QUICK = {
   scaleDenominator: 128,
   runTimeUs: 60 * SECOND_US,
-  /** With so many times the issue's accounts, spilling alone no longer keeps v8.5.0 in its quota. */
+  /** Multiple of the issue's accounts at which spilling no longer keeps v8.5.0 in its quota. */
   accountsFactor: 4.5,
 } as const;
 

@@ -97,7 +97,7 @@ describe('the issue is reproduced', () => {
     expect(text.split('\n').filter((line) => line.length > 100)).toEqual([]);
   });
 
-  test('also without a slow coprocessor response in between, which then does not count as found', async () => {
+  test('also without the optional line, which then does not count as found', async () => {
     const log = BREACH_LOG.filter((line) => !line.includes('TIME_COP_PROCESS'));
     const { reproduced, issueLog } = await outcome({ ...PANIC, log }, CALM);
     expect(reproduced).toBe(true);

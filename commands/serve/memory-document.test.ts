@@ -191,7 +191,7 @@ function recordIn(reader: Reader): string {
   return text;
 }
 
-/** Readers are throttled. Responses may still arrive faster than the sort spills: it is cancelled. */
+/** Readers are throttled first. If responses still outrun the spill, the sort is cancelled. */
 const flowControl: Chapter = async (reader) => {
   await reader.does('SPLIT TABLE c BY (200), (400), (600), (800)');
   await reader.types(

@@ -184,7 +184,7 @@ describe('mysql2, over TCP', () => {
     ]);
   });
 
-  test('gets a fresh session after a reset or a change of user; a wrong user is refused', async () => {
+  test('gets a fresh session after a reset or a valid change of user', async () => {
     const other = await connect();
     await other.query('SET @x = 1; BEGIN');
     await other.changeUser({ user: 'root', password: 'secret', database: 'mysql' });

@@ -33,7 +33,7 @@ test('a failure that no re-randomization avoids is inevitable from the start', a
   expect([point, tried]).toEqual([{ lostAtUs: 0, branches: 4, failed: 4 }, 4]);
 });
 
-test('returns the known bounds when the budget runs out, and undefined if there are none', async () => {
+test('returns the known bounds, if any, when the budget runs out', async () => {
   const late = await found((atUs) => (atUs > 600_000 ? undefined : false));
   expect(late.point).toEqual({ lostAtUs: 1_000_000, openAtUs: 500_000, branches: 4, failed: 0 });
   expect((await found(() => undefined)).point).toBeUndefined();

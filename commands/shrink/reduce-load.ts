@@ -10,9 +10,9 @@ const MINIMUMS = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } a
 /** An option that determines the size of a workload. */
 type Size = keyof typeof MINIMUMS | 'transfersPerSecond';
 
-/** Fewer clients, accounts and keys, shorter transactions, and no other readers. */
+/** Fewer clients, accounts and keys, shorter transactions, no quota probe and no readers. */
 export const fewerClientsAndRows: Reduction = simplest(({ options }) => {
-  const candidates = withoutReaders(options);
+  const candidates = [...withoutProbe(options), ...withoutReaders(options)];
   for (const [name, least] of Object.entries(MINIMUMS)) {
     const now = sizeOf(options, name as Size);
     for (let n: number = least; n < now; n *= 2) candidates.push(withLoad(options, { [name]: n }));
@@ -50,6 +50,12 @@ export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size
   if (smaller.length === 0) return options;
   const caseOverrides = { ...options.caseOverrides, ...Object.fromEntries(smaller) };
   return { ...options, caseOverrides };
+}
+
+function withoutProbe(options: PlannedOptions): PlannedOptions[] {
+  const { caseOverrides } = options;
+  if (options.case !== 'ledger' || caseOverrides.quotaProbe === 'off') return [];
+  return [{ ...options, caseOverrides: { ...caseOverrides, quotaProbe: 'off' } }];
 }
 
 function withoutReaders(options: PlannedOptions): PlannedOptions[] {

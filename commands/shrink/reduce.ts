@@ -6,8 +6,8 @@ import { endSooner, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts'
 
 /**
  * From the second round on, each candidate is also tried with the first few of these seeds: a small
- * run needs luck to hit the same race, and is cheap. When nothing more can be removed, all seeds are
- * tried in search of a shorter run.
+ * run needs luck to hit the same race, and is cheap. When nothing more can be removed, all seeds
+ * are tried in search of a shorter run.
  */
 const SEEDS = Array.from({ length: 16 }, (_, i) => `${i + 1}`);
 const FEW = 3;

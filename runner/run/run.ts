@@ -31,8 +31,8 @@ import type { Observer, SimulationInput, SimulationResult } from './simulation.t
  *
  * 1. `settings.ts` is the table of all settings; the flags and `config.ts` are derived from it.
  * 2. `options.ts` resolves every default: equal options give equal runs.
- * 3. `assemble.ts` builds a cluster, a case and a plan from them, `simulate.ts` runs the phases, and
- *    `inject.ts` executes the plan. Nothing up to here uses files or wall time.
+ * 3. `assemble.ts` builds a cluster, a case and a plan from them, `simulate.ts` runs the phases,
+ *    and `inject.ts` executes the plan. Nothing up to here uses files or wall time.
  * 4. This file saves the output: `history-files.ts` and `log-files.ts` during the run,
  *    `compose-report.ts` at its end, and `run-folder.ts` for the layout.
  * 5. `replay.ts` repeats a run without saving anything, and compares the traces.

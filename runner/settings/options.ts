@@ -17,7 +17,7 @@ import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.
 import { oneNamed, unknownName } from './suggest.ts';
 import { UsageError } from './usage-error.ts';
 
-/** Settings of cases; which of them a case takes is said in `cases/index.ts`. */
+/** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
 export const CASE_SETTINGS = [
   'accounts',
   'concurrency',
@@ -36,7 +36,7 @@ export const CASE_SETTINGS = [
   'thinkUs',
 ] as const;
 
-/** Options of a case that were set by hand; absent ones come from the preset. Times in µs. */
+/** Options of a case that were set explicitly; absent ones come from the preset. Times in µs. */
 export type CaseOverrides = Pick<Settings, (typeof CASE_SETTINGS)[number]>;
 
 export const MEMORY_SETTINGS = [
@@ -44,7 +44,7 @@ export const MEMORY_SETTINGS = [
   ...(['tmpStorage', 'serverMemoryLimit', 'tmpStorageQuotaBytes', 'onPanic'] as const),
 ] as const;
 
-/** Memory control as it was set by hand; an absent setting is the version's default. */
+/** Memory settings that were set explicitly; an absent setting is the version's default. */
 type MemoryOverrides = Pick<Settings, (typeof MEMORY_SETTINGS)[number]>;
 
 const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
@@ -54,7 +54,7 @@ const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
  * options have equal hashes. Plain JSON.
  */
 export interface RunOptions {
-  /** Name of a case, or the whole path of the file that defines it. */
+  /** Name of a case, or the absolute path of the file that defines it. */
   readonly case: string;
   /** Decimal spelling of a 64-bit number. */
   readonly seed: string;
@@ -62,7 +62,7 @@ export interface RunOptions {
   readonly runTimeUs: number;
   /** Names or files, in the order in which they take turns. */
   readonly nemeses: readonly string[];
-  /** Whether they really take turns. */
+  /** Whether they take turns or overlap. */
   readonly nemesisMode: NemesisMode;
   readonly preset: LedgerPreset;
   /** N of the scale 1/N. */
@@ -74,14 +74,14 @@ export interface RunOptions {
   readonly bugs: readonly string[];
   readonly caseOverrides: CaseOverrides;
   readonly memory: MemoryOverrides;
-  /** Absent: as the version does it. */
+  /** Absent: the version's defaults. */
   readonly commit?: Pick<Settings, (typeof COMMIT_SETTINGS)[number]>;
-  /** Servers that the run takes place on, without a password; absent: the simulated cluster. */
+  /** The real servers of the run, without a password; absent: the simulated cluster. */
   readonly target?: string;
   readonly passwordFile?: string;
   /** The nodes of a target; absent: those of the simulated cluster. */
   readonly topology?: Topology;
-  /** A plan given by hand; absent: made from the nemeses and the seed. */
+  /** An explicit plan; absent: generated from the nemeses and the seed. */
   readonly plan?: Plan;
 }
 
@@ -94,7 +94,7 @@ export const NONE = 'none';
  * The options of a run. Throws a `UsageError` for a name that does not exist, and for a target that
  * this version cannot run against.
  *
- * @param settings set by hand; flags already merged over the file
+ * @param settings explicit settings; flags already merged over the file
  * @param drawSeed called if no seed was set
  */
 export function resolveOptions(
@@ -105,9 +105,9 @@ export function resolveOptions(
   const real = settings.target !== undefined && settings.target !== DEFAULTS.target;
   const merged = {
     ...DEFAULTS,
-    // Real servers have their memory at full size, so that a scale model shows nothing there.
+    // Real servers have full-size memory, so a scale model would test nothing there.
     ...(real ? { preset: 'hot' as const } : {}),
-    // Nothing goes wrong with those of others unless it is asked for.
+    // Existing servers get no faults unless they are requested.
     ...(isRunning(settings.target) || isOnKubernetes(settings.target) ? { nemeses: [] } : {}),
     ...settings,
   };
@@ -158,7 +158,7 @@ function listed(setting: 'nemeses' | 'bugs', names: readonly string[]): readonly
   if (!names.includes(NONE)) return names;
   if (names.length === 1) return [];
   const { flag } = SETTINGS[setting];
-  throw new UsageError(`--${flag}: none stands alone, got ${names.join()}`);
+  throw new UsageError(`--${flag}: none cannot be combined with other names, got ${names.join()}`);
 }
 
 /** The cluster's nodes, before there is a cluster. */
@@ -175,15 +175,15 @@ function settingsOfCase(name: string): (keyof CaseOverrides)[] {
   return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
 }
 
-/** Whether a target is servers that run already. */
+/** Whether a target is existing servers. */
 function isRunning(target: string | undefined): boolean {
   return target?.startsWith('mysql://') === true;
 }
 
-/** Those settings of a file that concern a target: it may also describe the simulated cluster. */
+/** The settings of a file that apply to a target: it may also describe the simulated cluster. */
 export function settingsFor(target: string | undefined, file: Settings): Settings {
   if (target === undefined || target === DEFAULTS.target) return file;
-  // A cluster of others suffers only what was asked for with it in mind.
+  // An existing cluster gets only the faults that were configured for it.
   const isPeaceful = isRunning(target) || (isOnKubernetes(target) && file.target !== target);
   const foreign: readonly string[] = [
     ...SIMULATION_SETTINGS,
@@ -194,7 +194,7 @@ export function settingsFor(target: string | undefined, file: Settings): Setting
 }
 
 /**
- * Throws a `UsageError` for a setting of other cases than this one, which would do nothing.
+ * Throws a `UsageError` for a setting that only other cases have, which would have no effect.
  *
  * @param locate says where it was set
  */
@@ -209,7 +209,7 @@ export function demandOwnSettings(
   throw new UsageError(locate(odd, `the case ${caseName} does not have this option`));
 }
 
-/** Settings that shape the simulated cluster, and mean nothing to servers that others wrote. */
+/** Settings of the simulated cluster that do not apply to real servers. */
 export const SIMULATION_SETTINGS = [
   ...(['tidb', 'tikv', 'pd', 'profile', 'bugs'] as const),
   // The quota is a session variable, so it can be set on any TiDB.
@@ -226,7 +226,7 @@ function demandSimulated(settings: Settings): void {
   );
 }
 
-/** The system variable of each; `tmp-storage-quota` is none, but stands in TiDB's own file. */
+/** The system variable of each setting; `tmp-storage-quota` is in TiDB's configuration file. */
 export const VARIABLES = {
   memQuotaBytes: 'tidb_mem_quota_query',
   oomAction: 'tidb_mem_oom_action',
@@ -238,10 +238,10 @@ export const VARIABLES = {
   onePhaseCommit: 'tidb_enable_1pc',
 } as const satisfies Partial<Record<SettingName, string>>;
 
-/** Those that came with v6.1 or later. */
+/** Variables that were added in v6.1 or later. */
 const LATER = ['oomAction', 'tmpStorage', 'serverMemoryLimit'] as const;
 
-/** Throws a `UsageError` for a setting of memory that the version does not have. */
+/** Throws a `UsageError` for a memory setting that the version does not have. */
 function memoryOverridesOf(settings: Settings, profile: ProfileName): MemoryOverrides {
   const hasAll = PROFILES[profile].memory.serverLimit !== 'none';
   for (const name of LATER) {

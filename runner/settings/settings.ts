@@ -18,7 +18,7 @@ import {
 
 const REAL = /^(?:mysql:\/\/|kubernetes:|processes:)./;
 
-/** Target of a run: the simulation, servers that run already, or processes started here. */
+/** Target of a run: the simulation, existing servers, or processes started here. */
 export const TARGET: Scalar<string> = {
   expected: 'sim, mysql://user@host:port, kubernetes:<namespace>/<cluster> or processes:<file>',
   placeholder: '<where>',
@@ -26,14 +26,14 @@ export const TARGET: Scalar<string> = {
 };
 
 /**
- * Everything about a run that can be set, once: the flags, the keys of `harness.config.yaml`, their
- * checks and the help text are all made from this table.
+ * The single table of a run's settings. The flags, the keys of `harness.config.yaml`, their
+ * validation and the help text are all derived from it.
  */
 
 export interface Setting<T> {
   /** Flag without its dashes; tipocket's name where it has one. */
   readonly flag: string;
-  /** Where it stands in the configuration file: section, if any, and key. */
+  /** Its location in the configuration file: section, if any, and key. */
   readonly key: readonly [string] | readonly [section: string, key: string];
   /** Placeholder of the value in the help text. */
   readonly value: string;
@@ -50,7 +50,7 @@ export const SHORTEST_RUN_US = 1000;
 const NODES_MAX = 64;
 const NODE_COUNT = wholeNumber(1, NODES_MAX);
 
-/** Names that follow from no other column. */
+/** Names that cannot be derived from the key. */
 interface Names<Flag extends string> {
   readonly flag?: Flag;
   readonly value?: string;
@@ -58,7 +58,7 @@ interface Names<Flag extends string> {
 type LastKey<Path extends string> = Path extends `${string}.${infer Key}` ? Key : Path;
 
 /**
- * A row of the table. The flag is called as the key, and its placeholder as the last word of that,
+ * A row of the table. The flag is named after the key, and its placeholder after the last word,
  * unless the scalar or `names` say otherwise.
  */
 function one<T, const Path extends string, const Flag extends string = LastKey<Path>>(
@@ -120,7 +120,7 @@ export const SETTINGS = {
   asyncCommit: one(
     'cluster.async-commit',
     SWITCH,
-    'tidb_enable_async_commit: answer a commit once all of its rows are prewritten',
+    'tidb_enable_async_commit: acknowledge a commit once all of its rows are prewritten',
   ),
   onePhaseCommit: one(
     'cluster.one-phase-commit',
@@ -141,7 +141,7 @@ export const SETTINGS = {
   rateLimitAction: one(
     'memory.rate-limit-action',
     SWITCH,
-    'tidb_enable_rate_limit_action: slow readers down first',
+    'tidb_enable_rate_limit_action: throttle readers first',
   ),
   executorConcurrency: one(
     'memory.executor-concurrency',
@@ -173,7 +173,7 @@ export const SETTINGS = {
   target: one(
     'target',
     TARGET,
-    'sim, or real servers: mysql://user@host:port or kubernetes:<namespace>/<cluster> if they run, ' +
+    'sim, or real servers: mysql://user@host:port or kubernetes:<namespace>/<cluster> for existing ones, ' +
       'processes:<file> to start them',
   ),
   passwordFile: one(
@@ -189,21 +189,17 @@ export const SETTINGS = {
     wholeNumber(2, 100_000_000),
     'ledger and banks: number of accounts',
   ),
-  concurrency: one(
-    'ledger.concurrency',
-    wholeNumber(1, 10_000),
-    'clients that work at the same time',
-  ),
+  concurrency: one('ledger.concurrency', wholeNumber(1, 10_000), 'number of concurrent clients'),
   intervalUs: one('ledger.interval', durationOf(1), 'ledger: pause between two verifications'),
   transfersPerSecond: one(
     'ledger.transfers-per-second',
     RATE,
-    'transactions that all clients begin in a second',
+    'transactions started per second, over all clients',
   ),
   thinkUs: one(
     'ledger.think-time',
     durationOf(0),
-    'longest pause of a client before a statement; one of sixteen has one',
+    'longest pause of a client before a statement; one statement in sixteen has a pause',
   ),
   txnMode: one('ledger.txn-mode', oneOf(['pessimistic', 'optimistic']), 'transaction mode'),
   primaryKey: one(
@@ -215,7 +211,7 @@ export const SETTINGS = {
   verifyFrom: one(
     'ledger.verify-from',
     oneOf(VERIFY_FROM),
-    'ledger: replicas that answer verifications; stale: any replica, 5 s behind',
+    'ledger: replicas that serve verifications; stale: any replica, 5 s behind',
     { value: '<replicas>' },
   ),
   memoryMix: one(
@@ -270,7 +266,7 @@ export type Settings = { readonly [K in SettingName]?: ValueOf<Table[K]> };
 
 export const SETTING_LIST = Object.entries(SETTINGS) as [SettingName, Setting<unknown>][];
 
-/** The settings for which `read` has a value. It goes by their own scalars, hence their types. */
+/** The settings for which `read` has a value. It must parse each with the setting's own scalar. */
 export function settingsFrom(read: (setting: Setting<unknown>) => unknown): Settings {
   const all = SETTING_LIST.map(([name, setting]) => [name, read(setting)] as const);
   return Object.fromEntries(all.filter(([, value]) => value !== undefined));

@@ -23,7 +23,7 @@ export function writePlan(plan: Plan): string {
   return HEADING + stringify({ faults }, { aliasDuplicateObjects: false });
 }
 
-/** The options of a run as a configuration file that gives the same run; its plan is a separate file. */
+/** The options of a run as a configuration file that gives the same run, without its plan. */
 export function writeConfig(options: RunOptions): string {
   const file: Record<string, unknown> = { case: options.case };
   for (const { name, value } of changedSettings(options)) {

@@ -5,8 +5,8 @@ import { UsageError } from '../settings/usage-error.ts';
 const MAX_LINE_LENGTH = 256 * 2 ** 20;
 
 /**
- * Splits a stream into lines, with one list for each chunk. The last line may be incomplete, so that
- * a truncated file can still be read.
+ * Splits a stream into lines, with one list for each chunk. The last line may be incomplete, so
+ * that a truncated file can still be read.
  */
 export async function* linesIn(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();

@@ -10,7 +10,7 @@ export function wavetankVersion(): string {
 }
 
 /**
- * Incremented by each release in which the same options give a different trace. Runs that were saved
+ * Incremented by each release in which the same options give a different trace. Runs saved
  * without a trace version have version 1.
  */
 export const TRACE_VERSION = 4;

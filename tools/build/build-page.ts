@@ -63,8 +63,8 @@ function closeSafe(text: string, element: string): string {
 }
 
 /**
- * The optional closing tags are omitted, because runs are appended to the index page. A module script
- * runs only after the whole page is parsed.
+ * The optional closing tags are omitted, because runs are appended to the index page. A module
+ * script runs only after the whole page is parsed.
  */
 function assemble(script: string, style: string, notices: string): string {
   return `<!doctype html>

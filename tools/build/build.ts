@@ -1,6 +1,6 @@
 /**
- * `npm run build`, which npm also runs on installation: builds the HTML templates, the bundle of the
- * program and the library, and the library's type declarations.
+ * `npm run build`, which npm also runs on installation: builds the HTML templates, the bundle of
+ * the program and the library, and the library's type declarations.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
