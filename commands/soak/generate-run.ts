@@ -136,9 +136,7 @@ function generateAnyCase(
       ...(runTimeUs < LONG_RUN_US ? [] : THINK_TIMES_NEAR_LOCK_TTL),
       longest,
     ]),
-    txnMode: pick(stream('txn-mode'), ['pessimistic', 'pessimistic', 'pessimistic', 'optimistic']),
-    asyncCommit: pick(stream('async-commit'), ['on', 'off']),
-    onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
+    ...generateTransactions(stream),
     rateLimitAction: pick(stream('rate-limit-action'), ['on', 'off']),
     accounts,
     intervalUs:
@@ -149,14 +147,7 @@ function generateAnyCase(
       ),
     primaryKey: pick(stream('primary-key'), PRIMARY_KEYS),
     verifyFrom: pick(stream('verify-from'), VERIFY_FROM),
-    keyCount: logUniform(stream('key-count'), 2, 24),
-    maxTxnLength: logUniform(stream('max-txn-length'), 1, 8),
-    maxWritesPerKey: logUniform(stream('max-writes-per-key'), 8, 256),
   };
-  // Optimistic transactions lock only at commit, so they may also read without FOR UPDATE.
-  if (generated.txnMode === 'optimistic') {
-    generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
-  }
   if (turn === 'memory') Object.assign(generated, generateMemory(stream, generated, pins));
   else
     Object.assign(generated, {
@@ -169,6 +160,23 @@ function generateAnyCase(
   if (isLedger && quota < least) generated.memQuotaBytes = least;
   const set = Object.entries({ ...generated, ...pins }).filter(([, value]) => value !== undefined);
   return { case: isLedger ? 'ledger' : turn, settings: Object.fromEntries(set) };
+}
+
+/** The transaction mode, the commit protocol, and the shape of key-value transactions. */
+function generateTransactions(stream: (label: string) => Rng): Generated {
+  const generated: Generated = {
+    txnMode: pick(stream('txn-mode'), ['pessimistic', 'pessimistic', 'pessimistic', 'optimistic']),
+    asyncCommit: pick(stream('async-commit'), ['on', 'off']),
+    onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
+    keyCount: logUniform(stream('key-count'), 2, 24),
+    maxTxnLength: logUniform(stream('max-txn-length'), 1, 8),
+    maxWritesPerKey: logUniform(stream('max-writes-per-key'), 8, 256),
+  };
+  // Optimistic transactions lock only at commit, so they may also read without FOR UPDATE.
+  if (generated.txnMode === 'optimistic') {
+    generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
+  }
+  return generated;
 }
 
 /**
