@@ -22,7 +22,7 @@ export const QUIET_HOST: MemoryHost = {
   running: () => [],
 };
 
-/** Options of a test for the memory of a node. */
+/** Test options for a node's memory. */
 export interface MemoryNodeOptions {
   readonly process: Process;
   readonly profile: ProfileName;
@@ -34,11 +34,11 @@ export interface MemoryNodeOptions {
   readonly tmpStorageQuota?: number;
 }
 
-/** The memory of a node that does nothing else. A leak is an error. */
+/** Creates a node's memory control in isolation. A leak throws. */
 export function memoryNode(options: MemoryNodeOptions): NodeMemory {
   const { costs = costsAtScale(1) } = options;
   const leaked: MemoryObserver['leaked'] = ({ memory, disk }) => {
-    throw new Error(`something is left:${memory}${disk}`);
+    throw new Error(`memory leaked:${memory}${disk}`);
   };
   return new NodeMemory(
     {

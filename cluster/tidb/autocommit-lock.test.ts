@@ -14,7 +14,7 @@ async function lockedRow(): Promise<{ sql: SimulatedSql; holder: Session; other:
 }
 
 test.each(['', ' NOWAIT'])(
-  'SELECT FOR UPDATE%s by itself locks nothing and waits for no lock',
+  'an autocommit SELECT FOR UPDATE%s takes no lock and waits for none',
   async (wait) => {
     const { sql, holder, other } = await lockedRow();
     const sinceUs = sql.nowUs;
@@ -25,7 +25,7 @@ test.each(['', ' NOWAIT'])(
   },
 );
 
-test('without autocommit SELECT FOR UPDATE waits, and ends with 1205', async () => {
+test('without autocommit, SELECT FOR UPDATE waits and fails with 1205', async () => {
   const { sql, other } = await lockedRow();
   await sql.execute(other, 'SET innodb_lock_wait_timeout = 3, autocommit = 0');
   const sinceUs = sql.nowUs;
@@ -35,7 +35,7 @@ test('without autocommit SELECT FOR UPDATE waits, and ends with 1205', async () 
   expect(sql.nowUs - sinceUs).toBeGreaterThanOrEqual(3_000_000);
 });
 
-test('an UPDATE by itself meets the lock when it commits, waits for long, then 9004', async () => {
+test('an autocommit UPDATE hits the lock at commit, backs off and fails with 9004', async () => {
   const { sql, other } = await lockedRow();
   await sql.execute(other, 'SET innodb_lock_wait_timeout = 3');
   const sinceUs = sql.nowUs;
@@ -43,7 +43,7 @@ test('an UPDATE by itself meets the lock when it commits, waits for long, then 9
   expect(sql.nowUs - sinceUs).toBeGreaterThan(30_000_000);
 });
 
-test('an UPDATE by itself goes on when the lock is gone', async () => {
+test('an autocommit UPDATE proceeds once the lock is released', async () => {
   const { sql, holder, other } = await lockedRow();
   const waiting = other.execute('UPDATE t SET v = v + 10');
   expect(await sql.settle(waiting, 5_000_000)).toBeUndefined();
@@ -53,7 +53,7 @@ test('an UPDATE by itself goes on when the lock is gone', async () => {
   expect((await sql.execute(other, 'SELECT v FROM t')).rows).toEqual([[15]]);
 });
 
-test('an UPDATE in a transaction does not commit by itself when its client leaves', async () => {
+test('an UPDATE in a transaction is not autocommitted when its client disconnects', async () => {
   const { sql, holder, other } = await lockedRow();
   const left = holder.execute('SELECT SLEEP(1); UPDATE t SET v = 2').catch(() => 'lost');
   await sql.settle(left, 500_000);
@@ -63,7 +63,7 @@ test('an UPDATE in a transaction does not commit by itself when its client leave
   expect((await sql.execute(other, 'SELECT v FROM t FOR UPDATE NOWAIT')).rows).toEqual([[1]]);
 });
 
-test('a first lock that was long waited for is kept alive like any other', async () => {
+test('a primary lock acquired after a long wait still has its TTL renewed', async () => {
   const { sql, holder, other } = await lockedRow();
   await sql.execute(other, 'BEGIN');
   const waiting = other.execute('SELECT v FROM t WHERE id = 1 FOR UPDATE');

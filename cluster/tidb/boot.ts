@@ -19,7 +19,7 @@ export interface BootContext extends Omit<NodeParts, 'storage'> {
   readonly pdNodes: readonly number[];
 }
 
-/** State that the TiDB nodes of a cluster share and no kill loses. */
+/** State that the TiDB nodes of a cluster share. It survives node kills. */
 export function tidbShared(
   profile: Profile,
   costs: Costs,
@@ -56,20 +56,20 @@ function gcSettings(globals: GlobalVariables): GcSettings {
   };
 }
 
-/** Configuration and records that a TiDB node finds on its disk when it starts. */
+/** The configuration and OOM records on a TiDB node's disk. */
 interface NodeFiles {
   readonly configuration: Configuration;
-  /** Records that its alarm has left. */
+  /** Records written by the memory usage alarm. */
   readonly files: RecordFiles;
 }
 
-/** Options that decide the files of a cluster's TiDB nodes. */
+/** Options that determine the files of a cluster's TiDB nodes. */
 interface FilesOptions {
   readonly profile: Profile;
   readonly costs: Costs;
-  /** Items of the configuration file that are set. */
+  /** The items that the configuration file sets. */
   readonly configuration: Partial<Configuration>;
-  /** Below it each node has a folder of its own; undefined if they have none. */
+  /** Parent of the per-node data folders; undefined if the nodes have none. */
   readonly dataFolder: string | undefined;
 }
 
@@ -83,19 +83,19 @@ export class ClusterFiles {
     return cached(this.byNode, node, () => this.make(node));
   }
 
-  /** Tells of the records that were written, or removed, since the last call. */
+  /** Reports the record files written or removed since the last call. */
   drain(sink: RecordSink): void {
     for (const [node, { files }] of this.byNode) files.drain(node, sink);
   }
 
-  /** Records lie beside the node's log; in v5.5 with its temporary files. */
+  /** OOM records go next to the node's log; in v5.5, into its temporary storage. */
   private make(node: string): NodeFiles {
     const { profile, costs, configuration: set, dataFolder } = this.options;
     const folder = dataFolder === undefined ? undefined : `${dataFolder}/${node}`;
     const configuration = configurationOf(costs, set, folder);
     const isOld = profile.memory.serverLimit === 'none';
-    const beside = folder === undefined ? 'oom_record' : `${folder}/oom_record`;
-    const records = isOld ? `${configuration.tmpStoragePath}/record` : beside;
+    const logRecords = folder === undefined ? 'oom_record' : `${folder}/oom_record`;
+    const records = isOld ? `${configuration.tmpStoragePath}/record` : logRecords;
     return { configuration, files: new RecordFiles(records) };
   }
 }

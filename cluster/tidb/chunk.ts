@@ -1,8 +1,8 @@
 import type { Column } from '../shared/columns/column.ts';
 
 /**
- * A batch of rows in columns, which executors pull from each other. Rows live at `[0, length)` of
- * each column. At most `MAX_CHUNK_ROWS` rows, except where a coprocessor response is passed on
+ * A columnar batch of rows, the unit that executors pull from each other. Rows occupy `[0, length)`
+ * of each column. At most `MAX_CHUNK_ROWS` rows, except where a coprocessor response is passed on
  * whole. Source: TiDB `util/chunk`.
  */
 export interface Chunk {

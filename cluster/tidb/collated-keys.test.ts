@@ -11,7 +11,7 @@ const collation = fc.constantFrom(
   'utf8mb4_bin',
 );
 
-const WANTED = [
+const CONDITIONS = [
   's = ?',
   's > ?',
   's <= ?',
@@ -20,26 +20,32 @@ const WANTED = [
   'EXISTS (SELECT 1 FROM t u WHERE u.s = t.s AND u.id < t.id)',
 ];
 
-test('an index holds texts in the order in which they compare', async () => {
+test('an index orders strings by their collation', async () => {
   const sql = new SimulatedSql();
   const session = await sql.connect();
   const rows = async (query: string): Promise<string[]> => {
-    const answer = await sql.execute(session, query);
-    return answer.rows.map((row) => row.map(datumText).join(' '));
+    const result = await sql.execute(session, query);
+    return result.rows.map((row) => row.map(datumText).join(' '));
   };
   const texts = fc.array(text, { minLength: 8, maxLength: 8 });
-  const law = fc.asyncProperty(collation, texts, text, text, async (order, given, low, high) => {
-    await rows('DROP TABLE IF EXISTS t');
-    await rows(`CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(9) COLLATE ${order}, KEY k (s))`);
-    await rows(`INSERT INTO t VALUES ${given.map((each, i) => `(${i}, '${each}')`).join(', ')}`);
-    for (const condition of WANTED) {
-      const values = [`'${low}'`, `'${high}'`];
-      const where = condition.replace(/\?/g, () => values.shift() as string);
-      const [indexed, scanned] = ['USE', 'IGNORE'].map(
-        (how) => `SELECT id FROM t ${how} INDEX (k) WHERE ${where} ORDER BY s, id`,
-      ) as [string, string];
-      expect(await rows(indexed), indexed).toEqual(await rows(scanned));
-    }
-  });
-  await fc.assert(law, { seed: 3, numRuns: 40, endOnFailure: true });
+  const property = fc.asyncProperty(
+    collation,
+    texts,
+    text,
+    text,
+    async (order, given, low, high) => {
+      await rows('DROP TABLE IF EXISTS t');
+      await rows(`CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(9) COLLATE ${order}, KEY k (s))`);
+      await rows(`INSERT INTO t VALUES ${given.map((each, i) => `(${i}, '${each}')`).join(', ')}`);
+      for (const condition of CONDITIONS) {
+        const values = [`'${low}'`, `'${high}'`];
+        const where = condition.replace(/\?/g, () => values.shift() as string);
+        const [indexed, scanned] = ['USE', 'IGNORE'].map(
+          (how) => `SELECT id FROM t ${how} INDEX (k) WHERE ${where} ORDER BY s, id`,
+        ) as [string, string];
+        expect(await rows(indexed), indexed).toEqual(await rows(scanned));
+      }
+    },
+  );
+  await fc.assert(property, { seed: 3, numRuns: 40, endOnFailure: true });
 });

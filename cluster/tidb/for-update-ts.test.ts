@@ -3,7 +3,7 @@ import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
 
 const SECOND_US = 1_000_000;
 
-test('INSERT … VALUES locks without a new timestamp, UPDATE asks for one', async () => {
+test('INSERT … VALUES locks without a new timestamp; UPDATE fetches one', async () => {
   const sql = new SimulatedSql();
   const session = await sql.connect();
   await sql.execute(session, 'CREATE TABLE t (id INT PRIMARY KEY, v INT)');

@@ -1,6 +1,6 @@
 /**
- * TiDB's language, for those who read or write it without a node: how it spells values, sizes,
- * statements and settings. Importing it loads no planner and no operator.
+ * How TiDB parses and formats values, sizes, statements and settings, for code that needs no node.
+ * Importing this file loads neither the planner nor any operator.
  */
 export { formatDecimal, parseDecimal } from './executor/expression/decimal.ts';
 export { textOf } from './executor/expression/stored-datum.ts';

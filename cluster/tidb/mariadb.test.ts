@@ -1,6 +1,6 @@
 /**
- * Some three hundred queries, and changes of rows, drawn by chance, beside MariaDB;
- * `testing/sql/sql-oracle.ts` lists where the two may differ. More of them:
+ * Differential test against MariaDB, with about 300 random queries and DML statements.
+ * `testing/sql/sql-oracle.ts` lists the allowed differences. To run more:
  *
  *     SQL_ORACLE_WORLDS=1000 SQL_ORACLE_SEED=7 npx vitest run cluster/tidb/mariadb.test.ts
  */
@@ -15,7 +15,7 @@ const { SQL_ORACLE_WORLDS = '8', SQL_ORACLE_SEED = '42' } = process.env;
 const RUN = {
   seed: Number(SQL_ORACLE_SEED),
   numRuns: Number(SQL_ORACLE_WORLDS),
-  // The statement that differs is told; to find a smaller one takes minutes.
+  // Report the first statement that differs; shrinking it would take minutes.
   endOnFailure: true,
 };
 const TIME_LIMIT_MS = 600_000 + 10_000 * RUN.numRuns;
@@ -30,15 +30,15 @@ afterAll(async () => {
   await oracle?.stop();
 });
 
-/** How a statement fared: our answer, whether both agreed, and whether on rows. */
-interface Asked {
+/** Our result, whether MariaDB agreed, and whether there were any rows. */
+interface Comparison {
   readonly ours: Answer;
   readonly same: boolean;
   readonly rows: boolean;
 }
 
-/** Asks both; fails unless they agree or may differ. */
-async function ask(sql: string, ordered = false): Promise<Asked> {
+/** Runs a statement on both; fails unless the results agree or may differ. */
+async function compare(sql: string, ordered = false): Promise<Comparison> {
   const ours = await oracle.ours(sql);
   const theirs = await oracle.theirs(sql);
   const verdict = verdictOn(ours, theirs, ordered);
@@ -47,24 +47,24 @@ async function ask(sql: string, ordered = false): Promise<Asked> {
   return { ours, same: verdict === 'same', rows };
 }
 
-/** Asks a query of both, and once more with hardly any memory. */
-async function query(sql: string, ordered: boolean): Promise<Asked> {
-  const asked = await ask(sql, ordered);
-  if (!asked.same) return asked;
+/** Compares a query on both, then repeats ours with a quota that forces a spill. */
+async function query(sql: string, ordered: boolean): Promise<Comparison> {
+  const compared = await compare(sql, ordered);
+  if (!compared.same) return compared;
   const spilled = await oracle.oursOnDisk(sql);
-  const same = verdictOn(asked.ours, spilled, ordered) === 'same';
-  if (!same) expect(spilled, `${sql}, spilled`).toEqual(asked.ours);
-  return asked;
+  const same = verdictOn(compared.ours, spilled, ordered) === 'same';
+  if (!same) expect(spilled, `${sql}, spilled`).toEqual(compared.ours);
+  return compared;
 }
 
 async function setUp(statements: readonly string[]): Promise<void> {
-  await ask('COMMIT');
-  for (const table of TABLES) await ask(`DROP TABLE IF EXISTS ${table}`);
-  for (const sql of statements) await ask(sql);
+  await compare('COMMIT');
+  for (const table of TABLES) await compare(`DROP TABLE IF EXISTS ${table}`);
+  for (const sql of statements) await compare(sql);
 }
 
 test(
-  'queries give the answers of MariaDB',
+  'queries return the same results as MariaDB',
   async () => {
     const queries = fc.array(queryArbitrary, { minLength: 40, maxLength: 40 });
     const counts = { asked: 0, same: 0, rows: 0 };
@@ -86,7 +86,7 @@ test(
 );
 
 test(
-  'changes of rows leave the same rows as in MariaDB, and indexes in order',
+  'DML leaves the same rows as in MariaDB, and consistent indexes',
   async () => {
     const changes = fc.array(changeArbitrary, { minLength: 6, maxLength: 6 });
     const begin = fc.constantFrom('COMMIT', 'BEGIN');
@@ -96,10 +96,10 @@ test(
       changes,
       async (tables, how, list) => {
         await setUp(tables);
-        await ask(how);
-        for (const sql of list) await ask(sql);
-        for (const table of TABLES) await ask(`SELECT * FROM ${table}`);
-        await ask('COMMIT');
+        await compare(how);
+        for (const sql of list) await compare(sql);
+        for (const table of TABLES) await compare(`SELECT * FROM ${table}`);
+        await compare('COMMIT');
         for (const table of TABLES) {
           expect(await oracle.ours(`ADMIN CHECK TABLE ${table}`)).toMatchObject({ kind: 'ok' });
         }

@@ -9,7 +9,7 @@ import { prefixEnd } from '../../cluster/shared/key.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import { type Process, sleep, type Wait } from '../../cluster/sim/index.ts';
 import {
-  type ConsumedAnswer,
+  type ConsumedResponse,
   type CopSettings,
   SelectResult,
 } from '../../cluster/tidb/copr/index.ts';
@@ -66,7 +66,7 @@ export class ScriptedStores {
   /** Requests as they arrived. */
   readonly asked: CopRequest[] = [];
   /** Answers that the reader has taken in. */
-  readonly consumed: ConsumedAnswer[] = [];
+  readonly consumed: ConsumedResponse[] = [];
   /** Memory actions taken. */
   readonly acted: ActionEvent[] = [];
   /** Log lines with their fields. */

@@ -9,7 +9,7 @@ const SECOND = 1_000_000;
 const ALL = { space: SPACE, start: SPACE.prefix, end: prefixEnd(SPACE.prefix) };
 const LETTERS = [...'abcdefghijklmnopqrstuvwxyz'];
 
-/** Every letter has a row; `splits` cut the table. */
+/** Creates a table with one row per letter, split into regions at `splits`. */
 function table(...splits: string[]): { cluster: KvCluster; tap: KvTap } {
   const cluster = new KvCluster();
   cluster.run(write(cluster, LETTERS));
@@ -33,7 +33,7 @@ function open(cluster: KvCluster, options: Partial<ScanSpec> = {}): ScanCursor {
   return cluster.storage.snapshot(readTs).scan({ ...plain, limit: undefined, ...options });
 }
 
-/** Chunks of a scan, each as the letters in it. */
+/** Reads a scan to the end; returns each chunk as the string of its letters. */
 function* collect(cursor: ScanCursor): Wait<string[]> {
   const chunks: string[] = [];
   for (let chunk = yield* cursor.next(); chunk !== undefined; chunk = yield* cursor.next()) {
@@ -44,14 +44,14 @@ function* collect(cursor: ScanCursor): Wait<string[]> {
   return chunks;
 }
 
-test('there is one task a region, and one chunk a task', () => {
+test('a scan has one task per region and one chunk per task', () => {
   const { cluster, tap } = table('g', 't');
   const chunks = cluster.run(collect(open(cluster)));
   expect([...chunks].sort()).toEqual(['abcdef', 'ghijkl', 'mnopqrs', 'tuvwxyz']);
   expect(tap.of('cop')).toHaveLength(4);
 });
 
-test('regions in order, although the first answers last', () => {
+test('an ordered scan returns regions in order even if the first responds last', () => {
   const { cluster, tap } = table('g', 't');
   tap.rule = first(1, 'cop', { kind: 'refuse', error: { kind: 'StaleCommand' } });
   const ascending = cluster.run(collect(open(cluster, { keepOrder: true })));
@@ -61,7 +61,7 @@ test('regions in order, although the first answers last', () => {
   expect(descending).toEqual(['zyxwvut', 'srqponm', 'lkjihg', 'fedcba']);
 });
 
-test('without order, the first answer comes first', () => {
+test('an unordered scan returns responses as they arrive', () => {
   const { cluster, tap } = table('g');
   const start = keyOf('a').encoded;
   let refused = false;
@@ -74,7 +74,7 @@ test('without order, the first answer comes first', () => {
   expect(chunks.at(-1)).toBe('abcdef');
 });
 
-test('a region split unknown to the client: only its part is asked again, in pieces', () => {
+test('after a split that the client has not seen, only that region is retried, as several tasks', () => {
   const { cluster, tap } = table('g');
   cluster.split('j');
   cluster.split('k');
@@ -83,7 +83,7 @@ test('a region split unknown to the client: only its part is asked again, in pie
   expect(tap.of('cop')).toHaveLength(3 + 3);
 });
 
-test('ranges are cut at region borders and empty regions are not asked', () => {
+test('ranges are split at region boundaries, and regions outside them get no request', () => {
   const { cluster, tap } = table('g', 't');
   const part = (start: string, end: string) => ({
     space: SPACE,
@@ -99,12 +99,12 @@ test('ranges are cut at region borders and empty regions are not asked', () => {
   expect(
     tap
       .of('cop')
-      .map(({ ranges: asked }) => asked.length)
+      .map(({ ranges: requested }) => requested.length)
       .sort(),
   ).toEqual([1, 1, 2]);
 });
 
-test('fifteen tasks are under way at once, and no more', () => {
+test('at most fifteen tasks are in flight', () => {
   const { cluster, tap } = table(...LETTERS.slice(1));
   tap.rule = ({ kind }) => (kind === 'cop' ? { kind: 'break' } : undefined);
   const scanning = cluster.start(collect(open(cluster)));
@@ -115,7 +115,7 @@ test('fifteen tasks are under way at once, and no more', () => {
   expect(scanning.value?.join('')).toHaveLength(26);
 });
 
-test('a scan that meets a lock resolves it and repeats the task alone', () => {
+test('a scan that hits a lock resolves it and retries only that task', () => {
   const { cluster, tap } = table('g');
   tap.rule = ({ kind }) => (kind === 'commit' ? { kind: 'break' } : undefined);
   cluster.start(write(cluster, ['h', 'k']));
@@ -129,7 +129,7 @@ test('a scan that meets a lock resolves it and repeats the task alone', () => {
   expect(tap.of('check-txn-status')).toHaveLength(1);
 });
 
-test('a scan that cannot be answered ends in the error of its back-off', () => {
+test('a scan that gets no response fails when its backoff budget is exhausted', () => {
   const { cluster, tap } = table('g');
   tap.rule = (body) => (body.kind === 'cop' ? { kind: 'break' } : undefined);
   expect(() => cluster.run(collect(open(cluster)))).toThrow(
@@ -137,18 +137,18 @@ test('a scan that cannot be answered ends in the error of its back-off', () => {
   );
 });
 
-test('a closed scan asks for nothing more', () => {
+test('a closed scan sends no more requests', () => {
   const { cluster, tap } = table(...LETTERS.slice(1));
   const cursor = open(cluster);
   const chunk = cluster.start(cursor.next());
   while (!chunk.done) cluster.pass(1);
   cursor.close();
-  const asked = tap.of('cop').length;
+  const requested = tap.of('cop').length;
   cluster.pass(SECOND);
-  expect(tap.of('cop').length - asked).toBeLessThanOrEqual(1);
+  expect(tap.of('cop').length - requested).toBeLessThanOrEqual(1);
 });
 
-test('batch gets keep the order of the keys over regions and locks', () => {
+test('batch gets preserve key order across regions and locks', () => {
   const { cluster, tap } = table('g');
   tap.rule = ({ kind }) => (kind === 'commit' ? { kind: 'break' } : undefined);
   cluster.start(write(cluster, ['h', 'k']));

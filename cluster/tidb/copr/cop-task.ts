@@ -3,25 +3,25 @@ import type { KeyRange } from '../../tikv/request.ts';
 import type { CachedRegion, RegionCache } from '../txn/region-cache.ts';
 import type { CopResponse } from './cop-scan.ts';
 
-/** Ranges a task may have. Source: TiDB `rangesPerTask`. */
+/** Maximum ranges per task. Source: TiDB `rangesPerTask`. */
 const RANGES_PER_TASK = 25_000;
 
-/** The part of a scan that one region answers. */
+/** The part of a scan that one region serves. */
 export interface CopTask {
   readonly region: CachedRegion;
   readonly ranges: readonly KeyRange[];
-  /** Where its answers go: its own channel if those of all tasks are read in order. */
+  /** Receives the task's responses. An ordered scan has one channel per task. */
   readonly channel: Channel<CopResponse>;
-  /** Rows of its next page; undefined: it is answered at once. */
+  /** Rows in the next page; undefined if paging is off. */
   readonly pageSize: number | undefined;
 }
 
-/** A part of a scan and the region that has it. */
+/** The ranges of a scan that fall in one region. */
 export type LocatedRanges = Pick<CopTask, 'region' | 'ranges'>;
 
 /**
- * Cuts ranges at the borders of regions, as far as these are known or PD knows them; in the order
- * in which they are to be read. Source: TiDB `buildCopTasks`.
+ * Splits ranges at region boundaries, from the cache or from PD, and returns them in scan order.
+ * Source: TiDB `buildCopTasks`.
  */
 export function* locateRanges(
   regions: RegionCache,
@@ -46,7 +46,7 @@ export function* locateRanges(
   return descending ? tasks.reverse() : tasks;
 }
 
-/** Rest of the ranges when the next page begins at `resumeAt`. */
+/** The ranges left to scan when the next page starts at `resumeAt`. */
 export function remainingRanges(
   ranges: readonly KeyRange[],
   resumeAt: string,

@@ -1,6 +1,5 @@
 /**
- * Seeded defects of the coprocessor's client: each breaks a course of events that is sound without
- * it.
+ * Seeded defects of the coprocessor client. Each case passes without its defect and fails with it.
  */
 import { describe, expect, test } from 'vitest';
 import type { DefectCase } from '../../../testing/defect-case.ts';
@@ -16,7 +15,7 @@ import type { SelectResult } from './index.ts';
 
 const SECOND = 1_000_000;
 
-/** A reader of a table, some time after it was opened. */
+/** Opens a table reader and lets one second pass. */
 function reader(changes: Partial<StatementSettings>): [ScriptedStores, SelectResult] {
   const stores = new ScriptedStores(changes);
   const scan = stores.open();
@@ -24,7 +23,7 @@ function reader(changes: Partial<StatementSettings>): [ScriptedStores, SelectRes
   return [stores, scan];
 }
 
-/** Outcome of reading it to its end within a minute: rows, the error's code, or a hang. */
+/** Reads to the end for up to a minute; returns the row count, the error code or 'hangs'. */
 function outcome(stores: ScriptedStores, scan: SelectResult): unknown {
   const reading = stores.cluster.start(stores.read(scan));
   stores.cluster.pass(60 * SECOND);
@@ -36,7 +35,7 @@ function outcome(stores: ScriptedStores, scan: SelectResult): unknown {
 const CASES: readonly DefectCase[] = [
   {
     bug: 'mem.rateLimitMasksQuota',
-    title: 'a reader that has given away all tokens but one no longer shields the statement',
+    title: 'a reader with one token left no longer shields the statement',
     act: (bugs) => {
       const [stores, scan] = reader({ bugs, regions: 6, concurrency: 3, quota: ANSWER_BYTES });
       return outcome(stores, scan);
@@ -46,7 +45,7 @@ const CASES: readonly DefectCase[] = [
   },
   {
     bug: 'mem.rateLimit.suspendAll',
-    title: 'a trigger before the first answer does not block the reader',
+    title: 'a trigger before the first response does not block the reader',
     act: (bugs) => {
       const stores = new ScriptedStores({ bugs, oomAction: 'log', quota: 50 * ANSWER_BYTES });
       const scan = stores.open();
@@ -59,7 +58,7 @@ const CASES: readonly DefectCase[] = [
   },
   {
     bug: 'mem.rateLimit.tokenNotReturned',
-    title: 'after one token was destroyed, the others still let the last task be asked for',
+    title: 'after one token was destroyed, the others still let the last task be sent',
     act: (bugs) => {
       const [stores, scan] = reader({ bugs, concurrency: 3, quota: 3 * ANSWER_BYTES });
       return outcome(stores, scan);
@@ -69,7 +68,7 @@ const CASES: readonly DefectCase[] = [
   },
   {
     bug: 'mem.fallbackCycle',
-    title: 'a reader that was closed passes every trigger on',
+    title: 'a closed reader passes every trigger to its fallback',
     act: (bugs) => {
       const [stores, scan] = reader({ bugs, oomAction: 'log', quota: 100 * ANSWER_BYTES });
       scan.close();
@@ -81,7 +80,7 @@ const CASES: readonly DefectCase[] = [
   },
   {
     bug: 'mem.goroutineStuckInSend',
-    title: 'no worker is left when a reader is closed that has taken nothing',
+    title: 'closing an unread reader leaves no worker behind',
     act: (bugs) => {
       const [stores, scan] = reader({ bugs, profile: 'v8.5.0' });
       scan.close();
@@ -89,12 +88,12 @@ const CASES: readonly DefectCase[] = [
       return stores.cluster.client.copWorkers;
     },
     sound: 0,
-    // Ten workers with an answer each, and the sender has nothing more to do.
+    // Ten workers hold one response each; the sender has exited.
     broken: 10,
   },
   {
     bug: 'mem.cancelNotPropagated',
-    title: 'a reader that is closed asks for nothing more',
+    title: 'a closed reader sends no more requests',
     act: (bugs) => {
       const stores = new ScriptedStores({ bugs, concurrency: 2, answerUs: () => SECOND });
       const scan = stores.open();
@@ -109,7 +108,7 @@ const CASES: readonly DefectCase[] = [
   },
   {
     bug: 'mem.trackerLeak',
-    title: 'nothing stays charged for a reader that is closed before its end',
+    title: 'closing a reader early releases all its memory',
     act: (bugs) => {
       const [stores, scan] = reader({ bugs });
       stores.cluster.run(scan.next());
@@ -122,7 +121,7 @@ const CASES: readonly DefectCase[] = [
 ];
 
 describe.each(CASES)('$bug', ({ bug, title, act, sound, broken }) => {
-  test(`${title}; with the defect it is not so`, () => {
+  test(`${title}; the defect breaks this`, () => {
     expect(act(NO_BUGS)).toEqual(sound);
     expect(act(new Set([bug]))).toEqual(broken);
   });

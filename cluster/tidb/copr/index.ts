@@ -1,45 +1,48 @@
 /**
- * # The coprocessor's client
+ * # The coprocessor client
  *
- * How the rows of a scan come from the stores. A reader that is opened has everything under way at
- * once, and holds answers that arrive before they are asked for; this makes it fast, and the first
- * to slow down when memory is short.
+ * Fetches the rows of a scan from the stores. A reader sends its requests as soon as it is opened
+ * and buffers responses until they are read. That makes it fast, and makes it the first operator to
+ * be throttled when the quota is exceeded.
  *
  * ```
- *   ranges ── cut at region borders ──▶ tasks
- *                                         │ one token each
- *        sender ──▶ queue of 1 ──▶ workers ── CopRequest ──▶ stores
- *                                         │ charged to the reader
- *                                         ▼
- *                          channel: answer, answer, fin, answer, …
- *                                         │ released
- *                                         ▼
- *     CopIterator.next ──▶ SelectResult.next ── chunk ──▶ TableReader
- *          │ at a fin                │ charged until the next answer comes
- *          └─ token back, or destroyed (RateLimitAction)
+ *  ranges ── split at region boundaries ─▶ tasks
+ *                                        │ one token each
+ *       sender ──▶ queue of 1 ──▶ workers ── CopRequest ──▶ stores
+ *                                        │ tracked by the reader
+ *                                        ▼
+ *                         channel: response, response, fin, response, …
+ *                                        │ released
+ *                                        ▼
+ *    CopIterator.next ──▶ SelectResult.next ── chunk ──▶ TableReader
+ *         │ at a fin                │ tracked until the next response
+ *         └─ token returned, or destroyed (RateLimitAction)
  * ```
  *
- * **Tokens.** As many as workers; twice as many where order matters, and then each task has a
- * channel of its own and its end is the channel's end. Nothing is sent without one, so a reader
- * that is not read from holds at most that many answers. Destroyed tokens are how a reader gives
- * way (`rate-limit.ts`).
+ * **Tokens.** There is one per worker, or two per worker in an ordered scan, where each task has
+ * its own channel and closes it when done. Every task needs a token, so the tokens bound the
+ * responses that an idle reader buffers. Destroying tokens throttles the reader (`rate-limit.ts`).
  *
- * **Memory.** An answer is charged before there is room for it in the channel, released when it is
- * taken out, and charged anew, decoded, until the next one comes. All by formula
- * (`memory/chunk-bytes.ts`); nothing is allocated for it. A charge may end in a quota's panic: the
- * worker recovers from it and sends the error instead, uncharged.
+ * **Memory.** A response is tracked before the channel has room for it, released when it is
+ * received, and tracked again in decoded form until the next one arrives. Sizes come from formulas
+ * (`memory/chunk-bytes.ts`); nothing is allocated. If tracking raises a quota panic, the worker
+ * recovers and sends the error instead, untracked.
  *
- * **Trouble.** A changed region: its ranges are located anew, by the same worker. A lock: it is
- * resolved, and the task sent again. A store that is silent for a minute, or unreachable: the next
- * peer is asked, within the budget of patience of task and region. A slow round is logged. A
- * waiting task notices KILL at its next tick of three seconds.
+ * **Errors.** If a region has changed, the same worker locates its ranges again. A lock is resolved
+ * and the task retried. If a store is unreachable or silent for a minute, the next peer is tried,
+ * within the backoff budget for that task and region. Slow tasks are logged. A waiting reader polls
+ * for KILL every three seconds.
  *
- * **Closing** ends it all at once: workers that wait for a store are cancelled, others find the
- * channel gone; charged bytes are released, tokens are back. A node that is killed drops the tasks'
- * frames like all others.
+ * **Closing** cancels the workers that wait for a store, abandons the channels, releases the
+ * tracked memory and returns the tokens. Killing the node drops these tasks like any others.
  *
- * Left out: batched tasks of one store, buckets of a region, small tasks' own workers, the cache of
- * answers. Source: TiDB `store/copr`, `distsql`.
+ * Not simulated: store batching, region buckets, extra workers for small tasks, the coprocessor
+ * cache. Source: TiDB `store/copr`, `distsql`.
  */
-export type { ConsumedAnswer, CopSettings, ResponseDetails, ScanReader } from './cop-scan.ts';
+export type {
+  ConsumedResponse,
+  CopSettings,
+  ResponseDetails,
+  ScanReader,
+} from './cop-scan.ts';
 export { SelectResult } from './select-result.ts';

@@ -10,16 +10,16 @@ import { errorOf } from '../memory/panic.ts';
 import type { SelectResult } from './index.ts';
 
 const SECOND = 1_000_000;
-/** Room for four answers and most of a fifth. */
+/** Room for four responses and most of a fifth. */
 const QUOTA = 5 * ANSWER_BYTES - 100;
 
-/** Reads after all that can arrive has arrived. */
+/** Waits until the reader has buffered all it can, then reads. */
 function* readLate(stores: ScriptedStores, scan: SelectResult): Wait<number> {
   yield* sleep(stores.process, SECOND);
   return yield* stores.read(scan);
 }
 
-/** Tokens that each destroy line names, and `delegate`. */
+/** The actions that ran; a rate-limit action is shown as its remaining token count. */
 function actions(stores: ScriptedStores): (number | string | undefined)[] {
   return stores.acted.map(({ action, tokensLeft }) =>
     action === 'rate-limit' ? tokensLeft : action,
@@ -38,13 +38,13 @@ function errorIn(run: () => unknown): unknown {
 describe.each([
   ['in any order', false],
   ['in order', true],
-])('a reader of ten regions %s, with room for five answers', (_, keepOrder) => {
+])('a reader of ten regions %s, with room for five responses', (_, keepOrder) => {
   const open = (settings: Partial<StatementSettings>): [ScriptedStores, SelectResult] => {
     const stores = new ScriptedStores({ quota: QUOTA, ...settings });
     return [stores, stores.open({ keepOrder })];
   };
 
-  test('gives way token by token, and comes to its end over the quota', () => {
+  test('destroys tokens one by one and finishes although over the quota', () => {
     const [stores, scan] = open({ concurrency: keepOrder ? 5 : 15 });
     expect(stores.cluster.run(readLate(stores, scan))).toBe(rowsOf(10));
     expect(stores.peak).toBeGreaterThan(QUOTA);
@@ -54,7 +54,7 @@ describe.each([
     expect(stores.tracker.consumed).toBe(0);
   });
 
-  test('ends in an error where it may not give way', () => {
+  test('fails if the rate-limit action is disabled', () => {
     const [stores, scan] = open({ concurrency: keepOrder ? 5 : 15, rateLimitAction: false });
     const error = errorIn(() => stores.cluster.run(readLate(stores, scan)));
     expect(error).toMatchObject({ code: 1105, message: 'Out Of Memory Quota![conn_id=7]' });
@@ -62,29 +62,29 @@ describe.each([
     expect([stores.tracker.consumed, stores.cluster.client.copWorkers]).toEqual([0, 0]);
   });
 
-  test('asks its fallback at once with one task at a time and no room at all', () => {
+  test('delegates to its fallback at once with concurrency 1 and no room', () => {
     const [stores, scan] = open({ concurrency: 1, quota: 1 });
     const error = errorIn(() => stores.cluster.run(readLate(stores, scan)));
     expect(error).toMatchObject({ code: 1105 });
-    // Where order matters there are twice as many tokens as workers.
+    // An ordered scan has twice as many tokens as workers.
     expect(actions(stores).slice(-2)).toEqual(['delegate', 'cancel']);
   });
 
-  test('is not held up by a trigger before any answer, and loses no row', () => {
+  test('is not blocked by a trigger before the first response, and loses no row', () => {
     const [stores, scan] = open({ oomAction: 'log', quota: 2 * ANSWER_BYTES - 100 });
     stores.cluster.run(exceedTwice(stores));
     expect(stores.cluster.run(stores.read(scan))).toBe(rowsOf(10));
     expect(stores.peak).toBeGreaterThan(2 * ANSWER_BYTES);
   });
 
-  test('is not held up by a trigger after its workers have ended', () => {
+  test('is not blocked by a trigger after its workers have exited', () => {
     const [stores, scan] = open({ oomAction: 'log', quota: 2 * ANSWER_BYTES - 100 });
     stores.cluster.pass(SECOND);
     stores.cluster.run(exceedTwice(stores));
     expect(stores.cluster.run(stores.read(scan))).toBe(rowsOf(10));
   });
 
-  test('is not held up by a trigger after its last answer', () => {
+  test('is not blocked by a trigger after its last response', () => {
     const [stores, scan] = open({ oomAction: 'log', quota: 2 * ANSWER_BYTES - 100 });
     let rows = 0;
     for (let chunk = stores.cluster.run(scan.next()); chunk !== undefined; ) {
@@ -93,7 +93,7 @@ describe.each([
       chunk = stores.cluster.run(scan.next());
     }
     expect(rows).toBe(rowsOf(10));
-    // It has come to its end and swallows no more triggers.
+    // An exhausted reader no longer swallows triggers.
     stores.cluster.run(exceedTwice(stores));
     expect(actions(stores).at(-1)).toBe('log');
   });
@@ -107,10 +107,10 @@ function* exceedTwice({ session }: ScriptedStores): Wait<void> {
   other.release(20 * ANSWER_BYTES);
 }
 
-describe('of fifteen tokens', () => {
+describe('with fifteen tokens', () => {
   const settings = { regions: 24, quota: 3 * ANSWER_BYTES };
 
-  test('all but one are destroyed, one for each task read; then the fallback is asked', () => {
+  test('one is destroyed per task read until one is left, then the fallback runs', () => {
     const stores = new ScriptedStores(settings);
     const scan = stores.open();
     const error = errorIn(() => stores.cluster.run(readLate(stores, hold(stores, scan))));
@@ -138,11 +138,11 @@ describe('of fifteen tokens', () => {
     expect(stores.tracker.consumed).toBe(0);
   });
 
-  test('those that are left decide how many more tasks are asked for', () => {
+  test('the remaining tokens limit how many more tasks are sent', () => {
     const stores = new ScriptedStores({ ...settings, quota: 14 * ANSWER_BYTES });
     const scan = stores.open();
     stores.cluster.pass(SECOND);
-    // Three answers read, their tasks done; with the second the quota is kept.
+    // Three tasks are read to the end; after the second, memory is within the quota.
     for (let i = 0; i < 4; i++) stores.cluster.run(scan.next());
     stores.cluster.pass(SECOND);
     const destroyed = actions(stores).length;
@@ -152,13 +152,13 @@ describe('of fifteen tokens', () => {
   });
 });
 
-/** The reader, with bytes beside it that no token gives back. */
+/** Adds memory to the statement that throttling cannot free; returns the reader. */
 function hold(stores: ScriptedStores, scan: SelectResult): SelectResult {
   stores.session.statement.newExecutorTracker(98).charge(4 * ANSWER_BYTES);
   return scan;
 }
 
-test('two readers: the one opened first gives way, then the other, then the statement ends', () => {
+test('of two readers the older is throttled first, then the newer, then the statement is cancelled', () => {
   const stores = new ScriptedStores({ regions: 4, concurrency: 3, quota: 5 * ANSWER_BYTES });
   const [first, second] = [stores.open(), stores.open()];
   stores.cluster.pass(SECOND);
@@ -169,14 +169,14 @@ test('two readers: the one opened first gives way, then the other, then the stat
   expect(reading.some(({ error }) => error !== undefined)).toBe(true);
 });
 
-test('from v6.3 on the newest reader is asked first, and one that is closed not at all', () => {
+test('from v6.3 the newest reader is throttled first, and a closed one is skipped', () => {
   const settings = { profile: 'v6.5.0', regions: 4, concurrency: 3 } as const;
   const stores = new ScriptedStores({ ...settings, quota: 100 * ANSWER_BYTES });
   const [first, second] = [stores.open(), stores.open()];
   stores.cluster.pass(SECOND);
   expect(stores.cluster.run(stores.read(second))).toBe(rowsOf(4));
   stores.cluster.run(grow(stores));
-  // Three tokens of the first reader; the second, which would be asked before it, has ended.
+  // The first reader's three tokens: the second comes earlier in the chain but has finished.
   expect(stores.acted.map(({ action, tokensLeft }) => [action, tokensLeft])).toEqual([
     ['rate-limit', 3],
   ]);

@@ -10,12 +10,12 @@ const KILLED = new SqlError(1317, 'Query execution was interrupted');
 /** Bytes of a task's key and of its execution details. */
 const ENVELOPE = { least: 112, most: 200 };
 
-describe('what a reader holds', () => {
-  test('is charged before it is read, and until the answer after it has come', () => {
+describe("a reader's memory", () => {
+  test('includes a response from its arrival until the next one is read', () => {
     const stores = new ScriptedStores({ regions: 3, concurrency: 1 });
     const scan = stores.open();
     stores.cluster.pass(SECOND);
-    // One token: one answer waits.
+    // With one token, one response is buffered.
     expect(stores.tracker.consumed - ANSWER_BYTES).toBeGreaterThan(ENVELOPE.least);
     expect(stores.tracker.consumed - ANSWER_BYTES).toBeLessThan(ENVELOPE.most);
     stores.cluster.run(scan.next());
@@ -30,7 +30,7 @@ describe('what a reader holds', () => {
     expect(stores.tracker.consumed).toBe(0);
   });
 
-  test('is as many answers as it has workers, and no more are asked for', () => {
+  test('is one response per worker, and no more are requested', () => {
     const stores = new ScriptedStores({ regions: 24 });
     const scan = stores.open();
     stores.cluster.pass(10 * SECOND);
@@ -39,7 +39,7 @@ describe('what a reader holds', () => {
     expect(stores.cluster.run(stores.read(scan))).toBe(rowsOf(24));
   });
 
-  test('is four answers in order from v6.2 on, where there were thirty', () => {
+  test('is four responses in an ordered scan from v6.2, instead of thirty', () => {
     const held = (profile: 'v5.5.0-nightly' | 'v6.5.0'): number => {
       const stores = new ScriptedStores({ regions: 24, profile, rateLimitAction: false });
       stores.open({ keepOrder: true });
@@ -49,7 +49,7 @@ describe('what a reader holds', () => {
     expect([held('v5.5.0-nightly'), held('v6.5.0')]).toEqual([24, 4]);
   });
 
-  test('is what its limit lets it ask for one by one', () => {
+  test('is one response in a serial scan', () => {
     const stores = new ScriptedStores({ regions: 10 });
     stores.open({ serial: true });
     stores.cluster.pass(SECOND);
@@ -57,7 +57,7 @@ describe('what a reader holds', () => {
   });
 });
 
-test('a reader works before anybody reads from it', () => {
+test('a reader sends requests before it is first read', () => {
   const stores = new ScriptedStores({ regions: 3 });
   stores.open();
   stores.cluster.pass(1);
@@ -66,7 +66,7 @@ test('a reader works before anybody reads from it', () => {
   expect([stores.asked.length, stores.cluster.client.copWorkers]).toEqual([3, 0]);
 });
 
-test('a quota that ends a worker is logged where it is recovered, with the way it took', () => {
+test('a quota panic in a worker is logged at the recover site, with its stack', () => {
   const stores = new ScriptedStores({ regions: 3, quota: 1, concurrency: 1 });
   const reading = stores.cluster.start(stores.read(stores.open()));
   stores.cluster.pass(SECOND);
@@ -87,13 +87,13 @@ test('a quota that ends a worker is logged where it is recovered, with the way i
     'coprocessor.go:673',
     'coprocessor.go:414',
   ]);
-  // The statement goes on living: its tracker is empty, its workers are gone.
+  // The statement is still open, with an empty tracker and no workers.
   expect([stores.tracker.consumed, stores.cluster.client.copWorkers]).toEqual([0, 0]);
 });
 
 describe('KILL', () => {
-  /** A reader whose stores never answer, killed after a while; when it was told, in seconds. */
-  function toldAfter(killedAt: number): number {
+  /** Kills a reader whose stores never respond; returns when it noticed, in seconds. */
+  function noticedAfter(killedAt: number): number {
     const stores = new ScriptedStores({ answerUs: () => undefined });
     const reading = stores.cluster.start(stores.read(stores.open()));
     const beganUs = stores.cluster.world.nowUs;
@@ -106,10 +106,10 @@ describe('KILL', () => {
   }
 
   test('is noticed by a waiting reader at its next tick of three seconds', () => {
-    expect([0.5, 2.9, 3.5, 10].map(toldAfter)).toEqual([3, 3, 6, 12]);
+    expect([0.5, 2.9, 3.5, 10].map(noticedAfter)).toEqual([3, 3, 6, 12]);
   });
 
-  test('that came before is noticed three seconds after a reader began to wait', () => {
+  test('issued earlier is noticed three seconds after the reader starts to wait', () => {
     const stores = new ScriptedStores({ answerUs: () => undefined });
     interrupt(stores.interruption, KILLED);
     const reading = stores.cluster.start(stores.read(stores.open()));
@@ -119,7 +119,7 @@ describe('KILL', () => {
     expect(reading.error).toBe(KILLED);
   });
 
-  test('does nothing to a reader that has come to its end', () => {
+  test('does not affect an exhausted reader', () => {
     const stores = new ScriptedStores();
     expect(stores.cluster.run(stores.read(stores.open()))).toBe(rowsOf(10));
     interrupt(stores.interruption, KILLED);
@@ -142,7 +142,7 @@ describe('a slow task', () => {
     );
   });
 
-  test('tells what it waited for in vain', () => {
+  test('is logged as a wait after a request timed out', () => {
     let refused = 0;
     const stores = new ScriptedStores({
       regions: 2,
@@ -156,7 +156,7 @@ describe('a slow task', () => {
   });
 });
 
-test('each answer that was taken in is told with its costs', () => {
+test('each consumed response is reported with its execution details', () => {
   const stores = new ScriptedStores({ regions: 3, answerUs: (_, nth) => nth * 10_000 });
   stores.cluster.run(stores.read(stores.open()));
   expect(stores.consumed.map(({ details }) => details.processUs)).toEqual([10_000, 20_000, 30_000]);
@@ -169,7 +169,7 @@ test('each answer that was taken in is told with its costs', () => {
   });
 });
 
-test('a node that dies takes its readers with it, and the stores do not mind', () => {
+test('killing a node ends its readers without disturbing the stores', () => {
   const stores = new ScriptedStores();
   const { world } = stores.cluster;
   const reading = stores.cluster.start(stores.read(stores.open()));
@@ -179,7 +179,7 @@ test('a node that dies takes its readers with it, and the stores do not mind', (
   expect(reading.done).toBe(false);
 });
 
-test('reading from a closed reader gives nothing', () => {
+test('a closed reader returns no rows', () => {
   const stores = new ScriptedStores();
   const scan = stores.open();
   scan.close();

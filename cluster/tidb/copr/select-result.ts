@@ -9,14 +9,14 @@ import { type CopTask, type LocatedRanges, locateRanges } from './cop-task.ts';
 import { CopWorker } from './cop-worker.ts';
 
 /**
- * The rows of a scan, chunk by chunk. Holds one decoded answer at a time: the one it gave last is
- * released when the next has come. Columns are handed on, rows never touched. Source: TiDB
+ * Returns the rows of a scan chunk by chunk. Holds one decoded response at a time and releases it
+ * when the next arrives. Columns are passed through without copying. Source: TiDB
  * `distsql.selectResult`.
  */
 export class SelectResult implements ScanCursor {
   private readonly scan: CopScan;
   private readonly iterator: CopIterator;
-  /** Bytes of the answer given last. */
+  /** Bytes of the response returned last. */
   private size = 0;
 
   /** @param weight `tidb_backoff_weight` */
@@ -48,19 +48,19 @@ export class SelectResult implements ScanCursor {
   }
 }
 
-/** How often a reader that waits looks whether its statement was killed, µs. */
+/** Interval at which a waiting reader checks whether its statement was killed, µs. */
 const KILL_POLL_US = 3_000_000;
 
 /**
- * The answers of one scan. Everything is under way as soon as this exists: the sender gives out
- * tasks as far as there are tokens, workers ask the regions, answers wait in a channel until they
- * are read. See `index.ts`. Source: TiDB `copIterator`.
+ * Iterates over the responses of one scan. The constructor starts the work: the sender dispatches
+ * tasks while it has tokens, workers send them to the regions, and responses wait in a channel
+ * until they are read. See `index.ts`. Source: TiDB `copIterator`.
  */
 class CopIterator {
   private tasks: readonly CopTask[] = [];
-  /** The task that is read from, where order matters. */
+  /** Index of the task being read in an ordered scan. */
   private current = 0;
-  /** A task may be sent for each; a destroyed one stays out for good. TiDB's `sendRate`. */
+  /** Each task in flight needs a token; a destroyed one is never returned. TiDB's `sendRate`. */
   private tokens = 0;
   private tokensOut = 0;
   /** The sender, while it waits for a token. */
@@ -70,7 +70,7 @@ class CopIterator {
   private launched = false;
   private failure: SqlError | undefined = undefined;
   private readonly whenLaunched = new Gate();
-  /** The answer given last is the last of all. */
+  /** The response returned last was the final one. */
   private last = false;
 
   constructor(private readonly scan: CopScan) {
@@ -80,18 +80,18 @@ class CopIterator {
       if (error === undefined) return;
       if (!(error instanceof SqlError)) throw error;
       this.failure = error;
-      this.isLaunched();
+      this.markLaunched();
     });
   }
 
-  /** The next answer with rows; undefined is the end. Throws the error that a worker met. */
+  /** Returns the next data response, or undefined at the end. Rethrows a worker's error. */
   *next(): Wait<DataResponse | undefined> {
     const { scan } = this;
     if (!this.launched) yield* this.whenLaunched.wait(scan.process);
     if (this.failure !== undefined) throw this.failure;
     for (;;) {
       const channel = this.shared ?? this.tasks[this.current]?.channel;
-      if (channel === undefined || this.knowsEnd(channel)) break;
+      if (channel === undefined || this.endsEarly(channel)) break;
       const response = yield* this.receive(channel);
       if (response?.kind === 'error') throw response.error;
       if (response?.kind === 'data') {
@@ -99,7 +99,7 @@ class CopIterator {
         this.last = response.last;
         return response;
       }
-      // Tasks that share a channel say when they are done; that of a single one is closed then.
+      // Tasks that share a channel end with `fin`; a task's own channel is closed instead.
       if (response === undefined && (this.shared !== undefined || scan.closed)) break;
       this.taskRead();
     }
@@ -108,10 +108,10 @@ class CopIterator {
   }
 
   /**
-   * After the last answer of the only task there is nothing to wait for. The worker must have room
-   * to say that it is done, and a killed reader must notice it where others do.
+   * Shortcut that ends a single-task scan after its final response. It does not apply if the worker
+   * would block on sending `fin`, or if the reader must first notice a KILL.
    */
-  private knowsEnd(channel: Channel<CopResponse>): boolean {
+  private endsEarly(channel: Channel<CopResponse>): boolean {
     if (!this.last || channel.capacity === 0) return false;
     if (this.scan.reader?.interruption.error !== undefined) return false;
     this.last = false;
@@ -120,7 +120,7 @@ class CopIterator {
     return true;
   }
 
-  /** Stops everything: no worker, token or byte is left. */
+  /** Stops the workers and releases all tokens and memory. */
   close(): void {
     const { bugs } = this.scan.client;
     if (bugs.has('mem.cancelNotPropagated')) return;
@@ -132,51 +132,51 @@ class CopIterator {
     for (const { channel } of this.tasks) channel.abandon();
   }
 
-  /** Builds the tasks, starts the workers, and becomes the sender; or does the only task. */
+  /** Builds the tasks, starts the workers and becomes the sender. Runs a single task itself. */
   private *launch(): Wait<void> {
     const { client, spec } = this.scan;
     const parts = yield* locateRanges(client.sender.regions, spec.ranges, spec.descending);
     if (this.scan.closed) return;
     const concurrency = this.prepare(parts);
-    this.isLaunched();
+    this.markLaunched();
     const [only] = this.tasks;
     if (only === undefined || this.tasks.length > 1) return yield* this.sendTasks(concurrency);
-    // One task needs neither a sender nor a channel of tasks; the difference cannot be observed.
+    // A single task needs no sender or task queue; the difference is not observable.
     this.tokensOut++;
     yield* new CopWorker(this.scan, true).runTask(only);
     this.shared?.close();
   }
 
-  private isLaunched(): void {
+  private markLaunched(): void {
     this.launched = true;
     this.whenLaunched.open();
   }
 
-  /** Makes the state that sender and workers share; returns the number of workers. */
+  /** Creates the state that sender and workers share; returns the number of workers. */
   private prepare(parts: readonly LocatedRanges[]): number {
     const { process, spec, settings, action, pages, reader } = this.scan;
     const profile = reader?.memory.profile.coprocessor;
-    const most = spec.serial === true ? 1 : settings.concurrency;
-    let concurrency = Math.max(1, Math.min(most, parts.length));
+    const maxConcurrency = spec.serial === true ? 1 : settings.concurrency;
+    let concurrency = Math.max(1, Math.min(maxConcurrency, parts.length));
     if (spec.keepOrder) {
       concurrency = Math.min(concurrency, profile?.orderedConcurrency ?? concurrency);
     } else {
-      const room = settings.rateLimitAction ? 2 * concurrency : concurrency;
-      this.shared = new Channel(process, profile?.handsOver === true ? 0 : room);
+      const capacity = settings.rateLimitAction ? 2 * concurrency : concurrency;
+      this.shared = new Channel(process, profile?.handsOver === true ? 0 : capacity);
     }
     this.tokens = spec.keepOrder ? 2 * concurrency : concurrency;
     action?.setTokens(this.tokens);
-    const room = profile?.orderedRoom ?? 2;
+    const capacity = profile?.orderedRoom ?? 2;
     this.tasks = parts.map(({ region, ranges }) => ({
       region,
       ranges,
-      channel: this.shared ?? new Channel(process, room),
+      channel: this.shared ?? new Channel(process, capacity),
       pageSize: pages?.first,
     }));
     return concurrency;
   }
 
-  /** Starts the workers, and gives out tasks in order, each for a token. */
+  /** Starts the workers and dispatches the tasks in order, one per token. */
   private *sendTasks(concurrency: number): Wait<void> {
     const { scan } = this;
     const queue = new Channel<CopTask>(scan.process, 1);
@@ -203,14 +203,14 @@ class CopIterator {
     queue.close();
   }
 
-  /** The sender may give out another task, unless the token is destroyed. */
+  /** Returns a finished task's token to the sender, unless the rate-limit action destroys it. */
   private taskRead(): void {
     const { closed, action, client } = this.scan;
     this.current++;
     if (closed) return;
     const lost = client.bugs.has('mem.rateLimit.tokenNotReturned') && action?.hasActed === true;
     if (action?.taskRead() === false || lost) return;
-    if (--this.tokensOut < 0) throw new Error('a token was given back that was not taken');
+    if (--this.tokensOut < 0) throw new Error('a token was returned that was never taken');
     this.sender?.resume(undefined);
   }
 
@@ -223,8 +223,8 @@ class CopIterator {
   }
 
   /**
-   * While a reader waits, it looks every few seconds whether its statement was killed. Here it is
-   * told, and acts when it would have looked: that costs nothing without a KILL.
+   * TiDB's reader polls for KILL while it waits. This one is notified instead and reacts at the
+   * time of the next poll, which costs nothing when there is no KILL.
    */
   private listen(channel: Channel<CopResponse>): (() => void) | undefined {
     const interruption = this.scan.reader?.interruption;

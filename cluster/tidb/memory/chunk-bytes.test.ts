@@ -32,11 +32,11 @@ test('256 integers in a chunk for 1024 take 8432 bytes, and 4096 on disk', () =>
 
 test('an integer is eight bytes on the wire, a string its length and an offset', () => {
   expect(encodedChunkBytes(numbers(1000), [BIGINT])).toBe(8 + 8 * 1000);
-  const texts = chunk([TEXT], [['ab'], ['cde'], ['']]);
-  expect(encodedChunkBytes(texts, [TEXT])).toBe(8 + 8 * 4 + 5);
+  const strings = chunk([TEXT], [['ab'], ['cde'], ['']]);
+  expect(encodedChunkBytes(strings, [TEXT])).toBe(8 + 8 * 4 + 5);
 });
 
-test('a bitmap travels only where something is NULL, and NULL takes no cell on disk', () => {
+test('a null bitmap is sent only for a column with NULLs, and NULL takes no cell on disk', () => {
   const rows = chunk(
     [BIGINT, TEXT],
     [
@@ -50,7 +50,7 @@ test('a bitmap travels only where something is NULL, and NULL takes no cell on d
   expect(rowBytes(view(rows, 1, 1), types)).toBe(16 + 9);
 });
 
-test('a column of variable size begins with eight bytes a cell and grows as Go does', () => {
+test('a variable-length column starts with eight bytes per cell and grows like a Go slice', () => {
   const empty = 104 + 4 + 8 * 33;
   expect(columnBytes(TEXT, 32, 256)).toBe(empty + 256);
   expect(columnBytes(TEXT, 32, 257)).toBe(empty + 512);
@@ -58,11 +58,11 @@ test('a column of variable size begins with eight bytes a cell and grows as Go d
   expect(columnBytes(decimalType(30, 2), 32, 0)).toBe(104 + 4 + 32 * 40 + 40);
 });
 
-test('any part of texts that a store shares weighs as much as its texts are long', () => {
-  const texts = Array.from({ length: 5120 }, (_, i) => 'x'.repeat((i * i) % 23));
+test('the size of any slice of a shared string column is the sum of its lengths', () => {
+  const strings = Array.from({ length: 5120 }, (_, i) => 'x'.repeat((i * i) % 23));
   const shared = chunk(
     [TEXT],
-    texts.map((text) => [text]),
+    strings.map((text) => [text]),
   );
   for (const column of shared.columns) {
     column.nullFree = true;
@@ -70,13 +70,13 @@ test('any part of texts that a store shares weighs as much as its texts are long
   }
   for (const start of [0, 1, 255, 256, 3000]) {
     for (const end of [4095, 4096, 5119, 5120]) {
-      const bytes = texts.slice(start, end).join('').length + 8 * (end - start);
+      const bytes = strings.slice(start, end).join('').length + 8 * (end - start);
       expect(rowBytes(view(shared, start, end - start), [TEXT])).toBe(bytes);
     }
   }
 });
 
-test('texts that are added behind shared ones weigh as much as they are long', () => {
+test('strings appended to a shared column are counted at their own length', () => {
   const column = newColumn('string', dictionary, 4000);
   for (const length of [2000, 4000]) {
     while (column.length < length) column.push('x'.repeat(length / 1000));

@@ -1,22 +1,22 @@
-/** Cost of one consumed answer of the coprocessor. */
+/** Execution details of one consumed coprocessor response. */
 export interface CopTaskDetails {
-  /** Times that the store reports: its own work, and the request's wait for it. */
+  /** Process time and wait time, as the store reports them. */
   readonly processUs: number;
   readonly waitUs: number;
-  /** Slept between attempts. */
+  /** Time slept between attempts. */
   readonly backoffUs: number;
-  /** Versions looked at, and those of them that were visible. */
+  /** Versions scanned; `processKeys` counts the visible ones. */
   readonly totalKeys: number;
   readonly processKeys: number;
   readonly address: string;
 }
 
 /**
- * Cost of a statement's reads so far: one entry for each answer that was taken in. Source: TiDB
+ * Execution details of a statement's reads, one entry per consumed response. Source: TiDB
  * `util/execdetails`.
  */
 export class ExecDetails {
-  /** How long the readers have waited for them. */
+  /** Total time that readers have waited for responses. */
   copUs = 0;
   readonly tasks: CopTaskDetails[] = [];
 
@@ -29,7 +29,7 @@ export class ExecDetails {
     return this.tasks.reduce((sum, task) => sum + task[figure], 0);
   }
 
-  /** The mean, the ninth tenth and the slowest of the tasks; there must be one. */
+  /** Mean, 90th percentile and maximum over the tasks. Requires at least one task. */
   spread(time: 'processUs' | 'waitUs') {
     const sorted = this.tasks.toSorted((a, b) => a[time] - b[time]);
     const last = sorted.at(-1) as CopTaskDetails;

@@ -5,9 +5,9 @@ const UNITS: readonly (readonly [bytes: number, name: string])[] = [
 ];
 
 /**
- * An amount of memory as EXPLAIN ANALYZE and `mem_max` print it: `885 Bytes`, `8.23 KB`,
- * `600.0 MB`. The largest unit that is exceeded, two decimals below ten, one above, none where it
- * is exact. Source: TiDB `util/memory/tracker.go`, `FormatBytes`.
+ * Formats memory as EXPLAIN ANALYZE and `mem_max` do: `885 Bytes`, `8.23 KB`, `600.0 MB`. Uses the
+ * largest unit that is exceeded, with two decimals below ten, one above, and none for an exact
+ * multiple. Source: TiDB `util/memory/tracker.go`, `FormatBytes`.
  */
 export function formatBytes(bytes: number): string {
   const unit = UNITS.find(([size]) => bytes > size);

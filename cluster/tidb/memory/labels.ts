@@ -1,6 +1,6 @@
 /**
- * Labels of trackers that stand for no operator of the plan; an operator's tracker carries its
- * number. Source: TiDB `util/memory/tracker.go`.
+ * Labels of the trackers that do not belong to a plan operator; an operator's tracker is labelled
+ * with its plan id. Source: TiDB `util/memory/tracker.go`.
  */
 
 export const LABEL_STATEMENT = -1;
@@ -15,9 +15,9 @@ export const LABEL_BUILD_SIDE = -13;
 export const LABEL_SORTED_ROWS = -14;
 /** Rows of a recursive common table expression. */
 export const LABEL_CTE = -19;
-/** A session and all that it runs; from v6.4. */
+/** A session and its statements; from v6.4. */
 export const LABEL_SESSION = -27;
-/** Changes that a transaction has buffered. */
+/** A transaction's write buffer. */
 export const LABEL_MEM_BUFFER = -28;
 
 export const TRACKER_NAMES: Readonly<Record<number, string>> = {
@@ -28,7 +28,7 @@ export const TRACKER_NAMES: Readonly<Record<number, string>> = {
   [LABEL_GLOBAL_MEMORY]: 'node',
   [LABEL_BUILD_SIDE]: 'build side',
   [LABEL_SORTED_ROWS]: 'rows to sort',
-  [LABEL_CTE]: 'rows of a common table',
+  [LABEL_CTE]: 'CTE rows',
   [LABEL_SESSION]: 'session',
   [LABEL_MEM_BUFFER]: 'buffered writes',
 };

@@ -5,90 +5,90 @@ export interface DuringStatement {
   readonly atUs: number;
   readonly node: string;
   readonly connection: number;
-  /** When its statement began: names the statement among those of its connection. */
+  /** Start time of the statement, which identifies it within its connection. */
   readonly beganUs: number;
 }
 
 export interface ActionEvent extends DuringStatement {
   readonly action: ActionName;
-  /** Bytes of the tracker whose limit was exceeded, and that limit. */
+  /** Consumption of the tracker that exceeded its limit; `quota` is that limit. */
   readonly consumed: number;
   readonly quota: number;
-  /** Tokens of a rate limit that are left, before this one is destroyed. */
+  /** For a rate-limit action: tokens remaining before this one is destroyed. */
   readonly tokensLeft: number | undefined;
-  /** All readers of the statement had come to their end. */
+  /** All readers of the statement had finished. */
   readonly isIdle: boolean;
-  /** It acted because the server's limit had picked the session, not because of the quota. */
+  /** Triggered by the server memory limit, not by the quota. */
   readonly forServer: boolean;
-  /** Of a cancel: gentler actions of the same statement that could still have done something. */
+  /** For a cancel: the statement's other actions that could still have freed memory. */
   readonly untried: readonly Untried[];
-  /** Of a cancel: bytes held before the charge that exceeded the quota, and that charge. */
+  /** For a cancel: consumption before the allocation that crossed the quota, and its size. */
   readonly crossedFrom: number | undefined;
   readonly crossedBy: number | undefined;
 }
 
-/** A worker of a statement ended by a quota's panic, which was recovered. */
+/** A quota panic was recovered in one of a statement's workers. */
 export interface PanicEvent extends DuringStatement {
-  /** Message of its log line, which names the kind of worker. */
+  /** The log message, which identifies the kind of worker. */
   readonly message: string;
   readonly errorCode: number;
   readonly errorText: string;
 }
 
-/** The server's limit has picked a session to be ended. */
+/** The server memory limit has chosen a session to kill. */
 export interface PickEvent extends DuringStatement {
-  /** Bytes that the node held, and its limit. */
+  /** The node's heap usage, bytes. */
   readonly heap: number;
   readonly limit: number;
-  /** Bytes that a session must hold to be picked. */
+  /** Minimum consumption for a session to be killed. */
   readonly least: number;
   /** Bytes that the session held. */
   readonly consumed: number;
-  /** Most that it has held since it was the largest. */
+  /** Its peak consumption since it became the top consumer. */
   readonly peak: number;
-  /** It runs a statement that the limit must spare. */
+  /** Its statement is exempt from the limit. */
   readonly exempt: boolean;
-  /** Bytes of the largest of those that have grown since then and could have been picked; or 0. */
+  /** Consumption of the largest other eligible session that has grown since then, or 0. */
   readonly rival: number;
 }
 
-/** A node held more than its limit, sessions grew, and no session was being ended for it. */
+/** A node was over its limit and sessions kept growing, but none was being killed. */
 export interface UnattendedEvent {
   readonly node: string;
   readonly fromUs: number;
   readonly untilUs: number;
   readonly limit: number;
-  /** Most that the node held meanwhile. */
+  /** Peak heap usage in that period. */
   readonly heap: number;
 }
 
-/** Bounds of the bytes that may still arrive at a statement before it can be stopped. */
+/** Bounds on the memory that a statement can still consume before it is stopped. */
 export interface InFlight {
-  /** Most answers of stores that were awaited when its quota was exceeded. */
+  /** Maximum number of store responses outstanding when the quota was exceeded. */
   readonly answers: number;
   readonly largestAnswer: number;
-  /** Operators that charge, and their workers. */
+  /** Number of operators that track memory; `workers` is the sum of their workers. */
   readonly operators: number;
   readonly workers: number;
-  /** Most bytes that were charged at once. */
+  /** The largest single allocation, bytes. */
   readonly largestCharge: number;
 }
 
-/** Leftovers of a statement that has ended; all 0. */
+/** Resources that a finished statement has leaked or miscounted. All must be 0. */
 export interface Remains {
-  /** Requests to stores that are still under way. */
+  /** Store requests still in flight. */
   readonly requests: number;
-  /** Files on the node that hold rows though no rows are charged to the disk. */
+  /** Temporary files that were not removed. */
   readonly files: number;
-  /** Tokens that readers have neither given back nor destroyed, though they had read all. */
+  /** Tokens that exhausted readers neither returned nor destroyed. */
   readonly tokens: number;
-  /** Bytes by which its operators had held more or less than they charged. */
+  /** Difference between the bytes that operators held and the bytes they tracked. */
   readonly uncharged: number;
-  /** Rows that it wrote to disk though its memory was not short any more. */
+  /** Rows spilled when no action had requested a spill. */
   readonly unasked: number;
 }
 
-/** A tracker and those below it at one moment. */
+/** A snapshot of a tracker and its descendants. */
 export interface TrackerSnapshot {
   readonly label: number;
   readonly consumed: number;
@@ -105,33 +105,33 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   /** Bytes that the write buffer already held when it began. */
   readonly heldBefore: number;
   readonly maxDisk: number;
-  /** 0 or less is none. */
+  /** 0 or less means no quota. */
   readonly quota: number;
-  /** How often an action acted on its behalf. */
+  /** Number of times that one of its actions ran. */
   readonly actions: number;
-  /** The server's limit has picked it. */
+  /** The server memory limit chose it as the victim. */
   readonly picked: boolean;
-  /** It has grown since. */
+  /** It consumed more memory after being chosen. */
   readonly grewPicked: boolean;
-  /** Code of the error that it ended with; undefined if it did not end with one. */
+  /** Its SQL error code, if it failed with one. */
   readonly errorCode: number | undefined;
-  /** Text of that error, or of any other failure that ended it. */
+  /** The message of that error, or of any other failure. */
   readonly errorText: string | undefined;
   /** Whether a transaction was open before it and after it. */
   readonly inTransaction: { readonly before: boolean; readonly after: boolean };
   readonly inFlight: InFlight;
-  /** Writes to its files after one of them had come to the node's quota for such files. */
+  /** Spill writes that it issued after already hitting `tmp-storage-quota`. */
   readonly lateWrites: number;
   readonly left: Remains;
-  /** How often it was over its quota, and none of its actions did anything. */
+  /** How often the quota was exceeded and no action responded. */
   readonly neglects: number;
-  /** Bytes of each tracker at the peak; only of statements that came near their quota. */
+  /** The tracker tree at the peak; only for statements that came near their quota. */
   readonly peak: TrackerSnapshot | undefined;
-  /** Names of the operators by their number, which labels their trackers; only beside a peak. */
+  /** Operator names by plan id, which is their trackers' label; empty without `peak`. */
   readonly operators: readonly (readonly [id: number, name: string])[];
 }
 
-/** A statement's trackers hold something though the statement has ended. */
+/** A statement has ended, but its trackers are not at 0. */
 export interface MemoryLeak
   extends Pick<StatementEvent, 'node' | 'connection' | 'sql' | 'beganUs' | 'quota' | 'operators'> {
   readonly atUs: number;
@@ -139,15 +139,15 @@ export interface MemoryLeak
   readonly disk: Tracker;
 }
 
-/** Most bytes that one node's sessions held in a stretch of {@link LEVEL_US}. */
+/** Peak consumption of one node's sessions in an interval of {@link LEVEL_US}. */
 export interface MemoryLevel {
   readonly node: string;
-  /** When the stretch began, virtual µs. */
+  /** Start of the interval, virtual µs. */
   readonly fromUs: number;
   consumed: number;
 }
 
-/** Receives the events of the memory of TiDB nodes. */
+/** Receives the memory events of TiDB nodes. */
 export interface MemoryObserver {
   acted(event: ActionEvent): void;
   panicked(event: PanicEvent): void;
@@ -156,16 +156,14 @@ export interface MemoryObserver {
   ended(event: StatementEvent): void;
   /** Must never happen. */
   leaked(leak: MemoryLeak): void;
-  /**
-   * A stretch of time begins in which a node's sessions grow; its figure rises until it is over.
-   */
+  /** Called at the first growth in an interval. `level` is updated in place until it ends. */
   level(level: MemoryLevel): void;
 }
 
-/** Levels are told for stretches of this length, µs; those without any growth are left out. */
+/** Length of a memory level's interval, µs. Intervals without growth are not reported. */
 export const LEVEL_US = 10_000_000;
 
-/** Copies the present values of a tracker and of those below it. */
+/** Copies the current values of a tracker and its descendants. */
 export function snapshotOf({ label, consumed, maxConsumed, children }: Tracker): TrackerSnapshot {
   return { label, consumed, maxConsumed, children: children.map(snapshotOf) };
 }

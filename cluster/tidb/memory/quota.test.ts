@@ -19,7 +19,7 @@ interface Client {
   readonly sql: SimulatedSql;
   readonly session: Session;
   run(text: string): Promise<readonly (readonly unknown[])[]>;
-  /** Code and text of the error that a statement ends with. */
+  /** Runs a statement and returns its error code and message. */
   failure(text: string): Promise<readonly unknown[]>;
 }
 
@@ -44,7 +44,7 @@ async function client(profile: ProfileName): Promise<Client> {
 }
 
 describe.each(PROFILE_NAMES)('in %s', (profile) => {
-  test('a statement over its quota ends with its version’s error, and none else does', async () => {
+  test('only the statement over its quota fails, with its version’s error', async () => {
     const { run, failure, sql } = await client(profile);
     await run('BEGIN');
     await run("UPDATE t SET v = 'new' WHERE id = 1");
@@ -58,7 +58,7 @@ describe.each(PROFILE_NAMES)('in %s', (profile) => {
     expect(sql.memory.counts).toMatchObject({ cancel: expect.any(Number) });
   });
 
-  test('a failure is told of once, with the connection and the held bytes', async () => {
+  test('a cancelled statement is logged once, with its connection and memory', async () => {
     const { run, failure, sql } = await client(profile);
     await run('SET tidb_mem_quota_query = 1000');
     sql.logs();
@@ -66,12 +66,12 @@ describe.each(PROFILE_NAMES)('in %s', (profile) => {
     const lines = sql.logs();
     const message = profile === 'v5.5.0-nightly' ? '[expensive_query]' : '["memory exceeds quota"]';
     const conn = profile === 'v8.5.0' ? '[conn=1]' : '[conn_id=1]';
-    const told = lines.filter((line) => line.includes(message));
-    expect(told).toEqual([
+    const warnings = lines.filter((line) => line.includes(message));
+    expect(warnings).toEqual([
       expect.stringMatching(/ \[cost_time=[\d.]+s\] .*\[mem_max="\d+ Bytes( \([\d.]+ KB\))"\] /),
     ]);
-    expect(told[0]).toContain(`${conn} [user=root] [database=test] [table_ids="[`);
-    expect(told[0]).toContain(`[sql="${GROUPED}"]`);
+    expect(warnings[0]).toContain(`${conn} [user=root] [database=test] [table_ids="[`);
+    expect(warnings[0]).toContain(`[sql="${GROUPED}"]`);
     const failed = lines.filter((line) => line.includes('command dispatched failed'));
     expect(failed).toEqual([expect.stringContaining('[command=Query]')]);
     expect(failed[0]).toContain('[status="inTxn:0, autocommit:1"]');
@@ -79,7 +79,7 @@ describe.each(PROFILE_NAMES)('in %s', (profile) => {
     expect(failed[0]).toContain(`[err="${type}${ERRORS[profile][1]}`);
   });
 
-  test('the hint has the last word', async () => {
+  test('the MEMORY_QUOTA hint overrides the session variable', async () => {
     const { run, failure } = await client(profile);
     await run('SET tidb_mem_quota_query = 1000');
     const hinted = GROUPED.replace('HASH_AGG()', 'HASH_AGG() MEMORY_QUOTA(1 GB)');
@@ -87,7 +87,7 @@ describe.each(PROFILE_NAMES)('in %s', (profile) => {
     expect((await failure(GROUPED))[0]).toBe(ERRORS[profile][0]);
   });
 
-  test('a transaction that buffers more than its session may hold cannot go on', async () => {
+  test('a write that buffers more than the session’s quota fails', async () => {
     const { run, failure } = await client(profile);
     await run('BEGIN');
     await run('SET tidb_mem_quota_query = 20000');
@@ -102,7 +102,7 @@ describe.each(PROFILE_NAMES)('in %s', (profile) => {
   });
 });
 
-test('with the action LOG a statement is told of once and goes on', async () => {
+test('with the action LOG, a statement is logged once and continues', async () => {
   const { run, sql } = await client('v8.5.0');
   await run("SET GLOBAL tidb_mem_oom_action = 'LOG'");
   await run('SET tidb_mem_quota_query = 1000');
@@ -124,7 +124,7 @@ test('in v8.5 the session is killed and recovers', async () => {
   ]);
 });
 
-test('the worst statement is remembered with the bytes of each operator', async () => {
+test('the largest statement is recorded with the memory of each operator', async () => {
   const { run, failure, sql } = await client('v8.5.0');
   await run('SET tidb_mem_quota_query = 1000');
   await failure(GROUPED);

@@ -1,23 +1,23 @@
 import { type Frame, frame } from './stack.ts';
 
 /**
- * A place where goroutines of TiDB recover from a panic, and its log line. A recovered panic goes
- * on as an ordinary error.
+ * A place where a TiDB goroutine recovers from a panic, and its log line. The panic becomes an
+ * ordinary error.
  */
 export interface RecoverSite {
   readonly message: string;
-  /** Where the line is written. */
+  /** Source location of the log call. */
   readonly file: string;
   readonly line?: number;
-  /** The file since v8.0, if it is another one. */
+  /** The file since v8.0, if it has moved. */
   readonly laterFile?: string;
-  /** Value that the line holds beside the stack: the panic's, the error made from it, the text. */
+  /** The field logged with the stack: the panic value, the error built from it, or the SQL. */
   readonly shows: 'r' | 'error' | 'sql';
   /** Name of the field with the stack. */
   readonly stackField: 'stack' | 'stack trace';
   /** The deferred function that recovers. */
   readonly frame: Frame;
-  /** The line of it that makes an error of the panic. */
+  /** The line in that function that converts the panic to an error. */
   readonly errorLine?: number;
 }
 
@@ -59,7 +59,7 @@ export const RECOVERABLE_GOROUTINE: RecoverSite = {
   frame: frame('util', 'WithRecovery.func1', 'misc.go'),
 };
 
-/** The goroutine of the connection, while it asks for rows. */
+/** The connection's goroutine, while it fetches rows. */
 export const RECORD_SET_NEXT: RecoverSite = {
   message: 'execute sql panic',
   file: 'adapter.go',
@@ -68,7 +68,7 @@ export const RECORD_SET_NEXT: RecoverSite = {
   frame: frame('executor', '(*recordSet).Next.func1', 'adapter.go'),
 };
 
-/** The goroutine of the connection, while it runs a statement without rows. */
+/** The connection's goroutine, while it runs a statement that returns no rows. */
 export const EXEC_STATEMENT: RecoverSite = {
   ...RECORD_SET_NEXT,
   frame: frame('executor', '(*ExecStmt).Exec.func1', 'adapter.go'),

@@ -46,10 +46,10 @@ class ContainerWorld {
     const { statement } = this.session;
     const [held, disk] = [statement.newExecutorTracker(1), statement.newDiskTracker(1)];
     this.container = new RowContainer([BIGINT], statement, held, disk);
-    this.container.mayBeSpilled();
+    this.container.enableSpill();
   }
 
-  /** A session that runs a statement. */
+  /** Creates a session with a running statement. */
   newSession(connectionId: number): SessionMemory {
     const session = new SessionMemory(this.node, connectionId, {
       quota: this.quota,
@@ -64,7 +64,7 @@ class ContainerWorld {
     return session;
   }
 
-  /** Starts something; how it has ended so far. */
+  /** Spawns a task; the returned object is updated when the task ends. */
   start<T>(body: Wait<T>): { ended: boolean; value?: T; error?: unknown } {
     const outcome: { ended: boolean; value?: T; error?: unknown } = { ended: false };
     this.process.spawn(body, (error, value) => {
@@ -77,7 +77,7 @@ class ContainerWorld {
     this.world.scheduler.runUntil(this.world.nowUs + us);
   }
 
-  /** Everything is given back. */
+  /** Closes the container and ends the statement. */
   end(): void {
     this.container.close();
     this.pass(1_000_000);
@@ -94,7 +94,7 @@ function* values(container: RowContainer): Wait<number[]> {
   return found;
 }
 
-test('rows spill as a whole, later ones go to disk at once, and all are read back', () => {
+test('all rows spill together, later rows go straight to disk, and all are read back', () => {
   const at = new ContainerWorld(3 * CHUNK);
   const { container, session } = at;
   for (let i = 0; i < 2; i++) at.start(container.add(chunk(i * 1024)));
@@ -117,7 +117,7 @@ test('rows spill as a whole, later ones go to disk at once, and all are read bac
   expect(at.node.storage.files).toEqual([]);
 });
 
-test('a task that exceeds the quota while rows are written waits until they are', () => {
+test('a task that exceeds the quota during a spill waits for it to finish', () => {
   const at = new ContainerWorld(2 * CHUNK);
   at.start(at.container.add(chunk(0)));
   at.start(at.container.add(chunk(1024)));
@@ -132,7 +132,7 @@ test('a task that exceeds the quota while rows are written waits until they are'
   at.end();
 });
 
-test('a task that adds rows while others are written waits, and its rows follow theirs', () => {
+test('a task that adds rows during a spill waits, and row order is preserved', () => {
   const at = new ContainerWorld(2 * CHUNK);
   for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
   at.pass(1);
@@ -146,7 +146,7 @@ test('a task that adds rows while others are written waits, and its rows follow 
   at.end();
 });
 
-test('a statement too large even with all rows on disk is ended, and once only', () => {
+test('a statement still over the quota after spilling is cancelled, once', () => {
   const at = new ContainerWorld(2 * CHUNK);
   const tracker = at.session.statement.newExecutorTracker(2);
   at.start(tracker.consume(CHUNK));
@@ -161,7 +161,7 @@ test('a statement too large even with all rows on disk is ended, and once only',
   at.end();
 });
 
-test('closing while rows are written lets waiters go on and leaves nothing', () => {
+test('closing during a spill resumes the waiters and leaks nothing', () => {
   const at = new ContainerWorld(2 * CHUNK);
   for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
   at.pass(1);
@@ -175,7 +175,7 @@ test('closing while rows are written lets waiters go on and leaves nothing', () 
   expect([at.node.tracker.consumed, at.node.storage.tracker.consumed]).toEqual([0, 0]);
 });
 
-test('a reader of the rows gets the error of a full temporary storage', () => {
+test('a reader gets the error if the temporary storage filled up', () => {
   const at = new ContainerWorld(2 * CHUNK, 2 * ON_DISK);
   for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
   at.pass(1_000_000);
@@ -186,11 +186,11 @@ test('a reader of the rows gets the error of a full temporary storage', () => {
   expect(at.node.storage.files).toEqual([]);
 });
 
-test('a file that another statement is writing is not counted as left by this one', () => {
+test('a file that another statement is writing is not counted as leaked by this one', () => {
   const left: number[] = [];
   const at = new ContainerWorld(2 * CHUNK, -1, ({ left: { files } }) => left.push(files));
   for (let i = 0; i < 2; i++) at.start(at.container.add(chunk(i * 1024)));
-  // In the middle of the first chunk: the file holds bytes that are not charged yet.
+  // Halfway through the first chunk, the file holds bytes that are not yet tracked.
   at.pass(ON_DISK / 2);
   expect(at.node.storage.files).toMatchObject([{ bytes: ON_DISK }]);
   expect(at.node.storage.tracker.consumed).toBe(0);
@@ -204,7 +204,7 @@ test('a file that another statement is writing is not counted as left by this on
   expect(left).toEqual([0, 0]);
 });
 
-test('a file that is not removed is left by the statement that made it', () => {
+test('a file that is not removed counts as leaked by the statement that created it', () => {
   const left: number[] = [];
   const at = new ContainerWorld(2 * CHUNK, -1, ({ left: { files } }) => left.push(files));
   at.session.statement.storage.create(1);

@@ -12,21 +12,21 @@ import type { StatementMemory } from './statement-memory.ts';
 import type { Tracker } from './tracker.ts';
 
 /**
- * Issue #32624 in round numbers. A hash join probes with reader B, whose answers lie there from the
- * beginning; its build side is a HashAgg over reader A, which B's rate limit shields from the quota
- * until the probe begins.
+ * TiDB issue 32624 in round numbers. A hash join probes with reader B, whose responses are buffered
+ * from the start. Its build side is a HashAgg over reader A, which B's rate-limit action shields
+ * from the quota until the probe begins.
  */
 const QUOTA = 2 ** 30;
 const TOKENS = 15;
-const PROBE_ANSWER = 21_100_000;
-const LAST_PROBE_ANSWER = PROBE_ANSWER + 900_000;
-const BUILD_ANSWER = 16_000_000;
-const BUILD_ANSWERS = 17;
-const PARTIAL = Math.floor(790_000_000 / BUILD_ANSWERS);
+const PROBE_RESPONSE = 21_100_000;
+const LAST_PROBE_RESPONSE = PROBE_RESPONSE + 900_000;
+const BUILD_RESPONSE = 16_000_000;
+const BUILD_RESPONSES = 17;
+const PARTIAL = Math.floor(790_000_000 / BUILD_RESPONSES);
 const FINAL = 262_000_000;
 const BUILD_ROWS = 29_000_000;
 
-/** A reader as far as memory goes: answers wait in a channel, one is held while it is consumed. */
+/** Models a reader's memory: responses wait in a channel, and one is held while it is consumed. */
 class Reader {
   readonly tracker: Tracker;
   readonly action: RateLimitAction;
@@ -101,11 +101,11 @@ function* statement(process: Process, memory: StatementMemory): Wait<void> {
   const build = new Reader(memory, 22);
   const agg = memory.newExecutorTracker(23);
   const join = memory.newExecutorTracker(24);
-  for (let i = 0; i < TOKENS; i++) yield* probe.arrive(PROBE_ANSWER);
-  yield* probe.read(PROBE_ANSWER);
-  for (let i = 0; i < BUILD_ANSWERS; i++) {
-    yield* build.arrive(BUILD_ANSWER);
-    yield* build.read(BUILD_ANSWER);
+  for (let i = 0; i < TOKENS; i++) yield* probe.arrive(PROBE_RESPONSE);
+  yield* probe.read(PROBE_RESPONSE);
+  for (let i = 0; i < BUILD_RESPONSES; i++) {
+    yield* build.arrive(BUILD_RESPONSE);
+    yield* build.read(BUILD_RESPONSE);
     yield* agg.consume(PARTIAL);
   }
   build.close();
@@ -128,11 +128,11 @@ function* statement(process: Process, memory: StatementMemory): Wait<void> {
   yield* join.consume(BUILD_ROWS);
   probe.action.taskRead();
   for (let i = 1; i < TOKENS; i++) {
-    yield* probe.read(PROBE_ANSWER);
+    yield* probe.read(PROBE_RESPONSE);
     probe.action.taskRead();
   }
   yield* sleep(process, 2_000_000);
-  yield* probe.arrive(LAST_PROBE_ANSWER);
+  yield* probe.arrive(LAST_PROBE_RESPONSE);
 }
 
 function* spill(process: Process, rows: Tracker, action: SpillDiskAction): Wait<void> {
@@ -142,14 +142,14 @@ function* spill(process: Process, rows: Tracker, action: SpillDiskAction): Wait<
   action.spillEnds();
 }
 
-test('a rate limit whose reader is not read shields all others until it is', () => {
+test('the rate-limit action of an idle reader shields all other operators until it is read', () => {
   const { lines, peak, error, left } = play();
   const destroyed = (consumed: number, remaining: number): string =>
     '[INFO] [coprocessor.go:1250] ["memory exceeds quota, destroy one token now."] ' +
     `[consumed=${consumed}] [quota=1073741824] ["total token count"=15] ` +
     `["remaining token count"=${remaining}]`;
   const countdown = Array.from({ length: 13 }, (_, i) =>
-    destroyed(1_376_399_996 - i * PROBE_ANSWER, 14 - i),
+    destroyed(1_376_399_996 - i * PROBE_RESPONSE, 14 - i),
   );
   expect(lines.slice(0, -1)).toEqual([
     destroyed(1_076_029_408, 15),
@@ -170,7 +170,7 @@ test('a rate limit whose reader is not read shields all others until it is', () 
   expect(left).toBe(0);
 });
 
-test('the stack of the panic shows the actions that were walked', () => {
+test('the stack of the panic shows the actions that ran', () => {
   const line = play().lines.at(-1) ?? '';
   expect(line).toContain('[r="\\"Out Of Memory Quota![conn_id=921]\\""] ["stack trace"="');
   const stack = line.slice(line.indexOf('"stack trace"="') + 15, -2).split('\\n');

@@ -1,9 +1,9 @@
 import type { Profile } from '../../shared/profiles.ts';
 
 /**
- * Go stack traces of what really happened: a frame for every action that was walked, and those from
- * the place that consumed up to where its goroutine began. Line numbers are those that a log of
- * v5.5.0-nightly shows; where none has been seen, the file stands alone.
+ * Builds Go stack traces from what really ran: a frame for each action, then the frames from the
+ * consuming call up to the goroutine's entry point. Line numbers come from a log of v5.5.0-nightly;
+ * where none is known, only the file is printed.
  */
 
 /** One call in a stack trace. */
@@ -26,19 +26,19 @@ const VERSION_OF_LINES = 'v5.5.0-nightly';
 const MODULE = 'github.com/pingcap/tidb';
 const BUILD_ROOT = '/home/jenkins/agent/workspace/build-common/go/src';
 
-/** Where Go's own part of a panic stands in a stack. */
+/** The runtime's frame for a panic. */
 export const GO_PANIC: Frame = frame('runtime', 'gopanic', 'panic.go', 965);
 
-/** Where a goroutine begins. */
+/** The outermost frame of every goroutine. */
 export const GO_EXIT: Frame = frame('runtime', 'goexit', 'asm_amd64.s', 1371);
 
-/** `coprocessor.go:660`: where a log line comes from. */
+/** The source location of a log line, such as `coprocessor.go:660`. */
 export function sourceOf(profile: Profile, file: string, line: number | undefined): string {
   const known = line !== undefined && profile.name === VERSION_OF_LINES;
   return known ? `${file}:${line}` : file;
 }
 
-/** A stack, innermost call first: `package.method`, and a line with the file, for each. */
+/** Formats a stack, innermost call first, with one line for the method and one for its file. */
 export function formatStack(profile: Profile, frames: readonly Frame[]): string {
   const lines = frames.map(({ package: path, method, file, line }) => {
     const name = path === 'runtime' ? path : `${MODULE}/${profile.memory.packageRoot}${path}`;

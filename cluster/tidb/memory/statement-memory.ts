@@ -5,12 +5,12 @@ import type { RecoverContext } from './panic.ts';
 import type { StatementFiles } from './tmp-storage.ts';
 import type { Tracker } from './tracker.ts';
 
-/** How far a statement has come. */
+/** Progress of a running statement. */
 export interface Progress {
   readonly affectedRows: number;
 }
 
-/** An operator of a plan, as trackers are named after it. */
+/** A plan operator, used to name its tracker. */
 export interface NamedOperator {
   readonly id: number;
   readonly name: string;
@@ -18,54 +18,54 @@ export interface NamedOperator {
 }
 
 /**
- * The memory of one statement, as its operators see it. A statement that charges nothing makes
- * none of these trackers.
+ * The memory interface that a statement's operators use. Trackers are created lazily, so a
+ * statement that tracks nothing has none.
  */
 export interface StatementMemory extends RecoverContext {
-  /** All that the statement holds, label -1. */
+  /** The statement's root tracker, label -1. */
   readonly tracker: Tracker;
   readonly disk: Tracker;
   /**
-   * A tracker for an operator, directly under the statement's; ended with the statement.
+   * Creates an operator's tracker, directly under the statement's.
    *
-   * @param workers that charge it side by side; absent: one
+   * @param workers number of workers that use it concurrently; default 1
    */
   newExecutorTracker(planId: number, workers?: number): Tracker;
-  /** The same for its bytes on disk; undefined without `tidb_enable_tmp_storage_on_oom`. */
+  /** Creates an operator's disk tracker; undefined if `tidb_enable_tmp_storage_on_oom` is off. */
   newDiskTracker(planId: number): Tracker | undefined;
-  /** Gives an action its place: at the statement or, from v6.4, at its session. */
+  /** Registers an action with the statement's tracker or, from v6.4, the session's. */
   addAction(action: MemoryAction, kind: LimitKind): void;
-  /** The quota in force, bytes; 0 or less is none. */
+  /** The effective quota, bytes; 0 or less means no quota. */
   readonly quota: number;
-  /** MEMORY_QUOTA of a hint: bytes instead of the session's, told before anything is charged. */
-  demandQuota(bytes: number): void;
+  /** Applies a MEMORY_QUOTA hint. Must be called before any memory is tracked. */
+  overrideQuota(bytes: number): void;
   readonly storage: StatementFiles;
-  /** Where spilling and workers run. */
+  /** The process that runs spill tasks and workers. */
   readonly process: Process;
-  /** Cost of its reads so far; readers add to it. */
+  /** Execution details of its reads; readers add to them. */
   readonly details: ExecDetails;
-  /** The connection, as error texts and log lines name it. */
+  /** The connection id, for error messages and log lines. */
   readonly connectionId: number;
-  /** The statement's transaction has buffered so much; from v6.4 that is charged. */
-  buffered(bytes: number): Wait<void>;
+  /** Reports the current size of the transaction's write buffer, which is tracked from v6.4. */
+  onBuffered(bytes: number): Wait<void>;
   /** From v7.6 the whole session is stopped when a quota is exceeded. */
   quotaExceeded(): void;
-  /** It runs in this transaction now; `progress` knows how many rows it has changed. */
-  runsIn(txnStartTs: number, progress: Progress): void;
-  runsPlan(root: NamedOperator): void;
-  /** A request to a store is sent on its behalf. */
-  asks(): void;
-  /** It was answered, or given up. */
-  asked(): void;
-  /** A reader of its rows begins (1), or has come to its end (-1) and kept so many tokens. */
-  reads(change: 1 | -1, tokens?: number): void;
+  /** Sets the statement's transaction; `progress` reports the rows affected so far. */
+  setTransaction(txnStartTs: number, progress: Progress): void;
+  setPlan(root: NamedOperator): void;
+  /** Called when a request is sent to a store. */
+  onRequestSent(): void;
+  /** Called when that request has completed or been cancelled. */
+  onRequestDone(): void;
+  /** Called when a reader opens (1) or finishes (-1); `tokens` is the number that it leaked. */
+  onReaderChange(change: 1 | -1, tokens?: number): void;
   /**
-   * Counts bytes that an operator held and did not charge, or the other way round, and rows that it
-   * wrote to disk though no action had asked for it of late.
+   * Records an accounting error: bytes by which an operator's tracker was wrong (`uncharged`), or
+   * rows spilled when no action had requested it (`unasked`).
    */
-  amiss(kind: 'uncharged' | 'unasked', amount: number): void;
-  /** An answer of `bytes` has come. */
-  answered(bytes: number): void;
-  /** Tells the observers, and counts spills for `QUERY_FORCE_DISK`, that an action acted. */
-  acted(action: ActionName, tracker: Tracker, tokensLeft?: number): void;
+  reportMismatch(kind: 'uncharged' | 'unasked', amount: number): void;
+  /** Called when a response of `bytes` arrives. */
+  onResponse(bytes: number): void;
+  /** Reports to the observer that an action ran, and counts spills for `QUERY_FORCE_DISK`. */
+  onAction(action: ActionName, tracker: Tracker, tokensLeft?: number): void;
 }

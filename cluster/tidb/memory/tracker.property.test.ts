@@ -19,13 +19,13 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant('detach' as const), at: index }),
 );
 
-/** Trackers, and the bytes charged to each itself. */
+/** Trackers, and the bytes that each has consumed directly. */
 interface Forest {
   readonly trackers: readonly Tracker[];
   readonly own: number[];
 }
 
-/** Parents have lower numbers, so that no tracker comes under itself. */
+/** A parent always has a lower index, so no cycle can form. */
 function apply({ trackers, own }: Forest, does: Step): void {
   const tracker = trackers[does.at] as Tracker;
   switch (does.kind) {
@@ -57,7 +57,7 @@ function holds({ trackers, own }: Forest): void {
   }
 }
 
-test('a tracker holds its own charges and those of its children', () => {
+test("a tracker's consumption is its own plus that of its children", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const forest: Forest = {

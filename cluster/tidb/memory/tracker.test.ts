@@ -5,7 +5,7 @@ import { Tracker } from './tracker.ts';
 
 const FRAME = { package: 'test', method: 'Action', file: 'test.go', line: 1 };
 
-/** An action that writes its name down. */
+/** An action that records its name when it runs. */
 class Mark extends MemoryAction {
   readonly priority: number;
   readonly frame = FRAME;
@@ -23,7 +23,7 @@ class Mark extends MemoryAction {
 
   *act(tracker: Tracker): Wait<void> {
     this.seen.push(this.name);
-    if (this.passes) yield* this.passOn(tracker);
+    if (this.passes) yield* this.callFallback(tracker);
   }
 }
 
@@ -36,7 +36,7 @@ function setting(process: Process, changes: Partial<ActionSetting> = {}): Action
   return { process, equals: 'newer-first', first: 'hard', dropsFinished: true, ...changes };
 }
 
-/** Runs a computation to its end at once; it must not wait. */
+/** Runs a generator to completion; it must not block. */
 function now<T>(process: Process, body: Wait<T>): T {
   let result: { value: T } | undefined;
   process.spawn(body, (error, value) => {
@@ -119,7 +119,7 @@ test.each([
   ['hard', ['soft', 'hard', 'soft']],
   ['soft', ['soft', 'soft', 'hard']],
 ] as const)(
-  'soft actions act from 80 of 100, hard ones from 100; with %s first',
+  'soft actions run from 80 of 100 and hard actions from 100, with %s first',
   (first: LimitKind, marks) => {
     const { process } = world();
     const seen: string[] = [];
@@ -135,7 +135,7 @@ test.each([
   },
 );
 
-test('of several exceeded trackers the outermost acts, and growth below a limit is calm', () => {
+test('the outermost exceeded tracker acts, and growth below a limit triggers nothing', () => {
   const { process } = world();
   const seen: string[] = [];
   const root = new Tracker(1, 200, setting(process));
@@ -149,7 +149,7 @@ test('of several exceeded trackers the outermost acts, and growth below a limit 
   expect(seen).toEqual(['child', 'root']);
 });
 
-test('a hundred shuffled priorities are walked in descending order', () => {
+test('a hundred shuffled actions run in descending priority', () => {
   const { process } = world();
   const seen: string[] = [];
   const tracker = new Tracker(1, 1, setting(process));
@@ -164,7 +164,7 @@ test('a hundred shuffled priorities are walked in descending order', () => {
 test.each([
   ['older-first', ['a', 'b', 'c']],
   ['newer-first', ['c', 'b', 'a']],
-] as const)('of equal priorities the %s is asked', (equals, order) => {
+] as const)('actions of equal priority run %s', (equals, order) => {
   const { process } = world();
   const seen: string[] = [];
   const tracker = new Tracker(1, 1, setting(process, { equals }));
@@ -190,7 +190,7 @@ test.each([
   expect(seen).toEqual(order);
 });
 
-/** Takes its time. */
+/** An action that takes 10 µs. */
 class Slow extends MemoryAction {
   readonly priority = 1;
   readonly frame = FRAME;
@@ -211,7 +211,7 @@ class Slow extends MemoryAction {
   }
 }
 
-test('tasks over the limit act one at a time, in order, also behind one that was ended', () => {
+test('tasks over the limit run actions one at a time, in order, even after one throws', () => {
   const { process, world: at } = world();
   const seen: string[] = [];
   const tracker = new Tracker(1, 1, setting(process));

@@ -5,13 +5,13 @@ import { parseMemoryLimit } from '../settings/memory-variables.ts';
 import { expensiveFields, type Field } from '../statement/expensive-query.ts';
 import type { SessionActivity } from './session-activity.ts';
 
-/** Tells the controller of a node's memory its variables, sessions and running statements. */
+/** Gives a node's memory controller access to its variables, sessions and running statements. */
 export class TidbMemoryHost implements MemoryHost {
   private known: LimitSettings | undefined = undefined;
 
   constructor(private readonly node: TidbNode) {}
 
-  /** Read anew only after a variable was set: sessions ask with every growth. */
+  /** Cached until a variable is set, because every allocation reads it. */
   get settings(): LimitSettings {
     const { shared } = this.node.parts;
     if (this.known?.version !== shared.globals.version) this.known = limitSettings(this.node);
@@ -44,7 +44,7 @@ function limitSettings({ parts }: TidbNode): LimitSettings {
   const { globals } = shared;
   const number = (name: string): number => Number(globals.get(name));
   const limit = parseMemoryLimit(globals.get('tidb_server_memory_limit'), costs, true)?.bytes ?? 0;
-  // Where there is a limit, the former quota wins over it.
+  // In versions that have both, `server-memory-quota` overrides the newer variable.
   const quota = profile.memory.serverLimit === 'none' ? 0 : configuration.serverMemoryQuota;
   return {
     version: globals.version,
@@ -56,7 +56,7 @@ function limitSettings({ parts }: TidbNode): LimitSettings {
   };
 }
 
-/** Fields that later versions record beside a statement: its memory settings and its plan. */
+/** Extra fields that later versions record for a statement: its memory settings and its plan. */
 function settingsOf({ parts }: TidbNode, session: SessionActivity): Field[] {
   if (parts.profile.memory.serverLimit === 'none') return [];
   const { globals } = parts.shared;

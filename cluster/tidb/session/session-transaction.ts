@@ -15,52 +15,52 @@ import {
   type Transaction,
 } from '../transaction.ts';
 
-/** Parts of its node and session that a transaction depends on. */
-interface Surroundings {
+/** The parts of the node and session that a transaction depends on. */
+interface Dependencies {
   readonly storage: Storage;
   readonly schema: SchemaStore;
   readonly bugs: Bugs;
-  /** The version has them. */
+  /** Whether this version supports savepoints. */
   readonly savepoints: boolean;
   readonly variables: SessionVariables;
   readonly interruption: Interruption;
 }
 
-/** Statements of a transaction that are remembered. */
+/** Maximum statements remembered per transaction. */
 const MAX_TEXTS = 50;
 
 /**
- * The transaction of a session: the one that is open, or for each statement one of its own. Source:
- * TiDB `session/txn.go`, `sessiontxn/isolation`.
+ * A session's transaction: an explicit one, or one per statement under autocommit. Source: TiDB
+ * `session/txn.go`, `sessiontxn/isolation`.
  */
 export class SessionTransaction {
   private open: Transaction | undefined = undefined;
-  /** That of a change of rows by itself, or one whose COMMIT is under way. */
-  private passing: Transaction | undefined = undefined;
-  /** The open one reads the past and may change nothing. */
-  private readsPast = false;
-  /** The savepoints of the open one, the first one first. */
+  /** The transaction of an autocommit DML statement, or one that is committing. */
+  private transient: Transaction | undefined = undefined;
+  /** The open transaction is a read-only stale read. */
+  private isStaleRead = false;
+  /** Savepoints of the open transaction, oldest first. */
   private savepoints: { readonly name: string; readonly checkpoint: number }[] = [];
-  /** Its statements so far, the latest last. */
+  /** The transaction's statements so far, oldest first. */
   texts: string[] = [];
 
-  constructor(private readonly around: Surroundings) {}
+  constructor(private readonly dependencies: Dependencies) {}
 
   get isOpen(): boolean {
     return this.open !== undefined;
   }
 
-  /** The open one, or that of the running statement. */
+  /** The open transaction, or that of the running autocommit statement. */
   get current(): Transaction | undefined {
-    return this.open ?? this.passing;
+    return this.open ?? this.transient;
   }
 
-  /** Start timestamp of the open one, once it has something to commit. */
+  /** Start timestamp of the open transaction, once it has something to commit. */
   get dirtyTs(): number | undefined {
     return this.open?.dirty === true ? this.open.startTs : undefined;
   }
 
-  /** Timestamp that all reads of the open one have in common, if they do. */
+  /** The open transaction's snapshot timestamp; undefined under READ COMMITTED. */
   get snapshot(): number | undefined {
     return this.open?.readCommitted === false ? this.open.startTs : undefined;
   }
@@ -69,30 +69,30 @@ export class SessionTransaction {
     return this.open?.buffer.bytes ?? 0;
   }
 
-  /** The client has sent a text. */
-  heard(sql: string): void {
+  /** Records SQL received from the client. */
+  recordSql(sql: string): void {
     if (this.open === undefined) this.texts = [];
     if (this.texts.length < MAX_TEXTS) this.texts.push(sql);
   }
 
-  /** BEGIN, while none is open; without a mode as the session says. */
+  /** BEGIN. Requires that no transaction is open. The default mode is `tidb_txn_mode`. */
   *begin(mode?: 'pessimistic' | 'optimistic'): Wait<Transaction> {
     const pessimistic = mode === undefined ? this.isPessimistic : mode === 'pessimistic';
-    this.open = this.configured(yield* this.around.storage.begin(pessimistic));
+    this.open = this.configured(yield* this.dependencies.storage.begin(pessimistic));
     return this.open;
   }
 
   /** START TRANSACTION … AS OF TIMESTAMP. */
-  beginPast(readTs: number): void {
-    this.open = this.around.storage.snapshot(readTs, 'stale');
-    this.readsPast = true;
+  beginStaleRead(readTs: number): void {
+    this.open = this.dependencies.storage.snapshot(readTs, 'stale');
+    this.isStaleRead = true;
   }
 
-  /** Commits the open one, if there is one, as DDL and BEGIN do. */
+  /** Commits the open transaction, if any. DDL and BEGIN do this implicitly. */
   *commit(): Wait<undefined> {
     const txn = this.open;
     if (txn === undefined) return;
-    const { readsPast } = this;
+    const { isStaleRead: readsPast } = this;
     this.forget();
     this.texts = [];
     if (readsPast) txn.rollback();
@@ -106,20 +106,20 @@ export class SessionTransaction {
 
   private forget(): void {
     this.open = undefined;
-    this.readsPast = false;
+    this.isStaleRead = false;
     this.savepoints = [];
   }
 
   /**
-   * Runs a statement in the open transaction, or in one of its own. Throws 1105 for a change of
-   * rows in the past.
+   * Runs a statement in the open transaction or in a new one. Throws 1105 for a write in a stale
+   * read transaction.
    */
   run<T>(reads: boolean, statement: (txn: Transaction) => Wait<T>): Wait<T> {
     if (this.open === undefined) {
-      const { autocommits } = this.around.variables.settings;
-      return autocommits ? this.runAlone(reads, statement) : this.beginAndRun(statement);
+      const { autocommits } = this.dependencies.variables.settings;
+      return autocommits ? this.runAutocommit(reads, statement) : this.beginAndRun(statement);
     }
-    if (this.readsPast && !reads) {
+    if (this.isStaleRead && !reads) {
       const why = 'only support read-only statement during read-only staleness transactions';
       throw new SqlError(1105, why);
     }
@@ -131,14 +131,14 @@ export class SessionTransaction {
   }
 
   /**
-   * A statement that is its own transaction runs optimistically first; after a write conflict it is
-   * run again with locks, where the transaction mode has them.
+   * An autocommit statement runs optimistically first. After a write conflict it is retried,
+   * pessimistically if that is the transaction mode.
    */
-  private *runAlone<T>(reads: boolean, statement: (txn: Transaction) => Wait<T>): Wait<T> {
-    const limit = this.around.variables.number('tidb_retry_limit');
+  private *runAutocommit<T>(reads: boolean, statement: (txn: Transaction) => Wait<T>): Wait<T> {
+    const limit = this.dependencies.variables.number('tidb_retry_limit');
     for (let attempt = 0; ; attempt++) {
       const pessimistic = attempt > 0 && this.isPessimistic;
-      const txn = this.configured(yield* this.around.storage.begin(pessimistic));
+      const txn = this.configured(yield* this.dependencies.storage.begin(pessimistic));
       try {
         const running = statement(txn);
         const result = yield* reads ? running : this.during(txn, running);
@@ -152,29 +152,30 @@ export class SessionTransaction {
     }
   }
 
-  /** Does something in a transaction that does not stay open. */
+  /** Runs `work` with `txn` visible as the session's current transaction. */
   private *during<T>(txn: Transaction, work: Wait<T>): Wait<T> {
-    this.passing = txn;
+    this.transient = txn;
     try {
       return yield* work;
     } finally {
-      this.passing = undefined;
+      this.transient = undefined;
     }
   }
 
-  /** Buffer of the transaction that the next statement runs in; none if it runs by itself. */
+  /** Write buffer of the next statement's transaction; undefined under autocommit. */
   *buffer(): Wait<MemBuffer | undefined> {
-    if (this.open === undefined && this.around.variables.settings.autocommits) return undefined;
+    if (this.open === undefined && this.dependencies.variables.settings.autocommits)
+      return undefined;
     return (this.open ?? (yield* this.begin())).buffer;
   }
 
   /**
-   * SAVEPOINT, ROLLBACK TO, RELEASE SAVEPOINT. Going back undoes changes and keeps locks. Outside
-   * of a transaction nothing is saved. Throws 1305, and 1235 in versions without them. Source: TiDB
-   * `executor/simple.go`.
+   * SAVEPOINT, ROLLBACK TO and RELEASE SAVEPOINT. Rolling back undoes writes but keeps locks.
+   * SAVEPOINT outside a transaction does nothing. Throws 1305, or 1235 in versions without
+   * savepoints. Source: TiDB `executor/simple.go`.
    */
   *savepoint({ action, name }: Savepoint): Wait<void> {
-    if (!this.around.savepoints) throw unsupported('SAVEPOINT');
+    if (!this.dependencies.savepoints) throw unsupported('SAVEPOINT');
     const buffer = yield* this.buffer();
     const { savepoints } = this;
     const at = savepoints.findIndex((point) => point.name === name.toLowerCase());
@@ -191,12 +192,12 @@ export class SessionTransaction {
   }
 
   private get isPessimistic(): boolean {
-    return this.around.variables.settings.pessimistic;
+    return this.dependencies.variables.settings.pessimistic;
   }
 
-  /** A new transaction, with what the session's variables say of it. */
+  /** Applies the session's variables to a new transaction. */
   private configured(txn: Transaction): Transaction {
-    const { variables } = this.around;
+    const { variables } = this.dependencies;
     const { settings } = variables;
     txn.replicaRead = settings.replicaRead as ReplicaRead;
     if (settings.nextIsolation !== '') variables.set('tx_isolation_one_shot', '');
@@ -208,9 +209,9 @@ export class SessionTransaction {
     return txn;
   }
 
-  /** Commits a client's changes on the rows as it has read them, or not at all. */
+  /** Commits without retrying, since a retry would not see the rows that the client read. */
   private commitOnce(txn: Transaction): Wait<void> {
-    const { storage, schema, bugs, variables, interruption } = this.around;
+    const { storage, schema, bugs, variables, interruption } = this.dependencies;
     checkSchema(txn, schema);
     const { asyncCommit, onePc } = variables.settings;
     const protocols = { asyncCommit, onePc, interruption };
@@ -220,9 +221,9 @@ export class SessionTransaction {
 }
 
 /**
- * A seeded defect, and TiDB's default until 3.0: after a write conflict the same rows are written
- * by a new transaction, even if the rows that the client had read have changed. Source: Jepsen's
- * report on TiDB 2.1.7.
+ * A seeded defect, and TiDB's default until 3.0: after a write conflict, a new transaction writes
+ * the same rows, even if the rows that the client read have changed. Source: Jepsen's report on
+ * TiDB 2.1.7.
  */
 function* commitBlindly(
   storage: Storage,
@@ -242,7 +243,7 @@ function* commitBlindly(
   }
 }
 
-/** Throws 8028 if a transaction has changed rows of a table that was altered since. */
+/** Throws 8028 if the transaction wrote to a table that has since been altered. */
 function checkSchema(txn: Transaction, { retired }: SchemaStore): void {
   let isChanged = false;
   for (const { key } of txn.buffer.all()) isChanged ||= retired.has(key.space.tableId);

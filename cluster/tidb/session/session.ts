@@ -8,7 +8,7 @@ import { Rng, type Wait } from '../../sim/index.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { SessionMemory } from '../memory/index.ts';
-import { errorOf, logged, recoverPanic, TracedError } from '../memory/panic.ts';
+import { errorOf, loggedMessage, recoverPanic, TracedError } from '../memory/panic.ts';
 import { EXEC_STATEMENT, RECORD_SET_NEXT } from '../memory/recover-sites.ts';
 import { sourceOf } from '../memory/stack.ts';
 import type { TidbNode } from '../node.ts';
@@ -43,25 +43,25 @@ import {
 } from '../statement/run-statement.ts';
 import { runUnplanned } from '../statement/unplanned-statement.ts';
 import { type Interruption, interrupt } from '../transaction.ts';
-import { asWorded, Diagnostics } from './diagnostics.ts';
+import { Diagnostics, withVersionWording } from './diagnostics.ts';
 import { SessionMemorySettings } from './memory-settings.ts';
 import { SessionTransaction } from './session-transaction.ts';
-import { pastTs, staleReadTs } from './stale-read.ts';
+import { staleReadTs, statementStaleTs } from './stale-read.ts';
 import type { BoundStatement, StatementSession } from './statement-session.ts';
 
 const MULTI_STATEMENT_DISABLED =
   "client has multi-statement capability disabled. Run SET GLOBAL tidb_multi_statement_mode='ON' " +
   'after you understand the security risk';
 
-/** The end of a statement: the outcome of a plan, a result, or nothing to tell. */
+/** The raw outcome of a statement: a plan's outcome, a result, or nothing. */
 type Ending = Outcome | QueryResult | undefined;
 
 const WITH_ROWS: ReadonlySet<Statement['kind']> = new Set(['select', 'set-operation', 'explain']);
 
 /**
- * One connection: its variables, its transaction, its warnings. A text goes from `execute` through
- * `measured` to `runPlannable`, or to `runUnplanned` for statements without a plan. Source: TiDB
- * `session/session.go`, `server/conn.go`.
+ * One connection, with its variables, transaction and warnings. SQL goes from `execute` through
+ * `executeTracked` to `runPlannable`, or to `runUnplanned` for statements without a plan. Source:
+ * TiDB `session/session.go`, `server/conn.go`.
  */
 export class SqlSession implements StatementSession {
   readonly variables: SessionVariables;
@@ -74,13 +74,13 @@ export class SqlSession implements StatementSession {
   readonly diagnostics = new Diagnostics();
   readonly interruption: Interruption = { error: undefined };
   running: string | undefined = undefined;
-  /** The last statement that has, or had, a plan. */
+  /** The most recent statement that had a plan. */
   private planned: BoundStatement | undefined = undefined;
   sinceUs: number;
   private closed = false;
   private stream: Rng | undefined = undefined;
-  /** Killed, or left by its client: closed as soon as the statement has ended. */
-  private doomed = false;
+  /** Killed or disconnected: the session closes as soon as its statement ends. */
+  private isClosing = false;
   private readonly runner: StatementRunner;
   private readonly userVariables = new Map<string, { value: Value; type: SqlType }>();
   readonly prepared: PreparedTexts;
@@ -94,7 +94,9 @@ export class SqlSession implements StatementSession {
   ) {
     const { process, storage, shared, bugs } = node.parts;
     this.sinceUs = process.world.nowUs;
-    this.variables = new SessionVariables(shared.globals, (name) => sessionFact(this, name));
+    this.variables = new SessionVariables(shared.globals, (name) =>
+      sessionStateVariable(this, name),
+    );
     this.txn = new SessionTransaction({
       storage,
       schema: shared.schema,
@@ -170,26 +172,26 @@ export class SqlSession implements StatementSession {
   }
 
   /**
-   * Begins to run a text of one or more statements; the answer is that of the last. `ended` must
-   * follow, also if this throws.
+   * Starts running one or more statements; the result is that of the last. The caller must call
+   * `ended` afterwards, even if this throws.
    *
-   * @param single several statements in the text are error 8130
+   * @param single reject multiple statements with error 8130
    */
   execute(sql: string, params: readonly Parameter[], single: boolean): Wait<QueryResult> {
-    this.tellActivity(sql);
-    this.txn.heard(sql);
+    this.setActivity(sql);
+    this.txn.recordSql(sql);
     this.node.expensive.began();
     return this.executeText(sql, params, single);
   }
 
-  /** The text has run, or ended with this error; the error to be told, if any. */
+  /** Finishes a command; returns the error to send to the client, if any. */
   ended(error: unknown): unknown {
     if (error instanceof SqlError) {
       this.schema.leftOut.remember(this.running ?? '', this.database, error);
       logCommandFailed(this, error);
     }
-    this.tellActivity(undefined);
-    return this.doomed ? new ConnectionLost('the connection was killed') : error;
+    this.setActivity(undefined);
+    return this.isClosing ? new ConnectionLost('the connection was killed') : error;
   }
 
   watchIdle(): void {
@@ -205,23 +207,23 @@ export class SqlSession implements StatementSession {
     });
   }
 
-  private tellActivity(running: string | undefined): void {
+  private setActivity(running: string | undefined): void {
     this.running = running;
     this.sinceUs = this.node.parts.process.world.nowUs;
     this.interruption.error = undefined;
   }
 
-  /** KILL. A connection that runs nothing is closed at once. */
+  /** KILL. An idle connection is closed at once. */
   kill(target: 'connection' | 'query'): void {
     if (this.running !== undefined) {
       interrupt(this.interruption, new SqlError(1317, 'Query execution was interrupted'));
-      this.doomed ||= target === 'connection';
+      this.isClosing ||= target === 'connection';
     } else if (target === 'connection') this.hangUp();
   }
 
-  /** A running statement ends first, in its transaction: else it would commit by itself. */
+  /** Waits for a running statement, which would otherwise lose its transaction and autocommit. */
   close(): void {
-    this.doomed = true;
+    this.isClosing = true;
     if (this.running !== undefined) return;
     this.closed = true;
     this.node.sessions.delete(this.connectionId);
@@ -236,10 +238,10 @@ export class SqlSession implements StatementSession {
     if (single && statements.length > 1) throw new SqlError(8130, MULTI_STATEMENT_DISABLED);
     const [statement] = statements;
     if (statement === undefined || statements.length > 1) return this.executeAll(text, params);
-    return this.measured({ statement, literals, params });
+    return this.executeTracked({ statement, literals, params });
   }
 
-  /** Throws a ParseError, which joins the warnings of the statement before. */
+  /** Throws a ParseError, which is appended to the previous statement's warnings. */
   private parsed(sql: string): CachedText {
     try {
       return this.node.statements.lookup(sql);
@@ -254,7 +256,7 @@ export class SqlSession implements StatementSession {
     try {
       const { statements, literals } = text;
       for (const statement of statements) {
-        results.push(yield* this.measured({ statement, literals, params }));
+        results.push(yield* this.executeTracked({ statement, literals, params }));
       }
     } catch (error) {
       if (error instanceof SqlError) error.earlier = results;
@@ -265,15 +267,15 @@ export class SqlSession implements StatementSession {
   }
 
   /**
-   * Runs a statement with memory of its own, which is accounted for when it ends, however it does.
-   * A quota's panic in the task of the connection is recovered here, and a deadlock, unlike other
-   * errors, ends the whole transaction. A statement run by EXECUTE is part of it.
+   * Runs a statement with memory tracking, which ends however the statement does. A quota panic in
+   * the connection's task is recovered here. A deadlock, unlike other errors, rolls back the whole
+   * transaction. A statement run by EXECUTE shares the EXECUTE's memory.
    */
-  private *measured(bound: BoundStatement): Wait<QueryResult> {
+  private *executeTracked(bound: BoundStatement): Wait<QueryResult> {
     const { diagnostics, memory, node } = this;
     const { costs, bugs } = node.parts;
     yield* node.cpu.run(costs.parseUs + costs.planUs + costs.executeUs);
-    if (memory.current !== undefined) return yield* this.executePart(bound);
+    if (memory.current !== undefined) return yield* this.executeNested(bound);
     diagnostics.begin(bound.statement);
     const undo = setHinted(this, bound.statement);
     memory.begin(bound.statement);
@@ -281,15 +283,15 @@ export class SqlSession implements StatementSession {
     let result: QueryResult | undefined;
     try {
       result = this.resultOf(yield* this.executeOne(bound));
-      const givesRows = result.columns.length > 0;
-      this.rowCount = givesRows ? -1 : result.affectedRows;
-      if (givesRows) this.foundRows = result.rows.length;
+      const returnsRows = result.columns.length > 0;
+      this.rowCount = returnsRows ? -1 : result.affectedRows;
+      if (returnsRows) this.foundRows = result.rows.length;
       return result;
     } catch (error) {
       const ends = isCancel(errorOf(error)) && bugs.has('mem.cancelEndsTransaction');
       if (ends || (error instanceof SqlError && error.code === 1213)) this.txn.rollback();
       const site = WITH_ROWS.has(bound.statement.kind) ? RECORD_SET_NEXT : EXEC_STATEMENT;
-      failure = asWorded(recoverPanic(error, site, memory.statement, []), this.profile);
+      failure = withVersionWording(recoverPanic(error, site, memory.statement, []), this.profile);
       const drops = bugs.has('mem.quotaDropsConnection') && isCancel(failure);
       if (drops) failure = new ConnectionLost();
       diagnostics.failed(failure);
@@ -301,8 +303,8 @@ export class SqlSession implements StatementSession {
     }
   }
 
-  /** The statement of an EXECUTE: its hints hold for itself alone. */
-  private *executePart(bound: BoundStatement): Wait<QueryResult> {
+  /** Runs the statement inside an EXECUTE. Its hints apply only to itself. */
+  private *executeNested(bound: BoundStatement): Wait<QueryResult> {
     const undo = setHinted(this, bound.statement);
     try {
       return this.resultOf(yield* this.executeOne(bound));
@@ -329,14 +331,14 @@ export class SqlSession implements StatementSession {
   }
 
   private *begin({ mode, asOf, readOnly }: Begin, bound: BoundStatement): Wait<undefined> {
-    // READ ONLY has an effect only where it reads the past.
+    // READ ONLY has an effect only with AS OF TIMESTAMP.
     if (readOnly && asOf === undefined) {
       const warning = knownByName('READ ONLY', this.variables.text('tidb_enable_noop_functions'));
       if (warning !== undefined) this.warnings.push(warning);
     }
     if (this.inTransaction) yield* this.txn.commit();
     if (asOf === undefined) yield* this.txn.begin(mode);
-    else this.txn.beginPast(yield* staleReadTs(this, asOf, bound));
+    else this.txn.beginStaleRead(yield* staleReadTs(this, asOf, bound));
   }
 
   explainLast(format: string): QueryResult {
@@ -346,10 +348,14 @@ export class SqlSession implements StatementSession {
   private runPlannable(statement: Plannable, bound: BoundStatement): Wait<Outcome> {
     this.planned = bound;
     const { selectLimit } = this.settings;
-    const execution = this.execution(cutShort(statement, selectLimit), bound);
-    const past = pastTs(this, statement, bound);
-    if (past !== undefined) return this.runInPast(statement, execution, past);
-    return this.limited(statement, execution.planned, this.runInTransaction(statement, execution));
+    const execution = this.execution(withSelectLimit(statement, selectLimit), bound);
+    const past = statementStaleTs(this, statement, bound);
+    if (past !== undefined) return this.runStaleRead(statement, execution, past);
+    return this.withTimeLimit(
+      statement,
+      execution.planned,
+      this.runInTransaction(statement, execution),
+    );
   }
 
   private execution(statement: Plannable, bound: BoundStatement): Execution {
@@ -362,26 +368,33 @@ export class SqlSession implements StatementSession {
   }
 
   private runInTransaction(statement: Plannable, execution: Execution): Wait<Outcome> {
-    const alone =
+    const readsNoTable =
       statement.kind === 'select' &&
       statement.from === undefined &&
       execution.planned.subqueries.length === 0;
-    if (alone) return this.runner.runAlone(execution);
+    if (readsNoTable) return this.runner.runAlone(execution);
     return this.txn.run(isQuery(statement), (txn) => this.runner.run(execution, txn));
   }
 
-  /** A statement that is its own transaction, in the past. */
-  private *runInPast(statement: Plannable, execution: Execution, ts: Wait<number>): Wait<Outcome> {
+  /** Runs an autocommit statement as a stale read. */
+  private *runStaleRead(
+    statement: Plannable,
+    execution: Execution,
+    ts: Wait<number>,
+  ): Wait<Outcome> {
     const txn = this.node.parts.storage.snapshot(yield* ts, 'stale');
-    return yield* this.limited(statement, execution.planned, this.runner.run(execution, txn));
+    return yield* this.withTimeLimit(statement, execution.planned, this.runner.run(execution, txn));
   }
 
   /**
-   * Ends a query that takes longer than `max_execution_time` or its hint allows, milliseconds. One
-   * that locks rows may take as long as it wants. Source: TiDB `util/expensivequery`, which looks
-   * every 100 ms.
+   * Cancels a query that exceeds `max_execution_time` or its hint. Locking reads have no limit.
+   * Source: TiDB `util/expensivequery`, which checks every 100 ms.
    */
-  private limited<T>(statement: Plannable, { demands, reads }: Planned, body: Wait<T>): Wait<T> {
+  private withTimeLimit<T>(
+    statement: Plannable,
+    { demands, reads }: Planned,
+    body: Wait<T>,
+  ): Wait<T> {
     if (!isQuery(statement) || reads !== 'snapshot') return body;
     const limitMs = demands.maxExecutionMs ?? this.variables.number('max_execution_time');
     return limitMs === 0 ? body : withinMs(limitMs, this, body);
@@ -394,7 +407,7 @@ export class SqlSession implements StatementSession {
   }
 
   *select(query: Select, bound: BoundStatement, unnamed: SystemTable): Wait<QueryResult> {
-    const planned = this.node.planAnew(query, this, bound.params, { unnamed });
+    const planned = this.node.planUncached(query, this, bound.params, { unnamed });
     return (yield* this.runInTransaction(query, this.executionOf(planned, bound))).result;
   }
 
@@ -405,27 +418,27 @@ export class SqlSession implements StatementSession {
 }
 
 /**
- * A query that `sql_select_limit` cuts short, as if it ended in LIMIT. One that has a LIMIT of its
- * own, and a query inside of another statement, it does not concern.
+ * Applies `sql_select_limit` as a LIMIT clause. Subqueries and queries with their own LIMIT are not
+ * affected.
  */
-function cutShort(statement: Plannable, rows: bigint | undefined): Plannable {
+function withSelectLimit(statement: Plannable, rows: bigint | undefined): Plannable {
   if (rows === undefined || !isQuery(statement) || statement.limit !== undefined) return statement;
   return { ...statement, limit: limitNode(Number(rows)) };
 }
 
-/** Whether a statement has ended because of its quota, in versions whose error says so. */
+/** Whether the error is the typed quota error of later versions. */
 function isCancel(error: unknown): boolean {
   return error instanceof SqlError && error.code === 8175;
 }
 
-/** With the default, sessions are left alone: no run should hold a timer for each of them. */
+/** The default `wait_timeout` is not enforced, to avoid keeping a timer for every session. */
 const STANDARD_IDLE_SECONDS = 28_800;
 
-/** Bits of the server status that are told. */
+/** The server status bits that are logged. */
 const IN_TRANSACTION = 1;
 const AUTOCOMMIT = 2;
 
-/** The line of a connection whose command ended with an error. */
+/** Logs a command that failed. */
 function logCommandFailed(session: StatementSession, error: SqlError): void {
   const { log, profile } = session.node.parts;
   const { connectionId, peer, inTransaction, autocommits, variables } = session;
@@ -441,12 +454,12 @@ function logCommandFailed(session: StatementSession, error: SqlError): void {
     ['sql', session.running ?? ''],
     ['txn_mode', (variables.text('tidb_txn_mode') || 'optimistic').toUpperCase()],
     ['timestamp', session.memory.last?.txnStartTs ?? 0],
-    ['err', `${logged(error)}${trace}`],
+    ['err', `${loggedMessage(error)}${trace}`],
   ]);
 }
 
-/** Value of a variable that the session's own state decides; undefined for all others. */
-function sessionFact(session: SqlSession, name: string): string | undefined {
+/** The value of a variable derived from session state; undefined for all other variables. */
+function sessionStateVariable(session: SqlSession, name: string): string | undefined {
   switch (name) {
     case 'last_insert_id':
     case 'identity':
@@ -473,7 +486,7 @@ function sessionFact(session: SqlSession, name: string): string | undefined {
   }
 }
 
-/** Ends a session's statement, of which this is the work, should it take longer. */
+/** Runs `body` and interrupts the session's statement if it takes longer than `limitMs`. */
 function* withinMs<T>(limitMs: number, session: SqlSession, body: Wait<T>): Wait<T> {
   const { node, interruption } = session;
   const { process, profile } = node.parts;
@@ -481,7 +494,7 @@ function* withinMs<T>(limitMs: number, session: SqlSession, body: Wait<T>): Wait
   const dueUs = Math.ceil((nowUs + limitMs * 1000) / TICK_US) * TICK_US;
   let runs = true;
   process.after(dueUs - nowUs, () => {
-    if (runs) interrupt(interruption, tookTooLong(profile.memory.quotaError === 'typed'));
+    if (runs) interrupt(interruption, timeoutError(profile.memory.quotaError === 'typed'));
   });
   try {
     return yield* body;
@@ -490,8 +503,8 @@ function* withinMs<T>(limitMs: number, session: SqlSession, body: Wait<T>): Wait
   }
 }
 
-/** Versions before v7.6 do not tell it from a KILL. */
-function tookTooLong(typed: boolean): SqlError {
+/** Versions before v7.6 return the same error as for KILL. */
+function timeoutError(typed: boolean): SqlError {
   const text = 'Query execution was interrupted';
   if (!typed) return new SqlError(1317, text);
   return new SqlError(3024, `${text}, maximum statement execution time exceeded`);

@@ -11,16 +11,15 @@ import type { Plannable } from '../sql/planner/index.ts';
 import { nodesIn } from '../sql/planner/walk.ts';
 import type { BoundStatement, StatementSession } from './statement-session.ts';
 
-/** AS OF clauses of the statements examined so far; most have none. */
+/** Cache of each statement's AS OF clauses; most have none. */
 const CLAUSES = new WeakMap<Plannable, readonly Expression[]>();
 
 /**
- * The timestamp in the past at which a statement reads, as its own transaction: that of `SELECT …
- * FROM t AS OF TIMESTAMP …`, or as many seconds ago as `tidb_read_staleness` says; undefined for
- * the present. Throws the errors of {@link staleReadTs}, and 8135 for the clause inside of a
- * transaction. Source: TiDB `sessiontxn/staleread/processor.go`.
+ * The stale read timestamp of an autocommit statement, from `SELECT … FROM t AS OF TIMESTAMP …` or
+ * `tidb_read_staleness`; undefined for an ordinary read. Throws the errors of {@link staleReadTs},
+ * and 8135 for the clause inside a transaction. Source: TiDB `sessiontxn/staleread/processor.go`.
  */
-export function pastTs(
+export function statementStaleTs(
   session: StatementSession,
   statement: Plannable,
   bound: BoundStatement,
@@ -43,8 +42,8 @@ function* tsSecondsAgo(node: TidbNode, seconds: number): Wait<number> {
 }
 
 /**
- * `AS OF TIMESTAMP` of a query's tables; undefined without one. Throws 1235 where tables are to be
- * read at different times, since a statement here reads one snapshot.
+ * The `AS OF TIMESTAMP` clause of a query, if any. Throws 1235 if there are several, since a
+ * statement here reads a single snapshot.
  */
 function asOfClause(statement: Plannable): Expression | undefined {
   const clauses = cached(CLAUSES, statement, () =>
@@ -58,8 +57,8 @@ function asOfClause(statement: Plannable): Expression | undefined {
 }
 
 /**
- * The timestamp that `AS OF TIMESTAMP expression` means. Throws 8135 where it means none, or one
- * that is still to come. Source: TiDB `sessiontxn/staleread`.
+ * Evaluates `AS OF TIMESTAMP expression` to a timestamp. Throws 8135 if the value is not a time or
+ * is in the future. Source: TiDB `sessiontxn/staleread`.
  */
 export function* staleReadTs(
   session: StatementSession,
@@ -75,7 +74,7 @@ export function* staleReadTs(
   return composeTs(ms, 0);
 }
 
-/** A time in the oracle's milliseconds, no earlier than its first; undefined for other values. */
+/** Converts a datetime string to TSO physical time, clamped to the start; else undefined. */
 function oracleMs(value: Datum): number | undefined {
   const us = typeof value === 'string' ? parseDatetime(value) : undefined;
   if (us === undefined) return undefined;

@@ -14,7 +14,7 @@ import type { Diagnostics } from './diagnostics.ts';
 import type { SessionActivity } from './session-activity.ts';
 import type { SessionTransaction } from './session-transaction.ts';
 
-/** A session as the statements see it that run in it. */
+/** The view of a session that its statements get. */
 export interface StatementSession extends SessionView, SessionActivity {
   database: string;
   readonly node: TidbNode;
@@ -24,13 +24,13 @@ export interface StatementSession extends SessionView, SessionActivity {
   readonly prepared: PreparedTexts;
   readonly diagnostics: Diagnostics;
   readonly warnings: Warning[];
-  /** Closes it when it has been idle for `wait_timeout`, unless that is 0 or the default. */
+  /** Closes the session after `wait_timeout` of idleness, unless that is 0 or the default. */
   watchIdle(): void;
-  /** Runs a text as part of the one that the client has sent, if there is one. */
+  /** Runs SQL as part of the client's current command, if there is one. */
   executeText(sql: string, params: readonly Parameter[]): Wait<QueryResult>;
-  /** The value of an expression that stands outside of any query. */
+  /** Evaluates an expression outside any query. */
   evaluate(expression: Expression, bound: BoundStatement): Wait<Datum>;
-  /** Runs a query whose table without a name is made up for it. */
+  /** Runs a query over a synthetic unnamed table. */
   select(query: Select, bound: BoundStatement, unnamed: SystemTable): Wait<QueryResult>;
   /** EXPLAIN ANALYZE: runs a plan to measure it; its rows are dropped. */
   runExplained(planned: Planned, bound: BoundStatement, runtime: RuntimeStats): Wait<void>;

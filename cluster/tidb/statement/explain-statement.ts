@@ -23,7 +23,7 @@ export function* explainStatement(
   if (!isPlannable(statement)) throw notSimulated(`EXPLAIN of ${statement.kind}`);
   const format = formatOf(explain.format);
   const texts = new ExplainTexts(bound.literals, bound.params, yield* session.txn.buffer());
-  const planned = session.node.planAnew(statement, session, bound.params, { texts });
+  const planned = session.node.planUncached(statement, session, bound.params, { texts });
   const runtime = analyze ? new RuntimeStats() : undefined;
   if (runtime === undefined) session.warnings.push(...planned.warnings);
   else yield* session.runExplained(planned, { ...bound, statement }, runtime);
@@ -38,7 +38,10 @@ export function explainPlan(
 ): QueryResult {
   const columns = columnsOf(session, formatOf(format));
   const texts = new ExplainTexts(literals, params);
-  return answer(session.node.planAnew(statement as Plannable, session, params, { texts }), columns);
+  return answer(
+    session.node.planUncached(statement as Plannable, session, params, { texts }),
+    columns,
+  );
 }
 
 /** Formats that TiDB has beside ours. */

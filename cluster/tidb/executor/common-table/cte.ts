@@ -242,7 +242,7 @@ class CteRun {
   private container(): RowContainer {
     const { memory } = this.ctx;
     const rows = new RowContainer(this.cte.types, memory, this.tracker, this.disk, LABEL_CTE);
-    rows.mayBeSpilled();
+    rows.enableSpill();
     return rows;
   }
 }

@@ -140,7 +140,7 @@ class HashJoinBuild {
   *read(input: Executor, stats: HashJoinStats): Wait<undefined> {
     const { ctx, rows, bytes } = this;
     const beganUs = ctx.clockUs;
-    rows.container.mayBeSpilled();
+    rows.container.enableSpill();
     while (this.isWanted) {
       const askedUs = ctx.clockUs;
       const chunk = yield* input.next();

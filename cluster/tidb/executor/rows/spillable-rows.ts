@@ -37,7 +37,7 @@ export class SpillableRows {
 
   /** Whether they are on disk; waits for a spill that is under way or about to begin. */
   *spilled(): Wait<boolean> {
-    yield* this.container.settle();
+    yield* this.container.waitForSpill();
     return this.container.spilled;
   }
 

@@ -72,7 +72,7 @@ class PartitionedSort extends Operator {
   private begin(): SpillableRows {
     const { ctx, types, tracker, disk } = this.sorting;
     const container = new RowContainer(types, ctx.memory, tracker, disk, LABEL_SORTED_ROWS);
-    container.mayBeSpilled('sort-spill');
+    container.enableSpill('sort-spill');
     return this.hold(new SpillableRows(container));
   }
 

@@ -2,20 +2,20 @@ import type { Process, Wait } from '../../../sim/index.ts';
 import type { Frame } from '../stack.ts';
 import type { Tracker } from '../tracker.ts';
 
-/** Ends the statement. */
+/** Cancels the statement. */
 export const PRIORITY_PANIC = 0;
-/** Writes a line and lets the statement go on. */
+/** Logs a warning and lets the statement continue. */
 export const PRIORITY_LOG = 1;
-/** Moves rows to disk. */
+/** Spills rows to disk. */
 export const PRIORITY_SPILL = 2;
 
-/** Which of a tracker's two limits an action answers to. */
+/** Which of a tracker's two limits triggers an action. */
 export type LimitKind = 'hard' | 'soft';
 
-/** Where an action of equal priority goes: behind those there were (until v6.2), or before them. */
+/** Order of actions with equal priority: older first until v6.2, newer first since. */
 export type EqualsOrder = 'older-first' | 'newer-first';
 
-/** Name of an action, for observers of a node's memory. */
+/** Name of an action, as reported to memory observers. */
 export type ActionName =
   | 'rate-limit'
   | 'delegate'
@@ -25,58 +25,58 @@ export type ActionName =
   | 'log'
   | 'cancel';
 
-/** An action that could act if it were asked. */
+/** An action that could still free memory if it were triggered. */
 export interface Untried {
   readonly action: ActionName;
-  /** Bytes that it would give back; undefined: some, at some time. */
+  /** Bytes that it would free; undefined if the amount and timing are unknown. */
   readonly bytes: number | undefined;
 }
 
 /**
- * Something to be done when a limit is exceeded. Actions of one limit form a list in descending
- * priority; the first is asked, and decides itself whether to act or to pass on to its fallback.
- * Source: TiDB `util/memory/action.go`, `ActionOnExceed`.
+ * An action that runs when a limit is exceeded. The actions of one limit form a chain in descending
+ * priority. The first is called, and either acts or delegates to its fallback. Source: TiDB
+ * `util/memory/action.go`, `ActionOnExceed`.
  */
 export abstract class MemoryAction {
   abstract readonly priority: number;
-  /** The method as a Go stack trace names it, and where it calls its fallback. */
+  /** Its frame in a Go stack trace, at the line that calls the fallback. */
   abstract readonly frame: Frame;
-  /** Whom it passes to. */
+  /** The next action in the chain. */
   fallback: MemoryAction | undefined = undefined;
-  /** Its owner has been closed: it is skipped (from v6.4; before, it must pass on). */
+  /** Its operator is closed. From v6.4 the action is skipped; before that it must delegate. */
   finished = false;
-  /** Which limit it answers to; told when it is added. */
+  /** The limit that triggers it; set by `Tracker.addAction`. */
   limit: LimitKind = 'hard';
 
   /**
-   * Acts on `tracker`, the one whose limit is exceeded, in the task that consumed, its action
-   * mutex held. May wait; may throw a quota panic.
+   * Handles the exceeded limit of `tracker`. Runs in the consuming task, with the tracker's action
+   * mutex held. May block; may throw a quota panic.
    */
   abstract act(tracker: Tracker): Wait<void>;
 
-  /** Whether it has acted, and that is all that it can do for now. */
-  get atWork(): boolean {
+  /** Whether it has been triggered and can do nothing more for now. */
+  get isActive(): boolean {
     return false;
   }
 
-  /** Action that it could take for `tracker` now, for observers; undefined: none. */
+  /** What it could still do for `tracker`, for observers; undefined if nothing. */
   untried(_tracker: Tracker): Untried | undefined {
     return undefined;
   }
 
-  /** Whether it would swallow a trigger of `tracker`, so that no action behind it is asked. */
+  /** Whether it would swallow a trigger of `tracker`, so that no later action runs. */
   shields(_tracker: Tracker): boolean {
     return false;
   }
 
-  protected *passOn(tracker: Tracker): Wait<void> {
+  protected *callFallback(tracker: Tracker): Wait<void> {
     const next = this.fallback;
     if (next !== undefined) yield* tracker.enter(next);
   }
 }
 
 /**
- * Puts an action into a list, in descending priority; gives the list's new head. Source: TiDB
+ * Inserts an action into a chain in descending priority; returns the new head. Source: TiDB
  * `Tracker.FallbackOldAndSetNewAction`, `reArrangeFallback`.
  */
 export function withAction(
@@ -84,21 +84,21 @@ export function withAction(
   action: MemoryAction,
   equals: EqualsOrder,
 ): MemoryAction {
-  const passes = (other: MemoryAction): boolean =>
+  const precedes = (other: MemoryAction): boolean =>
     other.priority > action.priority ||
     (equals === 'older-first' && other.priority === action.priority);
-  if (head === undefined || !passes(head)) {
+  if (head === undefined || !precedes(head)) {
     action.fallback = head;
     return action;
   }
   let before = head;
-  while (before.fallback !== undefined && passes(before.fallback)) before = before.fallback;
+  while (before.fallback !== undefined && precedes(before.fallback)) before = before.fallback;
   action.fallback = before.fallback;
   before.fallback = action;
   return head;
 }
 
-/** The list without those of its members that are finished. */
+/** Removes the finished actions from a chain; returns the new head. */
 export function withoutFinished(head: MemoryAction | undefined): MemoryAction | undefined {
   let first = head;
   while (first?.finished === true) first = first.fallback;
@@ -108,13 +108,13 @@ export function withoutFinished(head: MemoryAction | undefined): MemoryAction | 
   return first;
 }
 
-/** How a tracker runs its actions: which differs between versions. */
+/** The version-dependent rules by which a tracker runs its actions. */
 export interface ActionSetting {
-  /** Where tasks wait for their turn. */
+  /** The process in which tasks wait for the action mutex. */
   readonly process: Process;
   readonly equals: EqualsOrder;
-  /** Which limit is looked at first: the soft one until v6.3, the hard one since. */
+  /** The limit that is checked first: soft until v6.3, hard since. */
   readonly first: LimitKind;
-  /** Actions whose owner is closed are dropped (from v6.4) instead of asked. */
+  /** Actions of closed operators are dropped (from v6.4) instead of called. */
   readonly dropsFinished: boolean;
 }

@@ -9,7 +9,7 @@ const QUOTA = 1000;
 /** Bytes of an operator that it cannot spill. */
 const KEPT = 100;
 
-/** A statement of two operators that can spill; the last one is asked first. */
+/** A statement with two operators that can spill; the one added last is triggered first. */
 function twoOperators() {
   const process = new World('1', { minUs: 1, tailUs: 0 }).start(1, 'tidb-0');
   const session = new SessionMemory(memoryNode({ process, profile: 'v8.5.0' }), 1, {
@@ -32,7 +32,7 @@ function twoOperators() {
       frame,
       message: '',
       held,
-      leastPart: 5,
+      minShareDivisor: 5,
       writable: () => bytes - KEPT,
     });
     statement.addAction(spill, 'soft');
@@ -41,14 +41,14 @@ function twoOperators() {
   return { process, session, first: operators[1] as (typeof operators)[number] };
 }
 
-test('an operator that is asked first shields the others as long as it holds enough', () => {
+test('the first operator in the chain shields the others while it holds enough memory', () => {
   const { session, first } = twoOperators();
   expect(session.tracker.untried()).toEqual([{ action: 'agg-spill', bytes: 300 }]);
   first.held.release(300);
   expect(session.tracker.untried()).toEqual([{ action: 'agg-spill', bytes: 200 }]);
 });
 
-test('one that has taken in all its input gives nothing back, and shields them too', () => {
+test('an operator that has consumed all its input frees nothing, but still shields the others', () => {
   const { session, first } = twoOperators();
   first.spill.ignored = true;
   expect(session.tracker.untried()).toEqual([]);
@@ -56,7 +56,7 @@ test('one that has taken in all its input gives nothing back, and shields them t
   expect(session.tracker.untried()).toEqual([{ action: 'agg-spill', bytes: 200 }]);
 });
 
-test('one that is writing has not been passed over', () => {
+test('an operator that is spilling does not count as untried', () => {
   const { process, session, first } = twoOperators();
   process.spawn(first.spill.write(sleep(process, 10)));
   process.world.scheduler.runUntil(5);

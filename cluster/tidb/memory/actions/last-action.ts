@@ -5,7 +5,7 @@ import type { StatementMemory } from '../statement-memory.ts';
 import type { Tracker } from '../tracker.ts';
 import { MemoryAction, PRIORITY_LOG, PRIORITY_PANIC } from './action.ts';
 
-/** The end of a statement's chain of actions. */
+/** The last action in a statement's chain. */
 abstract class LastAction extends MemoryAction {
   protected acted = false;
 
@@ -17,18 +17,18 @@ abstract class LastAction extends MemoryAction {
     super();
   }
 
-  override get atWork(): boolean {
+  override get isActive(): boolean {
     return this.acted;
   }
 }
 
 /**
- * `oom-action=cancel`: ends the statement by a panic in the task that consumed. Until v6.2 only the
- * first one over the quota is hit and later ones pass; since then all are. From v7.6 the session is
- * marked as killed beforehand. Source: TiDB `util/memory/action.go`, `PanicOnExceed`.
+ * `oom-action=cancel`: cancels the statement with a panic in the consuming task. Until v6.2 only
+ * the first task over the quota panics; since then every one does. From v7.6 the session is marked
+ * as killed first. Source: TiDB `util/memory/action.go`, `PanicOnExceed`.
  */
 export class PanicOnExceed extends LastAction {
-  // No fields: their constructor would hand on `arguments`, slowly, for every statement.
+  // Getters, because fields would add a slow `arguments` constructor call to every statement.
   get priority(): number {
     return PRIORITY_PANIC;
   }
@@ -44,15 +44,18 @@ export class PanicOnExceed extends LastAction {
     if (this.acted && profile.memory.panics === 'once') return;
     if (!this.acted) this.hook();
     this.acted = true;
-    this.memory.acted('cancel', tracker);
+    this.memory.onAction('cancel', tracker);
     this.memory.quotaExceeded();
-    throw new QuotaPanic(quotaError(profile, connectionId, 'query'), tracker.walked(this.limit));
+    throw new QuotaPanic(
+      quotaError(profile, connectionId, 'query'),
+      tracker.runningActions(this.limit),
+    );
   }
 }
 
 /**
- * `oom-action=log`: says once that the quota is exceeded and lets the statement go on. Source: TiDB
- * `util/memory/action.go`, `LogOnExceed`.
+ * `oom-action=log`: logs once that the quota is exceeded and lets the statement continue. Source:
+ * TiDB `util/memory/action.go`, `LogOnExceed`.
  */
 export class LogOnExceed extends LastAction {
   readonly priority = PRIORITY_LOG;
@@ -63,6 +66,6 @@ export class LogOnExceed extends LastAction {
     if (this.acted) return;
     this.acted = true;
     this.hook();
-    this.memory.acted('log', tracker);
+    this.memory.onAction('log', tracker);
   }
 }

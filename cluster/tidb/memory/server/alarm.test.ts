@@ -9,8 +9,8 @@ import type { LimitSettings } from './node-memory.ts';
 import { RecordFiles } from './record-files.ts';
 
 /**
- * The example of TiDB's document on memory control, with its figures: a machine of 33,682,427,904
- * bytes, an alarm at 0.8 of them, and one statement that comes to hold 27,142,864,896.
+ * The example from TiDB's memory control documentation: a machine with 33,682,427,904 bytes, an
+ * alarm ratio of 0.8, and one statement that grows to 27,142,864,896 bytes.
  */
 const SQL = 'select * from t t1 join t t2 join t t3 order by t1.a';
 const TOTAL = 33_682_427_904;
@@ -18,7 +18,7 @@ const HELD = 27_142_864_896;
 const SECOND = 1_000_000;
 const OLD_PATH = '/tmp/1000_tidb/MC4wLjAuMDo0MDAwLzAuMC4wLjA6MTAwODA=/tmp-storage/record';
 
-/** A node that runs the statement, and how often its alarm is to go off. */
+/** Runs the statement `alarms` times on a node; returns the alarm's log lines and files. */
 function alarmed(profile: ProfileName, limitBytes: number, alarms: number) {
   const world = new World('1', { minUs: 1, tailUs: 0 });
   const process = world.start(1, 'tidb-0');
@@ -62,13 +62,13 @@ function alarmed(profile: ProfileName, limitBytes: number, alarms: number) {
     world.scheduler.runUntil(world.nowUs + SECOND);
     tracker.release(HELD);
     session.end(undefined);
-    // Below the ratio for more than the ten seconds, and the minute, of silence.
+    // Stay below the ratio for longer than both quiet periods (ten seconds, one minute).
     world.scheduler.runUntil(world.nowUs + 61 * SECOND);
   }
   return { lines: lines.filter((line) => line.includes('has the risk of OOM')), files };
 }
 
-test('v5.5 raises the alarm of the document’s example with the line it shows', () => {
+test('v5.5 logs the alarm line shown in the documentation', () => {
   const { lines, files } = alarmed('v5.5.0-nightly', 0, 1);
   expect(lines).toEqual([
     '[2022/02/22 20:00:00.100 +00:00] [WARN] [memory_usage_alarm.go:141] ["tidb-server has the ' +
@@ -101,7 +101,7 @@ test('v5.5 raises the alarm of the document’s example with the line it shows',
   expect(files.all()[2]?.[1]).toBe(running);
 });
 
-test('v8.5 says why, and of what limit, and gives each record a folder', () => {
+test('v8.5 logs the reason and the limit, and writes one folder per record', () => {
   const { lines, files } = alarmed('v8.5.0', 2 ** 34, 1);
   expect(lines).toHaveLength(1);
   expect(lines[0]).toContain(
@@ -118,7 +118,7 @@ test('v8.5 says why, and of what limit, and gives each record a folder', () => {
 });
 
 test.each(['v5.5.0-nightly', 'v8.5.0'] as const)(
-  'of seven alarms %s keeps the last five',
+  '%s keeps the last five of seven records',
   (profile) => {
     const { lines, files } = alarmed(profile, 0, 7);
     expect(lines).toHaveLength(7);

@@ -15,7 +15,7 @@ import { ServerLimit } from './server-limit.ts';
 const MB = 2 ** 20;
 const SECOND = 1_000_000;
 
-/** A session with one statement, as far as memory goes. */
+/** A mock session with one statement, for memory control only. */
 class FakeSession implements SessionActivity {
   readonly connectionId: number;
   readonly peer = { user: 'root', address: '127.0.0.1:34394' };
@@ -38,7 +38,7 @@ class FakeSession implements SessionActivity {
   kill(): void {}
   explainLast = () => okResult();
 
-  /** Grows; returns the error, if any. */
+  /** Consumes memory; returns the error, if any. */
   grow(bytes: number): unknown {
     const { process } = this.memory.node.parts;
     let thrown: unknown;
@@ -48,7 +48,7 @@ class FakeSession implements SessionActivity {
     return thrown;
   }
 
-  /** The statement ends, with everything given back. */
+  /** Releases all memory and ends the statement. */
   end(): void {
     const { tracker } = this.memory.statement;
     tracker.release(tracker.consumed);
@@ -120,7 +120,7 @@ describe.each([
   ['v6.5.0', 1105],
   ['v8.5.0', 8176],
 ] as const)('in %s', (profile, code) => {
-  test('the largest session is ended at its next growth, and only then the next one', () => {
+  test('sessions are killed one at a time, the largest first, at their next allocation', () => {
     const at = new LimitWorld(profile);
     const [small, middle, large] = [at.session(1), at.session(2), at.session(3)];
     small.grow(130 * MB);
@@ -130,7 +130,7 @@ describe.each([
     expect(small.grow(1)).toBeUndefined();
     expect(middle.grow(1)).toBeUndefined();
     expect(codeOf(large.grow(1))).toBe(code);
-    // The victim has been told; until it is gone no other session is.
+    // The victim has been signalled; no other session is until its statement ends.
     at.pass(SECOND);
     expect(middle.grow(300 * MB)).toBeUndefined();
     large.end();
@@ -152,7 +152,7 @@ describe.each([
     );
   });
 
-  test('the next statement of a session that was ended is not to suffer for it', () => {
+  test('the next statement of a killed session is not affected', () => {
     const at = new LimitWorld(profile);
     const victim = at.session(1);
     victim.grow(700 * MB);
@@ -163,7 +163,7 @@ describe.each([
     expect(victim.grow(MB)).toBeUndefined();
   });
 
-  test('small sessions are spared, and so is DDL', () => {
+  test('small sessions and DDL are exempt', () => {
     const at = new LimitWorld(profile);
     const sessions = Array.from({ length: 7 }, (_, i) => at.session(i));
     for (const session of sessions) session.grow(100 * MB);
@@ -179,7 +179,7 @@ describe.each([
     ['a common table expression', { kind: 'select', with: { tables: [] } }],
     ['a window function', { kind: 'select', items: [{ kind: 'window' }] }],
     ['EXPLAIN ANALYZE of one', { kind: 'explain', statement: { kind: 'window' } }],
-  ])('%s is spared, however much it holds, and the next largest is not', (_what, tree) => {
+  ])('%s is exempt however large it is, and the next largest session is killed', (_what, tree) => {
     const at = new LimitWorld(profile);
     const [spared, other] = [at.session(1, tree), at.session(2)];
     spared.grow(700 * MB);
@@ -192,7 +192,7 @@ describe.each([
     ]);
   });
 
-  test('a collection that the limit causes happens once a minute', () => {
+  test('the limit triggers GC at most once a minute', () => {
     const at = new LimitWorld(profile);
     const session = at.session(1);
     session.grow(450 * MB);
@@ -206,7 +206,7 @@ describe.each([
   });
 });
 
-test.each(['insert', 'update', 'delete'])('%s is spared until v7.1, and ended in v8.5', (kind) => {
+test.each(['insert', 'update', 'delete'])('%s is exempt until v7.1, and killed in v8.5', (kind) => {
   const codes = (['v6.5.0', 'v8.5.0'] as const).map((profile) => {
     const session = new LimitWorld(profile).session(1, { kind });
     session.grow(601 * MB);
@@ -215,7 +215,7 @@ test.each(['insert', 'update', 'delete'])('%s is spared until v7.1, and ended in
   expect(codes).toEqual([undefined, 8176]);
 });
 
-test('a session that grows beyond the limit is at once ended and in the history', () => {
+test('a session that grows past the limit is killed at once and recorded in the history', () => {
   const at = new LimitWorld('v8.5.0');
   const session = at.session(1);
   let grown = 0;
@@ -226,7 +226,7 @@ test('a session that grows beyond the limit is at once ended and in the history'
   expect(at.node.limit.usage).toMatchObject({ current: 0, maxUsed: 602 * MB, killTotal: 1 });
 });
 
-test('history keeps fifty', () => {
+test('the history keeps fifty entries', () => {
   const at = new LimitWorld('v8.5.0');
   for (let i = 0; i < 60; i++) {
     const victim = at.session(i);
@@ -240,7 +240,7 @@ test('history keeps fifty', () => {
   expect([history.length, history[0]?.connection, history[49]?.connection]).toEqual([50, 10, 59]);
 });
 
-test('v8 gives up a victim that does not die within a minute', () => {
+test('v8 gives up on a victim that does not stop within a minute', () => {
   const at = new LimitWorld('v8.5.0');
   const [stuck, other] = [at.session(1), at.session(2)];
   stuck.grow(400 * MB);
@@ -254,7 +254,7 @@ test('v8 gives up a victim that does not die within a minute', () => {
   expect(at.log).toContain('global memory controller failed to kill the top-consumer in 55s');
 });
 
-test('a node that stays below its thresholds is not looked at', () => {
+test('a node below its thresholds schedules no checks', () => {
   const at = new LimitWorld('v8.5.0');
   at.session(1).grow(300 * MB);
   const { events } = at.world.scheduler.trace;
@@ -271,7 +271,7 @@ describe('the alarm', () => {
   const records = (at: LimitWorld): number =>
     at.log.filter((line) => line.startsWith('tidb-server has the risk of OOM')).length;
 
-  test('since v6.4 goes off above its ratio, again when memory grows, or after a minute', () => {
+  test('since v6.4 fires above its ratio, and again after growth or after a minute', () => {
     const at = alarmed('v8.5.0');
     const session = at.session(1);
     session.grow(690 * MB);
@@ -291,7 +291,7 @@ describe('the alarm', () => {
     expect(records(at)).toBe(3);
   });
 
-  test('in v5.5 is silent until memory was below the ratio for ten seconds', () => {
+  test('in v5.5 fires again only after ten seconds below the ratio', () => {
     const at = alarmed('v5.5.0-nightly');
     const session = at.session(1);
     session.grow(800 * MB);
@@ -311,7 +311,7 @@ describe('the alarm', () => {
     expect(records(at)).toBe(2);
   });
 
-  test('leaves records, of which the newest are kept', () => {
+  test('writes records and keeps the newest', () => {
     const at = alarmed('v8.5.0');
     at.session(1).grow(800 * MB);
     at.pass(200 * SECOND);
@@ -327,7 +327,7 @@ describe('the alarm', () => {
   });
 });
 
-test('an observer is told which session the limit picked, and which was larger', () => {
+test('the observer is notified of the victim and the size of the largest other session', () => {
   const picks: PickEvent[] = [];
   const at = new LimitWorld('v8.5.0', { picked: (pick) => picks.push(pick) });
   const [first, second] = [at.session(1), at.session(2)];
@@ -340,7 +340,7 @@ test('an observer is told which session the limit picked, and which was larger',
   ]);
 });
 
-test('an observer is told how long sessions grew above the limit while none was ended', () => {
+test('the observer is notified of periods over the limit in which no session was killed', () => {
   const stretches: UnattendedEvent[] = [];
   const at = new LimitWorld('v8.5.0', { unattended: (stretch) => stretches.push(stretch) });
   const watch = new ServerLimit(at.node);
