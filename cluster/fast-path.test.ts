@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { compose } from '../checker/checker.ts';
-import { assemble } from '../runner/run/assemble.ts';
-import { simulate } from '../runner/run/simulate.ts';
-import { UNWATCHED } from '../runner/run/simulation.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
+import { assemble } from '../runner/simulation/assemble.ts';
+import { simulate } from '../runner/simulation/simulate.ts';
+import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import { SECOND_US } from './shared/time-units.ts';
 
 /** A nonclustered table has a hidden row id, and this many accounts are imported quickly. */

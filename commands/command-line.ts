@@ -1,7 +1,7 @@
 import { CommanderError } from 'commander';
 import { printable } from '../reports/text/printable.ts';
-import { Interrupted } from '../runner/run/interrupted.ts';
 import { UsageError } from '../runner/settings/usage-error.ts';
+import { Interrupted } from '../runner/simulation/interrupted.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
 import { readArguments } from './flags/arguments.ts';

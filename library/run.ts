@@ -6,15 +6,15 @@ import { type Resolved, resolve } from '../commands/flags/resolve.ts';
 import { addToIndex } from '../commands/soak/write-index.ts';
 import type { PlannedFault } from '../nemesis/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
-import { assemble } from '../runner/run/assemble.ts';
 import { type Given, loadDefinitions } from '../runner/run/load-definitions.ts';
 import { SILENT } from '../runner/run/progress.ts';
 import { drain, run as runAndKeep } from '../runner/run/run.ts';
-import { simulateOnNode } from '../runner/run/simulate-on-node.ts';
-import { UNWATCHED } from '../runner/run/simulation.ts';
 import { nameInProgram } from '../runner/settings/case-name.ts';
 import { SETTING_LIST } from '../runner/settings/settings.ts';
 import { unknownName } from '../runner/settings/suggest.ts';
+import { assemble } from '../runner/simulation/assemble.ts';
+import { simulateOnNode } from '../runner/simulation/simulate-on-node.ts';
+import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import type { RunFlags } from './run-flags.ts';
 
 /** A run to make: its case, nemeses, and the settings that are flags of `wavetank run`. */

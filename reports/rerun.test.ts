@@ -3,14 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { type AttemptResult, attempt } from '../runner/run/attempt.ts';
 import { drain } from '../runner/run/run.ts';
 import { SECOND_US } from '../runner/settings/duration.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
+import { attempt } from '../runner/simulation/attempt.ts';
 import { withPage } from '../testing/browser.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { buildPage } from '../tools/build/build-page.ts';
 import { renderHtml } from './html.ts';
+import type { AttemptResult } from './model/attempt.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-rerun-'));
 afterAll(() => rmSync(folder, { recursive: true }));

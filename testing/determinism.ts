@@ -2,7 +2,7 @@
  * One short run of the ledger with kills in it, for comparing traces: within a process, and between
  * Node and a browser. Everything it imports must do without Node; a test bundles it.
  */
-import { messageDrain } from '../runner/run/page-worker.ts';
+import { messageDrain } from '../runner/simulation/page-worker.ts';
 import { runInMemory } from './run-in-memory.ts';
 
 const SECOND_US = 1_000_000;

@@ -34,6 +34,7 @@ const RUNNER = '^runner/';
 const COMMANDS = '^commands/';
 const REPORTS = '^reports/';
 const CLUSTER = '^cluster/';
+const TESTS = '(\\.test\\.tsx?$|^testing/)';
 
 const DIRECTIONS: Readonly<Record<string, Direction>> = {
   sim: { from: SIM, may: [], mayKnow: [] },
@@ -69,7 +70,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   reports: {
     from: REPORTS,
     may: ['^(?!\\w+/)', 'node_modules/', '^nemesis/fault-kinds\\.ts$'],
-    mayKnow: [RUNNER, CHECKER, NEMESIS, CLUSTER],
+    mayKnow: [CHECKER, NEMESIS, CLUSTER],
   },
 };
 
@@ -95,11 +96,33 @@ function directionRules(name: string, direction: Direction): IForbiddenRuleType[
   return rules;
 }
 
-const TESTS = '(\\.test\\.tsx?$|^testing/)';
+/** Folders in layers, lowest first. A folder imports only lower ones, and that includes types. */
+const LAYERS: readonly string[] = [
+  'reports/model',
+  'reports(?!/model)',
+  'runner/settings',
+  'runner/store',
+  'runner/simulation',
+  'runner/target',
+  'runner/report',
+  'runner/run',
+  'runner/worker',
+  'commands',
+  'library',
+  'tools',
+];
+
+const LAYER_RULES: readonly IForbiddenRuleType[] = LAYERS.slice(0, -1).map((layer, at) => ({
+  name: 'a-layer-imports-only-lower-layers',
+  severity: 'error',
+  from: { path: `^${layer}/`, pathNot: TESTS },
+  to: { path: LAYERS.slice(at + 1).map((higher) => `^${higher}/`) },
+}));
 
 /** The rules: the table, and those that hold everywhere. */
 export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   ...Object.entries(DIRECTIONS).flatMap(([name, direction]) => directionRules(name, direction)),
+  ...LAYER_RULES,
   {
     name: 'the-core-imports-no-node-builtin',
     severity: 'error',

@@ -4,11 +4,11 @@ import type { Op } from '../checker/history.ts';
 import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';
 import type { Plan } from '../nemesis/plan.ts';
 import type { LogLine } from '../reports/model/run-report.ts';
-import { assemble } from '../runner/run/assemble.ts';
-import { simulate } from '../runner/run/simulate.ts';
-import { type SimulationResult, UNWATCHED } from '../runner/run/simulation.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
+import { assemble } from '../runner/simulation/assemble.ts';
+import { simulate } from '../runner/simulation/simulate.ts';
+import { type SimulationResult, UNWATCHED } from '../runner/simulation/simulation.ts';
 
 /** A whole run, and everything that came out of it, with no file written. */
 export interface RunInMemory {

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
-import { type Violation, violationIn } from '../../runner/run/run-checks.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
+import { type Violation, violationIn } from '../../runner/simulation/violation.ts';
 
 /** Minimum and maximum virtual time between two polls of the sockets. */
 const MIN_STEP_US = 1_000;

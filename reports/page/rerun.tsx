@@ -6,9 +6,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Attempt, AttemptResult } from '../../runner/run/attempt.ts';
-import type { AttemptNews } from '../../runner/run/page-worker.ts';
-import type { RunOptions } from '../../runner/settings/options.ts';
+import type { Attempt, AttemptMessage, AttemptResult } from '../model/attempt.ts';
 import type { PageData } from '../page-data.ts';
 import { clock, clockMs } from '../virtual-time.ts';
 import { signed } from '../wording.ts';
@@ -29,7 +27,7 @@ export function Rerun({ report }: PageData): JSX.Element | null {
   if (options === undefined || plan.length === 0) return null;
   const untilUs = Math.round(summary.simulatedSeconds * 1e6);
   const running = reachedUs !== undefined;
-  const run = () => start({ options: options as RunOptions, without, untilUs });
+  const run = () => start({ options: options as object, without, untilUs });
   const tools = (
     <>
       <button type="button" onClick={running ? stop : run}>
@@ -95,7 +93,7 @@ function useSimulation() {
   useEffect(() => stop, []);
   const start = async (attempt: Attempt): Promise<void> => {
     const { without } = attempt;
-    const hear = (news: AttemptNews): void => {
+    const hear = (news: AttemptMessage): void => {
       if ('reachedUs' in news) {
         setReachedUs(news.reachedUs);
         return;
@@ -117,12 +115,12 @@ function useSimulation() {
 }
 
 /** The simulation that the page carries, in a thread of its own. */
-async function startWorker(hear: (news: AttemptNews) => void): Promise<Worker> {
+async function startWorker(hear: (news: AttemptMessage) => void): Promise<Worker> {
   const script = (await unpack('simulation')) as string;
   const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
   const worker = new Worker(url);
   URL.revokeObjectURL(url);
-  worker.onmessage = ({ data }: MessageEvent<AttemptNews>) => hear(data);
+  worker.onmessage = ({ data }: MessageEvent<AttemptMessage>) => hear(data);
   worker.onerror = ({ message }) => hear({ error: message });
   return worker;
 }

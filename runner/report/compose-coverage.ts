@@ -1,6 +1,6 @@
 import type { QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
-import type { SimulationResult } from '../run/simulation.ts';
+import type { SimulationResult } from '../simulation/simulation.ts';
 
 /** Counts what a run exercised. */
 export function composeCoverage(

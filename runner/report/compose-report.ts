@@ -13,13 +13,13 @@ import type {
   RunSummary,
   Violation,
 } from '../../reports/model/run-report.ts';
-import { outagesInWords } from '../run/outages.ts';
-import type { SimulationResult } from '../run/simulation.ts';
 import { labelOf } from '../settings/case-name.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { formatScale } from '../settings/scalar.ts';
+import { outagesInWords } from '../simulation/outages.ts';
+import type { SimulationResult } from '../simulation/simulation.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { composeCoverage } from './compose-coverage.ts';

@@ -6,11 +6,11 @@ import type { QueryResult, Session, SessionSource } from '../../cluster/shared/s
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Served, SimulatedCluster } from '../../cluster/surface.ts';
 import type { Retraced, RunReport, WorstStatement } from '../../reports/model/run-report.ts';
-import { assemble } from '../run/assemble.ts';
-import { Halted, simulate } from '../run/simulate.ts';
-import { UNWATCHED } from '../run/simulation.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { assemble } from '../simulation/assemble.ts';
+import { Halted, simulate } from '../simulation/simulate.ts';
+import { UNWATCHED } from '../simulation/simulation.ts';
 import { composeSteps, type HeardStatement } from './compose-steps.ts';
 
 /** A client is told of a commit before all stores are; µs. */

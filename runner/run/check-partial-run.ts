@@ -7,14 +7,14 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
+import { caseFor } from '../simulation/assemble.ts';
+import { bucketLengthUs, SeriesCollector, Tally } from '../simulation/series.ts';
+import type { SimulationResult } from '../simulation/simulation.ts';
 import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
-import { caseFor } from './assemble.ts';
 import { type Given, loadDefinitions } from './load-definitions.ts';
-import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
-import type { SimulationResult } from './simulation.ts';
 
 /** The nodes' logs lie beside the report; when their lines were written died with the process. */
 const NO_LOGS: LogStore = { add() {}, window: () => windowOf([], 0) };

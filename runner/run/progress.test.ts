@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { Tally } from '../simulation/series.ts';
+import type { RunState } from '../simulation/simulation.ts';
 import { progressOn, replaceable } from './progress.ts';
-import { Tally } from './series.ts';
-import type { RunState } from './simulation.ts';
 
 const SECOND_US = 1_000_000;
 

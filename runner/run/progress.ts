@@ -1,7 +1,7 @@
 import { printable } from '../../reports/text/printable.ts';
 import { clock, span } from '../../reports/virtual-time.ts';
 import { count } from '../../reports/wording.ts';
-import type { RunState } from './simulation.ts';
+import type { RunState } from '../simulation/simulation.ts';
 
 /** A terminal line is rewritten this often; wall ms. */
 const TERMINAL_MS = 100;

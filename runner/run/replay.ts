@@ -3,16 +3,16 @@ import type { RunSummary } from '../../reports/model/run-report.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { UsageError } from '../settings/usage-error.ts';
+import { assemble } from '../simulation/assemble.ts';
+import { simulateOnNode } from '../simulation/simulate-on-node.ts';
+import { UNWATCHED } from '../simulation/simulation.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { describeTraceChange, readStoredRun, type TraceChange } from '../store/stored-run.ts';
 import { versions } from '../store/version.ts';
-import { assemble } from './assemble.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
 import { type Recurrence, rerun } from './rerun.ts';
 import { drain } from './run.ts';
-import { simulateOnNode } from './simulate-on-node.ts';
-import { UNWATCHED } from './simulation.ts';
 
 export interface ReplayResult {
   /** Whether the trace hashes are equal. */

@@ -2,13 +2,13 @@ import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { assemble } from '../simulation/assemble.ts';
+import { simulateOnNode } from '../simulation/simulate-on-node.ts';
+import { UNWATCHED } from '../simulation/simulation.ts';
 import { anomalyName, anomalyOf, failuresIn, findFailure } from './anomaly.ts';
-import { assemble } from './assemble.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
 import { drain } from './run.ts';
-import { simulateOnNode } from './simulate-on-node.ts';
-import { UNWATCHED } from './simulation.ts';
 
 /** A run of another trace version cannot be compared event by event, only by its outcome. */
 

@@ -5,15 +5,15 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { type RunOptions, resolveOptions } from '../settings/options.ts';
+import type { Observer, SimulationInput } from '../simulation/simulation.ts';
+import { simulated } from '../simulation/world.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { SILENT } from './progress.ts';
 import { replay } from './replay.ts';
 import { run } from './run.ts';
-import type { Observer, SimulationInput } from './simulation.ts';
-import { simulated } from './world.ts';
 
 /** These tests are about the folder, so the cluster is an empty world and the case a clockwork. */
-vi.mock('./assemble.ts', () => ({
+vi.mock('../simulation/assemble.ts', () => ({
   assemble: (options: RunOptions, observer: Observer): SimulationInput => {
     const world = new EmptyWorld();
     return {

@@ -6,18 +6,18 @@ import { render, withExistingPage } from '../report/render.ts';
 import { retrace, suspectsOf } from '../report/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
+import { assemble } from '../simulation/assemble.ts';
+import { simulateOnNode } from '../simulation/simulate-on-node.ts';
+import type { Observer, SimulationInput, SimulationResult } from '../simulation/simulation.ts';
 import { HistoryFiles } from '../store/history-files.ts';
 import { LogFiles } from '../store/log-files.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
-import { assemble } from './assemble.ts';
 import { checkPartialRun } from './check-partial-run.ts';
 import { spareMemory } from './compiler.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
-import { simulateOnNode } from './simulate-on-node.ts';
-import type { Observer, SimulationInput, SimulationResult } from './simulation.ts';
 
 /**
  * The runner brings a case, a nemesis and a cluster together.

@@ -1,12 +1,12 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { assemble } from '../simulation/assemble.ts';
+import { simulateOnNode } from '../simulation/simulate-on-node.ts';
+import { type SimulationInput, UNWATCHED } from '../simulation/simulation.ts';
 import { type Failure, failuresIn } from './anomaly.ts';
-import { assemble } from './assemble.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import { drain } from './run.ts';
-import { simulateOnNode } from './simulate-on-node.ts';
-import { type SimulationInput, UNWATCHED } from './simulation.ts';
 
 /** Result of a trial: an in-memory run that only shows whether it fails. */
 export interface TrialAnswer {

@@ -1,11 +1,11 @@
 import type { CaseKind } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { caseFor } from '../run/assemble.ts';
-import type { Observer, SimulationInput } from '../run/simulation.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
 import { UsageError } from '../settings/usage-error.ts';
+import { caseFor } from '../simulation/assemble.ts';
+import type { Observer, SimulationInput } from '../simulation/simulation.ts';
 import { OTHERS, type ServerVersion, TIDB_ONLY } from './demands.ts';
 import { openWorld } from './open-world.ts';
 import { withMemoryQuota } from './quota-source.ts';

@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { LEDGER_F, type ReadValue, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
 import { HURRY_US } from '../../commands/serve/hurry.ts';
 import { liveWorld, serve } from '../../commands/serve/serve.ts';
-import { simulate } from '../run/simulate.ts';
-import { UNWATCHED } from '../run/simulation.ts';
 import { resolveOptions } from '../settings/options.ts';
+import { simulate } from '../simulation/simulate.ts';
+import { UNWATCHED } from '../simulation/simulation.ts';
 import { assembleTarget } from './assemble-target.ts';
 
 /** A text of one statement: the command 3 behind a header of four bytes. */

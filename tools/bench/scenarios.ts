@@ -3,13 +3,13 @@ import type { Case } from '../../cases/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
 import { sleep, type Wait, World } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
-import { assemble } from '../../runner/run/assemble.ts';
 import { drain } from '../../runner/run/run.ts';
-import { simulate } from '../../runner/run/simulate.ts';
-import { type Observer, type RunState, UNWATCHED } from '../../runner/run/simulation.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
+import { assemble } from '../../runner/simulation/assemble.ts';
+import { simulate } from '../../runner/simulation/simulate.ts';
+import { type Observer, type RunState, UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { analytic } from './analytic.ts';
 
 export type Figures = Readonly<Record<string, number>>;

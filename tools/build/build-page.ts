@@ -90,7 +90,7 @@ ${notices}</script>
 
 /** Writes all pages, and the simulator that a report can embed. */
 export async function buildPages(): Promise<void> {
-  const worker = join(packageRoot(), 'runner', 'run', 'page-worker.ts');
+  const worker = join(packageRoot(), 'runner', 'simulation', 'page-worker.ts');
   const { script, inputs } = await buildForBrowser(worker, true);
   mkdirSync(dirname(simulationPath()), { recursive: true });
   writeFileSync(simulationPath(), pack(script));

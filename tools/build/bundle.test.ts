@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packageRoot } from '../../reports/template.ts';
-import { assemble } from '../../runner/run/assemble.ts';
 import { drain } from '../../runner/run/run.ts';
-import { simulate } from '../../runner/run/simulate.ts';
-import { UNWATCHED } from '../../runner/run/simulation.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
+import { assemble } from '../../runner/simulation/assemble.ts';
+import { simulate } from '../../runner/simulation/simulate.ts';
+import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
 

@@ -14,9 +14,9 @@ import {
   type StrangeServers,
   startStrange,
 } from '../../../testing/servers/strange-mariadb.ts';
-import { simulate } from '../../run/simulate.ts';
-import { type RunState, UNWATCHED } from '../../run/simulation.ts';
 import { resolveOptions } from '../../settings/options.ts';
+import { simulate } from '../../simulation/simulate.ts';
+import { type RunState, UNWATCHED } from '../../simulation/simulation.ts';
 import { assembleTarget } from '../assemble-target.ts';
 import { openWorld } from '../open-world.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { runInMemory } from '../../testing/run-in-memory.ts';
+import { drain } from '../run/run.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { Settings } from '../settings/settings.ts';
-import { drain } from './run.ts';
 
 const RUN_US = 40 * SECOND_US;
 

@@ -1,7 +1,7 @@
 import type { Issue, Leadership, Reign } from '../../cluster/inspect/leadership.ts';
 import type { Scene, SceneReign, SceneStep } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
-import type { Violation } from '../run/run-checks.ts';
+import type { Violation } from './violation.ts';
 
 /** Label of a reign of PD's leader, which has no term. */
 const LEADS = 'leads';

@@ -2,19 +2,14 @@
  * The simulation as a worker of the report's page: takes an {@link Attempt}, answers with the time
  * it has reached, again and again, and at last with the result.
  */
-import { type Attempt, type AttemptResult, attempt } from './attempt.ts';
-
-/** Messages that the worker posts. */
-export type AttemptNews =
-  | { readonly reachedUs: number }
-  | { readonly result: AttemptResult }
-  | { readonly error: string };
+import type { Attempt, AttemptMessage } from '../../reports/model/attempt.ts';
+import { attempt } from './attempt.ts';
 
 /** Virtual time between two messages about progress, µs. */
 const STEP_US = 1_000_000;
 
 const scope = globalThis as unknown as {
-  postMessage(news: AttemptNews): void;
+  postMessage(news: AttemptMessage): void;
   onmessage: (event: { readonly data: Attempt }) => void;
 };
 

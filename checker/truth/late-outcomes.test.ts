@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { runCheck } from '../../checker/check.ts';
-import { AcknowledgedOutcomes, OUTCOME_CHECK } from '../../checker/truth/acknowledged-outcomes.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
+import { runCheck } from '../check.ts';
+import { AcknowledgedOutcomes, OUTCOME_CHECK } from './acknowledged-outcomes.ts';
 
 test('a commit that is applied after its answer is compared before its fate is forgotten', () => {
   let index = 0;

@@ -6,13 +6,13 @@ import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
 import type { Phase, PhaseName, Scene } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
-import { composeScene, regionOf } from '../report/compose-scene.ts';
 import { SECOND_US } from '../settings/duration.ts';
+import { composeScene, regionOf } from './compose-scene.ts';
 import { explainOutages, Waits } from './outages.ts';
 import { RunChecker } from './run-checker.ts';
-import { type Violation, violationIn } from './run-checks.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 import type { RunState, SimulationInput, SimulationResult } from './simulation.ts';
+import { type Violation, violationIn } from './violation.ts';
 
 /** Virtual time between two looks at the progress; a look changes nothing. */
 const STEP_US = SECOND_US / 10;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
+import { drain } from '../run/run.ts';
 import { IMPORTED_ACCOUNTS } from './import-accounts.ts';
-import { drain } from './run.ts';
 
 test('a large ledger begins with an import, and its rows are all there to the end', async () => {
   const accounts = IMPORTED_ACCOUNTS;

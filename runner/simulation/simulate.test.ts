@@ -4,7 +4,7 @@ import type { Op } from '../../checker/history.ts';
 import { InvariantViolation } from '../../cluster/invariants/invariant-names.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { drain } from './run.ts';
+import { drain } from '../run/run.ts';
 import { simulate } from './simulate.ts';
 import type { RunState, SimulationResult } from './simulation.ts';
 import { simulated } from './world.ts';

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Op } from '../checker/history.ts';
-import { SeriesCollector } from './run/series.ts';
-import { AppendFile } from './store/append-file.ts';
-import { HistoryFiles, readHistory } from './store/history-files.ts';
-import { LogFiles } from './store/log-files.ts';
-import { StoreError } from './store/store-error.ts';
+import type { Op } from '../../checker/history.ts';
+import { SeriesCollector } from '../simulation/series.ts';
+import { AppendFile } from './append-file.ts';
+import { HistoryFiles, readHistory } from './history-files.ts';
+import { LogFiles } from './log-files.ts';
+import { StoreError } from './store-error.ts';
 
 let folder = '';
 beforeEach(() => {

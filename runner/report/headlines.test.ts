@@ -6,9 +6,9 @@ import { signatureOf } from '../../commands/soak/soak-signature.ts';
 import { invalid } from '../../testing/check-results.ts';
 import { judgeScript } from '../../testing/ledger-notation.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { composeHeadline } from '../report/compose-headline.ts';
+import { drain } from '../run/run.ts';
 import type { Settings } from '../settings/settings.ts';
-import { drain } from './run.ts';
+import { composeHeadline } from './compose-headline.ts';
 
 /** Headline of a seeded defect of each group: the rule and one sentence, without its numbers. */
 const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
