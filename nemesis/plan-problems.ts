@@ -1,7 +1,7 @@
 import type { UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
-import { isMoment, MOMENTS, THERE } from './moments.ts';
 import type { Topology } from './targets.ts';
+import { isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
 
 /** Why a plan cannot be executed; `index` is the position of the fault in the plan. */
 export interface PlanProblem {
@@ -67,8 +67,8 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
   if (after === undefined) {
     const message = `the target "${THERE}" means the node of an event: add after, such as { event: split }`;
     if (target === THERE) report('target', message);
-  } else if (!isMoment(after.event)) {
-    const known = Object.keys(MOMENTS).join(', ');
+  } else if (!isTriggerEvent(after.event)) {
+    const known = Object.keys(TRIGGER_EVENTS).join(', ');
     report('after', `unknown event "${after.event}", expected one of ${known}`);
   } else if (!Number.isSafeInteger(after.nth) || after.nth < 1) {
     report('after', `nth: expected a whole number of at least 1, got ${after.nth}`);

@@ -1,13 +1,13 @@
 import type { AwaitedEvent, UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
-import { type MOMENTS, THERE } from './moments.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
 import { SECOND_US, withRest } from './round.ts';
 import { nodesOfKind, someOf, type Topology } from './targets.ts';
+import { THERE, type TRIGGER_EVENTS } from './trigger-events.ts';
 
 /** The largest `nth` for each event that a fault may wait for. */
-const MAX_NTH: Readonly<Record<keyof typeof MOMENTS, number>> = {
+const MAX_NTH: Readonly<Record<keyof typeof TRIGGER_EVENTS, number>> = {
   leader: 8,
   split: 4,
   merge: 4,

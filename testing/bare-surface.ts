@@ -1,5 +1,5 @@
-import type { Moment } from '../cluster/shared/moment.ts';
 import type { NodeKind } from '../cluster/shared/node-kind.ts';
+import type { TriggerEvent } from '../cluster/shared/trigger-event.ts';
 import { Disk, World } from '../cluster/sim/index.ts';
 import type {
   FaultSurface,
@@ -16,7 +16,7 @@ export class BareSurface implements FaultSurface {
   /** The member of PD that leads; set by hand. */
   leader: number | undefined = undefined;
   /** Emits an event that faults can wait for. */
-  happens: (event: Moment, node: number) => void = () => {};
+  happens: (event: TriggerEvent, node: number) => void = () => {};
   /** PD's reason for refusing every request; undefined if it serves them. */
   refusal: Refusal | undefined = undefined;
   readonly world = new World('1', { minUs: 100, tailUs: 0 });
@@ -47,7 +47,7 @@ export class BareSurface implements FaultSurface {
 
   disturbed(): void {}
 
-  watch(listener: (event: Moment, node: number) => void): void {
+  watch(listener: (event: TriggerEvent, node: number) => void): void {
     this.happens = listener;
   }
 

@@ -47,7 +47,7 @@ export class KvCluster {
   private readonly stores = new Map<number, StoreStorage>();
   private readonly running = new Map<number, Store>();
   readonly log: string[] = [];
-  private readonly witness = new Invariants(
+  private readonly observer = new Invariants(
     () => this.world.nowUs,
     (id) => `node ${id}`,
   );
@@ -77,7 +77,7 @@ export class KvCluster {
       disk: new Disk(this.world, PD, { minUs: 250, tailUs: 100 }),
       regions: this.regions,
       members: [PD],
-      witness: this.witness.pd,
+      observer: this.observer.pd,
       config: scheduleConfig(1, { maxReplicas: replicated ? 2 : 1 }),
       bugs,
       onServing: () => {},
@@ -129,7 +129,7 @@ export class KvCluster {
       profile: PROFILES['v8.5.0'],
       bugs: this.bugs,
       pdNodes: [PD],
-      witness: this.witness,
+      observer: this.observer,
     });
     this.running.set(store, running);
   }

@@ -8,7 +8,7 @@ import type { Leaf } from '../tikv/columns/leaf.ts';
 import type { RaftCommand } from '../tikv/command.ts';
 import type { PeerStorage, StoreStorage } from '../tikv/index.ts';
 
-/** Is shown a row: the value of each column is at `row` of it. */
+/** Visits a row: its values are at index `row` of the columns. */
 export type RowVisitor = (columns: readonly Column[], row: number) => void;
 
 /** The rows of a table that one replica of a region holds. */
@@ -18,7 +18,7 @@ export interface HeldRows {
   readonly applied: number;
   /** It has applied everything that was committed up to this timestamp. */
   readonly completeTs: number;
-  /** Shows the rows that were committed by `readTs`, with the columns named. */
+  /** Visits the rows that were committed by `readTs`, with the named columns. */
   each(names: readonly string[], readTs: number, visit: RowVisitor): void;
 }
 
@@ -29,8 +29,8 @@ export interface HeldRegion {
 }
 
 /**
- * A table as it lies on the disks of the stores, by regions in order of keys. Neither PD nor a
- * leader nor a coprocessor is asked.
+ * A table as it is stored on the disks of the stores, by region in key order. It bypasses PD, the
+ * leaders and the coprocessor.
  */
 export function heldRows(
   stores: ReadonlyMap<number, StoreStorage>,
@@ -49,7 +49,7 @@ export function heldRows(
     }
   }
   const regions: HeldRegion[] = [];
-  // A replica that missed a split or a merge overlaps others, and is not met on this way.
+  // A replica that missed a split or a merge overlaps others, and this walk skips it.
   for (let at = latest.get(''); at !== undefined; at = latest.get(at[0].endKey)) {
     const [first, ...others] = at.sort((a, b) => b.applied - a.applied) as typeof at;
     for (const other of others) other.compareWith(first);
@@ -85,7 +85,7 @@ class Replica implements HeldRows {
     return this.peer.applied;
   }
 
-  /** A follower learns late that the last entries are committed, if nothing follows them. */
+  /** A follower may not know yet that the last entries are committed, if no entry follows them. */
   compareWith({ peer: { applied, log } }: Replica): void {
     for (let index = this.applied + 1; index <= applied; index++) {
       const entry = log.at(index);
@@ -106,7 +106,7 @@ class Replica implements HeldRows {
   }
 }
 
-/** Up to which timestamp a replica that lacks an entry is complete; 0 if that cannot be said. */
+/** The timestamp up to which a replica that lacks an entry is complete; 0 if that is unknown. */
 function completeBefore({ payload }: Entry<RaftCommand>): number {
   let completeTs = Number.POSITIVE_INFINITY;
   if (payload === undefined || payload.kind === 'compact-log') return completeTs;
@@ -118,7 +118,7 @@ function completeBefore({ payload }: Entry<RaftCommand>): number {
   return completeTs;
 }
 
-/** Percolator's rule, written a second time: the code of the reads may be wrong. */
+/** A second implementation of Percolator's visibility rule, because the read path may be wrong. */
 function eachCommitted(
   leaf: Leaf,
   from: number,

@@ -1,21 +1,21 @@
-import type { PdWitness } from '../pd/witness.ts';
+import type { PdObserver } from '../pd/observer.ts';
 import { virtualUs } from '../shared/timestamp.ts';
 
 /**
- * A stretch in which a node believed that it led: a region in a term, or PD by its lease. `Node` is
- * its number, or its name.
+ * A period in which a node believed that it was leader: of a region in a term, or of PD by its
+ * lease. `Node` is its id or its name.
  */
-export interface Reign<Node = string> {
+export interface LeaderTerm<Node = string> {
   readonly node: Node;
   readonly fromUs: number;
   /** Infinite while it lasts. */
   readonly untilUs: number;
-  /** Of a region's leader. */
+  /** Only for a region's leader. */
   readonly term?: number;
 }
 
-/** Timestamps that one member of PD issued in a row, none older than the one before. */
-export interface Issue<Node = string> {
+/** A run of non-decreasing timestamps that one PD member issued. */
+export interface TimestampRun<Node = string> {
   readonly node: Node;
   readonly fromUs: number;
   readonly untilUs: number;
@@ -33,35 +33,32 @@ export interface BorderChange {
 
 /** The latest leaders of a region and of PD, oldest first. */
 export interface Leadership {
-  readonly leaders: readonly Reign[];
+  readonly leaders: readonly LeaderTerm[];
   /** Of the same region. */
   readonly borders: readonly BorderChange[];
   /** Leases of PD's leaders. */
-  readonly leases: readonly Reign[];
-  readonly issues: readonly Issue[];
+  readonly leases: readonly LeaderTerm[];
+  readonly issues: readonly TimestampRun[];
 }
 
-/** Reigns and issues that are kept of each region, and of PD. */
+/** Leader terms and timestamp runs kept per region, and for PD. */
 const KEPT = 24;
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/**
- * Records each region's leaders, and changes of its borders. Nothing in the cluster reads it: a
- * report does.
- */
+/** Records each region's leaders and key range changes, for the report only. */
 export class RegionLeaders {
-  private readonly byRegion = new Map<number, Mutable<Reign<number>>[]>();
+  private readonly byRegion = new Map<number, Mutable<LeaderTerm<number>>[]>();
   private readonly borders = new Map<number, BorderChange[]>();
 
-  of(region: number): readonly Reign<number>[] {
+  of(region: number): readonly LeaderTerm<number>[] {
     return this.byRegion.get(region) ?? [];
   }
 
   elected(region: number, term: number, node: number, nowUs: number): void {
-    const reigns = this.byRegion.get(region) ?? [];
-    this.byRegion.set(region, reigns);
-    keep(reigns, { node, fromUs: nowUs, untilUs: Number.POSITIVE_INFINITY, term });
+    const terms = this.byRegion.get(region) ?? [];
+    this.byRegion.set(region, terms);
+    keep(terms, { node, fromUs: nowUs, untilUs: Number.POSITIVE_INFINITY, term });
   }
 
   steppedDown(region: number, node: number, nowUs: number): void {
@@ -79,17 +76,17 @@ export class RegionLeaders {
   }
 
   died(node: number, nowUs: number): void {
-    for (const reigns of this.byRegion.values()) end(reigns, node, nowUs);
+    for (const terms of this.byRegion.values()) end(terms, node, nowUs);
   }
 }
 
-/** Records the leases and timestamps of PD's members, before the invariants judge them. */
-export class PdLeaders implements PdWitness {
-  readonly leases: Mutable<Reign<number>>[] = [];
-  readonly issues: Mutable<Issue<number>>[] = [];
+/** Records the leases and timestamps of PD's members, then passes them to the invariants. */
+export class PdLeaders implements PdObserver {
+  readonly leases: Mutable<LeaderTerm<number>>[] = [];
+  readonly issues: Mutable<TimestampRun<number>>[] = [];
 
   constructor(
-    private readonly judge: PdWitness,
+    private readonly invariants: PdObserver,
     private readonly nowUs: () => number,
   ) {}
 
@@ -101,11 +98,11 @@ export class PdLeaders implements PdWitness {
       latest.untilUs = nowUs;
       latest.lastUs = lastUs;
     } else keep(this.issues, { node, fromUs: nowUs, untilUs: nowUs, firstUs: lastUs, lastUs });
-    this.judge.granted(ts, count, savedMs, node);
+    this.invariants.granted(ts, count, savedMs, node);
   }
 
   heard(node: number, from: number): void {
-    this.judge.heard(node, from);
+    this.invariants.heard(node, from);
   }
 
   leased(node: number, untilUs: number, members: number): void {
@@ -113,16 +110,16 @@ export class PdLeaders implements PdWitness {
     const latest = this.leases.findLast((lease) => lease.node === node);
     if (latest !== undefined && latest.untilUs >= fromUs) latest.untilUs = untilUs;
     else keep(this.leases, { node, fromUs, untilUs });
-    this.judge.leased(node, untilUs, members);
+    this.invariants.leased(node, untilUs, members);
   }
 
   released(node: number): void {
     end(this.leases, node, this.nowUs());
-    this.judge.released(node);
+    this.invariants.released(node);
   }
 
-  scheduled(...now: Parameters<PdWitness['scheduled']>): void {
-    this.judge.scheduled(...now);
+  scheduled(...now: Parameters<PdObserver['scheduled']>): void {
+    this.invariants.scheduled(...now);
   }
 }
 
@@ -148,8 +145,8 @@ function keep<T>(all: T[], latest: T): void {
   if (all.length > KEPT) all.shift();
 }
 
-/** Ends the latest reign of a node, if it still lasts. */
-function end(reigns: readonly Mutable<Reign<number>>[], node: number, nowUs: number): void {
-  const latest = reigns.findLast((reign) => reign.node === node);
+/** Ends the latest term of a node, if it is still open. */
+function end(terms: readonly Mutable<LeaderTerm<number>>[], node: number, nowUs: number): void {
+  const latest = terms.findLast((each) => each.node === node);
   if (latest !== undefined && latest.untilUs > nowUs) latest.untilUs = nowUs;
 }

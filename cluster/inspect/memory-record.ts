@@ -11,32 +11,32 @@ import type {
 } from '../tidb/index.ts';
 import { snapshotOf } from '../tidb/language.ts';
 
-/** The memory of SQL since the cluster was made. */
+/** SQL memory usage since the cluster was created. */
 export interface MemoryUsage {
-  /** The quota that most statements had, bytes; 0 where there was none. */
+  /** The most common quota, bytes; 0 if there was none. */
   readonly quota: number;
-  /** Most bytes that one statement held. */
+  /** The peak of any single statement, bytes. */
   readonly peakTracked: number;
-  /** How often each action acted. */
+  /** How often each OOM action was triggered. */
   readonly counts: Readonly<Record<string, number>>;
   /** Actions in order of time, the first {@link EVENTS_KEPT} of them. */
   readonly actions: readonly ActionEvent[];
   /**
-   * Statements that exceeded their quota, on whose behalf an action acted, that were picked, or
-   * that left something, as far as they are kept.
+   * The first statements that exceeded their quota, triggered an action, were killed by the server
+   * memory limit, or leaked.
    */
   readonly statements: readonly StatementEvent[];
-  /** Workers that ended by a panic, the first of them. */
+  /** The first workers that panicked. */
   readonly panics: readonly PanicEvent[];
-  /** Sessions that the server's limit picked, the first of them. */
+  /** The first sessions that the server memory limit killed. */
   readonly picks: readonly PickEvent[];
-  /** When a node was left above its limit, the first of them. */
+  /** The first times that a node stayed above its limit without a kill. */
   readonly neglects: readonly UnattendedEvent[];
-  /** Statements that have ended, of which something was left. */
+  /** Finished statements that leaked. */
   readonly leaks: readonly LeakEvent[];
-  /** Statements that held memory and have ended. */
+  /** Number of finished statements that tracked memory. */
   readonly measured: number;
-  /** The worst statement: of those that failed, or else of all, the one that held most. */
+  /** The statement with the highest peak relative to its quota, preferring those that failed. */
   readonly worst: StatementEvent | undefined;
   readonly levels: readonly MemoryLevel[];
 }
@@ -49,10 +49,10 @@ export interface LeakEvent extends Omit<MemoryLeak, 'memory' | 'disk'> {
   readonly held: TrackerSnapshot;
 }
 
-/** How a kill by the server's limit is counted, which is not an action of a statement's chain. */
+/** The name under which a kill by the server memory limit is counted; it is not an OOM action. */
 export const SERVER_KILL = 'server-kill';
 
-/** A run that does nothing but exceed its quota is not to fill the harness. */
+/** Keeps a run that constantly exceeds its quota from exhausting the harness's memory. */
 const EVENTS_KEPT = 100_000;
 
 /** Records the reports of TiDB nodes on their memory. */
@@ -117,8 +117,8 @@ export class MemoryRecord implements MemoryObserver, MemoryUsage {
     const { lateWrites, left, picked } = event;
     const over = event.quota > 0 && event.maxConsumed >= event.quota;
     const isLeft = Object.values(left).some((amount) => amount > 0);
-    const told = over || event.actions > 0 || picked || lateWrites > 0 || isLeft;
-    if (told && this.statements.length < EVENTS_KEPT) this.statements.push(event);
+    const isNotable = over || event.actions > 0 || picked || lateWrites > 0 || isLeft;
+    if (isNotable && this.statements.length < EVENTS_KEPT) this.statements.push(event);
   }
 
   private count(name: string): void {
@@ -137,7 +137,7 @@ export class MemoryRecord implements MemoryObserver, MemoryUsage {
   }
 }
 
-/** One that was acted for and failed all the same is worse than any that came through. */
+/** A statement that failed despite an action ranks above any that succeeded. */
 function severity({ maxConsumed, quota, actions, errorText }: StatementEvent): number {
   const part = quota > 0 ? maxConsumed / quota : 0;
   return actions > 0 && errorText !== undefined ? FAILED + part : part;

@@ -1,34 +1,36 @@
 import { Durations } from '../shared/durations.ts';
-import type { Moment } from '../shared/moment.ts';
+import type { TriggerEvent } from '../shared/trigger-event.ts';
 import type { ClusterCounters } from '../surface.ts';
-import type { Decision, Witness } from '../tikv/index.ts';
+import type { Decision, StoreObserver } from '../tikv/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import { RegionLeaders } from './leadership.ts';
 
-/** A region's leader as it was last heard of, and when its store died. */
+/** A region's last known leader, and when its store died. */
 interface LastLeader {
   readonly store: number;
   diedAtUs: number | undefined;
 }
 
-const MOMENT_OF: Partial<Record<Decision['body']['kind'], Moment>> = {
+const TRIGGER_OF: Partial<Record<Decision['body']['kind'], TriggerEvent>> = {
   'pessimistic-lock': 'lock',
   prewrite: 'prewrite',
   commit: 'commit',
 };
 
-/** Counts the changes of regions, for the summary of a run, and tells of them. */
+/**
+ * Counts region changes for the summary of a run, and emits the events that faults can wait for.
+ */
 export class RegionCounters
   implements
     Pick<
-      Witness,
+      StoreObserver,
       'elected' | 'decided' | 'steppedDown' | 'transferred' | 'readOnReplica' | 'split'
     >,
-    Pick<Witness, 'merged' | 'membersChanged'>
+    Pick<StoreObserver, 'merged' | 'membersChanged'>
 {
   readonly leaders = new RegionLeaders();
-  /** Told of the events that faults can wait for. */
-  onMoment: (event: Moment, node: number) => void = () => {};
+  /** Receives the events that faults can wait for. */
+  onTrigger: (event: TriggerEvent, node: number) => void = () => {};
   private leaderTransfers = 0;
   private elections = 0;
   private splits = 0;
@@ -52,13 +54,13 @@ export class RegionCounters
     const diedAtUs = this.leaderOf.get(region.id)?.diedAtUs;
     if (diedAtUs !== undefined) this.leaderless.add(this.nowUs() - diedAtUs);
     this.leaderOf.set(region.id, { store, diedAtUs: undefined });
-    this.onMoment('leader', store);
+    this.onTrigger('leader', store);
   }
 
-  /** Faults strike before it is carried out, and thus also before it is answered. */
+  /** Emitted before the command is applied, so a fault can hit before the response. */
   decided(region: RegionInfo, { body, executed }: Decision): void {
-    const moment = MOMENT_OF[body.kind];
-    if (moment !== undefined && executed.modifies.length > 0) this.happened(moment, region);
+    const event = TRIGGER_OF[body.kind];
+    if (event !== undefined && executed.modifies.length > 0) this.happened(event, region);
   }
 
   steppedDown(region: RegionInfo, store: number): void {
@@ -94,15 +96,15 @@ export class RegionCounters
     this.happened('merge', target);
   }
 
-  /** A peer that leaves ends a move, or makes room. */
+  /** Removing a peer completes a move. */
   membersChanged(before: RegionInfo, after: RegionInfo, leads: boolean): void {
     if (!leads) return;
     if (after.peers.length < before.peers.length) this.peerMoves++;
     this.happened('members', after);
   }
 
-  private happened(moment: Moment, { id }: RegionInfo): void {
+  private happened(event: TriggerEvent, { id }: RegionInfo): void {
     const leader = this.leaderOf.get(id);
-    if (leader !== undefined) this.onMoment(moment, leader.store);
+    if (leader !== undefined) this.onTrigger(event, leader.store);
   }
 }

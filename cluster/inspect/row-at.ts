@@ -11,10 +11,7 @@ export interface ReplicaOfRow {
   readonly row: string;
 }
 
-/**
- * A row as a transaction that reads at `readTs` must see it: of the replicas that have applied the
- * most, which must agree.
- */
+/** A row as a read at `readTs` must see it, from the most up-to-date replicas, which must agree. */
 export function rowAt(
   stores: ReadonlyMap<number, StoreStorage>,
   table: TableInfo,

@@ -4,7 +4,7 @@ import type { StoreStorage } from '../tikv/index.ts';
 import type { KvReply, KvRequest } from '../tikv/request.ts';
 import type { RegionLeaders } from './leadership.ts';
 
-/** Tells a listener of each answer of the stores, which changes nothing for anybody. */
+/** Passes each response of the stores to a listener, without affecting the run. */
 export class ServedRequests {
   /** The latest process of each store. */
   private readonly processes = new Map<number, Process>();

@@ -1,6 +1,6 @@
 import { Durations } from '../shared/durations.ts';
 
-/** Keeps count of the stretches during which no member served timestamps. */
+/** Counts the periods during which no member served timestamps. */
 export class TsoOutages {
   count = 0;
   /** The member that serves now. */

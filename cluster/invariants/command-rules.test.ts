@@ -23,7 +23,7 @@ function lockOf(startTs: number, rest: Partial<Lock> = {}): Lock {
   };
 }
 
-/** Rules of a cluster in which row 1 was last changed at timestamp 10, by transaction 9. */
+/** Invariants of a cluster in which transaction 9 last changed row 1, at timestamp 10. */
 function rules(ageMs = () => 0): CommandRules {
   const known = {
     commitTsOf: (startTs: number) => (startTs === 9 ? 10 : undefined),
@@ -31,21 +31,21 @@ function rules(ageMs = () => 0): CommandRules {
     calmMs: 3_600_000,
     newestTs: 100,
   };
-  const judge = new CommandRules(known, (invariant, message) => {
+  const checker = new CommandRules(known, (invariant, message) => {
     throw new Error(`${invariant}: ${message}`);
   });
   const write = { type: WRITE_PUT, startTs: 9, commitTs: 10 } as const;
   const record = { ...write, overlappedRollback: false, protectedRollback: false };
-  judge.applied([new PutWrite(A, record, [])]);
-  return judge;
+  checker.applied([new PutWrite(A, record, [])]);
+  return checker;
 }
 
-/** Where `lock` stands, a store answers a request with `executed`. */
+/** With `lock` in place, a store executes a request with the result `executed`. */
 function decide(
   body: Decision['body'],
   executed: Partial<Decision['executed']>,
   lock?: Lock,
-  judge = rules(),
+  checker = rules(),
 ): () => void {
   const reader: MvccReader = {
     lock: (key) => (lock?.key.encoded === key.encoded ? lock : undefined),
@@ -53,7 +53,7 @@ function decide(
   };
   const reply = { kind: 'commit', errors: [] } as const;
   const nothing = { reply, modifies: [], blockedBy: undefined, memoryLocks: [] };
-  return () => judge.decided({ body, executed: { ...nothing, ...executed }, reader, maxTs: 0 });
+  return () => checker.decided({ body, executed: { ...nothing, ...executed }, reader, maxTs: 0 });
 }
 
 function prewrite(startTs: number): Extract<Decision['body'], { kind: 'prewrite' }> {
@@ -71,19 +71,19 @@ function prewrite(startTs: number): Extract<Decision['body'], { kind: 'prewrite'
   };
 }
 
-test('a transaction may write what nobody has changed since it began', () => {
+test('a transaction may prewrite a key only if it has no newer commit', () => {
   const locks = (startTs: number) => [{ kind: 'put-lock', lock: lockOf(startTs) }] as const;
   expect(decide(prewrite(20), { modifies: locks(20) })).not.toThrow();
   expect(decide(prewrite(5), { modifies: locks(5) })).toThrow(
-    /^txn\.decision: transaction 5 was let write bank\(1\), though another had changed it since$/,
+    /^txn\.decision: transaction 5 prewrote bank\(1\) despite a write conflict: the key has a newer commit at 10$/,
   );
 });
 
-test('a transaction that was committed is not refused when it asks again', () => {
+test('a retried prewrite of a committed transaction must not fail', () => {
   const error = { kind: 'PessimisticLockNotFound', key: A, startTs: 9 } as const;
   const reply = { kind: 'prewrite', errors: [error], minCommitTs: 0, onePcCommitTs: 0 } as const;
   expect(decide(prewrite(9), { reply })).toThrow(
-    /9 was committed, and then refused for bank\(1\)$/,
+    /9 was committed at 10, but a retried prewrite of bank\(1\) failed with PessimisticLockNotFound$/,
   );
   expect(decide(prewrite(8), { reply })).not.toThrow();
 });
@@ -95,56 +95,68 @@ test('the primary key is committed first, and only what was prewritten', () => {
   const modifies = [put, { kind: 'delete-lock', key: B }] as const;
   const body = { kind: 'commit', keys: [B], startTs: 20, commitTs: 30 } as const;
   expect(decide(body, { modifies }, lockOf(20, { key: B, primary: B }))).not.toThrow();
-  expect(decide(body, { modifies }, lockOf(20, { key: B }))).toThrow(/before its primary key was/);
+  expect(decide(body, { modifies }, lockOf(20, { key: B }))).toThrow(
+    /committed bank\(2\) before its primary key, bank\(1\)$/,
+  );
   const held = lockOf(20, { key: B, primary: B, type: 'pessimistic' });
-  expect(decide(body, { modifies }, held)).toThrow(/committed without a prewrite, on bank\(2\)$/);
+  expect(decide(body, { modifies }, held)).toThrow(
+    /committed bank\(2\) from a pessimistic lock, without a prewrite$/,
+  );
   const kept = { modifies: [put] };
-  expect(decide(body, kept, lockOf(20, { key: B, primary: B }))).toThrow(/kept its lock on/);
+  expect(decide(body, kept, lockOf(20, { key: B, primary: B }))).toThrow(
+    /its lock was not released/,
+  );
 });
 
-test('a transaction is rolled back by others only once it is condemned', () => {
+test('others roll a transaction back only after it was found aborted', () => {
   const body = { kind: 'resolve-lock', startTs: 20, commitTs: 0, keys: [A] } as const;
   const modifies = [{ kind: 'delete-lock', key: A }] as const;
-  expect(decide(body, { modifies }, lockOf(20))).toThrow(/though nothing had condemned it/);
+  expect(decide(body, { modifies }, lockOf(20))).toThrow(/had not been found aborted/);
 });
 
-test('a lock that was kept alive or pushed by a reader stays so', () => {
+test('the TTL and min_commit_ts of a lock never decrease', () => {
   const body = { kind: 'txn-heart-beat', primary: A, startTs: 20, adviseTtlMs: 9000 } as const;
   const beat = (ttlMs: number) =>
     ({ modifies: [{ kind: 'put-lock', lock: lockOf(20, { ttlMs }) }] }) as const;
   expect(decide(body, beat(9000), lockOf(20))).not.toThrow();
-  expect(decide(body, beat(2000), lockOf(20))).toThrow(/20 lost a part of its lock on bank\(1\)$/);
+  expect(decide(body, beat(2000), lockOf(20))).toThrow(
+    /20 on bank\(1\) was downgraded from \(put, TTL 3000 ms, .* to \(put, TTL 2000 ms,/,
+  );
 });
 
-test('a transaction that is judged by a missing lock is barred from that key', () => {
+test('an async commit that is rolled back for a missing lock gets a rollback record there', () => {
   const body = { kind: 'check-secondary-locks', keys: [B], startTs: 20, currentTs: 50 } as const;
   const reply = { kind: 'check-secondary-locks', status: { kind: 'rolled-back' } } as const;
-  expect(decide(body, { reply })).toThrow(/20 was rolled back, and may yet lock bank\(2\)$/);
+  expect(decide(body, { reply })).toThrow(
+    /20 was reported as rolled back, but bank\(2\) got no rollback record/,
+  );
 });
 
-test('a client hears of its commit what its locks say', () => {
+test('a prewrite response names the same commit protocol as the locks', () => {
   const reply = { kind: 'prewrite', errors: [], minCommitTs: 30, onePcCommitTs: 0 } as const;
   const twoPhase = lockOf(20);
   expect(decide(prewrite(20), { reply }, { ...twoPhase, secondaries: [] })).not.toThrow();
   expect(decide(prewrite(20), { reply }, twoPhase)).toThrow(
-    /need not commit bank\(1\), against its/,
+    /async commit response, but its lock on bank\(1\) had fallen back/,
   );
 });
 
-test('a transaction that goes on has its first lock kept alive, until that is gone', () => {
+test('a running transaction sends heartbeats for its primary lock, until that is gone', () => {
   let ageMs = 0;
-  const judge = rules(() => ageMs);
+  const checker = rules(() => ageMs);
   const beat = { kind: 'txn-heart-beat', primary: A, startTs: 20, adviseTtlMs: 9000 } as const;
   const at = (ms: number, body: Decision['body']) => () => {
     ageMs = ms;
-    decide(body, {}, lockOf(20), judge)();
+    decide(body, {}, lockOf(20), checker)();
   };
   const write = (ttlMs: number) => ({ ...prewrite(20), forUpdateTs: 20, ttlMs });
   expect(at(14_000, write(20_000))).not.toThrow();
   expect(at(10_000, beat)).not.toThrow();
   expect(at(24_000, write(40_000))).not.toThrow();
-  expect(at(30_000, write(40_000))).toThrow(/20 went on without having .* alive for 20.0 s$/);
+  expect(at(30_000, write(40_000))).toThrow(
+    /20 was still running, but had sent no heartbeat .* for 20.0 s$/,
+  );
   const error = { kind: 'TxnNotFound', primary: A, startTs: 20 } as const;
-  decide(beat, { reply: { kind: 'txn-heart-beat', ttlMs: 0, error } }, undefined, judge)();
+  decide(beat, { reply: { kind: 'txn-heart-beat', ttlMs: 0, error } }, undefined, checker)();
   expect(at(90_000, write(100_000))).not.toThrow();
 });

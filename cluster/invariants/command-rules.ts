@@ -12,23 +12,23 @@ import { Latest, RowTimes } from '../shared/latest.ts';
 import { MAX_TS, physicalMs } from '../shared/timestamp.ts';
 import type { Decision } from '../tikv/index.ts';
 import type { Fail } from './invariant-names.ts';
-import { duration, nameOfKey } from './invariant-words.ts';
+import { duration, nameOfKey } from './message-parts.ts';
 
 const ROLLED_BACK_KEPT = 20_000;
-/** Least life of a lock, and most from when it is asked for: 20 s, and a margin. */
-const LEAST_MS = 3000;
-const MOST_MS = 21_000;
+/** Minimum lock TTL, and the maximum that may remain when it is requested: 20 s and a margin. */
+const MIN_TTL_MS = 3000;
+const MAX_TTL_MS = 21_000;
 
-/** A lock is kept alive every 10 s; another 5 are for the way, … */
-const BEAT_MS = 15_000;
-/** … and a node that was under a fault takes so long to come back to it. */
+/** A client sends a heartbeat every 10 s; 5 s more allow for delays. */
+const HEARTBEAT_MS = 15_000;
+/** Time that a node may need to resume heartbeats after a fault. */
 const RECOVERY_MS = 30_000;
-/** Older transactions are left to their fate. */
-const LONGEST_MS = 3_600_000;
+/** Older transactions are not checked. */
+const MAX_AGE_MS = 3_600_000;
 
 /** Facts about the whole cluster that no store has. */
-interface Known {
-  /** Of a committed transaction. */
+interface ClusterFacts {
+  /** Undefined unless the transaction is committed. */
   commitTsOf(startTs: number): number | undefined;
   /** Time since a timestamp was issued. */
   ageMs(ts: number): number;
@@ -39,19 +39,20 @@ interface Known {
 }
 
 /**
- * What a store may decide about a transaction, judged by what the whole cluster knows. A wrong
- * decision mostly does harm only if others come at the right moment; here it is seen by itself.
+ * Checks each decision of a store about a transaction against the state of the whole cluster. A
+ * wrong decision usually causes an anomaly only if another transaction races with it; here it is
+ * detected on its own.
  */
 export class CommandRules {
-  /** Commit timestamp of the newest record that is no rollback. */
+  /** Commit timestamp of each row's newest record that is not a rollback. */
   private readonly changed = new RowTimes();
-  /** Transactions that their primary, or a key that was missing, has condemned. */
-  private readonly condemned = new Latest<true>(ROLLED_BACK_KEPT);
-  /** Age at which a transaction last had its lock kept alive, or took the first. */
-  private readonly keptAliveMs = new Latest<number>(ROLLED_BACK_KEPT);
+  /** Transactions that were found rolled back, by their primary or by a missing secondary lock. */
+  private readonly aborted = new Latest<true>(ROLLED_BACK_KEPT);
+  /** A transaction's age at its last heartbeat, or at its first lock. */
+  private readonly lastHeartbeatMs = new Latest<number>(ROLLED_BACK_KEPT);
 
   constructor(
-    private readonly known: Known,
+    private readonly facts: ClusterFacts,
     private readonly fail: Fail,
   ) {}
 
@@ -68,24 +69,28 @@ export class CommandRules {
     const { reply, modifies } = executed;
     for (let i = 0; i < modifies.length; i++) {
       const modify = modifies[i] as Modify;
-      if (modify.kind === 'put-lock') this.replaced(reader.lock(modify.lock.key), modify.lock);
+      if (modify.kind === 'put-lock')
+        this.checkReplacement(reader.lock(modify.lock.key), modify.lock);
     }
     switch (body.kind) {
       case 'prewrite':
-        this.timed(body.startTs, body.ttlMs);
-        if (body.forUpdateTs > 0) this.goesOn(body.startTs, false);
+        this.checkTtl(body.startTs, body.ttlMs);
+        if (body.forUpdateTs > 0) this.checkHeartbeats(body.startTs, false);
         if (reply.kind === 'prewrite' && reply.errors.length > 0) this.refused(body, reply.errors);
         else this.prewritten(body, decision);
         break;
       case 'pessimistic-lock':
-        this.timed(body.startTs, body.ttlMs);
-        this.goesOn(body.startTs, body.isFirstLock);
+        this.checkTtl(body.startTs, body.ttlMs);
+        this.checkHeartbeats(body.startTs, body.isFirstLock);
         this.locked(body.startTs, body.forUpdateTs, decision);
         break;
       case 'txn-heart-beat': {
         // A lock that is gone needs no more heartbeats.
         const isGone = reply.kind === 'txn-heart-beat' && reply.error !== undefined;
-        this.keptAliveMs.set(body.startTs, isGone ? LONGEST_MS : this.known.ageMs(body.startTs));
+        this.lastHeartbeatMs.set(
+          body.startTs,
+          isGone ? MAX_AGE_MS : this.facts.ageMs(body.startTs),
+        );
         break;
       }
       case 'resolve-lock':
@@ -96,98 +101,106 @@ export class CommandRules {
         this.committed(body.startTs, decision);
         break;
       case 'check-txn-status':
-        if (reply.kind === 'check-txn-status') this.asked(body, reply.status, decision);
+        if (reply.kind === 'check-txn-status') this.checkStatus(body, reply.status, decision);
         break;
       case 'check-secondary-locks':
         if (reply.kind !== 'check-secondary-locks' || reply.status.kind !== 'rolled-back') break;
-        this.condemned.set(body.startTs, true);
-        this.barred(body, decision);
+        this.aborted.set(body.startTs, true);
+        this.checkRollbackRecord(body, decision);
     }
   }
 
-  /** A lock that a reader has pushed, or that was kept alive, is not taken back. */
-  private replaced(before: Lock | undefined, after: Lock): void {
+  /** Replacing a lock must not lower its TTL or min_commit_ts, or undo its prewrite. */
+  private checkReplacement(before: Lock | undefined, after: Lock): void {
     if (before === undefined || before.startTs !== after.startTs) return;
     const isKept = after.ttlMs >= before.ttlMs && after.minCommitTs >= before.minCommitTs;
     if (isKept && (after.type !== 'pessimistic' || before.type === 'pessimistic')) return;
-    this.blame(`transaction ${after.startTs} lost a part of its lock on`, after.key);
+    const change = `from ${describeLock(before)} to ${describeLock(after)}`;
+    const lock = `the lock of transaction ${after.startTs} on ${nameOfKey(after.key)}`;
+    this.blame(`${lock} was downgraded ${change}`);
   }
 
-  /** A lock lives from when its client asks for it, whatever the time on the clocks is. */
-  private timed(startTs: number, ttlMs: number): void {
-    const leftMs = ttlMs - this.known.ageMs(startTs);
-    if (leftMs <= MOST_MS && ttlMs >= LEAST_MS) return;
-    const life = `was to live for ${duration(leftMs * 1000)}`;
-    this.fail('txn.decision', `a lock of transaction ${startTs} ${life} after it was asked for`);
-  }
-
-  /** While its client lives, a transaction has its lock kept alive: else others would end it. */
-  private goesOn(startTs: number, isFirst: boolean): void {
-    const ageMs = this.known.ageMs(startTs);
-    if (isFirst) this.keptAliveMs.set(startTs, ageMs);
-    if (ageMs < BEAT_MS || ageMs > LONGEST_MS) return;
-    // One that has no lock yet has none to lose.
-    const sinceMs = ageMs - (this.keptAliveMs.get(startTs) ?? ageMs);
-    // After a fault since then, its node may have given the lock up.
-    if (sinceMs > BEAT_MS && sinceMs < this.known.calmMs - RECOVERY_MS) {
-      const kept = `without having its first lock kept alive for ${duration(sinceMs * 1000)}`;
-      this.fail('txn.decision', `transaction ${startTs} went on ${kept}`);
+  /** The remaining TTL is measured in true time, so that a skewed clock cannot hide a wrong one. */
+  private checkTtl(startTs: number, ttlMs: number): void {
+    const leftMs = ttlMs - this.facts.ageMs(startTs);
+    if (leftMs <= MAX_TTL_MS && ttlMs >= MIN_TTL_MS) return;
+    const requested = `transaction ${startTs} requested a lock TTL of`;
+    if (leftMs > MAX_TTL_MS) {
+      const limit = `expected at most ${duration(MAX_TTL_MS * 1000)}`;
+      this.blame(`${requested} ${duration(leftMs * 1000)} from now (${limit})`);
     }
+    this.blame(`${requested} ${ttlMs} ms (expected at least ${MIN_TTL_MS} ms)`);
   }
 
-  /** Nothing has changed since a transaction looked: else it would undo the work of another. */
-  private prewritten(body: PrewriteRequest, { executed, reader }: Decision): void {
-    const { reply } = executed;
-    const isOpen = this.known.commitTsOf(body.startTs) === undefined;
-    if (reply.kind === 'prewrite' && reply.minCommitTs > 0 && isOpen) this.calculated(body, reader);
-    if (executed.modifies.length === 0) return;
-    const { startTs, forUpdateTs, mutations } = body;
-    for (const { key, op, pessimisticLock } of mutations) {
-      const isHeld = reader.lock(key)?.startTs === startTs;
-      // A key that is written for the first time has no past that could forbid it.
-      if (!isHeld && (pessimisticLock || body.isRetry)) {
-        this.lockedAnew(startTs, key, pessimisticLock, reader);
-      }
-      const changedTs = this.changed.since(key, startTs + 1);
-      if (changedTs === 0) continue;
-      // Entries of an index follow their row, which is locked.
-      const follows = forUpdateTs > 0 && !pessimisticLock && op !== 'insert';
-      if (isHeld ? changedTs <= forUpdateTs : follows) continue;
-      this.blame(
-        `transaction ${startTs} was let write`,
-        key,
-        'though another had changed it since',
-      );
+  /** A live client must send heartbeats for its primary lock, or others would roll it back. */
+  private checkHeartbeats(startTs: number, isFirst: boolean): void {
+    const ageMs = this.facts.ageMs(startTs);
+    if (isFirst) this.lastHeartbeatMs.set(startTs, ageMs);
+    if (ageMs < HEARTBEAT_MS || ageMs > MAX_AGE_MS) return;
+    // A transaction without a lock needs no heartbeat.
+    const sinceMs = ageMs - (this.lastHeartbeatMs.get(startTs) ?? ageMs);
+    // After a fault in that period, its node may have stopped the heartbeats legitimately.
+    if (sinceMs > HEARTBEAT_MS && sinceMs < this.facts.calmMs - RECOVERY_MS) {
+      const silence = `had sent no heartbeat for its primary lock for ${duration(sinceMs * 1000)}`;
+      this.blame(`transaction ${startTs} was still running, but ${silence}`);
     }
   }
 
   /**
-   * A prewrite finds no lock of its transaction. A lock that is lost may be taken again only if
-   * nothing has happened since; and nothing is written for a transaction that was rolled back.
+   * A prewrite must fail on a write conflict, or it would overwrite another transaction's write.
    */
-  private lockedAnew(startTs: number, key: Key, wasLocked: boolean, reader: MvccReader): void {
+  private prewritten(body: PrewriteRequest, { executed, reader }: Decision): void {
+    const { reply } = executed;
+    const isOpen = this.facts.commitTsOf(body.startTs) === undefined;
+    if (reply.kind === 'prewrite' && reply.minCommitTs > 0 && isOpen)
+      this.checkProtocol(body, reader);
+    if (executed.modifies.length === 0) return;
+    const { startTs, forUpdateTs, mutations } = body;
+    for (const { key, op, pessimisticLock } of mutations) {
+      const isHeld = reader.lock(key)?.startTs === startTs;
+      // A first attempt on an unlocked key has no earlier state that could forbid it.
+      if (!isHeld && (pessimisticLock || body.isRetry)) {
+        this.checkMissingLock(startTs, key, pessimisticLock, reader);
+      }
+      const changedTs = this.changed.since(key, startTs + 1);
+      if (changedTs === 0) continue;
+      // Index entries are protected by the lock on their row.
+      const follows = forUpdateTs > 0 && !pessimisticLock && op !== 'insert';
+      if (isHeld ? changedTs <= forUpdateTs : follows) continue;
+      const conflict = `the key has a newer commit at ${changedTs}`;
+      const prewrote = `transaction ${startTs} prewrote ${nameOfKey(key)}`;
+      this.blame(`${prewrote} despite a write conflict: ${conflict}`);
+    }
+  }
+
+  /**
+   * A prewrite found no lock of its transaction. A lost lock may be amended only if the key has no
+   * newer record, and a transaction that was rolled back may write nothing.
+   */
+  private checkMissingLock(
+    startTs: number,
+    key: Key,
+    wasLocked: boolean,
+    reader: MvccReader,
+  ): void {
     const newest = reader.writes(key, wasLocked ? MAX_TS : startTs);
     if (!newest.valid || newest.commitTs < startTs) return;
     const isEnded = newest.commitTs === startTs && newest.type === WRITE_ROLLBACK;
     if (!wasLocked && !isEnded && !newest.overlappedRollback) return;
-    this.blame(
-      `transaction ${startTs} was let write`,
-      key,
-      isEnded ? 'though it had been rolled back' : 'though it had lost its lock, and another came',
-    );
+    const why = isEnded
+      ? 'after it had been rolled back'
+      : `without holding its lock, although the key has a newer record (ts ${newest.commitTs})`;
+    this.blame(`transaction ${startTs} prewrote ${nameOfKey(key)} ${why}`);
   }
 
-  /** The locks tell others how a transaction is decided: its client must not hear otherwise. */
-  private calculated({ startTs, mutations }: PrewriteRequest, reader: MvccReader): void {
+  /** The response must name the same commit protocol as the locks, which others resolve by. */
+  private checkProtocol({ startTs, mutations }: PrewriteRequest, reader: MvccReader): void {
     for (const { key } of mutations) {
       const lock = reader.lock(key);
       const isWritten = lock?.startTs === startTs && lock.type !== 'pessimistic';
       if (!isWritten || lock.secondaries !== undefined) continue;
-      this.blame(
-        `transaction ${startTs} was told that it need not commit`,
-        key,
-        'against its lock',
-      );
+      const lockSays = `its lock on ${nameOfKey(key)} had fallen back to two-phase commit`;
+      this.blame(`transaction ${startTs} got an async commit response, but ${lockSays}`);
     }
   }
 
@@ -195,29 +208,29 @@ export class CommandRules {
     for (const modify of executed.modifies) {
       if (modify.kind !== 'put-lock') continue;
       const { key } = modify.lock;
-      if (this.changed.since(key, forUpdateTs + 1) === 0) continue;
+      const changedTs = this.changed.since(key, forUpdateTs + 1);
+      if (changedTs === 0) continue;
       if (reader.lock(key) !== undefined) continue;
-      this.blame(
-        `transaction ${startTs} was let lock`,
-        key,
-        'though it had not seen its last change',
-      );
+      const locked = `transaction ${startTs} locked ${nameOfKey(key)}`;
+      const newer = `the row has a newer commit at ${changedTs}`;
+      this.blame(`${locked} with a stale for_update_ts: ${newer}`);
     }
   }
 
-  /** A client that asks again hears of its commit. */
+  /** A retried prewrite of a committed transaction must report the commit. */
   private refused({ startTs }: PrewriteRequest, errors: readonly KeyError[]): void {
     const [error] = errors;
     if (error?.kind !== 'WriteConflict' && error?.kind !== 'PessimisticLockNotFound') return;
-    const commitTs = this.known.commitTsOf(startTs);
+    const commitTs = this.facts.commitTsOf(startTs);
     if (commitTs === undefined || this.changed.since(error.key, commitTs) !== commitTs) return;
-    this.blame(`transaction ${startTs} was committed, and then refused for`, error.key);
+    const retry = `a retried prewrite of ${nameOfKey(error.key)} failed with ${error.kind}`;
+    this.blame(`transaction ${startTs} was committed at ${commitTs}, but ${retry}`);
   }
 
   private committed(startTs: number, { body, executed, reader }: Decision): void {
     const { modifies } = executed;
-    /** The primary key, once it is known to be among those of this command. */
-    let among = '';
+    /** The primary key, once it is known to be among the keys of this command. */
+    let checkedPrimary = '';
     for (let at = 0; at < modifies.length; at++) {
       const modify = modifies[at] as Modify;
       if (modify.kind !== 'put-write') continue;
@@ -226,31 +239,36 @@ export class CommandRules {
       if (lock === undefined || lock.startTs !== startTs) continue;
       const next = modifies[at + 1];
       const isGone = next?.kind === 'delete-lock' && next.key.encoded === key.encoded;
-      if (!isGone) this.blame(`transaction ${startTs} was committed, and kept its lock on`, key);
+      if (!isGone) this.blame(`${describeCommit(startTs, key)}, but its lock was not released`);
       if (lock.type === 'pessimistic') {
-        this.blame(`transaction ${startTs} was committed without a prewrite, on`, key);
+        this.blame(`${describeCommit(startTs, key)} from a pessimistic lock, without a prewrite`);
       }
       if (lock.secondaries !== undefined || lock.primary.encoded === key.encoded) continue;
-      if (this.known.commitTsOf(startTs) === write.commitTs || lock.primary.encoded === among)
+      if (
+        this.facts.commitTsOf(startTs) === write.commitTs ||
+        lock.primary.encoded === checkedPrimary
+      )
         continue;
-      among = lock.primary.encoded;
-      if ('keys' in body && body.keys?.some(({ encoded }) => encoded === among)) continue;
-      this.blame(`transaction ${startTs} was committed before its primary key was, on`, key);
+      checkedPrimary = lock.primary.encoded;
+      if ('keys' in body && body.keys?.some(({ encoded }) => encoded === checkedPrimary)) continue;
+      this.blame(
+        `${describeCommit(startTs, key)} before its primary key, ${nameOfKey(lock.primary)}`,
+      );
     }
   }
 
   private rolledBack(startTs: number, { executed }: Decision): void {
-    if (this.condemned.get(startTs) === true) return;
+    if (this.aborted.get(startTs) === true) return;
     const lost = executed.modifies.find(({ kind }) => kind === 'delete-lock');
     if (lost?.kind !== 'delete-lock') return;
-    this.blame(
-      `transaction ${startTs} was rolled back, though nothing had condemned it, on`,
-      lost.key,
-    );
+    const lock = `the lock of transaction ${startTs} on ${nameOfKey(lost.key)}`;
+    this.blame(`${lock} was rolled back, although the transaction had not been found aborted`);
   }
 
-  /** A key that was not locked in time never will be: its transaction has been judged by that. */
-  private barred(
+  /**
+   * An async commit that is rolled back for a missing lock must get a rollback record on that key.
+   */
+  private checkRollbackRecord(
     { keys, startTs }: CheckSecondaryLocksRequest,
     { executed, reader }: Decision,
   ): void {
@@ -266,10 +284,11 @@ export class CommandRules {
     const isThere = record.valid && record.commitTs === startTs;
     if (isWritten || (isThere && (record.type === WRITE_ROLLBACK || record.overlappedRollback)))
       return;
-    this.blame(`transaction ${startTs} was rolled back, and may yet lock`, missing);
+    const open = `${nameOfKey(missing)} got no rollback record and can still be prewritten`;
+    this.blame(`transaction ${startTs} was reported as rolled back, but ${open}`);
   }
 
-  private asked(
+  private checkStatus(
     { primary, lockTs, callerStartTs, currentTs }: CheckTxnStatusRequest,
     status: TxnStatus | undefined,
     { executed, reader }: Decision,
@@ -278,29 +297,39 @@ export class CommandRules {
     const lock = reader.lock(primary);
     if (lock?.startTs === lockTs) {
       if (lock.primary.encoded !== primary.encoded) {
-        this.blame(`transaction ${lockTs} was judged by a key that is not its primary,`, primary);
+        const keys = `${nameOfKey(primary)}, but its primary is ${nameOfKey(lock.primary)}`;
+        this.blame(`the status of transaction ${lockTs} was decided at ${keys}`);
       }
       const { minCommitTs = 0 } = status.lock ?? {};
       const isPassed = status.action === 'MinCommitTSPushed' && callerStartTs !== MAX_TS;
       if (isPassed && minCommitTs <= callerStartTs) {
-        this.blame(
-          `a reader was let past transaction ${lockTs}, which may commit before it, on`,
-          primary,
-        );
+        const lockName = `the lock of transaction ${lockTs} on ${nameOfKey(primary)}`;
+        const bound = `its min_commit_ts ${minCommitTs} is not above the read`;
+        this.blame(`a read at ts ${callerStartTs} bypassed ${lockName}, although ${bound}`);
       }
-      const now = physicalMs(this.known.newestTs);
+      const now = physicalMs(this.facts.newestTs);
       const isOver = physicalMs(lockTs) + lock.ttlMs < now || currentTs === MAX_TS;
       if (!isOver && executed.modifies.some(({ kind }) => kind === 'delete-lock')) {
-        this.blame(`transaction ${lockTs} was ended before its time, on`, primary);
+        const leftMs = physicalMs(lockTs) + lock.ttlMs - now;
+        const lockName = `the lock of transaction ${lockTs} on ${nameOfKey(primary)}`;
+        this.blame(`${lockName} was rolled back ${duration(leftMs * 1000)} before its TTL expired`);
       }
     }
     const { lockTtlMs, commitTs, action } = status;
     if (lockTtlMs > 0 || commitTs > 0) return;
     if (action === 'TTLExpirePessimisticRollback' || action === 'LockNotExistDoNothing') return;
-    this.condemned.set(lockTs, true);
+    this.aborted.set(lockTs, true);
   }
 
-  private blame(what: string, key: Key, why = ''): never {
-    this.fail('txn.decision', `${what} ${nameOfKey(key)}${why && `, ${why}`}`);
+  private blame(message: string): never {
+    this.fail('txn.decision', message);
   }
+}
+
+function describeCommit(startTs: number, key: Key): string {
+  return `transaction ${startTs} committed ${nameOfKey(key)}`;
+}
+
+function describeLock({ type, ttlMs, minCommitTs }: Lock): string {
+  return `(${type}, TTL ${ttlMs} ms, min_commit_ts ${minCommitTs})`;
 }

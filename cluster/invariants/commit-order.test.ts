@@ -12,7 +12,7 @@ function misorderOf(...all: readonly (readonly [start: number, commit: number, i
   return order.conclude();
 }
 
-test('a commit has a later timestamp than all that were issued before it was asked for', () => {
+test('a commit_ts is above all timestamps issued before the commit was requested', () => {
   expect(misorderOf([1, 20, 19], [2, 21, 20])).toBeUndefined();
   expect(misorderOf([1, 20, 19], [2, 15, 20])).toEqual({
     startTs: 2,
@@ -22,7 +22,7 @@ test('a commit has a later timestamp than all that were issued before it was ask
   });
 });
 
-test('a commit in the wrong place is remembered when others have followed', () => {
+test('an out-of-order commit is remembered after many others', () => {
   const many = Array.from({ length: 40_000 }, (_, i) => [i + 10, i + 12, i + 11] as const);
   expect(misorderOf([1, 5, 5], ...many)).toMatchObject({ startTs: 1 });
   expect(misorderOf(...many)).toBeUndefined();

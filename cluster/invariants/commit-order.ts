@@ -1,54 +1,54 @@
-/** Commits that are kept until their order is judged; the cluster remembers the fates of more. */
+/** Commits are checked in batches of this size; the cluster remembers more outcomes than that. */
 const KEPT = 32_768;
 
-/** A commit at a timestamp that somebody may have read at before it was asked for. */
+/** A commit at a timestamp that had already been issued when the commit was requested. */
 export interface Misorder {
   readonly startTs: number;
   readonly askedUs: number;
   readonly commitTs: number;
-  /** The newest timestamp of PD by then. */
+  /** PD's newest timestamp at that time. */
   readonly issuedTs: number;
 }
 
 /**
- * Compares commits with real time: a transaction commits later than every timestamp that was issued
- * before its client asked for the commit. Else a reader could see it without another that had been
- * answered before, though no key may be in both.
+ * Compares commits with real time: the commit_ts of a transaction must be above every timestamp
+ * issued before its client requested the commit. Otherwise a reader could see it without seeing a
+ * transaction that was acknowledged earlier, even if they share no key.
  */
 export class CommitOrder {
-  private asked: Omit<Misorder, 'commitTs'>[] = [];
+  private pending: Omit<Misorder, 'commitTs'>[] = [];
   private found: Misorder | undefined = undefined;
   /** Commits whose timestamp was known when they were checked. */
   compared = 0;
   /** Start timestamps of transactions whose outcome no client can know. */
   readonly unanswered = new Set<number>();
 
-  /** @param newestTs of all timestamps that PD has issued */
+  /** @param newestTs the newest timestamp that PD has issued */
   constructor(
     readonly newestTs: () => number,
     private readonly commitTsOf: (startTs: number) => number | undefined,
   ) {}
 
-  /** A client was told that its transaction is committed. */
+  /** A commit was acknowledged to its client. */
   add(startTs: number, askedUs: number, issuedTs: number): void {
-    this.asked.push({ startTs, askedUs, issuedTs });
-    if (this.asked.length >= KEPT) this.conclude();
+    this.pending.push({ startTs, askedUs, issuedTs });
+    if (this.pending.length >= KEPT) this.conclude();
   }
 
-  /** A client asked for a commit and got no answer. */
+  /** A client requested a commit and got no response. */
   lost(startTs: number | undefined): void {
     if (startTs !== undefined) this.unanswered.add(startTs);
   }
 
-  /** The first commit in the wrong place, if there is one. */
+  /** The first commit that is out of order, if there is one. */
   conclude(): Misorder | undefined {
-    for (const commit of this.asked) {
+    for (const commit of this.pending) {
       const commitTs = this.commitTsOf(commit.startTs);
       if (commitTs === undefined) continue;
       this.compared++;
       if (commitTs <= commit.issuedTs) this.found ??= { ...commit, commitTs };
     }
-    this.asked = [];
+    this.pending = [];
     return this.found;
   }
 }

@@ -1,48 +1,56 @@
-/** Each rule, as reports show it. */
+/** The rule of each invariant, as reports show it. */
 export const INVARIANTS = {
-  raft: 'a peer keeps what was committed, and meets one leader in a term',
-  'raft.one-leader': 'a region has at most one leader in a term',
+  raft: 'a peer never loses a committed entry, and sees at most one leader per term',
+  'raft.one-leader': 'a region has at most one leader per term',
   'raft.same-log': 'all peers of a region apply the same entry at the same index',
   'raft.lease':
-    'a leader serves reads only while a majority surely follows it, and not while it hands over',
+    'a leader serves reads only while a quorum confirms its leadership, and no lease reads during a leader transfer',
   'raft.fresh-read': 'a read returns all writes that a leader had applied before the read began',
-  'raft.durable': 'a peer votes, acknowledges and applies only what it has on disk',
-  'raft.quorum': 'a leader commits what a majority has on disk, up to an entry of its own term',
+  'raft.durable': 'a peer votes, acknowledges and applies only what it has persisted',
+  'raft.quorum':
+    'a leader commits an entry only if it is of its own term and a quorum has persisted it',
   'raft.vote':
-    'a peer votes once a term, for a log as complete as its own, and not while it hears a leader',
-  'raft.term': 'a peer enters a later term only when somebody stands for election in it',
-  'raft.append': 'a peer takes over entries only behind one that it shares with the leader',
-  'raft.sleep': 'a peer that was woken falls asleep again only with its leader',
-  'raft.members': 'voters are exchanged in a joint phase, and one change is over before the next',
-  'region.disjoint': 'two regions of the same version have no key in common',
-  'region.epoch': 'of two epochs of a region, one is later in both parts',
-  'region.members': 'a region has at most one peer on a store',
-  'region.merge': 'a region is merged only where all of its entries have been applied',
+    'a peer votes once per term, only for a log at least as up to date as its own, and not while it has a live leader',
+  'raft.term': 'a peer moves to a later term only for a real election, not for a pre-vote',
+  'raft.append':
+    'a follower appends entries only if the previous entry matches that of the leader (log matching), and never truncates entries of the current leader',
+  'raft.sleep': 'a woken peer hibernates again only on a new hibernate message from its leader',
+  'raft.members':
+    'several voters change only through joint consensus, and membership changes do not overlap',
+  'region.disjoint': 'two regions with the same epoch version do not overlap',
+  'region.epoch':
+    'the epochs of a region are ordered: version and conf_ver never disagree on which is newer',
+  'region.members': 'a region has at most one peer per store',
+  'region.merge': 'a store merges a region only after it has applied all entries of that region',
   'region.stale-write':
-    'a write is applied only while its region is as it was when the write was proposed',
-  'tso.increasing': 'PD issues each timestamp larger than all before it',
-  'tso.saved': 'PD issues timestamps only within a window that it has saved for itself',
-  'pd.lease': "PD's leader issues timestamps within its lease: 3 s from when it asked for it",
-  'pd.one-leader': 'at most one member of PD holds the leader lease',
+    'a write is applied only if its region has not been split or merged since the write was proposed',
+  'tso.increasing': 'PD issues strictly increasing timestamps',
+  'tso.saved': 'PD issues timestamps only from a window that the current leader has persisted',
+  'pd.lease':
+    'the PD leader issues timestamps only within its lease, which lasts 3 s and is renewed only with a quorum',
+  'pd.one-leader': 'at most one PD member holds the leader lease',
   'pd.operators':
-    'an operator of PD fits its region, is counted for what it does, and ends with its other half',
-  'txn.atomic': 'a transaction commits everywhere at one timestamp, or nowhere',
-  'txn.order': 'a transaction commits after it began',
+    'a PD operator is cancelled when its region changes, counts against the right limit, and ends with the other operator of its merge',
+  'txn.atomic': 'a transaction commits all its keys at one timestamp, or none',
+  'txn.order': 'the commit_ts of a transaction is greater than its start_ts',
   'txn.lock':
-    'a lock is exclusive, outlives a handover, leaves a record, and never returns after a rollback',
-  'txn.snapshot': 'a row that was read at a timestamp does not change below that timestamp',
-  'txn.max-ts': 'a calculated commit timestamp is newer than all reads, and not ahead of PD',
-  'txn.garbage': 'garbage is collected after the locks that may depend on it have been looked for',
-  'txn.decision': 'a transaction locks, commits and ends only as far as its locks allow',
-  'memory.baseline': 'a statement that has ended holds no memory and no temporary file',
+    'a lock is exclusive, survives a leader transfer, becomes a write record at commit, and cannot be acquired again after a rollback',
+  'txn.snapshot':
+    'a snapshot is stable: nothing commits at or below a timestamp at which the row was read',
+  'txn.max-ts':
+    'the commit_ts of an async commit or 1PC is above all earlier reads (max_ts), and not ahead of PD',
+  'txn.garbage': 'GC runs in a region only after the locks below the safe point have been scanned',
+  'txn.decision':
+    'a store follows the Percolator protocol: it locks and prewrites only without a write conflict, commits the primary first, and rolls back only expired or aborted transactions; a client keeps the lock TTL within bounds',
+  'memory.baseline': 'a finished statement holds no tracked memory and no temporary file',
 } as const;
 
 export type InvariantName = keyof typeof INVARIANTS;
 
-/** Ends the run: a rule was broken. */
+/** Ends the run because an invariant was violated. */
 export type Fail = (invariant: InvariantName, message: string) => never;
 
-/** Something was seen that must never be seen. */
+/** The error that ends a run when an invariant is violated. */
 export class InvariantViolation extends Error {
   constructor(
     readonly invariant: InvariantName,

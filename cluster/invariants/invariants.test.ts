@@ -24,27 +24,27 @@ function writeBelowRead(overlappedRollback: boolean): void {
   invariants.applied(REGION, 1, 1, 0, { kind: 'write', epoch: REGION.epoch, modifies }, true);
 }
 
-test('a change below the timestamp of a read that missed it is noticed', () => {
+test('a commit below the timestamp of a read that missed it is detected', () => {
   expect(() => writeBelowRead(false)).toThrow(
-    /^a read missed that transaction 9 changed bank\(\), committed at .* that of the read$/,
+    /^a read at ts 20 missed the write of transaction 9 to bank\(\), which has commit_ts 10$/,
   );
 });
 
-test('a rollback that is noted on a record changes no row', () => {
+test('an overlapped rollback on a record changes no row', () => {
   expect(() => writeBelowRead(true)).not.toThrow();
 });
 
-test('a replica has what its leader had when it called a time settled', () => {
+test('a replica advances safe_ts only after applying what its leader had applied for it', () => {
   const invariants = new Invariants(() => 0, String);
   invariants.resolved({ region: REGION, applied: 7 }, 20);
-  expect(() => invariants.trusts({ region: REGION, applied: 7 }, 20)).not.toThrow();
-  expect(() => invariants.trusts({ region: REGION, applied: 6 }, 20)).toThrow(
-    /^a replica of region 1 serves reads of the past before it has what its leader had by then$/,
+  expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 7 }, 20)).not.toThrow();
+  expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 6 }, 20)).toThrow(
+    /^a replica of region 1 advanced its safe_ts to 20, but it had applied only entry 6,/,
   );
-  expect(() => invariants.trusts({ region: REGION, applied: 7 }, 21)).toThrow(/^a replica/);
+  expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 7 }, 21)).toThrow(/^a replica/);
 });
 
-test('no time is settled while an older transaction has a lock', () => {
+test('resolved_ts does not pass the lock of an older transaction', () => {
   const invariants = new Invariants(() => 0, String);
   const lock: Lock = {
     key: KEY,
@@ -63,12 +63,14 @@ test('no time is settled while an older transaction has a lock', () => {
   invariants.applied(REGION, 1, 1, 0, { kind: 'write', epoch: REGION.epoch, modifies }, true);
   expect(() => invariants.resolved({ region: REGION, applied: 1 }, 9)).not.toThrow();
   expect(() => invariants.resolved({ region: REGION, applied: 1 }, 10)).toThrow(
-    /^region 1 was called settled while transaction 9 may commit bank\(\)$/,
+    /^region 1 advanced its resolved_ts to 10 past the lock of transaction 9 on bank\(\)$/,
   );
 });
 
-test('a leader that lets a replica read will not commit below that', () => {
+test('a follower read must not be above the max_ts of the leader', () => {
   const invariants = new Invariants(() => 0, String);
-  expect(() => invariants.letRead(REGION, 20, 20)).not.toThrow();
-  expect(() => invariants.letRead(REGION, 20, 19)).toThrow(/^a replica of region 1 was let read/);
+  expect(() => invariants.followerRead(REGION, 20, 20)).not.toThrow();
+  expect(() => invariants.followerRead(REGION, 20, 19)).toThrow(
+    /^a follower of region 1 served a read at ts 20, above the leader's max_ts 19;/,
+  );
 });

@@ -1,7 +1,7 @@
 /**
- * Assertions that are on in every run: cheap, asked where something happens, and outside of the
- * simulated machines, so that no seeded defect can argue with them. A violated one ends the run at
- * that event.
+ * Invariants that are checked in every run. They are cheap, are checked when the event happens, and
+ * live outside the simulated nodes, so that no seeded defect can affect them. A violation ends the
+ * run at that event.
  */
 
 import { RegionCounters } from '../inspect/region-counters.ts';
@@ -12,12 +12,12 @@ import { LogWindow } from '../shared/log-window.ts';
 import { physicalMs } from '../shared/timestamp.ts';
 import type { MemoryLeak } from '../tidb/index.ts';
 import type { RaftCommand } from '../tikv/command.ts';
-import type { Decision, PeerState, Witness } from '../tikv/index.ts';
+import type { Decision, PeerState, StoreObserver } from '../tikv/index.ts';
 import { isOlder, overlaps } from '../tikv/region/epoch.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import { CommandRules } from './command-rules.ts';
 import { type InvariantName, InvariantViolation } from './invariant-names.ts';
-import { borderChange, duration, held, nameOfKey, older } from './invariant-words.ts';
+import { borderChange, duration, held, nameOfKey, newerThan, older } from './message-parts.ts';
 import { PdRules } from './pd-rules.ts';
 import { RaftRules } from './raft-rules.ts';
 import { ReadRules, RegionReads } from './read-rules.ts';
@@ -30,36 +30,36 @@ const SQL_SHOWN = 120;
 const TERMS_KEPT = 16;
 
 /** The remembered state of one region. */
-class RegionMemory {
+class RegionState {
   readonly leaders = new Map<number, number>();
   readonly log = new LogWindow();
   appliedTerm = 0;
-  /** As it was compared with all others. */
+  /** The region as it was last checked for overlaps. */
   compared: RegionInfo | undefined = undefined;
   readonly reads = new RegionReads();
-  /** Locks of transactions that began by then have been looked for. */
+  /** Locks up to this timestamp have been scanned. */
   lockedTs = 0;
-  /** The newest timestamp of PD when the present leader was elected. */
+  /** PD's newest timestamp when the current leader was elected. */
   electedTs = 0;
   constructor(public region: RegionInfo) {}
 }
 
-/** Watches the stores and PD. Every method throws an {@link InvariantViolation}. */
-export class Invariants extends RegionCounters implements Witness {
+/** Observes the stores and PD. Every method may throw an {@link InvariantViolation}. */
+export class Invariants extends RegionCounters implements StoreObserver {
   readonly raft: RaftRules;
   readonly pd: PdRules;
   readonly transactions: TransactionRules;
-  /** Since when no fault has been in force. */
+  /** Since when no fault has been active, apart from mild ones. */
   calmSinceUs = 0;
   private readonly rows: RowRules;
   private readonly reads: ReadRules;
   private readonly commands: CommandRules;
   /**
-   * The last entry of each region that any peer has applied. Also of regions that were merged:
-   * their last peers may still have to apply what others have long gone beyond.
+   * The last entry of each region that any peer has applied. Merged regions are kept too, because
+   * their last peers may still have to apply old entries.
    */
   private readonly appliedIndex = new Map<number, number>();
-  private readonly regions = new Map<number, RegionMemory>();
+  private readonly regions = new Map<number, RegionState>();
 
   constructor(
     nowUs: () => number,
@@ -67,8 +67,8 @@ export class Invariants extends RegionCounters implements Witness {
   ) {
     super(nowUs);
     const fail = (invariant: InvariantName, message: string) => this.fail(invariant, message);
-    this.raft = new RaftRules(nameOf, nowUs, fail, (region) => this.memory(region).appliedTerm);
-    const leads = (node: number): void => this.onMoment('pd-leader', node);
+    this.raft = new RaftRules(nameOf, nowUs, fail, (region) => this.stateOf(region).appliedTerm);
+    const leads = (node: number): void => this.onTrigger('pd-leader', node);
     this.pd = new PdRules(nameOf, nowUs, fail, leads);
     this.transactions = new TransactionRules(fail);
     this.rows = new RowRules(fail);
@@ -78,9 +78,9 @@ export class Invariants extends RegionCounters implements Witness {
 
   override elected(region: RegionInfo, term: number, store: number): void {
     super.elected(region, term, store);
-    const memory = this.memory(region);
-    const { leaders } = memory;
-    memory.electedTs = this.newestTs;
+    const state = this.stateOf(region);
+    const { leaders } = state;
+    state.electedTs = this.newestTs;
     const other = leaders.get(term);
     if (other !== undefined && other !== store) {
       const both = `${this.nameOf(other)} and ${this.nameOf(store)}`;
@@ -101,15 +101,15 @@ export class Invariants extends RegionCounters implements Witness {
     command: RaftCommand | undefined,
     leads: boolean,
   ): void {
-    const memory = this.memory(region);
-    const known = memory.log.termAt(index);
+    const state = this.stateOf(region);
+    const known = state.log.termAt(index);
     if (known !== undefined && known !== term) {
-      const entries = `the entry of term ${term}, another peer that of term ${known}`;
+      const entries = `an entry of term ${term}, but another peer applied one of term ${known}`;
       const where = `at index ${index} of region ${region.id}`;
       this.fail('raft.same-log', `${where} ${this.nameOf(store)} applied ${entries}`);
     }
-    if (known === undefined) memory.log.applied(index, term);
-    if (term > memory.appliedTerm) memory.appliedTerm = term;
+    if (known === undefined) state.log.applied(index, term);
+    if (term > state.appliedTerm) state.appliedTerm = term;
     if (command !== undefined) this.checkBorders(region, store, command, known === undefined);
     if (index > (this.appliedIndex.get(region.id) ?? 0)) {
       this.appliedIndex.set(region.id, index);
@@ -117,65 +117,68 @@ export class Invariants extends RegionCounters implements Witness {
         this.rows.applied(command.modifies);
         this.commands.applied(command.modifies);
         this.transactions.applied(command.modifies);
-        memory.reads.changed(index, command.modifies);
-      } else if (command?.kind === 'gc' && command.safePoint > memory.lockedTs) {
-        const dropped = `region ${region.id} dropped garbage`;
-        this.fail('txn.garbage', `${dropped} before its old locks had been looked for`);
+        state.reads.changed(index, command.modifies);
+      } else if (command?.kind === 'gc' && command.safePoint > state.lockedTs) {
+        const gc = `region ${region.id} ran GC at safe point ${command.safePoint}`;
+        const scanned = `its locks had been scanned only up to ts ${state.lockedTs}`;
+        this.fail('txn.garbage', `${gc}, but ${scanned}`);
       }
     }
     // A later leader may apply again an entry that an earlier one applied and others have read.
-    if (!leads || !memory.log.led(index, this.nowUs())) return;
-    if (command?.kind === 'write') this.reads.committed(memory.reads, command.modifies);
+    if (!leads || !state.log.led(index, this.nowUs())) return;
+    if (command?.kind === 'write') this.reads.committed(state.reads, command.modifies);
   }
 
   read(region: RegionInfo, store: number, applied: number, askedUs: number): void {
-    const memory = this.memory(region);
+    const state = this.stateOf(region);
     const next = applied + 1;
-    const appliedUs = memory.log.ledAt(next);
+    const appliedUs = state.log.ledAt(next);
     if (appliedUs === undefined || appliedUs >= askedUs) return;
     const read = `${this.nameOf(store)} served a read of region ${region.id}`;
-    const missed = `entry ${next}, applied ${duration(askedUs - appliedUs)} before the read began`;
-    this.fail('raft.fresh-read', `${read} without ${missed}`);
+    const earlier = `${duration(askedUs - appliedUs)} before the read began`;
+    this.fail('raft.fresh-read', `${read} without entry ${next}, which was applied ${earlier}`);
   }
 
   scanned({ region, applied }: PeerState, start: string, end: string, readTs: number): void {
-    this.reads.scanned(this.memory(region).reads, applied, start, end, readTs);
+    this.reads.scanned(this.stateOf(region).reads, applied, start, end, readTs);
   }
 
   readRow({ region, applied }: PeerState, key: Key, readTs: number): void {
-    this.reads.readRow(this.memory(region).reads, applied, key, readTs);
+    this.reads.readRow(this.stateOf(region).reads, applied, key, readTs);
   }
 
-  letRead({ id }: RegionInfo, readTs: number, maxTs: number): void {
+  followerRead({ id }: RegionInfo, readTs: number, maxTs: number): void {
     if (readTs <= maxTs || readTs === MAX_TS) return;
-    const replica = `a replica of region ${id} was let read at a timestamp`;
-    this.fail('txn.max-ts', `${replica} below which its leader may still calculate commits`);
+    const read = `a follower of region ${id} served a read at ts ${readTs}`;
+    const risk = 'a later commit could land below that read';
+    this.fail('txn.max-ts', `${read}, above the leader's max_ts ${maxTs}; ${risk}`);
   }
 
   resolved({ region, applied }: PeerState, resolvedTs: number): void {
-    this.memory(region).reads.resolved(applied, resolvedTs);
-    // Entries that other peers have applied since do not concern it.
+    this.stateOf(region).reads.resolved(applied, resolvedTs);
+    // Locks from entries that only other peers have applied do not concern this one.
     if (applied < (this.appliedIndex.get(region.id) ?? 0)) return;
     this.rows.resolved(region, resolvedTs);
   }
 
-  trusts({ region, applied }: PeerState, ts: number): void {
-    if (this.memory(region).reads.isSettled(applied, ts)) return;
-    const reads = `a replica of region ${region.id} serves reads of the past`;
-    this.fail('txn.snapshot', `${reads} before it has what its leader had by then`);
+  safeTsAdvanced({ region, applied }: PeerState, ts: number): void {
+    if (this.stateOf(region).reads.isResolved(applied, ts)) return;
+    const advanced = `a replica of region ${region.id} advanced its safe_ts to ${ts}`;
+    const early = `it had applied only entry ${applied}, less than the leader had for that timestamp`;
+    this.fail('txn.snapshot', `${advanced}, but ${early}`);
   }
 
   leaves({ id }: RegionInfo, locks: number): void {
     if (locks === 0) return;
     this.fail(
       'txn.lock',
-      `region ${id} was handed over with ${locks} locks that its leader alone knew`,
+      `region ${id} lost ${locks} in-memory pessimistic locks in a leader transfer or a merge`,
     );
   }
 
   locksScanned(region: RegionInfo, maxVersion: number): void {
-    const memory = this.memory(region);
-    memory.lockedTs = Math.max(memory.lockedTs, maxVersion);
+    const state = this.stateOf(region);
+    state.lockedTs = Math.max(state.lockedTs, maxVersion);
   }
 
   /** The newest timestamp that PD has issued. */
@@ -183,7 +186,7 @@ export class Invariants extends RegionCounters implements Witness {
     return this.pd.newestTs;
   }
 
-  /** For how long no fault has been in force, ms. */
+  /** For how long no fault has been active, ms. */
   get calmMs(): number {
     return (this.nowUs() - this.calmSinceUs) / 1000;
   }
@@ -196,23 +199,26 @@ export class Invariants extends RegionCounters implements Witness {
   override decided(region: RegionInfo, decision: Decision): void {
     super.decided(region, decision);
     const { memoryLocks } = decision.executed;
-    const { reads, electedTs } = this.memory(region);
+    const { reads, electedTs } = this.stateOf(region);
     const { readTs } = reads;
     for (let i = 0; i < memoryLocks.length; i++) {
       const { key, startTs, minCommitTs, ttlMs, secondaries } = memoryLocks[i] as Lock;
       if (secondaries !== undefined && physicalMs(minCommitTs) > physicalMs(startTs) + ttlMs) {
-        const late = 'at a calculated timestamp at which its lock has expired';
-        this.fail('txn.max-ts', `transaction ${startTs} may commit ${nameOfKey(key)} ${late}`);
+        const late = `min_commit_ts ${minCommitTs}, after the lock's TTL of ${ttlMs} ms had expired`;
+        this.fail('txn.max-ts', `transaction ${startTs} prewrote ${nameOfKey(key)} with ${late}`);
       }
       if (decision.maxTs <= electedTs) {
-        const early = 'at a timestamp that a new leader calculated before it had asked PD';
-        this.fail('txn.max-ts', `transaction ${startTs} may commit ${nameOfKey(key)} ${early}`);
+        const unsynced = `a new leader that had not yet synced its max_ts (${decision.maxTs}) with PD`;
+        this.fail('txn.max-ts', `transaction ${startTs} prewrote ${nameOfKey(key)} on ${unsynced}`);
       }
       if (minCommitTs > readTs && physicalMs(minCommitTs) <= physicalMs(this.newestTs) + 1)
         continue;
-      const is = minCommitTs > readTs ? 'ahead of PD' : `${older(minCommitTs, readTs)} a read`;
-      const calculated = `transaction ${startTs} may commit ${nameOfKey(key)} at a calculated timestamp`;
-      this.fail('txn.max-ts', `${calculated} ${is}`);
+      const wrong =
+        minCommitTs > readTs
+          ? `${newerThan(minCommitTs, this.newestTs)} PD's newest timestamp`
+          : `${older(minCommitTs, readTs)} an earlier read`;
+      const prewrote = `transaction ${startTs} prewrote ${nameOfKey(key)}`;
+      this.fail('txn.max-ts', `${prewrote} with a calculated commit_ts that is ${wrong}`);
     }
     this.commands.decided(decision);
   }
@@ -223,27 +229,30 @@ export class Invariants extends RegionCounters implements Witness {
 
   override split(before: RegionInfo, after: readonly RegionInfo[], leads: boolean): void {
     super.split(before, after, leads);
-    const { reads, lockedTs } = this.memory(before);
+    const { reads, lockedTs } = this.stateOf(before);
     for (const region of after) {
       this.changed(region);
-      const memory = this.memory(region);
-      memory.reads.readUpTo(reads.readTs);
-      memory.lockedTs = Math.max(memory.lockedTs, lockedTs);
+      const state = this.stateOf(region);
+      state.reads.readUpTo(reads.readTs);
+      state.lockedTs = Math.max(state.lockedTs, lockedTs);
     }
   }
 
   override merged(target: RegionInfo, source: RegionInfo, leads: boolean, missing: number): void {
     super.merged(target, source, leads, missing);
     if (missing > 0) {
-      const both = `region ${target.id} took in region ${source.id}`;
-      this.fail('region.merge', `${both} on a store that lacked ${missing} of its entries`);
+      const both = `region ${target.id} absorbed region ${source.id}`;
+      this.fail(
+        'region.merge',
+        `${both} on a store that had not applied ${missing} of its entries`,
+      );
     }
-    const memory = this.memory(target);
+    const state = this.stateOf(target);
     const gone = this.regions.get(source.id);
-    // The peers of the target tell of the same merge one after the other.
-    if (gone !== undefined && isOlder(memory.region.epoch, target.epoch)) {
-      memory.reads.readUpTo(gone.reads.readTs);
-      memory.lockedTs = Math.min(memory.lockedTs, gone.lockedTs);
+    // Each peer of the target reports the same merge.
+    if (gone !== undefined && isOlder(state.region.epoch, target.epoch)) {
+      state.reads.readUpTo(gone.reads.readTs);
+      state.lockedTs = Math.min(state.lockedTs, gone.lockedTs);
     }
     this.regions.delete(source.id);
     this.changed(target);
@@ -257,31 +266,31 @@ export class Invariants extends RegionCounters implements Witness {
   }
 
   private changed(region: RegionInfo): void {
-    const memory = this.memory(region);
-    const was = memory.region;
+    const state = this.stateOf(region);
+    const was = state.region;
     if (isOlder(region.epoch, was.epoch)) {
-      if (!isOlder(was.epoch, region.epoch)) return; // A peer that lags.
+      if (!isOlder(was.epoch, region.epoch)) return; // A lagging peer.
       const both = `${epochOf(was)} and ${epochOf(region)}`;
-      this.fail('region.epoch', `region ${region.id} exists as ${both}: neither is the later one`);
+      this.fail('region.epoch', `region ${region.id} has two conflicting epochs: ${both}`);
     }
-    if (region.epoch.version !== was.epoch.version) memory.reads.scanTs = 0;
-    memory.region = region;
-    // The peers of a region tell of the same change one after the other.
-    if (memory.compared !== undefined && sameRange(memory.compared, region)) return;
-    memory.compared = region;
+    if (region.epoch.version !== was.epoch.version) state.reads.scanTs = 0;
+    state.region = region;
+    // Each peer of a region reports the same change.
+    if (state.compared !== undefined && sameRange(state.compared, region)) return;
+    state.compared = region;
     for (const { region: other } of this.regions.values()) {
       if (other.id === region.id || other.epoch.version !== region.epoch.version) continue;
       if (overlaps(other, region)) {
         const both = `region ${region.id} and region ${other.id}`;
         this.fail(
           'region.disjoint',
-          `${both} have keys in common, both in version ${region.epoch.version}`,
+          `${both} overlap, both at epoch version ${region.epoch.version}`,
         );
       }
     }
   }
 
-  /** Is a write applied to the region that it was proposed for? */
+  /** Checks that a write is applied in the epoch in which it was proposed. */
   private checkBorders(
     region: RegionInfo,
     store: number,
@@ -291,28 +300,28 @@ export class Invariants extends RegionCounters implements Witness {
     const change = first ? borderChange(command) : undefined;
     if (change !== undefined) this.leaders.bordersChanged(region.id, change, this.nowUs());
     if (command.kind !== 'write' || command.epoch.version === region.epoch.version) return;
-    const since = this.leaders.bordersOf(region.id).at(-1)?.text ?? 'changed its borders';
+    const since = this.leaders.bordersOf(region.id).at(-1)?.text ?? 'changed its key range';
     const applied = `${this.nameOf(store)} applied a write to region ${region.id}`;
     this.fail('region.stale-write', `${applied}, which had ${since} since the write was proposed`);
   }
 
-  /** A TiDB node found something left of a statement. */
+  /** A TiDB node found tracked memory or a file of a finished statement. */
   leaked({ node, connection, sql, memory, disk, operators }: MemoryLeak): never {
     const left = [held(memory, 'of memory', operators), held(disk, 'on disk', operators)].filter(
       (part) => part !== '',
     );
     const statement = sql.length > SQL_SHOWN ? `${sql.slice(0, SQL_SHOWN)}…` : sql;
     const ended = `after this statement of connection ${connection} had ended: ${statement}`;
-    this.fail('memory.baseline', `${node} still charged ${left.join(' and ')} ${ended}`);
+    this.fail('memory.baseline', `${node} still tracked ${left.join(' and ')} ${ended}`);
   }
 
-  private memory(region: RegionInfo): RegionMemory {
-    let memory = this.regions.get(region.id);
-    if (memory === undefined) {
-      memory = new RegionMemory(region);
-      this.regions.set(region.id, memory);
+  private stateOf(region: RegionInfo): RegionState {
+    let state = this.regions.get(region.id);
+    if (state === undefined) {
+      state = new RegionState(region);
+      this.regions.set(region.id, state);
     }
-    return memory;
+    return state;
   }
 
   private fail(invariant: InvariantName, message: string): never {

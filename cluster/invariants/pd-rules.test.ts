@@ -8,7 +8,7 @@ import { PdRules } from './pd-rules.ts';
 
 const SECOND_US = 1_000_000;
 
-/** Rules of PD on a clock that stands at `nowUs`. */
+/** PD's invariants, with the clock fixed at `nowUs`. */
 function rulesAt(nowUs: number): PdRules {
   const fail = (invariant: string, message: string): never => {
     throw new Error(`${invariant}: ${message}`);
@@ -27,7 +27,7 @@ function heartbeat(confVer: number): RegionHeartbeat {
   return { region, leader: 1, ...stats } as unknown as RegionHeartbeat;
 }
 
-/** Half a merge of the region, at the other half of which stands `twin`. */
+/** One operator of a merge; `twin` is the other. */
 function merge(kind: number, twin?: Operator): Operator {
   const region = heartbeat(1);
   const steps = [mergeRegion(region.region, region.region, true)];
@@ -37,26 +37,30 @@ function merge(kind: number, twin?: Operator): Operator {
   return operator;
 }
 
-function judged(operator: Operator, confVer = 1): () => void {
+function checked(operator: Operator, confVer = 1): () => void {
   const cluster = { region: () => heartbeat(confVer) } as unknown as BasicCluster;
   return () => rulesAt(0).scheduled([operator], cluster);
 }
 
-test('an operator ends with the other half of its merge, and when its region has changed', () => {
+test('an operator ends with the other operator of its merge, and when its region has changed', () => {
   const ended = merge(OperatorKind.merge);
-  expect(judged(merge(OperatorKind.merge, ended))).not.toThrow();
-  expect(judged(merge(OperatorKind.merge), 2)).toThrow(/somebody else had changed its members$/);
-  ended.status = 'cancelled';
-  expect(judged(merge(OperatorKind.merge, ended))).toThrow(
-    /the other half of the merge had ended$/,
+  expect(checked(merge(OperatorKind.merge, ended))).not.toThrow();
+  expect(checked(merge(OperatorKind.merge), 2)).toThrow(
+    /another operation had changed the membership$/,
   );
-  expect(judged(merge(OperatorKind.region))).toThrow(/it was not counted as a merge$/);
+  ended.status = 'cancelled';
+  expect(checked(merge(OperatorKind.merge, ended))).toThrow(
+    /the other operator of the merge had ended$/,
+  );
+  expect(checked(merge(OperatorKind.region))).toThrow(
+    /it was not counted against the merge limit$/,
+  );
 });
 
-test('a lease is prolonged only by a majority', () => {
+test('a lease is renewed only with a quorum', () => {
   const rules = rulesAt(5 * SECOND_US);
   expect(() => rules.leased(1, 8 * SECOND_US, 3)).toThrow(
-    /when 1 of 3 members were known to agree$/,
+    /without a quorum: 1 of 3 members had confirmed its leadership$/,
   );
   rules.heard(1, 2);
   expect(() => rules.leased(1, 7 * SECOND_US, 3)).not.toThrow();

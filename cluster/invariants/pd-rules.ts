@@ -1,16 +1,16 @@
 import { LEASE_US } from '../pd/etcd.ts';
 import type { BasicCluster } from '../pd/inventory/basic-cluster.ts';
+import type { PdObserver } from '../pd/observer.ts';
 import { type Operator, OperatorKind } from '../pd/operators/operator.ts';
-import type { PdWitness } from '../pd/witness.ts';
 import { physicalMs } from '../shared/timestamp.ts';
 import type { Fail } from './invariant-names.ts';
-import { duration, older } from './invariant-words.ts';
+import { duration, older } from './message-parts.ts';
 
-/** Timestamps are taken from a clock that is read every 50 ms. */
-const LEAP_MS = 100;
+/** Smaller differences are not clock jumps, because the oracle reads its clock only every 50 ms. */
+const JUMP_MS = 100;
 
-/** Promises of PD about its timestamps, its leadership, and the operators that it gives out. */
-export class PdRules implements PdWitness {
+/** Invariants of PD's timestamps, leadership and operators. */
+export class PdRules implements PdObserver {
   /** The newest timestamp that was issued. */
   newestTs = 0;
   /** The last member that issued timestamps, and the end of its window. */
@@ -18,9 +18,9 @@ export class PdRules implements PdWitness {
   private savedMs = 0;
   private pdLeader = -1;
   private pdLeaseUntilUs = 0;
-  /** By how much the clock of timestamps was behind the world's, from each on. */
-  private readonly leaps: { readonly ts: number; readonly behindMs: number }[] = [];
-  /** When a member last heard of another, by the numbers of both. */
+  /** How far the oracle was behind true time, from each of these timestamps on. */
+  private readonly jumps: { readonly ts: number; readonly behindMs: number }[] = [];
+  /** When a member last received a message from another, by the ids of both. */
   private readonly heardUs = new Map<number, Map<number, number>>();
 
   constructor(
@@ -33,10 +33,13 @@ export class PdRules implements PdWitness {
   granted(ts: number, count: number, savedMs: number, node: number): void {
     const first = ts - count + 1;
     if (node !== this.pdLeader || this.nowUs() >= this.pdLeaseUntilUs) {
-      this.fail('pd.lease', `${this.nameOf(node)} issued a timestamp after its lease was over`);
+      this.fail(
+        'pd.lease',
+        `${this.nameOf(node)} issued a timestamp after its leader lease had expired`,
+      );
     }
     if (node !== this.issuer && physicalMs(first) <= this.savedMs) {
-      const within = 'within the window of the leader before it';
+      const within = 'from the window of the previous leader';
       this.fail('tso.saved', `${this.nameOf(node)} issued a timestamp ${within}`);
     }
     this.issuer = node;
@@ -50,14 +53,14 @@ export class PdRules implements PdWitness {
     }
     if (physicalMs(ts) > savedMs) {
       const beyond = duration((physicalMs(ts) - savedMs) * 1000);
-      const issued = `${this.nameOf(node)} issued a timestamp ${beyond} beyond the window it had saved`;
+      const issued = `${this.nameOf(node)} issued a timestamp ${beyond} beyond the window it had persisted`;
       this.fail('tso.saved', `${issued}: the next leader may issue it again`);
     }
     this.newestTs = ts;
     const behindMs = this.nowUs() / 1000 - physicalMs(ts);
-    if (Math.abs(behindMs - (this.leaps.at(-1)?.behindMs ?? Number.POSITIVE_INFINITY)) < LEAP_MS)
+    if (Math.abs(behindMs - (this.jumps.at(-1)?.behindMs ?? Number.POSITIVE_INFINITY)) < JUMP_MS)
       return;
-    this.leaps.push({ ts: first, behindMs });
+    this.jumps.push({ ts: first, behindMs });
   }
 
   heard(node: number, from: number): void {
@@ -68,18 +71,19 @@ export class PdRules implements PdWitness {
   leased(node: number, untilUs: number, members: number): void {
     const lengthUs = untilUs - this.nowUs();
     if (lengthUs > LEASE_US) {
-      this.fail('pd.lease', `${this.nameOf(node)} trusted in its lease for ${duration(lengthUs)}`);
+      const lease = `a lease of ${duration(lengthUs)} (expected at most ${duration(LEASE_US)})`;
+      this.fail('pd.lease', `${this.nameOf(node)} assumed ${lease}`);
     }
-    const askedUs = untilUs - LEASE_US;
+    const requestedUs = untilUs - LEASE_US;
     let agree = 1;
-    for (const atUs of this.heardUs.get(node)?.values() ?? []) if (atUs > askedUs) agree++;
+    for (const atUs of this.heardUs.get(node)?.values() ?? []) if (atUs > requestedUs) agree++;
     if (agree * 2 <= members) {
-      const alone = `when ${agree} of ${members} members were known to agree`;
-      this.fail('pd.lease', `${this.nameOf(node)} prolonged its lease ${alone}`);
+      const alone = `without a quorum: ${agree} of ${members} members had confirmed its leadership`;
+      this.fail('pd.lease', `${this.nameOf(node)} renewed its lease ${alone}`);
     }
     if (node !== this.pdLeader && this.pdLeaseUntilUs > this.nowUs()) {
       const both = `${this.nameOf(this.pdLeader)} and ${this.nameOf(node)}`;
-      this.fail('pd.one-leader', `${both} both held the lease of PD's leader`);
+      this.fail('pd.one-leader', `${both} held the PD leader lease at the same time`);
     }
     if (node !== this.pdLeader) this.onLeader(node);
     this.pdLeader = node;
@@ -90,10 +94,10 @@ export class PdRules implements PdWitness {
     if (node === this.pdLeader) this.pdLeaseUntilUs = 0;
   }
 
-  /** How long ago a timestamp was issued: the clock that it was taken from may have been set. */
+  /** How long ago a timestamp was issued in true time; the oracle's clock may have been skewed. */
   ageMs(ts: number): number {
-    const leap = this.leaps.findLast((one) => one.ts <= ts);
-    return this.nowUs() / 1000 - physicalMs(ts) - (leap?.behindMs ?? 0);
+    const jump = this.jumps.findLast((one) => one.ts <= ts);
+    return this.nowUs() / 1000 - physicalMs(ts) - (jump?.behindMs ?? 0);
   }
 
   scheduled(operators: Iterable<Operator>, cluster: BasicCluster): void {
@@ -101,7 +105,10 @@ export class PdRules implements PdWitness {
       const problem = problemOf(operator, cluster);
       if (problem === undefined) continue;
       const { description, region } = operator;
-      this.fail('pd.operators', `${description} of region ${region} went on though ${problem}`);
+      this.fail(
+        'pd.operators',
+        `${description} of region ${region} kept running although ${problem}`,
+      );
     }
   }
 }
@@ -109,12 +116,13 @@ export class PdRules implements PdWitness {
 function problemOf(operator: Operator, cluster: BasicCluster): string | undefined {
   const { twin, steps, epoch } = operator;
   if (twin !== undefined && twin.status !== 'started' && twin.status !== 'finished') {
-    return 'the other half of the merge had ended';
+    return 'the other operator of the merge had ended';
   }
   const merges = steps.some((step) => step.merges);
-  if (merges && !operator.is(OperatorKind.merge)) return 'it was not counted as a merge';
+  if (merges && !operator.is(OperatorKind.merge))
+    return 'it was not counted against the merge limit';
   const region = cluster.region(operator.region);
   if (region === undefined) return undefined;
   const foreign = region.region.epoch.confVer - epoch.confVer - operator.confVerChanged(region);
-  return foreign > 0 ? 'somebody else had changed its members' : undefined;
+  return foreign > 0 ? 'another operation had changed the membership' : undefined;
 }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { draft, type MessageKind, type RaftMessage } from '../raft/message.ts';
-import type { RaftStanding, WitnessedPeer } from '../tikv/index.ts';
+import type { ObservedPeer, RaftStatus } from '../tikv/index.ts';
 import { RaftRules } from './raft-rules.ts';
 
 const SECOND_US = 1_000_000;
-const BEFORE: RaftStanding = {
+const BEFORE: RaftStatus = {
   term: 6,
   vote: 0,
   leader: 1,
@@ -14,8 +14,8 @@ const BEFORE: RaftStanding = {
   lastTerm: 5,
 };
 
-/** WitnessedPeer 2 of three, in term 6: entry 7 of its log is of term 5. */
-function peer(raft: object = {}): WitnessedPeer {
+/** Peer 2 of three, in term 6; entry 7 of its log is of term 5. */
+function peer(raft: object = {}): ObservedPeer {
   const conf = { voters: [1, 2, 3], outgoing: [] };
   const log = { lastIndex: 8, term: (index: number) => (index === 8 ? 6 : 5) };
   const lease = { isValid: () => true };
@@ -40,57 +40,59 @@ function message(kind: MessageKind, rest: Partial<RaftMessage<never>>): RaftMess
   return { ...draft<never>(kind, 1, 2, 6), ...rest };
 }
 
-test('a lease lasts 9 s from when a majority has answered', () => {
+test('a lease lasts 9 s from when a quorum responded', () => {
   const clock = { us: 20 * SECOND_US };
   const rules = rulesAt(clock);
   rules.stepped(peer(), BEFORE, message('heartbeat-response', {}));
   clock.us += 8 * SECOND_US;
   expect(() => rules.readLocally(peer())).not.toThrow();
-  expect(() => rules.readConfirmed(peer(), clock.us)).toThrow(/without the consent of a majority/);
+  expect(() => rules.readConfirmed(peer(), clock.us)).toThrow(
+    /without confirming its leadership with a quorum/,
+  );
   clock.us += 2 * SECOND_US;
   expect(() => rules.readLocally(peer())).toThrow(
-    /^raft\.lease: .* by its lease after it was over/,
+    /^raft\.lease: .* a lease read after its lease had expired/,
   );
 });
 
-test('entries follow one that both logs have', () => {
+test('entries are appended only after a matching entry', () => {
   const entries = [{ index: 8, term: 6 }] as never;
   const append = (logTerm: number) => () =>
     rulesAt({ us: 0 }).stepped(peer(), BEFORE, message('append', { index: 7, logTerm, entries }));
   expect(append(5)).not.toThrow();
   expect(append(6)).toThrow(
-    /^raft\.append: tikv-2 took over entries behind entry 7, which is another/,
+    /^raft\.append: tikv-2 appended entries after index 7, which has term 5 in its log, but term 6/,
   );
 });
 
-test('a copy of an old message cuts off nothing that came behind it', () => {
+test('a duplicate of an old append does not truncate later entries', () => {
   const before = { ...BEFORE, lastIndex: 9, lastTerm: 6 };
   const entries = [{ index: 8, term: 6 }] as never;
   const append = message('append', { index: 7, logTerm: 5, entries });
   expect(() => rulesAt({ us: 0 }).stepped(peer(), before, append)).toThrow(
-    /^raft\.append: tikv-2 cut off entries behind 8 of the same leader/,
+    /^raft\.append: tikv-2 truncated its Raft log after index 8, dropping entries from the current leader/,
   );
 });
 
-test('a peer sleeps once in a night, unless a restart has made it forget', () => {
+test('a peer hibernates once per hibernate message, unless it has restarted since', () => {
   const rules = rulesAt({ us: 0 });
-  let sleeper = peer({ hibernated: true });
-  const goodNight = (context: number) => () =>
-    rules.stepped(sleeper, BEFORE, message('heartbeat', { context }));
-  expect(goodNight(1)).not.toThrow();
-  expect(goodNight(2)).not.toThrow();
-  expect(goodNight(2)).toThrow(/^raft\.sleep: /);
-  sleeper = peer({ hibernated: true });
-  expect(goodNight(2)).not.toThrow();
+  let follower = peer({ hibernated: true });
+  const hibernate = (context: number) => () =>
+    rules.stepped(follower, BEFORE, message('heartbeat', { context }));
+  expect(hibernate(1)).not.toThrow();
+  expect(hibernate(2)).not.toThrow();
+  expect(hibernate(2)).toThrow(/^raft\.sleep: /);
+  follower = peer({ hibernated: true });
+  expect(hibernate(2)).not.toThrow();
 });
 
-test('orders of its leader bind a peer, late answers of the same node do not', () => {
+test('a heartbeat from the leader blocks votes, but a late response from the same node does not', () => {
   const voter = peer({ term: 7, vote: 3, log: { isUpToDate: () => true } });
   const voteAfter = (kind: MessageKind) => () => {
     const rules = rulesAt({ us: 0 });
     rules.stepped(peer(), BEFORE, message(kind, {}));
     rules.stepped(voter, BEFORE, message('vote', { from: 3, term: 7 }));
   };
-  expect(voteAfter('heartbeat')).toThrow(/^raft\.vote: .* had heard its leader/);
+  expect(voteAfter('heartbeat')).toThrow(/^raft\.vote: .* after hearing from its leader/);
   expect(voteAfter('append-response')).not.toThrow();
 });

@@ -1,35 +1,36 @@
 import type { RaftMessage } from '../raft/index.ts';
-import type { RaftStanding, RaftWitness, WitnessedPeer } from '../tikv/index.ts';
+import { cached } from '../shared/cached.ts';
+import type { ObservedPeer, RaftObserver, RaftStatus } from '../tikv/index.ts';
 import { LEASE_US } from '../tikv/lease.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import type { Fail, InvariantName } from './invariant-names.ts';
-import { duration } from './invariant-words.ts';
+import { duration } from './message-parts.ts';
 
 /** Logs begin at this index, as in TiKV. */
 const INITIAL_INDEX = 5;
-/** A peer that has heard its leader within this time refuses votes: 10 ticks, less the margin. */
-const LOYAL_US = 8_000_000;
+/** A peer rejects votes for this long after a message from its leader: 10 ticks, less a margin. */
+const VOTE_LEASE_US = 8_000_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** The steps of one peer that later ones are judged by. */
+/** What later steps of a peer are checked against. */
 class PeerRecord {
   /** Last entry on its disk. */
   lastOnDisk = INITIAL_INDEX;
-  /** When it last answered its leader. */
-  answeredUs = NEVER;
-  /** When it last had an order of its leader. An answer to a message is none. */
+  /** When it last responded to its leader. */
+  respondedUs = NEVER;
+  /** When it last received an append or a heartbeat from its leader. Responses do not count. */
   ledUs = NEVER;
 }
 
 /**
- * The promises on which consensus rests, each judged at the step that breaks it. What follows from
- * a broken one, two leaders or a lost entry, takes a crash at the wrong moment, and few runs have
- * that.
+ * The invariants that Raft's safety rests on, each checked at the step that violates it. Their
+ * consequences, such as two leaders or a lost entry, also need a crash at the wrong moment, which
+ * few runs have.
  */
-export class RaftRules implements RaftWitness {
+export class RaftRules implements RaftObserver {
   private readonly peers = new Map<number, PeerRecord>();
-  /** Term and number of the last night that each peer slept in; a restart forgets it. */
-  private readonly nights = new WeakMap<WitnessedPeer, string>();
+  /** Term and number of each peer's last hibernation; a restart forgets it. */
+  private readonly hibernations = new WeakMap<ObservedPeer, string>();
 
   constructor(
     private readonly nameOf: (node: number) => string,
@@ -39,61 +40,66 @@ export class RaftRules implements RaftWitness {
     private readonly appliedTermOf: (region: RegionInfo) => number,
   ) {}
 
-  saved({ peer, log }: WitnessedPeer['storage']): void {
+  saved({ peer, log }: ObservedPeer['storage']): void {
     this.of(peer).lastOnDisk = log.lastIndex;
   }
 
-  sent(peer: WitnessedPeer, { kind, reject, term, to, index }: RaftMessage<unknown>): void {
+  sent(peer: ObservedPeer, { kind, reject, term, to, index }: RaftMessage<unknown>): void {
     if (reject) return;
     const { hardState, log } = peer.storage;
     if (kind === 'vote-response' && hardState.term <= term) {
       if (hardState.term === term && hardState.vote === to) return;
-      this.blame(peer, 'raft.durable', `gave its vote of term ${term} before that was on disk`);
+      this.blame(peer, 'raft.durable', `granted a vote in term ${term} before persisting it`);
     }
     if (kind === 'append-response' && hardState.term === term && index > log.lastIndex) {
-      this.blame(peer, 'raft.durable', `acknowledged entry ${index} before it was on disk`);
+      this.blame(peer, 'raft.durable', `acknowledged entry ${index} before persisting it`);
     }
   }
 
-  applies(peer: WitnessedPeer, index: number): void {
+  applies(peer: ObservedPeer, index: number): void {
     if (index <= peer.storage.log.lastIndex) return;
-    this.blame(peer, 'raft.durable', `applied entry ${index} before it was on disk`);
+    this.blame(peer, 'raft.durable', `applied entry ${index} before persisting it`);
   }
 
-  readConfirmed(peer: WitnessedPeer, askedUs: number): void {
+  readConfirmed(peer: ObservedPeer, requestedUs: number): void {
     if (!peer.isLeader) return;
     if (!peer.raft.committedInTerm) {
-      this.blame(peer, 'raft.fresh-read', 'read before it had committed anything in its term');
+      this.blame(
+        peer,
+        'raft.fresh-read',
+        `served a read before committing an entry of its term ${peer.raft.term}`,
+      );
     }
-    if (this.isFollowed(peer, askedUs)) return;
-    this.blame(peer, 'raft.lease', 'served a read without the consent of a majority');
+    if (this.isFollowed(peer, requestedUs)) return;
+    this.blame(peer, 'raft.lease', 'served a read without confirming its leadership with a quorum');
   }
 
-  readLocally(peer: WitnessedPeer): void {
+  readLocally(peer: ObservedPeer): void {
     const { raft, region } = peer;
-    const read = 'served a read by its lease';
-    if (raft.transferee !== 0) this.blame(peer, 'raft.lease', `${read} while it handed over`);
+    const read = 'served a lease read';
+    if (raft.transferee !== 0) this.blame(peer, 'raft.lease', `${read} during a leader transfer`);
     const appliedTerm = this.appliedTermOf(region);
     if (appliedTerm > raft.term) {
-      const after = `as leader of term ${raft.term}, after that of term ${appliedTerm} had committed`;
+      const after = `as leader of term ${raft.term}, after the leader of term ${appliedTerm} had committed`;
       this.blame(peer, 'raft.lease', `${read} ${after}`);
     }
     const nowUs = this.nowUs();
     if (peer.lease.isValid(nowUs) && this.isFollowed(peer, nowUs - LEASE_US)) return;
-    this.blame(peer, 'raft.lease', `${read} after it was over`);
+    this.blame(peer, 'raft.lease', `${read} after its lease had expired`);
   }
 
-  restores({ region, applied }: WitnessedPeer['storage'], index: number): void {
+  restores({ region, applied }: ObservedPeer['storage'], index: number): void {
     if (index >= applied) return;
-    this.fail('raft', `a peer of region ${region.id} went back from entry ${applied} to ${index}`);
+    const rolledBack = `rolled its state back from entry ${applied} to entry ${index}`;
+    this.fail('raft', `a peer of region ${region.id} ${rolledBack} by installing a stale snapshot`);
   }
 
-  stepped(peer: WitnessedPeer, before: RaftStanding, message: RaftMessage<unknown>): void {
+  stepped(peer: ObservedPeer, before: RaftStatus, message: RaftMessage<unknown>): void {
     const { raft } = peer;
     switch (message.kind) {
       case 'append-response':
       case 'heartbeat-response':
-        if (message.term === raft.term) this.of(message.from).answeredUs = this.nowUs();
+        if (message.term === raft.term) this.of(message.from).respondedUs = this.nowUs();
         if (raft.commit > before.commit) this.committed(peer);
         break;
       case 'append':
@@ -102,52 +108,53 @@ export class RaftRules implements RaftWitness {
         break;
       case 'heartbeat':
         this.led(peer, message);
-        if (raft.hibernated && !before.hibernated) this.fellAsleep(peer, message);
+        if (raft.hibernated && !before.hibernated) this.hibernated(peer, message);
         break;
       case 'pre-vote':
         if (raft.term === before.term) return;
-        this.blame(peer, 'raft.term', `entered term ${raft.term} though nobody stood for election`);
+        this.blame(peer, 'raft.term', `moved to term ${raft.term} on a pre-vote request`);
         break;
       case 'vote':
         if (raft.vote === message.from) this.voted(peer, before, message);
     }
   }
 
-  proposedMembers(peer: WitnessedPeer, index: number): void {
+  proposedMembers(peer: ObservedPeer, index: number): void {
     const { log, applied } = peer.raft;
     for (let at = applied + 1; at < index; at++) {
       if (log.at(at)?.kind !== 'conf-change') continue;
-      this.blame(peer, 'raft.members', 'began a change of members before the last one was over');
+      const changes = `at index ${index} before applying the one at index ${at}`;
+      this.blame(peer, 'raft.members', `proposed a membership change ${changes}`);
     }
   }
 
-  changedMembers(peer: WitnessedPeer): void {
+  changedMembers(peer: ObservedPeer): void {
     const passing = peer.region.peers.some(({ role }) => role === 'incoming-voter');
     if (!passing || peer.raft.conf.outgoing.length > 0) return;
     this.blame(
       peer,
       'raft.members',
-      'replaced several voters in one step, without the joint phase',
+      'replaced several voters in one step, without joint consensus',
     );
   }
 
-  /** Whether a majority has answered its leader since then. */
-  private isFollowed(peer: WitnessedPeer, sinceUs: number): boolean {
+  /** Whether a quorum has responded to the leader since then. */
+  private isFollowed(peer: ObservedPeer, sinceUs: number): boolean {
     const { voters, outgoing } = peer.raft.conf;
-    // In a joint phase nobody is elected without both halves: one that is loyal is enough.
+    // In a joint state an election needs both halves, so a lease from one half is enough.
     return this.isMajority(voters, peer, sinceUs) || this.isMajority(outgoing, peer, sinceUs);
   }
 
-  private isMajority(half: readonly number[], leader: WitnessedPeer, sinceUs: number): boolean {
+  private isMajority(half: readonly number[], leader: ObservedPeer, sinceUs: number): boolean {
     let count = 0;
-    for (const id of half) if (id === leader.id || this.of(id).answeredUs >= sinceUs) count++;
+    for (const id of half) if (id === leader.id || this.of(id).respondedUs >= sinceUs) count++;
     return count * 2 > half.length;
   }
 
-  /** The entry before those of the leader is the same in both logs, or none of them is taken. */
+  /** Log matching: entries are appended only if the previous entry is the same in both logs. */
   private appended(
-    peer: WitnessedPeer,
-    { commit, lastIndex, lastTerm }: RaftStanding,
+    peer: ObservedPeer,
+    { commit, lastIndex, lastTerm }: RaftStatus,
     { term, index, logTerm, entries }: RaftMessage<unknown>,
   ): void {
     const { raft } = peer;
@@ -155,26 +162,32 @@ export class RaftRules implements RaftWitness {
     if (last === undefined || raft.term !== term || index < commit) return;
     const { log } = raft;
     if (lastTerm === term && log.lastIndex < lastIndex) {
-      this.blame(peer, 'raft.append', `cut off entries behind ${log.lastIndex} of the same leader`);
+      const dropped = 'dropping entries from the current leader';
+      this.blame(
+        peer,
+        'raft.append',
+        `truncated its Raft log after index ${log.lastIndex}, ${dropped}`,
+      );
     }
     if (log.term(last.index) !== last.term || log.term(index) === logTerm) return;
-    this.blame(peer, 'raft.append', `took over entries behind entry ${index}, which is another`);
+    const terms = `term ${log.term(index)} in its log, but term ${logTerm} in the leader's`;
+    this.blame(peer, 'raft.append', `appended entries after index ${index}, which has ${terms}`);
   }
 
-  /** A good night may be a late copy, and so is no sign of life. */
-  private led(peer: WitnessedPeer, { term, mark }: RaftMessage<unknown>): void {
+  /** A hibernate message may be a late duplicate, so it does not count as a sign of life. */
+  private led(peer: ObservedPeer, { term, mark }: RaftMessage<unknown>): void {
     if (term === peer.raft.term && mark !== 'hibernate') this.of(peer.id).ledUs = this.nowUs();
   }
 
-  private fellAsleep(peer: WitnessedPeer, { term, context }: RaftMessage<unknown>): void {
-    const night = `${term} ${context}`;
-    if (this.nights.get(peer) === night) {
-      this.blame(peer, 'raft.sleep', 'fell asleep again by a good night of before it was woken');
+  private hibernated(peer: ObservedPeer, { term, context }: RaftMessage<unknown>): void {
+    const hibernation = `${term} ${context}`;
+    if (this.hibernations.get(peer) === hibernation) {
+      this.blame(peer, 'raft.sleep', 'hibernated on a stale message from before it was woken');
     }
-    this.nights.set(peer, night);
+    this.hibernations.set(peer, hibernation);
   }
 
-  private voted(peer: WitnessedPeer, before: RaftStanding, message: RaftMessage<unknown>): void {
+  private voted(peer: ObservedPeer, before: RaftStatus, message: RaftMessage<unknown>): void {
     const { raft } = peer;
     const sameTerm = raft.term === before.term;
     if (sameTerm && before.vote === message.from) return;
@@ -182,34 +195,39 @@ export class RaftRules implements RaftWitness {
       this.blame(peer, 'raft.vote', `voted twice in term ${raft.term}`);
     }
     if (!raft.log.isUpToDate(message.index, message.logTerm)) {
-      this.blame(peer, 'raft.vote', 'voted for a peer that lacks entries which it has');
+      const log = `(last index ${message.index}, term ${message.logTerm})`;
+      this.blame(peer, 'raft.vote', `voted for a candidate whose log ${log} is behind its own`);
     }
     const silentUs = this.nowUs() - this.of(peer.id).ledUs;
-    if (message.mark === 'transfer' || before.leader === 0 || silentUs >= LOYAL_US) return;
-    const heard = `had heard its leader ${duration(silentUs)} before`;
-    this.blame(peer, 'raft.vote', `voted for another leader, though it ${heard}`);
+    if (message.mark === 'transfer' || before.leader === 0 || silentUs >= VOTE_LEASE_US) return;
+    const heard = `only ${duration(silentUs)} after hearing from its leader`;
+    this.blame(peer, 'raft.vote', `voted for another candidate ${heard}`);
   }
 
-  /** A leader has counted the answers of its followers. */
-  private committed(peer: WitnessedPeer): void {
+  /** Checks a commit index that a leader advanced by counting responses. */
+  private committed(peer: ObservedPeer): void {
     const { commit, term, log, conf } = peer.raft;
     if (log.term(commit) !== term) {
-      this.blame(peer, 'raft.quorum', `committed entry ${commit} of an earlier term by counting`);
+      this.blame(
+        peer,
+        'raft.quorum',
+        `committed entry ${commit} of an earlier term by counting replicas`,
+      );
     }
     for (const half of [conf.voters, conf.outgoing]) {
       let count = 0;
       for (const id of half) if (this.of(id).lastOnDisk >= commit) count++;
       if (half.length === 0 || count * 2 > half.length) continue;
-      const on = `on ${count} of ${half.length} disks`;
-      this.blame(peer, 'raft.quorum', `committed entry ${commit}, which was ${on}`);
+      const on = `only ${count} of ${half.length} voters had persisted`;
+      this.blame(peer, 'raft.quorum', `committed entry ${commit}, which ${on}`);
     }
   }
 
   private of(peer: number): PeerRecord {
-    return this.peers.get(peer) ?? (this.peers.set(peer, new PeerRecord()).get(peer) as PeerRecord);
+    return cached(this.peers, peer, () => new PeerRecord());
   }
 
-  private blame({ store, region }: WitnessedPeer, invariant: InvariantName, what: string): never {
-    this.fail(invariant, `${this.nameOf(store.node)} ${what}, in region ${region.id}`);
+  private blame({ store, region }: ObservedPeer, invariant: InvariantName, what: string): never {
+    this.fail(invariant, `${this.nameOf(store.node)} ${what} (region ${region.id})`);
   }
 }

@@ -3,13 +3,13 @@ import { WRITE_DELETE, WRITE_PUT, type WriteRecord } from '../mvcc/records.ts';
 import type { Key } from '../shared/key.ts';
 import { RowTimes } from '../shared/latest.ts';
 import type { Fail } from './invariant-names.ts';
-import { nameOfKey, older } from './invariant-words.ts';
+import { nameOfKey } from './message-parts.ts';
 
-/** Changes that are remembered of each region, for reads of replicas that lag. */
+/** Changes remembered per region, to check reads on lagging replicas. */
 const CHANGES_KEPT = 256;
 
-/** Times that are remembered up to which a region was said to be settled. */
-const SETTLED_KEPT = 256;
+/** Resolved timestamps remembered per region. */
+const RESOLVED_KEPT = 256;
 
 /** A change of a row, as entry `index` of its region's log. */
 interface Change {
@@ -20,7 +20,7 @@ interface Change {
 
 /** The reads and the latest changes of one region. */
 export class RegionReads {
-  /** The widest scan there was of the region as it is, and the newest timestamp of such a one. */
+  /** The widest scan in the region's current epoch, and the newest timestamp of such a scan. */
   scanStart = '';
   scanEnd = '';
   scanTs = 0;
@@ -28,28 +28,29 @@ export class RegionReads {
   readTs = 0;
   /** In the order of the log. */
   readonly changes: Change[] = [];
-  /** Timestamps up to which a leader has said that all is committed, and where its log was. */
-  private readonly settled: { readonly applied: number; readonly ts: number }[] = [];
+  /** The leader's resolved timestamps, each with its applied index at the time. */
+  private readonly resolvedTimes: { readonly applied: number; readonly ts: number }[] = [];
 
   readUpTo(readTs: number): void {
     if (readTs > this.readTs) this.readTs = readTs;
   }
 
   resolved(applied: number, ts: number): void {
-    this.settled.push({ applied, ts });
-    if (this.settled.length > SETTLED_KEPT) this.settled.shift();
+    this.resolvedTimes.push({ applied, ts });
+    if (this.resolvedTimes.length > RESOLVED_KEPT) this.resolvedTimes.shift();
   }
 
-  /** Whether a replica that has applied so much has all that is visible at a timestamp. */
-  isSettled(applied: number, readTs: number): boolean {
-    const { settled } = this;
-    // A region that was merged is forgotten, and its last peers may serve reads for a while.
-    if (settled.length === 0) return true;
-    const isForgotten = settled.length === SETTLED_KEPT && readTs <= (settled[0]?.ts ?? 0);
-    return isForgotten || settled.some((one) => one.ts >= readTs && one.applied <= applied);
+  /** Whether a replica with this applied index has everything that is visible at a timestamp. */
+  isResolved(applied: number, readTs: number): boolean {
+    const { resolvedTimes } = this;
+    // A merged region is forgotten, but its last peers may serve reads for a while.
+    if (resolvedTimes.length === 0) return true;
+    const isForgotten =
+      resolvedTimes.length === RESOLVED_KEPT && readTs <= (resolvedTimes[0]?.ts ?? 0);
+    return isForgotten || resolvedTimes.some((one) => one.ts >= readTs && one.applied <= applied);
   }
 
-  /** Takes note of the changes in a command, and forgets old ones now and then. */
+  /** Records the changes of a command, and periodically drops old ones. */
   changed(index: number, modifies: readonly Modify[]): void {
     const { changes } = this;
     for (const modify of modifies) {
@@ -61,8 +62,8 @@ export class RegionReads {
 }
 
 /**
- * A row that was read at a timestamp does not change below it, and a read returns what had been
- * committed by then, whichever replica answers.
+ * Snapshots are stable: nothing commits at or below a timestamp at which a row was read, and a read
+ * on any replica returns everything committed by its timestamp.
  */
 export class ReadRules {
   /** The newest timestamp at which single rows were read. */
@@ -87,7 +88,9 @@ export class ReadRules {
     if (readTs < MAX_TS) this.rowReadAt.raise(key, readTs);
   }
 
-  /** A leader has committed records: was any of their rows read at a later timestamp? */
+  /**
+   * A leader has committed records: checks that none of their rows was read at a later timestamp.
+   */
   committed(reads: RegionReads, modifies: readonly Modify[]): void {
     for (const modify of modifies) {
       if (modify.kind !== 'put-write' || !changesRow(modify.write)) continue;
@@ -100,7 +103,7 @@ export class ReadRules {
     }
   }
 
-  /** A read must return what was committed before, also if the peer has not applied it. */
+  /** A read must return what was committed earlier, even if this peer has not applied it. */
   private readAt(
     reads: RegionReads,
     applied: number,
@@ -119,13 +122,13 @@ export class ReadRules {
   }
 
   private missed(readTs: number, { startTs, commitTs }: WriteRecord, key: Key): never {
-    const change = `transaction ${startTs} changed ${nameOfKey(key)}`;
-    const below = `a timestamp ${older(commitTs, readTs)} that of the read`;
-    this.fail('txn.snapshot', `a read missed that ${change}, committed at ${below}`);
+    const write = `the write of transaction ${startTs} to ${nameOfKey(key)}`;
+    const visible = `which has commit_ts ${commitTs}`;
+    this.fail('txn.snapshot', `a read at ts ${readTs} missed ${write}, ${visible}`);
   }
 }
 
-/** A rollback may be noted on a record that is there: its row stays as it is. */
+/** Setting the overlapped-rollback flag on an existing record does not change its row. */
 function changesRow({ type, overlappedRollback }: WriteRecord): boolean {
   return !overlappedRollback && (type === WRITE_PUT || type === WRITE_DELETE);
 }

@@ -35,7 +35,7 @@ function record(
 const RELEASE: Modify = { kind: 'delete-lock', key: KEY };
 
 /** Commands on one row, in the order of its log. */
-function judged(...commands: readonly (readonly Modify[])[]): () => void {
+function checked(...commands: readonly (readonly Modify[])[]): () => void {
   return () => {
     const rules = new RowRules((invariant, message) => {
       throw new Error(`${invariant}: ${message}`);
@@ -44,42 +44,48 @@ function judged(...commands: readonly (readonly Modify[])[]): () => void {
   };
 }
 
-test('transactions that come one after the other keep every promise', () => {
+test('sequential transactions violate no invariant', () => {
   const first = [[lock(1, { type: 'lock' })], [record(WRITE_LOCK, 1, 3), RELEASE]];
   const second = [[lock(4)], [record(WRITE_ROLLBACK, 4, 4, true), RELEASE], [lock(5)]];
-  expect(judged(...first, ...second)).not.toThrow();
+  expect(checked(...first, ...second)).not.toThrow();
 });
 
-describe('it is noticed at once', () => {
+describe('it is detected at once', () => {
   test.each<[sentence: string, commands: readonly (readonly Modify[])[], cause: RegExp]>([
-    ['that a lock replaces another', [[lock(1)], [lock(2)]], /2 took the lock of 1 on bank\(\)$/],
+    [
+      'that a lock replaces another',
+      [[lock(1)], [lock(2)]],
+      /2 overwrote the lock of transaction 1 on bank\(\)$/,
+    ],
     [
       'that a transaction locks a row after its rollback',
       [[record(WRITE_ROLLBACK, 4, 4, true)], [lock(4)]],
-      /^txn\.lock: transaction 4 had been rolled back, and locked again bank\(\)$/,
+      /^txn\.lock: transaction 4 had been rolled back, but acquired a lock again on bank\(\)$/,
     ],
     [
-      'that a rollback is collapsed though it was to last',
+      'that a protected rollback is collapsed',
       [[record(WRITE_ROLLBACK, 4, 4, true)], [{ kind: 'delete-write', key: KEY, commitTs: 4 }]],
-      /was removed from bank/,
+      /was deleted from bank/,
     ],
     [
-      'that a commit is older than a reader allowed',
+      'that a commit is below min_commit_ts',
       [[lock(1, { minCommitTs: 9 })], [record(WRITE_PUT, 1, 8), RELEASE]],
-      /1 was committed at a timestamp .* a reader had allowed/,
+      /1 has a commit_ts that is .* the min_commit_ts of its lock/,
     ],
     [
-      'that a commit buries a rollback which its lock remembered',
+      'that a commit overwrites a rollback that its lock recorded',
       [[lock(1, { rollbackTs: [8] })], [record(WRITE_PUT, 1, 8), RELEASE]],
-      /took the place of a rollback/,
+      /overwrote a protected rollback/,
     ],
   ])('%s', (_, commands, cause) => {
-    expect(judged(...commands)).toThrow(cause);
+    expect(checked(...commands)).toThrow(cause);
   });
 
-  test('that a lock without a change leaves no record', () => {
+  test('that a lock-only key leaves no record', () => {
     const other = makeKey(keySpace({ ...SPACE, tableId: 2, name: 'other' }), []);
     const elsewhere = record(WRITE_PUT, 1, 3, false, other);
-    expect(judged([lock(1, { type: 'lock' })], [elsewhere, RELEASE])).toThrow(/left no record on/);
+    expect(checked([lock(1, { type: 'lock' })], [elsewhere, RELEASE])).toThrow(
+      /left no write record on/,
+    );
   });
 });

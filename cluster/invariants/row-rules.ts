@@ -5,20 +5,20 @@ import { KeyMap } from '../shared/key-map.ts';
 import { Latest } from '../shared/latest.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import type { Fail } from './invariant-names.ts';
-import { nameOfKey, older } from './invariant-words.ts';
+import { nameOfKey, older } from './message-parts.ts';
 
 const ROLLBACKS_KEPT = 20_000;
 
 /**
- * What Percolator promises about the locks and records of a single row, judged as they are written.
- * A broken promise mostly does no harm: it takes a second transaction that relies on it.
+ * Percolator's invariants for the locks and records of a single row, checked as they are written. A
+ * violation usually causes no anomaly unless a second transaction relies on the invariant.
  *
- * It is told of every write command once, in the order of its region's log.
+ * It receives every write command once, in the order of its region's log.
  */
 export class RowRules {
-  /** Pessimistic locks that a leader keeps in memory are not among them. */
+  /** Excludes the pessimistic locks that a leader keeps in memory. */
   private readonly locks = new KeyMap<Lock>();
-  /** Rows on which a transaction may never be committed, by its start timestamp. */
+  /** Rows with a protected rollback, by the start timestamp of its transaction. */
   private readonly rolledBack = new Latest<Key[]>(ROLLBACKS_KEPT);
 
   constructor(private readonly fail: Fail) {}
@@ -38,29 +38,40 @@ export class RowRules {
           break;
         case 'delete-write':
           if (!this.isRolledBack(modify.key, modify.commitTs)) break;
-          this.blame('a rollback that was to last was removed from', modify.key);
+          this.blame(
+            `the protected rollback of transaction ${modify.commitTs} was deleted from`,
+            modify.key,
+          );
       }
     }
   }
 
-  /** A leader says that nothing will be committed in its region at or below a timestamp. */
+  /**
+   * A leader promises that nothing more will be committed in its region at or below a timestamp.
+   */
   resolved({ id, startKey, endKey }: RegionInfo, ts: number): void {
     for (const { key, type, startTs } of this.locks.values()) {
       const { encoded } = key;
       const isInside = encoded >= startKey && (endKey === '' || encoded < endKey);
       if (!isInside || type === 'pessimistic' || startTs >= ts) continue;
-      this.blame(`region ${id} was called settled while transaction ${startTs} may commit`, key);
+      this.blame(
+        `region ${id} advanced its resolved_ts to ${ts} past the lock of transaction ${startTs} on`,
+        key,
+      );
     }
   }
 
   private locked(lock: Lock): void {
     const { key, startTs } = lock;
-    const standing = this.locks.set(key, lock);
-    if (standing !== undefined && standing.startTs !== startTs) {
-      this.blame(`transaction ${startTs} took the lock of ${standing.startTs} on`, key);
+    const existing = this.locks.set(key, lock);
+    if (existing !== undefined && existing.startTs !== startTs) {
+      this.blame(
+        `transaction ${startTs} overwrote the lock of transaction ${existing.startTs} on`,
+        key,
+      );
     }
     if (this.isRolledBack(key, startTs)) {
-      this.blame(`transaction ${startTs} had been rolled back, and locked again`, key);
+      this.blame(`transaction ${startTs} had been rolled back, but acquired a lock again on`, key);
     }
   }
 
@@ -77,14 +88,17 @@ export class RowRules {
     const lock = this.locks.get(key);
     if (lock?.startTs !== startTs) return;
     if (commitTs < lock.minCommitTs) {
-      const below = `${older(commitTs, lock.minCommitTs)} a reader had allowed, on`;
-      this.blame(`transaction ${startTs} was committed at a timestamp ${below}`, key);
+      const below = `${older(commitTs, lock.minCommitTs)} the min_commit_ts of its lock on`;
+      this.blame(`transaction ${startTs} has a commit_ts that is ${below}`, key);
     }
     if (overlappedRollback || lock.rollbackTs?.includes(commitTs) !== true) return;
-    this.blame(`a commit at ${commitTs} took the place of a rollback that was to last, on`, key);
+    this.blame(
+      `a commit at ${commitTs} overwrote a protected rollback with the same timestamp on`,
+      key,
+    );
   }
 
-  /** The lock of a transaction that is committed becomes a record, also where no row changes. */
+  /** The lock of a committed transaction must become a record, even if the row is unchanged. */
   private released(key: Key, at: number, modifies: readonly Modify[]): void {
     const lock = this.locks.delete(key);
     const before = at === 0 ? undefined : modifies[at - 1];
@@ -97,7 +111,7 @@ export class RowRules {
         one.write.type !== WRITE_ROLLBACK,
     );
     if (!isCommitted) return;
-    this.blame(`the commit of transaction ${lock.startTs} left no record on`, key);
+    this.blame(`the commit of transaction ${lock.startTs} left no write record on`, key);
   }
 
   private isRolledBack(key: Key, startTs: number): boolean {

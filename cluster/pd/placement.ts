@@ -4,8 +4,8 @@ import { Coordinator } from './coordinator.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse, StoreHeartbeat } from './heartbeat.ts';
 import type { IdPool } from './id-pool.ts';
 import type { MemberContext } from './member.ts';
+import type { PdObserver } from './observer.ts';
 import type { SplitIds } from './request.ts';
-import type { PdWitness } from './witness.ts';
 
 /** Maximum number of ids that one round of the schedulers may use. */
 const MIN_AVAILABLE_IDS = 100;
@@ -17,17 +17,17 @@ const MIN_AVAILABLE_IDS = 100;
 export class Placement {
   readonly coordinator: Coordinator;
   private readonly process: Process;
-  private readonly witness: PdWitness;
+  private readonly observer: PdObserver;
   private ended = false;
   private armedUs = Number.POSITIVE_INFINITY;
 
   constructor(
-    { process, config, bugs, witness, regions }: MemberContext,
+    { process, config, bugs, observer, regions }: MemberContext,
     schedulers: readonly string[],
     private readonly ids: IdPool,
   ) {
     this.process = process;
-    this.witness = witness;
+    this.observer = observer;
     const { seed, nowUs } = process.world;
     this.coordinator = new Coordinator({
       config,
@@ -89,7 +89,7 @@ export class Placement {
 
   private show(): void {
     const { operators, cluster } = this.coordinator;
-    this.witness.scheduled(operators.operators(), cluster);
+    this.observer.scheduled(operators.operators(), cluster);
   }
 
   private get nowUs(): number {

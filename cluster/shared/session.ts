@@ -9,22 +9,25 @@ export interface ColumnType {
   readonly unsigned: boolean;
   /** Characters of a string, digits of a decimal, display width of an integer. */
   readonly length: number;
-  /** Digits behind the point: of a decimal, and of the seconds of a time. */
+  /** Digits after the decimal point, of a DECIMAL or of fractional seconds. */
   readonly scale: number;
 }
 
-/** One result set or one OK packet. Rows are few at this surface; inside, they flow in chunks. */
+/**
+ * One result set or one OK packet. Results at this level are small; inside the cluster, rows are
+ * passed in chunks.
+ */
 export interface QueryResult {
   /** Output column names; empty for statements without a result set. */
   readonly columns: readonly string[];
-  /** Types of the columns, shared with the plan; absent where no plan made the rows. */
+  /** Types of the columns, shared with the plan; absent for rows that do not come from a plan. */
   readonly types?: readonly ColumnType[];
   readonly rows: readonly (readonly Datum[])[];
   /** Rows changed by DML; 0 otherwise. */
   readonly affectedRows: number;
-  /** Those and the rows that were so already: the count for CLIENT_FOUND_ROWS. */
+  /** Rows matched, changed or not: the count for CLIENT_FOUND_ROWS. */
   readonly foundRows?: number;
-  /** Counts that an UPDATE, or an INSERT of several rows, tells beside, with their names. */
+  /** The labelled counts in the info string of an UPDATE or a multi-row INSERT. */
   readonly counted?: readonly [all: string, rows: number, part: string, some: number];
   /** First generated AUTO_INCREMENT value, 0 if none. */
   readonly lastInsertId: number | bigint;
@@ -33,7 +36,7 @@ export interface QueryResult {
   readonly earlier?: readonly QueryResult[];
 }
 
-/** State that the protocol tells with every answer. */
+/** State that the protocol reports with every response. */
 export interface SessionState {
   readonly inTransaction: boolean;
   readonly autocommits: boolean;
@@ -54,8 +57,8 @@ export interface PreparedText {
 /**
  * One connection to the database, as a case sees it: simulated, a DSN or local processes alike.
  *
- * `execute` rejects with a `SqlError` (see `errors.ts`) when the server answers with an error
- * packet, and with a `ConnectionLost` when no answer will come. After the latter the session is
+ * `execute` rejects with a `SqlError` (see `errors.ts`) when the server responds with an error
+ * packet, and with a `ConnectionLost` when no response will come. After the latter the session is
  * dead. With several statements in one text the last result is returned.
  */
 export interface Session {
@@ -72,9 +75,9 @@ export interface Session {
 
 /** A session with the parts of the MySQL protocol beyond a case's needs. */
 export interface ProtocolSession extends Session {
-  /** As of the last answer. */
+  /** As of the last response. */
   readonly state: SessionState;
-  /** As `execute`, but a text of several statements is error 8130. */
+  /** Like `execute`, but several statements are error 8130. */
   executeSingle(sql: string): Promise<QueryResult>;
   /** Parses and plans a statement without running it. */
   prepare(sql: string): Promise<PreparedText>;
@@ -91,13 +94,15 @@ export interface SessionSource {
   connect(node?: number): Promise<Session>;
   /** How many TiDB nodes there are to connect to. */
   readonly nodeCount: number;
-  /** Whose SQL is spoken; absent: TiDB's. */
+  /** The SQL dialect of the server; absent: TiDB's. */
   readonly dialect?: Dialect;
   /** How many clients may be connected at the same time; absent: any number. */
   readonly room?: number;
   /** `tidb_mem_quota_query` of new sessions in bytes; absent: the server's global value. */
   readonly memoryQuota?: number;
-  /** Has every later session begin with a statement: global settings of others stay as they are. */
+  /**
+   * Runs a statement at the start of every later session, which avoids changing global settings.
+   */
   beginWith?(sql: string): void;
 }
 
@@ -110,7 +115,7 @@ export interface Peer {
 
 /** Sessions for the MySQL protocol. */
 export interface ProtocolSource extends SessionSource {
-  /** @param peer as the server sees it; the simulated client machine unless told otherwise */
+  /** @param peer as the server sees it; the simulated client machine by default */
   connect(node?: number, peer?: Peer): Promise<ProtocolSession>;
 }
 

@@ -35,14 +35,14 @@
  * regions are resolved once a replica of theirs is read stale. Absent: flow control, compaction.
  */
 export { Engine } from './columns/engine.ts';
+export type {
+  Decision,
+  ObservedPeer,
+  PeerState,
+  RaftObserver,
+  RaftStatus,
+  StoreObserver,
+} from './observer.ts';
 export { PeerStorage, StoreStorage } from './peer-storage.ts';
 export { Store } from './store.ts';
 export type { StoreContext } from './store-context.ts';
-export type {
-  Decision,
-  PeerState,
-  RaftStanding,
-  RaftWitness,
-  Witness,
-  WitnessedPeer,
-} from './witness.ts';

@@ -2,9 +2,9 @@ import type { Bugs } from '../shared/bugs.ts';
 import type { Costs } from '../shared/costs.ts';
 import type { Profile } from '../shared/profiles.ts';
 import type { Disk, Process } from '../sim/index.ts';
+import type { StoreObserver } from './observer.ts';
 import type { StoreStorage } from './peer-storage.ts';
 import type { FlatCopies } from './reading/flat-copies.ts';
-import type { Witness } from './witness.ts';
 
 /** Parts of a store; `storage` and `disk` outlive incarnations. */
 export interface StoreContext {
@@ -16,7 +16,7 @@ export interface StoreContext {
   readonly bugs: Bugs;
   /** Nodes of PD's members. */
   readonly pdNodes: readonly number[];
-  readonly witness: Witness;
+  readonly observer: StoreObserver;
   /** Shared by all stores. Without it the fast path is off (`reading/bulk-scan.ts`). */
   readonly flatCopies?: FlatCopies | undefined;
 }

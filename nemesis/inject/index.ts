@@ -4,7 +4,7 @@
  * effect, waits, heals it and verifies again.
  */
 
-import type { Moment } from '../../cluster/shared/moment.ts';
+import type { TriggerEvent } from '../../cluster/shared/trigger-event.ts';
 import type { PlannedFault } from '../fault.ts';
 import type { FaultName } from '../fault-kinds.ts';
 import { processFault, regionOperation, scaleOut, scheduler } from './cluster-faults.ts';
@@ -49,7 +49,7 @@ export interface FaultSite extends Pick<FaultHost, 'nowUs' | 'at'> {
   /** Resolves the target of a fault, or returns why that is not possible now. */
   arm(planned: PlannedFault, label: string): ArmedFault | NotNow;
   /** Subscribes to the events that faults can wait for; absent if the site reports none. */
-  watch?(listener: (event: Moment, node: string) => void): void;
+  watch?(listener: (event: TriggerEvent, node: string) => void): void;
   /** Called with whether any fault that is not mild is active. */
   disturbed?(isNow: boolean): void;
   /**

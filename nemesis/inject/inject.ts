@@ -1,8 +1,8 @@
 import type { FaultRecord, PlannedFault } from '../fault.ts';
 import { FAULT_KINDS } from '../fault-kinds.ts';
-import { THERE } from '../moments.ts';
 import type { Plan } from '../plan.ts';
 import { SECOND_US } from '../round.ts';
+import { THERE } from '../trigger-events.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
 
 /** Time between two attempts to inject or heal a fault, … */

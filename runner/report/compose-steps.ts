@@ -1,6 +1,6 @@
 import type { Op } from '../../checker/history.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import { nameOfKey } from '../../cluster/invariants/invariant-words.ts';
+import { nameOfKey } from '../../cluster/invariants/message-parts.ts';
 import type { Key } from '../../cluster/shared/key.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { MAX_TS, virtualUs } from '../../cluster/shared/timestamp.ts';

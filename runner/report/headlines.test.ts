@@ -15,39 +15,39 @@ const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
   [
     'txn.staleForUpdateTs',
     { runTimeUs: 100_000 },
-    'txn.decision: the transaction of T was let lock ledger_accounts(accN, …), though it had not ' +
-      'seen its last change',
+    'txn.decision: the transaction of T locked ledger_accounts(accN, …) with a stale ' +
+      'for_update_ts: the row has a newer commit at T',
   ],
   [
     'raft.read-index-without-quorum',
     {},
-    'raft.lease: tikv-N served a read without the consent of a majority, in region N',
+    'raft.lease: tikv-N served a read without confirming its leadership with a quorum (region N)',
   ],
   [
     'raft.applySkipsEpochCheck',
     { seed: '2' },
-    'region.stale-write: tikv-N applied a write to region N, which had begun to merge into ' +
+    'region.stale-write: tikv-N applied a write to region N, which had started to merge into ' +
       'region N since the write was proposed',
   ],
   [
     'tso.twoLeaders',
     { intervalUs: 1_000_000 },
-    'pd.lease: pd-N issued a timestamp after its lease was over',
+    'pd.lease: pd-N issued a timestamp after its leader lease had expired',
   ],
   [
     'raft.ack-before-persist',
     {},
-    'raft.durable: tikv-N acknowledged entry N before it was on disk, in region N',
+    'raft.durable: tikv-N acknowledged entry N before persisting it (region N)',
   ],
   [
     'clock.ttlFromLocalClock',
     {},
-    'txn.decision: a lock of the transaction of T was to live for N s after it was asked for',
+    'txn.decision: the transaction of T requested a lock TTL of N s from now (expected at most N s)',
   ],
   [
     'mem.trackerLeak',
     {},
-    'memory.baseline: tidb-N still charged N KB of memory for its TableReader_N after this ' +
+    'memory.baseline: tidb-N still tracked N KB of memory for its TableReader_N after this ' +
       'statement of connection N had ended: SELECT balance, posting_group_id, account_id FROM led…',
   ],
   [
@@ -63,12 +63,12 @@ const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
     'truth.outcomes: transfer #N was reported as committed, but its transaction was rolled back; ' +
       'N more were misreported',
   ],
-  ['pd.leaseTooLong', {}, 'pd.lease: pd-N trusted in its lease for N s'],
+  ['pd.leaseTooLong', {}, 'pd.lease: pd-N assumed a lease of N s (expected at most N s)'],
   [
     'txn.memLockInvisible',
     { seed: '3' },
-    'txn.snapshot: a read missed that the transaction of T changed ledger_accounts(accN, …), committed ' +
-      'at a timestamp equal to that of the read',
+    'txn.snapshot: a read at ts N missed the write of the transaction of T to ' +
+      'ledger_accounts(accN, …), which has commit_ts N',
   ],
   [
     'raft.followerSkipsWrite',

@@ -1,4 +1,4 @@
-import type { Issue, Leadership, Reign } from '../../cluster/inspect/leadership.ts';
+import type { Leadership, LeaderTerm, TimestampRun } from '../../cluster/inspect/leadership.ts';
 import type { Scene, SceneReign, SceneStep } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import type { Violation } from './violation.ts';
@@ -45,11 +45,11 @@ function sceneOf(subject: string, reigns: SceneReign[], others: SceneStep[]): Sc
   return { title: `Who led ${subject}`, reigns, steps };
 }
 
-function reignOf({ node, fromUs, untilUs }: Reign, endUs: number, label: string): SceneReign {
+function reignOf({ node, fromUs, untilUs }: LeaderTerm, endUs: number, label: string): SceneReign {
   return { node, fromUs, untilUs: Math.min(untilUs, endUs), label };
 }
 
-function issued({ node, fromUs, firstUs, lastUs }: Issue): SceneStep {
+function issued({ node, fromUs, firstUs, lastUs }: TimestampRun): SceneStep {
   const times = firstUs === lastUs ? clockMs(firstUs) : `${clockMs(firstUs)} to ${clockMs(lastUs)}`;
   return { node, atUs: fromUs, text: `issued timestamps of ${times}` };
 }

@@ -11,7 +11,7 @@ const MODEL_STEP_US = 50_000;
 const FIRST_ID = 1000;
 
 /** Observes PD's commands, and those that the model refuses. */
-export interface PdWitness {
+export interface PdObserver {
   told(store: number, response: RegionHeartbeatResponse): void;
   refused(region: ModelRegion): void;
 }
@@ -30,15 +30,15 @@ export class PdWorld {
   obeys = false;
   /** PD's last command to each region's leader. */
   readonly told = new Map<number, RegionHeartbeatResponse>();
-  private readonly witness: PdWitness;
+  private readonly observer: PdObserver;
   private nextId = FIRST_ID;
   private nextStoreHeartbeatUs = STORE_HEARTBEAT_US;
 
   constructor(
     options: Omit<CoordinatorOptions, 'nowUs' | 'stream' | 'allocId'> & { readonly seed: string },
-    witness: PdWitness,
+    observer: PdObserver,
   ) {
-    this.witness = witness;
+    this.observer = observer;
     this.pd = new Coordinator({
       ...options,
       nowUs: 0,
@@ -76,7 +76,7 @@ export class PdWorld {
     const heartbeat = this.model.heartbeat(region, this.nowUs);
     const response = this.pd.regionHeartbeat(heartbeat, this.nowUs);
     const accepted = this.pd.cluster.region(id);
-    if (accepted === known || accepted === undefined) this.witness.refused(region);
+    if (accepted === known || accepted === undefined) this.observer.refused(region);
     if (response !== undefined) this.tell(this.model.leaderStore(region), response);
   }
 
@@ -115,7 +115,7 @@ export class PdWorld {
   }
 
   private tell(store: number, response: RegionHeartbeatResponse): void {
-    this.witness.told(store, response);
+    this.observer.told(store, response);
     this.told.set(response.region, response);
     if (this.obeys) this.report(this.model.obey(response, this.nowUs));
   }

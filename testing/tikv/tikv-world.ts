@@ -76,7 +76,7 @@ export class TikvWorld {
   private readonly bugs: ReadonlySet<BugName>;
   private readonly running = new Map<number, Store>();
   private readonly disks = new Map<number, Disk>();
-  private readonly witness: Invariants;
+  private readonly observer: Invariants;
   private readonly client: Process;
   private readonly dictionary = new Dictionary();
   private cuts: [from: number, to: number][] = [];
@@ -85,13 +85,13 @@ export class TikvWorld {
     this.options = options;
     this.bugs = bugs;
     this.world = new World(options.seed ?? 'tikv', { minUs: 500, tailUs: options.tailUs ?? 0 });
-    this.witness = new Narrator(
+    this.observer = new Narrator(
       () => this.world.nowUs,
       (text) => this.tell(text),
     );
     this.client = this.world.start(CLIENT, 'client');
     this.pd.onTimestamp = (ts) => {
-      this.witness.pd.newestTs = ts;
+      this.observer.pd.newestTs = ts;
     };
     this.pd.start(this.world.start(PD, 'pd'));
     for (let node = 1; node <= options.stores; node++) {
@@ -148,7 +148,7 @@ export class TikvWorld {
       profile: PROFILES[profile],
       bugs: this.bugs,
       pdNodes: [PD],
-      witness: this.witness,
+      observer: this.observer,
     });
     this.running.set(node, store);
   }

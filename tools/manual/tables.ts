@@ -7,7 +7,7 @@ import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
-import { MOMENTS } from '../../nemesis/moments.ts';
+import { TRIGGER_EVENTS } from '../../nemesis/trigger-events.ts';
 import { packageRoot } from '../../reports/template.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { commandTable, optionTable } from './command-tables.ts';
@@ -26,7 +26,7 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   settings: settingTable,
   cases: () => namedTable(['case', 'workload and rule'], CASES, ({ summary }) => [summary]),
   nemeses: nemesisTable,
-  events: () => namedTable(['event', 'when'], MOMENTS),
+  events: () => namedTable(['event', 'when'], TRIGGER_EVENTS),
   faults: () => namedTable(['fault', 'effect', 'target', 'parameters'], FAULT_KINDS, faultCells),
   'run-checks': () => namedTable(['check', 'rule'], RUN_CHECKS),
   'case-checks': caseCheckTable,

@@ -99,7 +99,9 @@ test('locks are settled before the records that decide about them are garbage', 
 
 test('gc.leavesLocks drops records that old locks depend on', () => {
   const { cluster } = withLeftover(new Set(['gc.leavesLocks']));
-  expect(() => cluster.pass(70 * SECOND)).toThrow(/before its old locks had been looked for$/);
+  expect(() => cluster.pass(70 * SECOND)).toThrow(
+    /but its locks had been scanned only up to ts \d+$/,
+  );
 });
 
 test('if locks cannot be settled no garbage is collected', () => {

@@ -117,6 +117,6 @@ test('a commit timestamp is calculated above the timestamps of reads from a foll
 test('read.followerTellsNobody lets a replica read below commits to come', () => {
   const bugs: Bugs = new Set(['read.followerTellsNobody']);
   expect(() => snapshotUnderCommit(bugs)).toThrow(
-    / was let read at a timestamp below which its leader may still calculate commits$/,
+    / above the leader's max_ts \d+; a later commit could land below that read$/,
   );
 });

@@ -96,6 +96,6 @@ test('a snapshot of the past does not change while commits are under way', () =>
 test('read.resolvedTsIgnoresLocks lets a snapshot of the past change', () => {
   const bugs: Bugs = new Set(['read.resolvedTsIgnoresLocks']);
   expect(() => DELAYS.map((delay) => changes(bugs, delay))).toThrow(
-    /^a read missed that transaction \d+ changed t\(a\)/,
+    /^a read at ts \d+ missed the write of transaction \d+ to t\(a\)/,
   );
 });

@@ -75,7 +75,7 @@ function readAt(
   peer.whenApplied(index, askedUs, (reason) => {
     const error = reason ?? checkFollower(store, request);
     if (error === undefined) {
-      store.context.witness.readOnReplica();
+      store.context.observer.readOnReplica();
       store.serve(call, request);
     } else call.respond({ regionError: error }, 1);
   });

@@ -22,8 +22,8 @@ export function readStale(store: Store, call: Call, request: KvRequest): void {
   const { readTs } = request.body as ReplicaReadBody;
   const safeTs = store.resolvedTs.safeTs(peer);
   if (readTs <= safeTs) {
-    store.context.witness.readOnReplica();
-    store.context.witness.trusts(peer.storage, readTs);
+    store.context.observer.readOnReplica();
+    store.context.observer.safeTsAdvanced(peer.storage, readTs);
     store.serve(call, request);
     return;
   }

@@ -34,7 +34,7 @@ export function proposeMembers(
     peer.leaderError() ?? peer.refusal(command) ?? needless(region, peers) ?? unsafe(peer, peers);
   if (error !== undefined) return error;
   const index = raft.proposeConfChange(confChangeOf(wishes), command);
-  if (index !== undefined) peer.store.witness.raft.proposedMembers(peer, index);
+  if (index !== undefined) peer.store.observer.raft.proposedMembers(peer, index);
   return peer.register(index, proposer);
 }
 
@@ -55,8 +55,8 @@ export function applyMembers(
     peers: command.peers,
     epoch: { version, confVer: confVer + command.changes },
   };
-  store.witness.membersChanged(before, storage.region, peer.isLeader);
-  store.witness.raft.changedMembers(peer);
+  store.observer.membersChanged(before, storage.region, peer.isLeader);
+  store.observer.raft.changedMembers(peer);
   if (peer.isLeader) store.pd.reportRegion(peer);
   if (!command.peers.some(({ id }) => id === peer.id)) store.destroy(peer, undefined);
   return true;

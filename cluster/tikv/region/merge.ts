@@ -52,7 +52,7 @@ export function proposeMerge(source: Peer, target: RegionInfo): RegionError | un
   source.withLocksProposed(() => {
     const { epoch } = source.region;
     const target = local.region;
-    store.witness.leaves(source.region, source.locks.toPropose().length);
+    store.observer.leaves(source.region, source.locks.toPropose().length);
     source.propose({ kind: 'prepare-merge', epoch, target, minIndex: minIndex + 1 }, NO_ANSWER);
   });
   return undefined;
@@ -136,7 +136,7 @@ export function applyCommitMerge(target: Peer, command: CommitMerge): Outcome {
   target.approximateRecords = 0;
   store.destroy(source, storage.region);
   const missing = command.commit - source.storage.applied;
-  store.witness.merged(storage.region, command.source, target.isLeader, missing);
+  store.observer.merged(storage.region, command.source, target.isLeader, missing);
   if (target.isLeader) store.tookOver(target);
   return 'done';
 }

@@ -32,7 +32,7 @@ export function applySplit(peer: Peer, command: BatchSplit): void {
     peer.locks.handOver(region, part.locks);
     store.campaign(part);
   }
-  store.witness.split(before, [...parts, storage.region], peer.isLeader);
+  store.observer.split(before, [...parts, storage.region], peer.isLeader);
   if (peer.isLeader) store.pd.reportRegion(peer);
 }
 

@@ -1,4 +1,4 @@
-/** Words that the sentences about violated invariants share. */
+/** Phrases shared by the messages of violated invariants. */
 
 import type { Key } from '../shared/key.ts';
 import { physicalMs } from '../shared/timestamp.ts';
@@ -12,11 +12,17 @@ export function duration(us: number): string {
   return us < 1_000_000 ? `${Math.round(us / 1000)} ms` : `${(us / 1_000_000).toFixed(1)} s`;
 }
 
-/** How far a timestamp lies below a newer or equal one. */
+/** How far a timestamp is below a newer or equal one. */
 export function older(timestamp: number, newer: number): string {
   const ms = physicalMs(newer) - physicalMs(timestamp);
   if (ms > 0) return `${duration(ms * 1000)} older than`;
   return timestamp === newer ? 'equal to' : 'less than 1 ms older than';
+}
+
+/** How far a timestamp is above an older one. */
+export function newerThan(timestamp: number, olderTs: number): string {
+  const ms = physicalMs(timestamp) - physicalMs(olderTs);
+  return ms > 0 ? `${duration(ms * 1000)} newer than` : 'less than 1 ms newer than';
 }
 
 /** A row or index entry: `ledger_accounts(7)`. */
@@ -24,23 +30,23 @@ export function nameOfKey(key: Key): string {
   return `${key.space.name}(${key.values.join(', ')})`;
 }
 
-/** The change that a command makes to a region's borders; undefined if it makes none. */
+/** The change that a command makes to a region's key range; undefined if it makes none. */
 export function borderChange(command: RaftCommand): string | undefined {
   switch (command.kind) {
     case 'batch-split':
       return 'been split';
     case 'prepare-merge':
-      return `begun to merge into region ${command.target.id}`;
+      return `started to merge into region ${command.target.id}`;
     case 'commit-merge':
-      return `taken in region ${command.source.id}`;
+      return `absorbed region ${command.source.id}`;
     case 'rollback-merge':
-      return 'given up a merge';
+      return 'rolled back a merge';
     default:
       return undefined;
   }
 }
 
-/** Bytes of a tracker, and the part of the statement that holds most of them; empty for none. */
+/** The bytes of a tracker, and the part of the statement that holds most of them; empty if none. */
 export function held(tracker: Tracker, where: string, operators: MemoryLeak['operators']): string {
   if (tracker.consumed === 0) return '';
   let holder = tracker;

@@ -1,10 +1,10 @@
-import type { Moment } from '../cluster/shared/moment.ts';
+import type { TriggerEvent } from '../cluster/shared/trigger-event.ts';
 
 /**
  * Events that a fault can wait for. Around them the cluster's invariants are hardest to maintain,
  * but only for milliseconds, so a fault at a fixed time rarely hits one.
  */
-export const MOMENTS: Readonly<Record<Moment, string>> = {
+export const TRIGGER_EVENTS: Readonly<Record<TriggerEvent, string>> = {
   leader: 'a region elects a leader',
   split: 'a region is split',
   merge: 'a region is merged into another',
@@ -15,8 +15,8 @@ export const MOMENTS: Readonly<Record<Moment, string>> = {
   'pd-leader': 'PD elects a new leader',
 };
 
-export function isMoment(text: string): text is Moment {
-  return Object.hasOwn(MOMENTS, text);
+export function isTriggerEvent(text: string): text is TriggerEvent {
+  return Object.hasOwn(TRIGGER_EVENTS, text);
 }
 
 /** The target that means the node at which the event happened. */

@@ -2,7 +2,7 @@ import type { BasicCluster } from './inventory/basic-cluster.ts';
 import type { Operator } from './operators/operator.ts';
 
 /** Receives PD's timestamps and leases, for counters and invariants. PD never queries it. */
-export interface PdWitness {
+export interface PdObserver {
   /** A member that believes it leads issued `count` timestamps up to `ts`. */
   granted(ts: number, count: number, savedMs: number, node: number): void;
   /** A member received a Raft message from another. */

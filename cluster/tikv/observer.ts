@@ -20,8 +20,8 @@ export interface Decision {
 /** The region that a peer answers for, and the last entry that it has applied. */
 export type PeerState = Pick<PeerStorage, 'region' | 'applied'>;
 
-/** A peer as its witness knows it. */
-export interface WitnessedPeer {
+/** A peer as its observer knows it. */
+export interface ObservedPeer {
   readonly id: number;
   readonly store: { readonly node: number };
   readonly region: RegionInfo;
@@ -32,7 +32,7 @@ export interface WitnessedPeer {
 }
 
 /** Promises of a peer before a message came. */
-export interface RaftStanding
+export interface RaftStatus
   extends Pick<Raft<RaftCommand>, 'term' | 'vote' | 'leader' | 'commit' | 'hibernated'> {
   /** Of its log. */
   readonly lastIndex: number;
@@ -40,32 +40,32 @@ export interface RaftStanding
 }
 
 /** Observer of the peers of all regions, at the steps on which consensus rests. */
-export interface RaftWitness {
+export interface RaftObserver {
   /** A write of a peer is on its disk. */
   saved(storage: PeerStorage): void;
   /** A message leaves a store. */
-  sent(peer: WitnessedPeer, message: RaftMessage<RaftCommand>): void;
+  sent(peer: ObservedPeer, message: RaftMessage<RaftCommand>): void;
   /** A peer applies all entries up to `index` now. */
-  applies(peer: WitnessedPeer, index: number): void;
+  applies(peer: ObservedPeer, index: number): void;
   /** A read that was asked for at `askedUs` may go on, since a quorum has confirmed its leader. */
-  readConfirmed(peer: WitnessedPeer, askedUs: number): void;
+  readConfirmed(peer: ObservedPeer, askedUs: number): void;
   /** A leader answers a read by its lease, without asking. */
-  readLocally(peer: WitnessedPeer): void;
+  readLocally(peer: ObservedPeer): void;
   /** A peer is about to replace its data by a snapshot of the state at `index`. */
   restores(storage: PeerStorage, index: number): void;
   /** A peer has dealt with a message. */
-  stepped(peer: WitnessedPeer, before: RaftStanding, message: RaftMessage<RaftCommand>): void;
+  stepped(peer: ObservedPeer, before: RaftStatus, message: RaftMessage<RaftCommand>): void;
   /** A leader has proposed a change of members as entry `index`. */
-  proposedMembers(peer: WitnessedPeer, index: number): void;
-  changedMembers(peer: WitnessedPeer): void;
+  proposedMembers(peer: ObservedPeer, index: number): void;
+  changedMembers(peer: ObservedPeer): void;
 }
 
 /**
  * Observer of regions: the counters of a run, and the assertions that are always on. A store tells
- * and never asks, so a witness cannot change what happens.
+ * and never asks, so an observer cannot change what happens.
  */
-export interface Witness {
-  readonly raft: RaftWitness;
+export interface StoreObserver {
+  readonly raft: RaftObserver;
   /** A peer became leader of its region. */
   elected(region: RegionInfo, term: number, store: number): void;
   /** A peer is leader no more, and knows it. */
@@ -93,9 +93,9 @@ export interface Witness {
   /** A peer that does not lead answers a read. */
   readOnReplica(): void;
   /** A peer that does not lead takes it that it has all that was committed at or below `ts`. */
-  trusts(at: PeerState, ts: number): void;
+  safeTsAdvanced(at: PeerState, ts: number): void;
   /** A leader lets a replica read. It calculates timestamps of commits above `maxTs`. */
-  letRead(region: RegionInfo, readTs: number, maxTs: number): void;
+  followerRead(region: RegionInfo, readTs: number, maxTs: number): void;
   /** A leader tells its replicas that no more will be committed at or below a timestamp. */
   resolved(at: PeerState, resolvedTs: number): void;
   /** All that is visible at `readTs` in a range of a region was read. */

@@ -1,4 +1,0 @@
-/** An event that a fault can wait for. */
-export type Moment =
-  | ('leader' | 'split' | 'merge' | 'members')
-  | ('lock' | 'prewrite' | 'commit' | 'pd-leader');
