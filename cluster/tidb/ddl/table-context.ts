@@ -2,10 +2,10 @@ import type { Parameter } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { type Stored, tablePrefix } from '../../shared/key.ts';
 import type { Wait } from '../../sim/index.ts';
-import { spelledDate } from '../executor/expression/coerce.ts';
+import { dateInError } from '../executor/expression/coerce.ts';
 import { lacksMonthOrDay, partialDate } from '../executor/expression/dates/parse-moment.ts';
-import { ZERO_MOMENT } from '../executor/expression/dates/temporal.ts';
-import { heldMoment } from '../executor/expression/dates/zoned.ts';
+import { ZERO_DATETIME } from '../executor/expression/dates/temporal.ts';
+import { toStoredZone } from '../executor/expression/dates/zoned.ts';
 import { storedDatum, textOf } from '../executor/expression/stored-datum.ts';
 import { type ColumnDefault, databaseOf, type TableInfo } from '../schema/catalog.ts';
 import type { TableContext } from '../schema/catalog-build.ts';
@@ -82,18 +82,18 @@ function defaultClause(
     throw partialDate();
   }
   const stored = given === undefined ? undefined : storedDatum(given, type);
-  if (stored === undefined || (stored === ZERO_MOMENT && strict && noZeroDate)) {
+  if (stored === undefined || (stored === ZERO_DATETIME && strict && noZeroDate)) {
     // For a TIME, before v8.5 also for a DATE, it is the error of the text.
     if (typeof given === 'string' && type.kind === 'time') {
       throw new SqlError(1292, `Truncated incorrect time value: '${given}'`);
     }
     if (typeof given === 'string' && type.kind === 'date' && !session.profile.shown.newWords) {
-      throw new SqlError(1292, `Incorrect datetime value: '${spelledDate(given)}'`);
+      throw new SqlError(1292, `Incorrect datetime value: '${dateInError(given)}'`);
     }
     throw new SqlError(1067, `Invalid default value for '${column}'`);
   }
   const text = type.kind === 'decimal' && given !== null ? textOf(given as Parameter) : undefined;
-  const held = heldMoment(stored, type, session.settings.zone);
+  const held = toStoredZone(stored, type, session.settings.zone);
   return { kind: 'value', value: held as Stored, text };
 }
 

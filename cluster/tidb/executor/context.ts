@@ -13,12 +13,12 @@ import type { StatementSettings } from '../settings/statement-settings.ts';
 import type { LiteralValue, VariableScope } from '../sql/ast/ast.ts';
 import type { Interruption, Transaction } from '../transaction.ts';
 import type { RuntimeStats } from './explain/runtime-stats.ts';
-import type { Naps } from './expression/functions/sleep.ts';
+import type { SleepReplay } from './expression/functions/sleep.ts';
 import type { Value } from './expression/value.ts';
 import { TABLE_BYTES, type TableBytes } from './go-map-bytes.ts';
 import type { LinkedRow } from './write/write-row.ts';
 
-/** The session as the functions of SQL see it. */
+/** The session state that SQL functions can read. */
 export interface SessionView {
   readonly connectionId: number;
   readonly peer: Peer;
@@ -29,22 +29,22 @@ export interface SessionView {
   readonly ids: AutoIds;
   userVariable(name: string): { readonly value: Value; readonly type: SqlType } | undefined;
   setUserVariable(name: string, value: Value, type: SqlType): void;
-  /** Throws 1193, and 1238 for a scope that it has no value in. */
+  /** Throws 1193 for an unknown variable, and 1238 for the wrong scope. */
   systemVariable(
     name: string,
     scope?: VariableScope,
   ): { readonly value: Value; readonly type: SqlType };
   readonly lastInsertId: number | bigint;
-  /** ROW_COUNT(): rows that the statement before this one changed, or -1 if it gave rows. */
+  /** ROW_COUNT(): rows that the previous statement changed, or -1 if it was a query. */
   readonly rowCount: number;
-  /** FOUND_ROWS(): how many rows the last statement gave that gives any. */
+  /** FOUND_ROWS(): rows returned by the last query. */
   readonly foundRows: number;
   /** Source of RAND() and UUID(). */
   readonly random: Rng;
   readonly settings: StatementSettings;
-  /** A transaction is open: the statement is not one by itself. */
+  /** A transaction is open, so the statement does not autocommit. */
   readonly inTransaction: boolean;
-  /** Timestamp that all reads of the open transaction have in common, if they do. */
+  /** The open transaction's snapshot timestamp; undefined under READ COMMITTED. */
   readonly snapshot?: number | undefined;
   /** Holds the error by which KILL ends the running statement. */
   readonly interruption: Interruption;
@@ -53,19 +53,21 @@ export interface SessionView {
 /** Number of warnings that SHOW WARNINGS keeps. */
 const MAX_WARNINGS = 64;
 
-/** The result of a subquery: of the whole statement's, or of the row it is run for. */
+/** The result of a subquery: for the whole statement, or for the current outer row. */
 export interface SubqueryResult {
   readonly types: readonly SqlType[];
   readonly rows: readonly (readonly Value[])[];
 }
 
-/** Surroundings of a statement; every attempt to run it has its own. */
+/** The environment of a statement. Each attempt gets a new context. */
 type ContextOptions = Pick<
   StatementContext,
   'session' | 'cpu' | 'costs' | 'bugs' | 'literals' | 'params' | 'nowUs' | 'warnings' | 'memory'
 >;
 
-/** All that the operators of one statement share while it runs. Source: TiDB `StatementContext`. */
+/**
+ * State that the operators of one statement share while it runs. Source: TiDB `StatementContext`.
+ */
 export class StatementContext {
   readonly session: SessionView;
   readonly cpu: Cpu;
@@ -73,54 +75,56 @@ export class StatementContext {
   readonly bugs: Bugs;
   readonly literals: readonly LiteralValue[];
   readonly params: readonly Parameter[];
-  /** NOW(): µs since 1970, as the session's clocks show it. */
+  /** NOW(): µs since 1970, in the session's time zone. */
   readonly nowUs: number;
   readonly warnings: Warning[];
-  /** Memory of the statement: the trackers its operators charge, its actions, its files. */
+  /** The statement's memory trackers, actions and spill files. */
   readonly memory: StatementMemory;
   /** Rows changed so far. */
   affectedRows = 0;
-  /** Rows that were to be changed and stayed as they were. */
+  /** Rows that matched but already had their new values. */
   unchangedRows = 0;
-  /** Set by a statement that tells how many rows it was given, or found. */
-  tells: 'records' | 'matches' | undefined = undefined;
-  /** Rows that an INSERT was given. */
+  /** The kind of info message in the OK packet: `Records: …` or `Rows matched: …`. */
+  infoKind: 'records' | 'matches' | undefined = undefined;
+  /** Number of input rows of an INSERT. */
   records = 0;
-  /** LAST_INSERT_ID() from now on: the first AUTO_INCREMENT value that was generated. */
+  /** The new LAST_INSERT_ID(): the first generated AUTO_INCREMENT value. */
   generatedId: number | bigint | undefined = undefined;
-  /** The last value that was given for the AUTO_INCREMENT column. */
+  /** The last explicit value for the AUTO_INCREMENT column. */
   givenId: number | bigint = 0;
   /** Results of subqueries by their number in the plan. */
   readonly subqueries: SubqueryResult[] = [];
-  /** Columns of surrounding queries as the subqueries being run see them, by slot. */
+  /** Current values of the correlated columns, by slot. */
   readonly correlated: Value[] = [];
-  /** Row that VALUES(column) of ON DUPLICATE KEY UPDATE speaks of. */
+  /** The row that VALUES(column) refers to in ON DUPLICATE KEY UPDATE. */
   inserted: readonly Value[] = [];
   /** Set while EXPLAIN ANALYZE measures the operators. */
   runtime: RuntimeStats | undefined = undefined;
-  /** Snapshot that readers use, unless they are under a FOR UPDATE. */
+  /** Read timestamp of non-locking reads. */
   readTs = 0;
-  /** Set while something is computed again after a SLEEP. */
-  naps: Naps | undefined = undefined;
-  /** Work done and not paid for yet, µs. */
-  unpaidUs = 0;
-  /** Timestamp with which FOR UPDATE and changes of rows lock. */
+  /** Set while an expression is re-evaluated after a SLEEP. */
+  sleeps: SleepReplay | undefined = undefined;
+  /** CPU time used but not yet spent on the virtual clock, µs. */
+  pendingUs = 0;
+  /** Timestamp at which FOR UPDATE and DML read and lock. */
   forUpdateTs = 0;
   lockWaitUs = 0;
+  /** This attempt is a retry after a lock conflict. */
   retry = false;
-  /** A value that does not fit is an error, not a warning: changes of rows, unless IGNORE. */
+  /** An invalid value is an error, not a warning. Set for DML without IGNORE. */
   strict = false;
-  changes = false;
-  /** IGNORE: a row that may not be changed stays, with a warning. */
+  /** The statement is DML. */
+  isDml = false;
+  /** IGNORE: a row that cannot be changed is skipped with a warning. */
   ignores = false;
-  /** Changed rows whose foreign keys are still to be looked at. */
+  /** Changed rows whose foreign keys have yet to be checked. */
   readonly linkedRows: LinkedRow[] = [];
-  /** It is run on behalf of another statement, for a foreign key. */
-  isPart = false;
-  /** NULL is an error where none may be. */
+  /** The statement runs inside another one, as a foreign key check or cascade. */
+  isNested = false;
+  /** NULL in a NOT NULL column is an error. */
   strictNulls = true;
-  /** Effect of a division by zero, beside the result NULL. */
-  byZero: 'error' | 'warning' | 'nothing' = 'warning';
+  /** What a division by zero does besides returning NULL. */
+  onDivisionByZero: 'error' | 'warning' | 'nothing' = 'warning';
   private transaction: Transaction | undefined = undefined;
   private strings: Dictionary | undefined = undefined;
   private parts: Map<object, unknown> | undefined = undefined;
@@ -144,14 +148,14 @@ export class StatementContext {
     return this.transaction;
   }
 
-  /** Whether it has to do with tables: all others run without a transaction. */
+  /** Whether it accesses tables. Other statements run without a transaction. */
   get readsTables(): boolean {
     return this.transaction !== undefined;
   }
 
-  /** Whether FOR UPDATE locks: not in a statement that is a transaction by itself. */
+  /** Whether FOR UPDATE takes locks; it does not under autocommit. */
   get locksRows(): boolean {
-    return this.session.inTransaction || this.isPart;
+    return this.session.inTransaction || this.isNested;
   }
 
   enter(txn: Transaction, readTs: number, forUpdateTs: number): void {
@@ -160,13 +164,13 @@ export class StatementContext {
     this.forUpdateTs = forUpdateTs;
   }
 
-  /** Strings that this statement makes up; forgotten with it, unlike those of the cluster. */
+  /** Dictionary for computed strings. Unlike the cluster's, it is dropped with the statement. */
   get scratch(): Dictionary {
     this.strings ??= new Dictionary();
     return this.strings;
   }
 
-  /** State that several operators share while they run, by the part of the plan that it is for. */
+  /** Run-time state that several operators share, keyed by a plan object. */
   get shared(): Map<object, unknown> {
     this.parts ??= new Map();
     return this.parts;
@@ -181,7 +185,7 @@ export class StatementContext {
     return TABLE_BYTES[this.memory.profile.name];
   }
 
-  /** A system variable that is a number or a switch. */
+  /** The value of a numeric or boolean system variable. */
   variable(name: string): number {
     return Number(this.session.systemVariable(name).value);
   }
@@ -193,44 +197,44 @@ export class StatementContext {
 
 export type Evaluate = (ctx: StatementContext, chunk: Chunk, row: number) => Value;
 
-/** An expression made ready to run. */
+/** A compiled expression. */
 export interface Compiled {
   readonly type: SqlType;
   readonly evaluate: Evaluate;
-  /** Column of the chunk that this merely repeats. */
+  /** Set if the expression is a plain reference to this column. */
   readonly column: number | undefined;
-  /** Does not look at the row. */
+  /** The value does not depend on the row. */
   readonly constant: boolean;
-  /** Column of the chunk of which this is IS NOT NULL. */
+  /** Set if the expression is IS NOT NULL of this column. */
   readonly notNull?: number;
-  /** As EXPLAIN spells it; absent unless it asks. */
+  /** Its text in EXPLAIN; set only when planning for EXPLAIN. */
   readonly text?: string;
-  /** Its name in the error of an overflow: `test.t.a`. */
+  /** Its name in an overflow error: `test.t.a`. */
   readonly name?: string;
-  /** The integer this is in every execution: a literal that the statement's shape holds. */
+  /** Set if it is an integer literal that is part of the statement's shape, so never varies. */
   readonly literal?: number | bigint;
 }
 
-/** A chunk without columns: the row that constants are computed on. */
+/** A one-row chunk without columns, on which constants are evaluated. */
 export const NO_ROW: Chunk = { columns: [], length: 1 };
 
 export function constantValue(compiled: Compiled, ctx: StatementContext): Value {
   return compiled.evaluate(ctx, NO_ROW, 0);
 }
 
-/** Work of less than this is not worth an event of its own. */
-export const LEAST_CHARGE_US = 50;
+/** CPU time below this is not worth a scheduler event. */
+export const MIN_CPU_SLICE_US = 50;
 
 /**
- * Pays for an operator's work on some rows; an amount too small to be paid by itself is left for
- * the next time. Throws the error of a KILL.
+ * Spends the CPU time for processing some rows. Small amounts are accumulated until the next call.
+ * Throws if the statement has been killed.
  */
-export function* chargeWork(ctx: StatementContext, rows: number): Wait<void> {
+export function* spendCpu(ctx: StatementContext, rows: number): Wait<void> {
   const { error } = ctx.session.interruption;
   if (error !== undefined) throw error;
-  ctx.unpaidUs += rows * ctx.costs.executorRowUs;
-  const us = Math.round(ctx.unpaidUs);
-  if (us < LEAST_CHARGE_US) return;
-  ctx.unpaidUs = 0;
+  ctx.pendingUs += rows * ctx.costs.executorRowUs;
+  const us = Math.round(ctx.pendingUs);
+  if (us < MIN_CPU_SLICE_US) return;
+  ctx.pendingUs = 0;
   yield* ctx.cpu.run(us);
 }

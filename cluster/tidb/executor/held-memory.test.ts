@@ -1,6 +1,6 @@
 /**
- * An operator charges for the rows it holds: statements over more rows than their quota allows,
- * drawn from a seed. It holds at least the texts and numbers that it needs, whose size is known.
+ * Property test: every operator tracks the rows that it holds. Statements run over more rows than
+ * their quota allows; the known size of the values that they need is the lower bound.
  */
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
@@ -16,7 +16,7 @@ const QUOTA_ERRORS = [1105, 8175];
 interface Shape {
   readonly operator: string;
   readonly sql: (rows: number) => string;
-  /** Bytes that it must hold of each row. */
+  /** Minimum bytes that it must hold per row. */
   readonly rowBytes: number;
 }
 
@@ -113,7 +113,7 @@ beforeAll(async () => {
   }
 }, 60_000);
 
-test('operators charge for what they hold, and below that they spill or end', async () => {
+test('operators track what they hold, and spill or fail under a smaller quota', async () => {
   const trial = async ({ profile, shape, rows, quotaPart }: Trial): Promise<void> => {
     const { operator, rowBytes, sql } = SHAPES[shape] as Shape;
     const { sql: server, session } = clients.get(profile) as Client;
@@ -121,10 +121,10 @@ test('operators charge for what they hold, and below that they spill or end', as
     const held = rows * rowBytes;
     await run('SET tidb_mem_quota_query = 1 << 30');
     const free = await run(sql(rows));
-    const charged = memoryOf(await run(`EXPLAIN ANALYZE ${sql(rows)}`), operator);
-    expect(charged).toBeGreaterThanOrEqual(held);
-    expect(charged).toBeLessThan(12 * held + 2 ** 16);
-    await run(`SET tidb_mem_quota_query = ${Math.ceil(charged * quotaPart)}`);
+    const tracked = memoryOf(await run(`EXPLAIN ANALYZE ${sql(rows)}`), operator);
+    expect(tracked).toBeGreaterThanOrEqual(held);
+    expect(tracked).toBeLessThan(12 * held + 2 ** 16);
+    await run(`SET tidb_mem_quota_query = ${Math.ceil(tracked * quotaPart)}`);
     const before = server.memory.counts;
     const tight = await run(sql(rows)).catch((error: { code: number }) => error.code);
     if (typeof tight === 'number') expect(QUOTA_ERRORS).toContain(tight);
@@ -136,12 +136,12 @@ test('operators charge for what they hold, and below that they spill or end', as
   await fc.assert(fc.asyncProperty(TRIALS, trial), { seed: 13, numRuns: 24 });
 }, 120_000);
 
-test('INL_MERGE_JOIN is refused where TiDB follows it, else without effect', async () => {
+test('INL_MERGE_JOIN is rejected in versions that honour it, and ignored in others', async () => {
   const text = joining('INL_MERGE_JOIN(b)', 'b.id = a.other')(9);
   for (const [profile, { sql, session }] of clients) {
-    const answer = sql.execute(session, text);
-    if (profile === 'v8.5.0') expect((await answer).rows).toHaveLength(1);
-    else await expect(answer).rejects.toThrow('does not simulate the hint INL_MERGE_JOIN');
+    const result = sql.execute(session, text);
+    if (profile === 'v8.5.0') expect((await result).rows).toHaveLength(1);
+    else await expect(result).rejects.toThrow('does not simulate the hint INL_MERGE_JOIN');
   }
 });
 
@@ -153,7 +153,7 @@ function sorted(rows: readonly (readonly unknown[])[]): string[] {
 
 const UNITS: Readonly<Record<string, number>> = { Bytes: 1, KB: 2 ** 10, MB: 2 ** 20, GB: 2 ** 30 };
 
-/** Most that any operator of a name has held, by the seventh column of EXPLAIN ANALYZE. */
+/** Peak memory of the operators with this name, from EXPLAIN ANALYZE's `memory` column. */
 function memoryOf(rows: readonly (readonly unknown[])[], operator: string): number {
   const own = rows.filter(([id]) =>
     String(id)

@@ -1,6 +1,5 @@
 /**
- * Seeded defects of the operators that hold memory: each breaks a property that the same statement
- * has without it.
+ * Seeded defects of the operators that hold memory. Each breaks a property that holds without it.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -24,11 +23,11 @@ const ROWS = 20_000;
 const FIRST = columnAt(0, BIGINT);
 const COUNT: Aggregate = { name: 'COUNT', distinct: false, args: [], separator: ',', type: BIGINT };
 
-/** Chunks of one column: 0, 1, 2, … ; an error ends them after `breaksOff` rows. */
-function numbers(rows: number, breaksOff = Infinity): Source {
+/** Chunks of one column: 0, 1, 2, …; throws after `failsAfter` rows. */
+function numbers(rows: number, failsAfter = Infinity): Source {
   return new Source([BIGINT], rows, function* (): Iterable<Chunk> {
     for (let at = 0; at < rows; at += 1000) {
-      if (at >= breaksOff) throw new Error('the store is gone');
+      if (at >= failsAfter) throw new Error('the store is gone');
       const values = Array.from({ length: Math.min(1000, rows - at) }, (_, row) => [at + row]);
       yield chunkOf([BIGINT], values);
     }
@@ -36,7 +35,7 @@ function numbers(rows: number, breaksOff = Infinity): Source {
 }
 
 const AGG = new HashAgg(numbers(ROWS), [FIRST], [COUNT], '');
-const BROKEN_OFF = new HashAgg(numbers(ROWS, 5000), [FIRST], [COUNT], '');
+const FAILING_INPUT = new HashAgg(numbers(ROWS, 5000), [FIRST], [COUNT], '');
 const SORT = new Sort(numbers(ROWS), [{ compiled: FIRST, descending: true }]);
 const JOIN = new HashJoin({
   type: 'inner',
@@ -65,7 +64,7 @@ interface Case {
   readonly sound: unknown;
 }
 
-/** Whether every number came once, with a count of 1. */
+/** Whether every number appears once, with a count of 1. */
 function complete({ rows }: OperatorRun): boolean {
   return new Set(rows).size === ROWS && rows.every((row) => row.endsWith('"1"'));
 }
@@ -73,7 +72,7 @@ function complete({ rows }: OperatorRun): boolean {
 const CASES: readonly Case[] = [
   {
     bug: 'mem.hashAggSpill.wrongResult',
-    title: 'the spilled groups of a parallel aggregation count as before',
+    title: 'spilling does not change the counts of a parallel aggregation',
     plan: AGG,
     settings: PARALLEL,
     seen: complete,
@@ -89,15 +88,15 @@ const CASES: readonly Case[] = [
   },
   {
     bug: 'mem.aggKeepsMemory',
-    title: 'an aggregation whose input breaks off gives its memory back',
-    plan: BROKEN_OFF,
+    title: 'an aggregation whose input fails releases its memory',
+    plan: FAILING_INPUT,
     settings: {},
     seen: ({ left }) => left,
     sound: [0, 0, 0],
   },
   {
     bug: 'mem.mapGrowthNotCharged',
-    title: 'buckets are charged as maps double: 2^10 of each map and set in five pairs of workers',
+    title: 'buckets are tracked as maps double: 2^10 of each map and set in five pairs of workers',
     plan: AGG,
     settings: {},
     seen: ({ peak }) => (peak(0).memory ?? 0) > 5 * (344 + 344 + 152) * 2 ** 10,
@@ -105,7 +104,7 @@ const CASES: readonly Case[] = [
   },
   {
     bug: 'mem.spillModeNeverEnds',
-    title: 'a row is written to disk once for each round that it waits, and these are few',
+    title: 'a row is spilled once per round that it waits, and there are few rounds',
     plan: AGG,
     settings: UNPARALLEL,
     seen: ({ peak }) => (peak(0).disk ?? 0) < 2 * 16 * ROWS,
@@ -121,7 +120,7 @@ const CASES: readonly Case[] = [
   },
   {
     bug: 'mem.spill.rowContainerRace',
-    title: 'rows that come while a join begins to spill are joined too',
+    title: 'rows that arrive while a join starts to spill are joined too',
     plan: JOIN,
     settings: { quota: 60_000 },
     seen: ({ rows }) => rows,
@@ -129,7 +128,7 @@ const CASES: readonly Case[] = [
   },
   {
     bug: 'mem.sortPartitionLost',
-    title: 'a sort that has spilled gives all of its rows',
+    title: 'a sort that has spilled returns all its rows',
     plan: SORT,
     settings: { quota: 60_000 },
     seen: ({ rows }) => [rows.length, rows[0]],
@@ -142,7 +141,7 @@ describe.each(CASES)('$title', ({ bug, plan, settings, seen, sound }) => {
     expect(seen(runOperator(plan, { ...settings, bugs: NO_BUGS, cancels: false }))).toEqual(sound);
   });
 
-  test(`with ${bug} it is seen`, () => {
+  test(`with ${bug} the property fails`, () => {
     const bugs = new Set([bug]);
     expect(seen(runOperator(plan, { ...settings, bugs, cancels: false }))).not.toEqual(sound);
   });

@@ -1,6 +1,6 @@
 /**
- * Spilling changes no answer: operators are run once without a quota and once with one that is a
- * part of the memory they then held, on generated rows of every kind, by all versions.
+ * Property test: spilling never changes a result. Each operator runs on generated rows of every
+ * type, in every version, once without a quota and once with a fraction of the memory it used.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -68,7 +68,7 @@ function spills({ actions }: OperatorRun): boolean {
   return actions.some((action) => action !== 'log');
 }
 
-test('an aggregation that spills gives the same groups', () => {
+test('an aggregation that spills returns the same groups', () => {
   const spilled = property((trial) => {
     const keys = [column(trial.seed % 3), column((trial.seed + 1) % 2)];
     const source = sourceOf(rowsOf(trial), trial.chunkRows);
@@ -96,7 +96,7 @@ test('DISTINCT, GROUP_CONCAT and FIRST_ROW survive spilling too', () => {
   expect(spilled).toBeGreaterThan(RUNS / 4);
 });
 
-test('a join whose build side spills gives the same rows in the same order', () => {
+test('a join whose build side spills returns the same rows in the same order', () => {
   const spilled = property((trial) => {
     const left = sourceOf(rowsOf(trial), trial.chunkRows);
     const right = sourceOf(rowsOf({ ...trial, seed: trial.seed + 1, rows: 1500 }), 700);
@@ -113,7 +113,7 @@ test('a join whose build side spills gives the same rows in the same order', () 
   expect(spilled).toBeGreaterThan(RUNS / 4);
 });
 
-test('a sort that spills gives the same order', () => {
+test('a sort that spills returns the same order', () => {
   const spilled = property((trial) => {
     const source = sourceOf(rowsOf(trial), trial.chunkRows);
     const keys = [0, 1].map((step) => ({
@@ -127,7 +127,7 @@ test('a sort that spills gives the same order', () => {
   expect(spilled).toBeGreaterThan(RUNS / 4);
 });
 
-test('a recursive table that spills, in the middle of a step even, gives the same rows', () => {
+test('a recursive CTE that spills, even in mid-iteration, returns the same rows', () => {
   const spilled = property((trial) => {
     const cte = new SharedCte(0, sourceOf(rowsOf(trial), trial.chunkRows), false);
     const steps = 1 + (trial.seed % 4);

@@ -1,4 +1,7 @@
-/** An array of `length` or more: the same one, or a copy at least twice as long, filled with 0. */
+/**
+ * Returns the array if it has at least `length` elements, else a zero-padded copy at least twice as
+ * long.
+ */
 export function ensureCapacity<
   T extends Float64Array | Int32Array | Uint32Array | Uint16Array | Uint8Array,
 >(array: T, length: number): T {

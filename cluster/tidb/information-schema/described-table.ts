@@ -1,5 +1,5 @@
 import { PROFILES, type ProfileName } from '../../shared/profiles.ts';
-import { shownMoment } from '../executor/expression/dates/zoned.ts';
+import { toSessionZone } from '../executor/expression/dates/zoned.ts';
 import { fromStored, valueText } from '../executor/expression/value.ts';
 import {
   type ColumnInfo,
@@ -69,7 +69,7 @@ export function defaultText({ defaultValue, type }: ColumnInfo, zone: Zone): str
   if (defaultValue.kind === 'now') return nowText(type);
   if (defaultValue.kind === 'none') return null;
   if (defaultValue.text !== undefined) return defaultValue.text;
-  const value = shownMoment(fromStored(defaultValue.value, type), type, zone);
+  const value = toSessionZone(fromStored(defaultValue.value, type), type, zone);
   return value === null ? null : valueText(value, type);
 }
 

@@ -5,9 +5,9 @@ import { quoted } from '../../shared/quoted.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { StatementContext } from '../executor/context.ts';
 import { toHex } from '../executor/expression/bytes.ts';
-import { shownMoment } from '../executor/expression/dates/zoned.ts';
+import { toSessionZone } from '../executor/expression/dates/zoned.ts';
 import { fromStored, toDatum } from '../executor/expression/value.ts';
-import { type LinkedRow, takeBack } from '../executor/write/write-row.ts';
+import { type LinkedRow, undoChange } from '../executor/write/write-row.ts';
 import { type ColumnInfo, columnNamed, columnsAt } from '../schema/catalog.ts';
 import type { Row } from '../schema/catalog-keys.ts';
 import { brokenReference, type Reference } from '../schema/foreign-keys.ts';
@@ -50,7 +50,7 @@ export function* keepReferences(ctx: StatementContext, run: RunPart): Wait<void>
     }
     if (!ctx.ignores) throw broken;
     ctx.warn(broken.code, broken.message);
-    takeBack(ctx, row);
+    undoChange(ctx, row);
   }
   yield* cascade(ctx, kept, run);
 }
@@ -182,7 +182,7 @@ function isSame(a: Row | undefined, b: Row, columns: readonly ColumnInfo[]): boo
 /** Values at some columns of a row; with a NULL among them they refer to nothing. */
 function valuesAt(ctx: StatementContext, row: Row, columns: readonly ColumnInfo[]): KeyValues {
   return columns.map(({ offset, type }) => {
-    const value = shownMoment(
+    const value = toSessionZone(
       fromStored(row[offset] ?? null, type),
       type,
       ctx.session.settings.zone,

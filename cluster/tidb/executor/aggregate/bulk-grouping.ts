@@ -7,10 +7,10 @@ import { hasPadding } from '../rows/keys.ts';
 import { Grouping, type GroupingSpec, mergingSpec } from './grouping.ts';
 
 /**
- * The same text for groupings that compute the same; undefined unless a string's code is their key,
- * and their results depend on nothing but the rows, not even on the order of these.
+ * A cache key that is equal for equivalent groupings. Undefined unless the group key is a single
+ * dictionary-coded string and the results depend only on the set of rows, not on their order.
  */
-export function nameOf(
+export function groupingSignature(
   { keys, aggregates }: GroupingSpec,
   strings: Dictionary,
 ): string | undefined {
@@ -25,13 +25,13 @@ export function nameOf(
   return JSON.stringify([calls, [key, ...args].map(({ column, type }) => [column, type])]);
 }
 
-/** A store's aggregation, if new rows can be added to its last result. */
+/** A store-side aggregation that can be updated incrementally; undefined if this one cannot. */
 export function bulkGrouping(
   ctx: StatementContext,
   spec: GroupingSpec,
   strings: Dictionary,
 ): BulkGrouping | undefined {
-  const name = nameOf(spec, strings);
+  const name = groupingSignature(spec, strings);
   if (name === undefined) return undefined;
   return {
     name,

@@ -2,44 +2,45 @@ import { cached } from '../../../shared/cached.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
 import { ensureCapacity } from '../with-room.ts';
 
-/** Each code gets a slot of its own once that makes no more slots than this for a row. */
-const SPREAD = 64;
+/** Index directly by code once the dictionary has fewer than this many strings per row. */
+const MAX_SLOTS_PER_ROW = 64;
 const NONE = new Int32Array(0);
 
-/** Slots that were given back, all 0: fresh memory costs more than all that is done with it. */
-const SPARE = new WeakMap<Dictionary, Int32Array[]>();
-const MOST_SPARE = 8;
+/** Pool of zeroed slot arrays: allocating one costs more than using it. */
+const SLOT_POOLS = new WeakMap<Dictionary, Int32Array[]>();
+const MAX_POOLED = 8;
 
 /**
- * Numbers codes of strings, and -1 for NULL, from 0 in order of first appearance. A few of a large
- * dictionary, as in a partition of a spill, are hashed into a table that stays in the cache.
+ * Assigns group numbers to dictionary codes (-1 for NULL), from 0 in order of first appearance. A
+ * small subset of a large dictionary, as in a spill partition, is hashed into a table that fits in
+ * the CPU cache.
  */
 export class CodeGroups {
   count = 0;
-  /** Group + 1; by code + 1, or by its hash. */
+  /** Group number + 1, indexed by code + 1 or by the code's hash. */
   private slots: Int32Array = NONE;
-  /** The code of each group, while they are hashed. */
+  /** The code of each group; undefined once slots are indexed directly. */
   private hashed: Int32Array | undefined = NONE;
-  /** Where slots by code came from. */
-  private spare: Int32Array[] | undefined = undefined;
+  /** The pool to return `slots` to. */
+  private pool: Int32Array[] | undefined = undefined;
 
-  /** Makes room for so many more rows. */
+  /** Ensures capacity for `rows` more rows. */
   reserve(rows: number, dictionary: Dictionary): void {
     const strings = dictionary.strings.length;
     const { hashed, count } = this;
-    const most = count + rows;
+    const maxGroups = count + rows;
     if (hashed === undefined) this.slots = ensureCapacity(this.slots, strings + 1);
-    else if (most > hashed.length) {
-      const room = 2 ** (32 - Math.clz32(most));
-      const direct = strings < SPREAD * most;
-      this.hashed = direct ? undefined : ensureCapacity(hashed, room);
-      if (direct) this.spare = cached(SPARE, dictionary, () => []);
-      this.slots = ensureCapacity(this.spare?.pop() ?? NONE, direct ? strings + 1 : 4 * room);
+    else if (maxGroups > hashed.length) {
+      const capacity = 2 ** (32 - Math.clz32(maxGroups));
+      const direct = strings < MAX_SLOTS_PER_ROW * maxGroups;
+      this.hashed = direct ? undefined : ensureCapacity(hashed, capacity);
+      if (direct) this.pool = cached(SLOT_POOLS, dictionary, () => []);
+      this.slots = ensureCapacity(this.pool?.pop() ?? NONE, direct ? strings + 1 : 4 * capacity);
       for (let at = 0; at < count; at++) this.slots[this.slotOf(hashed[at] as number)] = at + 1;
     }
   }
 
-  /** Writes the group of each row into `groups`, and the rows that open one into `fresh`. */
+  /** Writes each row's group into `groups`, and the rows that start a new group into `fresh`. */
   assign(codes: Int32Array, length: number, groups: Int32Array, fresh: Int32Array): void {
     const { slots, hashed, count: before } = this;
     let count = before;
@@ -56,11 +57,11 @@ export class CodeGroups {
     this.count = count;
   }
 
-  /** No more rows will come, and nothing more is asked. */
+  /** Returns the slots to the pool. The table must not be used afterwards. */
   close(): void {
-    const { spare, slots } = this;
-    if (spare !== undefined && spare.length < MOST_SPARE) spare.push(slots.fill(0));
-    this.spare = undefined;
+    const { pool: spare, slots } = this;
+    if (spare !== undefined && spare.length < MAX_POOLED) spare.push(slots.fill(0));
+    this.pool = undefined;
   }
 
   has(code: number): boolean {
@@ -96,7 +97,7 @@ export class CodeGroups {
   }
 }
 
-/** Slot of a code, or a free one for it. */
+/** The slot that holds a code, or the free slot where it belongs. */
 function hashedSlot(slots: Int32Array, codes: Int32Array, code: number): number {
   const mask = slots.length - 1;
   for (let slot = Math.imul(code, 0x9e3779b1) >>> Math.clz32(mask); ; slot = (slot + 1) & mask) {

@@ -7,24 +7,24 @@ import { ensureCapacity } from '../with-room.ts';
 import { CodeGroups } from './code-groups.ts';
 
 /**
- * Numbers the distinct keys of rows from 0 in order of first appearance. One string column is
- * looked up by dictionary code. Anything else goes through an open-addressing table of words.
+ * Assigns group numbers to distinct keys, from 0 in order of first appearance. A single string
+ * column is looked up by dictionary code; other keys use an open-addressing table of key words.
  */
 export class GroupTable {
   /** Groups so far. */
   count = 0;
   private readonly words = new KeyWords();
   private readonly byCode = new CodeGroups();
-  /** Takes over once keys are no codes. */
+  /** Replaces `byCode` once the keys cannot be looked up by code. */
   private byWords: WordTable | undefined = undefined;
-  /** Groups of the last chunk's rows, and the rows that opened one. */
+  /** The group of each row of the last chunk; `fresh` lists the rows that started a group. */
   groups = new Int32Array(0);
   fresh = new Int32Array(0);
 
-  /** @param types of the key columns; none makes one group of everything */
+  /** @param types of the key columns; with none, all rows form one group */
   constructor(private readonly types: readonly SqlType[]) {}
 
-  /** Finds or opens the group of every row; how many were opened. */
+  /** Finds or creates the group of every row; returns the number of new groups. */
   assign(keys: readonly Column[], length: number): number {
     this.groups = ensureCapacity(this.groups, length);
     this.fresh = ensureCapacity(this.fresh, length);
@@ -39,7 +39,7 @@ export class GroupTable {
     }
     const words = columns.map((column) => this.words.of(column, length));
     const table = this.byWords as WordTable;
-    // Without keys all rows are in the group of the first, 0.
+    // Without keys, every row is in group 0.
     const looked = words.length === 0 ? Math.min(1, length) : length;
     for (let row = 0; row < looked; row++) {
       groups[row] = table.numberOf(words, row);
@@ -48,14 +48,14 @@ export class GroupTable {
     return this.count - before;
   }
 
-  /** As `assign`, where whole rows are keys: those that were not there before. */
+  /** Like `assign` with whole rows as keys; returns the rows not seen before. */
   unseen(chunk: Chunk): Chunk {
     const count = this.assign(chunk.columns, chunk.length);
     return count === chunk.length ? chunk : take(chunk, this.fresh, 0, count);
   }
 
-  /** Tells of each row whether its key has a group. */
-  knows(keys: readonly Column[], length: number): (row: number) => boolean {
+  /** Returns a test for whether a row's key already has a group. */
+  membership(keys: readonly Column[], length: number): (row: number) => boolean {
     const columns = keyColumns(keys, this.types);
     const codes = this.denseCodes(columns);
     if (codes !== undefined) return (row) => this.byCode.has(codes[row] as number);
@@ -63,7 +63,7 @@ export class GroupTable {
     return (row) => (this.byWords as WordTable).has(words, row);
   }
 
-  /** All groups in order of their codes; undefined where keys have none. */
+  /** All groups in dictionary code order; undefined if the keys have no codes. */
   ordered(): Int32Array | undefined {
     return this.byWords === undefined && this.count > 0 ? this.byCode.ordered() : undefined;
   }
@@ -73,12 +73,12 @@ export class GroupTable {
     this.byCode.close();
   }
 
-  /** The codes by which groups are looked up, for as long as all keys have had such. */
+  /** The keys' dictionary codes; undefined once any key has lacked one. */
   private denseCodes(columns: readonly Column[]): Int32Array | undefined {
     if (this.byWords !== undefined) return undefined;
     const codes = columns.length === 1 ? this.words.codesOf(columns[0]) : undefined;
     if (codes !== undefined) return codes;
-    // The groups so far move into the table of words.
+    // Move the existing groups into the word table.
     const words = Float64Array.from(this.byCode.codes(), (code) => (code < 0 ? NULL_WORD : code));
     this.byWords = new WordTable(columns.length);
     for (let group = 0; group < this.count; group++) this.byWords.numberOf([words], group);

@@ -12,12 +12,12 @@ import {
 } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import {
-  complain,
   type NotNull,
   toDecimal,
   toInteger,
   toReal,
   toText,
+  warnOrThrow,
 } from '../expression/coerce.ts';
 import { type Compare, orderOf, tupleOrder } from '../expression/compare.ts';
 import { addDecimals, decimal, divideDecimals } from '../expression/decimal.ts';
@@ -30,25 +30,26 @@ import {
   type BitsName,
   distinctBucket,
   isNumber,
-  isSpread,
+  isVariance,
   ownArguments,
   partialTypes,
 } from './aggregate.ts';
 import { GroupTable } from './group-table.ts';
 
-/** Groups of the rows of a chunk. */
+/** The group assignment of a chunk's rows. */
 export interface GroupedRows {
   readonly groups: Int32Array;
-  /** Groups there are now, those included that these rows opened. */
+  /** Total number of groups, including those that these rows started. */
   readonly count: number;
-  /** The rows that opened a group, in order of their groups, which are the last ones. */
+  /** The rows that started a new group, in group order. New groups have the highest numbers. */
   readonly fresh: Int32Array;
+  /** Number of new groups, and of valid entries in `fresh`. */
   readonly opened: number;
-  /** Rows of a group stand side by side: one begins at each of `fresh`, and ends with the next. */
+  /** Each group's rows are contiguous, from one entry of `fresh` to the next. */
   readonly sorted: boolean;
 }
 
-/** Rows in order of their groups. The group of each row is written down only on demand. */
+/** Rows sorted by group. `groups` is computed only on demand. */
 export class SortedRows implements GroupedRows {
   readonly sorted = true;
   readonly count: number;
@@ -56,8 +57,8 @@ export class SortedRows implements GroupedRows {
   private written: Int32Array | undefined = undefined;
 
   /**
-   * @param length rows of the chunk
-   * @param before groups there were; rows in front of the first that opened one are of the last
+   * @param length rows in the chunk
+   * @param before previous group count; rows before `fresh[0]` belong to the last such group
    */
   constructor(
     private readonly length: number,
@@ -79,15 +80,15 @@ export class SortedRows implements GroupedRows {
 }
 
 /**
- * The running state of one aggregate function over all groups: columns with a row for each group,
- * wherever possible, so that no object exists for a group. A partial result is a row of
- * such columns; that is how it goes over the network, from worker to worker, and to disk.
+ * The state of one aggregate function for all groups. Wherever possible it is stored in columns
+ * with one row per group, so there is no object per group. Partial results use the same columns on
+ * the network, between workers and on disk.
  */
 export abstract class AggregateState {
-  /** Bytes that values of variable length have cost so far. */
+  /** Bytes used by variable-length values so far. */
   valueBytes = 0;
-  /** Groups to make room for at once. */
-  room = 0;
+  /** Number of groups to reserve capacity for. */
+  capacity = 0;
   /** The first argument; COUNT(*) has none. */
   protected readonly arg: Compiled;
 
@@ -98,8 +99,7 @@ export abstract class AggregateState {
   abstract update(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void;
 
   /**
-   * Takes in partial results, which lie in the columns that the aggregate's arguments name: as if
-   * they were values, unless it says otherwise.
+   * Merges partial results from the argument columns. By default they are treated as input values.
    */
   merge(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void {
     this.update(ctx, chunk, rows);
@@ -110,7 +110,7 @@ export abstract class AggregateState {
     return [this.results(ctx, count)];
   }
 
-  /** Results of groups `[0, count)`, be it of no rows; the column may be the state's own. */
+  /** Results of groups `[0, count)`, even empty ones; the column may be the state's own. */
   abstract results(ctx: StatementContext, count: number): Column;
 }
 
@@ -126,8 +126,8 @@ function columnOfValues(
   return column;
 }
 
-/** Lengthens a state's column to `count` groups; new ones are NULL. */
-function lengthen(column: Column, count: number): void {
+/** Extends a state's column to `count` groups, filling with NULL. */
+function extendWithNulls(column: Column, count: number): void {
   if (column.length >= count) return;
   column.reserve(count);
   const { length } = column;
@@ -148,10 +148,10 @@ function countColumn(counts: Float64Array, count: number): NumberColumn {
 export function newState(aggregate: Aggregate): AggregateState {
   const { name, distinct } = aggregate;
   if (distinct) return new DistinctState(aggregate);
-  return isSpread(name) ? new VarianceState(aggregate) : new STATES[name](aggregate);
+  return isVariance(name) ? new VarianceState(aggregate) : new STATES[name](aggregate);
 }
 
-/** COUNT: of rows, or of those that are not NULL. */
+/** COUNT(*), or COUNT of non-NULL values. */
 class CountState extends AggregateState {
   private counts = new Float64Array(0);
 
@@ -181,10 +181,7 @@ class CountState extends AggregateState {
   }
 }
 
-/**
- * The value that the first row of a group has: how columns that depend on the keys of GROUP BY
- * come through an aggregation.
- */
+/** FIRST_ROW, which carries columns that depend on the GROUP BY keys through an aggregation. */
 class FirstRowState extends AggregateState {
   private values: Column | undefined = undefined;
 
@@ -200,14 +197,14 @@ class FirstRowState extends AggregateState {
 
   results(ctx: StatementContext, count: number): Column {
     this.values ??= columnFor(this.arg.type, ctx, Math.max(1, count));
-    lengthen(this.values, count);
+    extendWithNulls(this.values, count);
     return this.values;
   }
 }
 
-/** SUM and AVG: doubles while they are exact, decimals beside them otherwise. */
+/** SUM and AVG. Sums are kept in doubles while that is exact, and overflow into decimals. */
 class SumState extends AggregateState {
-  /** An AVG that merges partial results is given counts and sums. */
+  /** A final AVG has a count and a sum as arguments. */
   private readonly value = this.aggregate.args.at(-1) as Compiled;
   private readonly counted = this.aggregate.args.at(-2);
   private readonly type = this.aggregate.type;
@@ -247,7 +244,7 @@ class SumState extends AggregateState {
     }
   }
 
-  /** Adds to the only group until a value is NULL or the sum too large; how many it added. */
+  /** Fast path for one group: adds until a NULL or an inexact sum; returns the rows added. */
   private addInts(ints: Float64Array, length: number): number {
     let sum = this.sums[0] as number;
     let row = 0;
@@ -293,7 +290,7 @@ class SumState extends AggregateState {
   }
 }
 
-/** The value as a double if it is an integer that one holds, else NaN. */
+/** The value as a double if it is a safe integer, else NaN. */
 function wholeNumber(value: NotNull, { kind }: SqlType): number {
   if (typeof value === 'number') return kind === 'int' ? value : Number.NaN;
   if (typeof value !== 'object' || value.scale !== 0) return Number.NaN;
@@ -302,7 +299,7 @@ function wholeNumber(value: NotNull, { kind }: SqlType): number {
 }
 
 /**
- * VARIANCE and STDDEV by counts, sums and sums of squared distances. Source: TiDB
+ * VARIANCE and STDDEV, from counts, sums and sums of squared deviations. Source: TiDB
  * `aggfuncs/func_varpop.go`.
  */
 class VarianceState extends AggregateState {
@@ -376,14 +373,14 @@ class VarianceState extends AggregateState {
   }
 }
 
-/** Their results for no rows at all. */
+/** Results of the bit aggregates for empty input. */
 export const NO_BITS: Readonly<Record<BitsName, bigint>> = {
   BIT_AND: (1n << 64n) - 1n,
   BIT_OR: 0n,
   BIT_XOR: 0n,
 };
 
-/** Takes one more integer in, as 64 bits. */
+/** Folds one more integer into a 64-bit aggregate. */
 export function withBits(name: BitsName, bits: bigint, value: number | bigint): bigint {
   const operand = BigInt.asUintN(64, BigInt(value));
   if (name === 'BIT_AND') return bits & operand;
@@ -412,7 +409,7 @@ class BitsState extends AggregateState {
 }
 
 /** MIN and MAX. */
-class ExtremeState extends AggregateState {
+class MinMaxState extends AggregateState {
   private readonly order: Compare = orderOf(this.arg.type);
   private readonly sign = this.aggregate.name === 'MAX' ? 1 : -1;
   private best: Column | undefined = undefined;
@@ -431,12 +428,12 @@ class ExtremeState extends AggregateState {
   }
 
   results(ctx: StatementContext, count: number): Column {
-    this.best ??= columnFor(this.arg.type, ctx, Math.max(1, count, this.room));
-    lengthen(this.best, count);
+    this.best ??= columnFor(this.arg.type, ctx, Math.max(1, count, this.capacity));
+    extendWithNulls(this.best, count);
     return this.best;
   }
 
-  /** Doubles that are ordered as the values are. */
+  /** The column's doubles, if they sort like its values. */
   private plain(column: Column): Float64Array | undefined {
     if (column.allNull || column.kind === 'string') return undefined;
     return column.bigs === undefined && !isWrapped(this.arg.type) ? column.floats : undefined;
@@ -453,7 +450,7 @@ class ExtremeState extends AggregateState {
       const value = from[row] as number;
       const group = groups[row] as number;
       const before = to[group] as number;
-      // NULL is NaN, which no comparison lets through.
+      // NULL is NaN, for which every comparison is false.
       if ((value - before) * sign > 0 || (Number.isNaN(before) && !Number.isNaN(value))) {
         to[group] = value;
       }
@@ -498,7 +495,7 @@ class ExtremeState extends AggregateState {
   }
 }
 
-/** `unsafe.Sizeof(bytes.Buffer{})`: made for the first value of a group. */
+/** `unsafe.Sizeof(bytes.Buffer{})`, allocated with a group's first value. */
 const BUFFER_BYTES = 40;
 
 /** GROUP_CONCAT. */
@@ -506,8 +503,8 @@ class ConcatState extends AggregateState {
   private readonly args = ownArguments(this.aggregate);
   private readonly by = this.aggregate.args.slice(this.args.length);
   private readonly compare = tupleOrder(this.by, this.aggregate.order);
-  private readonly texts: (string[] | undefined)[] = [];
-  /** Sort keys of each text, in the order of `texts`. */
+  private readonly strings: (string[] | undefined)[] = [];
+  /** Sort keys of each string, parallel to `strings`. */
   private readonly keys: Value[][][] = [];
 
   update(ctx: StatementContext, chunk: Chunk, { groups }: GroupedRows): void {
@@ -538,26 +535,26 @@ class ConcatState extends AggregateState {
     for (let group = 0; group < count; group++) {
       const text = this.inOrder(group)?.join(this.aggregate.separator) ?? null;
       const whole = text === null || utf8Bytes(text) <= limit;
-      if (!whole) complain(ctx, 1260, 'Some rows were cut by GROUPCONCAT()');
-      column.push(whole ? text : cutAt(text, limit));
+      if (!whole) warnOrThrow(ctx, 1260, 'Some rows were cut by GROUPCONCAT()');
+      column.push(whole ? text : truncateToBytes(text, limit));
     }
     return column;
   }
 
   private inOrder(group: number): readonly string[] | undefined {
-    const texts = this.texts[group];
+    const strings = this.strings[group];
     const keys = this.keys[group];
-    if (texts === undefined || keys === undefined) return texts;
-    const places = [...texts.keys()];
-    places.sort((a, b) => this.compare(keys[a] as Value[], keys[b] as Value[]));
-    return places.map((at) => texts[at] as string);
+    if (strings === undefined || keys === undefined) return strings;
+    const indexes = [...strings.keys()];
+    indexes.sort((a, b) => this.compare(keys[a] as Value[], keys[b] as Value[]));
+    return indexes.map((at) => strings[at] as string);
   }
 
   private add(group: number, text: string): void {
-    const list = this.texts[group];
+    const list = this.strings[group];
     this.valueBytes += utf8Bytes(text);
     if (list === undefined) {
-      this.texts[group] = [text];
+      this.strings[group] = [text];
       this.valueBytes += BUFFER_BYTES;
       return;
     }
@@ -566,8 +563,8 @@ class ConcatState extends AggregateState {
   }
 }
 
-/** The longest beginning of a text that fits into `limit` bytes. */
-function cutAt(text: string, limit: number): string {
+/** The longest prefix of a string that fits in `limit` bytes. */
+function truncateToBytes(text: string, limit: number): string {
   let bytes = 0;
   let cut = '';
   for (const character of text) {
@@ -581,16 +578,16 @@ function cutAt(text: string, limit: number): string {
 const NUMBER_BYTES = 8;
 
 /**
- * DISTINCT: passes each combination of arguments on once a group. It has no partial result, which
- * is why its aggregation runs in one worker and why spilling saves it little: the sets of the
- * groups in memory go on growing.
+ * DISTINCT: passes each argument tuple to the inner aggregate once per group. It has no partial
+ * result, so the aggregation is single-threaded. Spilling helps little, because the sets of the
+ * groups in memory keep growing.
  */
 class DistinctState extends AggregateState {
   private readonly args = ownArguments(this.aggregate);
-  /** Each group with each combination of arguments that it has had. */
+  /** The (group, arguments) tuples seen so far. */
   private readonly seen = new GroupTable([BIGINT, ...this.args.map(({ type }) => type)]);
   private readonly inner = newState({ ...this.aggregate, distinct: false });
-  /** Of each group's set; 0 buckets stands for the first one. */
+  /** Size and bucket count of each group's set; a count of 0 means the initial bucket. */
   private sizes = new Float64Array(0);
   private buckets = new Float64Array(0);
 
@@ -641,8 +638,8 @@ const STATES = {
   COUNT: CountState,
   SUM: SumState,
   AVG: SumState,
-  MIN: ExtremeState,
-  MAX: ExtremeState,
+  MIN: MinMaxState,
+  MAX: MinMaxState,
   BIT_AND: BitsState,
   BIT_OR: BitsState,
   BIT_XOR: BitsState,

@@ -4,13 +4,13 @@ import { type Compiled, constantValue, type StatementContext } from '../context.
 import { type Executor, operator, Plan, picked, type Rows, ready } from '../plan.ts';
 import { take } from '../rows/columns.ts';
 
-/** LIMIT count OFFSET offset, known when the statement runs. */
+/** LIMIT count OFFSET offset, evaluated at execution time. */
 export interface RowWindow {
   readonly count: Compiled;
   readonly offset: Compiled | undefined;
 }
 
-/** The numbers of a LIMIT. Throws 1210 for a value that is not a count. */
+/** Evaluates a LIMIT. Throws 1210 for a value that is not a row count. */
 export function windowOf(ctx: StatementContext, window: RowWindow) {
   const offset = window.offset === undefined ? 0 : rowCount(ctx, window.offset);
   return { offset, count: rowCount(ctx, window.count) };
@@ -25,11 +25,11 @@ function rowCount(ctx: StatementContext, compiled: Compiled): number {
   return Math.min(count, Number.MAX_SAFE_INTEGER);
 }
 
-/** Passes on a window of the rows, in the order in which they come. */
+/** LIMIT: returns a range of the input rows, in input order. */
 export class Limit extends Plan {
   readonly name = 'Limit';
-  /** Columns of its child that the operator above asks for; undefined: all. */
-  private given: readonly number[] | undefined = undefined;
+  /** The child's columns that the parent needs; undefined for all. */
+  private output: readonly number[] | undefined = undefined;
 
   constructor(
     private readonly child: Plan,
@@ -40,8 +40,8 @@ export class Limit extends Plan {
     this.estimate = Math.min(child.estimate, 1);
   }
 
-  override giveOnly(columns: readonly number[]): boolean {
-    if (!this.child.giveOnly(columns)) this.given = columns;
+  override pruneColumns(columns: readonly number[]): boolean {
+    if (!this.child.pruneColumns(columns)) this.output = columns;
     this.types = columns.map((at) => this.types[at] as SqlType);
     return true;
   }
@@ -49,11 +49,11 @@ export class Limit extends Plan {
   protected start(ctx: StatementContext): Executor {
     const { offset, count } = windowOf(ctx, this.window);
     if (count === 0) return ready();
-    return limited(picked(this.child.open(ctx), this.given), offset, count);
+    return limited(picked(this.child.open(ctx), this.output), offset, count);
   }
 }
 
-/** Skips `offset` rows, then gives `count`. */
+/** Skips `offset` rows, then returns `count`. */
 export function limited(child: Executor, offset: number, count: number): Executor {
   return operator(() => limitedRows(child, offset, count), child);
 }

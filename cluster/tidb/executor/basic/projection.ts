@@ -1,14 +1,14 @@
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, NO_ROW, type StatementContext } from '../context.ts';
-import { pausing } from '../expression/functions/sleep.ts';
+import { withSleeps } from '../expression/functions/sleep.ts';
 import { type Executor, mapped, Plan, ready } from '../plan.ts';
 import { computeColumn } from '../rows/columns.ts';
 
-/** Computes columns; those that merely repeat one of the child's are passed on as they are. */
+/** Computes expressions. Plain column references are passed through without copying. */
 export class Projection extends Plan {
   readonly name = 'Projection';
-  /** The plan and the columns that it merely picks, each once; undefined if it does more. */
+  /** The child and the columns, if this only selects distinct columns; else undefined. */
   readonly picks: { readonly from: Plan; readonly columns: readonly number[] } | undefined;
 
   constructor(
@@ -21,16 +21,16 @@ export class Projection extends Plan {
     const columns = items.flatMap(({ column }) => column ?? []);
     this.picks = new Set(columns).size === items.length ? { from: child, columns } : undefined;
     const reads = columnsRead(items, child.types.length);
-    if (reads !== undefined) child.wanting(reads);
+    if (reads !== undefined) child.setNeededColumns(reads);
   }
 
-  /** The same, with another text for EXPLAIN. */
+  /** A copy with different EXPLAIN info. */
   described(info: string): Projection {
-    return new Projection(this.child, this.items, info).expecting(this.estimate);
+    return new Projection(this.child, this.items, info).withEstimate(this.estimate);
   }
 
-  override get givesWhole(): boolean {
-    return this.child.givesWhole;
+  override get returnsLongChunks(): boolean {
+    return this.child.returnsLongChunks;
   }
 
   protected start(ctx: StatementContext): Executor {
@@ -39,11 +39,11 @@ export class Projection extends Plan {
       columns: items.map((item) => computeColumn(ctx, item, chunk)),
       length: chunk.length,
     });
-    return mapped(this.child.open(ctx), (chunk) => pausing(ctx, () => compute(chunk)));
+    return mapped(this.child.open(ctx), (chunk) => withSleeps(ctx, () => compute(chunk)));
   }
 }
 
-/** Columns that are merely repeated; undefined if anything else is done with them. */
+/** Which columns the items reference; undefined unless all are plain columns or constants. */
 function columnsRead(items: readonly Compiled[], width: number): boolean[] | undefined {
   const reads = new Array<boolean>(width).fill(false);
   for (const { column, constant } of items) {
@@ -53,7 +53,7 @@ function columnsRead(items: readonly Compiled[], width: number): boolean[] | und
   return reads;
 }
 
-/** One row without columns, which SELECT without FROM reads, or no rows. */
+/** One row with no columns, for SELECT without FROM, or no rows at all. */
 export class TableDual extends Plan {
   readonly name = 'TableDual';
   override readonly info: string;

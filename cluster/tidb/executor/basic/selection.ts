@@ -3,11 +3,11 @@ import { hasNull } from '../../../shared/columns/column-nulls.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { truth } from '../expression/coerce.ts';
-import { pausing } from '../expression/functions/sleep.ts';
+import { withSleeps } from '../expression/functions/sleep.ts';
 import { type Executor, mapped, Plan } from '../plan.ts';
 import { take } from '../rows/columns.ts';
 
-/** Lets pass the rows for which every condition is true. */
+/** Returns the rows for which every condition is true. */
 export class Selection extends Plan {
   readonly name = 'Selection';
 
@@ -22,7 +22,7 @@ export class Selection extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const filter = (chunk: Chunk) => filterChunk(ctx, chunk, this.conditions);
-    return mapped(this.child.open(ctx), (chunk) => pausing(ctx, () => filter(chunk)));
+    return mapped(this.child.open(ctx), (chunk) => withSleeps(ctx, () => filter(chunk)));
   }
 }
 
@@ -42,7 +42,7 @@ function holdsThroughout({ notNull }: Compiled, { columns, length }: Chunk): boo
   return notNull !== undefined && !hasNull(columns[notNull] as Column, length);
 }
 
-/** Writes the numbers of the rows that satisfy every condition into `rows`; how many they are. */
+/** Writes the indices of the rows that satisfy every condition into `rows`; returns the count. */
 export function selectRows(
   ctx: StatementContext,
   chunk: Chunk,

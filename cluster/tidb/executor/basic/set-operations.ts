@@ -7,7 +7,7 @@ import type { StatementContext } from '../context.ts';
 import { type Executor, operator, Plan, type Rows, rowsOf } from '../plan.ts';
 import { takeWhere } from '../rows/columns.ts';
 
-/** One input after the other; all give the same types. */
+/** Concatenates inputs that have the same types. */
 export class UnionAll extends Plan {
   readonly name = 'Union';
 
@@ -23,22 +23,22 @@ export class UnionAll extends Plan {
   }
 }
 
-/** Both sides, and the rows that are kept of the left one. */
+/** The inputs of EXCEPT or INTERSECT. */
 interface SetDifferenceOptions {
-  /** EXCEPT keeps rows the right side has not, INTERSECT those it has. */
+  /** EXCEPT keeps the rows that are missing on the right, INTERSECT those that are present. */
   readonly operator: 'EXCEPT' | 'INTERSECT';
   /** Its last columns are compared with those on the right. */
   readonly left: Plan;
   readonly right: Plan;
-  /** Types in which they are compared: as many as rows have columns, which come first. */
+  /** The comparison types, one per output column. The output columns come first in `left`. */
   readonly types: readonly SqlType[];
   /** For EXPLAIN: which columns are compared. */
   readonly info: string;
 }
 
 /**
- * EXCEPT and INTERSECT: every distinct row of the left side, by whether the right side has it too.
- * NULL is like NULL here. TiDB builds them of a semi join with null-safe equality under a HashAgg.
+ * EXCEPT and INTERSECT: filters the distinct left rows by their presence on the right. NULL equals
+ * NULL here. TiDB plans them as a null-safe semi join under a HashAgg.
  */
 export class SetDifference extends Plan {
   readonly name = 'HashJoin';
@@ -63,21 +63,21 @@ export class SetDifference extends Plan {
 
   private *rows(left: Executor, right: Executor, tracker: Tracker): Rows {
     const { types, operator } = this.options;
-    // Rows of the right side have the first groups.
+    // The right side's rows get the lowest group numbers.
     const table = new GroupTable(types);
     const assign = (chunk: Chunk) => tracker.consume(listBytes(table.unseen(chunk), types));
     for (let chunk = yield* right.next(); chunk !== undefined; chunk = yield* right.next()) {
       yield* assign(chunk);
     }
     const rightGroups = table.count;
-    const given = new Set<number>();
+    const emitted = new Set<number>();
     for (let chunk = yield* left.next(); chunk !== undefined; chunk = yield* left.next()) {
       const { columns, length } = chunk;
       yield* assign({ columns: columns.slice(-types.length), length });
       yield takeWhere({ columns: columns.slice(0, types.length), length }, (row) => {
         const group = table.groups[row] as number;
-        const wanted = group < rightGroups === (operator === 'INTERSECT') && !given.has(group);
-        if (wanted) given.add(group);
+        const wanted = group < rightGroups === (operator === 'INTERSECT') && !emitted.has(group);
+        if (wanted) emitted.add(group);
         return wanted;
       });
     }

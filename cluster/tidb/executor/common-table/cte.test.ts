@@ -4,7 +4,7 @@ import { SqlError } from '../../../shared/errors.ts';
 
 const COUNT = 'WITH RECURSIVE n AS (SELECT 1 AS i UNION ALL SELECT i + 1 FROM n WHERE i < 40)';
 
-test('EXPLAIN ANALYZE counts the rows of a recursive table, and its memory', async () => {
+test('EXPLAIN ANALYZE reports the rows and memory of a recursive CTE', async () => {
   const sql = new SimulatedSql();
   const session = await sql.connect();
   const { columns, rows } = await sql.execute(
@@ -19,7 +19,7 @@ test('EXPLAIN ANALYZE counts the rows of a recursive table, and its memory', asy
   expect(cell('└─Projection', 'actRows')).toBe('39');
 });
 
-test('a recursion without end is ended by KILL', async () => {
+test('KILL stops an infinite recursion', async () => {
   const sql = new SimulatedSql();
   const session = await sql.connect();
   const other = await sql.connect();

@@ -8,7 +8,7 @@ import type { Tracker } from '../../memory/tracker.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { GroupTable } from '../aggregate/group-table.ts';
 import { type RowWindow, windowOf } from '../basic/limit.ts';
-import { chargeWork, type StatementContext } from '../context.ts';
+import { type StatementContext, spendCpu } from '../context.ts';
 import { measured } from '../explain/runtime-stats.ts';
 import {
   type Executor,
@@ -21,11 +21,11 @@ import {
 import { pagesOf, view } from '../rows/columns.ts';
 import { chunksOf } from '../rows/spillable-rows.ts';
 
-/** The recursive part of a common table expression. */
+/** The recursive part of a CTE. */
 interface Recursion {
-  /** Reads the rows of the step before from a `CteTable`. */
+  /** Reads the previous iteration's rows from a `CteTable`. */
   readonly plan: Plan;
-  /** LIMIT of the whole. */
+  /** LIMIT on the whole CTE. */
   readonly window: RowWindow | undefined;
 }
 
@@ -43,11 +43,11 @@ export class SharedCte {
     /** N of `CTE_N`. */
     readonly index: number,
     readonly seed: Plan,
-    /** UNION: rows that were there before are left out. */
+    /** UNION DISTINCT: duplicate rows are dropped. */
     readonly distinct: boolean,
   ) {}
 
-  /** Makes it recursive: that part can be planned only when the seed's columns are known. */
+  /** Adds the recursive part, which can be planned only once the seed's columns are known. */
   complete(recursion: Recursion): void {
     this.recursive = recursion.plan;
     this.window = recursion.window;
@@ -57,7 +57,7 @@ export class SharedCte {
     return this.seed.types;
   }
 
-  /** Rows expected. */
+  /** Estimated row count. */
   get estimate(): number {
     return this.seed.estimate + (this.recursive?.estimate ?? 0);
   }
@@ -68,7 +68,7 @@ export class SharedCte {
     this.recursive?.assignIds(next);
   }
 
-  /** Its lines of EXPLAIN, which stand below those of the statement. */
+  /** Its EXPLAIN rows, which follow those of the statement. */
   explain(): ExplainNode {
     const { id, index, estimate, seed, recursive } = this;
     const children: ExplainNode[] = [{ ...seed.explain(), role: 'Seed Part' }];
@@ -79,7 +79,7 @@ export class SharedCte {
   }
 }
 
-/** Reads all rows of a common table expression; the first reader has them computed. */
+/** Reads all rows of a CTE. The first reader materializes it. */
 export class CteFullScan extends Plan {
   readonly name = 'CTEFullScan';
   override readonly info: string;
@@ -106,7 +106,7 @@ export class CteFullScan extends Plan {
   }
 }
 
-/** Reads the rows that the last step of the recursion has added. */
+/** Reads the rows that the previous iteration produced. */
 export class CteTable extends Plan {
   readonly name = 'CTETable';
   override readonly info: string;
@@ -122,20 +122,20 @@ export class CteTable extends Plan {
 }
 
 /**
- * A shared common table expression being computed: its seed is run, then step after step its
- * recursive part, if any, over the rows that the step before has added, until one adds none. Rows
- * are in containers that can spill. All that read it share it; it is gone when the last of them is
- * closed. Source: TiDB `executor/cte.go`.
+ * Materializes a CTE: runs the seed, then repeats the recursive part over the previous iteration's
+ * rows until an iteration produces none. The rows are kept in containers that can spill. All
+ * readers share one run, which is released when the last of them closes. Source: TiDB
+ * `executor/cte.go`.
  */
 class CteRun {
   private readonly tracker: Tracker;
   private readonly disk: Tracker | undefined;
   private readonly result: RowContainer;
-  /** Rows that the last step has added, and those that this one adds. */
+  /** Rows of the previous iteration; `output` collects those of the current one. */
   private input: RowContainer;
   private output: RowContainer;
   private readonly seen: GroupTable | undefined;
-  /** Rows that the LIMIT still asks for, and those it skips. */
+  /** The range of rows that the LIMIT selects. */
   private readonly wanted: { readonly offset: number; readonly end: number };
   private rows = 0;
   private readonly readers = new Set<Executor>();
@@ -158,7 +158,7 @@ class CteRun {
     this.wanted = { offset, end: offset + count };
   }
 
-  /** The run of a statement's common table expression, begun when it is first asked for. */
+  /** The statement's run of a CTE, created on first use. */
   static of(ctx: StatementContext, cte: SharedCte): CteRun {
     return cached(ctx.shared, cte, () => new CteRun(ctx, cte)) as CteRun;
   }
@@ -166,16 +166,16 @@ class CteRun {
   reader(): Executor {
     const reader: Executor = operator(() => this.all(), { close: () => this.release(reader) });
     this.readers.add(reader);
-    // EXPLAIN ANALYZE shows the reads of the first one as those of the table itself.
+    // EXPLAIN ANALYZE reports the first reader's statistics as those of the CTE.
     return this.readers.size === 1 ? measured(reader, this.cte.id, this.ctx) : reader;
   }
 
-  /** Reads the rows that the last step has added. */
+  /** Reads the rows that the previous iteration produced. */
   stepReader(): Executor {
     return operator(() => chunksOf(this.input));
   }
 
-  /** One reader less. */
+  /** Removes a reader; the last one releases the rows. */
   private release(reader: Executor): void {
     if (!this.readers.delete(reader) || this.readers.size > 0) return;
     this.ctx.shared.delete(this.cte);
@@ -214,12 +214,12 @@ class CteRun {
     }
   }
 
-  /** Adds the rows of a part to the next step's input and, within the LIMIT, to the result. */
+  /** Adds a part's rows to the next iteration's input and, within the LIMIT, to the result. */
   private *runInto(executor: Executor, output: RowContainer): Wait<void> {
     try {
       for (;;) {
         const chunk = yield* executor.next();
-        yield* chargeWork(this.ctx, 1 + (chunk?.length ?? 0));
+        yield* spendCpu(this.ctx, 1 + (chunk?.length ?? 0));
         if (chunk === undefined) return;
         yield* this.add(this.seen?.unseen(chunk) ?? chunk, output);
         if (this.rows >= this.wanted.end) return;

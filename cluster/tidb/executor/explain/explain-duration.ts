@@ -3,8 +3,8 @@ const MILLISECOND = 1_000_000;
 const MICROSECOND = 1000;
 
 /**
- * A duration as Go writes it: the largest of s, ms, µs that leaves something before the point, all
- * digits behind it that are not zero; minutes and hours before the seconds. Source: Go
+ * Formats a duration as Go does: in the largest of s, ms and µs that has a non-zero integer part,
+ * without trailing zeros, and with hours and minutes before the seconds. Source: Go
  * `time.Duration.String`.
  *
  * @param ns whole nanoseconds, 0 or more
@@ -31,7 +31,7 @@ function fraction(ns: number, unit: number): string {
 }
 
 /**
- * A duration as EXPLAIN ANALYZE rounds it: one decimal of its unit, two below ten. Source: TiDB
+ * Formats a duration as EXPLAIN ANALYZE does: one decimal, or two below ten units. Source: TiDB
  * `execdetails.FormatDuration`.
  *
  * @param us whole microseconds

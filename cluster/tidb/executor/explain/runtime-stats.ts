@@ -5,7 +5,7 @@ import { formatRounded } from './explain-duration.ts';
 
 /** Details that an operator adds to its `execution info`, such as `partial_worker:{…}`. */
 export interface RuntimeDetail {
-  /** The text, without the comma before it; empty says nothing. */
+  /** The text, without a leading comma. An empty string is omitted. */
   toString(): string;
 }
 
@@ -20,7 +20,7 @@ export class OperatorStats {
   rows = 0;
   private readonly details = new Map<string, RuntimeDetail>();
 
-  /** The detail of a name, made when it is first asked for. */
+  /** The detail with this name, created on first use. */
   detail<T extends RuntimeDetail>(name: string, make: () => T): T {
     return cached<string, RuntimeDetail>(this.details, name, make) as T;
   }
@@ -34,14 +34,14 @@ export class OperatorStats {
 }
 
 /**
- * Statistics of a statement by plan id. They exist only while EXPLAIN ANALYZE asks for them; other
- * statements pay a comparison for each operator they open. Source: TiDB `RuntimeStatsColl`.
+ * Run-time statistics of a statement by plan id. They are collected only for EXPLAIN ANALYZE; other
+ * statements pay one comparison per opened operator. Source: TiDB `RuntimeStatsColl`.
  */
 export class RuntimeStats {
   private readonly operators = new Map<number, OperatorStats>();
   private readonly stores = new Map<number, StoreDetail>();
 
-  /** Statistics of an operator; made when first asked for. */
+  /** Statistics of an operator, created on first use. */
   of(planId: number): OperatorStats {
     return cached(this.operators, planId, () => new OperatorStats());
   }
@@ -50,18 +50,18 @@ export class RuntimeStats {
     return this.operators.get(planId);
   }
 
-  /** Statistics of an operator that stores run; made when first asked for. */
+  /** Statistics of a pushed-down operator, created on first use. */
   ofStores<T extends StoreDetail>(planId: number, make: () => T): T {
     return cached<number, StoreDetail>(this.stores, planId, make) as T;
   }
 
-  /** Statistics of an operator that stores run, if any did. */
+  /** Statistics of a pushed-down operator, if any store ran it. */
   findStores(planId: number): StoreDetail | undefined {
     return this.stores.get(planId);
   }
 }
 
-/** Has an executor counted and timed under a plan id, where statistics are collected. */
+/** Wraps an executor to count its rows and time, if statistics are being collected. */
 export function measured(executor: Executor, planId: number, ctx: StatementContext): Executor {
   const stats = ctx.runtime?.of(planId);
   if (stats === undefined) return executor;

@@ -1,8 +1,8 @@
-/** Binary strings: every character is one byte. */
+/** Binary strings, represented as JavaScript strings with one byte per character. */
 import { MAX_UNSIGNED } from '../../../shared/datum.ts';
 import { utf8 } from '../../../shared/utf8.ts';
 
-/** The UTF-8 bytes of a text. */
+/** Encodes a string as UTF-8 bytes. */
 export function encodeBytes(text: string): string {
   for (let i = 0; i < text.length; i++) {
     if (text.charCodeAt(i) > 0x7f) return utf8(text).map(toChar).join('');
@@ -12,7 +12,7 @@ export function encodeBytes(text: string): string {
 
 const toChar = (byte: number): string => String.fromCharCode(byte);
 
-/** The bytes that pairs of hexadecimal digits spell. */
+/** Decodes hexadecimal digits to bytes. */
 export function fromHex(digits: string): string {
   return digits.replace(/..?/g, (pair) => toChar(Number.parseInt(pair, 16)));
 }
@@ -22,13 +22,13 @@ export function toHex(bytes: string): string {
   return Array.from(bytes, pair).join('').toUpperCase();
 }
 
-/** The text that bytes are in UTF-8; undefined if they are none. */
+/** Decodes UTF-8 bytes; undefined if they are invalid. */
 export function decodeBytes(bytes: string): string | undefined {
   const { text, whole } = readUtf8(bytes);
   return whole ? text : undefined;
 }
 
-/** The text that bytes begin with, and whether they are nothing else. */
+/** Decodes the longest valid UTF-8 prefix; `whole` is true if that is all the bytes. */
 export function readUtf8(bytes: string): { readonly text: string; readonly whole: boolean } {
   let text = '';
   for (let at = 0; at < bytes.length; at++) {
@@ -49,7 +49,7 @@ export function readUtf8(bytes: string): { readonly text: string; readonly whole
   return { text, whole: true };
 }
 
-/** The number that the bytes of a literal such as 0x41 are, or the largest of 64 bits. */
+/** The numeric value of a literal such as 0x41, clamped to 64 bits. */
 export function bytesNumber(bytes: string): bigint {
   let number = 0n;
   for (let i = 0; i < bytes.length; i++) number = (number << 8n) | BigInt(bytes.charCodeAt(i));

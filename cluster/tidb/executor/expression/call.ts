@@ -5,60 +5,62 @@ import {
   toBytes,
   toDatetime,
   toInteger,
+  toNonZeroDatetime,
   toReal,
-  toRealDay,
   toText,
   toTime,
 } from './coerce.ts';
 import { computed } from './expression-constant.ts';
 import type { Value } from './value.ts';
 
-/** Makes a call of a function; the number of its arguments has been checked. */
+/** Compiles a function call whose argument count has been checked. */
 export type Build = (args: readonly Compiled[], session: SessionView) => Compiled;
 
-/** Functions by name, with the least and the largest number of arguments. */
+/** Functions by name, with their minimum and maximum argument counts. */
 export type FunctionTable = Readonly<
-  Record<string, readonly [least: number, most: number, build: Build]>
+  Record<string, readonly [minArgs: number, maxArgs: number, build: Build]>
 >;
 
-/** The entry of a function of one argument. */
+/** The table entry of a one-argument function. */
 export function unary(build: (arg: Compiled) => Compiled): FunctionTable[string] {
   return [1, 1, ([arg]) => build(arg as Compiled)];
 }
 
 type Read = (value: NotNull, type: SqlType, ctx: StatementContext) => Value;
 
-/** Forms in which a function may want an argument. */
+/** The conversions that a function can require for an argument. */
 const READ = {
   text: toText,
   bytes: toBytes,
-  /** A whole number that a double holds: counts, positions. */
+  /** An integer that fits in a double: a count or a position. */
   count: (value, type, ctx) => Number(toInteger(value, type, ctx)),
   whole: toInteger,
   real: toReal,
-  /** A moment of a day that there is. */
-  moment: toRealDay,
-  /** The same, or 0000-00-00. */
+  /** A DATETIME other than the zero date. */
+  datetime: toNonZeroDatetime,
+  /** A DATETIME that may be 0000-00-00. */
   date: toDatetime,
   time: toTime,
 } as const satisfies Record<string, Read>;
-type Wanted = keyof typeof READ;
+type Conversion = keyof typeof READ;
 
-type Operands<K extends readonly Wanted[]> = {
+type Operands<K extends readonly Conversion[]> = {
   -readonly [I in keyof K]: NonNullable<ReturnType<(typeof READ)[K[I]]>>;
 };
 
 /**
- * A function that is NULL as soon as an argument is, or cannot be read as wanted; the last way to
- * read goes for all further arguments. Texts become binary strings if one of them is.
+ * Defines a function that returns NULL if any argument is NULL or cannot be converted. The last
+ * conversion applies to all remaining arguments. If one string argument is binary, all are.
  */
-export function of<const K extends readonly Wanted[]>(
-  wanted: K,
+export function of<const K extends readonly Conversion[]>(
+  conversions: K,
   result: SqlType,
   operation: (...operands: Operands<K>) => Value,
 ): (args: readonly Compiled[]) => Compiled {
   return (args) => {
-    const kinds = args.map((_, i) => wanted[Math.min(i, wanted.length - 1)] as Wanted);
+    const kinds = args.map(
+      (_, i) => conversions[Math.min(i, conversions.length - 1)] as Conversion,
+    );
     const binary = args.some(({ type }, i) => type.bytes === true && kinds[i] === 'text');
     const reads = kinds.map((kind) => READ[binary && kind === 'text' ? 'bytes' : kind]);
     const resultType = binary && result.kind === 'string' ? BYTES : result;

@@ -6,27 +6,27 @@ import { toLocal, toUtc, zoneOf } from '../../settings/time-zone.ts';
 import type { StatementContext } from '../context.ts';
 import { bytesNumber, decodeBytes, encodeBytes } from './bytes.ts';
 import {
+  datetimeDigits,
   lacksMonthOrDay,
-  momentDigits,
   parseTime,
   partialDate,
   readDatetime,
 } from './dates/parse-moment.ts';
 import {
+  type Datetime,
   datetimeNumber,
+  datetimeUs,
   formatDatetime,
-  type Moment,
   midnightOf,
-  momentOf,
-  momentUs,
   monthLength,
   roundTime,
+  splitDatetime,
   timeNumber,
   yearOfDigits,
+  ZERO_DATETIME,
   ZERO_DAYS,
-  ZERO_MOMENT,
 } from './dates/temporal.ts';
-import { heldMoment, localType, shownMoment } from './dates/zoned.ts';
+import { localType, toSessionZone, toStoredZone } from './dates/zoned.ts';
 import { decimal, decimalToBigInt, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { castReal, type Value, valueText } from './value.ts';
 
@@ -38,54 +38,54 @@ const INTEGER_PREFIX = /^\s*[-+]?\d+/;
 const MIN_SIGNED = -0x8000_0000_0000_0000n;
 
 /**
- * The number at the beginning of a text, 0 without one; warning 1292 if the text goes on, but none
- * for an empty one.
+ * Parses the numeric prefix of a string, or 0. Warns (1292) about trailing characters, but not
+ * about an empty string.
  */
-function textToReal(text: string, ctx: StatementContext): number {
+function stringToReal(text: string, ctx: StatementContext): number {
   const match = NUMBER_PREFIX.exec(text)?.[0] ?? '';
   if (match.length < text.trimEnd().length) warnTruncated(ctx, 'DOUBLE', text);
   const value = match === '' ? 0 : Number(match);
   return Number.isFinite(value) ? value : value < 0 ? -Number.MAX_VALUE : Number.MAX_VALUE;
 }
 
-/** Warning 1292, an error where rows are about to be changed. */
+/** Warning 1292, or an error in strict-mode DML. */
 export function warnTruncated(ctx: StatementContext, type: string, text: string): void {
-  complain(ctx, 1292, `Truncated incorrect ${type} value: '${text}'`);
+  warnOrThrow(ctx, 1292, `Truncated incorrect ${type} value: '${text}'`);
 }
 
-/** A warning, or the error where rows are about to be changed. */
-export function complain(ctx: StatementContext, code: number, message: string): void {
+/** Adds a warning, or throws it as an error in strict-mode DML. */
+export function warnOrThrow(ctx: StatementContext, code: number, message: string): void {
   if (ctx.strict) throw new SqlError(code, message);
   ctx.warn(code, message);
 }
 
-/** A YEAR of two digits, as a number or a text, is a near one. */
-export function nearYear(year: NotNull): NotNull {
-  if (typeof year === 'string') return /^\s*\d\d?\s*$/.test(year) ? nearYear(Number(year)) : year;
+/** Expands a two-digit YEAR, given as a number or a string. */
+export function expandYear(year: NotNull): NotNull {
+  if (typeof year === 'string') return /^\s*\d\d?\s*$/.test(year) ? expandYear(Number(year)) : year;
   if (typeof year !== 'number' || year <= 0 || year > 99) return year;
   return yearOfDigits(year);
 }
 
 export function toReal(value: NotNull, type: SqlType, ctx: StatementContext): number {
   if (typeof value === 'string') {
-    const number = numberOfText(value, type);
-    return number === undefined ? textToReal(value, ctx) : Number(number);
+    const number = numberOfString(value, type);
+    return number === undefined ? stringToReal(value, ctx) : Number(number);
   }
   if (typeof value === 'object') return Number(formatDecimal(value));
   if (type.kind === 'date') return Math.floor(datetimeNumber(value) / 1_000_000);
-  if (type.kind === 'datetime') return datetimeNumber(value) + fractionOf(momentOf(value).us);
+  if (type.kind === 'datetime') return datetimeNumber(value) + fractionOf(splitDatetime(value).us);
   if (type.kind === 'time') return timeNumber(Number(value)) + fractionOf(Number(value));
   return Number(value);
 }
 
-/** The number that a text stands for by its type, not by its characters. */
-function numberOfText(text: string, type: SqlType): number | bigint | undefined {
-  if (type.members !== undefined) return placeOf(text, type);
+/** The numeric value that a string has by its type (ENUM, hex literal), not by parsing. */
+function numberOfString(text: string, type: SqlType): number | bigint | undefined {
+  if (type.members !== undefined) return enumIndexOf(text, type);
   return type.numbers?.get(text) ?? (type.digits === true ? toInt(bytesNumber(text)) : undefined);
 }
 
-/** The number of an ENUM's member, from 1; 0 for any other text. */
-function placeOf(member: string, { members = [] }: SqlType): number {
+/** The index of an ENUM member, from 1; 0 for any other string. */
+function enumIndexOf(member: string, { members = [] }: SqlType): number {
   return members.indexOf(member) + 1;
 }
 
@@ -93,11 +93,11 @@ function fractionOf(us: number): number {
   return (us % 1_000_000) / 1_000_000;
 }
 
-/** As a decimal; text is read as far as it is a number. */
+/** Converts to a decimal. A string is parsed up to the end of its numeric prefix. */
 export function toDecimal(value: NotNull, type: SqlType, ctx: StatementContext): Decimal {
   if (typeof value === 'object') return value;
   if (typeof value === 'string') {
-    if (type.members !== undefined) return decimal(BigInt(placeOf(value, type)), 0);
+    if (type.members !== undefined) return decimal(BigInt(enumIndexOf(value, type)), 0);
     if (type.digits === true) return decimal(bytesNumber(value), 0);
     const match = NUMBER_PREFIX.exec(value)?.[0] ?? '';
     if (match.length < value.trimEnd().length || match === '') warnTruncated(ctx, 'DECIMAL', value);
@@ -106,15 +106,15 @@ export function toDecimal(value: NotNull, type: SqlType, ctx: StatementContext):
   if (type.kind === 'real') return parseDecimal(String(value));
   if (type.kind === 'int') return decimal(BigInt(value), 0);
   const whole = Math.trunc(toReal(value, type, ctx));
-  const us = type.kind === 'time' ? Math.abs(Number(value)) : momentOf(value).us;
+  const us = type.kind === 'time' ? Math.abs(Number(value)) : splitDatetime(value).us;
   const number = BigInt(Math.abs(whole)) * 1_000_000n + BigInt(us % 1_000_000);
   return rescale(decimal(whole < 0 ? -number : number, 6), type.scale);
 }
 
-/** As an integer, rounded; text only as far as it is a whole number. */
+/** Converts to an integer, rounding. A string is parsed up to the end of its integer prefix. */
 export function toInteger(value: NotNull, type: SqlType, ctx: StatementContext): number | bigint {
   if (typeof value === 'string') {
-    const number = numberOfText(value, type);
+    const number = numberOfString(value, type);
     if (number !== undefined) return number;
     const match = INTEGER_PREFIX.exec(value)?.[0] ?? '';
     if (match.length < value.trimEnd().length || match === '') warnTruncated(ctx, 'INTEGER', value);
@@ -126,14 +126,14 @@ export function toInteger(value: NotNull, type: SqlType, ctx: StatementContext):
   return toReal(roundTime(value, 0), type, ctx);
 }
 
-/** Rounds half to even, as a double becomes an integer. */
+/** Converts a double to an integer, rounding half to even. */
 export function realToInteger(value: number): number | bigint {
   const up = Math.round(value);
   const rounded = up - value === 0.5 && up % 2 !== 0 ? up - 1 : up;
   return Number.isSafeInteger(rounded) ? rounded + 0 : toInt(BigInt(rounded));
 }
 
-/** As text; of a binary string the characters that its bytes are, or else those bytes. */
+/** Converts to a string. A binary string is decoded as UTF-8 if it is valid. */
 export function toText(value: NotNull, type: SqlType): string {
   if (typeof value === 'string') return type.bytes === true ? (decodeBytes(value) ?? value) : value;
   return type.kind === 'real' ? castReal(Number(value), type) : valueText(value, type);
@@ -144,14 +144,14 @@ export function toBytes(value: NotNull, type: SqlType): string {
   return type.bytes === true ? value : encodeBytes(value);
 }
 
-/** A moment of another zone's clocks, such as `2024-01-01T10:11:12Z`. */
+/** A datetime with a time zone suffix, such as `2024-01-01T10:11:12Z`. */
 const ZONED = new RegExp(
   `^(\\s*(?:(?:\\d+\\D+){5}\\d+|\\d{12}|\\d{14})(?:\\.\\d*)?)` +
     `(?:Z|([+-]\\d\\d):?(\\d\\d)?)\\s*$`,
 );
 
-/** A moment on the session's clocks; undefined when the text is none. */
-function onOwnClocks(text: string, ctx: StatementContext): number | bigint | undefined {
+/** Parses a datetime into the session's time zone; undefined if the string is invalid. */
+function parseInSessionZone(text: string, ctx: StatementContext): number | bigint | undefined {
   const [, clocks, hours = '+00', minutes = '00'] = ZONED.exec(text) ?? [];
   const { us, whole } = readDatetime(clocks ?? text);
   if (us !== undefined && !whole) {
@@ -161,36 +161,40 @@ function onOwnClocks(text: string, ctx: StatementContext): number | bigint | und
   return toLocal(toUtc(Number(us), zoneOf(`${hours}:${minutes}`)), ctx.session.settings.zone);
 }
 
-/** As a moment; null with a warning when it is none. */
-export function toDatetime(value: NotNull, type: SqlType, ctx: StatementContext): Moment | null {
+/** Converts to a DATETIME; null, with a warning, if the value is invalid. */
+export function toDatetime(value: NotNull, type: SqlType, ctx: StatementContext): Datetime | null {
   if (isDated(type)) return value as number | bigint;
   if (type.kind === 'time') {
-    return momentUs(momentOf(ctx.nowUs).days, Number(value));
+    return datetimeUs(splitDatetime(ctx.nowUs).days, Number(value));
   }
   if (type.name === 'YEAR') throw partialDate();
   const text = valueText(value, type);
   const { modes } = ctx.session.settings;
-  const parsed = onOwnClocks(typeof value === 'string' ? text : momentDigits(text), ctx);
+  const parsed = parseInSessionZone(typeof value === 'string' ? text : datetimeDigits(text), ctx);
   const allowed =
-    parsed !== ZERO_MOMENT || !modes.noZeroDate || (typeof value !== 'string' && !ctx.changes);
+    parsed !== ZERO_DATETIME || !modes.noZeroDate || (typeof value !== 'string' && !ctx.isDml);
   if (parsed !== undefined && allowed) return parsed;
   if (!modes.noZeroInDate && lacksMonthOrDay(text)) {
     throw partialDate();
   }
-  complain(ctx, 1292, `Incorrect datetime value: '${spelledDate(text)}'`);
+  warnOrThrow(ctx, 1292, `Incorrect datetime value: '${dateInError(text)}'`);
   return null;
 }
 
-/** As a moment of a day that there is: null with a warning for 0000-00-00, too. */
-export function toRealDay(value: NotNull, type: SqlType, ctx: StatementContext): Moment | null {
-  const moment = toDatetime(value, type, ctx);
-  if (moment === null || momentOf(moment).days !== ZERO_DAYS) return moment;
-  complain(ctx, 1292, `Incorrect datetime value: '${formatDatetime(moment, type.scale)}'`);
+/** Like `toDatetime`, but also rejects 0000-00-00. */
+export function toNonZeroDatetime(
+  value: NotNull,
+  type: SqlType,
+  ctx: StatementContext,
+): Datetime | null {
+  const datetime = toDatetime(value, type, ctx);
+  if (datetime === null || splitDatetime(datetime).days !== ZERO_DAYS) return datetime;
+  warnOrThrow(ctx, 1292, `Incorrect datetime value: '${formatDatetime(datetime, type.scale)}'`);
   return null;
 }
 
-/** A text as errors repeat it: of a date with a day or a month that there is not, the numbers. */
-export function spelledDate(text: string): string {
+/** A date string as error messages quote it: as bare numbers if the day or month is invalid. */
+export function dateInError(text: string): string {
   const [, year, month, day] = /^\s*(\d{4})\D?(\d{1,2})\D?(\d{1,2})(?!\d)/.exec(text) ?? [];
   const date = [year, month, day].map(Number) as [number, number, number];
   if (day === undefined || (date[1] <= 12 && date[2] <= monthLength(date[0], date[1]))) return text;
@@ -198,16 +202,16 @@ export function spelledDate(text: string): string {
 }
 
 /**
- * As a TIME; null where a text begins with none, or a number is none. Warns if the text says
- * anything else.
+ * Converts to a TIME; null if the number is invalid or the string has no valid prefix. Warns about
+ * trailing characters.
  */
 export function toTime(value: NotNull, type: SqlType, ctx: StatementContext): number | null {
   if (type.kind === 'time') return Number(value);
-  if (isDated(type)) return momentOf(value as number).us;
+  if (isDated(type)) return splitDatetime(value as number).us;
   const text = toText(value, type);
-  const isMoment = typeof value !== 'string' && Number(text) >= 1e10;
-  const { us = null, whole } = parseTime(isMoment ? momentDigits(text) : text);
-  if (!whole) complain(ctx, 1292, `Truncated incorrect time value: '${text}'`);
+  const isDatetime = typeof value !== 'string' && Number(text) >= 1e10;
+  const { us = null, whole } = parseTime(isDatetime ? datetimeDigits(text) : text);
+  if (!whole) warnOrThrow(ctx, 1292, `Truncated incorrect time value: '${text}'`);
   return whole || typeof value === 'string' ? us : null;
 }
 
@@ -222,10 +226,10 @@ export function truth(value: Value, type: SqlType, ctx: StatementContext): boole
 export function cast(value: Value, from: SqlType, target: SqlType, ctx: StatementContext): Value {
   if (value === null) return null;
   if (from.utc !== target.utc) {
-    // A moment of UTC becomes one of the session's clocks first, or last the other way round.
+    // Convert from UTC to the session's time zone before the cast, or to UTC after it.
     const { zone } = ctx.session.settings;
-    if (from.utc) return cast(shownMoment(value, from, zone), localType(from), target, ctx);
-    return heldMoment(cast(value, from, localType(target), ctx), target, zone);
+    if (from.utc) return cast(toSessionZone(value, from, zone), localType(from), target, ctx);
+    return toStoredZone(cast(value, from, localType(target), ctx), target, zone);
   }
   switch (target.kind) {
     case 'int':
@@ -236,9 +240,9 @@ export function cast(value: Value, from: SqlType, target: SqlType, ctx: Statemen
       return toReal(value, from, ctx);
     case 'datetime':
     case 'date': {
-      const moment = toDatetime(value, from, ctx);
-      if (moment === null) return null;
-      return target.kind === 'date' ? midnightOf(moment) : roundTime(moment, target.scale);
+      const datetime = toDatetime(value, from, ctx);
+      if (datetime === null) return null;
+      return target.kind === 'date' ? midnightOf(datetime) : roundTime(datetime, target.scale);
     }
     case 'time': {
       const time = toTime(value, from, ctx);
@@ -250,22 +254,22 @@ export function cast(value: Value, from: SqlType, target: SqlType, ctx: Statemen
         return target.name === 'BINARY' ? bytes.padEnd(target.length, '\0') : bytes;
       }
       const text = toText(value, from);
-      return text.length > target.length ? cutText(text, target.length, ctx) : text;
+      return text.length > target.length ? truncateString(text, target.length, ctx) : text;
     }
     default:
       return null;
   }
 }
 
-function cutText(text: string, length: number, ctx: StatementContext): string {
+function truncateString(text: string, length: number, ctx: StatementContext): string {
   const characters = [...text];
   if (characters.length <= length) return text;
   ctx.warn(1406, `Data Too Long, field len ${length}, data len ${characters.length}`);
   return characters.slice(0, length).join('');
 }
 
-/** A text as 64 bits: those of the largest number where it has more. */
-function textToBits(text: string, ctx: StatementContext): bigint {
+/** Parses a string as a 64-bit integer, clamping on overflow. */
+function stringToBits(text: string, ctx: StatementContext): bigint {
   const trimmed = text.trim();
   const match = INTEGER_PREFIX.exec(trimmed)?.[0] ?? '';
   if (match === '' || match.length < trimmed.length) warnTruncated(ctx, 'INTEGER', text);
@@ -277,7 +281,7 @@ function textToBits(text: string, ctx: StatementContext): bigint {
 
 function castInteger(value: NotNull, from: SqlType, target: SqlType, ctx: StatementContext): Value {
   const text = typeof value === 'string' && from.digits !== true;
-  const whole = text ? textToBits(value, ctx) : BigInt(toInteger(value, from, ctx));
+  const whole = text ? stringToBits(value, ctx) : BigInt(toInteger(value, from, ctx));
   const [low, high] = integerRange(target);
   if (whole >= low && whole <= high) return toInt(whole);
   if (from.kind === 'int' || from.kind === 'string') {
@@ -292,11 +296,11 @@ function clipDecimal(value: Decimal, target: SqlType, ctx: StatementContext): De
   const limit = 10n ** BigInt(target.length) - 1n;
   const { unscaled } = value;
   if (unscaled <= limit && unscaled >= -limit) return value;
-  complain(ctx, 1690, `DECIMAL value is out of range in '(${target.length}, ${target.scale})'`);
+  warnOrThrow(ctx, 1690, `DECIMAL value is out of range in '(${target.length}, ${target.scale})'`);
   return decimal(unscaled < 0n ? -limit : limit, target.scale);
 }
 
-/** The type in which values of two types are compared, and that CASE or a UNION of them has. */
+/** The type in which values of two types are compared. */
 export function comparisonType(a: SqlType, b: SqlType): SqlType {
   if (a.kind === 'null') return b;
   if (b.kind === 'null' || a.kind === b.kind) return a;

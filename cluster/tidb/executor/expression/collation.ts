@@ -1,6 +1,6 @@
 /**
- * Which collation several texts have together: the one whose origin counts most, and `_bin` where
- * two count the same. Source: TiDB `expression/collation.go`.
+ * Derives the collation of an operation over several strings: the lowest coercibility wins, and
+ * `_bin` wins a tie. Source: TiDB `expression/collation.go`.
  */
 
 import { SqlError } from '../../../shared/errors.ts';
@@ -9,43 +9,45 @@ import type { Compiled, SessionView } from '../context.ts';
 import { encodeBytes } from './bytes.ts';
 import { ofOne } from './expression-constant.ts';
 
-/** A collation and what it counts; that of bytes, numbers and times is `binary`. */
-interface Claim {
+/** A collation with its coercibility. Bytes, numbers and times have the collation `binary`. */
+interface Derivation {
   readonly collation: string;
   readonly coercibility: Coercibility;
 }
 
-/** The collation of a type, as COLLATION() tells it. */
-export function claimOf({ kind, bytes, collation, coercibility }: SqlType): Claim {
+/** The collation of a type, as COLLATION() reports it. */
+export function derivationOf({ kind, bytes, collation, coercibility }: SqlType): Derivation {
   if (kind === 'null') return { collation: 'binary', coercibility: Coercibility.null };
   if (kind !== 'string') return { collation: 'binary', coercibility: Coercibility.number };
   const name = bytes === true ? 'binary' : (collation ?? 'utf8mb4_bin');
   return { collation: name, coercibility: coercibility ?? Coercibility.implicit };
 }
 
-/** Throws 1267, 1270 or 1271 where texts of these types cannot be compared. */
-export function comparedBy(types: readonly SqlType[], operation: string): string {
-  const { collation, coercibility } = together(types, operation);
+/** The collation in which strings of these types are compared. Throws 1267, 1270 or 1271. */
+export function comparisonCollation(types: readonly SqlType[], operation: string): string {
+  const { collation, coercibility } = mergeDerivations(types, operation);
   if (coercibility === Coercibility.none) throw illegalMix(types, operation);
   return collation;
 }
 
-/** Whether a collation takes upper and lower case for the same. */
+/** Whether a collation is case-insensitive. */
 export function ignoresCase(collation: string): boolean {
   return collation.endsWith('_ci');
 }
 
-/** The type of a text that is made of others. Throws 1267, 1270, 1271. */
-export function madeOf(
+/** Gives a string result the collation derived from its operands. Throws 1267, 1270, 1271. */
+export function withDerivedCollation(
   type: SqlType,
   types: readonly SqlType[],
   operation: string,
   session: SessionView,
 ): SqlType {
   if (type.kind !== 'string' || type.bytes === true) return type;
-  const claim = together(types, operation);
-  // Numbers and times say nothing of the text that is made of them.
-  return claim.collation === 'binary' ? literalIn(type, session) : withClaim(type, claim);
+  const derivation = mergeDerivations(types, operation);
+  // Numbers and times do not determine a collation, so the connection's applies.
+  return derivation.collation === 'binary'
+    ? literalIn(type, session)
+    : withDerivation(type, derivation);
 }
 
 /** The type of a column of UNION. Throws 1271. */
@@ -54,34 +56,34 @@ export function unitedType(
   types: readonly SqlType[],
   session: SessionView,
 ): SqlType {
-  const united = madeOf(type, types, UNION, session);
+  const united = withDerivedCollation(type, types, UNION, session);
   if (united.coercibility === Coercibility.none) throw illegalMix(types, UNION);
-  return withClaim(united, { ...claimOf(united), coercibility: Coercibility.implicit });
+  return withDerivation(united, { ...derivationOf(united), coercibility: Coercibility.implicit });
 }
 
-/** A text as the connection's literals are. */
+/** Gives a string type the collation and coercibility of the connection's literals. */
 export function literalIn(type: SqlType, { settings }: SessionView): SqlType {
   const { collation = 'utf8mb4_bin' } = settings;
-  return withClaim(type, { collation, coercibility: Coercibility.literal });
+  return withDerivation(type, { collation, coercibility: Coercibility.literal });
 }
 
-export function withClaim(type: SqlType, { collation, coercibility }: Claim): SqlType {
+export function withDerivation(type: SqlType, { collation, coercibility }: Derivation): SqlType {
   if (type.kind !== 'string' || type.bytes === true) return type;
   const { collation: _, coercibility: __, ...plain } = type;
   const other = collation === 'utf8mb4_bin' ? plain : { ...plain, collation };
   return coercibility === Coercibility.implicit ? other : { ...other, coercibility };
 }
 
-/** Expressions that are compared in one collation, whatever each has itself. */
+/** Coerces expressions to the one collation in which they are compared. */
 export function inOneCollation(parts: readonly Compiled[], operation: string): readonly Compiled[] {
   if (!parts.some(({ type }) => type.kind === 'string')) return parts;
   const types = parts.map(({ type }) => type);
-  const collation = comparedBy(types, operation);
+  const collation = comparisonCollation(types, operation);
   if (collation === 'binary') {
     return parts.some(({ type }) => type.bytes === true) ? parts.map(asBytes) : parts;
   }
-  const claim = { collation, coercibility: Coercibility.explicit };
-  return parts.map((part) => ({ ...part, type: withClaim(part.type, claim) }));
+  const derivation = { collation, coercibility: Coercibility.explicit };
+  return parts.map((part) => ({ ...part, type: withDerivation(part.type, derivation) }));
 }
 
 function asBytes(part: Compiled): Compiled {
@@ -89,9 +91,9 @@ function asBytes(part: Compiled): Compiled {
   return ofOne(BYTES, part, (text) => encodeBytes(text as string));
 }
 
-function together(types: readonly SqlType[], operation: string): Claim {
+function mergeDerivations(types: readonly SqlType[], operation: string): Derivation {
   const [first = { collation: 'binary', coercibility: Coercibility.null }, ...rest] =
-    types.map(claimOf);
+    types.map(derivationOf);
   return rest.reduce((a, b) => {
     const stronger = strongerOf(a, b);
     if (stronger === undefined) throw illegalMix(types, operation);
@@ -99,8 +101,8 @@ function together(types: readonly SqlType[], operation: string): Claim {
   }, first);
 }
 
-/** Undefined where both are demanded and differ. */
-function strongerOf(a: Claim, b: Claim): Claim | undefined {
+/** The collation that wins; undefined if both are explicit and differ. */
+function strongerOf(a: Derivation, b: Derivation): Derivation | undefined {
   if (a.coercibility !== b.coercibility) return a.coercibility < b.coercibility ? a : b;
   if (a.collation === b.collation || a.collation === 'binary') return a;
   if (b.collation === 'binary') return b;
@@ -112,21 +114,29 @@ function strongerOf(a: Claim, b: Claim): Claim | undefined {
   return { collation: plain, coercibility: Coercibility.none };
 }
 
-/** Characters of three bytes go into those of four. */
-function isWide({ collation }: Claim): boolean {
+/** utf8mb4 is a superset of utf8, so it wins. */
+function isWide({ collation }: Derivation): boolean {
   return collation.startsWith('utf8mb4_');
 }
 
 const UNION = 'UNION';
-const ORIGINS = ['EXPLICIT', 'NONE', 'IMPLICIT', 'SYSCONST', 'COERCIBLE', 'NUMERIC', 'IGNORABLE'];
+const COERCIBILITY_NAMES = [
+  'EXPLICIT',
+  'NONE',
+  'IMPLICIT',
+  'SYSCONST',
+  'COERCIBLE',
+  'NUMERIC',
+  'IGNORABLE',
+];
 
 function illegalMix(types: readonly SqlType[], operation: string): SqlError {
-  const told = (operation === UNION ? [] : types).map((type) => {
-    const { collation, coercibility } = claimOf(type);
-    return `(${collation},${ORIGINS[coercibility]})`;
+  const described = (operation === UNION ? [] : types).map((type) => {
+    const { collation, coercibility } = derivationOf(type);
+    return `(${collation},${COERCIBILITY_NAMES[coercibility]})`;
   });
   const mix = (list: string) => `Illegal mix of collations ${list}for operation '${operation}'`;
-  if (told.length === 2) return new SqlError(1267, mix(`${told.join(' and ')} `));
-  if (told.length === 3) return new SqlError(1270, mix(`${told.join(', ')} `));
+  if (described.length === 2) return new SqlError(1267, mix(`${described.join(' and ')} `));
+  if (described.length === 3) return new SqlError(1270, mix(`${described.join(', ')} `));
   return new SqlError(1271, mix(''));
 }

@@ -4,15 +4,15 @@ import type { Decimal } from '../../../shared/datum.ts';
 import type { SqlType, TypeKind } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { type NotNull, toDatetime, toDecimal, toReal, toText, toTime } from './coerce.ts';
-import { DAY_US, momentUs, ZERO_MOMENT } from './dates/temporal.ts';
+import { DAY_US, datetimeUs, ZERO_DATETIME } from './dates/temporal.ts';
 import { compareDecimals } from './decimal.ts';
 import type { Value } from './value.ts';
 
 /** Negative, zero or positive. */
 export type Compare = (a: NotNull, b: NotNull) => number;
 
-/** Order of texts in a collation; undefined: by their codes, under PAD SPACE. */
-export function compareText(a: string, b: string, collation?: string): number {
+/** Compares strings in a collation; the default is binary order with PAD SPACE. */
+export function compareStrings(a: string, b: string, collation?: string): number {
   if (a === b) return 0;
   return comparePlain(sortKey(a, collation), sortKey(b, collation));
 }
@@ -22,12 +22,12 @@ export function comparePlain(a: NotNull, b: NotNull): number {
 }
 
 export function orderOf({ kind, collation }: Pick<SqlType, 'kind' | 'collation'>): Compare {
-  if (kind === 'string') return (a, b) => compareText(a as string, b as string, collation);
+  if (kind === 'string') return (a, b) => compareStrings(a as string, b as string, collation);
   if (kind === 'decimal') return (a, b) => compareDecimals(a as Decimal, b as Decimal);
   return comparePlain;
 }
 
-/** The same for values that may be NULL, which comes first. */
+/** Like `orderOf`, with NULL first. */
 export function orderWithNull(type: SqlType): (a: Value, b: Value) => number {
   const order = orderOf(type);
   return (a, b) => {
@@ -36,7 +36,7 @@ export function orderWithNull(type: SqlType): (a: Value, b: Value) => number {
   };
 }
 
-/** The order of lists of values: by the first that differ. */
+/** Lexicographic order of value tuples. */
 export function tupleOrder(keys: readonly Compiled[], descending: readonly boolean[] = []) {
   const orders = keys.map(({ type }) => orderWithNull(type));
   return (a: readonly Value[], b: readonly Value[]): number => {
@@ -48,16 +48,16 @@ export function tupleOrder(keys: readonly Compiled[], descending: readonly boole
   };
 }
 
-/** Brings a value to the kind it is compared in; null where it cannot be. */
-export type Bring = (value: NotNull, ctx: StatementContext) => Value;
+/** Converts a value to its comparison type; null if it cannot be converted. */
+export type Convert = (value: NotNull, ctx: StatementContext) => Value;
 
-/** A YEAR compares as the last moment before its first day. */
+/** A YEAR compares as the last microsecond before its first day. */
 function beginOf(year: number): Value {
-  return year === 0 ? ZERO_MOMENT : momentUs(daysOf(year, 1, 1) - 1, DAY_US - 1);
+  return year === 0 ? ZERO_DATETIME : datetimeUs(daysOf(year, 1, 1) - 1, DAY_US - 1);
 }
 
-/** Brings values of `from` to `kind`; undefined when they are there already. */
-export function bringTo(from: SqlType, kind: TypeKind): Bring | undefined {
+/** The conversion from `from` to `kind`; undefined if none is needed. */
+export function converterTo(from: SqlType, kind: TypeKind): Convert | undefined {
   if (from.kind === kind || from.kind === 'null') return undefined;
   const isDay = kind === 'datetime' || kind === 'date';
   if (isDay && from.name === 'YEAR') return (year) => beginOf(Number(year));

@@ -13,7 +13,7 @@ export function powerOfTen(exponent: number): bigint {
   return POWERS[exponent] as bigint;
 }
 
-/** The value with another number of digits behind the point, rounded. */
+/** Rounds or pads a value to another scale. */
 export function rescale(value: Decimal, scale: number): Decimal {
   if (value.scale === scale) return value;
   if (value.scale < scale) {
@@ -22,7 +22,7 @@ export function rescale(value: Decimal, scale: number): Decimal {
   return decimal(divideRounded(value.unscaled, powerOfTen(value.scale - scale)), scale);
 }
 
-/** The value cut off behind `scale` digits. */
+/** Truncates a value to `scale` fractional digits. */
 export function truncateDecimal(value: Decimal, scale: number): Decimal {
   if (value.scale <= scale) return value;
   return decimal(value.unscaled / powerOfTen(value.scale - scale), scale);
@@ -46,13 +46,13 @@ export function subtractDecimals(a: Decimal, b: Decimal): Decimal {
   return addDecimals(a, decimal(-b.unscaled, b.scale));
 }
 
-/** a × b, with at most 30 digits behind the point. */
+/** a × b, with a scale of at most 30. */
 export function multiplyDecimals(a: Decimal, b: Decimal): Decimal {
   const product = decimal(a.unscaled * b.unscaled, a.scale + b.scale);
   return product.scale > 30 ? rescale(product, 30) : product;
 }
 
-/** Digits in a word. Decimals are kept in words, and a quotient ends with one. */
+/** Digits per word of a MySQL decimal. A quotient is computed to a whole number of words. */
 const WORD_DIGITS = 9;
 
 function wordDigits(digits: number): number {
@@ -60,9 +60,9 @@ function wordDigits(digits: number): number {
 }
 
 /**
- * a / b, cut off behind at least four digits more than `a` has; null for b = 0. The digits behind
- * those that the result's type has are lost only where the result is shown or kept, so that
- * `1 / 3 * 3` is 1.0000. Source: TiDB `doDivMod`, `div_precision_increment`.
+ * a / b, truncated to at least four more fractional digits than `a` has; null for b = 0. Digits
+ * beyond the result type's scale are dropped only on output or storage, so that `1 / 3 * 3` is
+ * 1.0000. Source: TiDB `doDivMod`, `div_precision_increment`.
  */
 export function divideDecimals(a: Decimal, b: Decimal): Decimal | null {
   if (b.unscaled === 0n) return null;
@@ -73,7 +73,7 @@ export function divideDecimals(a: Decimal, b: Decimal): Decimal | null {
   return decimal(numerator / (b.unscaled * powerOfTen(a.scale)), scale);
 }
 
-/** The rest of a / b with the sign of a; null for b = 0. */
+/** The remainder of a / b, with the sign of a; null for b = 0. */
 export function moduloDecimals(a: Decimal, b: Decimal): Decimal | null {
   if (b.unscaled === 0n) return null;
   const scale = Math.max(a.scale, b.scale);
@@ -98,14 +98,14 @@ export function formatDecimal(value: Decimal): string {
   return `${negative ? '-' : ''}${digits.slice(0, point)}.${digits.slice(point)}`;
 }
 
-/** No DECIMAL is as large, or as small, as with a larger exponent. */
-const MOST_EXPONENT = 400;
+/** Any larger exponent overflows or underflows every DECIMAL. */
+const MAX_EXPONENT = 400;
 
 /** Reads `[-]digits[.digits][e±digits]`; the caller has checked the form. */
 export function parseDecimal(text: string): Decimal {
   const [mantissa = '', exponentText] = text.trim().toLowerCase().split('e');
   const [whole = '', fraction = ''] = mantissa.split('.');
-  const exponent = Math.max(-MOST_EXPONENT, Math.min(MOST_EXPONENT, Number(exponentText ?? 0)));
+  const exponent = Math.max(-MAX_EXPONENT, Math.min(MAX_EXPONENT, Number(exponentText ?? 0)));
   const unscaled = BigInt(`${/\d/.test(whole) ? whole : `${whole}0`}${fraction}`);
   const scale = fraction.length - exponent;
   if (scale < 0) return decimal(unscaled * powerOfTen(-scale), 0);

@@ -29,9 +29,9 @@ type IntegerOperator = Exclude<Operator, '/'>;
 type Integer = number | bigint;
 
 /** Nine words of nine digits. */
-const MOST_DIGITS = 81;
+const MAX_DIGITS = 81;
 
-/** As `ofTwo`, but the right operand is not computed if the left is NULL. */
+/** Like `ofTwo`, but the right operand is not evaluated if the left is NULL. */
 function onBoth(left: Compiled, right: Compiled, type: SqlType, operation: OfTwo): Compiled {
   const a = left.evaluate;
   const b = right.evaluate;
@@ -43,7 +43,7 @@ function onBoth(left: Compiled, right: Compiled, type: SqlType, operation: OfTwo
   });
 }
 
-/** Kind of an operand: text, doubles and NULL are doubles, times the number they spell. */
+/** An operand's arithmetic type. Strings and NULL are doubles; times use their numeric form. */
 function numericKind(type: SqlType): 'int' | 'decimal' | 'real' {
   if (type.digits === true) return 'int';
   if (type.kind === 'real' || type.kind === 'string' || type.kind === 'null') return 'real';
@@ -68,9 +68,9 @@ function onDoubles(operator: Operator, a: number, b: number): number {
 }
 
 /**
- * The exact result if 64 bits hold it; an operand beyond 2^63 - 1 makes the operation unsigned.
+ * Returns the result if it fits in 64 bits. An operand above 2^63 - 1 makes it unsigned.
  *
- * @param text the operation as error 1690 tells it
+ * @param text the operation as error 1690 quotes it
  */
 function inRange(exact: bigint, operands: NotNull[], unsigned: boolean, text: () => string) {
   const wide = unsigned || operands.some((each) => typeof each === 'bigint' && each > MAX_SIGNED);
@@ -79,20 +79,21 @@ function inRange(exact: bigint, operands: NotNull[], unsigned: boolean, text: ()
   throw new SqlError(1690, `${name} value is out of range in '(${text()})'`);
 }
 
-function spelled(value: NotNull): string {
+function formatOperand(value: NotNull): string {
   return typeof value === 'object' ? formatDecimal(value) : String(value);
 }
 
 function integerArithmetic(operator: IntegerOperator, left: Compiled, right: Compiled): Compiled {
-  // Bits are as large as 64 of them, and yet may be less than what is taken from them.
-  const counts = ({ type }: Compiled) => type.unsigned && !(type.digits && operator === '-');
-  const unsigned = counts(left) || (counts(right) && operator !== 'MOD');
+  // A hex literal is unsigned, but subtracting with one may give a negative result.
+  const isUnsigned = ({ type }: Compiled) => type.unsigned && !(type.digits && operator === '-');
+  const unsigned = isUnsigned(left) || (isUnsigned(right) && operator !== 'MOD');
   const plain = left.type.kind === 'int' && right.type.kind === 'int';
   const exactly = (a: Integer, b: Integer, ctx: StatementContext): Value => {
     const [x, y] = [BigInt(a), BigInt(b)];
     if (operator === 'MOD') return y === 0n ? divisionByZero(ctx) : toInt(x % y);
     const exact = operator === '+' ? x + y : operator === '-' ? x - y : x * y;
-    const text = () => `${named(left, a, ctx)} ${operator} ${named(right, b, ctx)}`;
+    const text = () =>
+      `${operandInError(left, a, ctx)} ${operator} ${operandInError(right, b, ctx)}`;
     return inRange(exact, [a, b], unsigned, text);
   };
   return onBoth(left, right, unsigned ? UNSIGNED_BIGINT : BIGINT, (x, y, ctx) => {
@@ -106,16 +107,20 @@ function integerArithmetic(operator: IntegerOperator, left: Compiled, right: Com
   });
 }
 
-/** An overflow tells columns by their names; a change of rows leaves out whose they are. */
-function named({ name = '' }: Compiled, value: Integer, { changes }: StatementContext): string {
+/** An operand in an overflow error: a column by name, unqualified in DML, else its value. */
+function operandInError(
+  { name = '' }: Compiled,
+  value: Integer,
+  { isDml }: StatementContext,
+): string {
   if (name === '') return String(value);
-  return changes ? name.slice(name.lastIndexOf('.') + 1) : name;
+  return isDml ? name.slice(name.lastIndexOf('.') + 1) : name;
 }
 
-/** NULL with a warning; an error where a row is about to be changed. */
+/** Returns NULL with a warning, or throws in strict-mode DML. */
 function divisionByZero(ctx: StatementContext): null {
-  if (ctx.byZero === 'error') throw new SqlError(1365, 'Division by 0');
-  if (ctx.byZero === 'warning') ctx.warn(1365, 'Division by 0');
+  if (ctx.onDivisionByZero === 'error') throw new SqlError(1365, 'Division by 0');
+  if (ctx.onDivisionByZero === 'warning') ctx.warn(1365, 'Division by 0');
   return null;
 }
 
@@ -126,19 +131,22 @@ function decimalArithmetic(operator: Operator, left: Compiled, right: Compiled):
     const b = toDecimal(y, right.type, ctx);
     if (operator === '+') return addDecimals(a, b);
     if (operator === '-') return subtractDecimals(a, b);
-    if (operator === '*') return kept(multiplyDecimals(a, b), x, y);
+    if (operator === '*') return checkedProduct(multiplyDecimals(a, b), x, y);
     return (operator === '/' ? divideDecimals(a, b) : moduloDecimals(a, b)) ?? divisionByZero(ctx);
   });
 }
 
-/** A product, unless it has more digits before the point than a DECIMAL keeps anywhere. */
-function kept(product: Decimal, x: NotNull, y: NotNull): Decimal {
-  const limit = powerOfTen(MOST_DIGITS + product.scale);
+/** Returns a product, or throws if it has more integer digits than any DECIMAL can hold. */
+function checkedProduct(product: Decimal, x: NotNull, y: NotNull): Decimal {
+  const limit = powerOfTen(MAX_DIGITS + product.scale);
   if (product.unscaled < limit && product.unscaled > -limit) return product;
-  throw new SqlError(1690, `DECIMAL value is out of range in '(${spelled(x)} * ${spelled(y)})'`);
+  throw new SqlError(
+    1690,
+    `DECIMAL value is out of range in '(${formatOperand(x)} * ${formatOperand(y)})'`,
+  );
 }
 
-/** Digits before and behind the point. */
+/** Integer and fractional digits of a type. */
 function digitsOf(type: SqlType): readonly [whole: number, scale: number] {
   if (type.kind === 'decimal') return [type.length - type.scale, type.scale];
   return [20, type.kind === 'int' ? 0 : type.scale];
@@ -173,7 +181,7 @@ function integerDivision(left: Compiled, right: Compiled): Compiled {
     const b = toDecimal(y, right.type, ctx);
     if (b.unscaled === 0n) return divisionByZero(ctx);
     const quotient = (a.unscaled * powerOfTen(b.scale)) / (b.unscaled * powerOfTen(a.scale));
-    return inRange(quotient, [x, y], unsigned, () => `${spelled(x)} DIV ${spelled(y)}`);
+    return inRange(quotient, [x, y], unsigned, () => `${formatOperand(x)} DIV ${formatOperand(y)}`);
   });
 }
 

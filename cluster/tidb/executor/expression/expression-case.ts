@@ -1,4 +1,4 @@
-/** CASE, and the type that several alternatives have in common. */
+/** CASE, and the common type of several alternatives. */
 
 import type { Profile } from '../../../shared/profiles.ts';
 import {
@@ -13,12 +13,12 @@ import {
 import type { Case, Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, SessionView } from '../context.ts';
 import { cast, isTemporal, toDecimal, truth } from './coerce.ts';
-import { madeOf } from './collation.ts';
+import { withDerivedCollation } from './collation.ts';
 import { rescale } from './decimal.ts';
 import { computed, constant, ofOne } from './expression-constant.ts';
 import { comparison } from './predicates.ts';
 
-/** The type that values of all these types can be turned into. Source: MySQL "Control Flow". */
+/** The type to which all these types can be converted. Source: MySQL "Control Flow". */
 export function commonType(types: readonly SqlType[]): SqlType {
   return types.reduce(pairType, NULL_TYPE);
 }
@@ -28,7 +28,7 @@ function pairType(a: SqlType, b: SqlType): SqlType {
   if (b.kind === 'null') return a;
   if (a.kind === 'string' || b.kind === 'string') {
     if (a.kind !== b.kind) return TEXT;
-    // Two ENUMs together are texts.
+    // The common type of two ENUMs is a plain string.
     const { members: _, numbers: __, ...longer } = a.length >= b.length ? a : b;
     return longer;
   }
@@ -49,7 +49,7 @@ function integerPair(a: SqlType, b: SqlType): SqlType {
 }
 
 /**
- * The common type of alternatives of which one is chosen. The chosen number stays as it is, except
+ * The result type of a choice between alternatives. The chosen number keeps its own scale, except
  * in IF, IFNULL and CASE since v7.2.
  */
 export function chosenType(types: readonly SqlType[], profile?: Profile): SqlType {
@@ -59,7 +59,7 @@ export function chosenType(types: readonly SqlType[], profile?: Profile): SqlTyp
   return type.kind === 'decimal' && mixed ? { ...type, ownDigits: true } : type;
 }
 
-/** The expression in another type; itself when it has that type. */
+/** Casts an expression to a type, unless it already has that type. */
 export function converted(compiled: Compiled, type: SqlType): Compiled {
   const from = compiled.type;
   const exact = type.ownDigits === true && (from.kind === 'decimal' || from.kind === 'int');
@@ -69,7 +69,7 @@ export function converted(compiled: Compiled, type: SqlType): Compiled {
   return ofOne(type, compiled, (value, ctx) => cast(value, from, type, ctx));
 }
 
-/** The same number as a decimal with the digits of its own type: a quotient is kept with more. */
+/** Converts to a decimal with the operand type's scale, dropping a quotient's extra digits. */
 function exactly(compiled: Compiled, type: SqlType): Compiled {
   const from = compiled.type;
   return ofOne(type, compiled, (value, ctx) => {
@@ -79,7 +79,7 @@ function exactly(compiled: Compiled, type: SqlType): Compiled {
   });
 }
 
-/** The type of a chosen text that is still the number of an ENUM's member where one is wanted. */
+/** Lets a string result keep its ENUM index for use in numeric context. */
 export function withNumbers(type: SqlType, types: readonly SqlType[]): SqlType {
   if (type.kind !== 'string' || type.members !== undefined) return type;
   const numbers = new Map<string, number>();
@@ -119,7 +119,12 @@ export function choose(
   operation: string,
 ): Compiled {
   const types = [...results, otherwise].map((result) => result.type);
-  const chosen = madeOf(chosenType(types, session.profile), types, operation, session);
+  const chosen = withDerivedCollation(
+    chosenType(types, session.profile),
+    types,
+    operation,
+    session,
+  );
   const type = withNumbers(chosen, types);
   const outcomes = results.map((result) => converted(result, type));
   const last = converted(otherwise, type);

@@ -9,23 +9,23 @@ import { checkDigits } from '../../schema/check-column.ts';
 import { checkCharset, wrongCharset } from '../../schema/text-order.ts';
 import type { Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, Evaluate, SessionView } from '../context.ts';
-import { cast, spelledDate } from './coerce.ts';
-import { claimOf, literalIn, withClaim } from './collation.ts';
+import { cast, dateInError } from './coerce.ts';
+import { derivationOf, literalIn, withDerivation } from './collation.ts';
 import { ofOne } from './expression-constant.ts';
-import { decoded, LONGEST, tooLong } from './functions/text-functions.ts';
+import { decoded, MAX_STRING_BYTES, tooLong } from './functions/text-functions.ts';
 import { textOf } from './stored-datum.ts';
 
 type Cast = Extract<Expression, { kind: 'cast' }>;
 
 /**
- * CAST(operand AS type), or a literal such as DATE '2026-11-21'. A text has the collation that the
- * connection's texts have, or its character set.
+ * CAST(operand AS type), or a literal such as DATE '2026-11-21'. A string result has the
+ * connection's collation, or that of the named character set.
  */
 export function castCall(node: Cast, operand: Compiled, { settings }: SessionView): Compiled {
-  const made = (node.literal === true ? literalMoment : castTo)(operand, castTarget(node));
+  const made = (node.literal === true ? temporalLiteral : castTo)(operand, castTarget(node));
   const { collation = 'utf8mb4_bin' } = node.type.charset === undefined ? settings : {};
-  const claim = { collation, coercibility: Coercibility.implicit };
-  return { ...made, type: withClaim(made.type, claim) };
+  const derivation = { collation, coercibility: Coercibility.implicit };
+  return { ...made, type: withDerivation(made.type, derivation) };
 }
 
 function castTarget({ type, operand }: Cast): SqlType {
@@ -43,14 +43,17 @@ function castTarget({ type, operand }: Cast): SqlType {
 }
 
 export function castTo(operand: Compiled, type: SqlType): Compiled {
-  const isHuge = type.name === 'BINARY' && type.length > LONGEST;
+  const isHuge = type.name === 'BINARY' && type.length > MAX_STRING_BYTES;
   return ofOne(type, operand, (value, ctx) => {
     if (isHuge) return tooLong(type.length, 'cast_as_binary', ctx);
     return cast(value, operand.type, type, ctx);
   });
 }
 
-/** Texts that DATE, TIME and TIMESTAMP take. Source: TiDB `expression/builtin_time.go`. */
+/**
+ * The formats that DATE, TIME and TIMESTAMP literals accept. Source: TiDB
+ * `expression/builtin_time.go`.
+ */
 const LITERAL_FORMS = {
   date: /^\s*(?:0*\d{1,4}(?:\D0*\d{1,2}){2}|\d{2,4}\d{4})\s*$/,
   datetime: /^\s*0*\d{1,4}(?:\D0*\d{1,2}){2}\s+(?:0*\d{0,2}(?:\D0*\d{1,2}){2})?(?:\.\d*)?\s*$/,
@@ -62,22 +65,22 @@ export function convertUsing(operand: Compiled, toBinary: boolean): Compiled {
   return operand.type.bytes === true ? decoded(operand) : castTo(operand, TEXT);
 }
 
-/** DATE '2026-11-21' and its like. Throws 1292. */
-function literalMoment(text: Compiled, type: SqlType): Compiled {
-  const moment = castTo(text, type);
+/** A DATE, TIME or TIMESTAMP literal. Throws 1292. */
+function temporalLiteral(text: Compiled, type: SqlType): Compiled {
+  const converted = castTo(text, type);
   const form = LITERAL_FORMS[type.kind as keyof typeof LITERAL_FORMS];
   const evaluate: Evaluate = (ctx, chunk, row) => {
     const given = String(text.evaluate(ctx, chunk, row));
     const isFormed = form.test(given);
-    const value = isFormed ? moment.evaluate(ctx, chunk, row) : null;
+    const value = isFormed ? converted.evaluate(ctx, chunk, row) : null;
     if (value !== null) return value;
     const kind = isFormed && type.kind === 'date' ? 'datetime' : type.kind;
-    throw new SqlError(1292, `Incorrect ${kind} value: '${spelledDate(given)}'`);
+    throw new SqlError(1292, `Incorrect ${kind} value: '${dateInError(given)}'`);
   };
-  return { ...moment, evaluate };
+  return { ...converted, evaluate };
 }
 
-/** A literal or parameter: a text has the collation of the connection. */
+/** Gives a string literal or parameter the connection's collation. */
 export function ofConnection(given: Compiled, session: SessionView): Compiled {
   const { type } = given;
   const isText = type.kind === 'string' && type.bytes !== true;
@@ -88,13 +91,13 @@ export function ofConnection(given: Compiled, session: SessionView): Compiled {
 /** `text COLLATE name`. Throws 1235, 1253, 1273. */
 export function collate(text: Compiled, name: string, version: ProfileName): Compiled {
   const { type } = text;
-  const own = charsetName(claimOf(type).collation);
+  const own = charsetName(derivationOf(type).collation);
   const { name: collation, charset } = collationOf(name, version);
   checkCharset(charset);
   if (charset !== own && type.kind === 'string') throw wrongCharset(collation, own);
   if (type.members !== undefined && text.column !== undefined) {
     throw unsupported('use collate clause for enum or set');
   }
-  const claim = { collation, coercibility: Coercibility.explicit };
-  return { ...text, type: withClaim(type, claim), column: undefined };
+  const derivation = { collation, coercibility: Coercibility.explicit };
+  return { ...text, type: withDerivation(type, derivation), column: undefined };
 }

@@ -3,12 +3,12 @@ import type { SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, Evaluate, StatementContext } from '../context.ts';
 import { readValue, type Value } from './value.ts';
 
-/** An expression that does not look at the row. */
+/** An expression that does not depend on the row. */
 export function constant(type: SqlType, evaluate: Evaluate): Compiled {
   return { type, evaluate, column: undefined, constant: true };
 }
 
-/** An expression that is computed from others. */
+/** An expression that is constant if all its operands are. */
 export function computed(
   type: SqlType,
   operands: readonly Compiled[],
@@ -17,7 +17,7 @@ export function computed(
   return { type, evaluate, column: undefined, constant: operands.every((each) => each.constant) };
 }
 
-/** An expression that is computed anew for each row, whatever its operands are. */
+/** An expression that is evaluated for every row, even with constant operands. */
 export function varying(type: SqlType, evaluate: Evaluate): Compiled {
   return { type, evaluate, column: undefined, constant: false };
 }
@@ -26,7 +26,7 @@ type Known = NonNullable<Value>;
 type OfOne = (value: Known, ctx: StatementContext) => Value;
 export type OfTwo = (a: Known, b: Known, ctx: StatementContext) => Value;
 
-/** A function of one operand that is NULL where that is. */
+/** A function of one operand that returns NULL for NULL. */
 export function ofOne(type: SqlType, operand: Compiled, operation: OfOne): Compiled {
   return computed(type, [operand], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);
@@ -34,7 +34,7 @@ export function ofOne(type: SqlType, operand: Compiled, operation: OfOne): Compi
   });
 }
 
-/** The same of two operands, both of which are computed in any case. */
+/** A function of two operands that returns NULL if either is NULL. Both are always evaluated. */
 export function ofTwo(type: SqlType, left: Compiled, right: Compiled, operation: OfTwo): Compiled {
   return computed(type, [left, right], (ctx, chunk, row) => {
     const a = left.evaluate(ctx, chunk, row);
@@ -43,7 +43,7 @@ export function ofTwo(type: SqlType, left: Compiled, right: Compiled, operation:
   });
 }
 
-/** @param text for EXPLAIN, where that is asked for */
+/** @param text the column's name in EXPLAIN, if needed */
 export function columnAt(index: number, type: SqlType, text?: string): Compiled {
   const plain = type.kind === 'string' || type.kind === 'real' || type.kind === 'datetime';
   const evaluate: Evaluate = plain

@@ -1,4 +1,4 @@
-/** Calls by name; here are the functions that choose among arguments or ask the session. */
+/** Function lookup by name, and the control flow, session and hash functions. */
 
 import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -20,21 +20,21 @@ import { missingFunction } from '../../sql/not-simulated.ts';
 import type { Compiled, Evaluate, SessionView, StatementContext } from '../context.ts';
 import { type FunctionTable, of, unary } from './call.ts';
 import { toDatetime, toInteger, toText, truth } from './coerce.ts';
-import { claimOf, inOneCollation, literalIn, madeOf } from './collation.ts';
+import { derivationOf, inOneCollation, literalIn, withDerivedCollation } from './collation.ts';
 import { DATE_FUNCTIONS } from './dates/date-functions.ts';
-import { ITS_OWN_SCALE } from './dates/temporal.ts';
+import { SHORTEST_SCALE } from './dates/temporal.ts';
 import { choose, chosenType, commonType, converted } from './expression-case.ts';
 import { computed, constant, ofOne, varying } from './expression-constant.ts';
 import { NUMBER_FUNCTIONS } from './functions/number-functions.ts';
 import { sleepCall } from './functions/sleep.ts';
-import { TEXT_FUNCTIONS, trimText } from './functions/text-functions.ts';
-import { alike, comparer, comparison, isTest } from './predicates.ts';
+import { STRING_FUNCTIONS, trimString } from './functions/text-functions.ts';
+import { comparer, comparison, isTest, withComparisonType } from './predicates.ts';
 import { type Value, valueText } from './value.ts';
 
 type Args2 = readonly [Compiled, Compiled];
 type Args3 = readonly [Compiled, Compiled, Compiled];
 
-/** USER(): the account, and the host that its client speaks from. */
+/** USER(): the account and the client's host. */
 function account({ session }: StatementContext): string {
   const { user, address } = session.peer;
   return `${user}@${address.replace(/:\d+$/, '')}`;
@@ -45,7 +45,7 @@ function fixedText(text: Value): Compiled {
 }
 
 const FUNCTIONS: FunctionTable = {
-  ...TEXT_FUNCTIONS,
+  ...STRING_FUNCTIONS,
   ...NUMBER_FUNCTIONS,
   ...DATE_FUNCTIONS,
   CRC32: [1, 1, of(['bytes'], BIGINT, crc32)],
@@ -54,10 +54,10 @@ const FUNCTIONS: FunctionTable = {
   SHA1: [1, 1, of(['bytes'], TEXT, (a) => digest(sha1, a))],
   SHA2: [2, 2, of(['bytes', 'count'], TEXT, sha2)],
   ANY_VALUE: unary((value) => value),
-  CHARSET: unary(({ type }) => fixedText(charsetName(claimOf(type).collation))),
-  COERCIBILITY: unary(({ type }) => constant(BIGINT, () => claimOf(type).coercibility)),
-  COLLATION: unary(({ type }) => fixedText(claimOf(type).collation)),
-  COALESCE: [1, 255, (args) => firstFilled(args)],
+  CHARSET: unary(({ type }) => fixedText(charsetName(derivationOf(type).collation))),
+  COERCIBILITY: unary(({ type }) => constant(BIGINT, () => derivationOf(type).coercibility)),
+  COLLATION: unary(({ type }) => fixedText(derivationOf(type).collation)),
+  COALESCE: [1, 255, (args) => coalesce(args)],
   CONCAT_WS: [2, 255, concatWithSeparator],
   CONNECTION_ID: [0, 0, () => constant(BIGINT, (ctx) => ctx.session.connectionId)],
   CURRENT_USER: [0, 0, () => constant(TEXT, () => 'root@%')],
@@ -66,7 +66,7 @@ const FUNCTIONS: FunctionTable = {
   FOUND_ROWS: [0, 0, () => constant(BIGINT, (ctx) => ctx.session.foundRows)],
   GREATEST: [2, 255, (args) => extreme(args, 1)],
   IF: [3, 3, ifCall],
-  IFNULL: [2, 2, (args, { profile }) => firstFilled(args, profile)],
+  IFNULL: [2, 2, (args, { profile }) => coalesce(args, profile)],
   ISNULL: unary((arg) => isTest(arg, 'NULL', false)),
   LAST_INSERT_ID: [0, 1, lastInsertId],
   LEAST: [2, 255, (args) => extreme(args, -1)],
@@ -82,17 +82,17 @@ const FUNCTIONS: FunctionTable = {
 };
 
 /**
- * Compiles calls of a function. Throws 1305 for one that is unknown and 1235 for one that is left
- * out; a call throws 1582 for a wrong number of arguments.
+ * Returns the compiler for calls of a function. Throws 1305 if it is unknown and 1235 if it is not
+ * simulated; the compiler throws 1582 for a wrong argument count.
  */
 export function functionNamed(name: string, session: SessionView) {
   const definition = FUNCTIONS[name];
   if (definition === undefined) throw missingFunction(name, session.database, session.version);
-  const [least, most, build] = definition;
+  const [minArgs, maxArgs, build] = definition;
   return (args: readonly Compiled[]): Compiled => {
-    if (args.length < least || args.length > most) throw wrongCount(name);
+    if (args.length < minArgs || args.length > maxArgs) throw wrongCount(name);
     const made = build(args, session);
-    return { ...made, type: textType(name, made.type, args, session) };
+    return { ...made, type: resultType(name, made.type, args, session) };
   };
 }
 
@@ -108,9 +108,9 @@ export function trimCall(
   operand: Compiled,
 ): Compiled {
   const args = removed === undefined ? [operand] : [operand, removed];
-  const trim = (a: string, b = ' '): string => trimText(a, b, direction);
+  const trim = (a: string, b = ' '): string => trimString(a, b, direction);
   const made = of(['text', 'text'], TEXT, trim)(args);
-  return { ...made, type: madeOf(made.type, [operand.type], 'trim', session) };
+  return { ...made, type: withDerivedCollation(made.type, [operand.type], 'trim', session) };
 }
 
 function ifCall(args: readonly Compiled[], session: SessionView): Compiled {
@@ -118,7 +118,7 @@ function ifCall(args: readonly Compiled[], session: SessionView): Compiled {
   return choose([condition], [yes], no, session, 'if');
 }
 
-function firstFilled(args: readonly Compiled[], profile?: Profile): Compiled {
+function coalesce(args: readonly Compiled[], profile?: Profile): Compiled {
   const types = args.map((arg) => arg.type);
   const type = chosenType(types, profile);
   const parts = args.map((arg) => converted(arg, type));
@@ -146,7 +146,7 @@ function extreme(args: readonly Compiled[], wanted: 1 | -1): Compiled {
   const name = wanted > 0 ? 'greatest' : 'least';
   const parts = inOneCollation(args, name).map((arg) =>
     type.kind === 'string' && isDated
-      ? spelledMoment(arg, isTimed ? DATETIME : DATE)
+      ? normalizedDate(arg, isTimed ? DATETIME : DATE)
       : converted(arg, type),
   );
   const [one = { type }] = parts;
@@ -163,12 +163,12 @@ function extreme(args: readonly Compiled[], wanted: 1 | -1): Compiled {
   });
 }
 
-/** A date as its type spells it, and any other text as it is. */
-function spelledMoment(arg: Compiled, type: SqlType): Compiled {
+/** Normalizes a string that is a valid date to the type's format; leaves others unchanged. */
+function normalizedDate(arg: Compiled, type: SqlType): Compiled {
   return ofOne(TEXT, arg, (value, ctx) => {
     const text = toText(value, arg.type);
-    const moment = toDatetime(text, TEXT, ctx);
-    return moment === null ? text : valueText(moment, { ...type, scale: ITS_OWN_SCALE });
+    const datetime = toDatetime(text, TEXT, ctx);
+    return datetime === null ? text : valueText(datetime, { ...type, scale: SHORTEST_SCALE });
   });
 }
 
@@ -177,24 +177,24 @@ function concatWithSeparator(args: readonly Compiled[]): Compiled {
   return computed(TEXT, args, (ctx, chunk, row) => {
     const between = separator.evaluate(ctx, chunk, row);
     if (between === null) return null;
-    const texts: string[] = [];
+    const strings: string[] = [];
     for (const part of rest) {
       const value = part.evaluate(ctx, chunk, row);
-      if (value !== null) texts.push(toText(value, part.type));
+      if (value !== null) strings.push(toText(value, part.type));
     }
-    return texts.join(toText(between, separator.type));
+    return strings.join(toText(between, separator.type));
   });
 }
 
 function field(args: readonly Compiled[]): Compiled {
-  const [needle, ...rest] = inOneCollation(alike(args), 'field') as [Compiled];
+  const [needle, ...rest] = inOneCollation(withComparisonType(args), 'field') as [Compiled];
   const tests = rest.map((candidate) => comparison('=', needle, candidate));
   const evaluate: Evaluate = (ctx, chunk, row) =>
     tests.findIndex((test) => truth(test.evaluate(ctx, chunk, row), BIGINT, ctx) === true) + 1;
   return varying(BIGINT, evaluate);
 }
 
-/** LAST_INSERT_ID(x) is x, and so is LAST_INSERT_ID() from then on. */
+/** LAST_INSERT_ID(x) returns x and makes it the session's last insert id. */
 function lastInsertId([arg]: readonly Compiled[]): Compiled {
   if (arg === undefined) return constant(BIGINT, (ctx) => ctx.session.lastInsertId);
   return varying(BIGINT, (ctx, chunk, row) => {
@@ -208,7 +208,7 @@ function lastInsertId([arg]: readonly Compiled[]): Compiled {
 /** 100 ns from the Gregorian calendar's first day to 1970. */
 const GREGORIAN = 0x01b21dd213814000n;
 
-/** UUID(): version 1, of the statement's time and the session's random numbers. */
+/** UUID(): version 1, from the statement's time and the session's random stream. */
 function uuid({ nowUs, session }: StatementContext): string {
   const ticks = GREGORIAN + BigInt(nowUs) * 10n;
   const time = ticks.toString(16).padStart(15, '0');
@@ -218,7 +218,10 @@ function uuid({ nowUs, session }: StatementContext): string {
   return `${time.slice(7)}-${time.slice(3, 7)}-1${time.slice(0, 3)}-${clock}-${node}`;
 }
 
-/** How the texts compare that functions make. Source: TiDB `expression/collation.go`. */
+/**
+ * Selects the arguments that determine a result's collation. Source: TiDB
+ * `expression/collation.go`.
+ */
 
 type Parts = (args: readonly Compiled[]) => readonly (Compiled | undefined)[];
 
@@ -226,7 +229,7 @@ const ALL: Parts = (args) => args;
 const FIRST: Parts = ([first]) => [first];
 const NOT_FIRST: Parts = ([, ...others]) => others;
 
-/** Arguments that a text is made of, and that decide how it compares. */
+/** The collation-determining arguments of each string function. */
 const PARTS: Readonly<Record<string, Parts>> = {
   COALESCE: ALL,
   CONCAT: ALL,
@@ -261,7 +264,7 @@ const PARTS: Readonly<Record<string, Parts>> = {
 const OF_SYSTEM = /^(?:CURRENT_USER|DATABASE|SCHEMA|SESSION_USER|SYSTEM_USER|USER|VERSION)$/;
 
 /** The type of a function's result, with its collation. Throws 1267, 1270, 1271. */
-function textType(
+function resultType(
   name: string,
   type: SqlType,
   args: readonly Compiled[],
@@ -272,7 +275,7 @@ function textType(
   const parts = PARTS[name]?.(args);
   if (parts === undefined) return literalIn(type, session);
   const types = parts.flatMap((part) => part?.type ?? []);
-  return madeOf(type, types, name.toLowerCase(), session);
+  return withDerivedCollation(type, types, name.toLowerCase(), session);
 }
 
 function digest(hash: (bytes: Uint8Array) => Uint8Array, binary: string): string {

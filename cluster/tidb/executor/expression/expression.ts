@@ -1,7 +1,7 @@
 /**
- * Expressions: syntax trees made into closures once per plan, then run on rows of chunks. Every
- * node has a static type; literals are read by ordinal, so that one compiled tree serves all texts
- * of a shape.
+ * Compiles syntax trees into closures, once per plan, which are then evaluated on the rows of
+ * chunks. Every node has a static type. Literals are read by ordinal, so one compiled tree serves
+ * all statements of the same shape.
  */
 
 import { type Decimal, MAX_SIGNED } from '../../../shared/datum.ts';
@@ -41,7 +41,6 @@ import { constant, varying } from './expression-constant.ts';
 import { functionNamed, trimCall } from './expression-function.ts';
 import { regexpTest } from './functions/text-functions.ts';
 import {
-  amongMany,
   between,
   comparison,
   conjunction,
@@ -49,6 +48,7 @@ import {
   exclusive,
   exists,
   inList,
+  inSortedList,
   inSubquery,
   isTest,
   like,
@@ -62,19 +62,19 @@ import type { Value } from './value.ts';
 export interface Resolver {
   readonly session: SessionView;
   readonly paramTypes: readonly SqlType[];
-  /** A column. Throws 1054, 1052. */
+  /** Resolves a column. Throws 1054, 1052. */
   column(reference: ColumnReference): Compiled;
-  /** An aggregate or a key of GROUP BY that is computed already and stands for the expression. */
+  /** The already computed aggregate or GROUP BY key that replaces this expression, if any. */
   replaced(expression: Expression): Compiled | undefined;
-  /** Plans a subquery; `make` turns its result, once there, into the expression's value. */
+  /** Plans a subquery; `make` builds the expression that reads its result. */
   subquery(query: Query, make: (subquery: Subquery) => Compiled): Compiled;
-  /** The value VALUES(column) stands for. Throws 1054. */
+  /** Resolves VALUES(column). Throws 1054. */
   insertedValue(reference: ColumnReference): Compiled;
-  /** The value DEFAULT(column) stands for. Throws 1054. */
+  /** Resolves DEFAULT(column). Throws 1054. */
   defaultValue(reference: ColumnReference): Compiled;
-  /** Types of the user variables that the statement assigns, as far as it is compiled. */
+  /** Types of the user variables assigned so far in the statement. */
   readonly variableTypes: Map<string, SqlType>;
-  /** The plan depends on the session's state now and must not be kept. */
+  /** Marks the plan as dependent on session state, and so not cacheable. */
   volatile(): void;
 }
 
@@ -147,7 +147,7 @@ const BY_KIND: {
     throw new SqlError(1111, 'Invalid use of group function');
   },
   window: ({ call }) => {
-    // The quote at the end is MySQL's own.
+    // The stray quote at the end is in MySQL's message too.
     const name = call.name.toLowerCase();
     throw new SqlError(3593, `You cannot use the window function '${name}' in this context.'`);
   },
@@ -170,23 +170,26 @@ function membership({ operand, list, negated }: InList, sub: Sub): Compiled {
   const oneByOne = isRow
     ? items.map((item) => compareRows('=', left, item)).reduce((a, b) => disjunction(a, b))
     : inList(left[0] as Compiled, items.flat());
-  return negatedIf(negated, list.every(isSteady) ? amongMany(oneByOne, left, items) : oneByOne);
+  return negatedIf(
+    negated,
+    list.every(isLiteralValue) ? inSortedList(oneByOne, left, items) : oneByOne,
+  );
 }
 
-/** Whether it has one value as long as a statement runs, by its form alone. */
-function isSteady(expression: Expression): boolean {
-  if (expression.kind === 'row') return expression.members.every(isSteady);
-  if (expression.kind === 'unary') return isSteady(expression.operand);
+/** Whether its syntax alone shows that it is constant during a statement. */
+function isLiteralValue(expression: Expression): boolean {
+  if (expression.kind === 'row') return expression.members.every(isLiteralValue);
+  if (expression.kind === 'unary') return isLiteralValue(expression.operand);
   return expression.kind === 'literal' || expression.kind === 'parameter';
 }
 
-/** Members of a row, or the one expression. Throws 1235 for a subquery that gives a row. */
+/** The members of a row constructor, or the one expression. Throws 1235 for a row subquery. */
 function operands(expression: Expression, sub: Sub): Compiled[] {
-  if (expression.kind === 'subquery' && givesRow(expression.query)) throw rowOfSubquery();
+  if (expression.kind === 'subquery' && returnsRow(expression.query)) throw rowOfSubquery();
   return expression.kind === 'row' ? expression.members.map(sub) : [sub(expression)];
 }
 
-function givesRow(query: Query): boolean {
+function returnsRow(query: Query): boolean {
   return query.kind === 'select' && query.items.length > 1;
 }
 
@@ -300,7 +303,7 @@ function variable(
   return constant(literalIn(type, session), () => value);
 }
 
-/** A literal; one that the statement's shape does not hold is read by its ordinal. */
+/** Compiles a literal. One that is not part of the statement's shape is read by its ordinal. */
 function literal(node: Literal): Compiled {
   const { ordinal } = node;
   const type = literalType(node);
@@ -337,7 +340,7 @@ function literalType(node: Literal): SqlType {
   }
 }
 
-/** A literal's value without its wrapping; bytes become the string of those code units. */
+/** Unwraps a literal's value; a hex literal becomes a binary string. */
 function bareOf(value: Literal['value']): Value {
   if (typeof value !== 'object' || value === null) return value;
   if ('hex' in value) return fromHex(value.hex);

@@ -1,5 +1,3 @@
-/** Expressions that answer true, false or unknown: 1, 0 or NULL. */
-
 import { countBefore } from '../../../shared/binary-search.ts';
 import { cached } from '../../../shared/cached.ts';
 import { folds, weightsOf } from '../../../shared/collations/sort-key.ts';
@@ -15,8 +13,8 @@ import {
 } from '../context.ts';
 import {
   comparisonType,
+  expandYear,
   type NotNull,
-  nearYear,
   toBytes,
   toDecimal,
   toReal,
@@ -25,14 +23,14 @@ import {
   truth,
   warnTruncated,
 } from './coerce.ts';
-import { comparedBy, inOneCollation } from './collation.ts';
-import { bringTo, comparePlain, compareText, orderOf } from './compare.ts';
-import { momentDigits, parseDatetime } from './dates/parse-moment.ts';
+import { comparisonCollation, inOneCollation } from './collation.ts';
+import { comparePlain, compareStrings, converterTo, orderOf } from './compare.ts';
+import { datetimeDigits, parseDatetime } from './dates/parse-moment.ts';
 import { compareDecimals } from './decimal.ts';
 import { computed, constant, ofOne, ofTwo } from './expression-constant.ts';
 import type { Value } from './value.ts';
 
-/** One truth decides, over unknown too; the right side is not looked at when the left has it. */
+/** Three-valued AND or OR: the decisive value wins even over NULL, and short-circuits. */
 function decidedBy(decisive: boolean): (left: Compiled, right: Compiled) => Compiled {
   const decided = decisive ? 1 : 0;
   return (left, right) =>
@@ -50,7 +48,7 @@ export const conjunction = decidedBy(false);
 /** OR. */
 export const disjunction = decidedBy(true);
 
-/** XOR: unknown as soon as one side is. */
+/** XOR: NULL if either side is. */
 export function exclusive(left: Compiled, right: Compiled): Compiled {
   return computed(BIGINT, [left, right], (ctx, chunk, row) => {
     const a = truth(left.evaluate(ctx, chunk, row), left.type, ctx);
@@ -68,10 +66,10 @@ export function negation(operand: Compiled): Compiled {
 type CompareValues = (a: Value, b: Value, ctx: StatementContext) => number | null;
 
 /**
- * Compares values of two types. Throws 1267 for texts whose collations do not go together.
+ * A comparator for values of two types. Throws 1267 for incompatible collations.
  *
  * @param operation its name in that error
- * @param exactly a number equals a text only in all its digits
+ * @param exactly a number and a string are equal only if all their digits are
  */
 export function comparer(
   left: SqlType,
@@ -83,26 +81,26 @@ export function comparer(
   if (exactly && kind === 'real' && left.kind !== 'real' && right.kind !== 'real') {
     return compareDigits(left, right, operation);
   }
-  const collation = kind === 'string' ? comparedBy([left, right], operation) : undefined;
+  const collation = kind === 'string' ? comparisonCollation([left, right], operation) : undefined;
   if (collation === 'binary' && (left.bytes === true || right.bytes === true)) {
     return (a, b) =>
       a === null || b === null ? null : comparePlain(toBytes(a, left), toBytes(b, right));
   }
   const order = orderOf({ kind, collation });
-  const bringLeft = bringTo(left, kind);
-  const bringRight = bringTo(right, kind);
-  if (bringLeft === undefined && bringRight === undefined) {
+  const convertLeft = converterTo(left, kind);
+  const convertRight = converterTo(right, kind);
+  if (convertLeft === undefined && convertRight === undefined) {
     return (a, b) => (a === null || b === null ? null : order(a, b));
   }
   return (a, b, ctx) => {
     if (a === null || b === null) return null;
-    const x = bringLeft === undefined ? a : bringLeft(a, ctx);
-    const y = bringRight === undefined ? b : bringRight(b, ctx);
+    const x = convertLeft === undefined ? a : convertLeft(a, ctx);
+    const y = convertRight === undefined ? b : convertRight(b, ctx);
     return x === null || y === null ? null : order(x, y);
   };
 }
 
-/** Compares a number and a text as doubles, and in all their digits where those are the same. */
+/** Compares a number and a string as doubles, then exactly if the doubles are equal. */
 function compareDigits(left: SqlType, right: SqlType, operation: string): CompareValues {
   const asReal = comparer(left, right, operation);
   const whole = left.kind === 'int' || right.kind === 'int';
@@ -123,51 +121,51 @@ function satisfies(operator: ComparisonOperator, sign: number): boolean {
 }
 
 function comparerOf(left: Compiled, right: Compiled, operation: string): CompareValues {
-  if (isSpelled(left, right) || isSpelled(right, left)) {
+  if (comparesAsStrings(left, right) || comparesAsStrings(right, left)) {
     return (a, b) =>
-      a === null || b === null ? null : compareText(toText(a, left.type), toText(b, right.type));
+      a === null || b === null ? null : compareStrings(toText(a, left.type), toText(b, right.type));
   }
   const compare = comparer(left.type, right.type, operation, left.constant !== right.constant);
-  if (isMomentBesideNumber(left, right) || isMomentBesideNumber(right, left)) {
-    // In later versions the number is the moment that it spells, if any.
-    const moment = (value: NotNull, { type }: Compiled) =>
-      type.kind === 'datetime' ? value : parseDatetime(momentDigits(toText(value, type)));
+  if (isDatetimeWithNumber(left, right) || isDatetimeWithNumber(right, left)) {
+    // Later versions convert the number to a DATETIME if it is a valid one.
+    const datetime = (value: NotNull, { type }: Compiled) =>
+      type.kind === 'datetime' ? value : parseDatetime(datetimeDigits(toText(value, type)));
     return (a, b, ctx) => {
       if (a === null || b === null) return null;
       if (!ctx.session.profile.sql.numbersAreMoments) return compare(a, b, ctx);
-      const [x, y] = [moment(a, left), moment(b, right)];
+      const [x, y] = [datetime(a, left), datetime(b, right)];
       return x === undefined || y === undefined ? compare(a, b, ctx) : comparePlain(x, y);
     };
   }
-  if (isWholeBesideText(left, right) || isWholeBesideText(right, left)) {
+  if (isIntegerWithString(left, right) || isIntegerWithString(right, left)) {
     return (a, b, ctx) => {
-      // TiDB looks for the whole number that a text is, and changes rows without a word.
+      // TiDB converts the string to an integer; it warns about '' only outside strict DML.
       if ((a === '' || b === '') && !ctx.strict) warnTruncated(ctx, 'DOUBLE', '');
       return compare(a, b, ctx);
     };
   }
   const years = [left, right].map(({ type, constant }) => type.name === 'YEAR' && !constant);
-  const [isYear, besideYear] = years;
-  if (isYear === besideYear || !(left.constant || right.constant)) return compare;
+  const [isYear, isRightYear] = years;
+  if (isYear === isRightYear || !(left.constant || right.constant)) return compare;
   return isYear
-    ? (a, b, ctx) => compare(a, b === null ? null : nearYear(b), ctx)
-    : (a, b, ctx) => compare(a === null ? null : nearYear(a), b, ctx);
+    ? (a, b, ctx) => compare(a, b === null ? null : expandYear(b), ctx)
+    : (a, b, ctx) => compare(a === null ? null : expandYear(a), b, ctx);
 }
 
 /** `day > 20240229`, where `day` is a column. */
-function isMomentBesideNumber(moment: Compiled, { type, constant }: Compiled): boolean {
+function isDatetimeWithNumber(datetime: Compiled, { type, constant }: Compiled): boolean {
   const isNumber = type.kind === 'int' || type.kind === 'decimal' || type.kind === 'real';
-  return moment.type.kind === 'datetime' && !moment.constant && isNumber && constant;
+  return datetime.type.kind === 'datetime' && !datetime.constant && isNumber && constant;
 }
 
-function isWholeBesideText(whole: Compiled, text: Compiled): boolean {
+function isIntegerWithString(whole: Compiled, text: Compiled): boolean {
   const { type, constant } = whole;
   const isWhole = type.kind === 'int' && type.name !== 'YEAR' && !constant;
   return isWhole && text.type.kind === 'string' && text.constant;
 }
 
-/** A TIME compares as a text with another text, but for a column with a literal. */
-function isSpelled(time: Compiled, text: Compiled): boolean {
+/** A TIME and a string are compared as strings, except a TIME column with a constant. */
+function comparesAsStrings(time: Compiled, text: Compiled): boolean {
   if (time.type.kind !== 'time' || text.type.kind !== 'string') return false;
   return time.column === undefined || !text.constant;
 }
@@ -194,7 +192,7 @@ export function comparison(
   });
 }
 
-/** `operand IN (list)`: unknown when nothing matched but something was NULL. */
+/** `operand IN (list)`: NULL if nothing matched and some comparison was NULL. */
 export function inList(operand: Compiled, list: readonly Compiled[]): Compiled {
   const operation = list.length === 1 ? 'IN' : 'in';
   const all = [operand, ...list];
@@ -217,10 +215,10 @@ export function inList(operand: Compiled, list: readonly Compiled[]): Compiled {
 }
 
 /**
- * Expressions that are compared in one type: texts and numbers as doubles, texts and a TIME as
- * times. Source: TiDB `ResolveType4Between`.
+ * Converts expressions to one comparison type: strings with numbers to doubles, strings with a TIME
+ * to times. Source: TiDB `ResolveType4Between`.
  */
-export function alike(parts: readonly Compiled[]): readonly Compiled[] {
+export function withComparisonType(parts: readonly Compiled[]): readonly Compiled[] {
   const numbers = parts.filter(({ type }) => /^(?:int|decimal|real)$/.test(type.kind));
   const known = parts.filter(({ type }) => type.kind !== 'null' && type.digits !== true);
   const isTime = numbers.length === 0 && parts[0]?.type.kind === 'time';
@@ -231,9 +229,9 @@ export function alike(parts: readonly Compiled[]): readonly Compiled[] {
 }
 
 export function between(operand: Compiled, low: Compiled, high: Compiled): Compiled {
-  const parts = inOneCollation(alike([operand, low, high]), 'BETWEEN');
-  const [value, least, most] = parts as [Compiled, Compiled, Compiled];
-  return conjunction(comparison('>=', value, least), comparison('<=', value, most));
+  const parts = inOneCollation(withComparisonType([operand, low, high]), 'BETWEEN');
+  const [value, min, max] = parts as [Compiled, Compiled, Compiled];
+  return conjunction(comparison('>=', value, min), comparison('<=', value, max));
 }
 
 export function isTest(operand: Compiled, wanted: Is['truth'], negated: boolean): Compiled {
@@ -247,41 +245,40 @@ export function isTest(operand: Compiled, wanted: Is['truth'], negated: boolean)
   return wanted === 'NULL' && negated && column !== undefined ? { ...test, notNull: column } : test;
 }
 
-/** `operand LIKE pattern ESCAPE …`. Blanks at the end count here. */
+/** `operand LIKE pattern ESCAPE …`. Trailing spaces are significant. */
 export function like(operand: Compiled, pattern: Compiled, escapeWith: string): Compiled {
-  const collation = comparedBy([operand.type, pattern.type], 'like');
+  const collation = comparisonCollation([operand.type, pattern.type], 'like');
   let lastText: string | undefined;
   let last: LikePattern = /^/;
   return ofTwo(BIGINT, operand, pattern, (value, wanted) => {
     const source = toText(wanted, pattern.type);
     if (source !== lastText) {
       const parts = patternParts(source, escapeWith);
-      last = folds(collation) ? weighedPattern(parts, collation) : likeToRegExp(parts);
+      last = folds(collation) ? weightPattern(parts, collation) : likeToRegExp(parts);
       lastText = source;
     }
     return last.test(toText(value, operand.type)) ? 1 : 0;
   });
 }
 
-/** `x IN (…)` over many constants: they are sorted once for a statement, and searched by halves. */
-
-/** Fewer are compared one by one. */
-const MANY = 16;
+/** Shorter lists are searched linearly. */
+const MIN_SORTED_LIST = 16;
 
 type Tuple = readonly Value[];
 
 /**
- * The same test, faster. What is not found among constants with a NULL, and all NULLs, are left to
- * `slow`.
+ * `x IN (…)` over many constants: sorts them once per statement and uses binary search. Falls back
+ * to `slow` for a NULL operand, and for a miss when the list contains NULL.
  *
- * @param list literals and parameters: they keep their values as long as the statement runs
+ * @param list literals and parameters, which are constant during the statement
  */
-export function amongMany(
+export function inSortedList(
   slow: Compiled,
   operands: readonly Compiled[],
   list: readonly (readonly Compiled[])[],
 ): Compiled {
-  if (list.length < MANY || !list.every((item) => areAlike(operands, item))) return slow;
+  if (list.length < MIN_SORTED_LIST || !list.every((item) => haveSameTypes(operands, item)))
+    return slow;
   const comparers = operands.map(({ type }) => comparer(type, type, 'in'));
   const compare = (a: Tuple, b: Tuple, ctx: StatementContext): number => {
     for (let i = 0; i < comparers.length; i++) {
@@ -306,19 +303,19 @@ export function amongMany(
   return { ...slow, evaluate };
 }
 
-/** Whether constants are compared with the operands as these are among themselves. */
-function areAlike(operands: readonly Compiled[], item: readonly Compiled[]): boolean {
+/** Whether the constants compare with the operands in the operands' own types. */
+function haveSameTypes(operands: readonly Compiled[], item: readonly Compiled[]): boolean {
   return operands.every(({ type }, i) => {
     const other = (item[i] as Compiled).type;
     if (other.kind === 'null') return true;
     const alike = type.kind === other.kind && type.bytes === other.bytes;
-    // A weaker collation than that of constants gives way to theirs.
+    // An operand with weaker coercibility than a literal would take the literal's collation.
     const { coercibility = Coercibility.implicit } = type;
     return alike && type.name !== 'YEAR' && coercibility <= Coercibility.literal;
   });
 }
 
-/** A pattern made ready to test many texts. */
+/** A compiled LIKE pattern. */
 interface LikePattern {
   test(text: string): boolean;
 }
@@ -339,21 +336,21 @@ function patternParts(pattern: string, escapeWith: string): (string | symbol)[] 
 }
 
 /**
- * For collations that ignore case or accents: characters are alike if they weigh the same. After
- * each `%` the nearest place is taken where the rest up to the next one fits.
+ * Matching for case- or accent-insensitive collations: characters match if their weights are equal.
+ * After each `%`, the leftmost match of the next segment is taken.
  */
-function weighedPattern(parts: readonly (string | symbol)[], collation: string): LikePattern {
+function weightPattern(parts: readonly (string | symbol)[], collation: string): LikePattern {
   const weighed = parts.flatMap<string | symbol>((part) =>
-    typeof part === 'string' ? placesOf(part, collation) : part,
+    typeof part === 'string' ? characterWeights(part, collation) : part,
   );
-  return { test: (text) => fits(placesOf(text, collation), weighed) };
+  return { test: (text) => fits(characterWeights(text, collation), weighed) };
 }
 
 /**
- * The weights of each character. Here utf8mb4_unicode_ci tells those apart, too, that are beyond
- * the basic plane.
+ * The weight of each character. In LIKE, utf8mb4_unicode_ci also distinguishes characters outside
+ * the Basic Multilingual Plane.
  */
-function placesOf(text: string, collation: string): readonly string[] {
+function characterWeights(text: string, collation: string): readonly string[] {
   const weights = weightsOf(text, collation);
   if (!collation.endsWith('_unicode_ci')) return weights;
   return [...text].map((each, i) => (each.length > 1 ? each : (weights[i] as string)));
@@ -361,7 +358,7 @@ function placesOf(text: string, collation: string): readonly string[] {
 
 function fits(weights: readonly string[], parts: readonly (string | symbol)[]): boolean {
   let [at, part] = [0, 0];
-  /** The last `%`, and the place up to which it has taken the text. */
+  /** Index of the last `%`, and the end of the input that it has consumed. */
   let [any, taken] = [-1, 0];
   while (at < weights.length) {
     const wanted = parts[part];
@@ -381,8 +378,8 @@ function fits(weights: readonly string[], parts: readonly (string | symbol)[]): 
 }
 
 /**
- * `%` is any text, `_` any character. Text between two `%` is looked for once, from the left: an
- * expression that tries every place for each of many would take hours.
+ * Translates `%` and `_` to a regular expression. Each segment between two `%` is matched once,
+ * leftmost, because backtracking over many segments would take hours.
  */
 function likeToRegExp(pattern: readonly (string | symbol)[]): RegExp {
   const parts = [''];
@@ -405,11 +402,11 @@ function quoteRegExp(character: string): string {
 }
 
 /**
- * Subqueries inside expressions. Their rows are there before the expression is computed: for the
- * whole statement, or through `Apply` for the row at hand.
+ * Subqueries in expressions. Their rows are computed before the expression is evaluated: once per
+ * statement, or by `Apply` for each row.
  */
 
-/** A planned subquery: its number and the types of its columns. */
+/** A planned subquery: its index and its column types. */
 export interface Subquery {
   readonly index: number;
   readonly types: readonly SqlType[];

@@ -4,15 +4,15 @@ import { memberOf } from '../../schema/catalog-keys.ts';
 import { integerRange, type SqlType } from '../../schema/catalog-type.ts';
 import { bytesNumber, decodeBytes, encodeBytes, fromHex } from './bytes.ts';
 import { parseDatetime, parseTime } from './dates/parse-moment.ts';
-import { midnightOf, roundTime, yearOfDigits, ZERO_MOMENT } from './dates/temporal.ts';
+import { midnightOf, roundTime, yearOfDigits, ZERO_DATETIME } from './dates/temporal.ts';
 import { decimal, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { formatReal, toStored } from './value.ts';
 
 const NUMBER = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?\s*$/i;
 
 /**
- * A value that a definition names, such as a DEFAULT or a border of SPLIT TABLE, as a column of the
- * type holds it; undefined if it does not fit.
+ * Converts a value in a definition, such as a DEFAULT or a SPLIT TABLE boundary, to the stored form
+ * of a column type; undefined if it does not fit.
  */
 export function storedDatum(given: Parameter, type: SqlType): Stored | undefined {
   if (given === null) return null;
@@ -27,7 +27,7 @@ export function storedDatum(given: Parameter, type: SqlType): Stored | undefined
       return typeof datum === 'object' && datum.kind === 'real' ? datum.value : realOf(datum);
     case 'datetime':
     case 'date':
-      return storedMoment(textOf(datum), type);
+      return storedDatetime(textOf(datum), type);
     case 'time': {
       const { us, whole } = parseTime(textOf(datum));
       return whole && us !== undefined ? roundTime(us, type.scale) : undefined;
@@ -43,31 +43,31 @@ export function storedDatum(given: Parameter, type: SqlType): Stored | undefined
   }
 }
 
-/** The value of 0x4142 for a column: bytes, characters, or a number. */
+/** The value of a hex literal for a column: bytes, characters or a number. */
 function ofBytes(hex: string, { kind, bytes }: SqlType): Datum | undefined {
   const text = fromHex(hex);
   if (kind !== 'string') return toInt(bytesNumber(text));
   return bytes === true ? text : decodeBytes(text);
 }
 
-/** BINARY has its full length. */
+/** BINARY is padded to its full length. */
 function storedBytes(bytes: string, { name, length }: SqlType): string | undefined {
   if (bytes.length > length) return undefined;
   return name === 'BINARY' ? bytes.padEnd(length, '\0') : bytes;
 }
 
-function storedMoment(text: string, { kind, scale }: SqlType): Stored | undefined {
-  if (/^0+(?:\D0+)*$/.test(text)) return ZERO_MOMENT;
-  const moment = parseDatetime(text);
-  if (moment === undefined) return undefined;
-  return kind === 'date' ? midnightOf(moment) : roundTime(moment, scale);
+function storedDatetime(text: string, { kind, scale }: SqlType): Stored | undefined {
+  if (/^0+(?:\D0+)*$/.test(text)) return ZERO_DATETIME;
+  const datetime = parseDatetime(text);
+  if (datetime === undefined) return undefined;
+  return kind === 'date' ? midnightOf(datetime) : roundTime(datetime, scale);
 }
 
 function storedInteger(datum: Datum, type: SqlType): Stored | undefined {
   const exact = decimalOf(datum);
   if (exact === undefined) return undefined;
   const given = rescale(exact, 0).unscaled;
-  // Years of two digits are near.
+  // Two-digit years are expanded.
   const isShort = type.name === 'YEAR' && given > 0n && given < 100n;
   const whole = isShort ? BigInt(yearOfDigits(Number(given))) : given;
   const [low, high] = integerRange(type);

@@ -1,7 +1,7 @@
 /**
- * Values inside expressions. A value is bare; the static type beside it (see `SqlType`) says how to
- * read it: a `number` is an integer, a double or microseconds, as the type has it. Integers are
- * canonical as in `datum.ts`: a `bigint` only beyond 2^53.
+ * Values in expressions. A value carries no type; its static `SqlType` says whether a `number` is
+ * an integer, a double or microseconds. Integers are canonical as in `datum.ts`: a `bigint` only
+ * above 2^53.
  */
 import type { Column } from '../../../shared/columns/column.ts';
 import { type Datum, type Decimal, MAX_SIGNED, toInt } from '../../../shared/datum.ts';
@@ -37,7 +37,7 @@ export function toStored(value: Value, type: SqlType): Stored {
   return value;
 }
 
-/** A value as it leaves the session. */
+/** Converts a value for sending to the client. */
 export function toDatum(value: Value, type: SqlType): Datum {
   if (value === null || typeof value === 'object' || typeof value === 'string') return value;
   if (type.kind !== 'real') return formatTemporal(value, type) ?? value;
@@ -45,14 +45,14 @@ export function toDatum(value: Value, type: SqlType): Datum {
   return type.fixed === true ? { ...real, digits: type.scale } : real;
 }
 
-/** Undefined for a type that is no date and no time. */
+/** Undefined for a type that is not temporal. */
 function formatTemporal(value: number | bigint, { kind, scale }: SqlType): string | undefined {
   if (kind === 'date') return formatDate(value);
   if (kind === 'time') return formatTimeOfDay(value, scale);
   return kind === 'datetime' ? formatDatetime(value, scale) : undefined;
 }
 
-/** A double or a FLOAT of any size as a text without an exponent. */
+/** Formats a DOUBLE or FLOAT of any magnitude without an exponent. */
 export function castReal(value: number, type: SqlType): string {
   return plainReal(realOf(value, type));
 }
@@ -67,7 +67,7 @@ export function valueText(value: Exclude<Value, null>, type: SqlType): string {
   return formatTemporal(value, type) ?? String(value);
 }
 
-/** A FLOAT as the shortest number that is rounded to it. */
+/** For a FLOAT, the shortest decimal that round-trips to it. */
 function realOf(value: number | bigint, { name }: SqlType): number {
   if (name !== 'FLOAT') return Number(value);
   const real = Math.fround(Number(value));

@@ -10,10 +10,10 @@ import { BuildTable } from './build-table.ts';
 
 type Row = readonly Stored[];
 
-/** Keys are columns: nothing of the context is looked at. */
+/** The keys are plain columns, so the context is never read. */
 const CONTEXT = {} as StatementContext;
 
-/** Pairs that a table finds, asked for a few at a time, as `probe row: build row`. */
+/** The pairs that a table finds, fetched a few at a time, as `probe row: build row`. */
 function pairsOf(types: readonly SqlType[], built: readonly Row[][], probed: readonly Row[]) {
   const keys = types.map((type, i) => columnAt(i, type));
   const table = new BuildTable(keys, undefined);
@@ -28,7 +28,7 @@ function pairsOf(types: readonly SqlType[], built: readonly Row[][], probed: rea
   return found;
 }
 
-/** The same by comparing everything with everything. */
+/** The same pairs, by a nested loop. */
 function expected(built: readonly Row[][], probed: readonly Row[]): string[] {
   const all = built.flat();
   return probed.flatMap((row, at) =>
@@ -45,13 +45,13 @@ const NAME = fc.constantFrom<Stored>(null, 'a', 'b', 'c', '');
 describe.each([
   ['small integers', [BIGINT], [SMALL]],
   ['integers of any size', [BIGINT], [LARGE]],
-  ['texts and integers', [TEXT, BIGINT], [NAME, LARGE]],
-  ['integers and texts', [BIGINT, TEXT], [SMALL, NAME]],
+  ['strings and integers', [TEXT, BIGINT], [NAME, LARGE]],
+  ['integers and strings', [BIGINT, TEXT], [SMALL, NAME]],
 ] as const)('a table of %s', (_, types, values) => {
   const rows = (most: number): fc.Arbitrary<Row[]> =>
     fc.array(fc.tuple(...(values as readonly fc.Arbitrary<Stored>[])), { maxLength: most });
 
-  test('finds equal keys, in order of arrival', () => {
+  test('finds equal keys, in insertion order', () => {
     fc.assert(
       fc.property(fc.array(rows(30), { maxLength: 3 }), rows(20), (built, probed) => {
         expect(pairsOf(types, built, probed)).toEqual(expected(built, probed));
@@ -61,7 +61,7 @@ describe.each([
   });
 });
 
-test('one first key with many others is found as well as many first keys', () => {
+test('finds rows whether the first key is skewed or spread', () => {
   const skewed = Array.from({ length: 100 }, (_, i): Row => ['a', i]);
   const spread = Array.from({ length: 100 }, (_, i): Row => [`b${i}`, i]);
   const built = [[...skewed, ...spread]];
@@ -74,10 +74,10 @@ test('one first key with many others is found as well as many first keys', () =>
   expect(pairsOf([TEXT, BIGINT], built, probed)).toEqual(['0: 99', '1: 107']);
 });
 
-test('strings that come once each are told apart by second keys with equal low bits', () => {
+test('with unique strings, second keys with equal low bits do not match', () => {
   const second = fc.constantFrom<Stored>(0, 1, 127, 128, 129, 192, -1, 2 ** 32, 2 ** 32 + 1);
   const probing = fc.tuple(fc.constantFrom(null, 'u0', 'u1', 'u2', 'v'), fc.option(second));
-  // Rows enough for the table to be laid out by code, whatever else the dictionary holds.
+  // Enough rows for the table to be indexed by code, whatever else the dictionary holds.
   const others = Array.from({ length: 500 }, (_, i): Row => [`w${i}`, 0]);
   fc.assert(
     fc.property(fc.array(second, { maxLength: 3 }), fc.array(probing), (seconds, probed) => {
@@ -88,7 +88,7 @@ test('strings that come once each are told apart by second keys with equal low b
   );
 });
 
-test('strings that come once each are found by their texts from another dictionary', () => {
+test('unique strings are found when probed from another dictionary', () => {
   const chunkWith = (texts: readonly (string | null)[]) => {
     const column = new StringColumn(1, new Dictionary());
     for (const text of texts) column.push(text);

@@ -29,7 +29,7 @@ test('a build side of 256 integers holds 8.23 KB, and 4 KB on disk once it has s
   expect(spilled.actions).toEqual(['spill']);
 });
 
-test('every row meets every row, in chunks of 1024, and nothing is left over', () => {
+test('a cross join returns every pair, in chunks of 1024, and leaks nothing', () => {
   const run = runOperator(joined({ left: ints(1000), right: ints(256) }));
   expect(run.rows).toHaveLength(256_000);
   expect(run.rows.slice(0, 2)).toEqual(['"0" "0"', '"0" "1"']);
@@ -50,7 +50,7 @@ test('rows that were spilled are read back from disk', () => {
   expect(run.left).toEqual([0, 0, 0]);
 });
 
-test('an outer join gives rows without a match with NULLs, conditions considered', () => {
+test('an outer join pads with NULLs the rows that fail the keys or the other conditions', () => {
   const other = [columnAt(2, BIGINT)];
   const values = (rows: readonly (readonly (number | null)[])[], types = [BIGINT, BIGINT]) =>
     new Source(types, rows.length, () => [chunkOf(types, rows)]);
@@ -73,7 +73,7 @@ const READS_ONE_COLUMN = [
   { type: 'inner', other: [columnAt(1, BIGINT)], read: 2 },
 ] as const;
 
-test.each(READS_ONE_COLUMN)('a projection has the column it reads: $type, $read', (each) => {
+test.each(READS_ONE_COLUMN)('a projection gets the column that it reads: $type, $read', (each) => {
   const { type, other, read } = each;
   const pairs = (rows: number): Source => {
     const values = Array.from({ length: rows }, (_, at) => [at, at % 3]);
@@ -90,8 +90,8 @@ test.each(READS_ONE_COLUMN)('a projection has the column it reads: $type, $read'
   }
 });
 
-test('strings that differ in blanks at their end are equal', () => {
-  const texts = (...rows: readonly string[]) =>
+test('strings that differ only in trailing spaces are equal', () => {
+  const strings = (...rows: readonly string[]) =>
     new Source([TEXT], rows.length, () => [
       chunkOf(
         [TEXT],
@@ -99,37 +99,39 @@ test('strings that differ in blanks at their end are equal', () => {
       ),
     ]);
   const equal = [{ left: columnAt(0, TEXT), right: columnAt(0, TEXT) }];
-  const run = runOperator(joined({ left: texts('a', 'b '), right: texts('a ', 'b', 'c'), equal }));
+  const run = runOperator(
+    joined({ left: strings('a', 'b '), right: strings('a ', 'b', 'c'), equal }),
+  );
   expect(run.rows).toEqual(['"a" "a "', '"b " "b"']);
 });
 
 test('an empty build side ends an inner join before it has read the probe side', () => {
-  let asked = 0;
+  let fetches = 0;
   const probe = new Source([BIGINT], 10, function* () {
     for (;;) {
-      asked++;
+      fetches++;
       yield chunkOf([BIGINT], [[1]]);
     }
   });
   const run = runOperator(joined({ left: probe, right: ints(0, 1), equal: EQUAL }));
   expect(run.rows).toEqual([]);
-  expect(asked).toBe(1);
+  expect(fetches).toBe(1);
 });
 
-test('an empty probe side ends the reading of the build side', () => {
-  let asked = 0;
+test('an empty probe side stops the build', () => {
+  let fetches = 0;
   const build = new Source([BIGINT], 1, function* () {
     for (;;) {
-      asked++;
+      fetches++;
       yield chunkOf([BIGINT], [[1]]);
     }
   });
   const run = runOperator(joined({ left: ints(0, 10), right: build, equal: EQUAL }));
   expect(run.rows).toEqual([]);
-  expect(asked).toBeLessThan(3);
+  expect(fetches).toBeLessThan(3);
 });
 
-test('one chunk of the probe side is read before the build side has ended, and not two', () => {
+test('exactly one probe chunk is read before the build finishes', () => {
   const order: string[] = [];
   const side = (name: string, estimate: number) =>
     new Source([BIGINT], estimate, function* () {
@@ -142,7 +144,7 @@ test('one chunk of the probe side is read before the build side has ended, and n
   expect(order).toEqual(['build', 'probe', 'build', 'build', 'probe', 'probe']);
 });
 
-test('the hash table costs nothing in v5.5, and entries and buckets later', () => {
+test('the hash table is untracked in v5.5; later its entries and buckets are tracked', () => {
   const join = joined({ left: ints(2000), right: ints(1024), equal: EQUAL });
   const rows = 104 + 128 + 8192 + 8;
   expect(runOperator(join).peak(12).memory).toBe(rows);

@@ -6,7 +6,7 @@ import { RECOVERABLE_GOROUTINE } from '../../memory/recover-sites.ts';
 import { RowContainer } from '../../memory/row-container.ts';
 import { frame } from '../../memory/stack.ts';
 import type { Tracker } from '../../memory/tracker.ts';
-import { chargeWork, type StatementContext } from '../context.ts';
+import { type StatementContext, spendCpu } from '../context.ts';
 import { formatRounded } from '../explain/explain-duration.ts';
 import type { RuntimeDetail } from '../explain/runtime-stats.ts';
 import { type Executor, operator, type Rows } from '../plan.ts';
@@ -15,25 +15,24 @@ import { SpillableRows } from '../rows/spillable-rows.ts';
 import { BuildTable, HashTableBytes } from './build-table.ts';
 import { Join, type JoinOptions, type JoinSide, newPairs } from './join.ts';
 
-/** Rows of the probe side that are looked up at a time. */
+/** Probe rows looked up per batch. */
 const PROBED_ROWS = 4096;
 
-/** Frames in which quota panics of the build side come up. */
+/** Stack frames for a quota panic on the build side. */
 const PATH = [frame('executor', '(*HashJoinExec).fetchAndBuildHashTable.func2', 'join.go')];
 
 /**
- * Hash join: the smaller side is read whole into a table of words, the other is streamed past it.
- * An outer join streams the side all of whose rows must appear. Without equal pairs every row meets
- * every row.
+ * Hash join: the smaller side is read into a hash table and the other side probes it. An outer join
+ * probes with its outer side. Without equality conditions it is a Cartesian product.
  *
- * Both children are opened at once, so both send their requests. The build side is read while the
- * first chunk of the probe side is on its way, and not one more: the probe side then waits until
- * the table stands. Source: TiDB `executor/join.go`.
+ * Both children are opened at once, so both send their requests. One probe chunk is fetched while
+ * the table is built; the probe side then waits until the build is complete. Source: TiDB
+ * `executor/join.go`.
  */
 export class HashJoin extends Join {
   readonly name = 'HashJoin';
   override readonly info: string;
-  /** Whether each column of the probe and of the build side is read above; true unless given. */
+  /** Whether the parent needs each probe column and each build column; default true. */
   private wanted: readonly [boolean[], boolean[]] = [[], []];
 
   constructor(options: JoinOptions) {
@@ -43,7 +42,7 @@ export class HashJoin extends Join {
     this.info = info === '' ? name : `${name}, ${info}`;
   }
 
-  override wanting(columns: readonly boolean[]): void {
+  override setNeededColumns(columns: readonly boolean[]): void {
     // Other conditions may read any column.
     if (this.options.other.length > 0) return;
     const width = this.options.left.types.length;
@@ -79,12 +78,12 @@ export class HashJoin extends Join {
       for (const part of pagesOf(chunk, PROBED_ROWS)) {
         const lookUp = table.probe(ctx, part, this.outer.keys);
         const joiner = this.joiner(ctx, part, this.wanted[0]);
-        // Rows were paid for when they were read: each with one partner, but no more.
+        // Reading a row already paid for one match; only further matches cost CPU time.
         let prepaid = part.length;
         for (table.match(lookUp, pairs); pairs.count > 0; table.match(lookUp, pairs)) {
           const more = pairs.count - prepaid;
           prepaid = Math.max(0, -more);
-          if (more > 0) yield* chargeWork(ctx, more);
+          if (more > 0) yield* spendCpu(ctx, more);
           yield joiner.pairs(pairs.probe, yield* build.rows.gather(pairs.build, pairs.count));
         }
         stats.probeUs = ctx.clockUs - beganUs;
@@ -101,24 +100,24 @@ function* fetchProbe(
   stats: HashJoinStats,
   beganUs: number,
 ): Wait<Chunk | undefined> {
-  const askedUs = ctx.clockUs;
+  const fetchStartUs = ctx.clockUs;
   const chunk = yield* probe.next();
-  // An empty probe side ends the join: there is nothing left to build for.
-  build.isWanted = chunk !== undefined;
-  stats.probeFetchUs += ctx.clockUs - askedUs;
+  // An empty probe side ends the join, so the build can stop.
+  build.isNeeded = chunk !== undefined;
+  stats.probeFetchUs += ctx.clockUs - fetchStartUs;
   stats.probeUs = ctx.clockUs - beganUs;
   return chunk;
 }
 
 /**
- * The build side of a hash join: a container of rows, which can spill, and a hash table over them,
- * which stays in memory and which only versions from v6.1 on are charged for.
+ * The build side of a hash join: a row container, which can spill, and a hash table, which stays in
+ * memory and is tracked only from v6.1.
  */
 class HashJoinBuild {
   readonly table: BuildTable;
   readonly tracker: Tracker;
   readonly rows: SpillableRows;
-  isWanted = true;
+  isNeeded = true;
   private readonly bytes: HashTableBytes | undefined;
 
   constructor(
@@ -136,15 +135,15 @@ class HashJoinBuild {
     this.table = new BuildTable(keys, this.bytes);
   }
 
-  /** Reads the whole side, or until it is not wanted any more. */
+  /** Reads the build side to its end, or until it is no longer needed. */
   *read(input: Executor, stats: HashJoinStats): Wait<undefined> {
     const { ctx, rows, bytes } = this;
     const beganUs = ctx.clockUs;
     rows.container.enableSpill();
-    while (this.isWanted) {
-      const askedUs = ctx.clockUs;
+    while (this.isNeeded) {
+      const fetchStartUs = ctx.clockUs;
       const chunk = yield* input.next();
-      stats.buildFetchUs += ctx.clockUs - askedUs;
+      stats.buildFetchUs += ctx.clockUs - fetchStartUs;
       if (chunk === undefined) break;
       for (const page of pagesOf(chunk)) {
         if (rows.container.spilling && ctx.bugs.has('mem.spill.rowContainerRace')) continue;
@@ -162,13 +161,13 @@ class HashJoinBuild {
  * `executor/join.go`, `hashJoinRuntimeStats`.
  */
 class HashJoinStats implements RuntimeDetail {
-  /** From the beginning until the table stood. */
+  /** Time until the build was complete. */
   buildUs = 0;
-  /** Of that, waiting for rows. */
+  /** The part of `buildUs` spent waiting for rows. */
   buildFetchUs = 0;
-  /** From the beginning until the last probe. */
+  /** Time until the last probe. */
   probeUs = 0;
-  /** Of that, waiting for rows. */
+  /** The part of `probeUs` spent waiting for rows. */
   probeFetchUs = 0;
   /** `tidb_executor_concurrency`. */
   concurrency = 1;

@@ -48,7 +48,7 @@ function grouped(extreme: 'MIN' | 'MAX'): CopProgram {
   return programOf({ top: { ...SHOWN, kind: 'hash-agg', keys: [NAME], aggregates } });
 }
 
-/** Two replicas of a table whose ids are even at first; the second lags until it catches up. */
+/** Two replicas of a table that starts with even ids. The follower lags until `catchUp`. */
 class Replicas {
   ts = 1;
   private readonly strings = new Dictionary();
@@ -80,7 +80,7 @@ class Replicas {
   }
 
   /** Reads, and expects the result of the plain scan. */
-  read(engine: Engine, wish: Partial<CopRequest> = { program: grouped('MAX') }): ScanResult {
+  read(engine: Engine, overrides: Partial<CopRequest> = { program: grouped('MAX') }): ScanResult {
     const request: CopRequest = {
       kind: 'cop',
       ranges: [{ space: SPACE, start: START, end: END }],
@@ -89,7 +89,7 @@ class Replicas {
       columns: [1, 2],
       descending: false,
       limit: undefined,
-      ...wish,
+      ...overrides,
     };
     const result = scan(engine, new ConcurrencyManager(NO_BUGS), request, this.copies);
     const plain = scan(engine, new ConcurrencyManager(NO_BUGS), request);
@@ -125,32 +125,35 @@ function change(table: Replicas, random: Rng): void {
   }
 }
 
-test.each(['1', '2', '3', '4'])('a bulk scan gives what the plain one does, seed %s', (seed) => {
-  const random = new Rng(seed, 'bulk');
-  const oneIn = (times: number) => random.nextInt(times) === 0;
-  const table = new Replicas();
-  let borders = [START, END];
-  for (let step = 0; step < 50; step++) {
-    change(table, random);
-    if (oneIn(3)) table.catchUp();
-    const cut = makeKey(SPACE, [ROWS - 500 + random.nextInt(1000)]).encoded;
-    if (oneIn(8)) borders = oneIn(2) ? [START, END] : [START, cut, END];
-    for (const [i, end] of borders.slice(1).entries()) {
-      const engine = oneIn(3) ? table.follower : table.leader;
-      const readTs = table.ts - (oneIn(4) ? random.nextInt(60) : 0);
-      const page = oneIn(2) ? {} : { pageSize: 500 + random.nextInt(3000) };
-      const wish = oneIn(3)
-        ? { columns: [1, 2, 3] }
-        : { program: grouped(oneIn(10) ? 'MIN' : 'MAX'), columns: [1, oneIn(10) ? 3 : 2] };
-      for (let start = borders[i]; start !== undefined && start < end; ) {
-        const ranges = [{ space: SPACE, start, end }];
-        start = table.read(engine, { ...wish, ...page, ranges, readTs }).resumeAt;
+test.each(['1', '2', '3', '4'])(
+  'a bulk scan returns the same result as a plain scan, seed %s',
+  (seed) => {
+    const random = new Rng(seed, 'bulk');
+    const oneIn = (times: number) => random.nextInt(times) === 0;
+    const table = new Replicas();
+    let boundaries = [START, END];
+    for (let step = 0; step < 50; step++) {
+      change(table, random);
+      if (oneIn(3)) table.catchUp();
+      const cut = makeKey(SPACE, [ROWS - 500 + random.nextInt(1000)]).encoded;
+      if (oneIn(8)) boundaries = oneIn(2) ? [START, END] : [START, cut, END];
+      for (const [i, end] of boundaries.slice(1).entries()) {
+        const engine = oneIn(3) ? table.follower : table.leader;
+        const readTs = table.ts - (oneIn(4) ? random.nextInt(60) : 0);
+        const page = oneIn(2) ? {} : { pageSize: 500 + random.nextInt(3000) };
+        const overrides = oneIn(3)
+          ? { columns: [1, 2, 3] }
+          : { program: grouped(oneIn(10) ? 'MIN' : 'MAX'), columns: [1, oneIn(10) ? 3 : 2] };
+        for (let start = boundaries[i]; start !== undefined && start < end; ) {
+          const ranges = [{ space: SPACE, start, end }];
+          start = table.read(engine, { ...overrides, ...page, ranges, readTs }).resumeAt;
+        }
       }
     }
-  }
-});
+  },
+);
 
-test('groups outlast Lock records, garbage collection and a change of the leader', () => {
+test('cached groups survive Lock records, garbage collection and a leader change', () => {
   const table = new Replicas();
   const { columns } = table.read(table.leader);
   for (let id = 0; id < ROWS; id += 50) table.write(LOCK, id);
@@ -160,7 +163,7 @@ test('groups outlast Lock records, garbage collection and a change of the leader
   expect(table.read(table.follower).columns).toBe(columns);
 });
 
-test('a replica that has missed a write does not answer with the rows of another', () => {
+test("a replica that missed a write does not return another replica's rows", () => {
   const table = new Replicas();
   table.write(PUT, 1000, ['n1', 77, 0]);
   table.unapplied = [];

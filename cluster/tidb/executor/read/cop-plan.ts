@@ -1,43 +1,42 @@
 /**
- * Work that a reader leaves to the stores. The planner decides it, the reader's
- * `ReaderOptions.pushed` carries it, `cop-program.ts` makes it into the program of a request.
+ * The operators that a reader pushes down to the stores. The planner chooses them,
+ * `ReaderOptions.pushed` carries them, and `cop-program.ts` compiles them into a request's program.
  *
  * ```
  *   scan ── selection ── one of: partial aggregation, TopN, limit
  * ```
  *
- * Every expression speaks of the reader's columns: column `i` is `ReaderOptions.positions[i]`. It
- * must be pure: no subquery, no user variable, no function with a side effect; literals, parameters
- * and columns of an outer row are constants while a reader is open, and may occur.
+ * Expressions refer to the reader's columns: column `i` is `ReaderOptions.positions[i]`. They must
+ * be pure, so no subqueries, user variables or functions with side effects. Literals, parameters
+ * and correlated columns are allowed, because they are constant while the reader is open.
  *
- * Output of the reader, and the work left for the operator above it:
+ * What the reader returns, and what its parent must still do:
  *
- * - selection: rows that fulfil its conditions; nothing.
- * - `hash-agg`, `stream-agg`: for each region and group the keys, then the columns of
- *   `partialTypes` of each aggregate; an aggregation by columns `0 … keys-1` with
- *   `finalAggregate`, which merges.
+ * - selection: the matching rows; nothing.
+ * - `hash-agg`, `stream-agg`: per region and group, the keys followed by each aggregate's
+ *   `partialTypes` columns; merge them with `finalAggregate`, grouped by columns `0 … keys-1`.
  * - `top-n`: the first `offset + count` rows of each region; the same TopN.
  * - `limit`: at most `offset + count` rows of each region; the same Limit.
  *
- * `stream-agg` demands that the keys are a prefix of the scan's order; its groups come in that
- * order, and with `keepOrder` all regions' do. An aggregation without keys is a `stream-agg` too:
- * one row for each region that has any row, and none otherwise. Source: TiDB
- * `planner/core/task.go` (`attach2Task` of each operator), tipb `Executor`.
+ * `stream-agg` requires the keys to be a prefix of the scan order. Its groups come in that order,
+ * across regions too if `keepOrder` is set. An aggregation without keys is also a `stream-agg`, and
+ * returns one row per non-empty region. Source: TiDB `planner/core/task.go` (`attach2Task` of each
+ * operator), tipb `Executor`.
  */
 import type { Aggregate } from '../aggregate/aggregate.ts';
 import type { RowWindow } from '../basic/limit.ts';
 import type { Compiled } from '../context.ts';
 import type { SortKey } from '../sort/order.ts';
 
-/** An executor that stores run, as EXPLAIN shows it. */
+/** A pushed-down operator, as EXPLAIN shows it. */
 interface CopExecutor {
   /** `operator info`. */
   readonly info: string;
-  /** Number of rows it is expected to give, of all regions together. */
+  /** Estimated row count over all regions. */
   readonly estimate: number;
 }
 
-/** Lets pass the rows for which every condition is true. */
+/** Returns the rows for which every condition is true. */
 export interface CopSelection extends CopExecutor {
   readonly conditions: readonly Compiled[];
 }
@@ -49,7 +48,7 @@ export interface CopAggregation extends CopExecutor {
   readonly aggregates: readonly Aggregate[];
 }
 
-/** The first rows of an order. */
+/** ORDER BY with LIMIT. */
 export interface CopTopN extends CopExecutor {
   readonly kind: 'top-n';
   readonly keys: readonly SortKey[];

@@ -53,7 +53,7 @@ function put(engine: Engine, [name, number, value]: Row, ts: number, type: 0 | 1
   engine.apply([new PutWrite(makeKey(SPACE, [name, number]), write, [value])]);
 }
 
-/** A store with these rows, and with older and newer versions that must not be seen. */
+/** A store with these rows, plus older and newer versions that must not be visible. */
 function store(rows: readonly Row[]): { engine: Engine; rows: readonly Row[] } {
   const engine = new Engine(new Dictionary());
   const seen = new Map<string, Row>();
@@ -73,7 +73,7 @@ function context(): StatementContext {
   return new StatementContext(options as unknown as StatementContext);
 }
 
-interface Reading {
+interface ReadOptions {
   readonly descending?: boolean;
   readonly pageSize?: number;
   /** Boundaries between the table's regions. */
@@ -81,12 +81,12 @@ interface Reading {
 }
 
 /** Chunks that a reader would get: one for each region and page. */
-function read(engine: Engine, plan: CopPlan, reading: Reading = {}): Chunk[] {
+function read(engine: Engine, plan: CopPlan, reading: ReadOptions = {}): Chunk[] {
   const program = copProgram(context(), plan);
-  const borders = [SPACE.prefix, ...(reading.cuts ?? []), prefixEnd(SPACE.prefix)];
+  const boundaries = [SPACE.prefix, ...(reading.cuts ?? []), prefixEnd(SPACE.prefix)];
   const chunks: Chunk[] = [];
-  for (let i = 1; i < borders.length; i++) {
-    const [start, end] = [borders[i - 1] as string, borders[i] as string];
+  for (let i = 1; i < boundaries.length; i++) {
+    const [start, end] = [boundaries[i - 1] as string, boundaries[i] as string];
     chunks.push(...readRegion(engine, [{ space: SPACE, start, end }], program, reading));
   }
   return chunks;
@@ -96,7 +96,7 @@ function readRegion(
   engine: Engine,
   ranges: readonly KeyRange[],
   program: CopProgram | undefined,
-  { descending = false, pageSize }: Reading,
+  { descending = false, pageSize }: ReadOptions,
 ): Chunk[] {
   const chunks: Chunk[] = [];
   for (let left = ranges; left.length > 0; ) {
@@ -140,7 +140,7 @@ function aggregate(name: Aggregate['name'], ...args: Compiled[]): Aggregate {
   return { name, args, distinct: false, separator: ',', type: aggregateType(name, args) };
 }
 
-/** Results that the operator above a reader makes of partial ones, as text in any order. */
+/** Merges partial results as the reader's parent would; returns them as sorted strings. */
 function merged({ keys, aggregates }: CopAggregation, chunks: readonly Chunk[]): string[] {
   const ctx = context();
   let first = keys.length;
@@ -161,7 +161,7 @@ function merged({ keys, aggregates }: CopAggregation, chunks: readonly Chunk[]):
 }
 
 function shown({ columns, length }: Chunk, types: readonly SqlType[]): string[] {
-  // Of names that differ in blanks alone any may stand for the group.
+  // Any of the names that differ only in trailing spaces may represent the group.
   const lines = Array.from({ length }, (_, at) =>
     columns.map((column, i) => {
       const type = types[i] as SqlType;
@@ -173,8 +173,8 @@ function shown({ columns, length }: Chunk, types: readonly SqlType[]): string[] 
   return lines.map((line) => line.join(' ')).sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** Every page size, direction and cut gives the same. */
-const reading: fc.Arbitrary<Required<Reading>> = fc.record({
+/** Page sizes, directions and region boundaries, none of which may affect the result. */
+const reading: fc.Arbitrary<Required<ReadOptions>> = fc.record({
   descending: fc.boolean(),
   pageSize: fc.constantFrom(1, 7, 100, 1_000_000),
   cuts: fc.constantFrom(
@@ -184,7 +184,9 @@ const reading: fc.Arbitrary<Required<Reading>> = fc.record({
   ),
 });
 
-function law(check: (rows: readonly Row[], engine: Engine, reading: Required<Reading>) => void) {
+function checkProperty(
+  check: (rows: readonly Row[], engine: Engine, reading: Required<ReadOptions>) => void,
+) {
   const property = fc.property(
     fc.array(row, { maxLength: 600, size: 'max' }),
     reading,
@@ -196,16 +198,16 @@ function law(check: (rows: readonly Row[], engine: Engine, reading: Required<Rea
   fc.assert(property, { seed: 4, numRuns: 20 });
 }
 
-test('pages of any size give every row once and in order', () => {
-  law((rows, engine, how) => {
+test('pages of any size return every row once and in order', () => {
+  checkProperty((rows, engine, how) => {
     const ordered = how.descending ? { ...how, cuts: [] } : how;
     const expected = how.descending ? [...rows].reverse() : rows;
     expect(tuples(read(engine, NOTHING, ordered))).toEqual(expected);
   });
 });
 
-test('a selection lets pass the rows that fulfil it, page by page too', () => {
-  law((rows, engine, how) => {
+test('a selection returns the matching rows, with or without paging', () => {
+  checkProperty((rows, engine, how) => {
     const ordered = how.descending ? { ...how, cuts: [] } : how;
     const expected = rows.filter(ODD);
     if (how.descending) expected.reverse();
@@ -229,8 +231,8 @@ describe.each(['hash-agg', 'stream-agg'] as const)('partial results of a %s', (k
     aggregates: functions,
   });
 
-  test('add up to the results of one aggregation of all rows', () => {
-    law((rows, engine, how) => {
+  test('merge to the result of one aggregation over all rows', () => {
+    checkProperty((rows, engine, how) => {
       for (const aggregation of [by(NAME), by(NAME, NUMBER)]) {
         const chunks = read(engine, { ...where(ODD), top: aggregation }, how);
         const alone = new Grouping({ ...aggregation, merges: false });
@@ -243,7 +245,7 @@ describe.each(['hash-agg', 'stream-agg'] as const)('partial results of a %s', (k
     });
   });
 
-  test('are one row a region without keys, and none of an empty region', () => {
+  test('without keys are one row per non-empty region', () => {
     const { engine } = store([
       ['b', 1, 1],
       ['b', 3, 5],
@@ -254,7 +256,7 @@ describe.each(['hash-agg', 'stream-agg'] as const)('partial results of a %s', (k
     expect(tuples(chunks)).toEqual([[2, 2, '6', 5, 1, 2, '6']]);
   });
 
-  test('have the types that the reader announces', () => {
+  test('have the types that the reader declares', () => {
     const { engine } = store([['b', 1, 1]]);
     const plan = { ...NOTHING, top: by(NAME) };
     const [chunk] = read(engine, plan) as [Chunk];
@@ -262,16 +264,16 @@ describe.each(['hash-agg', 'stream-agg'] as const)('partial results of a %s', (k
   });
 });
 
-test('a stream of groups comes in their order', () => {
-  law((rows, engine, { pageSize, cuts }) => {
+test('a stream aggregation returns its groups in key order', () => {
+  checkProperty((rows, engine, { pageSize, cuts }) => {
     const top = { ...SHOWN, kind: 'stream-agg' as const, keys: [NAME], aggregates: [] };
     const names = tuples(read(engine, { ...NOTHING, top }, { pageSize, cuts })).map(
       ([name]) => name,
     );
-    // A page or a region may end within a group, which then comes twice in a row.
+    // A group that spans a page or region boundary is returned twice in a row.
     const once = names.filter((name, i) => i === 0 || name !== names[i - 1]);
     const expected = rows.map(([name]) => name);
-    // Names that differ in blanks alone are one group.
+    // Names that differ only in trailing spaces form one group.
     const plain = (name: Stored | undefined): unknown =>
       typeof name === 'string' ? name.trimEnd() : name;
     expect(deduplicated(once.map(plain))).toEqual(deduplicated(expected.map(plain)));
@@ -282,8 +284,8 @@ function deduplicated(values: readonly unknown[]): unknown[] {
   return values.filter((value, i) => i === 0 || value !== values[i - 1]);
 }
 
-test('a TopN gives the first rows of each region', () => {
-  law((rows, engine, how) => {
+test('a TopN returns the first rows of each region', () => {
+  checkProperty((rows, engine, how) => {
     const keys = [
       { compiled: VALUE, descending: true },
       { compiled: NUMBER, descending: false },
@@ -299,7 +301,7 @@ test('a TopN gives the first rows of each region', () => {
   });
 });
 
-test('a store that has been read before answers as one that has not', () => {
+test('a store returns the same result whether or not it has been read before', () => {
   const top = (count: number, descending: boolean): CopPlan['top'] => {
     const window = { count: constant(BIGINT, () => count), offset: constant(BIGINT, () => 0) };
     return { ...SHOWN, kind: 'top-n', keys: [{ compiled: NUMBER, descending }], window };
@@ -322,15 +324,15 @@ test('a store that has been read before answers as one that has not', () => {
       for (const engine of [known, first]) {
         for (const [i, each] of more.slice(0, 9).entries()) put(engine, each, 22 + i);
       }
-      const answers = read3(known);
-      expect(answers.slice(0, plans.length)).toEqual(plans.map((p) => tuples(read(first, p))));
-      expect(answers.slice(-plans.length)).toEqual(answers.slice(0, plans.length));
+      const results = read3(known);
+      expect(results.slice(0, plans.length)).toEqual(plans.map((p) => tuples(read(first, p))));
+      expect(results.slice(-plans.length)).toEqual(results.slice(0, plans.length));
     }),
     { numRuns: 10, seed: 18 },
   );
 });
 
-test('a limit gives the first rows of each region and reads little more', () => {
+test('a limit returns the first rows of each region and scans little more', () => {
   const rows = Array.from({ length: 5000 }, (_, i): Row => ['a', i, i]);
   const { engine } = store(rows);
   const window = { count: constant(BIGINT, () => 10), offset: constant(BIGINT, () => 5) };
@@ -351,7 +353,7 @@ test('a limit gives the first rows of each region and reads little more', () => 
   expect(result.resumeAt).toBeUndefined();
 });
 
-test('executors say how many rows they gave, and how many they took in', () => {
+test('executors report their input and output row counts', () => {
   const { engine } = store(Array.from({ length: 3000 }, (_, i): Row => ['a', i, i % 7]));
   const aggregates = [aggregate('COUNT')];
   const top = { ...SHOWN, kind: 'hash-agg' as const, keys: [VALUE], aggregates };
@@ -368,7 +370,7 @@ test('executors say how many rows they gave, and how many they took in', () => {
   expect([program.executors, result.work, result.totalKeys]).toEqual([2, 3000 + 1500, 9000]);
 });
 
-test('an expression that fails ends the task with its error, one that warns tells it', () => {
+test("an expression's error fails the task, and its warning is returned", () => {
   const { engine } = store([['a', 1, 1]]);
   const failing = constant(BIGINT, () => {
     throw new SqlError(1690, 'BIGINT value is out of range');
@@ -389,7 +391,7 @@ test('an expression that fails ends the task with its error, one that warns tell
   expect(ctx.warnings).toEqual([]);
 });
 
-test('a program sees the constants that were there when its reader was opened', () => {
+test('a program sees the constants as they were when its reader was opened', () => {
   const { engine } = store([
     ['a', 1, 1],
     ['a', 2, 2],

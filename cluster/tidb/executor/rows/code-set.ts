@@ -1,12 +1,12 @@
 import { ensureCapacity } from '../with-room.ts';
 
-/** Codes of strings, and -1 for NULL, as a bit each: a million stay in the processor's cache. */
+/** A bitset of dictionary codes (-1 for NULL), so that a million fit in the CPU cache. */
 export class CodeSet {
-  /** The rows that brought a new code last. */
+  /** The rows of the last `add` that had a new code. */
   fresh = new Int32Array(0);
   private words = new Int32Array(0);
 
-  /** Adds the codes of some rows, which are below `end`; how many were new. */
+  /** Adds the codes of some rows, all below `end`; returns how many were new. */
   add(codes: Int32Array, length: number, end: number): number {
     this.words = ensureCapacity(this.words, (end >> 5) + 1);
     this.fresh = ensureCapacity(this.fresh, length);

@@ -1,4 +1,4 @@
-/** Work on whole columns that several operators share. */
+/** Whole-column operations that several operators share. */
 import { appendRows } from '../../../shared/columns/append-rows.ts';
 import { type Column, newColumn, type StringColumn } from '../../../shared/columns/column.ts';
 import { columnView, emptyLike } from '../../../shared/columns/column-view.ts';
@@ -30,9 +30,9 @@ export function append(
 }
 
 /**
- * Rows of a chunk as a chunk of their own.
+ * Copies rows into a new chunk.
  *
- * @param wanted whether to copy each column, true where not given; the others are all-null
+ * @param wanted whether to copy each column, default true; the others are all-null
  */
 export function take(
   chunk: Chunk,
@@ -51,7 +51,7 @@ export function take(
   return { columns, length: count };
 }
 
-/** The rows that are wanted; the chunk itself if all are. */
+/** Filters a chunk; returns the chunk itself if every row passes. */
 export function takeWhere(chunk: Chunk, isWanted: (row: number) => boolean): Chunk {
   const rows = new Int32Array(chunk.length);
   let count = 0;
@@ -60,8 +60,8 @@ export function takeWhere(chunk: Chunk, isWanted: (row: number) => boolean): Chu
 }
 
 /**
- * A run of a chunk's rows that shares its arrays: to be read only, and dear where little is taken
- * of much and kept for long.
+ * A read-only, zero-copy view of consecutive rows. It retains the whole chunk, so a small view
+ * should not be kept for long.
  */
 export function view({ columns }: Chunk, start: number, count: number): Chunk {
   return { columns: columns.map((column) => columnView(column, start, count)), length: count };
@@ -74,7 +74,7 @@ export function tuplesOf({ columns, length }: Chunk): Stored[][] {
   return tuples;
 }
 
-/** The numbers of rows that stand side by side. `Int32Array.from` would take many times as long. */
+/** Consecutive row indices. `Int32Array.from` would be many times slower. */
 export function rowNumbers(start: number, count: number): Int32Array<ArrayBuffer> {
   const numbers = new Int32Array(count);
   for (let at = 0; at < count; at++) numbers[at] = start + at;
@@ -86,7 +86,7 @@ export class RowBuffer implements Chunk {
   columns: Column[] = [];
   length = 0;
 
-  /** @param wanted whether to keep each column; true where not given */
+  /** @param wanted whether to keep each column; default true */
   constructor(private readonly wanted: readonly boolean[] = []) {}
 
   append(chunk: Chunk, rows?: Int32Array, count = chunk.length): void {
@@ -102,7 +102,7 @@ export class RowBuffer implements Chunk {
     this.length += count;
   }
 
-  /** Forgets the rows, and keeps the room that they had. */
+  /** Removes the rows but keeps the capacity. */
   clear(): void {
     this.length = 0;
     for (const column of this.columns) column.length = 0;
@@ -123,7 +123,7 @@ export function columnFor(type: SqlType, ctx: StatementContext, capacity = 32): 
   return newColumn(storageKind(type), ctx.scratch, capacity);
 }
 
-/** Cuts rows into chunks of at most `rows` rows, which share their arrays. */
+/** Splits a chunk into zero-copy views of at most `rows` rows. */
 export function* pagesOf(chunk: Chunk, rows = MAX_CHUNK_ROWS): Generator<Chunk, void, unknown> {
   if (chunk.length <= rows) {
     if (chunk.length > 0) yield chunk;
@@ -134,7 +134,7 @@ export function* pagesOf(chunk: Chunk, rows = MAX_CHUNK_ROWS): Generator<Chunk, 
   }
 }
 
-/** Cuts the output of an operator in the same way. */
+/** Splits an executor's chunks to the maximum chunk size. */
 export function paged(executor: Executor): Executor {
   return operator(() => pagedRows(executor), executor);
 }

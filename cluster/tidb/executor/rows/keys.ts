@@ -1,6 +1,6 @@
 /**
- * Columns as keys, for collations that ignore upper case or accents: each text is replaced by its
- * sort key, so that grouping, joining and sorting go on comparing codes and characters.
+ * Key columns for grouping, joining and sorting. Under a case- or accent-insensitive collation each
+ * string is replaced by its sort key, so that operators can still compare codes and characters.
  */
 
 import { cached } from '../../../shared/cached.ts';
@@ -13,16 +13,16 @@ import type { Compiled, StatementContext } from '../context.ts';
 import { ensureCapacity } from '../with-room.ts';
 import { computeColumn } from './columns.ts';
 
-/** The sort keys of a dictionary's texts in one collation; each is worked out once. */
+/** Cache of the sort keys of a dictionary's strings, for one collation. */
 interface SortKeys {
   readonly keys: Dictionary;
-  /** Code of its sort key + 1, by a text's code. */
+  /** Code of the sort key + 1, indexed by the string's code. */
   known: Int32Array;
 }
 
 const SORT_KEYS = new WeakMap<Dictionary, Map<string | undefined, SortKeys>>();
 
-/** A column as a key; itself, where texts compare by their characters. */
+/** Converts a column to sort keys; returns it unchanged under a binary collation. */
 export function keyColumn(column: Column, { collation }: SqlType): Column {
   if (column.kind !== 'string' || column.allNull || !folds(collation)) return column;
   const { dictionary, codes, length } = column;
@@ -50,7 +50,7 @@ export function computeKey(ctx: StatementContext, compiled: Compiled, chunk: Chu
 
 const TWO_32 = 2 ** 32;
 
-/** Tells whether a dictionary holds a string that ends with a blank; grows with the dictionary. */
+/** Whether a dictionary has a string with a trailing space; updated as the dictionary grows. */
 const paddingChecks = new WeakMap<Dictionary, { checked: number; found: boolean }>();
 
 export function hasPadding(dictionary: Dictionary): boolean {
@@ -62,41 +62,37 @@ export function hasPadding(dictionary: Dictionary): boolean {
   return check.found;
 }
 
-/** Word of NULL: no integer that a double holds exactly and no code. */
+/** The word for NULL, which is neither a safe integer nor a code. */
 export const NULL_WORD = -(2 ** 60);
-/** Words of strings that the first dictionary does not know. */
+/** First word for strings that are not in the first dictionary. */
 const FOREIGN_BASE = 2 ** 33;
-/**
- * Words of integers beyond 2^53 begin here, eight apart: these doubles are no safe integers.
- */
+/** First word for integers above 2^53. These words are eight apart and are not safe integers. */
 const WIDE_BASE = 2 ** 55;
 
 /**
- * Gives every value of a key column a double of its own, its *word*: equal values have equal words,
- * so that grouping and joining compare doubles only. Strings equal under PAD SPACE share a word.
+ * Maps each value of a key column to a double, its *word*. Equal values have equal words, so
+ * grouping and joining compare only doubles. Strings that are equal under PAD SPACE share a word.
  */
 export class KeyWords {
   private home: Dictionary | undefined = undefined;
   private readonly foreign = new Map<string, number>();
-  /** Integers beyond 2^53, by their halves. */
+  /** Integers above 2^53, keyed by their two halves. */
   private wide: WordTable | undefined = undefined;
 
-  /**
-   * The words of a column's rows; the array may be longer, and is the column's own where it can be.
-   */
+  /** The words of a column. The array may be longer than `length`, and may be the column's own. */
   of(column: Column, length: number): Float64Array {
     if (column.allNull) return new Float64Array(length).fill(NULL_WORD);
     if (column.kind === 'string') return this.ofStrings(column, length);
     return column.bigs ? this.ofWide(column, length) : this.ofFloats(column.floats, length);
   }
 
-  /** As `of`, for where NULL equals nothing: NULLs may stay NaN, which equals nothing too. */
+  /** Like `of`, for joins: NULL may stay NaN, since neither equals anything. */
   ofUnequalNulls(column: Column, length: number): Float64Array {
     const plain = !column.allNull && column.kind !== 'string' && column.bigs === undefined;
     return plain ? column.floats : this.of(column, length);
   }
 
-  /** The codes of a column, if they are its words as they are, but for NULL, which is -1. */
+  /** The column's codes, if they can serve directly as words (with -1 for NULL). */
   codesOf(column: Column | undefined): Int32Array | undefined {
     if (column?.kind !== 'string' || column.allNull) return undefined;
     this.home ??= column.dictionary;
@@ -104,7 +100,7 @@ export class KeyWords {
     return isHome && !hasPadding(this.home) ? column.codes : undefined;
   }
 
-  /** Without NULLs doubles are their own words: the two zeros are equal anyway. */
+  /** Without NULLs, doubles are their own words; +0 and -0 already compare equal. */
   private ofFloats(floats: Float64Array, length: number): Float64Array {
     let plain = 0;
     while (plain < length && !Number.isNaN(floats[plain])) plain++;
@@ -175,7 +171,7 @@ export class WordTable {
     this.keys = Array.from({ length: width }, () => new Float64Array(8));
   }
 
-  /** The number of a row of `words`, given on first sight. */
+  /** The number of a row's tuple, assigned when it is first seen. */
   numberOf(words: readonly Float64Array[], row: number): number {
     const hash = hashOf(words, row);
     const slot = this.slotOf(words, row, hash);
@@ -187,7 +183,7 @@ export class WordTable {
     return this.slots[this.slotOf(words, row, hashOf(words, row))] !== -1;
   }
 
-  /** Slot of a key, or a free one for it. */
+  /** The slot that holds a key, or the free slot where it belongs. */
   private slotOf(words: readonly Float64Array[], row: number, hash: number): number {
     const mask = this.slots.length - 1;
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {

@@ -12,16 +12,16 @@ import type { Rows } from '../plan.ts';
 import { RowBuffer, take } from './columns.ts';
 
 /**
- * Rows that an operator keeps to read them in any order: one behind the other while they are in
- * memory, in a file once the quota was exceeded, from where each is read when it is wanted. Source:
- * TiDB `executor/hash_table.go`, `hashRowContainer`; `util/chunk`, `SortedRowContainer`.
+ * Rows that an operator keeps for random access. They are contiguous in memory until they spill,
+ * and are then read from the file on demand. Source: TiDB `executor/hash_table.go`,
+ * `hashRowContainer`; `util/chunk`, `SortedRowContainer`.
  */
 export class SpillableRows {
   length = 0;
-  /** The rows once more, to be gathered fast; gone when they have been spilled. */
+  /** A contiguous copy for fast gathering; dropped after a spill. */
   private held: HeldRows | undefined;
 
-  /** @param wanted whether each column of gathered rows is wanted; true where not given */
+  /** @param wanted whether each column is needed in gathered rows; default true */
   constructor(
     readonly container: RowContainer,
     private readonly wanted?: readonly boolean[],
@@ -35,15 +35,15 @@ export class SpillableRows {
     yield* this.container.add(this.held?.add(chunk) ?? chunk);
   }
 
-  /** Whether they are on disk; waits for a spill that is under way or about to begin. */
+  /** Whether the rows are on disk. Waits for a spill that is running or about to start. */
   *spilled(): Wait<boolean> {
     yield* this.container.waitForSpill();
     return this.container.spilled;
   }
 
-  /** Rows by number, from wherever they are. */
+  /** Gathers rows by number, from memory or from disk. */
   *gather(numbers: Int32Array, count: number): Wait<Chunk> {
-    if (yield* this.spilled()) this.forget();
+    if (yield* this.spilled()) this.dropCopy();
     if (this.held !== undefined) return take(this.held.plain, numbers, 0, count, this.wanted);
     return yield* this.container.getRows(numbers, count);
   }
@@ -52,34 +52,34 @@ export class SpillableRows {
     return this.held?.plain;
   }
 
-  /** They are on disk, and read from there. */
-  forget(): void {
+  /** Drops the in-memory copy after a spill. */
+  dropCopy(): void {
     this.held = undefined;
   }
 
   close(): void {
-    this.forget();
+    this.dropCopy();
     this.container.close();
   }
 }
 
-/** Number of rows that are held side by side; later ones are packed until they are read. */
+/** Number of rows held uncompressed; later ones are packed until they are read. */
 const PLAIN_ROWS = 2 ** 22;
 
 /**
- * Rows that an operator holds until it has them all. They are charged by TiDB's formula, and take
- * far less here: a statement that is to fill a node's memory does not fill that of this process.
+ * Rows that an operator buffers until its input ends. They are tracked by TiDB's formula but take
+ * far less real memory, so that filling a simulated node does not fill this process.
  */
 export class HeldRows {
   private readonly buffer: RowBuffer;
   private packed: Chunk[] = [];
 
-  /** @param wanted whether to keep each column; true where not given */
+  /** @param wanted whether to keep each column; default true */
   constructor(wanted?: readonly boolean[]) {
     this.buffer = new RowBuffer(wanted);
   }
 
-  /** Adds the rows of a chunk; gives them in the form in which others should hold them, too. */
+  /** Adds a chunk; returns it in the form, packed or not, that other holders should keep. */
   add(chunk: Chunk): Chunk {
     if (this.buffer.length < PLAIN_ROWS) {
       this.buffer.append(chunk);
@@ -90,7 +90,7 @@ export class HeldRows {
     return packed;
   }
 
-  /** All of them, side by side from now on. */
+  /** Unpacks all rows into one buffer. */
   get plain(): RowBuffer {
     for (const chunk of this.packed) this.buffer.append(chunk);
     this.packed = [];

@@ -9,7 +9,7 @@ import { readValue } from '../expression/value.ts';
 import { RowBuffer, rowNumbers, take } from '../rows/columns.ts';
 import { computeKey } from '../rows/keys.ts';
 
-/** One key of an order. NULL comes first, or last when descending. */
+/** A sort key. NULL sorts first, or last when descending. */
 export interface SortKey {
   readonly compiled: Compiled;
   readonly descending: boolean;
@@ -24,7 +24,7 @@ export function orderText(keys: readonly SortKey[]): string {
 
 type Order<T> = (a: T, b: T) => number;
 
-/** The order of a chunk's rows by some keys. Ties are left to the caller. */
+/** A comparator for a chunk's rows. Ties are left to the caller. */
 function rowOrder(ctx: StatementContext, chunk: Chunk, keys: readonly SortKey[]): Order<number> {
   if (keys.length === 1) return keyOrder(ctx, chunk, keys[0] as SortKey);
   return firstDifference(keys.map((key) => keyOrder(ctx, chunk, key)));
@@ -44,7 +44,7 @@ function keyOrder(ctx: StatementContext, chunk: Chunk, key: SortKey): Order<numb
   return key.descending ? (a, b) => compare(b, a) : compare;
 }
 
-/** The order by the first of some orders that tells two things apart. */
+/** Combines comparators lexicographically. */
 export function firstDifference<T>(compares: readonly Order<T>[]): Order<T> {
   return (a, b) => {
     for (let i = 0; i < compares.length; i++) {
@@ -55,7 +55,7 @@ export function firstDifference<T>(compares: readonly Order<T>[]): Order<T> {
   };
 }
 
-/** Numbers of a chunk's rows in order; equal ones as they came. */
+/** The row indices of a chunk, stably sorted. */
 export function sortedNumbers(ctx: StatementContext, chunk: Chunk, keys: readonly SortKey[]) {
   const numbers = rowNumbers(0, chunk.length);
   return numbers.length > 1 ? numbers.sort(rowOrder(ctx, chunk, keys)) : numbers;
@@ -70,7 +70,7 @@ function valueOrder(column: Column, type: SqlType): Order<number> {
   return (a, b) => order(readValue(column, a, type), readValue(column, b, type));
 }
 
-/** Other keys are computed even for a single row: they may warn. */
+/** Computed keys are evaluated even for a single row, because they may warn. */
 const isColumn = ({ compiled }: SortKey): boolean => compiled.column !== undefined;
 
 /** NaN is NULL. */
@@ -81,14 +81,14 @@ function compareFloats(a: number, b: number): number {
   return Number.isNaN(a) ? (Number.isNaN(b) ? 0 : -1) : 1;
 }
 
-/** Rows beyond the wanted ones that are kept unsorted before they are cut down again. */
+/** Extra rows buffered before the buffer is sorted and trimmed again. */
 const SLACK_ROWS = 4096;
 const NO_ROWS: Chunk = { columns: [], length: 0 };
 
-/** Keeps of all rows that it is given those that come first in an order. Ties are broken freely. */
+/** Keeps the top rows of its input under an order. Ties are broken arbitrarily. */
 export class TopRows {
   rows: Chunk = NO_ROWS;
-  /** The same as `rows`, once they are of more than one chunk. */
+  /** The buffer behind `rows`, once they come from more than one chunk. */
   private gathered: RowBuffer | undefined = undefined;
 
   constructor(
@@ -97,12 +97,12 @@ export class TopRows {
     private readonly wanted: number,
   ) {}
 
-  /** Takes rows in; the chunk is only read. */
+  /** Adds rows without retaining the chunk. */
   add(chunk: Chunk): void {
     this.gather(this.best(chunk));
   }
 
-  /** The same of a chunk that stays as it is: a single row need not be copied. */
+  /** Like `add`, for a chunk that will not change, so a single row need not be copied. */
   keep(chunk: Chunk): void {
     const isSorted = chunk.length === 1 && this.keys.every(isColumn);
     this.gather(isSorted ? chunk : this.best(chunk));
@@ -118,14 +118,14 @@ export class TopRows {
     if (this.rows.length > this.wanted + SLACK_ROWS) this.result();
   }
 
-  /** Cuts them down to the first rows, in order. */
+  /** Trims to the top rows and returns them in order. */
   result(): Chunk {
     if (this.rows.length > 1) this.rows = this.best(this.rows);
     this.gathered = undefined;
     return this.rows;
   }
 
-  /** The first rows of a chunk in order, as many as are wanted. */
+  /** The top `wanted` rows of a chunk, in order. */
   private best(chunk: Chunk): Chunk {
     const order = rowOrder(this.ctx, chunk, this.keys);
     if (this.wanted === 1) {

@@ -32,7 +32,7 @@ function literal(value: number): Compiled {
 const BY_FIRST = [{ compiled: columnAt(0, BIGINT), descending: false }];
 const BY_FIRST_DOWN = [{ compiled: columnAt(0, BIGINT), descending: true }];
 
-test('rows come in order, NULL first, equal ones as they came', () => {
+test('the sort is stable and puts NULL first', () => {
   const rows: [number | null, string][] = [
     [3, 'a'],
     [null, 'b'],
@@ -46,7 +46,7 @@ test('rows come in order, NULL first, equal ones as they came', () => {
   expect(down.rows.map((row) => row.at(-2))).toEqual(['a', 'd', 'c', 'b', 'e']);
 });
 
-test('over the quota partitions are sorted, written and merged: the answer is the same', () => {
+test('over the quota, partitions are sorted, spilled and merged to the same result', () => {
   for (const keys of [BY_FIRST, BY_FIRST_DOWN]) {
     const sort = new Sort(source(scrambled(20_000)), keys);
     const free = runOperator(sort);
@@ -73,14 +73,14 @@ test('a sort that holds no more than a tenth of the quota is not worth spilling'
   expect(run.left).toEqual([0, 0, 0]);
 });
 
-test('chunks are charged by their room, and from v6.1 on row pointers too', () => {
+test('chunks are tracked by capacity, and row pointers too from v6.1', () => {
   const sort = new Sort(source(scrambled(1024).map(([, text]) => [1, text])), BY_FIRST);
   const old = runOperator(sort).peak(0).memory as number;
   const later = runOperator(sort, { profile: 'v6.5.0' }).peak(0).memory as number;
   expect(later - old).toBe(8 * 1024);
 });
 
-test('the first rows are the same with and without a sort, and cost only themselves', () => {
+test('TopN returns the same rows as a full sort, and holds only those', () => {
   const rows = scrambled(30_000);
   const whole = runOperator(new Sort(source(rows), BY_FIRST));
   const window = { offset: literal(600), count: literal(10) };

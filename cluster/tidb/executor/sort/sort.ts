@@ -12,7 +12,7 @@ import { HeldRows, SpillableRows } from '../rows/spillable-rows.ts';
 import { orderText, type SortKey, sortedNumbers } from './order.ts';
 import { merged, SortedRuns, type Sorting } from './sorted-runs.ts';
 
-/** Sorts everything. Rows that compare equal keep their order. */
+/** A stable sort of the whole input. */
 export class Sort extends Plan {
   readonly name = 'Sort';
   override readonly info: string;
@@ -35,9 +35,9 @@ export class Sort extends Plan {
 }
 
 /**
- * A sort that runs as until v7. Its rows are one partition until the quota is exceeded; then that
- * is sorted and written to disk, and another one begun. At the end the partitions are merged.
- * Source: TiDB `executor/sort.go`.
+ * Sort until v7. Rows go into one partition until the quota is exceeded; that partition is then
+ * sorted and spilled, and a new one is started. At the end the partitions are merged. Source: TiDB
+ * `executor/sort.go`.
  */
 class PartitionedSort extends Operator {
   constructor(private readonly sorting: Sorting) {
@@ -52,7 +52,7 @@ class PartitionedSort extends Operator {
       for (const page of pagesOf(chunk)) {
         if (yield* current.spilled()) {
           sorted.push(this.inOrder(current));
-          current.forget();
+          current.dropCopy();
           current = this.begin();
         }
         yield* current.add(page);
@@ -76,10 +76,10 @@ class PartitionedSort extends Operator {
     return this.hold(new SpillableRows(container));
   }
 
-  /** Only numbers are sorted; the rows stay, and are spilled, in the order in which they came. */
+  /** Only row indices are sorted; the rows are stored, and spilled, in input order. */
   private inOrder(partition: SpillableRows): Executor {
     const { inMemory } = partition;
-    if (inMemory === undefined) throw new Error('rows are sorted before they are forgotten');
+    if (inMemory === undefined) throw new Error('rows must be sorted before their copy is dropped');
     const order = sortedNumbers(this.sorting.ctx, inMemory, this.sorting.keys);
     return operator(() => gathered(partition, order));
   }
@@ -93,9 +93,9 @@ function* gathered(partition: SpillableRows, order: Int32Array): Rows {
 }
 
 /**
- * A sort that runs as since v8. Its rows stay in memory until the quota is exceeded; then all of
- * them are sorted and written, and it begins anew. It can be told so even while it gives its rows,
- * and writes those that are left. Source: TiDB `executor/sortexec/sort.go`.
+ * Sort since v8. Rows stay in memory until the quota is exceeded; they are then sorted and spilled
+ * as one run. A spill can also be requested during output, and writes the remaining rows. Source:
+ * TiDB `executor/sortexec/sort.go`.
  */
 class FlaggedSort extends Operator {
   private inMemory = new HeldRows();

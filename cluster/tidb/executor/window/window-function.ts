@@ -5,7 +5,7 @@ import {
   type Aggregate,
   aggregateType,
   type BitsName,
-  type SpreadName,
+  type VarianceName,
 } from '../aggregate/aggregate.ts';
 import { NO_BITS, withBits } from '../aggregate/states.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
@@ -20,17 +20,17 @@ import type { SortKey } from '../sort/order.ts';
 /** Functions that exist only with OVER. */
 type RankingName = keyof typeof STATES;
 
-/** Aggregates that can be computed over a frame. */
-type FrameAggregateName = Exclude<Aggregate['name'], 'GROUP_CONCAT' | 'FIRST_ROW' | SpreadName>;
+/** Aggregates that can be used as window functions. */
+type FrameAggregateName = Exclude<Aggregate['name'], 'GROUP_CONCAT' | 'FIRST_ROW' | VarianceName>;
 
 export type WindowName = RankingName | FrameAggregateName;
 
-/** A window function of a query, ready to run. */
+/** A compiled window function. */
 export type WindowFunction = Call & { readonly name: WindowName };
 
 const ROW_COUNT: SqlType = { ...BIGINT, length: 21 };
 
-/** The type a window function gives. Source: TiDB `aggregation.windowFuncDesc`, `typeInfer`. */
+/** The result type of a window function. Source: TiDB `aggregation.windowFuncDesc`, `typeInfer`. */
 export function windowType(name: WindowName, args: readonly Compiled[]): SqlType {
   const of = args[0]?.type ?? BIGINT;
   if (!isRanking(name)) return aggregateType(name, args);
@@ -40,11 +40,11 @@ export function windowType(name: WindowName, args: readonly Compiled[]): SqlType
   return name.endsWith('_VALUE') ? of : ROW_COUNT;
 }
 
-/** The rows of one partition, in order, as far as they have been read. */
+/** The rows of one partition that have been read so far, in order. */
 export class WindowPartition {
   readonly rows = new RowBuffer();
-  /** No more rows will come. */
-  whole = false;
+  /** The partition is complete. */
+  isComplete = false;
 
   constructor(
     readonly ctx: StatementContext,
@@ -60,7 +60,7 @@ export class WindowPartition {
     return compiled.evaluate(this.ctx, this.rows, row);
   }
 
-  /** Whether two rows are equal in all keys of ORDER BY; without any all rows are. */
+  /** Whether two rows are equal in all ORDER BY keys. Without keys, all rows are peers. */
   arePeers(a: number, b: number): boolean {
     return this.orderBy.every(({ compiled }) => {
       const x = this.value(compiled, a);
@@ -72,12 +72,12 @@ export class WindowPartition {
 }
 
 /**
- * A window function going over one partition: its value in a row, whose frame are the rows
- * `[start, end)`. Rows are asked for one after the other; frames only move on.
+ * Evaluates a window function for a row whose frame is `[start, end)`. It is called for the rows of
+ * one partition in order, and frames only advance.
  */
 export type WindowState = (row: number, start: number, end: number) => Value;
 
-/** A function about to go over a partition. Throws 1210 for arguments that make no sense. */
+/** Creates a function's state for a partition. Throws 1210 for invalid arguments. */
 export function newWindowState(call: WindowFunction, partition: WindowPartition): WindowState {
   const { name, args } = call;
   return isRanking(name) ? STATES[name](partition, call) : frameAggregate(name, args, partition);
@@ -88,7 +88,7 @@ function isRanking(name: WindowName): name is RankingName {
 }
 
 interface Call {
-  /** Columns of the rows that the window is over, and constants. */
+  /** Input columns and constants. */
   readonly args: readonly Compiled[];
   readonly type: SqlType;
 }
@@ -98,8 +98,8 @@ const STATES = {
   RANK: (partition) => ranks(partition, false),
   DENSE_RANK: (partition) => ranks(partition, true),
   PERCENT_RANK: percentRank,
-  CUME_DIST: cumulated,
-  NTILE: tile,
+  CUME_DIST: cumeDist,
+  NTILE: ntile,
   LAG: (partition, call) => neighbour(partition, call, 'lag'),
   LEAD: (partition, call) => neighbour(partition, call, 'lead'),
   FIRST_VALUE: (partition, { args }) => valueInFrame(partition, args, 0),
@@ -107,7 +107,7 @@ const STATES = {
   NTH_VALUE: nthValue,
 } satisfies Record<string, (partition: WindowPartition, call: Call) => WindowState>;
 
-/** RANK: rows before the first peer, and one. DENSE_RANK: different rows up to here. */
+/** RANK: 1 + the rows before the first peer. DENSE_RANK: the peer groups so far. */
 function ranks(partition: WindowPartition, dense: boolean): (row: number) => number {
   let rank = 0;
   return (row) => {
@@ -116,7 +116,7 @@ function ranks(partition: WindowPartition, dense: boolean): (row: number) => num
   };
 }
 
-/** The part of the other rows that come before. */
+/** PERCENT_RANK: the fraction of the other rows that rank lower. */
 function percentRank(partition: WindowPartition): WindowState {
   const rankOf = ranks(partition, false);
   return (row) => {
@@ -125,8 +125,8 @@ function percentRank(partition: WindowPartition): WindowState {
   };
 }
 
-/** CUME_DIST: the part of the rows up to the last peer. */
-function cumulated(partition: WindowPartition): WindowState {
+/** CUME_DIST: the fraction of rows up to and including the last peer. */
+function cumeDist(partition: WindowPartition): WindowState {
   let end = 0;
   return (row) => {
     while (end < partition.length && (end <= row || partition.arePeers(row, end))) end++;
@@ -134,8 +134,8 @@ function cumulated(partition: WindowPartition): WindowState {
   };
 }
 
-/** NTILE: the number of the bucket; the first ones have a row more where they cannot be equal. */
-function tile(partition: WindowPartition, { args }: Call): WindowState {
+/** NTILE: the bucket number. If rows do not divide evenly, the first buckets get one more. */
+function ntile(partition: WindowPartition, { args }: Call): WindowState {
   const tiles = positive(constantValue(args[0] as Compiled, partition.ctx), 'ntile');
   return (row) => {
     if (tiles === undefined) return null;
@@ -147,7 +147,7 @@ function tile(partition: WindowPartition, { args }: Call): WindowState {
   };
 }
 
-/** LAG and LEAD: the value of a row some distance before or behind, or a default. */
+/** LAG and LEAD: the value at an offset before or after the row, or a default. */
 function neighbour(partition: WindowPartition, { args, type }: Call, name: string): WindowState {
   const [value, distance, otherwise] = args;
   const arg = converted(value as Compiled, type);
@@ -168,14 +168,14 @@ function nthValue(partition: WindowPartition, { args }: Call): WindowState {
   return nth === undefined ? () => null : valueInFrame(partition, args, nth - 1);
 }
 
-/** @param place of the row in its frame, from 0; -1 is the last one */
+/** @param index of the row in its frame, from 0; -1 is the last row */
 function valueInFrame(
   partition: WindowPartition,
   [arg]: readonly Compiled[],
-  place: number,
+  index: number,
 ): WindowState {
   return (_, start, end) => {
-    const at = place < 0 ? end - 1 : start + place;
+    const at = index < 0 ? end - 1 : start + index;
     return at >= start && at < end ? partition.value(arg as Compiled, at) : null;
   };
 }
@@ -183,8 +183,8 @@ function valueInFrame(
 /** A positive number; undefined for NULL. Throws 1210. */
 function positive(value: Value, name: string): number | undefined {
   if (value === null) return undefined;
-  const whole = typeof value === 'number' || typeof value === 'bigint';
-  if (whole && value > 0) return Math.min(Number(value), Number.MAX_SAFE_INTEGER);
+  const isComplete = typeof value === 'number' || typeof value === 'bigint';
+  if (isComplete && value > 0) return Math.min(Number(value), Number.MAX_SAFE_INTEGER);
   throw wrongArguments(name);
 }
 
@@ -192,7 +192,7 @@ function wrongArguments(name: string): SqlError {
   return new SqlError(1210, `Incorrect arguments to ${name}`);
 }
 
-/** An aggregate over a frame. Throws nothing that its rows do not. */
+/** An aggregate over a frame. */
 function frameAggregate(
   name: FrameAggregateName,
   args: readonly Compiled[],
@@ -206,17 +206,17 @@ function frameAggregate(
   return sliding(bitsIn(partition, arg, name), name === 'BIT_XOR');
 }
 
-/** The result for rows that come and go. */
+/** An aggregate that rows can be added to and removed from. */
 interface Running {
   clear(): void;
-  /** A row comes in (1) or leaves (-1). */
+  /** Adds (1) or removes (-1) a row. */
   move(row: number, sign: 1 | -1): void;
   result(): Value;
 }
 
 /**
- * An aggregate that follows its frame: rows that come in are added, rows that leave are taken away
- * where that can be done. Source: TiDB `executor/aggfuncs`, `SlidingWindowAggFunc`.
+ * Maintains an aggregate incrementally as its frame slides, or recomputes it if rows cannot be
+ * removed. Source: TiDB `executor/aggfuncs`, `SlidingWindowAggFunc`.
  */
 function sliding(running: Running, canRemove = true): WindowState {
   let from = 0;
@@ -234,7 +234,7 @@ function sliding(running: Running, canRemove = true): WindowState {
   };
 }
 
-/** COUNT: of rows, or of those of which no argument is NULL. */
+/** COUNT(*), or COUNT of the rows with no NULL argument. */
 function countOf(partition: WindowPartition, args: readonly Compiled[]): Running {
   let count = 0;
   return {
@@ -248,7 +248,7 @@ function countOf(partition: WindowPartition, args: readonly Compiled[]): Running
   };
 }
 
-/** SUM and AVG: of exact numbers exactly, of others as doubles; NULL where there is no value. */
+/** SUM and AVG: exact for integers and decimals, else in doubles. NULL if there is no value. */
 function sumOf(partition: WindowPartition, arg: Compiled, average: boolean): Running {
   const { type } = arg;
   const { ctx } = partition;
@@ -274,7 +274,7 @@ function sumOf(partition: WindowPartition, arg: Compiled, average: boolean): Run
   };
 }
 
-/** MIN and MAX: rows that can still become the answer, best first. */
+/** MIN and MAX, with a monotonic queue of the rows that can still become the result. */
 function extremeOf(partition: WindowPartition, arg: Compiled, sign: 1 | -1): Running {
   let candidates: { readonly row: number; readonly value: NotNull }[] = [];
   /** Candidates before this one have left the frame. */
@@ -285,12 +285,12 @@ function extremeOf(partition: WindowPartition, arg: Compiled, sign: 1 | -1): Run
       candidates = [];
       first = 0;
     },
-    move: (row, comes) => {
-      if (comes < 0 && candidates[first]?.row === row) first++;
-      const value = comes < 0 ? null : partition.value(arg, row);
+    move: (row, direction) => {
+      if (direction < 0 && candidates[first]?.row === row) first++;
+      const value = direction < 0 ? null : partition.value(arg, row);
       if (value === null) return;
       for (let last = candidates.at(-1); last !== undefined; last = candidates.at(-1)) {
-        // Of equal ones the first is the answer, as long as it is there.
+        // Among equal values the first one wins while it is in the frame.
         if (candidates.length <= first || order(value, last.value) * sign <= 0) break;
         candidates.pop();
       }
@@ -300,7 +300,7 @@ function extremeOf(partition: WindowPartition, arg: Compiled, sign: 1 | -1): Run
   };
 }
 
-/** BIT_AND, BIT_OR, BIT_XOR, of which only the last can be undone: by doing it again. */
+/** BIT_AND, BIT_OR and BIT_XOR. Only BIT_XOR can remove a row, by applying it again. */
 function bitsIn(partition: WindowPartition, arg: Compiled, name: BitsName): Running {
   let bits = NO_BITS[name];
   const move = (row: number): void => {

@@ -6,13 +6,13 @@ import type { ColumnInfo } from '../../schema/catalog.ts';
 import { type SqlType, storageKind } from '../../schema/catalog-type.ts';
 import type { Zone } from '../../settings/time-zone.ts';
 import type { Compiled, StatementContext } from '../context.ts';
-import { isTemporal, type NotNull, spelledDate, toText } from '../expression/coerce.ts';
-import { ZERO_MOMENT } from '../expression/dates/temporal.ts';
-import { nowFor, shownColumn } from '../expression/dates/zoned.ts';
+import { dateInError, isTemporal, type NotNull, toText } from '../expression/coerce.ts';
+import { ZERO_DATETIME } from '../expression/dates/temporal.ts';
+import { columnInSessionZone, nowFor } from '../expression/dates/zoned.ts';
 import { decimal } from '../expression/decimal.ts';
 import { constant } from '../expression/expression-constant.ts';
 import { fromStored, toStored, type Value } from '../expression/value.ts';
-import { convert, type Misfit, noMember } from './fit.ts';
+import { type ConversionIssue, convert, noMember } from './fit.ts';
 
 /** `column = value` of an UPDATE or of ON DUPLICATE KEY UPDATE. */
 export interface Assigned {
@@ -23,52 +23,52 @@ export interface Assigned {
 }
 
 /**
- * The statement that changes a row: each has its own messages for a value that does not fit. An
- * UPDATE of rows that are known by a unique key casts it to the type of its column first.
+ * Where a value is being written, which determines the messages for invalid values. An UPDATE by
+ * unique key casts the value to the column's type first.
  */
-export interface Place {
+export interface WriteSite {
   readonly statement:
     | 'INSERT'
     | 'INSERT OF A QUERY'
     | 'UPDATE'
     | 'UPDATE BY KEY'
     | 'ON DUPLICATE KEY UPDATE';
-  /** Number of the row in the statement, from 1; an UPDATE calls each row its first. */
+  /** Row number within the statement, from 1. UPDATE always reports row 1. */
   readonly row: number;
 }
 
 /**
- * The row after some assignments. In ON DUPLICATE KEY UPDATE each sees those before it; in an
- * UPDATE all see the old row, unlike in MySQL.
+ * Applies assignments to a row. In ON DUPLICATE KEY UPDATE each sees the earlier ones; in UPDATE
+ * all see the old row, unlike in MySQL.
  */
 export function assignAll(
   ctx: StatementContext,
   row: readonly Stored[],
   assignments: readonly Assigned[],
-  place: Place,
+  site: WriteSite,
 ): Stored[] {
   const after = [...row];
-  const chunk = rowChunk(place.statement.startsWith('UPDATE') ? row : after);
+  const chunk = rowChunk(site.statement.startsWith('UPDATE') ? row : after);
   for (const { at, column, value } of assignments) {
-    after[at] = assign(value.evaluate(ctx, chunk, 0), value.type, column, ctx, place);
+    after[at] = assign(value.evaluate(ctx, chunk, 0), value.type, column, ctx, site);
   }
   return after;
 }
 
-/** One row looked at as a chunk, values read straight from the tuple. */
+/** A zero-copy view of one tuple as a chunk. */
 export function rowChunk(row: readonly Stored[]): Chunk {
   const columns = row.map((_, at) => ({ kind: 'row' as const, get: () => row[at] as Stored }));
   return { columns: columns as never, length: 1 };
 }
 
-/** Sets how strictly a change of rows takes values that do not fit. */
-export function judge(ctx: StatementContext, ignore: boolean): void {
+/** Sets how a DML statement handles invalid values, from `sql_mode` and IGNORE. */
+export function applySqlMode(ctx: StatementContext, ignore: boolean): void {
   const { strict, errorForDivisionByZero } = ctx.session.settings.modes;
   ctx.strict = strict && !ignore;
   ctx.strictNulls = ctx.strict;
-  ctx.changes = true;
+  ctx.isDml = true;
   ctx.ignores = ignore;
-  ctx.byZero = !errorForDivisionByZero ? 'nothing' : ctx.strict ? 'error' : 'warning';
+  ctx.onDivisionByZero = !errorForDivisionByZero ? 'nothing' : ctx.strict ? 'error' : 'warning';
 }
 
 export function sameRow(a: readonly Stored[], b: readonly Stored[]): boolean {
@@ -76,16 +76,16 @@ export function sameRow(a: readonly Stored[], b: readonly Stored[]): boolean {
 }
 
 /**
- * A value made fit for a column. Strict mode throws 1048 for NULL where none may be, 1264 out of
- * range, 1406 too long, 1366 and 1292 for a value that the type does not have; without strictness a
- * warning is given and the nearest value taken.
+ * Converts a value to a column's type. Strict mode throws 1048 for NULL in a NOT NULL column, 1264
+ * if out of range, 1406 if too long, and 1366 or 1292 for an invalid value. Otherwise it warns and
+ * uses the nearest valid value.
  */
 export function assign(
   value: Value,
   from: SqlType,
   column: ColumnInfo,
   ctx: StatementContext,
-  place: Place,
+  site: WriteSite,
 ): Stored {
   const { type } = column;
   if (value === null) return column.nullable ? null : nullFor(column, ctx);
@@ -96,47 +96,59 @@ export function assign(
   if (typeof value === 'string' && type.name === 'VARCHAR' && value.length <= type.length) {
     if (from.bytes !== true) return value;
   }
-  const misfits: Misfit[] = [];
-  const fitting = convert(value, from, type, ctx, misfits);
-  const casts = place.statement === 'UPDATE BY KEY';
+  const issues: ConversionIssue[] = [];
+  const converted = convert(value, from, type, ctx, issues);
+  const casts = site.statement === 'UPDATE BY KEY';
   if (casts && value === '' && type.kind === 'real') return 0;
-  for (const misfit of misfits) {
-    const fails = ctx.strict && misfit.harmless !== true;
-    const raw = speaksRaw(ctx, place, fails) && !(fails && isNamed(misfit, place, type));
-    const said = raw && casts ? cast(misfit, toText(value, from), type) : misfit;
-    const { code, message } = raw ? said : withColumn(misfit, value, from, column, place.row);
+  for (const issue of issues) {
+    const fails = ctx.strict && issue.harmless !== true;
+    const raw = omitsColumn(ctx, site, fails) && !(fails && namesColumn(issue, site, type));
+    const reported = raw && casts ? cast(issue, toText(value, from), type) : issue;
+    const { code, message } = raw ? reported : withColumn(issue, value, from, column, site.row);
     if (fails) throw new SqlError(code, message);
     ctx.warn(code, message);
   }
-  const isNone = isTemporal(type) && misfits.some(({ kind }) => kind === 'incorrect');
+  const isNone = isTemporal(type) && issues.some(({ kind }) => kind === 'incorrect');
   if (casts && isNone) return column.nullable ? null : nullFor(column, ctx);
-  return toStored(fitting, type);
+  return toStored(converted, type);
 }
 
-/** Whether an UPDATE that ends with it names the column. */
-function isNamed({ named, kind }: Misfit, { statement }: Place, type: SqlType): boolean {
+/** Whether UPDATE's error for this problem names the column. */
+function namesColumn(
+  { named, kind }: ConversionIssue,
+  { statement }: WriteSite,
+  type: SqlType,
+): boolean {
   if (statement === 'UPDATE BY KEY') return kind === 'out-of-range' && type.kind !== 'decimal';
   return statement === 'UPDATE' && named === true;
 }
 
 /** Code and message of a cast to the type of the column. */
-function cast(misfit: Misfit, text: string, type: SqlType): Pick<Misfit, 'code' | 'message'> {
-  if (misfit.kind !== 'incorrect' || misfit.harmless) return misfit;
-  const { code } = misfit;
+function cast(
+  issue: ConversionIssue,
+  text: string,
+  type: SqlType,
+): Pick<ConversionIssue, 'code' | 'message'> {
+  if (issue.kind !== 'incorrect' || issue.harmless) return issue;
+  const { code } = issue;
   if (type.kind === 'time') return { code, message: `Truncated incorrect time value: '${text}'` };
   if (isTemporal(type))
-    return { code, message: `Incorrect datetime value: '${spelledDate(text)}'` };
+    return { code, message: `Incorrect datetime value: '${dateInError(text)}'` };
   const target = { int: 'INTEGER', decimal: 'DECIMAL' }[type.kind as string] ?? 'DOUBLE';
   return { code, message: `Truncated incorrect ${target} value: '${text}'` };
 }
 
-/** Whether a message speaks of the value alone, not of its column. */
-function speaksRaw({ session }: StatementContext, { statement }: Place, fails: boolean): boolean {
+/** Whether the message mentions only the value, not its column. */
+function omitsColumn(
+  { session }: StatementContext,
+  { statement }: WriteSite,
+  fails: boolean,
+): boolean {
   if (statement.startsWith('UPDATE') || statement === 'INSERT OF A QUERY') return true;
   return fails ? statement !== 'INSERT' : !session.profile.shown.warningsNameColumn;
 }
 
-/** NULL where none may be: an error, or with IGNORE a warning and the type's zero. */
+/** NULL in a NOT NULL column: an error or, with IGNORE, a warning and the type's zero value. */
 function nullFor(column: ColumnInfo, ctx: StatementContext): Stored {
   const message = `Column '${column.name}' cannot be null`;
   if (ctx.strictNulls) throw new SqlError(1048, message);
@@ -144,35 +156,35 @@ function nullFor(column: ColumnInfo, ctx: StatementContext): Stored {
   return column.type.members === undefined ? zeroOf(column.type) : noMember(column.type);
 }
 
-/** Code and message of INSERT for a value that does not fit. */
+/** INSERT's error code and message for an invalid value. */
 function withColumn(
-  { kind, code, message }: Misfit,
+  { kind, code, message }: ConversionIssue,
   value: NotNull,
   from: SqlType,
   { name, type }: ColumnInfo,
   row: number,
-): Pick<Misfit, 'code' | 'message'> {
+): Pick<ConversionIssue, 'code' | 'message'> {
   if (kind === 'no-text') return { code, message: `${message} for column '${name}'` };
-  const place = `for column '${name}' at row ${row}`;
-  if (kind === 'too-long') return { code, message: `Data too long ${place}` };
-  if (kind === 'cut') return { code, message: `Data truncated ${place}` };
-  if (kind === 'out-of-range') return { code: 1264, message: `Out of range value ${place}` };
-  const text = `Incorrect ${type.name.toLowerCase()} value: '${toText(value, from)}' ${place}`;
+  const site = `for column '${name}' at row ${row}`;
+  if (kind === 'too-long') return { code, message: `Data too long ${site}` };
+  if (kind === 'cut') return { code, message: `Data truncated ${site}` };
+  if (kind === 'out-of-range') return { code: 1264, message: `Out of range value ${site}` };
+  const text = `Incorrect ${type.name.toLowerCase()} value: '${toText(value, from)}' ${site}`;
   return { code: isTemporal(type) ? 1292 : 1366, message: text };
 }
 
-/** Value of a column that may not be NULL and was given none. */
+/** The implicit default of a NOT NULL column. */
 export function zeroOf(type: SqlType): Stored {
   if (type.kind === 'decimal') return toStored(decimal(0n, 0), type);
-  if (type.kind === 'datetime' || type.kind === 'date') return ZERO_MOMENT;
+  if (type.kind === 'datetime' || type.kind === 'date') return ZERO_DATETIME;
   if (type.name === 'BINARY') return '\0'.repeat(type.length);
   return storageKind(type) === 'string' ? '' : 0;
 }
 
-/** `DEFAULT` and `DEFAULT(column)`, as expressions see them. */
+/** Compiles `DEFAULT` and `DEFAULT(column)`. */
 export function defaultOf(column: ColumnInfo, zone: Zone): Compiled {
   const { type } = column;
-  return shownColumn(
+  return columnInSessionZone(
     constant(type, (ctx) => fromStored(defaultValue(ctx, column), type)),
     zone,
   );
@@ -186,7 +198,7 @@ function defaultValue(ctx: StatementContext, column: ColumnInfo): Stored {
   return nullable ? null : withoutDefault(ctx, column);
 }
 
-/** The first member of an ENUM; else error 1364, or without strictness the type's zero. */
+/** An ENUM's first member; otherwise error 1364 or, in non-strict mode, the type's zero value. */
 export function withoutDefault(ctx: StatementContext, { name, type }: ColumnInfo): Stored {
   if (type.members !== undefined) return type.members[0] ?? '';
   const message = `Field '${name}' doesn't have a default value`;

@@ -7,14 +7,14 @@ import type { StatementContext } from '../context.ts';
 import { decodeBytes, encodeBytes, readUtf8 } from '../expression/bytes.ts';
 import {
   cast,
+  expandYear,
   type NotNull,
   NUMBER_PREFIX,
-  nearYear,
   toDecimal,
   toInteger,
   toReal,
 } from '../expression/coerce.ts';
-import { ZERO_MOMENT } from '../expression/dates/temporal.ts';
+import { ZERO_DATETIME } from '../expression/dates/temporal.ts';
 import {
   decimal,
   formatDecimal,
@@ -24,82 +24,82 @@ import {
 } from '../expression/decimal.ts';
 import { type Value, valueText } from '../expression/value.ts';
 
-/** Why a value does not fit, in the words that UPDATE uses; INSERT has its own. */
-export interface Misfit {
+/** Why a value cannot be stored exactly. The message is UPDATE's; INSERT has its own. */
+export interface ConversionIssue {
   readonly kind: 'too-long' | 'out-of-range' | 'incorrect' | 'cut' | 'no-text';
   readonly code: number;
   readonly message: string;
-  /** Told even in strict mode: digits or blanks at the end were lost. */
+  /** Only a warning, even in strict mode: trailing digits or spaces were lost. */
   readonly harmless?: true;
-  /** An UPDATE that ends with it names the column, too. */
+  /** UPDATE's error also names the column. */
   readonly named?: true;
 }
 
 const MAX_FLOAT = 3.4028234663852886e38;
 
-/** The value of a type that is nearest to another; losses are added to `misfits`. */
+/** Converts to the nearest value of a type, and appends any loss to `issues`. */
 type Fit = (
   value: NotNull,
   from: SqlType,
   type: SqlType,
   ctx: StatementContext,
-  misfits: Misfit[],
+  issues: ConversionIssue[],
 ) => Value;
 
-/** Fits a value into a column. Source: TiDB `types/datum.go`, `ConvertTo`. */
-export const convert: Fit = (value, from, type, ctx, misfits) => {
-  if (type.kind === 'int') return fitInteger(value, from, type, ctx, misfits);
-  if (type.kind === 'decimal') return fitDecimal(value, from, type, ctx, misfits);
-  if (type.kind === 'real') return fitReal(value, from, type, ctx, misfits);
-  if (type.kind !== 'string') return fitMoment(value, from, type, ctx, misfits);
-  if (type.members !== undefined) return fitMember(value, from, type, ctx, misfits);
-  return fitText(value, from, type, misfits);
+/** Converts a value to a column's type. Source: TiDB `types/datum.go`, `ConvertTo`. */
+export const convert: Fit = (value, from, type, ctx, issues) => {
+  if (type.kind === 'int') return fitInteger(value, from, type, ctx, issues);
+  if (type.kind === 'decimal') return fitDecimal(value, from, type, ctx, issues);
+  if (type.kind === 'real') return fitReal(value, from, type, ctx, issues);
+  if (type.kind !== 'string') return fitDatetime(value, from, type, ctx, issues);
+  if (type.members !== undefined) return fitMember(value, from, type, ctx, issues);
+  return fitString(value, from, type, issues);
 };
 
-function numberIn(text: string, target: string, misfits: Misfit[]): string {
+function numberIn(text: string, target: string, issues: ConversionIssue[]): string {
   const trimmed = text.trim();
   const prefix = NUMBER_PREFIX.exec(trimmed)?.[0] ?? '';
-  if (prefix === '' || prefix.length < trimmed.length) misfits.push(incorrect(target, text));
+  if (prefix === '' || prefix.length < trimmed.length) issues.push(incorrect(target, text));
   return prefix === '' ? '0' : prefix;
 }
 
-function incorrect(target: string, text: string): Misfit {
+function incorrect(target: string, text: string): ConversionIssue {
   const message = `Truncated incorrect ${target} value: '${text}'`;
   return { kind: 'incorrect', code: 1292, message };
 }
 
-function overflow(value: string, type: SqlType): Misfit {
+function overflow(value: string, type: SqlType): ConversionIssue {
   const message = `constant ${value} overflows ${type.name.toLowerCase()}`;
   return { kind: 'out-of-range', code: 1690, message, named: true };
 }
 
-const fitInteger: Fit = (value, from, type, ctx, misfits) => {
+const fitInteger: Fit = (value, from, type, ctx, issues) => {
   const exact =
     typeof value === 'string' && from.digits !== true
-      ? parseDecimal(numberIn(value, 'DOUBLE', misfits))
+      ? parseDecimal(numberIn(value, 'DOUBLE', issues))
       : toDecimal(value, from, ctx);
   const whole =
     from.kind === 'real' ? BigInt(toInteger(value, from, ctx)) : rescale(exact, 0).unscaled;
-  if (type.name === 'YEAR') return fitYear(Number(whole), value, type, misfits);
+  if (type.name === 'YEAR') return fitYear(Number(whole), value, type, issues);
   const [low, high] = integerRange(type);
   if (whole >= low && whole <= high) return toInt(whole);
-  misfits.push(overflow(String(whole), type));
+  issues.push(overflow(String(whole), type));
   return toInt(whole < low ? low : high);
 };
 
-/** Years of two digits are near; 0 is one, too. */
-function fitYear(year: number, given: NotNull, type: SqlType, misfits: Misfit[]): number {
+/** Two-digit years are expanded, and so is a short string that means 0. */
+function fitYear(year: number, given: NotNull, type: SqlType, issues: ConversionIssue[]): number {
   if (year === 0) return typeof given === 'string' && given.length < 4 ? 2000 : 0;
-  const full = nearYear(year) as number;
+  const full = expandYear(year) as number;
   if (full >= 1901 && full <= 2155) return full;
-  misfits.push(overflow(String(year), type));
+  issues.push(overflow(String(year), type));
   return full > 2155 ? 2155 : 0;
 }
 
-const fitDecimal: Fit = (value, from, type, ctx, misfits) => {
+const fitDecimal: Fit = (value, from, type, ctx, issues) => {
   const exact =
     typeof value === 'string' && from.digits !== true
-      ? parseDecimal(numberIn(value, /\d/.test(value) ? typeText(type) : 'DECIMAL', misfits))
+      ? parseDecimal(numberIn(value, /\d/.test(value) ? typeText(type) : 'DECIMAL', issues))
       : toDecimal(value, from, ctx);
   const rounded = rescale(exact, type.scale);
   const limit = powerOfTen(type.length) - 1n;
@@ -107,25 +107,25 @@ const fitDecimal: Fit = (value, from, type, ctx, misfits) => {
   const least = type.unsigned ? 0n : -limit;
   if (unscaled > limit || unscaled < least) {
     const message = `DECIMAL value is out of range in '(${type.length}, ${type.scale})'`;
-    misfits.push({ kind: 'out-of-range', code: 1690, message, named: true });
+    issues.push({ kind: 'out-of-range', code: 1690, message, named: true });
     return decimal(unscaled < 0n ? least : limit, type.scale);
   }
   if (exact.scale > type.scale && rescale(rounded, exact.scale).unscaled !== exact.unscaled) {
-    misfits.unshift({ ...incorrect('DECIMAL', formatDecimal(exact)), harmless: true });
+    issues.unshift({ ...incorrect('DECIMAL', formatDecimal(exact)), harmless: true });
   }
   return rounded;
 };
 
-const fitReal: Fit = (value, from, type, ctx, misfits) => {
+const fitReal: Fit = (value, from, type, ctx, issues) => {
   const text = typeof value === 'string' && from.digits !== true ? value : undefined;
   const given =
-    text === undefined ? toReal(value, from, ctx) : Number(numberIn(text, 'DOUBLE', misfits));
-  if (!Number.isFinite(given)) misfits.push(incorrect('DOUBLE', text ?? String(given)));
+    text === undefined ? toReal(value, from, ctx) : Number(numberIn(text, 'DOUBLE', issues));
+  if (!Number.isFinite(given)) issues.push(incorrect('DOUBLE', text ?? String(given)));
   const rounded = type.scale < 0 ? given : roundTo(given, type.scale);
   const largest = largestReal(type);
   const least = type.unsigned ? 0 : -largest;
   const kept = Math.min(largest, Math.max(least, rounded));
-  if (kept !== rounded && Number.isFinite(given)) misfits.push(overflow(String(given), type));
+  if (kept !== rounded && Number.isFinite(given)) issues.push(overflow(String(given), type));
   return type.name === 'FLOAT' ? Math.fround(kept) : kept;
 };
 
@@ -140,97 +140,104 @@ function roundTo(value: number, scale: number): number {
   return Number.isFinite(scaled) ? Math.round(scaled) / unit : value;
 }
 
-/** CHAR keeps no blanks at the end; those that do not fit into a VARCHAR may be lost. */
-function fitText(value: NotNull, from: SqlType, type: SqlType, misfits: Misfit[]): string {
+/** CHAR drops trailing spaces; VARCHAR may drop those that do not fit. */
+function fitString(
+  value: NotNull,
+  from: SqlType,
+  type: SqlType,
+  issues: ConversionIssue[],
+): string {
   const given = valueText(value, from);
   if (type.bytes === true)
-    return fitBytes(from.bytes === true ? given : encodeBytes(given), type, misfits);
+    return fitBytes(from.bytes === true ? given : encodeBytes(given), type, issues);
   const { text, whole } = from.bytes === true ? readUtf8(given) : { text: given, whole: true };
   if (!whole) {
     const wrong = given.charCodeAt(encodeBytes(text).length);
     const message = `Incorrect string value '\\x${wrong.toString(16).toUpperCase()}'`;
-    misfits.push({ kind: 'no-text', code: 1366, message, named: true });
+    issues.push({ kind: 'no-text', code: 1366, message, named: true });
   }
   const kept = type.name === 'CHAR' ? trimEnd(text) : text;
   const { length } = type;
-  if (type.name.endsWith('TEXT')) return fitLongText(kept, length, misfits);
+  if (type.name.endsWith('TEXT')) return fitLongText(kept, length, issues);
   if (kept.length <= length) return kept;
   const characters = [...kept];
   if (characters.length <= length) return kept;
   const rest = characters.slice(length).join('');
-  if (/[^ \t\n\r]/.test(rest)) misfits.push(tooLong(length, characters.length));
+  if (/[^ \t\n\r]/.test(rest)) issues.push(tooLong(length, characters.length));
   else if (type.name === 'VARCHAR') {
     const message = `Data truncated, field len ${length}, data len ${characters.length}`;
-    misfits.push({ kind: 'cut', code: 1265, message, harmless: true });
+    issues.push({ kind: 'cut', code: 1265, message, harmless: true });
   }
   return characters.slice(0, length).join('');
 }
 
-/** The length of a TEXT is that of its bytes; a character is kept whole or not at all. */
-function fitLongText(text: string, length: number, misfits: Misfit[]): string {
+/** TEXT lengths are in bytes. Truncation never splits a character. */
+function fitLongText(text: string, length: number, issues: ConversionIssue[]): string {
   if (text.length * 3 <= length) return text;
   const bytes = encodeBytes(text);
   if (bytes.length <= length) return text;
-  misfits.push(tooLong(length, bytes.length));
+  issues.push(tooLong(length, bytes.length));
   let end = length;
   while ((bytes.charCodeAt(end) & 0xc0) === 0x80) end--;
   return decodeBytes(bytes.slice(0, end)) as string;
 }
 
-/** A member of an ENUM, by its text or else by its number; '' stands for all that is none. */
-const fitMember: Fit = (value, from, type, ctx, misfits) => {
+/** Finds an ENUM member by name, or else by index. Invalid values become ''. */
+const fitMember: Fit = (value, from, type, ctx, issues) => {
   const { members = [] } = type;
   const text = trimEnd(valueText(value, from));
   const named = from.kind === 'string' ? memberOf(type, text) : undefined;
   if (named !== undefined) return named;
   const member = /^\d+$/.test(text) ? members[Number(text) - 1] : undefined;
   if (member !== undefined) return member;
-  misfits.push({ kind: 'cut', code: 1265, message: 'Data truncated', named: true });
+  issues.push({ kind: 'cut', code: 1265, message: 'Data truncated', named: true });
   return ctx.strict ? '' : noMember(type);
 };
 
-/** The text that an ENUM holds in place of a member. */
+/** The error value of an ENUM. */
 export function noMember({ members }: SqlType): string {
   if (members?.includes('') !== true) return '';
   throw notSimulated("the error value of an ENUM that has '' as a member");
 }
 
-function fitBytes(bytes: string, type: SqlType, misfits: Misfit[]): string {
+function fitBytes(bytes: string, type: SqlType, issues: ConversionIssue[]): string {
   const { length, name } = type;
-  if (bytes.length > length) misfits.push(tooLong(length, bytes.length));
+  if (bytes.length > length) issues.push(tooLong(length, bytes.length));
   const kept = bytes.slice(0, length);
   return name === 'BINARY' ? kept.padEnd(length, '\0') : kept;
 }
 
-function tooLong(length: number, given: number): Misfit {
+function tooLong(length: number, given: number): ConversionIssue {
   const message = `Data Too Long, field len ${length}, data len ${given}`;
   return { kind: 'too-long', code: 1406, message, named: true };
 }
 
-const fitMoment: Fit = (value, from, type, ctx, misfits) => {
+const fitDatetime: Fit = (value, from, type, ctx, issues) => {
   const { strict } = ctx;
   ctx.strict = false;
   const warned = ctx.warnings.length;
-  const moment = cast(value, from, type, ctx);
-  const isZero = moment === ZERO_MOMENT && type.kind !== 'time';
+  const datetime = cast(value, from, type, ctx);
+  const isZero = datetime === ZERO_DATETIME && type.kind !== 'time';
   const lossy =
     type.kind === 'time'
       ? ctx.warnings.length > warned
       : isZero && ctx.session.settings.modes.noZeroDate;
   ctx.strict = strict;
-  if (moment !== null && !lossy && isWithin(moment, type)) return moment;
+  if (datetime !== null && !lossy && isWithin(datetime, type)) return datetime;
   ctx.warnings.length = warned;
   const message = `Incorrect ${type.name.toLowerCase()} value: '${valueText(value, from)}'`;
-  misfits.push({ kind: 'incorrect', code: 1292, message });
-  if (type.kind !== 'time') return ZERO_MOMENT;
-  return moment ?? 0;
+  issues.push({ kind: 'incorrect', code: 1292, message });
+  if (type.kind !== 'time') return ZERO_DATETIME;
+  return datetime ?? 0;
 };
 
-/** The last moment of a TIMESTAMP, µs; the first is 1 s. */
+/** The largest TIMESTAMP, µs; the smallest is 1 s. */
 const LAST_TIMESTAMP = 2_147_483_647_999_999;
 
 /** TIMESTAMP goes from 1970 to 2038. */
-function isWithin(moment: Value, type: SqlType): boolean {
-  const us = Number(moment);
-  return type.utc !== true || (us >= 1_000_000 && us <= LAST_TIMESTAMP) || moment === ZERO_MOMENT;
+function isWithin(datetime: Value, type: SqlType): boolean {
+  const us = Number(datetime);
+  return (
+    type.utc !== true || (us >= 1_000_000 && us <= LAST_TIMESTAMP) || datetime === ZERO_DATETIME
+  );
 }

@@ -24,14 +24,14 @@ import { lockForUpdate } from './select-lock.ts';
 
 const NO_VALUES: readonly Stored[] = [];
 
-/** Whether an index lets only one row have this key: it is unique and nothing in it is NULL. */
+/** Whether the row's index key must be unique: the index is unique and the key has no NULL. */
 function isDistinct(index: IndexInfo, row: Row): boolean {
   return index.unique && !index.columns.some((at) => row[at] === null);
 }
 
 /**
- * Writes a key that must be unique. Throws 1062 if this transaction has written it; whether
- * the store has it is asked later, but not for a key that this transaction has removed.
+ * Writes a unique key. Throws 1062 if this transaction has already written it. The store is checked
+ * later, unless this transaction has deleted the key.
  */
 function putUnique(txn: Transaction, key: Key, values: readonly Stored[]): void {
   const own = txn.buffer.get(key);
@@ -40,12 +40,12 @@ function putUnique(txn: Transaction, key: Key, values: readonly Stored[]): void 
 }
 
 /**
- * Locks what a statement of a pessimistic transaction has written: records, and the entries of
- * unique indexes, new ones and old ones. The stores refuse a key that must be absent and is not; of
- * one that the transaction has locked before, they are asked for the value. Throws 1062. Source:
- * TiDB `handlePessimisticDML`, `KeyNeedToLock`.
+ * Locks the keys that a pessimistic statement has written: records, and old and new unique index
+ * entries. The stores reject a key that is presumed not to exist but does. A key that the
+ * transaction has already locked is checked by reading it instead. Throws 1062. Source: TiDB
+ * `handlePessimisticDML`, `KeyNeedToLock`.
  *
- * @param checked the statement has seen which keys are absent
+ * @param checked the statement has already checked for duplicates
  */
 export function* lockWritten(
   ctx: StatementContext,
@@ -54,8 +54,9 @@ export function* lockWritten(
 ): Wait<void> {
   const { txn, forUpdateTs } = ctx;
   if (!txn.pessimistic) return;
-  const now = txn.checksInPlace || checked ? keys : keys.filter((key) => !presumed(txn, key));
-  const held = checked ? [] : now.filter((key) => txn.holds(key) && presumed(txn, key));
+  const now =
+    txn.checksInPlace || checked ? keys : keys.filter((key) => !isPresumedAbsent(txn, key));
+  const held = checked ? [] : now.filter((key) => txn.holds(key) && isPresumedAbsent(txn, key));
   if (held.length > 0) {
     const found = yield* txn.batchGet(held, forUpdateTs);
     const taken = held.find((_, i) => found[i] !== undefined);
@@ -64,14 +65,12 @@ export function* lockWritten(
   if (now.length > 0) yield* lockForUpdate(ctx, now);
 }
 
-/**
- * The keys to lock of a row that a statement was to change, and that has its new values already.
- */
+/** The keys to lock for a row that matched but already has its new values. */
 export function unchangedKeys(txn: Transaction, table: TableInfo, row: Row): Key[] {
   return [recordKey(table, row), ...(txn.locksUnchanged ? uniqueKeys(table, row) : [])];
 }
 
-/** The keys by which another row can be a duplicate of this one. */
+/** The keys on which another row can conflict with this one. */
 export function uniqueKeys(table: TableInfo, row: Row): Key[] {
   const keys = table.clustered ? [recordKey(table, row)] : [];
   for (const index of table.indexes) {
@@ -80,7 +79,7 @@ export function uniqueKeys(table: TableInfo, row: Row): Key[] {
   return keys;
 }
 
-/** A row's unique keys that it did not have before. */
+/** The unique keys of `after` that `before` lacks. */
 export function addedKeys(table: TableInfo, before: Row, after: Row): Key[] {
   const had = new Set(uniqueKeys(table, before).map(({ encoded }) => encoded));
   return uniqueKeys(table, after).filter(({ encoded }) => !had.has(encoded));
@@ -138,7 +137,7 @@ export function replaceRow(
     txn.buffer.delete(from);
     putUnique(txn, to, values);
     locks.push(to);
-  } else txn.buffer.put(to, values, presumed(txn, to));
+  } else txn.buffer.put(to, values, isPresumedAbsent(txn, to));
   for (const index of table.indexes) {
     const old = indexKey(table, index, before);
     const next = indexKey(table, index, after);
@@ -150,22 +149,20 @@ export function replaceRow(
     if (!same && isDistinct(index, after)) {
       putUnique(txn, next, handle);
       locks.push(next);
-    } else txn.buffer.put(next, handle, presumed(txn, next));
+    } else txn.buffer.put(next, handle, isPresumedAbsent(txn, next));
   }
   return locks;
 }
 
-/** Whether a key is presumed to be absent; it still is when it is written anew. */
-function presumed(txn: Transaction, key: Key): boolean {
+/** Whether a key is presumed not to exist. Rewriting the key must preserve the flag. */
+function isPresumedAbsent(txn: Transaction, key: Key): boolean {
   return txn.buffer.get(key)?.presumeNotExists === true;
 }
 
-/**
- * Version, flags and two counts of columns; then each column's number, and where its value ends.
- */
+/** Row header: version, flags, two column counts. Each column then has an id and an end offset. */
 const HEADER = 6;
 const COLUMN = 4;
-/** `t`, the table's number, `_r`, the row's number. */
+/** `t`, the table id, `_r`, the row id. */
 const KEY = 19;
 
 /**
@@ -175,7 +172,7 @@ const KEY = 19;
 function checkEntrySize(table: TableInfo, values: readonly Stored[], limit: number): void {
   let characters = 0;
   for (const value of values) if (typeof value === 'string') characters += value.length;
-  // A character has three bytes at most; the rest of a row is small.
+  // A UTF-16 unit takes at most three bytes, and the rest of a row is small.
   if (characters < limit / 4) return;
   let size = KEY + HEADER;
   for (const [i, value] of values.entries()) {
@@ -195,17 +192,17 @@ function valueBytes(value: NonNullable<Stored>, isBinary: boolean): number {
   return [1, 2, 4].find((bytes) => BigInt.asIntN(8 * bytes, whole) === whole) ?? 8;
 }
 
-/** A changed row of a table with foreign keys: they are looked at when the statement is done. */
+/** A changed row whose foreign keys are checked at the end of the statement. */
 export interface LinkedRow {
   readonly table: TableInfo;
   readonly links: Links;
-  /** Undefined: it is new. */
+  /** Undefined for an inserted row. */
   readonly before: Row | undefined;
-  /** Undefined: it is gone. */
+  /** Undefined for a deleted row. */
   readonly after: Row | undefined;
 }
 
-/** Takes note of a change, if the table has to do with foreign keys. */
+/** Records a change if the table has, or is referenced by, foreign keys. */
 export function noteChange(
   ctx: StatementContext,
   { table, links }: { readonly table: TableInfo; readonly links: Links | undefined },
@@ -215,15 +212,15 @@ export function noteChange(
   if (links !== undefined) ctx.linkedRows.push({ table, links, before, after });
 }
 
-/** IGNORE: a row that a foreign key forbids to change stays as it was. */
-export function takeBack(ctx: StatementContext, { table, before, after }: LinkedRow): void {
+/** IGNORE: undoes a row change that violates a foreign key. */
+export function undoChange(ctx: StatementContext, { table, before, after }: LinkedRow): void {
   if (after === undefined) addRow(ctx.txn, table, before as Row);
   else if (before === undefined) removeRow(ctx.txn, table, after);
   else replaceRow(ctx, table, after, before);
   ctx.affectedRows--;
 }
 
-/** A row that has one of the keys a statement wants to give to another. */
+/** An existing row that has a unique key which the statement is about to write. */
 interface Duplicate {
   readonly row: Row;
   readonly key: Key;
@@ -232,8 +229,8 @@ interface Duplicate {
 }
 
 /**
- * Looks for a row that has one of some keys already, as REPLACE, ON DUPLICATE KEY UPDATE and IGNORE
- * do before they write.
+ * Finds an existing row with any of these keys, as REPLACE, ON DUPLICATE KEY UPDATE and IGNORE do
+ * before writing.
  */
 export function* duplicateOf(
   ctx: StatementContext,
@@ -260,15 +257,15 @@ function* currentValues(ctx: StatementContext, key: Key): Wait<readonly Stored[]
 }
 
 /**
- * Reads the rows that a statement is to change or to insert. TiDB changes them chunk by chunk, so
- * that one chunk at a time is charged to the operator with this number, and the changed rows to the
- * transaction's buffer.
+ * Reads the input rows of a DML statement. TiDB processes them chunk by chunk, so only one chunk at
+ * a time is tracked for operator `id`; the written rows are tracked in the transaction's buffer.
  */
 export function* readRows(ctx: StatementContext, id: number, plan: Plan): Wait<Stored[][]> {
   const tracker = ctx.memory.newExecutorTracker(id);
-  const pay = (chunk: Chunk): Wait<void> => tracker.replaceBytesUsed(pageBytes(chunk, plan.types));
+  const track = (chunk: Chunk): Wait<void> =>
+    tracker.replaceBytesUsed(pageBytes(chunk, plan.types));
   try {
-    return (yield* drain(plan.open(ctx), pay)).flatMap(tuplesOf);
+    return (yield* drain(plan.open(ctx), track)).flatMap(tuplesOf);
   } finally {
     tracker.close();
   }

@@ -47,7 +47,7 @@ export function sortAndLimit(
   const pays = estimate < PUSHED_PART * plan.estimate || plan.estimate <= 1;
   const pure = query.orderBy.every(({ expression }) => isPure(expression));
   const top = pure && pays ? leaf?.top(keys, limit) : undefined;
-  return new TopN(top ?? plan, keys, limit.window, limit.text).expecting(estimate);
+  return new TopN(top ?? plan, keys, limit.window, limit.text).withEstimate(estimate);
 }
 
 /** An ENUM is sorted by the places of its members. */

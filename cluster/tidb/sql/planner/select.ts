@@ -130,7 +130,7 @@ function project(plan: Plan, list: SelectList): Omit<PlannedQuery, 'names'> {
   const usesNames = resolver.scope.some(({ shadowed, hidden }) => shadowed && !hidden);
   const same = kept.length === plan.types.length && kept.length === outputs.length;
   const copies =
-    same || (kept.length === outputs.length && !usesNames && plan.giveOnly(kept as number[]));
+    same || (kept.length === outputs.length && !usesNames && plan.pruneColumns(kept as number[]));
   const { showsRenaming } = resolver.env.profile.planner;
   const renames = showsRenaming && !copies && resolver.hasComputed;
   const { columns, info } = outputColumns(plan, list, renames);

@@ -4,7 +4,11 @@ import { Projection } from '../../executor/basic/projection.ts';
 import { SetDifference, UnionAll } from '../../executor/basic/set-operations.ts';
 import type { Compiled } from '../../executor/context.ts';
 import { comparisonType } from '../../executor/expression/coerce.ts';
-import { comparedBy, unitedType, withClaim } from '../../executor/expression/collation.ts';
+import {
+  comparisonCollation,
+  unitedType,
+  withDerivation,
+} from '../../executor/expression/collation.ts';
 import { commonType } from '../../executor/expression/expression-case.ts';
 import { castTo } from '../../executor/expression/expression-cast.ts';
 import { columnAt } from '../../executor/expression/expression-constant.ts';
@@ -116,8 +120,8 @@ function comparedAs(a: SqlType, b: SqlType): SqlType {
   if (mixed) return comparisonType(a, b);
   const type = commonType([a, b]);
   if (type.kind !== 'string') return type;
-  const collation = comparedBy([a, b], '<=>');
-  return withClaim(type, { collation, coercibility: Coercibility.implicit });
+  const collation = comparisonCollation([a, b], '<=>');
+  return withDerivation(type, { collation, coercibility: Coercibility.implicit });
 }
 
 /** A plan with its columns once more, in other types. */

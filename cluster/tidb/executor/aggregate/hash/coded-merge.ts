@@ -4,18 +4,18 @@ import type { Chunk } from '../../../chunk.ts';
 import type { StatementContext } from '../../context.ts';
 import { CodeSet } from '../../rows/code-set.ts';
 import { take } from '../../rows/columns.ts';
-import { nameOf } from '../bulk-grouping.ts';
+import { groupingSignature } from '../bulk-grouping.ts';
 import { type GroupingSpec, Groups } from '../grouping.ts';
 import { type GroupedRows, newState } from '../states.ts';
 import type { PartialGroups } from './partial-groups.ts';
 
-/** Every string of the dictionary gets a state, so there may be only so many for each group. */
-const SPREAD = 8;
+/** Every dictionary string gets a state, so limit the number of strings per group. */
+const MAX_STRINGS_PER_GROUP = 8;
 
 /**
- * The groups of all final workers, merged at once: the code of a key is the number of its state,
- * so that nothing is looked up. The workers then need only keys, to charge for them and to put the
- * results in their order. Undefined where the order of merging matters, or keys are no codes.
+ * Merges the groups of all final workers at once, using each key's dictionary code as its state
+ * index, so that no hash lookup is needed. The workers then need only the keys, to track their
+ * memory and to order the results. Undefined if the merge order matters or the keys have no codes.
  */
 export function mergeByCode(
   ctx: StatementContext,
@@ -27,10 +27,11 @@ export function mergeByCode(
   if (strings === undefined || filled.some((each) => each.dictionary !== strings)) return undefined;
   const length = strings.strings.length + 1;
   const total = filled.reduce((sum, { count }) => sum + count, 0);
-  if (length > SPREAD * total || nameOf(spec, strings) === undefined) return undefined;
+  if (length > MAX_STRINGS_PER_GROUP * total || groupingSignature(spec, strings) === undefined)
+    return undefined;
   const states = spec.aggregates.map(newState);
   for (const chunk of filled.flatMap((each) => each.partials())) {
-    const groups = placesOf(chunk, length);
+    const groups = stateIndexes(chunk, length);
     const rows = { groups, count: length, fresh: groups, opened: 0, sorted: false };
     for (const state of states) state.merge(ctx, chunk, rows);
   }
@@ -39,13 +40,15 @@ export function mergeByCode(
   return () => new CodedShare(spec, merged, known);
 }
 
-/** The place of each row's key among `places`: its code, or for NULL the last. */
-function placesOf({ columns, length }: Chunk, places: number): Int32Array {
+/** The state index of each row: its key's code, or the last index for NULL. */
+function stateIndexes({ columns, length }: Chunk, stateCount: number): Int32Array {
   const key = columns[0] as StringColumn;
-  return hasNull(key, length) ? key.codes.map((code) => (code < 0 ? places - 1 : code)) : key.codes;
+  return hasNull(key, length)
+    ? key.codes.map((code) => (code < 0 ? stateCount - 1 : code))
+    : key.codes;
 }
 
-/** One final worker's share of such groups. */
+/** One final worker's share of the groups that `mergeByCode` has merged. */
 export class CodedShare extends Groups {
   constructor(
     spec: GroupingSpec,
@@ -67,7 +70,7 @@ export class CodedShare extends Groups {
   override results(ctx: StatementContext): Chunk {
     const { merged, count } = this;
     const keys = super.results(ctx);
-    const { columns } = take(merged, placesOf(keys, merged.length), 0, count);
+    const { columns } = take(merged, stateIndexes(keys, merged.length), 0, count);
     return { columns: [...keys.columns, ...columns], length: count };
   }
 }

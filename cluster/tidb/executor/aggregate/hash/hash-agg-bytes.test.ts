@@ -16,7 +16,7 @@ function aggregate(name: Aggregate['name'], type: SqlType, distinct = false): Ag
   return { name, distinct, args, separator: ',', type: aggregateType(name, args) };
 }
 
-test('buckets of TiDB’s maps are as large as its constants say', () => {
+test('map bucket sizes match TiDB’s constants', () => {
   const of = (profile: ProfileName) => {
     const { aggBucket, stringSetBucket, numberSetBucket, joinBucket } = TABLE_BYTES[profile];
     return [aggBucket, stringSetBucket, numberSetBucket, joinBucket];
@@ -26,7 +26,7 @@ test('buckets of TiDB’s maps are as large as its constants say', () => {
   expect(of('v8.5.0')).toEqual([516, 228, 132, 228]);
 });
 
-test('a map doubles when there are more than six and a half keys to a bucket', () => {
+test('a map doubles above six and a half keys per bucket', () => {
   const map = new MapBuckets(344);
   expect([map.bytes, map.add(6), map.add(1), map.bytes]).toEqual([344, 0, 344, 688]);
   expect([map.add(6), map.add(1), map.bytes]).toEqual([0, 688, 1376]);
@@ -36,14 +36,14 @@ test('a map doubles when there are more than six and a half keys to a bucket', (
   expect(large.add(1)).toBe(344 * 2 ** 17);
 });
 
-test('many keys at once grow a map as one after the other would', () => {
+test('adding keys in bulk grows a map as adding them one by one does', () => {
   const [all, each] = [new MapBuckets(516), new MapBuckets(516)];
   all.add(100_000);
   for (let key = 0; key < 100_000; key++) each.add(1);
   expect(all.bytes).toBe(each.bytes);
 });
 
-test('a list of group keys has the room that Go’s append gives it, after its first 8', () => {
+test('a group key list grows like a Go slice, and its first 8 slots are not tracked', () => {
   const places = (profile: ProfileName): number => {
     const tables = TABLE_BYTES[profile];
     return new KeyList(tables).refill(1024, 0) / tables.keyPlace;
@@ -52,7 +52,7 @@ test('a list of group keys has the room that Go’s append gives it, after its f
   expect(places('v8.5.0')).toBe(1135 - 8);
 });
 
-test('partial results weigh as much as in Go', () => {
+test('partial results have their Go sizes', () => {
   const of = (name: Aggregate['name'], type: SqlType) => stateBytes(aggregate(name, type), BUG);
   expect(of('MAX', BIGINT)).toBe(24);
   expect(of('FIRST_ROW', TEXT)).toBe(24);
@@ -84,7 +84,7 @@ test('a group key has a flag and a varint for an integer, and a length too for a
   expect(keyLengths(decimalType(20, 2), [1])).toEqual([3 + 8 + 1]);
 });
 
-test('groups are spread by murmur3, and equal keys go the same way', () => {
+test('groups are partitioned by murmur3, and equal keys hash equally', () => {
   const bytes = new TextEncoder().encode('hello, world');
   expect(murmur3(bytes, 0)).toBe(0);
   expect(murmur3(bytes, 5)).toBe(0x248bfa47);

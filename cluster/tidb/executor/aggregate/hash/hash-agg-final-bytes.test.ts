@@ -9,7 +9,7 @@ import { emptyFinalBytes, finalBytes, groupBytes } from './hash-agg-bytes.ts';
 
 const SPEC: GroupingSpec = { keys: [columnOf(BIGINT, 0)], aggregates: [], merges: false };
 
-/** Charges of a final worker: at first, and for batches of fresh groups. */
+/** A final worker's allocations: at the start, per batch of new groups, and at the end. */
 function charges(
   profile: ProfileName,
   batches: readonly [source: number, groups: number][],
@@ -41,7 +41,7 @@ test('until v7 a final worker has a map, a set and lists of its own', () => {
   expect(Math.min(first, second, finished)).toBeGreaterThan(0);
 });
 
-test('from v8.0 it takes over a map, and only buckets come with the groups of others', () => {
+test("from v8.0 it adopts a map, and other workers' groups add only buckets", () => {
   const batches: [number, number][] = [
     [2, 10],
     [2, 3],
@@ -51,7 +51,7 @@ test('from v8.0 it takes over a map, and only buckets come with the groups of ot
   expect(charges('v8.5.0', batches)).toEqual([516, 0, 0, 0, 2 * 516, 0]);
 });
 
-test('from v8.0 a restored partition is charged for its groups, but for no set and no list', () => {
+test('from v8.0 a restored partition tracks its groups, but no set and no list', () => {
   const state = 16;
   const key = 2;
   const given = charges('v8.5.0', [[0, 10]], true);

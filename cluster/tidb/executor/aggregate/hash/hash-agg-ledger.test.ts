@@ -1,6 +1,6 @@
 /**
- * Memory of HashAgg for the ledger's verification query at full size: the last row of each of a
- * million accounts. Counted by the code that counts at run time, without a single row.
+ * Memory of HashAgg for the ledger's verification query at full scale: the latest row of each of a
+ * million accounts. Uses the run-time accounting code, without creating any rows.
  */
 import { expect, test } from 'vitest';
 import { sizeClass } from '../../../memory/chunk-bytes.ts';
@@ -12,7 +12,7 @@ import { groupBytes, KeyList, KeySet } from './hash-agg-bytes.ts';
 const WORKERS = 5;
 const TABLES = TABLE_BYTES['v5.5.0-nightly'];
 const ACCOUNT_ID: SqlType = { ...BIGINT, kind: 'string', name: 'VARCHAR', length: 32 };
-/** Bytes of an account's id on average, and of the group key made of it. */
+/** Average size of an account id, and of its group key. */
 const ID_BYTES = 8.9;
 const KEY_BYTES = 10.9;
 
@@ -29,7 +29,7 @@ const BYTES = groupBytes(
   TABLES,
 );
 
-/** MB, that is 10^6, in all partial workers, each of which has seen `groups` groups. */
+/** Total MB (10^6 bytes) of the partial workers when each has seen `groups` groups. */
 function partialMb(groups: number): number {
   const map = new MapBuckets(TABLES.aggBucket);
   map.add(groups);
@@ -37,7 +37,7 @@ function partialMb(groups: number): number {
   return Math.round((WORKERS * bytes) / 1e6);
 }
 
-/** MB in all final workers when they list their keys, for `accounts` groups in all. */
+/** Total MB of the final workers while they list their keys, for `accounts` groups. */
 function finalMb(accounts: number): number {
   const groups = accounts / WORKERS;
   const map = new MapBuckets(TABLES.aggBucket);
@@ -49,19 +49,19 @@ function finalMb(accounts: number): number {
   return Math.round((WORKERS * bytes) / 1e6);
 }
 
-test('a fresh group costs a MAX and a FIRST_ROW', () => {
+test('a new group costs a MAX and a FIRST_ROW', () => {
   expect(BYTES.states).toBe(24 + 24);
   expect(BYTES.keptStrings).toEqual([0]);
 });
 
-test('the partial workers hold as much as the seed’s statement estimates', () => {
+test('the partial workers hold the memory estimated for the query of TiDB issue 32624', () => {
   expect(partialMb(805_000)).toBe(498);
   expect(partialMb(892_000)).toBe(753);
   expect(partialMb(913_000)).toBe(760);
   expect(partialMb(938_000)).toBe(769);
 });
 
-test('the final workers hold as much as estimated, but for the rounded growth of a list', () => {
+test("the final workers hold the estimated memory, apart from rounding in a list's growth", () => {
   for (const [accounts, estimate] of [
     [1_000_000, 181],
     [1_200_000, 282],
@@ -71,7 +71,7 @@ test('the final workers hold as much as estimated, but for the rounded growth of
   }
 });
 
-test('one group more than the buckets hold costs each worker 45 MB', () => {
+test('the group that makes the map double costs each worker 45 MB', () => {
   const map = new MapBuckets(TABLES.aggBucket);
   map.add(851_968);
   expect(map.add(1)).toBe(344 * 131_072);

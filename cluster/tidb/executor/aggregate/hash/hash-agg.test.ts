@@ -28,7 +28,7 @@ function* counting(rows: number, chunkRows = 1024): Iterable<Chunk> {
   }
 }
 
-/** Gives chunks of any length, as TiDB would too or not. */
+/** A source whose long chunks are either passed on whole or split at the usual size. */
 class WholeSource extends Source {
   private readonly whole: boolean;
 
@@ -37,25 +37,25 @@ class WholeSource extends Source {
     this.whole = whole;
   }
 
-  override get givesWhole(): boolean {
+  override get returnsLongChunks(): boolean {
     return this.whole;
   }
 }
 
-test('groups come out with the largest of their values, for any number of workers', () => {
+test('each group gets its maximum, for any number of workers', () => {
   const rows = Array.from({ length: 5000 }, (_, i) => [`k${i % 7}`, (i * 37) % 1000] as const);
   const source = new Source([TEXT, BIGINT], 5000, () => [chunkOf([TEXT, BIGINT], rows)]);
-  const answers = [1, 2, 5].map((concurrency) => {
+  const results = [1, 2, 5].map((concurrency) => {
     const agg = new HashAgg(source, [columnAt(0, TEXT)], [max(1), COUNT], '');
     const run = runOperator(agg, { concurrency });
     expect(run.error).toBeUndefined();
     expect(run.left).toEqual([0, 0, 0]);
     return [...run.rows].sort();
   });
-  expect(answers[0]).toHaveLength(7);
-  expect(answers[0]?.[0]).toMatch(/^"k0" "9\d\d" "715"$/);
-  expect(answers[1]).toEqual(answers[0]);
-  expect(answers[2]).toEqual(answers[0]);
+  expect(results[0]).toHaveLength(7);
+  expect(results[0]?.[0]).toMatch(/^"k0" "9\d\d" "715"$/);
+  expect(results[1]).toEqual(results[0]);
+  expect(results[2]).toEqual(results[0]);
 });
 
 test('in spill mode unknown groups go to disk and are aggregated in the next round', () => {
@@ -69,7 +69,7 @@ test('in spill mode unknown groups go to disk and are aggregated in the next rou
   expect(run.left).toEqual([0, 0, 0]);
 });
 
-test('from v8.0 on, several workers spill together, and partitions are merged one by one', () => {
+test('from v8.0 parallel workers spill together, and partitions are merged one by one', () => {
   const source = new Source([BIGINT], 90_000, () => counting(90_000));
   const agg = new HashAgg(source, [columnAt(0, BIGINT)], [COUNT, max(0)], '');
   const free = runOperator(agg, { profile: 'v8.5.0' });
@@ -82,7 +82,7 @@ test('from v8.0 on, several workers spill together, and partitions are merged on
   expect(run.peak(0).disk).toBeGreaterThan(90_000 * 24);
 });
 
-test('chunks as long as a region pass the quota before a spill can begin', () => {
+test('region-sized chunks exceed the quota before a spill can start', () => {
   const [small, whole] = [false, true].map((givesWhole) => {
     const source = new WholeSource(givesWhole, () => counting(90_000, 9000));
     const agg = new HashAgg(source, [columnAt(0, BIGINT)], [COUNT, max(0)], '');
@@ -94,7 +94,7 @@ test('chunks as long as a region pass the quota before a spill can begin', () =>
   expect(whole?.left).toEqual([0, 0, 0]);
 });
 
-test('a group costs an entry in every worker that meets it', () => {
+test('a group costs an entry in every worker that sees it', () => {
   const held = (chunks: number): number => {
     const source = new Source([BIGINT], 1024, function* () {
       for (let at = 0; at < chunks; at++) yield* counting(1024);
@@ -106,7 +106,7 @@ test('a group costs an entry in every worker that meets it', () => {
   expect(held(5)).toBeLessThan(5 * held(1));
 });
 
-test('a sum over integers holds as much as on real servers, where it is a decimal', () => {
+test('SUM over integers uses as much memory as on real servers, which cast to DECIMAL', () => {
   const args = [columnAt(0, BIGINT)];
   const type = aggregateType('SUM', args);
   const agg = new HashAgg(
@@ -125,7 +125,7 @@ test('a sum over integers holds as much as on real servers, where it is a decima
   }
 });
 
-/** The cross product of three columns of 64 values, of which each takes two bytes in a key. */
+/** The cross product of three columns of 64 values, each two bytes long in a key. */
 function* crossProduct(): Iterable<Chunk> {
   for (let at = 0; at < 2 ** 18; at += 1024) {
     const columns = [12, 6, 0].map((shift) => {
@@ -137,7 +137,7 @@ function* crossProduct(): Iterable<Chunk> {
   }
 }
 
-test('the example of TiDB’s manual, a 64th of it: 1.13 GB in memory, 600.0 MB on disk', () => {
+test('the example in TiDB’s manual, at 1/64 scale: 1.13 GB in memory, 600.0 MB on disk', () => {
   const types = [BIGINT, BIGINT, BIGINT];
   const source = new Source(types, 2 ** 18, crossProduct);
   const keys = types.map((type, at) => columnAt(at, type));
@@ -149,7 +149,7 @@ test('the example of TiDB’s manual, a 64th of it: 1.13 GB in memory, 600.0 MB 
   const run = runOperator(agg, { concurrency: 1, quota: 2 ** 24, cancels: false, sink });
   const { memory = 0, disk } = run.peak(0);
   expect(rows).toBe(2 ** 18);
-  // Memory holds as many groups as fit into the buckets, and the one for which they doubled.
+  // Memory holds the groups that fit in the buckets, plus the one that doubled them.
   const [all, known] = [2 ** 18, 6.5 * 2 ** 14 + 1];
   expect(disk).toBe(48 * (all - known + (all - 2 * known)));
   expect((64 * memory) / 2 ** 30).toBeCloseTo(1.13, 1);

@@ -14,15 +14,15 @@ import { mergeByCode } from './coded-merge.ts';
 import { groupBytes } from './hash-agg-bytes.ts';
 import { type GroupParts, PartialGroups } from './partial-groups.ts';
 
-/** A dictionary of its own: one string with a blank at its end would rule digests out. */
+/** A separate dictionary, because one string with a trailing space would disable digests. */
 const STRINGS = new Dictionary();
 const NAMES = 6000;
 for (let name = 0; name < NAMES; name++) STRINGS.code(`n${name}`);
 
 const CONTEXT = {} as StatementContext;
 
-/** Mostly as a store answers: each key once, in order of the codes. */
-function answer(random: Rng, nothing: null | 0 = null): Chunk {
+/** Usually like a store's response: unique keys in code order. */
+function response(random: Rng, nothing: null | 0 = null): Chunk {
   const [names, values] = [new StringColumn(1, STRINGS), new NumberColumn(1)];
   const [first, kind] = [random.nextInt(NAMES / 2), random.nextInt(12)];
   if (kind === 0) names.push(null);
@@ -46,7 +46,7 @@ function groupsOf(chunks: readonly Chunk[], parts: GroupParts): PartialGroups {
   return groups;
 }
 
-/** Of each final worker: the keys of each batch, the groups that it opened, and the results. */
+/** For each final worker: each batch's keys and new group count, and the results. */
 function merged(workers: readonly PartialGroups[], parts: GroupParts, byCode: boolean) {
   const { spec, concurrency } = parts;
   const all = workers.map((groups) => ({ groups }));
@@ -67,38 +67,41 @@ function merged(workers: readonly PartialGroups[], parts: GroupParts, byCode: bo
   });
 }
 
-test.each(['1', '2'])('long answers, known or not, give what their pages give, seed %s', (seed) => {
-  const random = new Rng(seed, 'answers');
-  // No count is NULL.
-  const [maxima, counts] = ([null, 0] as const).map((nothing) =>
-    Array.from({ length: 8 }, () => answer(random, nothing)),
-  );
-  for (let round = 0; round < 24; round++) {
-    const answers = random.nextInt(4) === 0 ? counts : maxima;
-    const spec = specOf(answers === counts ? 'COUNT' : 'MAX');
-    const tables = TABLE_BYTES[random.nextInt(3) === 0 ? 'v5.5.0-nightly' : 'v8.5.0'];
-    const bytes = groupBytes(spec, [random.nextInt(2) === 0], tables);
-    const parts = { ctx: CONTEXT, spec, bytes, concurrency: 2 + random.nextInt(3) };
-    const given = [1 + (round % 4), 1, random.nextInt(3)].map((length) =>
-      Array.from({ length }, () => answers?.[random.nextInt(8)] as Chunk),
+test.each(['1', '2'])(
+  'long responses, cached or not, give the same result as their pages, seed %s',
+  (seed) => {
+    const random = new Rng(seed, 'answers');
+    // No count is NULL.
+    const [maxima, counts] = ([null, 0] as const).map((nothing) =>
+      Array.from({ length: 8 }, () => response(random, nothing)),
     );
-    const spills = random.nextInt(3) === 0;
-    const told = (inputs: readonly Chunk[][], byCode: boolean) => {
-      const workers = inputs.map((chunks) => groupsOf(chunks, parts));
-      const spilled = (groups: PartialGroups) => JSON.stringify(groups.shares(256).map(tuplesOf));
-      const totals = workers.map(({ total }) => total);
-      return [totals, spills ? workers.map(spilled) : merged(workers, parts, byCode)];
-    };
-    const pages = given.map((chunks) => chunks.flatMap((chunk) => [...pagesOf(chunk)]));
-    expect(told(given, true)).toEqual(told(pages, false));
-  }
-});
+    for (let round = 0; round < 24; round++) {
+      const responses = random.nextInt(4) === 0 ? counts : maxima;
+      const spec = specOf(responses === counts ? 'COUNT' : 'MAX');
+      const tables = TABLE_BYTES[random.nextInt(3) === 0 ? 'v5.5.0-nightly' : 'v8.5.0'];
+      const bytes = groupBytes(spec, [random.nextInt(2) === 0], tables);
+      const parts = { ctx: CONTEXT, spec, bytes, concurrency: 2 + random.nextInt(3) };
+      const given = [1 + (round % 4), 1, random.nextInt(3)].map((length) =>
+        Array.from({ length }, () => responses?.[random.nextInt(8)] as Chunk),
+      );
+      const spills = random.nextInt(3) === 0;
+      const observe = (inputs: readonly Chunk[][], byCode: boolean) => {
+        const workers = inputs.map((chunks) => groupsOf(chunks, parts));
+        const spilled = (groups: PartialGroups) => JSON.stringify(groups.shares(256).map(tuplesOf));
+        const totals = workers.map(({ total }) => total);
+        return [totals, spills ? workers.map(spilled) : merged(workers, parts, byCode)];
+      };
+      const pages = given.map((chunks) => chunks.flatMap((chunk) => [...pagesOf(chunk)]));
+      expect(observe(given, true)).toEqual(observe(pages, false));
+    }
+  },
+);
 
-test('few keys of a large dictionary, or keys of two, are not merged by their codes', () => {
+test('keys are not merged by code if they are sparse or come from two dictionaries', () => {
   const spec = specOf('MAX');
   const bytes = groupBytes(spec, [true], TABLE_BYTES['v8.5.0']);
   const parts = { ctx: CONTEXT, spec, bytes, concurrency: 5 };
-  const whole = answer(new Rng('1', 'answers'));
+  const whole = response(new Rng('1', 'answers'));
   const [names, values] = [new StringColumn(1, new Dictionary()), new NumberColumn(1)];
   names.push('n1');
   values.push(1);
@@ -111,10 +114,10 @@ test('few keys of a large dictionary, or keys of two, are not merged by their co
   expect(byCode(whole, { columns: [names, values], length: 1 })).toBe(false);
 });
 
-test('the shares of an answer outlast the statement', () => {
+test('the shares of a response are cached across statements', () => {
   const spec = specOf('MAX');
   const bytes = groupBytes(spec, [true], TABLE_BYTES['v8.5.0']);
   const parts = { ctx: CONTEXT, spec, bytes, concurrency: 5 };
-  const chunks = [answer(new Rng('1', 'answers'))];
+  const chunks = [response(new Rng('1', 'answers'))];
   expect(groupsOf(chunks, parts).shares(5)).toBe(groupsOf(chunks, parts).shares(5));
 });

@@ -8,7 +8,7 @@ import type { StatementContext } from '../../context.ts';
 import { MapBuckets } from '../../go-map-bytes.ts';
 import { CodeSet } from '../../rows/code-set.ts';
 import { computeColumn, pagesOf, RowBuffer, take, view } from '../../rows/columns.ts';
-import { nameOf } from '../bulk-grouping.ts';
+import { groupingSignature } from '../bulk-grouping.ts';
 import { CACHED_ROWS, Grouping, type GroupingSpec } from '../grouping.ts';
 import { type GroupBytes, GroupMeter, type Growth } from './hash-agg-bytes.ts';
 
@@ -21,13 +21,13 @@ export interface GroupParts {
   readonly concurrency: number;
 }
 
-/** A long response of a store in which no key occurs twice, so that it needs no hash map. */
+/** A long store response with no duplicate keys, which therefore needs no hash map. */
 interface Digest {
   readonly partials: SplitRows;
   readonly keys: SplitRows;
 }
 
-/** Rows, with their cached shares for each destination, by the number of destinations. */
+/** Rows with their cached partitions, by the number of destinations. */
 interface SplitRows extends Chunk {
   readonly shares: Map<number, Chunk[]>;
 }
@@ -38,19 +38,19 @@ interface CachedDigest {
   readonly digest: Digest | undefined;
 }
 
-/** Cached with the key column of a response, by the name of the aggregation. */
+/** Cached on the key column of a response, by the aggregation's signature. */
 const DIGESTS: Derived<Map<string, CachedDigest>> = { create: () => new Map() };
 
-/** The groups of a partial worker, until it hands them over or spills them. */
+/** The groups of a partial worker, until it shuffles or spills them. */
 export class PartialGroups {
   count = 0;
-  /** Bytes of the maps and of their content, but for the slices of results. */
+  /** Bytes of the maps and their contents, excluding the result slices. */
   total = 0;
   private readonly grouping: Grouping;
   private readonly meter: GroupMeter;
-  /** All that came so far, while the grouping has not been needed. */
+  /** The responses so far, as long as all are digests and `grouping` is unused. */
   private readonly responses: (Digest & { readonly chunk: Chunk })[] = [];
-  /** Of several responses: all keys, and those that the first one lacks. */
+  /** With several responses: all keys seen; `later` holds those that the first one lacks. */
   private readonly seen = new CodeSet();
   private later = new RowBuffer();
 
@@ -72,7 +72,7 @@ export class PartialGroups {
     return growth;
   }
 
-  /** Keys and partial results for each destination, by the hash of the key; to be read only. */
+  /** Keys and partial results, partitioned by key hash. The result must not be modified. */
   shares(destinations: number): readonly Chunk[] {
     const [first, second] = this.responses;
     if (first && !second) return this.sharesOf(first.partials, destinations);
@@ -81,7 +81,7 @@ export class PartialGroups {
     return this.divided(grouping.partials(this.parts.ctx), destinations);
   }
 
-  /** The keys alone, in the batches that the shares have; several responses are not merged for it. */
+  /** Only the keys, in the same batches as `shares`, without merging the responses. */
   keyBatches(destinations: number): Chunk[][] {
     const { responses, grouping } = this;
     grouping.table.close();
@@ -98,7 +98,7 @@ export class PartialGroups {
     return this.responses.map(({ partials }) => partials);
   }
 
-  /** That of the first key, if it is a string. */
+  /** The dictionary of the first key, if it is a string. */
   get dictionary(): Dictionary | undefined {
     const [key] = (this.responses[0]?.keys ?? this.grouping.keyRows).columns;
     return key?.kind === 'string' ? key.dictionary : undefined;
@@ -124,7 +124,7 @@ export class PartialGroups {
     return this.meter.grown({ opened: length - first, count: length }, columns);
   }
 
-  /** The grouping, with all that came; their bytes have been counted. */
+  /** Adds the pending responses to the grouping and returns it. Their bytes are already counted. */
   private grouped(): Grouping {
     if (this.responses.length === 0) return this.grouping;
     this.grouping.expect(this.count);
@@ -152,7 +152,7 @@ export class PartialGroups {
     const { spec } = this.parts;
     const { length } = chunk;
     if (!spec.merges || length <= MAX_CHUNK_ROWS || key?.kind !== 'string') return undefined;
-    const name = this.grouping.count === 0 ? nameOf(spec, key.dictionary) : undefined;
+    const name = this.grouping.count === 0 ? groupingSignature(spec, key.dictionary) : undefined;
     if (name === undefined || (this.dictionary ?? key.dictionary) !== key.dictionary)
       return undefined;
     const digests = sharedAggregation(key, 0, length)?.get(DIGESTS);
@@ -175,7 +175,7 @@ export class PartialGroups {
   }
 }
 
-/** The pages of a share and of `more` behind it; only the last of the former is copied. */
+/** The pages of `share` followed by `more`. Only the last page of `share` is copied. */
 function batchesOf(share: Chunk, more: Chunk | undefined): Chunk[] {
   const pages = [...pagesOf(share)];
   if (more === undefined) return pages;
@@ -190,7 +190,7 @@ function ascends(codes: Int32Array, length: number): boolean {
   return row === length;
 }
 
-/** The groups in order of their destinations, each of which goes on at its place in `nexts`. */
+/** Counting sort of the groups by destination; `nexts` holds each destination's next index. */
 function byRoute(routes: Uint8Array, nexts: Int32Array): Int32Array {
   const groups = new Int32Array(routes.length);
   for (let at = 0; at < routes.length; at++) groups[(nexts[routes[at] as number] as number)++] = at;

@@ -2,18 +2,18 @@
 import { daysOf } from '../../../../shared/calendar.ts';
 import {
   type CalendarParts,
+  datetimeUs,
   dayOfYear,
   formatDate,
   formatDatetime,
   formatTimeOfDay,
-  momentUs,
   monthLength,
   pad,
   partsOf,
   weekday,
   weekOf,
   yearOfDigits,
-  ZERO_MOMENT,
+  ZERO_DATETIME,
 } from './temporal.ts';
 
 export const MONTH_NAMES = [
@@ -87,27 +87,27 @@ const FORMATS: Readonly<Record<string, Format>> = {
   y: ({ year }) => pad(year % 100),
 };
 
-/** A moment as a format spells it; letters that mean nothing stand for themselves. */
-export function spellMoment(moment: number | bigint, format: string): string {
-  return spellParts(partsOf(moment), format);
+/** DATE_FORMAT. An unknown specifier is printed as its letter. */
+export function dateFormat(datetime: number | bigint, format: string): string {
+  return formatParts(partsOf(datetime), format);
 }
 
-/** A TIME as a format spells it: it may have more than 24 hours. */
-export function spellTime(us: number, format: string): string {
+/** TIME_FORMAT. A TIME may have more than 24 hours. */
+export function timeFormat(us: number, format: string): string {
   const length = Math.abs(us);
-  return spellParts({ ...partsOf(length), hour: Math.floor(length / 3_600_000_000) }, format);
+  return formatParts({ ...partsOf(length), hour: Math.floor(length / 3_600_000_000) }, format);
 }
 
-function spellParts(parts: CalendarParts, format: string): string {
+function formatParts(parts: CalendarParts, format: string): string {
   return format.replace(/%(.)/gs, (_, letter: string) => FORMATS[letter]?.(parts) ?? letter);
 }
 
-/** Numbers that STR_TO_DATE looks for. */
+/** The fields that STR_TO_DATE parses. */
 type Parts = Record<Exclude<keyof CalendarParts, 'days'>, number>;
 
-type Takes = readonly [part: keyof Parts, digits: number, least: number, most: number];
+type NumericField = readonly [part: keyof Parts, digits: number, min: number, max: number];
 
-const TAKES: Readonly<Record<string, Takes>> = {
+const NUMERIC_FIELDS: Readonly<Record<string, NumericField>> = {
   Y: ['year', 4, 0, 9999],
   y: ['year', 2, 0, 99],
   m: ['month', 2, 0, 12],
@@ -127,20 +127,20 @@ const TAKES: Readonly<Record<string, Takes>> = {
 
 const SHORT: Readonly<Record<string, string>> = { T: '%H:%i:%S', r: '%h:%i:%S %p' };
 
-interface ReadMoment {
-  /** A date, a time or both, as the format has them. */
+interface ParsedDate {
+  /** A date, a time or both, depending on the format. */
   readonly text: string;
-  /** Of the date, something is missing or 0. */
+  /** Part of the date is missing or 0. */
   readonly isPartial: boolean;
-  /** The text goes on behind what the format asks for. */
+  /** The input has characters after the end of the format. */
   readonly hasMore: boolean;
 }
 
 /**
- * Reads a text by a format, as far as the text goes; undefined if it does not follow it. Source:
- * TiDB `types/time.go`, `strToDate`.
+ * Parses a string by a format, until the string ends; undefined if it does not match. Source: TiDB
+ * `types/time.go`, `strToDate`.
  */
-export function readMoment(text: string, format: string): ReadMoment | undefined {
+export function parseByFormat(text: string, format: string): ParsedDate | undefined {
   const parts: Parts = { year: 0, month: 0, day: 0, hour: 0, minute: 0, second: 0, micro: 0 };
   const whole = format.replace(/%([Tr])/g, (_, letter: string) => SHORT[letter] as string);
   const letters: string[] = [];
@@ -149,25 +149,25 @@ export function readMoment(text: string, format: string): ReadMoment | undefined
   for (const [token, letter] of whole.matchAll(/%(.)|\S/gs)) {
     if (letter !== undefined) letters.push(letter);
     if (rest === '') continue;
-    const taken = letter === undefined ? literally(rest, token) : take(rest, letter, parts);
+    const taken = letter === undefined ? literally(rest, token) : parseField(rest, letter, parts);
     if (taken === undefined) return undefined;
     if (letter === 'p') half = taken.toLowerCase();
     rest = rest.slice(taken.length).trimStart();
   }
-  const asked = letters.join('');
-  const isOf12 = /[hIl]/.test(asked);
-  if (half !== '' && (/[Hk]/.test(asked) || parts.hour === 0)) return undefined;
+  const specifiers = letters.join('');
+  const isOf12 = /[hIl]/.test(specifiers);
+  if (half !== '' && (/[Hk]/.test(specifiers) || parts.hour === 0)) return undefined;
   if (isOf12 && parts.hour === 12) parts.hour = 0;
   if (half === 'pm') parts.hour += 12;
-  return { ...spelled(parts, asked), hasMore: rest !== '' };
+  return { ...formatParsed(parts, specifiers), hasMore: rest !== '' };
 }
 
 function literally(rest: string, token: string): string | undefined {
   return token !== '%' && rest.startsWith(token) ? token : undefined;
 }
 
-/** The beginning of a text that a letter takes; the number it spells becomes one of the parts. */
-function take(rest: string, letter: string, parts: Parts): string | undefined {
+/** Parses the field of one specifier into `parts`; returns the consumed prefix. */
+function parseField(rest: string, letter: string, parts: Parts): string | undefined {
   if (letter === 'p') return /^[ap]m/i.exec(rest)?.[0];
   if (letter === 'b' || letter === 'M') {
     const names = MONTH_NAMES.map((name) => (letter === 'b' ? name.slice(0, 3) : name));
@@ -175,31 +175,31 @@ function take(rest: string, letter: string, parts: Parts): string | undefined {
     parts.month = at + 1;
     return names[at];
   }
-  const takes = TAKES[letter];
-  if (takes === undefined) return skipped(rest, letter);
-  const [part, length, least, most] = takes;
+  const field = NUMERIC_FIELDS[letter];
+  if (field === undefined) return skipped(rest, letter);
+  const [part, length, min, max] = field;
   const digits = new RegExp(`^\\d{0,${length}}`).exec(rest)?.[0] ?? '';
   const number = Number(part === 'micro' ? digits.padEnd(6, '0') : digits);
-  if ((digits === '' && part !== 'micro') || number < least || number > most) return undefined;
+  if ((digits === '' && part !== 'micro') || number < min || number > max) return undefined;
   const isShort = part === 'year' && digits.length <= 2;
   parts[part] = isShort ? yearOfDigits(number) : number;
   return digits;
 }
 
-/** Letters for text that does not matter; no other has a meaning. */
+/** The specifiers that skip input. Any other specifier fails. */
 function skipped(rest: string, letter: string): string | undefined {
   const form = { '#': /^\d*/, '.': /^[!-/:-@[-`{-~]*/, '@': /^[a-z]*/i }[letter];
   return form?.exec(rest)?.[0];
 }
 
-function spelled(parts: Parts, asked: string): Omit<ReadMoment, 'hasMore'> {
+function formatParsed(parts: Parts, specifiers: string): Omit<ParsedDate, 'hasMore'> {
   const { year, month, day, hour, minute, second, micro } = parts;
   const us = ((hour * 60 + minute) * 60 + second) * 1_000_000 + micro;
-  const scale = asked.includes('f') ? 6 : 0;
-  const isTimed = /[hHiIsSklf]/.test(asked);
-  const isDated = /[yYmMcbDde]/.test(asked);
+  const scale = specifiers.includes('f') ? 6 : 0;
+  const isTimed = /[hHiIsSklf]/.test(specifiers);
+  const isDated = /[yYmMcbDde]/.test(specifiers);
   if (isTimed && !isDated) return { text: formatTimeOfDay(us, scale), isPartial: false };
   const isPartial = year === 0 || month === 0 || day === 0 || day > monthLength(year, month);
-  const moment = isPartial ? ZERO_MOMENT : momentUs(daysOf(year, month, day), us);
-  return { text: isTimed ? formatDatetime(moment, scale) : formatDate(moment), isPartial };
+  const datetime = isPartial ? ZERO_DATETIME : datetimeUs(daysOf(year, month, day), us);
+  return { text: isTimed ? formatDatetime(datetime, scale) : formatDate(datetime), isPartial };
 }

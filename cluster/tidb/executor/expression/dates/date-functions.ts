@@ -13,59 +13,59 @@ import { toLocal, toUtc, zoneOf } from '../../../settings/time-zone.ts';
 import { type Compiled, NO_ROW, type StatementContext } from '../../context.ts';
 import { type Build, type FunctionTable, of } from '../call.ts';
 import {
-  complain,
   type NotNull,
   toDatetime,
   toDecimal,
-  toRealDay,
+  toNonZeroDatetime,
   toText,
   toTime,
+  warnOrThrow,
 } from '../coerce.ts';
 import { decimal, rescale } from '../decimal.ts';
 import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
-import { DAY_NAMES, MONTH_NAMES, readMoment, spellMoment, spellTime } from './date-format.ts';
-import { digitsOfSecond, moved } from './interval.ts';
+import { DAY_NAMES, dateFormat, MONTH_NAMES, parseByFormat, timeFormat } from './date-format.ts';
+import { addSpan, digitsOfSecond } from './interval.ts';
 import { partialDate } from './parse-moment.ts';
 import {
   type CalendarParts,
   clockOf,
   DAY_US,
+  type Datetime,
+  datetimeUs,
   dayOfYear,
-  ITS_OWN_SCALE,
-  LONGEST_TIME,
-  type Moment,
+  MAX_TIME,
   midnightOf,
-  momentOf,
-  momentUs,
   monthLength,
   partsOf,
   roundTime,
+  SHORTEST_SCALE,
+  splitDatetime,
   weekday,
   weekOf,
   yearOfDigits,
-  ZERO_MOMENT,
+  ZERO_DATETIME,
 } from './temporal.ts';
 
-const MOMENT: SqlType = { ...DATETIME, scale: ITS_OWN_SCALE };
+const EXACT_DATETIME: SqlType = { ...DATETIME, scale: SHORTEST_SCALE };
 const DAYS = new Map(DAY_NAMES.map((name, day) => [name, day]));
 const WEEKDAY: SqlType = { ...TEXT, length: 10, numbers: DAYS };
-const SPAN: SqlType = { ...TIME, scale: ITS_OWN_SCALE };
-/** Types of ADDTIME and SUBTIME: six digits of a second, or none. */
-const SUM_OF_MOMENT: SqlType = { ...DATETIME, scale: -1 };
-const SUM_OF_SPAN: SqlType = { ...TIME, scale: -1 };
+const EXACT_TIME: SqlType = { ...TIME, scale: SHORTEST_SCALE };
+/** Result types of ADDTIME and SUBTIME: six fractional digits, or none. */
+const DATETIME_SUM: SqlType = { ...DATETIME, scale: -1 };
+const TIME_SUM: SqlType = { ...TIME, scale: -1 };
 /** TO_DAYS of 1 January 1970. */
 const EPOCH_DAYS = 719_528;
-/** TO_DAYS of a day behind the year 9999. */
+/** TO_DAYS of a day after the year 9999. */
 const END_DAYS = 3_652_500;
 const DAY_SECONDS = 86_400;
 
-function part(read: (moment: Moment) => number): readonly [1, 1, Build] {
-  return [1, 1, of(['moment'], BIGINT, read)];
+function part(read: (datetime: Datetime) => number): readonly [1, 1, Build] {
+  return [1, 1, of(['datetime'], BIGINT, read)];
 }
 
-/** The same for a function that also takes 0000-00-00 apart. */
-function written(read: (parts: CalendarParts) => number): readonly [1, 1, Build] {
+/** Like `part`, for functions that also accept 0000-00-00. */
+function partOrZero(read: (parts: CalendarParts) => number): readonly [1, 1, Build] {
   return [1, 1, of(['date'], BIGINT, (date) => read(partsOf(date)))];
 }
 
@@ -73,12 +73,12 @@ function clockPart(name: 'hour' | 'minute' | 'second' | 'micro'): readonly [1, 1
   return [1, 1, of(['time'], BIGINT, (time) => clockOf(Math.abs(time))[name])];
 }
 
-function week(moment: Moment, mode = 0): number {
-  return weekOf(partsOf(moment), mode & 7)[1];
+function week(datetime: Datetime, mode = 0): number {
+  return weekOf(partsOf(datetime), mode & 7)[1];
 }
 
-function yearWeek(moment: Moment, mode = 0): number {
-  const [year, number] = weekOf(partsOf(moment), mode & 7, true);
+function yearWeek(datetime: Datetime, mode = 0): number {
+  const [year, number] = weekOf(partsOf(datetime), mode & 7, true);
   return year * 100 + number;
 }
 
@@ -87,63 +87,71 @@ function seconds(time: number): number {
 }
 
 function clipped(us: number): number {
-  return Math.max(-LONGEST_TIME, Math.min(LONGEST_TIME, us));
+  return Math.max(-MAX_TIME, Math.min(MAX_TIME, us));
 }
 
 export const DATE_FUNCTIONS: FunctionTable = {
   ADDTIME: [2, 2, (args) => shifted(args, 1)],
-  CONVERT_TZ: [3, 3, of(['moment', 'text', 'text'], MOMENT, convertZone)],
+  CONVERT_TZ: [3, 3, of(['datetime', 'text', 'text'], EXACT_DATETIME, convertZone)],
   CURDATE: [0, 0, () => constant(DATE, (ctx) => midnightOf(ctx.nowUs))],
   CURRENT_DATE: [0, 0, () => constant(DATE, (ctx) => midnightOf(ctx.nowUs))],
   CURRENT_TIME: [0, 1, now('CURRENT_TIME')],
   CURTIME: [0, 1, now('CURTIME')],
-  DATE: [1, 1, of(['moment'], DATE, midnightOf)],
-  DATEDIFF: [2, 2, of(['moment', 'moment'], BIGINT, (a, b) => momentOf(a).days - momentOf(b).days)],
-  DATE_FORMAT: [2, 2, of(['moment', 'text'], TEXT, spellMoment)],
-  DAY: written(({ day }) => day),
-  DAYNAME: [1, 1, of(['moment'], WEEKDAY, (a) => DAY_NAMES[weekday(momentOf(a).days)] as string)],
-  DAYOFMONTH: written(({ day }) => day),
-  DAYOFWEEK: part((a) => ((weekday(momentOf(a).days) + 1) % 7) + 1),
+  DATE: [1, 1, of(['datetime'], DATE, midnightOf)],
+  DATEDIFF: [
+    2,
+    2,
+    of(['datetime', 'datetime'], BIGINT, (a, b) => splitDatetime(a).days - splitDatetime(b).days),
+  ],
+  DATE_FORMAT: [2, 2, of(['datetime', 'text'], TEXT, dateFormat)],
+  DAY: partOrZero(({ day }) => day),
+  DAYNAME: [
+    1,
+    1,
+    of(['datetime'], WEEKDAY, (a) => DAY_NAMES[weekday(splitDatetime(a).days)] as string),
+  ],
+  DAYOFMONTH: partOrZero(({ day }) => day),
+  DAYOFWEEK: part((a) => ((weekday(splitDatetime(a).days) + 1) % 7) + 1),
   DAYOFYEAR: part((a) => dayOfYear(partsOf(a))),
   FROM_DAYS: [1, 1, of(['count'], DATE, fromDays)],
   FROM_UNIXTIME: [1, 2, fromUnixTime],
   HOUR: clockPart('hour'),
-  LAST_DAY: [1, 1, of(['moment'], DATE, lastDay)],
+  LAST_DAY: [1, 1, of(['datetime'], DATE, lastDay)],
   LOCALTIME: [0, 1, now('LOCALTIME')],
   LOCALTIMESTAMP: [0, 1, now('LOCALTIMESTAMP')],
   CURRENT_TIMESTAMP: [0, 1, now('CURRENT_TIMESTAMP')],
   MAKEDATE: [2, 2, of(['count', 'count'], DATE, makeDate)],
-  MAKETIME: [3, 3, of(['count', 'count', 'real'], SPAN, makeTime)],
+  MAKETIME: [3, 3, of(['count', 'count', 'real'], EXACT_TIME, makeTime)],
   MICROSECOND: clockPart('micro'),
   MINUTE: clockPart('minute'),
-  MONTH: written(({ month }) => month),
-  MONTHNAME: [1, 1, of(['moment'], TEXT, (a) => MONTH_NAMES[partsOf(a).month - 1] as string)],
+  MONTH: partOrZero(({ month }) => month),
+  MONTHNAME: [1, 1, of(['datetime'], TEXT, (a) => MONTH_NAMES[partsOf(a).month - 1] as string)],
   NOW: [0, 1, now('NOW')],
-  QUARTER: written(({ month }) => Math.ceil(month / 3)),
+  QUARTER: partOrZero(({ month }) => Math.ceil(month / 3)),
   SECOND: clockPart('second'),
   SEC_TO_TIME: [1, 1, secondsToTime],
   STR_TO_DATE: [2, 2, strToDate],
   SUBTIME: [2, 2, (args) => shifted(args, -1)],
   SYSDATE: [0, 1, now('SYSDATE')],
-  TIME: [1, 1, clockOfText],
+  TIME: [1, 1, timeOfString],
   TIMEDIFF: [2, 2, timeDifference],
-  TIMESTAMP: [1, 2, of(['moment', 'time'], MOMENT, (a, b = 0) => later(a, b, 1))],
-  TIME_FORMAT: [2, 2, of(['time', 'text'], TEXT, spellTime)],
+  TIMESTAMP: [1, 2, of(['datetime', 'time'], EXACT_DATETIME, (a, b = 0) => later(a, b, 1))],
+  TIME_FORMAT: [2, 2, of(['time', 'text'], TEXT, timeFormat)],
   TIME_TO_SEC: [1, 1, of(['time'], BIGINT, seconds)],
-  TO_DAYS: part((a) => momentOf(a).days + EPOCH_DAYS),
+  TO_DAYS: part((a) => splitDatetime(a).days + EPOCH_DAYS),
   TO_SECONDS: part((a) => {
-    const { days, us } = momentOf(a);
+    const { days, us } = splitDatetime(a);
     return (days + EPOCH_DAYS) * DAY_SECONDS + seconds(us);
   }),
   UNIX_TIMESTAMP: [0, 1, unixTimestamp],
   UTC_DATE: [0, 0, () => constant(DATE, (ctx) => midnightOf(utcNow(ctx)))],
   UTC_TIME: [0, 1, now('UTC_TIME')],
   UTC_TIMESTAMP: [0, 1, now('UTC_TIMESTAMP')],
-  WEEK: [1, 2, of(['moment', 'count'], BIGINT, week)],
-  WEEKDAY: part((a) => weekday(momentOf(a).days)),
+  WEEK: [1, 2, of(['datetime', 'count'], BIGINT, week)],
+  WEEKDAY: part((a) => weekday(splitDatetime(a).days)),
   WEEKOFYEAR: part((a) => week(a, 3)),
-  YEAR: written(({ year }) => year),
-  YEARWEEK: [1, 2, of(['moment', 'count'], BIGINT, yearWeek)],
+  YEAR: partOrZero(({ year }) => year),
+  YEARWEEK: [1, 2, of(['datetime', 'count'], BIGINT, yearWeek)],
 };
 
 function secondsToTime(args: readonly Compiled[]): Compiled {
@@ -151,26 +159,26 @@ function secondsToTime(args: readonly Compiled[]): Compiled {
   return of(['real'], type, (a) => clipped(Math.round(a * 1_000_000)))(args);
 }
 
-/** TIME reads its argument as text, even if that is a date. */
-function clockOfText(args: readonly Compiled[]): Compiled {
+/** TIME() converts its argument to a string first, even a date. */
+function timeOfString(args: readonly Compiled[]): Compiled {
   const [arg] = args as [Compiled];
-  return ofOne(SPAN, arg, (value, ctx) => toTime(toText(value, arg.type), TEXT, ctx) ?? 0);
+  return ofOne(EXACT_TIME, arg, (value, ctx) => toTime(toText(value, arg.type), TEXT, ctx) ?? 0);
 }
 
-function later(moment: Moment, us: number | bigint, sign: 1 | -1): Value {
-  return moved(moment, { months: 0, us: BigInt(us) }, sign);
+function later(datetime: Datetime, us: number | bigint, sign: 1 | -1): Value {
+  return addSpan(datetime, { months: 0, us: BigInt(us) }, sign);
 }
 
-/** There are no days before the year 1 and after 9999. */
-function fromDays(days: number): Moment {
-  return days < 366 || days >= END_DAYS ? ZERO_MOMENT : momentUs(days - EPOCH_DAYS, 0);
+/** Days before the year 1 or after 9999 become the zero date. */
+function fromDays(days: number): Datetime {
+  return days < 366 || days >= END_DAYS ? ZERO_DATETIME : datetimeUs(days - EPOCH_DAYS, 0);
 }
 
 function utcNow({ nowUs, session }: StatementContext): number {
   return toUtc(nowUs, session.settings.zone);
 }
 
-/** NOW and its like; the argument is how many digits of a second to show. */
+/** NOW and its synonyms. The argument is the fractional seconds precision. */
 function now(name: string): Build {
   const isTime = /^(?:CURTIME|CURRENT_TIME|UTC_TIME)$/.test(name);
   const isUtc = name.startsWith('UTC');
@@ -182,26 +190,26 @@ function now(name: string): Build {
     return constant(type, (ctx) => {
       const digits = precision === undefined ? 0 : Number(precision.evaluate(ctx, NO_ROW, 0));
       if (digits > 6) {
-        const said = `specified for '${name.toLowerCase()}'. Maximum is 6.`;
-        throw new SqlError(1426, `Too-big precision ${digits} ${said}`);
+        const detail = `specified for '${name.toLowerCase()}'. Maximum is 6.`;
+        throw new SqlError(1426, `Too-big precision ${digits} ${detail}`);
       }
       const us = isUtc ? utcNow(ctx) : ctx.nowUs;
       const unit = 10n ** BigInt(6 - digits);
-      const moment = roundTime(Number((BigInt(us) / unit) * unit), digits);
-      return isTime ? momentOf(moment).us : moment;
+      const datetime = roundTime(Number((BigInt(us) / unit) * unit), digits);
+      return isTime ? splitDatetime(datetime).us : datetime;
     });
   };
 }
 
-function lastDay(moment: Moment): Moment {
-  const { year, month } = partsOf(moment);
-  return momentUs(daysOf(year, month, monthLength(year, month)), 0);
+function lastDay(datetime: Datetime): Datetime {
+  const { year, month } = partsOf(datetime);
+  return datetimeUs(daysOf(year, month, monthLength(year, month)), 0);
 }
 
 function makeDate(year: number, day: number): Value {
   if (day <= 0 || year < 0 || year > 9999) return null;
   const full = year < 100 ? yearOfDigits(year) : year;
-  return later(momentUs(daysOf(full, 1, 1), 0), BigInt(day - 1) * BigInt(DAY_US), 1);
+  return later(datetimeUs(daysOf(full, 1, 1), 0), BigInt(day - 1) * BigInt(DAY_US), 1);
 }
 
 function makeTime(hour: number, minute: number, second: number): Value {
@@ -210,24 +218,24 @@ function makeTime(hour: number, minute: number, second: number): Value {
   return clipped(hour < 0 ? -us : us);
 }
 
-function convertZone(moment: Moment, from: string, to: string): Value {
+function convertZone(datetime: Datetime, from: string, to: string): Value {
   try {
-    return toLocal(toUtc(Number(moment), zoneOf(from)), zoneOf(to));
+    return toLocal(toUtc(Number(datetime), zoneOf(from)), zoneOf(to));
   } catch (error) {
     if (error instanceof SqlError && error.code === 1235) throw error;
     return null;
   }
 }
 
-/** Seconds since 1970, with their fraction if the moment has one. */
+/** Seconds since 1970, with a fraction if the argument has one. */
 function unixTimestamp([arg]: readonly Compiled[]): Compiled {
   if (arg === undefined) return constant(BIGINT, (ctx) => Math.floor(utcNow(ctx) / 1_000_000));
   const { kind, scale } = arg.type;
   const whole = kind === 'date' || kind === 'int' || (scale === 0 && kind !== 'string');
   return ofOne(whole ? BIGINT : { ...decimalType(18, 6), ownDigits: true }, arg, (value, ctx) => {
-    const moment = toDatetime(value, arg.type, ctx);
-    if (moment === null) return null;
-    const us = Math.max(0, toUtc(Number(moment), ctx.session.settings.zone));
+    const datetime = toDatetime(value, arg.type, ctx);
+    if (datetime === null) return null;
+    const us = Math.max(0, toUtc(Number(datetime), ctx.session.settings.zone));
     if (whole) return Math.floor(us / 1_000_000);
     const digits = /\.(\d{1,6})\s*$/.exec(toText(value, arg.type))?.[1]?.length ?? 0;
     return rescale(decimal(BigInt(us), 6), digits);
@@ -243,22 +251,22 @@ function fromUnixTime(args: readonly Compiled[]): Compiled {
   };
   if (format === undefined)
     return ofOne({ ...DATETIME, scale: digitsOfSecond(arg.type) }, arg, local);
-  return ofTwo(TEXT, arg, format, (value, spelling, ctx) => {
-    const moment = local(value, ctx);
-    return moment === null ? null : spellMoment(moment, toText(spelling, format.type));
+  return ofTwo(TEXT, arg, format, (value, pattern, ctx) => {
+    const datetime = local(value, ctx);
+    return datetime === null ? null : dateFormat(datetime, toText(pattern, format.type));
   });
 }
 
 function strToDate(args: readonly Compiled[]): Compiled {
   const [text, format] = args as [Compiled, Compiled];
-  return ofTwo(TEXT, text, format, (value, spelling, ctx) => {
+  return ofTwo(TEXT, text, format, (value, pattern, ctx) => {
     const given = toText(value, text.type);
-    const found = readMoment(given, toText(spelling, format.type));
+    const found = parseByFormat(given, toText(pattern, format.type));
     if (found?.isPartial && !ctx.session.settings.modes.noZeroDate) {
       throw partialDate();
     }
     if (found === undefined || found.isPartial) {
-      complain(ctx, 1411, `Incorrect datetime value: '${given}' for function str_to_date`);
+      warnOrThrow(ctx, 1411, `Incorrect datetime value: '${given}' for function str_to_date`);
       return null;
     }
     if (found.hasMore) ctx.warn(1292, `Truncated incorrect datetime value: '${given}'`);
@@ -266,38 +274,38 @@ function strToDate(args: readonly Compiled[]): Compiled {
   });
 }
 
-/** Whether a value is a moment rather than a time of day. */
-function isMoment(value: Value, { kind }: SqlType): boolean {
+/** Whether a value is a date or datetime rather than a time. */
+function isDatetime(value: Value, { kind }: SqlType): boolean {
   if (kind === 'datetime' || kind === 'date') return true;
   return typeof value === 'string' && /^\s*\d+-\d+-\d+/.test(value);
 }
 
 function timeDifference(args: readonly Compiled[]): Compiled {
   const [left, right] = args as [Compiled, Compiled];
-  return ofTwo(SPAN, left, right, (a, b, ctx) => {
-    if (isMoment(a, left.type) !== isMoment(b, right.type)) return null;
-    const read = isMoment(a, left.type) ? toDatetime : toTime;
+  return ofTwo(EXACT_TIME, left, right, (a, b, ctx) => {
+    if (isDatetime(a, left.type) !== isDatetime(b, right.type)) return null;
+    const read = isDatetime(a, left.type) ? toDatetime : toTime;
     const [x, y] = [read(a, left.type, ctx), read(b, right.type, ctx)];
     return x === null || y === null ? null : clipped(Number(BigInt(x) - BigInt(y)));
   });
 }
 
-/** ADDTIME and SUBTIME: a text stays one. */
+/** ADDTIME and SUBTIME. A string argument gives a string result. */
 function shifted(args: readonly Compiled[], sign: 1 | -1): Compiled {
   const [left, right] = args as [Compiled, Compiled];
   const { kind } = left.type;
   const dated = kind === 'datetime' || kind === 'date';
-  const type = dated ? SUM_OF_MOMENT : kind === 'time' ? SUM_OF_SPAN : TEXT;
+  const type = dated ? DATETIME_SUM : kind === 'time' ? TIME_SUM : TEXT;
   return computed(type, [left, right], (ctx, chunk, row) => {
     const value = left.evaluate(ctx, chunk, row);
     const added = right.evaluate(ctx, chunk, row);
     const time = added === null ? null : toTime(added, right.type, ctx);
     if (value === null || time === null) return null;
-    const moment = isMoment(value, left.type);
-    const from = (moment ? toRealDay : toTime)(value, left.type, ctx);
+    const datetime = isDatetime(value, left.type);
+    const from = (datetime ? toNonZeroDatetime : toTime)(value, left.type, ctx);
     if (from === null) return null;
-    const sum = moment ? later(from, time, sign) : clipped(Number(from) + sign * time);
+    const sum = datetime ? later(from, time, sign) : clipped(Number(from) + sign * time);
     if (sum === null || type.kind !== 'string') return sum;
-    return toText(sum, moment ? SUM_OF_MOMENT : SUM_OF_SPAN);
+    return toText(sum, datetime ? DATETIME_SUM : TIME_SUM);
   });
 }

@@ -2,7 +2,14 @@ import { toInt } from '../../../../shared/datum.ts';
 import { BIGINT, DATE, DATETIME, type SqlType, TEXT, TIME } from '../../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
 import { of } from '../call.ts';
-import { complain, type NotNull, toDecimal, toRealDay, toText, warnTruncated } from '../coerce.ts';
+import {
+  type NotNull,
+  toDecimal,
+  toNonZeroDatetime,
+  toText,
+  warnOrThrow,
+  warnTruncated,
+} from '../coerce.ts';
 import { rescale, truncateDecimal } from '../decimal.ts';
 import { ofTwo } from '../expression-constant.ts';
 import { type Value, valueText } from '../value.ts';
@@ -10,13 +17,13 @@ import {
   addMonths,
   type CalendarParts,
   clockOf,
+  datetimeUs,
   formatDate,
   formatDatetime,
-  momentOf,
-  momentUs,
   partsOf,
+  splitDatetime,
   weekOf,
-  ZERO_MOMENT,
+  ZERO_DATETIME,
 } from './temporal.ts';
 
 interface Span {
@@ -29,7 +36,7 @@ const MONTHS: Readonly<Record<string, number>> = { MONTH: 1, QUARTER: 3, YEAR: 1
 const SECOND_US = 1_000_000n;
 const DAY_US = 86_400n * SECOND_US;
 
-/** Units of INTERVAL that always last as long. */
+/** The INTERVAL units that have a fixed length. */
 export const UNIT_US: ReadonlyMap<string, bigint> = new Map([
   ['MICROSECOND', 1n],
   ['SECOND', SECOND_US],
@@ -39,11 +46,11 @@ export const UNIT_US: ReadonlyMap<string, bigint> = new Map([
   ['WEEK', 7n * DAY_US],
 ]);
 
-/** Units in falling order: DAY_MINUTE is made of all from DAY to MINUTE. */
+/** Units in descending order: DAY_MINUTE covers all from DAY to MINUTE. */
 const ORDER = ['DAY', 'HOUR', 'MINUTE', 'SECOND', 'MICROSECOND'];
 
-/** Whether a moment needs a time of day after something in this unit was added. */
-function isOfDay(unit: string): boolean {
+/** Whether adding this unit to a DATE gives a DATETIME. */
+function isTimeUnit(unit: string): boolean {
   return /HOUR|MINUTE|SECOND/.test(unit);
 }
 
@@ -55,28 +62,28 @@ function spanOf(value: NotNull, type: SqlType, unit: string, ctx: StatementConte
   }
   const count =
     typeof value === 'string'
-      ? wholeIn(value, ctx)
+      ? integerPrefix(value, ctx)
       : rescale(toDecimal(value, type, ctx), 0).unscaled;
   const months = MONTHS[unit];
   if (months !== undefined) return { months: Number(count) * months, us: 0n };
   return { months: 0, us: count * (UNIT_US.get(unit) as bigint) };
 }
 
-/** The whole number that a text begins with, or 0; warns if it says anything else. */
-function wholeIn(text: string, ctx: StatementContext): bigint {
+/** The integer prefix of a string, or 0. Warns about any other characters. */
+function integerPrefix(text: string, ctx: StatementContext): bigint {
   const digits = /^[-+]?\d+/.exec(text.trim())?.[0] ?? '0';
   if (digits !== text.trim()) warnTruncated(ctx, 'DECIMAL', text.trim());
   return BigInt(digits.replace('+', ''));
 }
 
-/** A number with all digits that its column has behind the point: each is a part of the span. */
+/** Formats a number with its column's full scale, because those digits form an interval field. */
 function writtenNumber(value: NotNull, type: SqlType): string {
   return type.kind === 'real' && type.scale >= 0
     ? Number(value).toFixed(type.scale)
     : toText(value, type);
 }
 
-/** `'1 10:30'` DAY_MINUTE: numbers with anything between them; the last is the smallest unit. */
+/** Parses `'1 10:30'` DAY_MINUTE: numbers with any separators, the last for the smallest unit. */
 function compoundSpan(text: string, unit: string): Span {
   const sign = text.trim().startsWith('-') ? -1n : 1n;
   const numbers = text.match(/\d+/g) ?? [];
@@ -99,19 +106,19 @@ const OVERFLOW = 'Datetime function: datetime field overflow';
 const LAST_DAY = 2_932_896;
 const FIRST_DAY = -719_528;
 
-/** A moment some time later or earlier; null where there is no such year. */
-export function moved(moment: number | bigint, { months, us }: Span, sign: 1 | -1): Value {
-  const from = months === 0 ? moment : addMonths(moment, sign * months);
+/** Adds or subtracts an interval; null if the year is out of range. */
+export function addSpan(datetime: number | bigint, { months, us }: Span, sign: 1 | -1): Value {
+  const from = months === 0 ? datetime : addMonths(datetime, sign * months);
   if (from === undefined) return null;
   const sum = BigInt(from) + BigInt(sign) * us;
-  const { days, us: clock } = momentOf(sum);
-  return days > LAST_DAY || days < FIRST_DAY ? null : momentUs(days, clock);
+  const { days, us: clock } = splitDatetime(sum);
+  return days > LAST_DAY || days < FIRST_DAY ? null : datetimeUs(days, clock);
 }
 
 /**
- * `date + INTERVAL amount unit`, or `-`. A text stays one.
+ * `date + INTERVAL amount unit`, or `-`. A string argument gives a string result.
  *
- * @param alwaysTimed the sum is a text with a time of day, as that of TIMESTAMPADD
+ * @param alwaysTimed the result is always a string with a time, as for TIMESTAMPADD
  */
 export function addInterval(
   date: Compiled,
@@ -129,12 +136,13 @@ export function addInterval(
   }
   const type = alwaysTimed ? TEXT : sumType(date.type, unit, amount.type);
   return ofTwo(type, date, amount, (from, count, ctx) => {
-    const moment = toRealDay(from, date.type, ctx);
-    if (moment === null) return null;
-    const sum = moved(moment, spanOf(count, amount.type, unit, ctx), sign);
-    if (sum === null) complain(ctx, 1441, OVERFLOW);
+    const datetime = toNonZeroDatetime(from, date.type, ctx);
+    if (datetime === null) return null;
+    const sum = addSpan(datetime, spanOf(count, amount.type, unit, ctx), sign);
+    if (sum === null) warnOrThrow(ctx, 1441, OVERFLOW);
     if (sum === null || type.kind !== 'string') return sum;
-    const timed = alwaysTimed || isOfDay(unit) || /:|^\s*\d{9,}/.test(valueText(from, date.type));
+    const timed =
+      alwaysTimed || isTimeUnit(unit) || /:|^\s*\d{9,}/.test(valueText(from, date.type));
     return timed ? formatDatetime(sum as number, -1) : formatDate(sum as number);
   });
 }
@@ -142,19 +150,19 @@ export function addInterval(
 function sumType(from: SqlType, unit: string, amount: SqlType): SqlType {
   if (from.kind === 'time') return { ...DATETIME, scale: from.scale };
   if (from.kind !== 'date' && from.kind !== 'datetime') return TEXT;
-  if (from.kind === 'date' && !isOfDay(unit)) return DATE;
+  if (from.kind === 'date' && !isTimeUnit(unit)) return DATE;
   const scale = Math.max(from.scale, scaleOf(unit, amount));
   const length = 19 + (scale === 0 ? 0 : scale + 1);
   return { ...(from.kind === 'date' ? DATETIME : from), length, scale };
 }
 
-/** Digits of a second that are added. */
+/** The fractional seconds precision that the interval adds. */
 function scaleOf(unit: string, amount: SqlType): number {
   if (unit.includes('MICROSECOND')) return 6;
   return unit === 'SECOND' ? digitsOfSecond(amount) : 0;
 }
 
-/** Digits of a second in a number of them: six of a double or a text. */
+/** Fractional digits of a number of seconds: six for a double or a string. */
 export function digitsOfSecond({ kind, scale }: SqlType): number {
   if (kind === 'int') return 0;
   return kind === 'decimal' ? Math.min(6, scale) : 6;
@@ -180,19 +188,19 @@ export function unitCall(name: string, unit: string, args: readonly Compiled[]):
   const [first, second] = args as [Compiled, Compiled];
   if (name === 'TIMESTAMPADD') return addInterval(second, first, unit, 1, true);
   if (name === 'TIMESTAMPDIFF') {
-    return of(['moment', 'moment'], BIGINT, (a, b) => unitsBetween(unit, a, b))(args);
+    return of(['datetime', 'datetime'], BIGINT, (a, b) => unitsBetween(unit, a, b))(args);
   }
   const hasHours = first.type.kind === 'time' && unit.startsWith('DAY_');
   if (!hasHours && /DAY|WEEK|MONTH|QUARTER|YEAR/.test(unit)) {
-    return of(['date'], BIGINT, (moment) => extracted(unit, partsOf(moment)))(args);
+    return of(['date'], BIGINT, (datetime) => extracted(unit, partsOf(datetime)))(args);
   }
   return of(['time'], BIGINT, (time) => {
-    const number = extracted(unit, { ...partsOf(ZERO_MOMENT), ...clockOf(Math.abs(time)) });
+    const number = extracted(unit, { ...partsOf(ZERO_DATETIME), ...clockOf(Math.abs(time)) });
     return time < 0 ? 0 - number : number;
   })(args);
 }
 
-/** EXTRACT: a compound unit makes one number of several, two digits each. */
+/** EXTRACT. A compound unit concatenates its fields, two digits each. */
 function extracted(unit: string, parts: CalendarParts): number {
   const { year, month, day, hour, minute, second, micro } = parts;
   if (unit === 'YEAR_MONTH') return year * 100 + month;

@@ -1,43 +1,43 @@
-/** How texts and numbers spell moments and times of day. Source: TiDB `types/time.go`. */
+/** Parses datetimes and times from strings and numbers. Source: TiDB `types/time.go`. */
 
 import { daysOf } from '../../../../shared/calendar.ts';
 import { notSimulated, type SqlError } from '../../../../shared/errors.ts';
 import {
+  datetimeUs,
   fractionUs,
-  LONGEST_TIME,
-  momentOf,
-  momentUs,
+  MAX_TIME,
   monthLength,
+  splitDatetime,
   yearOfDigits,
   ZERO_DAYS,
 } from './temporal.ts';
 
-/** A moment or a time that a text begins with. */
+/** The datetime or time parsed from the start of a string. */
 interface Read<T> {
-  /** Undefined where there is none. */
+  /** Undefined if it is invalid. */
   readonly us: T | undefined;
-  /** The text says nothing else. */
+  /** The whole string was consumed. */
   readonly whole: boolean;
 }
 
 const NOTHING: Read<never> = { us: undefined, whole: false };
 
-const MARK = '[!-/:-@[-`{-~]';
-/** Numbers with any marks between them; whatever follows the seconds is left out. */
+const PUNCTUATION = '[!-/:-@[-`{-~]';
+/** Numbers separated by any punctuation. Anything after the seconds is ignored. */
 const SEPARATED = new RegExp(
-  `^\\s*(\\d+)${MARK}+(\\d+)${MARK}+(\\d+)(?:(?:${MARK}|[T\\s])+(\\d+)` +
-    `(?:${MARK}+(\\d+)(?:${MARK}+(\\d+)(?:\\.(\\d*))?([^\\d][^]*)?)?)?)?\\s*$`,
+  `^\\s*(\\d+)${PUNCTUATION}+(\\d+)${PUNCTUATION}+(\\d+)(?:(?:${PUNCTUATION}|[T\\s])+(\\d+)` +
+    `(?:${PUNCTUATION}+(\\d+)(?:${PUNCTUATION}+(\\d+)(?:\\.(\\d*))?([^\\d][^]*)?)?)?)?\\s*$`,
 );
 const COMPACT = /^\s*(\d{5,12}|\d{14})(?:\.(\d*)(.*))?\s*$/s;
 
-/** Year, month, day, hour, minute and second as they are written, and what follows them. */
-interface Spelled {
+/** The digits of year, month, day, hour, minute and second, and what follows them. */
+interface DateFields {
   readonly numbers: readonly (string | undefined)[];
   readonly fraction: string | undefined;
   readonly rest: string;
 }
 
-function spelledIn(text: string): Spelled | undefined {
+function fieldsIn(text: string): DateFields | undefined {
   const separated = SEPARATED.exec(text);
   if (separated !== null) {
     return { numbers: separated.slice(1, 7), fraction: separated[7], rest: separated[8] ?? '' };
@@ -48,7 +48,7 @@ function spelledIn(text: string): Spelled | undefined {
   const pairs = digits.slice(yearDigits).match(/\d\d?/g) ?? [];
   if (pairs.length === 5)
     return { numbers: [digits.slice(0, yearDigits), ...pairs], fraction, rest };
-  // Digits behind the point go on where those before it end.
+  // Digits after the point fill the fields that are still missing.
   const more =
     pairs.length === 3 ? [] : (fraction.match(/\d\d?/g) ?? []).slice(0, 5 - pairs.length);
   return { numbers: [digits.slice(0, yearDigits), ...pairs, ...more], fraction: '', rest };
@@ -56,43 +56,43 @@ function spelledIn(text: string): Spelled | undefined {
 
 /** Reads a date with or without a time of day. */
 export function readDatetime(text: string): Read<number | bigint> {
-  const spelled = spelledIn(text);
-  if (spelled === undefined) return NOTHING;
-  const { numbers, fraction, rest } = spelled;
+  const fields = fieldsIn(text);
+  if (fields === undefined) return NOTHING;
+  const { numbers, fraction, rest } = fields;
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = numbers.map(
     (part = '0') => Number(part),
   );
   if (hour > 23 || minute > 59 || second > 59) return NOTHING;
   const us = ((hour * 60 + minute) * 60 + second) * 1_000_000 + fractionUs(fraction);
   const whole = rest.trim() === '';
-  if (year === 0 && month === 0 && day === 0) return { us: momentUs(ZERO_DAYS, us), whole };
+  if (year === 0 && month === 0 && day === 0) return { us: datetimeUs(ZERO_DAYS, us), whole };
   const short = (numbers[0] as string).length <= 2;
   const full = short ? yearOfDigits(year) : year;
   if (full > 9999 || month < 1 || month > 12 || day < 1 || day > monthLength(full, month)) {
     return NOTHING;
   }
-  return { us: momentUs(daysOf(full, month, day), us), whole };
+  return { us: datetimeUs(daysOf(full, month, day), us), whole };
 }
 
-/** A date with or without a time of day; undefined when the text is neither, or more. */
+/** Parses a date or datetime; undefined if it is invalid or has trailing characters. */
 export function parseDatetime(text: string): number | bigint | undefined {
   const { us, whole } = readDatetime(text);
   return whole ? us : undefined;
 }
 
-/** Whether a text is a date whose month or day is 0, such as 2024-05-00. */
+/** Whether a string is a date with a zero month or day, such as 2024-05-00. */
 export function lacksMonthOrDay(text: string): boolean {
-  const [year, month, day] = spelledIn(text)?.numbers.map(Number) ?? [];
+  const [year, month, day] = fieldsIn(text)?.numbers.map(Number) ?? [];
   return (month === 0 || day === 0) && !(year === 0 && month === 0 && day === 0);
 }
 
-/** The refusal of such a date, where `sql_mode` allows it. */
+/** The error for such a date when `sql_mode` would allow it. */
 export function partialDate(): SqlError {
   return notSimulated('dates without a month or a day');
 }
 
-/** A number such as 20240131 or 240131101112.5 as the text of the same moment. */
-export function momentDigits(number: string): string {
+/** Pads a number such as 20240131 or 240131101112.5 to the equivalent datetime string. */
+export function datetimeDigits(number: string): string {
   const [, digits, fraction = ''] = /^(\d+)(\.\d+)?$/.exec(number) ?? [];
   if (digits === undefined) return number;
   if (Number(digits) === 0) return '0000-00-00';
@@ -101,16 +101,16 @@ export function momentDigits(number: string): string {
 }
 
 const CLOCK = /^(?:(\d+)\s+)?(\d+)(?:\s*:\s*(\d+)(?:\s*:\s*(\d+)|(?!\s*:|\d))|(?!\s*:|\d))/;
-/** A text that is no TIME may be a moment, of which the clock counts. */
-const MAY_BE_MOMENT = /^(?:\d{12}|\d{14})(?!\d)|^\d+[^\w\s]\d+[^\w\s]\d+[ T]/;
+/** A string that is not a TIME may be a datetime, whose time part is used. */
+const MAY_BE_DATETIME = /^(?:\d{12}|\d{14})(?!\d)|^\d+[^\w\s]\d+[^\w\s]\d+[ T]/;
 
 /** Reads `[-][d ]hh:mm[:ss[.f]]` and `[-][hhmm]ss[.f]`. */
 export function parseTime(text: string): Read<number> {
   const trimmed = text.trim();
   const read = readClock(trimmed);
-  if (read.whole || !MAY_BE_MOMENT.test(trimmed)) return read;
-  const moment = parseDatetime(trimmed);
-  return moment === undefined ? NOTHING : { us: momentOf(moment).us, whole: true };
+  if (read.whole || !MAY_BE_DATETIME.test(trimmed)) return read;
+  const datetime = parseDatetime(trimmed);
+  return datetime === undefined ? NOTHING : { us: splitDatetime(datetime).us, whole: true };
 }
 
 function readClock(text: string): Read<number> {
@@ -121,11 +121,11 @@ function readClock(text: string): Read<number> {
   if (length === 0 || minutes > 59 || seconds > 59) return NOTHING;
   if (!whole && positive.length >= 12) return NOTHING;
   const us = ((hours * 60 + minutes) * 60 + seconds) * 1_000_000 + fractionUs(digits);
-  const kept = Math.min(us, LONGEST_TIME);
+  const kept = Math.min(us, MAX_TIME);
   return { us: positive === text ? kept : 0 - kept, whole: whole && kept === us };
 }
 
-/** Length of the clock at the beginning of a text, then its hours, minutes and seconds. */
+/** Parses the time at the start of a string: its length, hours, minutes and seconds. */
 function clockIn(text: string): readonly [number, number, number, number] {
   const [found = '', days, hours, minutes, seconds = 0] = CLOCK.exec(text) ?? [];
   if (days !== undefined || minutes !== undefined) {

@@ -1,7 +1,6 @@
 /**
- * Dates and times as integers: microseconds since 1970 for DATE, DATETIME and TIMESTAMP (in UTC,
- * the only time zone there is), microseconds for TIME. Integer arithmetic only: the platform's
- * dates are not used.
+ * Dates and times as integers: microseconds since 1970 for DATE, DATETIME and TIMESTAMP, and
+ * microseconds for TIME. Only integer arithmetic is used, never the platform's `Date`.
  */
 import { civilOf, daysOf } from '../../../../shared/calendar.ts';
 import { toInt } from '../../../../shared/datum.ts';
@@ -13,23 +12,23 @@ export function monthLength(year: number, month: number): number {
   return month === 4 || month === 6 || month === 9 || month === 11 ? 30 : 31;
 }
 
-/** A moment as it is stored. */
-export type Moment = number | bigint;
+/** A stored DATE, DATETIME or TIMESTAMP. */
+export type Datetime = number | bigint;
 
-/** The year that two digits stand for, from 1970 to 2069. */
+/** Expands a two-digit year to 1970–2069. */
 export function yearOfDigits(digits: number): number {
   return digits + (digits < 70 ? 2000 : 1900);
 }
 
-/** The date that is none, 0000-00-00: a day of year -1 stands for it. */
+/** The zero date, 0000-00-00, represented by a day in the year -1. */
 export const ZERO_DAYS = daysOf(-1, 11, 30);
 
 function dateOf(days: number): ReturnType<typeof civilOf> {
   return days === ZERO_DAYS ? [0, 0, 0] : civilOf(days);
 }
 
-/** Takes a stored moment apart: into its day, and µs of that. */
-export function momentOf(us: number | bigint): { readonly days: number; readonly us: number } {
+/** Splits a datetime into days since 1970 and µs within the day. */
+export function splitDatetime(us: number | bigint): { readonly days: number; readonly us: number } {
   const big = BigInt(us);
   const day = BigInt(DAY_US);
   let days = big / day;
@@ -37,20 +36,20 @@ export function momentOf(us: number | bigint): { readonly days: number; readonly
   return { days: Number(days), us: Number(big - days * day) };
 }
 
-/** The stored form of a moment. */
-export function momentUs(days: number, us: number): number | bigint {
+/** Builds a datetime from days since 1970 and µs within the day. */
+export function datetimeUs(days: number, us: number): number | bigint {
   const sum = days * DAY_US + us;
   return Number.isSafeInteger(sum) ? sum : toInt(BigInt(days) * BigInt(DAY_US) + BigInt(us));
 }
 
-export function midnightOf(moment: Moment): Moment {
-  return momentUs(momentOf(moment).days, 0);
+export function midnightOf(datetime: Datetime): Datetime {
+  return datetimeUs(splitDatetime(datetime).days, 0);
 }
 
 /** 0000-00-00 00:00:00. */
-export const ZERO_MOMENT = momentUs(ZERO_DAYS, 0);
+export const ZERO_DATETIME = datetimeUs(ZERO_DAYS, 0);
 
-/** Rounds a stored time to `scale` digits of a second. */
+/** Rounds a datetime or time to `scale` fractional digits. */
 export function roundTime(us: number | bigint, scale: number): number | bigint {
   if (scale >= 6 || scale < 0) return us;
   const unit = 10n ** BigInt(6 - scale);
@@ -61,13 +60,13 @@ export function roundTime(us: number | bigint, scale: number): number | bigint {
 
 /** `2022-02-22 20:00:00[.ffffff]`. */
 export function formatDatetime(us: number | bigint, scale: number): string {
-  const moment = momentOf(us);
-  return `${formatDays(moment.days)} ${formatClock(moment.us, scale)}`;
+  const datetime = splitDatetime(us);
+  return `${formatDays(datetime.days)} ${formatClock(datetime.us, scale)}`;
 }
 
 /** `2022-02-22`. */
 export function formatDate(us: number | bigint): string {
-  return formatDays(momentOf(us).days);
+  return formatDays(splitDatetime(us).days);
 }
 
 /** `[-]20:00:00[.ffffff]`; hours go up to 838. */
@@ -81,15 +80,15 @@ function formatDays(days: number): string {
   return `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)}`;
 }
 
-/** Shown with as many digits of a second as it takes; any other scale below 0 shows six or none. */
-export const ITS_OWN_SCALE = -2;
+/** A scale that prints as many fractional digits as needed. Other negative scales print 6 or 0. */
+export const SHORTEST_SCALE = -2;
 
 function formatClock(us: number, scale: number): string {
   const { hour, minute, second, micro } = clockOf(us);
   const text = `${pad(hour, 2)}:${pad(minute, 2)}:${pad(second, 2)}`;
   if (scale === 0 || (scale < 0 && micro === 0)) return text;
   const digits = pad(micro, 6);
-  if (scale === ITS_OWN_SCALE) return `${text}.${digits.replace(/0+$/, '')}`;
+  if (scale === SHORTEST_SCALE) return `${text}.${digits.replace(/0+$/, '')}`;
   return `${text}.${digits.slice(0, scale < 0 ? 6 : scale)}`;
 }
 
@@ -98,18 +97,18 @@ export function pad(value: number, width = 2): string {
 }
 
 /** 838:59:59. */
-export const LONGEST_TIME = 3_020_399_000_000;
+export const MAX_TIME = 3_020_399_000_000;
 
-/** Microseconds that the digits behind a point are, rounded. */
+/** Converts fractional digits to microseconds, rounding. */
 export function fractionUs(digits: string | undefined): number {
   if (digits === undefined || digits === '') return 0;
   const six = Number(digits.padEnd(7, '0').slice(0, 7));
   return Math.floor((six + 5) / 10);
 }
 
-/** A datetime as the number MySQL sees in it: 20220222200000. */
+/** A datetime in numeric context: 20220222200000. */
 export function datetimeNumber(us: number | bigint): number {
-  const { days, us: clock } = momentOf(us);
+  const { days, us: clock } = splitDatetime(us);
   const [year, month, day] = dateOf(days);
   return ((year * 100 + month) * 100 + day) * 1_000_000 + timeNumber(clock);
 }
@@ -121,16 +120,16 @@ export function timeNumber(us: number): number {
   return us < 0 ? 0 - number : number;
 }
 
-/** A moment as its clock and calendar show it, and its `days` since 1970. */
-export function partsOf(moment: Moment) {
-  const { days, us } = momentOf(moment);
+/** The calendar and clock fields of a datetime, and its `days` since 1970. */
+export function partsOf(datetime: Datetime) {
+  const { days, us } = splitDatetime(datetime);
   const [year, month, day] = dateOf(days);
   return { days, year, month, day, ...clockOf(us) };
 }
 
 export type CalendarParts = Readonly<ReturnType<typeof partsOf>>;
 
-/** Hours, minutes and the rest of a number of µs that is not negative. */
+/** Splits a non-negative number of µs into hours, minutes, seconds and µs. */
 export function clockOf(us: number) {
   const seconds = Math.floor(us / 1_000_000);
   const minutes = Math.floor(seconds / 60);
@@ -151,14 +150,14 @@ export function dayOfYear({ days, year }: Pick<CalendarParts, 'days' | 'year'>):
   return days - daysOf(year, 1, 1) + 1;
 }
 
-/** The same day `months` later, or the last of a shorter month; undefined beyond 9999. */
-export function addMonths(moment: number | bigint, months: number): number | bigint | undefined {
-  const { year, month, day } = partsOf(moment);
+/** Adds months, clamping to the last day of a shorter month; undefined after 9999. */
+export function addMonths(datetime: number | bigint, months: number): number | bigint | undefined {
+  const { year, month, day } = partsOf(datetime);
   const count = year * 12 + month - 1 + months;
   if (count < 0 || count >= 120_000) return undefined;
   const [toYear, toMonth] = [Math.floor(count / 12), (count % 12) + 1];
   const days = daysOf(toYear, toMonth, Math.min(day, monthLength(toYear, toMonth)));
-  return momentUs(days, momentOf(moment).us);
+  return datetimeUs(days, splitDatetime(datetime).us);
 }
 
 /** Bits of a mode of WEEK. */

@@ -1,12 +1,12 @@
 /**
- * Logarithms and powers in nothing but basic operations: the platform's differ in their last digit
- * from engine to engine. Source: FreeBSD `e_log.c` and `e_exp.c`, as Go's `math` has them.
+ * Logarithms and powers built from basic arithmetic only, because `Math`'s differ between engines
+ * in the last digit. Source: FreeBSD `e_log.c` and `e_exp.c`, as ported in Go's `math`.
  */
 const LN2_HIGH = 0.6931471803691238;
 const LN2_LOW = 1.9082149292705877e-10;
 const LOG10_2 = 0.3010299956639812;
 
-/** `fraction × 2^exponent` with a fraction from 0.5 up to 1. */
+/** Splits into `fraction × 2^exponent`, with the fraction in [0.5, 1). */
 function split(x: number): readonly [fraction: number, exponent: number] {
   const tiny = Math.abs(x) < 2 ** -1022;
   const view = new DataView(new ArrayBuffer(8));
@@ -76,7 +76,7 @@ export function exponential(x: number): number {
   return scaled(1 - (low - (r * c) / (2 - c) - high), k);
 }
 
-/** x^y; not a number for a fraction's power of a negative number. */
+/** x^y; NaN for a negative base with a fractional exponent. */
 export function power(x: number, y: number): number {
   if (y === 0 || x === 1) return 1;
   if (x === 0) return y < 0 ? Number.POSITIVE_INFINITY : 0;

@@ -67,7 +67,7 @@ function logarithmTo(first: number, second?: number): Value {
 
 const RANDOM_LIMIT = 0x3fffffff;
 
-/** The numbers of RAND(seed). Source: TiDB `util/mathutil/rand.go`. */
+/** The sequence of RAND(seed). Source: TiDB `util/mathutil/rand.go`. */
 function seededNumbers(seed: bigint): () => number {
   let first = Number(BigInt.asUintN(32, seed * 0x10001n + 55_555_555n)) % RANDOM_LIMIT;
   let second = Number(BigInt.asUintN(32, seed * 0x10000001n)) % RANDOM_LIMIT;
@@ -78,7 +78,7 @@ function seededNumbers(seed: bigint): () => number {
   };
 }
 
-/** RAND(): drawn from the session's stream, which the run's seed decides. */
+/** RAND(): uses the session's random stream, which derives from the run's seed. */
 function random([seed]: readonly Compiled[]): Compiled {
   let owner: StatementContext | undefined;
   let numbers: (() => number) | undefined;
@@ -133,8 +133,8 @@ function wholePart(arg: Compiled, direction: 'floor' | 'ceil'): Compiled {
   return ofOne(DOUBLE, arg, (value, ctx) => operation(toReal(value, type, ctx)) + 0);
 }
 
-/** Zeros that the largest double ends with: no number has more to round. */
-const MOST_PLACES = 308;
+/** The largest decimal exponent of a double, which bounds the digits to round. */
+const MAX_PLACES = 308;
 
 type Rounding = 'round' | 'truncate';
 
@@ -152,7 +152,7 @@ function roundTo(args: readonly Compiled[], mode: Rounding): Compiled {
       const digits = places.evaluate(ctx, NO_ROW, 0);
       if (digits === null) return null;
       const wanted = Number(toInteger(digits, places.type, ctx));
-      return cut(value, Math.max(-MOST_PLACES, Math.min(MOST_PLACES, wanted)), ctx);
+      return cut(value, Math.max(-MAX_PLACES, Math.min(MAX_PLACES, wanted)), ctx);
     });
   if (type.kind === 'real' || type.kind === 'string') {
     return cutBy(DOUBLE, (value, digits, ctx) => roundReal(toReal(value, type, ctx), digits, mode));
@@ -173,7 +173,9 @@ function roundTo(args: readonly Compiled[], mode: Rounding): Compiled {
   });
 }
 
-/** The digits asked for, if they stand in the text. Source: `calculateDecimal4RoundAndTruncate`. */
+/**
+ * The result scale, if the digit count is a literal. Source: `calculateDecimal4RoundAndTruncate`.
+ */
 function literalDigits({ literal }: Compiled): number | undefined {
   if (literal === undefined) return undefined;
   return Math.max(0, Math.min(MAX_DECIMAL_SCALE, Number.parseInt(String(literal), 10) || 0));

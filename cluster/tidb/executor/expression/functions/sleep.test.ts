@@ -18,16 +18,16 @@ async function world(profile?: ProfileName): Promise<World> {
   return { sql, session, other: await sql.connect() };
 }
 
-/** The one row of an answer, or the error's code, and how long it took, virtual seconds. */
+/** Runs a statement; returns its rows or error code, and its duration in virtual seconds. */
 async function timed({ sql, session }: World, text: string): Promise<[unknown, number]> {
   const sinceUs = sql.nowUs;
-  const answer = await outcome(sql.execute(session, text));
-  return [answer, (sql.nowUs - sinceUs) / 1_000_000];
+  const result = await outcome(sql.execute(session, text));
+  return [result, (sql.nowUs - sinceUs) / 1_000_000];
 }
 
-async function outcome(answer: Promise<{ readonly rows: readonly unknown[] }>): Promise<unknown> {
+async function outcome(result: Promise<{ readonly rows: readonly unknown[] }>): Promise<unknown> {
   try {
-    return (await answer).rows;
+    return (await result).rows;
   } catch (error) {
     if (error instanceof SqlError) return error.code;
     throw error;
@@ -36,13 +36,13 @@ async function outcome(answer: Promise<{ readonly rows: readonly unknown[] }>): 
 
 async function killedAfterSecond({ sql, session, other }: World, text: string): Promise<unknown> {
   const [id] = (await sql.execute(session, 'SELECT CONNECTION_ID()')).rows[0] ?? [];
-  const answer = outcome(session.execute(text));
-  await sql.settle(answer, 1_000_000);
+  const result = outcome(session.execute(text));
+  await sql.settle(result, 1_000_000);
   await sql.execute(other, `KILL QUERY ${String(id)}`);
-  return sql.settle(answer, 1_000_000);
+  return sql.settle(result, 1_000_000);
 }
 
-test('SLEEP takes its time for every row that comes to it, and nothing else', async () => {
+test('SLEEP waits once for each row that evaluates it', async () => {
   const here = await world();
   const [rows, seconds] = await timed(here, 'SELECT id, IF(id > 1, SLEEP(0.5), -1) FROM t');
   expect(rows).toEqual([
@@ -57,7 +57,7 @@ test('SLEEP takes its time for every row that comes to it, and nothing else', as
   expect(slept).toBeGreaterThan(2);
 });
 
-test('SLEEP in a condition is reached as often as the condition', async () => {
+test('SLEEP in a condition runs only when the condition reaches it', async () => {
   const [rows, seconds] = await timed(
     await world(),
     'SELECT id FROM t WHERE v > 2 AND SLEEP(1) = 0',
@@ -71,7 +71,7 @@ test.each(['NULL', '-1'])('SLEEP(%s) is an error', async (seconds) => {
 });
 
 test.each(['v6.5.0', 'v8.5.0'] as const)(
-  'KILL QUERY makes SLEEP answer 1 in %s',
+  'KILL QUERY makes SLEEP return 1 in %s',
   async (profile) => {
     expect(await killedAfterSecond(await world(profile), 'SELECT SLEEP(100)')).toEqual([[1]]);
   },
@@ -90,14 +90,14 @@ test.each([
 ] as const)('max_execution_time ends it in %s with %j', async (profile, end) => {
   const here = await world(profile);
   await here.sql.execute(here.session, 'SET max_execution_time = 300');
-  const [answer, seconds] = await timed(here, 'SELECT SLEEP(100) FROM t');
-  expect(answer).toEqual(end);
+  const [result, seconds] = await timed(here, 'SELECT SLEEP(100) FROM t');
+  expect(result).toEqual(end);
   expect(seconds).toBeLessThan(0.5);
   const hinted = 'SELECT /*+ MAX_EXECUTION_TIME(2000) */ SLEEP(1) FROM t WHERE id = 1';
   expect((await timed(here, hinted))[0]).toEqual([[0]]);
 });
 
-test('max_execution_time is of no concern to statements that change or lock rows', async () => {
+test('max_execution_time does not apply to DML or locking reads', async () => {
   const here = await world();
   await here.sql.execute(here.session, 'SET max_execution_time = 100');
   expect((await timed(here, 'UPDATE t SET v = SLEEP(1) WHERE id = 1'))[0]).toEqual([]);

@@ -7,9 +7,9 @@ import { missingFunction } from '../../../sql/not-simulated.ts';
 import type { Compiled, SessionView, StatementContext } from '../../context.ts';
 import { bytesNumber, decodeBytes, encodeBytes, fromHex, toHex } from '../bytes.ts';
 import { type Build, type FunctionTable, of, unary } from '../call.ts';
-import { complain, toBytes, toDecimal, toInteger, toText } from '../coerce.ts';
-import { comparedBy, ignoresCase } from '../collation.ts';
-import { compareText } from '../compare.ts';
+import { toBytes, toDecimal, toInteger, toText, warnOrThrow } from '../coerce.ts';
+import { comparisonCollation, ignoresCase } from '../collation.ts';
+import { compareStrings } from '../compare.ts';
 import { formatDecimal, rescale } from '../decimal.ts';
 import { withNumbers } from '../expression-case.ts';
 import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
@@ -20,14 +20,14 @@ const BLANK = constant(TEXT, () => ' ');
 const firstByte = of(['bytes'], BIGINT, (a) => (a === '' ? 0 : a.charCodeAt(0)));
 const firstCharacter = of(['text'], BIGINT, ordinal);
 
-/** Functions on texts; positions and lengths count characters. */
-export const TEXT_FUNCTIONS: FunctionTable = {
+/** String functions. Positions and lengths count characters. */
+export const STRING_FUNCTIONS: FunctionTable = {
   ASCII: [1, 1, firstByte],
   BIN: [1, 1, of(['whole'], TEXT, (a) => BigInt.asUintN(64, BigInt(a)).toString(2))],
   BIT_LENGTH: [1, 1, of(['bytes'], BIGINT, (a) => a.length * 8)],
   CHAR_LENGTH: [1, 1, of(['text'], BIGINT, (a) => [...a].length)],
   CHARACTER_LENGTH: [1, 1, of(['text'], BIGINT, (a) => [...a].length)],
-  CONCAT: [1, 255, of(['text'], TEXT, (...texts: string[]) => texts.join(''))],
+  CONCAT: [1, 255, of(['text'], TEXT, (...strings: string[]) => strings.join(''))],
   CONV: [3, 3, of(['text', 'count', 'count'], TEXT, convert)],
   ELT: [2, 255, elt],
   FIND_IN_SET: [2, 2, collated('find_in_set', findInSet)],
@@ -41,8 +41,8 @@ export const TEXT_FUNCTIONS: FunctionTable = {
   LENGTH: [1, 1, of(['bytes'], BIGINT, (a) => a.length)],
   LOCATE: [2, 3, collated('locate', locate)],
   LOWER: [1, 1, inCase((a) => a.toLowerCase())],
-  LPAD: [3, 3, (args) => padText(args, true)],
-  LTRIM: [1, 1, of(['text'], TEXT, (a) => trimText(a, ' ', 'LEADING'))],
+  LPAD: [3, 3, (args) => padString(args, true)],
+  LTRIM: [1, 1, of(['text'], TEXT, (a) => trimString(a, ' ', 'LEADING'))],
   OCT: [1, 1, of(['text'], TEXT, octal)],
   OCTET_LENGTH: [1, 1, of(['bytes'], BIGINT, (a) => a.length)],
   ORD: unary((arg) => (arg.type.bytes === true ? firstByte : firstCharacter)([arg])),
@@ -52,10 +52,10 @@ export const TEXT_FUNCTIONS: FunctionTable = {
   REPLACE: [3, 3, of(['text', 'text', 'text'], TEXT, replace)],
   REVERSE: [1, 1, of(['text'], TEXT, (a) => [...a].reverse().join(''))],
   RIGHT: [2, 2, of(['text', 'count'], TEXT, (a, n) => (n > 0 ? [...a].slice(-n).join('') : ''))],
-  RPAD: [3, 3, (args) => padText(args, false)],
-  RTRIM: [1, 1, of(['text'], TEXT, (a) => trimText(a, ' ', 'TRAILING'))],
+  RPAD: [3, 3, (args) => padString(args, false)],
+  RTRIM: [1, 1, of(['text'], TEXT, (a) => trimString(a, ' ', 'TRAILING'))],
   SPACE: unary((count) => repeated('space', BLANK, count)),
-  STRCMP: [2, 2, collated('strcmp', compareText)],
+  STRCMP: [2, 2, collated('strcmp', compareStrings)],
   SUBSTRING: [2, 3, of(['text', 'count', 'count'], TEXT, substring)],
   SUBSTRING_INDEX: [3, 3, of(['text', 'text', 'count'], TEXT, substringIndex)],
   TO_BASE64: [1, 1, of(['bytes'], TEXT, base64)],
@@ -64,7 +64,7 @@ export const TEXT_FUNCTIONS: FunctionTable = {
   UPPER: [1, 1, inCase((a) => a.toUpperCase())],
 };
 
-/** Characters whose other case is longer, such as ß, stay; so do binary strings. */
+/** Changes case, except in binary strings and for characters that would grow, such as ß. */
 function inCase(change: (character: string) => string): Build {
   const changed = of(['text'], TEXT, (text) => {
     const whole = change(text);
@@ -83,32 +83,32 @@ function replace(text: string, from: string, to: string): string {
   return from === '' ? text : text.split(from).join(to);
 }
 
-/** REPEAT, and SPACE, which repeats a blank. */
+/** REPEAT and SPACE. */
 function repeated(name: string, text: Compiled, count: Compiled): Compiled {
   return ofTwo(text.type.bytes === true ? BYTES : TEXT, text, count, (value, times, ctx) => {
     const wanted = Math.max(0, Number(toInteger(times, count.type, ctx)));
     const part = text.type.bytes === true ? toBytes(value, text.type) : toText(value, text.type);
     const bytes = toBytes(value, text.type).length * wanted;
-    if (name === 'repeat' && bytes > LONGEST) return tooLong(bytes, name, ctx);
-    return mayBe(bytes, name, ctx) ? part.repeat(wanted) : null;
+    if (name === 'repeat' && bytes > MAX_STRING_BYTES) return tooLong(bytes, name, ctx);
+    return isAllowedSize(bytes, name, ctx) ? part.repeat(wanted) : null;
   });
 }
 
-/** A function of two texts, and maybe a number, that heeds how they compare. */
+/** A collation-aware function of two strings and an optional number. */
 function collated(
   name: string,
   operation: (a: string, b: string, collation: string, count?: number) => number,
 ): Build {
   return (args) => {
     const [a, b] = args as [Compiled, Compiled];
-    const collation = comparedBy([a.type, b.type], name);
+    const collation = comparisonCollation([a.type, b.type], name);
     const call = (x: string, y: string, count?: number): number =>
       operation(x, y, collation, count);
     return of(['text', 'text', 'count'], BIGINT, call)(args);
   };
 }
 
-/** Position of a text in another, from `start` on; both are counted from 1. */
+/** Position of a substring, searching from `start`; both count from 1. */
 function locate(wanted: string, text: string, collation: string, start = 1): number {
   const characters = [...text];
   if (start < 1 || start > characters.length + 1) return 0;
@@ -124,7 +124,7 @@ function locate(wanted: string, text: string, collation: string, start = 1): num
   return at;
 }
 
-/** INSTR ignores case alone, where it ignores anything. */
+/** INSTR ignores only case, even if the collation also ignores accents. */
 function instr(text: string, wanted: string, collation: string): number {
   if (!ignoresCase(collation)) return locate(wanted, text, 'utf8mb4_bin');
   return locate(wanted.toLowerCase(), text.toLowerCase(), 'utf8mb4_bin');
@@ -139,7 +139,7 @@ function insert(text: string, position: number, length: number, added: string): 
 
 function findInSet(wanted: string, list: string, collation: string): number {
   if (list === '') return 0;
-  return list.split(',').findIndex((each) => compareText(each, wanted, collation) === 0) + 1;
+  return list.split(',').findIndex((each) => compareStrings(each, wanted, collation) === 0) + 1;
 }
 
 function substringIndex(text: string, separator: string, count: number): string {
@@ -148,7 +148,7 @@ function substringIndex(text: string, separator: string, count: number): string 
   return (count > 0 ? parts.slice(0, count) : parts.slice(count)).join(separator);
 }
 
-/** OCT of the whole number that a text begins with, or of the largest. */
+/** OCT of a string's integer prefix, clamped to 64 bits. */
 function octal(text: string): string {
   const whole = BigInt(/^\s*-?\d+/.exec(text)?.[0] ?? 0);
   const size = whole < 0n ? -whole : whole;
@@ -165,7 +165,7 @@ function unhex(digits: string): string | null {
   return /^[\da-f]*$/i.test(even) ? fromHex(even) : null;
 }
 
-/** CONV: digits of one base in another; a negative base means signed numbers. */
+/** CONV: converts between bases. A negative base means signed numbers. */
 function convert(text: string, from: number, to: number): string | null {
   const [source, target] = [Math.abs(from), Math.abs(to)];
   if (source < 2 || source > 36 || target < 2 || target > 36) return null;
@@ -184,11 +184,11 @@ function convert(text: string, from: number, to: number): string | null {
 }
 
 function elt(args: readonly Compiled[]): Compiled {
-  const [number, ...texts] = args as [Compiled, ...Compiled[]];
-  const types = texts.map((text) => text.type);
+  const [number, ...strings] = args as [Compiled, ...Compiled[]];
+  const types = strings.map((text) => text.type);
   return computed(withNumbers(TEXT, types), args, (ctx, chunk, row) => {
     const at = number.evaluate(ctx, chunk, row);
-    const chosen = at === null ? undefined : texts[Number(toInteger(at, number.type, ctx)) - 1];
+    const chosen = at === null ? undefined : strings[Number(toInteger(at, number.type, ctx)) - 1];
     const value = chosen?.evaluate(ctx, chunk, row) ?? null;
     return chosen === undefined || value === null ? null : toText(value, chosen.type);
   });
@@ -201,7 +201,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
   '\x1a': '\\Z',
 };
 
-/** QUOTE; of NULL the word. */
+/** QUOTE. NULL gives the string 'NULL'. */
 function quote(arg: Compiled): Compiled {
   return computed(TEXT, [arg], (ctx, chunk, row) => {
     const value = arg.evaluate(ctx, chunk, row);
@@ -210,7 +210,7 @@ function quote(arg: Compiled): Compiled {
   });
 }
 
-/** FORMAT: a number with commas, rounded. The locale changes nothing in TiDB. */
+/** FORMAT: rounds and adds thousands separators. TiDB ignores the locale. */
 function grouped(args: readonly Compiled[]): Compiled {
   const [number, digits] = args as [Compiled, Compiled];
   return computed(TEXT, args, (ctx, chunk, row) => {
@@ -225,7 +225,7 @@ function grouped(args: readonly Compiled[]): Compiled {
   });
 }
 
-/** The text that a binary string is in UTF-8; NULL with a warning if it is none. */
+/** Decodes a binary string as UTF-8; NULL, with a warning, if it is invalid. */
 export function decoded(operand: Compiled): Compiled {
   return ofOne(TEXT, operand, (bytes, ctx) => {
     const text = decodeBytes(bytes as string);
@@ -244,7 +244,7 @@ function substring(text: string, position: number, length = Number.POSITIVE_INFI
   return characters.slice(begin, begin + length).join('');
 }
 
-function padText(args: readonly Compiled[], left: boolean): Compiled {
+function padString(args: readonly Compiled[], left: boolean): Compiled {
   const [text, length, filler] = args as [Compiled, Compiled, Compiled];
   const name = left ? 'lpad' : 'rpad';
   const isBinary = text.type.bytes === true || filler.type.bytes === true;
@@ -254,7 +254,7 @@ function padText(args: readonly Compiled[], left: boolean): Compiled {
     if (value === null || wanted === null || fill === null) return null;
     const characters = [...(isBinary ? toBytes : toText)(value, text.type)];
     const size = Number(toInteger(wanted, length.type, ctx));
-    if (size < 0 || !mayBe(4 * size, name, ctx)) return null;
+    if (size < 0 || !isAllowedSize(4 * size, name, ctx)) return null;
     if (characters.length >= size) return characters.slice(0, size).join('');
     const padding = [...(isBinary ? toBytes : toText)(fill, filler.type)];
     if (padding.length === 0) return null;
@@ -264,8 +264,8 @@ function padText(args: readonly Compiled[], left: boolean): Compiled {
   });
 }
 
-/** TRIM of blanks or of another text, at one or both ends. */
-export function trimText(text: string, removed: string, direction: Trim['direction']): string {
+/** TRIM of spaces or another string, at one or both ends. */
+export function trimString(text: string, removed: string, direction: Trim['direction']): string {
   if (removed === '') return text;
   let rest = text;
   while (direction !== 'TRAILING' && rest.startsWith(removed)) rest = rest.slice(removed.length);
@@ -273,7 +273,7 @@ export function trimText(text: string, removed: string, direction: Trim['directi
   return rest;
 }
 
-/** HEX(value): of a number its digits, of a text its UTF-8 bytes. */
+/** HEX of a number's value, or of a string's UTF-8 bytes. */
 function hex(arg: Compiled): Compiled {
   return ofOne(TEXT, arg, (value, ctx) => {
     if (!/^(?:int|decimal|real)$/.test(arg.type.kind)) return toHex(toBytes(value, arg.type));
@@ -284,7 +284,7 @@ function hex(arg: Compiled): Compiled {
 
 /** `operand REGEXP pattern`. */
 export function regexpTest(name: string, operand: Compiled, pattern: Compiled, flags?: Compiled) {
-  const loose = ignoresCase(comparedBy([operand.type, pattern.type], name)) ? 'i' : '';
+  const loose = ignoresCase(comparisonCollation([operand.type, pattern.type], name)) ? 'i' : '';
   let last: { readonly source: string; readonly own: string; readonly regexp: Regexp } | undefined;
   return computed(BIGINT, [operand, pattern], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);
@@ -311,7 +311,7 @@ function regexpLike(
   return regexpTest('regexp_like', operand, pattern, matchType);
 }
 
-/** Flags by a match type, in which the last word on upper and lower case counts. */
+/** Converts a match type to flags. If it has both `c` and `i`, the last one wins. */
 function flagsOf(matchType: string, loose: string): string {
   if (!/^[cims]*$/.test(matchType)) {
     throw new SqlError(1139, "Got error 'Invalid match type' from regexp");
@@ -338,7 +338,7 @@ function base64(bytes: string): string {
   return (text.match(new RegExp(`.{1,${LINE}}`, 'g')) ?? []).join('\n');
 }
 
-/** The binary string behind base 64; undefined if the text is none. */
+/** Decodes base64 to a binary string; undefined if the input is invalid. */
 function fromBase64(text: string): string | undefined {
   const digits = text.replace(/\s/g, '');
   if (digits.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(digits)) return undefined;
@@ -353,21 +353,21 @@ function fromBase64(text: string): string | undefined {
 }
 
 /** `max_allowed_packet` in bytes. */
-const PACKET = 67_108_864;
-/** Bytes of the longest text that SPACE and LPAD make; here other functions make none longer. */
-export const LONGEST = 16_777_216;
+const MAX_PACKET = 67_108_864;
+/** Maximum result size of SPACE and LPAD, bytes. Here it limits all other functions too. */
+export const MAX_STRING_BYTES = 16_777_216;
 
-/** A text is NULL if a packet could not hold it. Throws 1235 for one that it could. */
+/** Returns NULL for a result above `max_allowed_packet`; throws 1235 for a smaller long one. */
 export function tooLong(bytes: number, name: string, ctx: StatementContext): null {
-  if (mayBe(bytes, name, ctx) || bytes > PACKET) return null;
-  throw notSimulated('texts of more than 16 MiB');
+  if (isAllowedSize(bytes, name, ctx) || bytes > MAX_PACKET) return null;
+  throw notSimulated('strings of more than 16 MiB');
 }
 
-/** Whether a function may make a text of so many bytes; 1301 if it is larger than a packet. */
-function mayBe(bytes: number, name: string, ctx: StatementContext): boolean {
-  if (bytes > PACKET) {
-    const limit = `max_allowed_packet (${PACKET})`;
-    complain(ctx, 1301, `Result of ${name}() was larger than ${limit} - truncated`);
+/** Whether a result of this size is allowed. Raises 1301 above `max_allowed_packet`. */
+function isAllowedSize(bytes: number, name: string, ctx: StatementContext): boolean {
+  if (bytes > MAX_PACKET) {
+    const limit = `max_allowed_packet (${MAX_PACKET})`;
+    warnOrThrow(ctx, 1301, `Result of ${name}() was larger than ${limit} - truncated`);
   }
-  return bytes <= LONGEST;
+  return bytes <= MAX_STRING_BYTES;
 }

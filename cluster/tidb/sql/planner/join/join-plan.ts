@@ -199,7 +199,9 @@ class JoinPlanner {
     const { left, right, equal } = this.join;
     const pairs = equal.map((pair) => `eq(${pair.left.text}, ${pair.right.text})`).join(' ');
     const join = new HashJoin(this.options(pairs === '' ? [] : [`equal:[${pairs}]`]));
-    return join.expecting(this.estimate).costing(hashJoinCost(left.plan, right.plan, equal.length));
+    return join
+      .withEstimate(this.estimate)
+      .withCost(hashJoinCost(left.plan, right.plan, equal.length));
   }
 
   /** @param sorts a side that is not in order is sorted */
@@ -212,7 +214,9 @@ class JoinPlanner {
     const [left, right] = [inOrder('left'), inOrder('right')];
     if (left === undefined || right === undefined) return undefined;
     const texts = [`left key:${keysText(equal, 'left')}`, `right key:${keysText(equal, 'right')}`];
-    return new MergeJoin({ ...this.options(texts), left, right, equal }).expecting(this.estimate);
+    return new MergeJoin({ ...this.options(texts), left, right, equal }).withEstimate(
+      this.estimate,
+    );
   }
 
   /** The inner side's rows by the keys of the outer side's; undefined without an index for it. */
@@ -236,8 +240,8 @@ class JoinPlanner {
     const { cost, hashesOuter } = lookUpJoinCost(plan, found.plan, equal.length);
     const way = { innerLeft: inner === 'left', hashesOuter: hashes ?? hashesOuter };
     return new IndexJoin({ ...options, ...way, ranges: found.ranges })
-      .expecting(estimate)
-      .costing(cost - planCost(plan) - planCost(found.plan));
+      .withEstimate(estimate)
+      .withCost(cost - planCost(plan) - planCost(found.plan));
   }
 
   private options(texts: readonly string[]) {

@@ -39,7 +39,14 @@ function joinOne({ keys, query, anti, knowsNull }: Membership, where: PlanResolv
   const { plan: right, columns } = env.planQuery(query, { ...env, outer: undefined });
   const pairs = compiled.map((key, i) => `eq(${key.text}, ${columns[i]?.label})`);
   const info = `equal:[${pairs.join(' ')}]`;
-  where.plan = new SemiJoin({ left: where.plan, right, keys: compiled, anti, knowsNull, info });
+  where.plan = new SemiJoin({
+    left: where.plan,
+    right,
+    keys: compiled,
+    anti,
+    isNullAware: knowsNull,
+    info,
+  });
   return true;
 }
 
