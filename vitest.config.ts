@@ -11,7 +11,7 @@ const ALONE = ['runner/run/run.test.ts'];
 
 /** Files that wait for servers, installations and timeouts more than they compute. */
 const WAITING =
-  /(?:real-servers|own-servers|endings|kubernetes|soak-target|soak-ends|soak-queue|soak-command|\/soak)\.test/;
+  /(?:real-servers|existing-servers|open-world|preflight|kubernetes|soak-target|soak-ends|soak-queue|soak-command|\/soak)\.test/;
 /** One of them is begun beside so many others: together they would leave the machine idle. */
 const SPACING = 4;
 

@@ -85,6 +85,9 @@ interface Uptime {
   readonly servers: number;
   /** Description of the first crash, if there was one. */
   readonly crash: string | undefined;
+  /** Why a crash may have been missed. */
+  readonly blindSpot?: string | undefined;
+  readonly note?: string;
 }
 
 /** A crash of a real server is a finding even if no data is lost. */
@@ -92,7 +95,9 @@ export const UPTIME_CHECK: Check<Uptime> = {
   name: 'servers.stayed-up',
   rule: 'no real server crashed or exited unless a fault stopped it',
   unit: 'server',
-  run(findings, { servers, crash }) {
+  run(findings, { servers, crash, blindSpot, note }) {
+    findings.note = note;
+    if (blindSpot !== undefined) findings.inconclusive(blindSpot);
     if (crash !== undefined) findings.add(NO_TIME, crash);
     return servers;
   },

@@ -20,6 +20,7 @@ type Action = (...given: never[]) => Promise<number>;
 const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   run: async () => runCommand,
   plan: async () => planCommand,
+  preflight: async () => (await import('./preflight/preflight-command.ts')).preflightCommand,
   replay: async () => replayCommand,
   soak: async () => (await import('./soak/soak-command.ts')).soakCommand,
   merge: async () => (await import('./soak/report-soak.ts')).mergeCommand,

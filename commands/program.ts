@@ -62,6 +62,10 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
     .option('--plan <file>', 'inject the faults of this plan file')
     .addOption(tied)
     .addHelpText('after', RUN_EXAMPLES);
+  withOutput(withSettings(add(TEST, 'preflight [case]')))
+    .description('check real servers before a run: try each privilege and each kind of fault once')
+    .option('--plan <file>', 'try the kinds of fault in this plan file')
+    .option('--force', 'also inject a fault whose undo command fails on a healthy server');
   withSettings(add(TEST, 'plan [case]'))
     .description('print the fault plan of a run without running it')
     .option('--plan <file>', 'validate this plan file and print it')

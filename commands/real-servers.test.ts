@@ -17,7 +17,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('MariaDB keeps the contract of the ledger through kills and a pause', async () => {
+test('MariaDB passes the ledger through kills and a pause', async () => {
   const plan = join(folder, 'plan.yaml');
   writeFileSync(
     plan,

@@ -1,14 +1,14 @@
 # A MariaDB Galera cluster of three nodes, from the packages mariadb-server, galera-4 and rsync.
 # npx wavetank run bank --target=processes:examples/galera.yaml --run-time=10m
 
-# A killed node of three leaves a majority; two would leave none.
+# Two of three nodes are a quorum.
 keep-up: 2
 
 servers:
   galera:
     count: 3
     ports: [sql, group, incremental, transfer]
-    # The transfer of a whole node refuses to run as root.
+    # The state snapshot transfer (SST) refuses to run as root.
     run-as: mysql
     prepare: >-
       mariadb-install-db --no-defaults --datadir={data}/db

@@ -2,7 +2,7 @@
 # npx wavetank run ledger --target=processes:examples/tidb-cluster.yaml --run-time=1h \
 #   --nemesis=random_kill,shuffle-leader-scheduler,shuffle-region-scheduler,random-merge-scheduler
 
-# One server at a time may be away.
+# At most one server is down at a time.
 keep-up: 8
 pd-api: "{pd.client}"
 

@@ -6,7 +6,7 @@ servers:
   tidb:
     ports: [sql, status]
     files:
-      # What a version does not know it names on its standard error, and leaves out.
+      # A version that does not know a key warns on standard error, and ignores it.
       tidb.toml: |
         socket = ""
         temp-dir = "{data}/tmp"

@@ -11,7 +11,7 @@ function planned(fault: PlannedFault['fault'], target: string, parameters = {}):
 }
 
 /** The template that injects the fault in the Workflow of one fault. */
-function strike(fault: PlannedFault): unknown {
+function templateOf(fault: PlannedFault): unknown {
   const { yaml } = toChaosMesh({ faults: [fault] }, WHERE);
   return (parse(yaml) as { spec: { templates: unknown[] } }).spec.templates.at(-1);
 }
@@ -27,23 +27,28 @@ function pods(operator: string, ...values: string[]) {
   };
 }
 
-test('a fault waits for its time, then strikes the pod that TiDB Operator made', () => {
+test('a kill waits for its start, sends SIGKILL, and keeps the pod down', () => {
   const { yaml } = toChaosMesh({ faults: [planned('kill', 'tikv-1')] }, WHERE);
   const { kind, spec } = parse(yaml) as { kind: string; spec: { templates: object[] } };
   expect(kind).toBe('Workflow');
   expect(spec.templates.slice(1)).toMatchObject([
-    { templateType: 'Serial', children: ['fault-1-wait', 'fault-1-kill'] },
+    { templateType: 'Serial', children: ['fault-1-wait', 'fault-1-kill', 'fault-1-stay-down'] },
     { templateType: 'Suspend', deadline: '5000ms' },
     {
       templateType: 'PodChaos',
-      deadline: '60000ms',
+      deadline: '2000ms',
+      podChaos: { action: 'container-kill', containerNames: ['tikv'] },
+    },
+    {
+      templateType: 'PodChaos',
+      deadline: '58000ms',
       podChaos: { action: 'pod-failure', mode: 'all', selector: pods('In', 'basic-tikv-1') },
     },
   ]);
 });
 
-test('links, clocks and disks have their words', () => {
-  expect(strike(planned('partition', 'pd-0', { direction: 'in' }))).toMatchObject({
+test('network, clock and disk faults become the matching experiments', () => {
+  expect(templateOf(planned('partition', 'pd-0', { direction: 'in' }))).toMatchObject({
     networkChaos: {
       action: 'partition',
       direction: 'from',
@@ -52,13 +57,13 @@ test('links, clocks and disks have their words', () => {
     },
   });
   const late = { latencyUs: 90_000, jitterUs: 500, correlation: 25 };
-  expect(strike(planned('delay', 'tidb-0', late))).toMatchObject({
+  expect(templateOf(planned('delay', 'tidb-0', late))).toMatchObject({
     networkChaos: { delay: { latency: '90ms', jitter: '0.5ms', correlation: '25' } },
   });
-  expect(strike(planned('skew', 'tikv-0', { offsetUs: -2e6 }))).toMatchObject({
+  expect(templateOf(planned('skew', 'tikv-0', { offsetUs: -2e6 }))).toMatchObject({
     timeChaos: { timeOffset: '-2000ms' },
   });
-  expect(strike(planned('stall_disk', 'tikv-0'))).toMatchObject({
+  expect(templateOf(planned('stall_disk', 'tikv-0'))).toMatchObject({
     ioChaos: { action: 'latency', volumePath: '/var/lib/tikv', delay: '60000ms', percent: 100 },
   });
 });
@@ -66,29 +71,38 @@ test('links, clocks and disks have their words', () => {
 test('a fault that Chaos Mesh cannot inject is named once, with the reason', () => {
   const faults = [planned('pause', 'pd-0'), planned('pause', 'pd-0'), planned('kill', 'pd-leader')];
   expect(toChaosMesh({ faults }, WHERE).unsupported).toEqual([
-    'pause pd-0: it stops pods, it does not pause them: use kill',
-    'kill pd-leader: it does not know who is pd-leader: name a member, such as pd-0',
+    'pause pd-0: it cannot suspend a process: use kill',
+    'kill pd-leader: it cannot find the pd-leader: name a member, such as pd-0',
   ]);
 });
 
-test('kills of one pod that touch become one, and another plan has another name', () => {
+test('adjacent kills of one pod are merged, and another plan has another name', () => {
   const again = { ...planned('kill', 'tikv-1'), atUs: 65e6, untilUs: 80e6 };
   const later = { ...again, atUs: 120e6, untilUs: 130e6 };
   const read = (faults: PlannedFault[]) =>
     parse(toChaosMesh({ faults }, WHERE).yaml) as {
       metadata: { name: string };
-      spec: { templates: { templateType: string; deadline: string }[] };
+      spec: { templates: { name: string; deadline: string }[] };
     };
   const first = planned('kill', 'tikv-1');
   const { spec, metadata } = read([first, planned('kill', 'tikv-0'), again, later]);
-  const kills = spec.templates.filter(({ templateType }) => templateType === 'PodChaos');
-  expect(kills.map(({ deadline }) => deadline)).toEqual(['75000ms', '60000ms', '10000ms']);
+  const kills = spec.templates.filter(({ name }) => name.endsWith('stay-down'));
+  expect(kills.map(({ deadline }) => deadline)).toEqual(['73000ms', '58000ms', '8000ms']);
   expect(metadata.name).toMatch(/^wavetank-plan-[\da-f]{8}$/);
   expect(read([first]).metadata.name).not.toBe(metadata.name);
 });
 
+test('under Operator v2, which reverts a pod-failure, a kill is only a container-kill', () => {
+  const { yaml } = toChaosMesh(
+    { faults: [planned('kill', 'tikv-1')] },
+    { ...WHERE, operator: 'v2' },
+  );
+  expect(yaml.match(/action: .*/g)).toEqual(['action: container-kill']);
+  expect(yaml).toContain('key: pingcap.com/instance');
+});
+
 test('the container of the server is named', () => {
-  expect(strike(planned('skew', 'tidb-0', { offsetUs: 1e6 }))).toMatchObject({
+  expect(templateOf(planned('skew', 'tidb-0', { offsetUs: 1e6 }))).toMatchObject({
     timeChaos: { containerNames: ['tidb'] },
   });
 });

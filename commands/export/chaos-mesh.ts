@@ -2,7 +2,13 @@ import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Plan } from '../../nemesis/plan.ts';
-import { type Experiment, experimentFor, span } from '../../runner/target/kubernetes/experiment.ts';
+import {
+  CHAOS_API,
+  type Experiment,
+  experimentFor,
+  goDuration,
+  podFailure,
+} from '../../runner/target/kubernetes/experiment.ts';
 import type { OperatedCluster } from '../../runner/target/kubernetes/operators.ts';
 
 /** The field of a template that holds an experiment of that kind. */
@@ -13,72 +19,91 @@ const FIELDS: Readonly<Record<Experiment['kind'], string>> = {
   IOChaos: 'ioChaos',
 };
 
+/** Time for the last fault to be healed before the Workflow ends. */
+const MARGIN_US = 60_000_000;
+/** Time for a pod to get its own image back between two kills. */
+const RECOVERY_US = 10_000_000;
+/** Time for Chaos Mesh to kill a container. It counts deadlines in whole seconds. */
+const KILL_US = 2_000_000;
+
 /**
- * A plan as a Workflow of Chaos Mesh, for a cluster that TiDB Operator runs: all faults are
- * branches of one parallel template, and each waits for its time, strikes, and ends by deadline.
- * Beside it, the faults that Chaos Mesh has no word for, with the reason.
+ * Converts a plan to a Chaos Mesh Workflow for a cluster of TiDB Operator. Each fault is a branch
+ * of one parallel template: it waits for its start, is injected, and ends at its deadline. Also
+ * returns the faults that Chaos Mesh does not support, with the reason.
  */
-export function toChaosMesh({ faults }: Plan, where: OperatedCluster) {
+export function toChaosMesh({ faults }: Plan, cluster: OperatedCluster) {
   const unsupported = new Set<string>();
-  const branches = withoutTouchingKills(faults).flatMap((planned, index) => {
-    const experiment = experimentFor(planned, where);
-    if (typeof experiment !== 'string') return [branch(planned, index, experiment)];
+  const branches = mergeAdjacentKills(faults).flatMap((planned, index) => {
+    const experiment = experimentFor(planned, cluster);
+    if (typeof experiment !== 'string') return [branch(planned, index, experiment, cluster)];
     unsupported.add(`${planned.fault} ${planned.target}: ${experiment}`);
     return [];
   });
   const entry = {
     name: 'plan',
     templateType: 'Parallel',
-    deadline: span(Math.max(0, ...faults.map(({ untilUs }) => untilUs)) + MARGIN_US),
+    deadline: goDuration(Math.max(0, ...faults.map(({ untilUs }) => untilUs)) + MARGIN_US),
     children: branches.map(([{ name }]) => name),
   };
   const spec = { entry: entry.name, templates: [entry, ...branches.flat()] };
-  // A Workflow that exists is not run again: another plan needs another name.
+  // An existing Workflow is not run again, so another plan needs another name.
   const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 8);
   const workflow = {
-    apiVersion: 'chaos-mesh.org/v1alpha1',
+    apiVersion: CHAOS_API,
     kind: 'Workflow',
-    metadata: { name: `wavetank-plan-${digest}`, namespace: where.namespace },
+    metadata: { name: `wavetank-plan-${digest}`, namespace: cluster.namespace },
     spec,
   };
   const yaml = stringify(workflow, { aliasDuplicateObjects: false });
   return { yaml, unsupported: [...unsupported] };
 }
 
-/** The last fault has so long to be healed before the whole Workflow ends. */
-const MARGIN_US = 60_000_000;
-
-/** Time that a pod has between two kills to get its own image back. */
-const RECOVERY_US = 10_000_000;
-
 /**
- * Kills of one pod that touch or overlap become one: the second would take the pause image, which
- * the first has put there, for the pod's own, and leave it.
+ * Merges kills of one pod that overlap or nearly do. The second would take the pause image of the
+ * first for the pod's own, and leave it there.
  */
-function withoutTouchingKills(faults: readonly PlannedFault[]): PlannedFault[] {
-  const kept: PlannedFault[] = [];
-  const latest = new Map<string, number>();
+function mergeAdjacentKills(faults: readonly PlannedFault[]): PlannedFault[] {
+  const merged: PlannedFault[] = [];
+  const lastKills = new Map<string, number>();
   for (const fault of faults.toSorted((a, b) => a.atUs - b.atUs)) {
-    const place = fault.fault === 'kill' ? latest.get(fault.target) : undefined;
-    const before = kept[place ?? -1];
-    if (before !== undefined && fault.atUs < before.untilUs + RECOVERY_US) {
-      const untilUs = Math.max(before.untilUs, fault.untilUs);
-      kept[place as number] = { ...before, untilUs };
+    const index = fault.fault === 'kill' ? lastKills.get(fault.target) : undefined;
+    const previous = merged[index ?? -1];
+    if (previous !== undefined && fault.atUs < previous.untilUs + RECOVERY_US) {
+      const untilUs = Math.max(previous.untilUs, fault.untilUs);
+      merged[index as number] = { ...previous, untilUs };
     } else {
-      if (fault.fault === 'kill') latest.set(fault.target, kept.length);
-      kept.push(fault);
+      if (fault.fault === 'kill') lastKills.set(fault.target, merged.length);
+      merged.push(fault);
     }
   }
-  return kept;
+  return merged;
 }
 
-/** Waits, then strikes. */
-function branch({ fault, atUs, untilUs }: PlannedFault, index: number, { kind, spec }: Experiment) {
+/** The templates of one fault: the sequence, then its steps. */
+function branch(
+  { fault, target, atUs, untilUs }: PlannedFault,
+  index: number,
+  experiment: Experiment,
+  cluster: OperatedCluster,
+) {
   const name = `fault-${index + 1}`;
-  const [wait, strike] = [`${name}-wait`, `${name}-${fault.replaceAll('_', '-')}`];
-  return [
-    { name, templateType: 'Serial', deadline: span(untilUs + MARGIN_US), children: [wait, strike] },
-    { name: wait, templateType: 'Suspend', deadline: span(Math.max(atUs, 1000)) },
-    { name: strike, templateType: kind, deadline: span(untilUs - atUs), [FIELDS[kind]]: spec },
-  ] as const;
+  const step = (suffix: string, { kind, spec }: Experiment, lengthUs: number) => ({
+    name: `${name}-${suffix}`,
+    templateType: kind,
+    deadline: goDuration(lengthUs),
+    [FIELDS[kind]]: spec,
+  });
+  const lengthUs = untilUs - atUs;
+  const isKill = fault === 'kill';
+  const steps = [
+    { name: `${name}-wait`, templateType: 'Suspend', deadline: goDuration(Math.max(atUs, 1000)) },
+    step(fault.replaceAll('_', '-'), experiment, isKill ? KILL_US : lengthUs),
+  ];
+  // The kubelet restarts a killed container at once.
+  if (isKill && lengthUs > KILL_US && cluster.operator === 'v1') {
+    steps.push(step('stay-down', podFailure(target, cluster), lengthUs - KILL_US));
+  }
+  const children = steps.map((each) => each.name);
+  const deadline = goDuration(untilUs + MARGIN_US);
+  return [{ name, templateType: 'Serial', deadline, children }, ...steps] as const;
 }

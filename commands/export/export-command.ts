@@ -7,6 +7,7 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { type OperatedCluster, ofVersion1 } from '../../runner/target/kubernetes/operators.ts';
 import { parseFlag } from '../flags/parse-flags.ts';
+import { warn } from '../shared/outcome.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
 
 export interface ExportFlags {
@@ -18,23 +19,29 @@ export interface ExportFlags {
   readonly skipUnsupported?: boolean;
 }
 
-/** `wavetank export`: a plan for the tool that breaks clusters on Kubernetes. */
+/** `wavetank export`: converts a plan to a Chaos Mesh Workflow. */
 export async function exportCommand(flags: ExportFlags): Promise<number> {
   const { chaosMesh: file } = flags;
   const lengthUs = parseFlag('run-time', durationOf(1_000_000), flags.runTime) ?? 0;
   const plan = readPlan(file, readText('--chaos-mesh', file, FILE_LIMITS.plan), ANY_SIZE, lengthUs);
-  const { yaml, unsupported } = toChaosMesh(plan, await whereOf(flags));
-  const left = unsupported.map((line) => `Chaos Mesh does not support ${line}`).join('\n');
+  const cluster = await clusterOf(flags);
+  const { yaml, unsupported } = toChaosMesh(plan, cluster);
+  const skipped = unsupported.map((line) => `Chaos Mesh does not support ${line}`).join('\n');
   if (unsupported.length > 0 && flags.skipUnsupported !== true) {
-    throw new UsageError(`${left}\nadd --skip-unsupported to write the others`);
+    throw new UsageError(`${skipped}\nadd --skip-unsupported to export the other faults`);
   }
-  if (left !== '') process.stderr.write(`${left}\n`);
+  if (skipped !== '') process.stderr.write(`${skipped}\n`);
+  if (cluster.operator === 'v2' && plan.faults.some(({ fault }) => fault === 'kill')) {
+    warn(
+      'under TiDB Operator v2 a Workflow cannot keep a pod down: killed servers restart at once',
+    );
+  }
   process.stdout.write(yaml);
   return EXIT.valid;
 }
 
-/** Only the API server knows the names that v2 of TiDB Operator gives to pods. */
-async function whereOf({ target, namespace, cluster }: ExportFlags): Promise<OperatedCluster> {
+/** TiDB Operator v2 gives pods random names, which only the API server knows. */
+async function clusterOf({ target, namespace, cluster }: ExportFlags): Promise<OperatedCluster> {
   if (target === undefined) return ofVersion1(namespace, cluster);
   const { clusterAt } = await import('../../runner/target/kubernetes/pods.ts');
   return clusterAt(parseClusterAddress(target));

@@ -97,7 +97,7 @@ export function folderAt(flag: string, path: string): string {
 /** The nodes that a plan can aim at, where a file says which servers there are. */
 export async function withTopology(options: RunOptions): Promise<RunOptions> {
   if (options.target === undefined) return options;
-  const { serversNamed } = await import('../../runner/target/named-servers.ts');
-  const topology = serversNamed(options.target)?.topology;
+  const { readTargetFile } = await import('../../runner/target/target-file.ts');
+  const topology = readTargetFile(options.target)?.topology;
   return topology === undefined ? options : { ...options, topology };
 }

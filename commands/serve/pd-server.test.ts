@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import { REGION_OPERATIONS } from '../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../nemesis/inject/index.ts';
+import { sampleFault } from '../../runner/target/fault-support.ts';
 import { PdApi } from '../../runner/target/pd/pd-api.ts';
-import { PD_FAULTS } from '../../runner/target/pd/pd-faults.ts';
+import { armPdFault } from '../../runner/target/pd/pd-faults.ts';
 import { HURRY_US } from './hurry.ts';
 import { type PdServer, servePd } from './pd-server.ts';
 import { liveWorld, type Serving, serve } from './serve.ts';
@@ -33,69 +33,94 @@ afterAll(async () => {
   await serving.stop();
 });
 
-async function ask(path: string, request: RequestInit = {}): Promise<[number, unknown]> {
-  const answer = await fetch(`http://${HOST}:${pd.port}/pd/api/v1${path}`, request);
-  return [answer.status, await answer.json()];
+async function send(path: string, request: RequestInit = {}): Promise<[number, unknown]> {
+  const response = await fetch(`http://${HOST}:${pd.port}/pd/api/v1${path}`, request);
+  return [response.status, await response.json()];
 }
 
 describe('PD’s HTTP API of a served cluster', () => {
   test('lists members, stores and regions', async () => {
-    const [, members] = await ask('/members');
+    const [, members] = await send('/members');
     expect(members).toMatchObject({ members: [{ name: 'pd-0' }, {}, {}], leader: {} });
-    const [, stores] = await ask('/stores');
+    const [, stores] = await send('/stores');
     expect(stores).toMatchObject({
       count: 4,
       stores: new Array(4).fill({ store: { state_name: 'Up' } }),
     });
-    const [, region] = await ask('/region/key/0');
-    const [, regions] = await ask('/regions');
+    const [, region] = await send('/region/key/0');
+    const [, regions] = await send('/regions');
     expect(region).toMatchObject({ start_key: '', peers: [{ role_name: 'Voter' }, {}, {}] });
     expect(regions).toMatchObject({ regions: expect.arrayContaining([region]) });
   });
 
+  test('returns an empty region for the missing left sibling of the first region', async () => {
+    const { id } = await api.regionOf('0');
+    const [, siblings] = await send(`/regions/sibling/${id}`);
+    expect(siblings).toMatchObject({ count: 2, regions: [{ id: 0 }, {}] });
+  });
+
+  test('refuses to add a scheduler that runs, and to remove one that does not', async () => {
+    const body = JSON.stringify({ name: (await api.schedulers())[0] });
+    const [, added] = await send('/schedulers', { method: 'POST', body });
+    const [removed] = await send('/schedulers/random-merge-scheduler', { method: 'DELETE' });
+    expect([added, removed]).toEqual([expect.stringContaining('scheduler existed'), 404]);
+  });
+
   test('accepts a key whose bytes are not UTF-8', async () => {
-    expect(await ask('/region/key/t%80%')).toMatchObject([200, { id: expect.any(Number) }]);
+    expect(await send('/region/key/t%80%')).toMatchObject([200, { id: expect.any(Number) }]);
   });
 
   test('refuses the requests that PD refuses, and names those not simulated', async () => {
     const body = JSON.stringify({ name: 'transfer-leader', region_id: 999_999, to_store_id: 1 });
-    expect(await ask('/operators', { method: 'POST', body })).toEqual([500, 'no region 999999']);
-    expect(await ask('/hotspot/stores')).toEqual([
+    expect(await send('/operators', { method: 'POST', body })).toEqual([500, 'no region 999999']);
+    expect(await send('/hotspot/stores')).toEqual([
       404,
       'Wavetank does not simulate GET /hotspot/stores of PD',
     ]);
-    expect(await ask('/operators', { method: 'POST', body: '{' })).toEqual([
+    expect(await send('/operators', { method: 'POST', body: '{' })).toEqual([
       400,
       'expected a JSON object',
     ]);
   });
 });
 
-/** A fault injected through PD's API. */
-function armed(fault: FaultName, parameters: Record<string, string | number>): ArmedFault {
-  const planned = { nemesis: 'hand', fault, target: 'pd', parameters, atUs: 0, untilUs: 1 };
-  return PD_FAULTS[fault]?.(api, planned) as ArmedFault;
+function armed(fault: 'scheduler' | 'region_operation', parameters = {}): ArmedFault {
+  const sample = sampleFault(fault, 'pd');
+  const planned = { ...sample, parameters: { ...sample.parameters, ...parameters } };
+  return armPdFault(api, planned) as ArmedFault;
 }
 
-describe('faults that PD carries out are requested through that API', () => {
-  test('a scheduler runs until it is removed', async () => {
-    const fault = armed('scheduler', { scheduler: 'shuffle-leader-scheduler' });
-    expect(fault.inForce()).toBe(false);
+describe('faults through that API', () => {
+  const POLLING = { timeout: 20_000 };
+
+  test('a scheduler runs until its fault is healed', async () => {
+    const fault = armed('scheduler');
     fault.inject();
-    await expect.poll(() => fault.inForce()).toBe(true);
+    await expect.poll(() => fault.inForce(), POLLING).toBe(true);
     expect(await api.schedulers()).toContain('shuffle-leader-scheduler');
     fault.heal();
-    await expect.poll(() => fault.isOver()).toBe(true);
+    await expect.poll(() => fault.isOver(), POLLING).toBe(true);
     expect(await api.schedulers()).not.toContain('shuffle-leader-scheduler');
   });
 
-  test.each(REGION_OPERATIONS)(
-    '%s is started on the first region, or refused',
-    async (operation) => {
-      const fault = armed('region_operation', { operation, pick: 1 });
-      fault.inject();
-      await expect.poll(() => fault.inForce()).toBe(true);
-      expect(fault.effect?.()).toMatch(/^[\w-]+ (of region \d+|refused: .+)$/);
-    },
-  );
+  test('a leader transfer takes effect, and moves the leader of the first region', async () => {
+    const leader = async () => (await api.regionOf('0')).leader?.store_id;
+    const before = await leader();
+    const fault = armed('region_operation');
+    fault.inject();
+    await expect.poll(() => fault.inForce(), POLLING).toBe(true);
+    expect(fault.effect?.()).toMatch(/^transfer-leader of region \d+$/);
+    await expect.poll(leader, POLLING).not.toBe(before);
+  });
+
+  test.each(REGION_OPERATIONS)('%s takes effect only if PD accepts it', async (operation) => {
+    const fault = armed('region_operation', { operation, pick: 1 });
+    fault.inject();
+    await expect.poll(() => fault.inForce() || fault.trouble?.(), POLLING).toBeTruthy();
+    fault.heal();
+    const expected = fault.inForce()
+      ? /^$/
+      : /^PD responded with 500|^no store or region is eligible/;
+    expect(fault.trouble?.()).toMatch(expected);
+  });
 });

@@ -9,12 +9,16 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 
 /**
  * The part of PD's HTTP API that `pd-ctl`, tipocket and Wavetank's own faults use: members, stores,
- * regions, schedulers and operators of the simulated PD, in the JSON format of the real one.
+ * regions, schedulers and operators of the simulated PD, in the JSON of the real one.
  */
 
 type Body = Readonly<Record<string, unknown>>;
 
 const ROOT = '/pd/api/v1';
+const SCHEDULER_EXISTS = '[PD:scheduler:ErrSchedulerExisted]scheduler existed';
+const SCHEDULER_NOT_FOUND = '[PD:scheduler:ErrSchedulerNotFound]scheduler not found';
+/** PD returns this in place of the missing sibling of the first or last region. */
+const NO_REGION = { id: 0, start_key: '', end_key: '', leader: { role_name: 'Voter' } };
 
 export interface PdServer {
   readonly port: number;
@@ -85,7 +89,7 @@ function parsed(text: string): Body | undefined {
   }
 }
 
-export type PdResponse = readonly [status: number, body: unknown];
+type PdResponse = readonly [status: number, body: unknown];
 
 function dispatch(cluster: SimulatedCluster, endpoint: string, body: Body): PdResponse {
   for (const [pattern, route] of Object.entries(routesOf(cluster, body))) {
@@ -97,7 +101,7 @@ function dispatch(cluster: SimulatedCluster, endpoint: string, body: Body): PdRe
 
 type Route = (argument: string) => PdResponse;
 
-/** Handlers by patterns of method and path. */
+/** Keyed by a pattern of method and path. */
 function routesOf(cluster: SimulatedCluster, body: Body): Record<string, Route> {
   const { pdControl: pd } = cluster;
   const { name } = body;
@@ -107,26 +111,34 @@ function routesOf(cluster: SimulatedCluster, body: Body): Record<string, Route> 
     const view = pd.view();
     return view === undefined ? [503, 'no leader'] : [200, read(view)];
   };
-  const list = (regions: readonly Region[]) => ({
+  const list = (regions: readonly (Region | undefined)[]) => ({
     count: regions.length,
-    regions: regions.map(regionJson),
+    regions: regions.map((region) => (region === undefined ? NO_REGION : regionJson(region))),
   });
+  const runs = (scheduler: unknown): boolean | undefined =>
+    pd.schedulers()?.includes(String(scheduler));
   const one = (isWanted: (region: Region['region']) => boolean): PdResponse =>
     viewed(
       ({ regions }) => regions.filter(({ region }) => isWanted(region)).map(regionJson)[0] ?? null,
     );
   return {
     'GET /members': () => [200, members(cluster)],
-    'GET /schedulers': () => [200, pd.schedulers() ?? []],
-    'POST /schedulers': () => done(pd.addScheduler(String(name)), 'The scheduler is created.'),
+    'GET /schedulers': () => viewed(() => pd.schedulers()),
+    'POST /schedulers': () =>
+      done(
+        runs(name) ? SCHEDULER_EXISTS : pd.addScheduler(String(name)),
+        'The scheduler is created.',
+      ),
     'DELETE /schedulers/([\\w-]+)': (it) =>
-      done(pd.removeScheduler(it), 'The scheduler is removed.'),
+      runs(it) === false
+        ? [404, SCHEDULER_NOT_FOUND]
+        : done(pd.removeScheduler(it), 'The scheduler is removed.'),
     'GET /stores': () => viewed((view) => stores(view, cluster)),
     'GET /regions': () => viewed(({ regions }) => list(regions)),
     'GET /regions/sibling/(\\d+)': (id) =>
       viewed(({ regions }) => {
         const at = regions.findIndex(({ region }) => region.id === Number(id));
-        return list(regions.filter((_, i) => at >= 0 && Math.abs(i - at) === 1));
+        return list(at < 0 ? [] : [regions[at - 1], regions[at + 1]]);
       }),
     'GET /region/id/(\\d+)': (id) => one((region) => region.id === Number(id)),
     'GET /region/key/(.+)': (key) =>
@@ -158,11 +170,11 @@ const STATE_NAMES: Readonly<Record<PdView['stores'][number]['state'], string>> =
 
 function stores({ stores: all }: PdView, cluster: SimulatedCluster) {
   const nodes = new Map(cluster.nodes().map(({ id, name }) => [id, name]));
-  const entries = all.map(({ id, state, regions, leaders }) => ({
+  const listed = all.map(({ id, state, regions, leaders }) => ({
     store: { id, address: `${nodes.get(id)}:20160`, state_name: STATE_NAMES[state] },
     status: { leader_count: leaders, region_count: regions },
   }));
-  return { count: entries.length, stores: entries };
+  return { count: listed.length, stores: listed };
 }
 
 type Region = PdView['regions'][number];
@@ -185,7 +197,7 @@ function regionJson({ region, leader, approximateSizeBytes, approximateKeys }: R
   };
 }
 
-/** Keys are made of 16-bit units here. */
+/** Simulated keys consist of 16-bit units. */
 function hex(key: string): string {
   return [...key]
     .map((unit) => unit.charCodeAt(0).toString(16).padStart(4, '0'))
@@ -193,7 +205,7 @@ function hex(key: string): string {
     .toUpperCase();
 }
 
-/** Parses an operator of PD's API; returns a message if it is not supported. */
+/** Parses an operator of PD's API, or returns why it is not supported. */
 function operatorOf(pd: PdControl, body: Body): AdminRequest | string {
   const { name, to_store_ids: wanted } = body;
   const id = (field: string): number => Number(body[field]);
@@ -214,15 +226,15 @@ function operatorOf(pd: PdControl, body: Body): AdminRequest | string {
   }
 }
 
-/** Converts the stores that a region should have into the move of one peer. */
+/** Converts the wanted stores of a region to the move of one peer. */
 function moveTo(view: PdView | undefined, id: number, wanted: unknown): AdminRequest | string {
   const to = Array.isArray(wanted) ? wanted.map(Number) : [];
   const peers = view?.regions.find(({ region }) => region.id === id)?.region.peers ?? [];
-  const home = peers.map(({ store }) => store);
-  const leaving = home.filter((store) => !to.includes(store));
-  const coming = to.filter((store) => !home.includes(store));
-  const [from, target] = [leaving[0], coming[0]];
-  if (from === undefined || target === undefined || leaving.length + coming.length > 2) {
+  const current = peers.map(({ store }) => store);
+  const leaving = current.filter((store) => !to.includes(store));
+  const joining = to.filter((store) => !current.includes(store));
+  const [from, target] = [leaving[0], joining[0]];
+  if (from === undefined || target === undefined || leaving.length + joining.length > 2) {
     return 'Wavetank moves one peer at a time';
   }
   return { kind: 'move-peer', region: id, from, to: target };

@@ -3,16 +3,16 @@ import { expect, test } from 'vitest';
 import { NEMESES } from '../../nemesis/index.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
-import { serversNamed } from '../../runner/target/named-servers.ts';
+import { readTargetFile } from '../../runner/target/target-file.ts';
 import { possibleOn } from './generate-on-target.ts';
 import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, type Swarm } from './swarm.ts';
 import { REAL_RUNS } from './swarm-run-time.ts';
 
 const target = `processes:${fileURLToPath(new URL('../../examples/galera.yaml', import.meta.url))}`;
-const servers = serversNamed(target);
+const servers = readTargetFile(target);
 if (servers === undefined) throw new Error('the example names no servers');
-const { topology, demandPossible } = servers;
+const { topology, assertSupports } = servers;
 const options = { ...resolveOptions('ledger', { target }, () => '1'), topology };
 const nemeses = possibleOn(
   options,
@@ -38,7 +38,7 @@ test('every generated run is supported by the servers', () => {
   for (const run of generated) {
     expect(run.topology).toEqual(topology);
     expect(run.caseOverrides).not.toHaveProperty('txnMode');
-    expect(() => demandPossible(decidePlan(run))).not.toThrow();
+    expect(() => assertSupports(decidePlan(run))).not.toThrow();
   }
   expect(new Set(generated.map((run) => run.case)).size).toBeGreaterThan(8);
   expect(new Set(generated.flatMap((run) => run.nemeses))).toEqual(new Set(nemeses));

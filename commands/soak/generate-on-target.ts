@@ -4,8 +4,8 @@ import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../../runner/settings/options.ts';
 import type { SettingName, Settings } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import { TIDB_ONLY } from '../../runner/target/demands.ts';
-import { serversNamed } from '../../runner/target/named-servers.ts';
+import { TIDB_ONLY } from '../../runner/target/server-info.ts';
+import { readTargetFile } from '../../runner/target/target-file.ts';
 import type { Swarm } from './swarm.ts';
 
 /** Generated settings that only limit the cost of a simulated run or select its isolation check. */
@@ -30,7 +30,7 @@ export function onTarget(
     ([name]) => name in pins || !without.some((one) => one === name),
   );
   const options = resolveOptions(generated.case, Object.fromEntries(settings), () => seed);
-  const topology = serversNamed(target)?.topology;
+  const topology = readTargetFile(target)?.topology;
   return topology === undefined ? options : { ...options, topology };
 }
 
@@ -40,7 +40,7 @@ export function possibleOn(
   nemeses: readonly string[],
 ): string[] {
   if (topology === undefined) return [];
-  const demand = serversNamed(target)?.demandPossible ?? assertOnlyKills;
+  const demand = readTargetFile(target)?.assertSupports ?? assertOnlyKills;
   return nemeses.filter((nemesis) => isPossible(nemesis, topology, demand));
 }
 

@@ -220,16 +220,20 @@ async function realServers(
   // Starting the servers can take a minute.
   say(`checking which faults ${target} supports`);
   const onServers = await withTopology({ ...rest, target });
+  const possible = possibleOn(onServers, nemeses);
   const world = await openWorld({
     // The first seed drops the table that this leaves behind.
     target,
     passwordFile,
-    ...(flags.nemesis === undefined ? {} : { plan: decidePlan(onServers) }),
-    demand() {},
+    plan: decidePlan(
+      flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
+    ),
+    isSample: true,
+    runsLedger: options.case === 'ledger',
     say,
   });
   await world.stop();
-  return { nemeses: possibleOn(onServers, nemeses), product: world.version.product };
+  return { nemeses: possible, product: world.version.product };
 }
 
 function withoutGenerated(settings: Settings, caseName: string): Settings {

@@ -48,7 +48,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     ...(target === undefined ? {} : { graceMs: HEAL_MS }),
   });
   if (target !== undefined) {
-    const { undoLeftovers } = await import('../../runner/target/commands/owed-commands.ts');
+    const { undoLeftovers } = await import('../../runner/target/existing/undo-journal.ts');
     await undoLeftovers((text) => progress.say(text));
   }
   // Save the results before shrinking, which can fail or be interrupted.

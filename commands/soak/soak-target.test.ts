@@ -3,15 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openSession } from '../../runner/target/pulse.ts';
+import { openSession } from '../../runner/target/health-probe.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
-import { type StrangeServers, startStrange } from '../../testing/servers/strange-mariadb.ts';
+import {
+  type ExistingMariaDb,
+  startExistingMariaDb,
+} from '../../testing/servers/existing-mariadb.ts';
 
-let servers: StrangeServers;
+let servers: ExistingMariaDb;
 const home = mkdtempSync(join(tmpdir(), 'wavetank-soak-target-'));
 beforeAll(async () => {
-  servers = await startStrange('--innodb-flush-log-at-trx-commit=0');
+  servers = await startExistingMariaDb('--innodb-flush-log-at-trx-commit=0');
 }, 60_000);
 afterAll(() => {
   servers.stop();

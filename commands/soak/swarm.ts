@@ -3,7 +3,7 @@ import { Rng } from '../../cluster/sim/rng.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { SettingName, Settings } from '../../runner/settings/settings.ts';
-import type { ServerVersion } from '../../runner/target/demands.ts';
+import type { ServerVersion } from '../../runner/target/server-info.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 
 /**

@@ -67,6 +67,14 @@ export class Injector {
     this.lieInWait();
   }
 
+  /** Describes the first fault that could not be healed, once there is one. */
+  get healFailure(): string | undefined {
+    const course = this.courses.find(
+      ({ stage, armed, healed }) => stage === 'over' && armed && !healed,
+    );
+    return course && `${course.planned.fault} could not be healed (${course.note})`;
+  }
+
   get running(): number {
     return this.active.size;
   }
@@ -189,6 +197,8 @@ export class Injector {
   private heal(course: Course, patientUntilUs: number): void {
     const { armed } = course;
     if (course.stage !== 'ending' || armed === undefined || this.isKeptUp(armed)) return;
+    // On real servers the effect may have appeared since the last poll.
+    if (!course.tookEffect && this.site.settleUs > 0) this.look(course, armed, 0);
     if (!armed.isOver()) armed.heal();
     const nowUs = this.site.nowUs();
     if (armed.isOver()) {

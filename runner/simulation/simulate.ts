@@ -191,10 +191,10 @@ class Simulation {
       }
       if (name === 'safety' && this.input.finishesOnPanic) this.lookForPanic();
       observer.step(this.state(name));
-      const isGone = cluster.isGone?.() ?? false;
-      if (observer.stopping() || isGone) {
+      const obstacle = this.obstacle();
+      if (observer.stopping() || obstacle !== undefined) {
         this.stopped = true;
-        box.ending ??= this.gaveUp(isGone ? 'no server was left' : 'interrupted', name);
+        box.ending ??= this.gaveUp(obstacle ?? 'interrupted', name);
       }
       if (cluster.nowUs() > patientUntilUs) box.ending ??= this.gaveUp('never ended', name);
     }
@@ -218,6 +218,15 @@ class Simulation {
     if (cluster.nowUs() >= haltUs || this.violation !== undefined) {
       throw new Halted(this.violation);
     }
+  }
+
+  /** Why a run on real servers cannot go on. Clients that fail from then on prove nothing. */
+  private obstacle(): string | undefined {
+    const { cluster, evidence } = this.input;
+    if (evidence !== undefined) return undefined;
+    const isGone = cluster.isGone?.() ?? false;
+    const failure = cluster.lostControl?.() ?? this.injector?.healFailure;
+    return failure ?? (isGone ? 'no server was left' : undefined);
   }
 
   private lookForPanic(): void {

@@ -24,6 +24,8 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
   drainLogs(sink: (node: string, line: string, atUs?: number) => void): void;
   /** Whether no server is left that could answer, now or later. */
   isGone?(): boolean;
+  /** Why Wavetank can no longer control or observe the servers, if that is so. */
+  lostControl?(): string | undefined;
   /** When its servers did not answer; absent: that is no secret. */
   outagesSeen?(): readonly SeenOutage[];
   /** Checks by the world itself, once the run is over. */

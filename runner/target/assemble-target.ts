@@ -1,4 +1,4 @@
-import type { CaseKind } from '../../cases/index.ts';
+import type { Case, CaseKind } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -6,13 +6,17 @@ import { SETTINGS, type Settings } from '../settings/settings.ts';
 import { UsageError } from '../settings/usage-error.ts';
 import { caseFor } from '../simulation/assemble.ts';
 import type { Observer, SimulationInput } from '../simulation/simulation.ts';
-import { OTHERS, type ServerVersion, TIDB_ONLY } from './demands.ts';
+import { EMBEDDED_STORE_WARNING, withEmbeddedStoreNote } from './embedded-store.ts';
 import { openWorld } from './open-world.ts';
 import { withMemoryQuota } from './quota-source.ts';
+import { RESERVED_CONNECTIONS, type ServerVersion, TIDB_ONLY } from './server-info.ts';
+
+/** A single client has nobody to conflict with. */
+const MIN_CLIENTS = 2;
 
 /**
  * Options → a run on real servers. Throws a `UsageError` for anything that would make the run test
- * less than it says: also too few connections, and a fault that cannot be injected.
+ * less than it claims, such as too few connections or a fault that cannot be injected.
  */
 export async function assembleTarget(
   options: RunOptions,
@@ -20,52 +24,76 @@ export async function assembleTarget(
   kind?: CaseKind,
   isUnattended = false,
 ): Promise<SimulationInput> {
+  // A mistake in the case's options is reported before any server is started.
   let workload = caseFor(options, kind);
   const { target = '', passwordFile, runTimeUs } = options;
   const plan = decidePlan(options);
+  const runsLedger = workload.name === 'ledger';
   const world = await openWorld({
     target,
     passwordFile,
     plan,
+    runsLedger,
     isUnattended,
-    demand(version, room) {
-      demandAbilities({ ...options.caseOverrides, ...options.memory }, version);
-      const { concurrency } = options.caseOverrides;
-      const wanted = Number(workload.settings.find(([name]) => name === 'concurrency')?.[1]);
-      // Without an explicit --concurrency, the run uses as many clients as the server accepts.
-      const isFixed = concurrency !== undefined && !isUnattended;
-      if (wanted > room && (room < FEWEST || isFixed)) throw noRoom(room, wanted);
-      const caseOverrides = {
-        ...options.caseOverrides,
-        ...(wanted > room && { concurrency: room }),
-      };
-      const tidbVersion = version.product === 'TiDB' ? version.name : '';
-      workload = caseFor({ ...options, caseOverrides }, kind, tidbVersion);
+    checkServer(version, connections) {
+      workload = caseOnServer(options, kind, version, connections, isUnattended);
     },
     say: (text) => observer.say(text),
     stopping: () => observer.stopping(),
   });
-  const random = (label: string) => new Rng(options.seed, label);
-  const place = { cluster: world, faults: world, version: world.version.name };
+  if (runsLedger && world.version.hasEmbeddedStore) {
+    observer.say(`warning: ${EMBEDDED_STORE_WARNING}`);
+    workload = withEmbeddedStoreNote(workload);
+  }
   const { memQuotaBytes } = options.memory;
-  const source = memQuotaBytes ? withMemoryQuota(world.source, memQuotaBytes) : world.source;
-  return { ...place, source, case: workload, plan, runTimeUs, random, observer };
+  return {
+    cluster: world,
+    faults: world,
+    version: world.version.name,
+    source: memQuotaBytes ? withMemoryQuota(world.source, memQuotaBytes) : world.source,
+    case: workload,
+    plan,
+    runTimeUs,
+    random: (label) => new Rng(options.seed, label),
+    observer,
+  };
 }
 
-/** A single client meets nobody. */
-const FEWEST = 2;
+/**
+ * The case of a run, with no more clients than the server accepts. Throws a `UsageError` if the
+ * options ask for more than the server can do.
+ */
+export function caseOnServer(
+  options: RunOptions,
+  kind: CaseKind | undefined,
+  version: ServerVersion,
+  connections: number,
+  isUnattended = false,
+): Case {
+  assertSupported({ ...options.caseOverrides, ...options.memory }, version);
+  const wanted = Number(new Map(caseFor(options, kind).settings).get('concurrency'));
+  const isFixed = options.caseOverrides.concurrency !== undefined && !isUnattended;
+  if (wanted > connections && (connections < MIN_CLIENTS || isFixed)) {
+    throw tooFewConnections(connections, wanted);
+  }
+  const caseOverrides = {
+    ...options.caseOverrides,
+    ...(wanted > connections && { concurrency: connections }),
+  };
+  const tidbVersion = version.product === 'TiDB' ? version.name : '';
+  return caseFor({ ...options, caseOverrides }, kind, tidbVersion);
+}
 
-function noRoom(room: number, wanted: number): UsageError {
-  const advice = room >= FEWEST ? `add --concurrency=${room}, or ` : '';
+function tooFewConnections(free: number, wanted: number): UsageError {
+  const advice = free >= MIN_CLIENTS ? `add --concurrency=${free}, or ` : '';
   return new UsageError(
-    `the server has ${room + OTHERS} connections left and the run needs ${wanted + OTHERS}: ` +
-      `${advice}raise its max_connections`,
+    `the server has ${free + RESERVED_CONNECTIONS} connections left and the run needs ` +
+      `${wanted + RESERVED_CONNECTIONS}: ${advice}raise its max_connections`,
   );
 }
 
-/** Throws a `UsageError` if the options ask for more than the product can do. */
-function demandAbilities(overrides: Settings, { product, name }: ServerVersion): void {
-  const odd = TIDB_ONLY.find((setting) => (overrides[setting] ?? 'off') !== 'off');
-  if (product === 'TiDB' || odd === undefined) return;
-  throw new UsageError(`--${SETTINGS[odd].flag} needs TiDB, but the server is ${name}`);
+function assertSupported(overrides: Settings, { product, name }: ServerVersion): void {
+  const setting = TIDB_ONLY.find((each) => (overrides[each] ?? 'off') !== 'off');
+  if (product === 'TiDB' || setting === undefined) return;
+  throw new UsageError(`--${SETTINGS[setting].flag} needs TiDB, but the server is ${name}`);
 }

@@ -9,19 +9,19 @@ import { simulate } from '../simulation/simulate.ts';
 import { UNWATCHED } from '../simulation/simulation.ts';
 import { assembleTarget } from './assemble-target.ts';
 
-/** A text of one statement: the command 3 behind a header of four bytes. */
+/** COM_QUERY (3) with its statement, as it follows the packet header. */
 const COMMIT = '\u0003COMMIT';
-/** Commits that go through between two that do not. */
+/** Commits that pass between two that are interrupted. */
 const SPARED = 3;
 
-/** ProxySQL's answer after it has killed a query: error 1317. */
+/** ProxySQL's response after it has killed a query: error 1317. */
 const TEXT = new TextEncoder().encode('#70100Query execution was interrupted');
 const KILLED = new Uint8Array([TEXT.length + 3, 0, 0, 1, 0xff, 1317 & 0xff, 1317 >> 8, ...TEXT]);
 
 /**
- * Passes everything on between clients and a server, but breaks off from the server at a COMMIT: in
- * turn before the server gets it, and after it has answered. The client's connection breaks, too,
- * or an error packet tells of it, as from ProxySQL.
+ * A proxy that drops the server connection at a COMMIT, alternately before the server receives it
+ * and after the server has responded. The client either loses its connection too, or gets an error
+ * packet, as from ProxySQL.
  */
 async function cuttingProxy(port: number) {
   let commits = 0;
@@ -29,11 +29,11 @@ async function cuttingProxy(port: number) {
   const sockets = new Set<Socket>();
   const proxy = createServer({ noDelay: true }, (client) => {
     const server = connect({ port, host: '127.0.0.1', noDelay: true });
-    let answer: Uint8Array | undefined;
+    let reply: Uint8Array | undefined;
     const cut = (): void => {
       server.destroy();
-      if (answer === undefined) client.destroy();
-      else if (!client.writableEnded) client.end(answer);
+      if (reply === undefined) client.destroy();
+      else if (!client.writableEnded) client.end(reply);
     };
     for (const socket of [client, server]) {
       sockets.add(socket.on('error', cut).on('close', cut));
@@ -41,7 +41,7 @@ async function cuttingProxy(port: number) {
     let doomed = false;
     client.on('data', (bytes: Buffer) => {
       if (bytes.toString('latin1', 4) === COMMIT && ++commits % (SPARED + 1) === 0) {
-        answer = ++cuts % 4 > 1 ? KILLED : undefined;
+        reply = ++cuts % 4 > 1 ? KILLED : undefined;
         if (cuts % 2 === 0) return cut();
         doomed = true;
       }
@@ -57,7 +57,7 @@ async function cuttingProxy(port: number) {
   return { port: (proxy.address() as AddressInfo).port, stop };
 }
 
-test('a server lost during COMMIT leaves a posting undecided: either fate will do', async () => {
+test('a connection lost during COMMIT leaves a transfer indeterminate', async () => {
   const cluster = { seed: '1', tidb: 2, tikv: 3, pd: 1, profile: 'v8.5.0', bugs: [] } as const;
   const serving = await serve({
     world: () => liveWorld({ ...cluster, scaleDenominator: 1 }),
@@ -76,8 +76,8 @@ test('a server lost during COMMIT leaves a posting undecided: either fate will d
     concurrency: 5,
     nemeses: [],
   };
-  const undecided: string[] = [];
-  const told = new Set<string | undefined>();
+  const indeterminate: string[] = [];
+  const codes = new Set<string | undefined>();
   const present = new Set<string>();
   const { checks } = await simulate(
     await assembleTarget(
@@ -86,8 +86,8 @@ test('a server lost during COMMIT leaves a posting undecided: either fate will d
         ...UNWATCHED,
         operation({ f, outcome, value, error }) {
           if (f === LEDGER_F.transfer && outcome === 'info') {
-            told.add(error?.slice(0, 4));
-            undecided.push((value as TransferValue).group);
+            codes.add(error?.slice(0, 4));
+            indeterminate.push((value as TransferValue).group);
           } else if (f === LEDGER_F.read && outcome === 'ok') {
             for (const group of (value as ReadValue).groups) present.add(group);
           }
@@ -98,6 +98,6 @@ test('a server lost during COMMIT leaves a posting undecided: either fate will d
   proxy.stop();
   await serving.stop();
   expect(checks.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
-  expect(told).toEqual(new Set(['2013', '1317']));
-  expect(new Set(undecided.map((group) => present.has(group)))).toEqual(new Set([true, false]));
+  expect(codes).toEqual(new Set(['2013', '1317']));
+  expect(new Set(indeterminate.map((group) => present.has(group)))).toEqual(new Set([true, false]));
 });

@@ -3,46 +3,48 @@ import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
 import { readText } from '../settings/read-text.ts';
-import { MysqlSession, type Way } from './mysql-session.ts';
-import { OWNER, READ_ONLY } from './own-database.ts';
-import { bySql, Pulse } from './pulse.ts';
+import { HealthProbe, sqlCheck } from './health-probe.ts';
+import { MysqlSession, type SessionOptions } from './mysql-session.ts';
+import { READ_ONLY } from './privileges.ts';
 import { withMarks } from './table-marks.ts';
+import { OWNER_TABLE } from './test-database.ts';
 
 const CONNECT_LIMIT_MS = 5_000;
-/** A verification over millions of rows takes a while; a statement that takes longer hangs. */
+/** Long enough for a verification over millions of rows. */
 const STATEMENT_LIMIT_MS = 120_000;
-/** A server that is started again takes connections by then, … */
+/** Time for a server that refuses connections to restart. */
 const REFUSED_LIMIT_MS = 30_000;
-/** … and one that another machine takes over from. */
+/** Time for a failover from a server that does not respond. */
 const SILENT_LIMIT_MS = 180_000;
 
-const PULSE_LIMITS = { connectTimeout: 2_000, statementTimeout: 1_000 };
+const PROBE_LIMITS = { connectTimeout: 2_000, statementTimeout: 1_000 };
 
-/** Sessions on running servers, through mysql2. */
+/** Sessions on real servers, through mysql2. */
 export class MysqlSource implements SessionSource {
   readonly nodeCount: number;
-  /** Whose SQL the servers speak; known once one of them was asked. */
+  /** Set once the server's version is known. */
   dialect: 'tidb' | 'mysql' = 'mysql';
-  /** Known once one of them was asked. */
+  /** How many clients may connect at once; set with the dialect. */
   room = 0;
-  /** The database that sessions begin in; absent: none. */
+  /** The default database of new sessions. */
   database: string | undefined = undefined;
-  private opening: string | undefined = undefined;
-  private readonly wayTo: (server: ServerAddress) => Way;
-  private readonly ways: readonly Way[];
+  private initialSql: string | undefined = undefined;
+  private readonly optionsFor: (server: ServerAddress) => SessionOptions;
+  private readonly servers: readonly SessionOptions[];
   private readonly sessions = new Set<Session>();
-  /** When connections began to fail; undefined while they do not. */
+  /** When connections began to fail; undefined while they succeed. */
   private failingSinceMs: number | undefined = undefined;
-  private refused = false;
+  private wasRefused = false;
+  private isClosed = false;
 
   constructor(address: Address, password: string) {
     const { user, servers, tls } = address;
-    const verified = tls === 'verify';
+    const verifies = tls === 'verify';
     const ca =
       tls === 'off' || address.ca === undefined ? {} : { ca: readText('--target', address.ca) };
-    const ssl = { rejectUnauthorized: verified, verifyIdentity: verified, ...ca };
-    this.wayTo = (server) => ({
-      ...(verified && isIP(server.host) > 0 ? { stream: () => named(server) } : {}),
+    const ssl = { rejectUnauthorized: verifies, verifyIdentity: verifies, ...ca };
+    this.optionsFor = (server) => ({
+      ...(verifies && isIP(server.host) > 0 ? { stream: () => socketWithHost(server) } : {}),
       ...server,
       user,
       password,
@@ -50,68 +52,78 @@ export class MysqlSource implements SessionSource {
       connectTimeout: CONNECT_LIMIT_MS,
       statementTimeout: STATEMENT_LIMIT_MS,
     });
-    this.ways = servers.map(this.wayTo);
+    this.servers = servers.map(this.optionsFor);
     this.nodeCount = servers.length;
   }
 
   async connect(node = 0): Promise<Session> {
-    const way = this.ways[node % this.nodeCount];
-    if (way === undefined) throw new Error('no server to connect to');
+    const options = this.servers[node % this.nodeCount];
+    if (options === undefined) throw new Error('no server to connect to');
     const { database } = this;
-    const opened = await this.open(database === undefined ? way : { ...way, database });
+    const opened = await this.open(database === undefined ? options : { ...options, database });
     this.sessions.add(opened);
     const close = (): void => {
       this.sessions.delete(opened);
       opened.close();
     };
+    // A connection that was being opened when the run ended would keep the process alive.
+    if (this.isClosed) close();
     const execute = async (sql: string): Promise<QueryResult> => {
       if (database === undefined) return opened.execute(sql);
       return opened.execute(withMarks(sql, database)).catch((error: unknown) => {
-        // After a failover its name leads to another server.
+        // After a failover, the host name resolves to another server.
         if (error instanceof SqlError && READ_ONLY.has(error.code)) close();
         throw error;
       });
     };
-    if (this.opening !== undefined) await execute(this.opening);
+    if (this.initialSql !== undefined) await execute(this.initialSql);
     return { id: opened.id, execute, close };
   }
 
-  /** Asks a server again and again whether it answers; `database` is known by then. */
-  pulseOf(server: ServerAddress, name: string): Pulse {
-    const way = { ...this.wayTo(server), ...PULSE_LIMITS };
-    return new Pulse(name, bySql(way, `SELECT 1 FROM \`${this.database}\`.${OWNER} LIMIT 1`));
+  /** Reads a table if there is one: a server without a quorum still responds to `SELECT 1`. */
+  probeOf(server: ServerAddress, name: string): HealthProbe {
+    const { database } = this;
+    const from = database === undefined ? '' : ` FROM \`${database}\`.${OWNER_TABLE} LIMIT 1`;
+    const options = { ...this.optionsFor(server), ...PROBE_LIMITS };
+    return new HealthProbe(name, sqlCheck(options, `SELECT 1${from}`));
   }
 
   beginWith(sql: string): void {
-    this.opening = sql;
+    this.initialSql = sql;
   }
 
-  /** Whether no server has let anybody in for so long that none will. */
+  /** Whether all connections have failed for so long that no server will come back. */
   isDead(): boolean {
     const failingMs = Date.now() - (this.failingSinceMs ?? Date.now());
-    return failingMs > (this.refused ? REFUSED_LIMIT_MS : SILENT_LIMIT_MS);
+    return failingMs > (this.wasRefused ? REFUSED_LIMIT_MS : SILENT_LIMIT_MS);
   }
 
-  private async open(way: Way): Promise<MysqlSession> {
+  closeSessions(): void {
+    for (const session of this.sessions) session.close();
+    this.sessions.clear();
+  }
+
+  /** Closes all sessions, including those that are opened later. */
+  close(): void {
+    this.isClosed = true;
+    this.closeSessions();
+  }
+
+  private async open(options: SessionOptions): Promise<MysqlSession> {
     try {
-      const session = await MysqlSession.open(way);
+      const session = await MysqlSession.open(options);
       this.failingSinceMs = undefined;
       return session;
     } catch (error) {
       if (error instanceof ConnectionLost) this.failingSinceMs ??= Date.now();
       else this.failingSinceMs = undefined;
-      this.refused = String(error).includes('ECONNREFUSED');
+      this.wasRefused = String(error).includes('ECONNREFUSED');
       throw error;
     }
   }
-
-  closeAll(): void {
-    for (const session of this.sessions) session.close();
-    this.sessions.clear();
-  }
 }
 
-/** Node looks for `_host` in the certificate; unless told, it takes an address for localhost. */
-function named({ host, port }: ServerAddress): Socket {
+/** Node checks the certificate against `_host`; for an IP address it would assume localhost. */
+function socketWithHost({ host, port }: ServerAddress): Socket {
   return Object.assign(connect({ host, port, noDelay: true }), { _host: host });
 }

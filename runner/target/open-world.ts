@@ -1,137 +1,116 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { SqlError } from '../../cluster/shared/errors.ts';
+import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Plan } from '../../nemesis/plan.ts';
-import {
-  type Address,
-  isOnKubernetes,
-  parseAddress,
-  parseClusterAddress,
-  type ServerAddress,
-} from '../settings/address.ts';
+import { type Address, isOnKubernetes, type ServerAddress } from '../settings/address.ts';
 import { UsageError } from '../settings/usage-error.ts';
-import { undoLeftovers } from './commands/owed-commands.ts';
-import { OwnServers } from './commands/own-servers.ts';
-import { readVersion, roomFor, type ServerVersion } from './demands.ts';
+import { enforce } from './diagnosis.ts';
+import { undoLeftovers } from './existing/undo-journal.ts';
 import { MysqlSource } from './mysql-source.ts';
-import { type NamedServers, serversNamed } from './named-servers.ts';
-import { DEFAULT_DATABASE, OwnDatabase } from './own-database.ts';
+import { connectToAll, nameOf, openServers } from './open-servers.ts';
 import { readPassword } from './password.ts';
-import { StartedServers } from './processes/started-servers.ts';
-import { RealWorld, type Servers } from './real-world.ts';
+import { assertAdminCheck } from './privileges.ts';
+import { RealWorld } from './real-world.ts';
+import { freeConnections, readServerVersion, type ServerVersion } from './server-info.ts';
+import type { Servers } from './servers.ts';
+import { readTargetFile } from './target-file.ts';
+import { DEFAULT_DATABASE, TestDatabase } from './test-database.ts';
 
-/** Time in which servers answer that are up, and those that have just been started again. */
-const ANSWER_MS = 5_000;
+/** Time for the first response of a server that is up, and of one that may be restarting. */
+const RESPONSE_MS = 6_000;
 const RECOVERY_MS = 120_000;
-const LOOK_MS = 200;
 
 export interface WorldRequest {
   /** `mysql://…`, `kubernetes:…` or `processes:<file>`. */
   readonly target: string;
   readonly passwordFile: string | undefined;
-  /** Refused by a `UsageError` before anything is started if it cannot be carried out there. */
+  /** A plan that cannot be carried out there is refused before anything is changed. */
   readonly plan?: Plan;
-  /** It waits for servers that are down, and leaves no tables. */
+  /** See `Intent`. */
+  readonly isSample?: boolean;
+  /** Whether the ledger will run, which needs one more privilege on TiDB. */
+  readonly runsLedger?: boolean;
+  /** Waits for servers that are down, and leaves no tables behind. */
   readonly isUnattended?: boolean;
-  /** Throws a `UsageError` if the servers do not meet the demands. */
-  demand(version: ServerVersion, room: number): void;
+  /** Throws a `UsageError` if the server does not suit the run. */
+  checkServer?(version: ServerVersion, freeConnections: number): void;
   say(text: string): void;
-  /** Whether the person has had enough; `openWorld` then throws `Interrupted`. */
+  /** Whether the user has interrupted the run. */
   stopping?(): boolean;
 }
 
 /**
- * Opens a world of real servers: starts them if they are ours, and takes a database there. Throws a
- * `UsageError` for any obstacle: no server, a wrong password, a database of others.
+ * Opens real servers for a run: starts them if necessary, makes the checks of `wavetank preflight`
+ * that change nothing, and acquires a database. Throws a `UsageError` for any obstacle.
  */
 export async function openWorld(request: WorldRequest): Promise<RealWorld> {
-  const { target, plan, isUnattended = false, say } = request;
-  const named = serversNamed(target);
-  if (plan !== undefined) named?.demandPossible(plan);
+  const { target, plan = { faults: [] }, isSample = false, isUnattended = false, say } = request;
+  readTargetFile(target)?.assertSupports(plan);
   const undone = await undoLeftovers(say);
-  const servers = await open(request, named);
+  const servers = await openServers(target, say, request.stopping);
   try {
-    // A way through an API server takes a moment to open.
+    enforce((await servers.inspect?.({ plan, isSample })) ?? [], say);
+    await servers.prepare?.(plan);
+    // A port-forward takes a moment to open.
     const mayTakeLong = undone > 0 || isUnattended || isOnKubernetes(target);
-    return await onServers(request, servers, mayTakeLong ? RECOVERY_MS : 0);
+    return await connect(request, servers, mayTakeLong ? RECOVERY_MS : 0);
   } catch (error) {
     await servers.stop();
-    throw error;
+    if (!(error instanceof ConnectionLost)) throw error;
+    throw new UsageError(`--target: the connection was lost before the run: ${error.message}`);
   }
 }
 
-async function open(request: WorldRequest, named: NamedServers | undefined): Promise<Servers> {
-  const { target, plan = { faults: [] }, say, stopping } = request;
-  if (isOnKubernetes(target)) {
-    const { OperatedServers } = await import('./kubernetes/operated-servers.ts');
-    return OperatedServers.open(parseClusterAddress(target), plan, say, stopping);
-  }
-  if (named === undefined) return runningServers(parseAddress(target));
-  const { file } = named;
-  if ('running' in file) return new OwnServers(file.running, say);
-  return StartedServers.start(file.toStart, say, stopping);
-}
-
-/** The world, once its servers are there. */
-async function onServers(request: WorldRequest, servers: Servers, patienceMs: number) {
+async function connect(request: WorldRequest, servers: Servers, patienceMs: number) {
   const { address } = servers;
+  const { isUnattended = false } = request;
   const source = new MysqlSource(address, readPassword(request.passwordFile));
-  let own: OwnDatabase | undefined;
+  const givesUp = (): boolean => request.stopping?.() || servers.lostControl?.() !== undefined;
+  let database: TestDatabase | undefined;
   let world: RealWorld | undefined;
   try {
-    const [first, ...others] = await reachAll(source, address, patienceMs);
-    const { rows } = await first.execute('SELECT VERSION()');
-    const version = readVersion(String(rows[0]?.[0]));
-    source.room = await roomFor(first, version);
-    request.demand(version, source.room);
-    const database = address.database ?? DEFAULT_DATABASE;
-    own = await OwnDatabase.take(source, first, database, request.isUnattended);
-    for (const [i, session] of others.entries()) {
-      await own.demandShared(session, nameOf(address.servers[i + 1] as ServerAddress));
-      session.close();
-    }
-    source.database = database;
+    const sessions = await connectToAll(source, address, patienceMs, givesUp);
+    const [first] = sessions;
+    const version = await readServerVersion(first);
+    source.room = await freeConnections(first, version);
+    request.checkServer?.(version, source.room);
+    database = await acquireDatabase(source, address, sessions, isUnattended);
     source.dialect = version.product === 'TiDB' ? 'tidb' : 'mysql';
-    world = new RealWorld(version, source, own, servers);
-    await world.demandAnswers(Math.max(patienceMs, ANSWER_MS));
+    if (request.runsLedger === true && version.product === 'TiDB') {
+      await assertAdminCheck(first, database.ownerTable);
+    }
+    source.closeSessions();
+    const cleanup = isUnattended && !servers.isTemporary ? 'everything' : 'owner';
+    world = new RealWorld(version, source, servers, database, cleanup);
+    await world.assertHealthy(Math.max(patienceMs, RESPONSE_MS));
     return world;
   } catch (error) {
-    await (world === undefined ? own?.release() : world.stop());
-    source.closeAll();
+    await (world === undefined ? database?.release('acquired') : world.stop());
+    source.close();
     throw error;
   }
 }
 
-const nameOf = ({ host, port }: ServerAddress): string => `${host}:${port}`;
-
-/** A session on each server, once all have let us in. */
-async function reachAll(source: MysqlSource, { servers }: Address, patienceMs: number) {
-  const untilMs = Date.now() + patienceMs;
-  const reach = async (server: ServerAddress, at: number): Promise<Session> => {
-    for (;;) {
-      try {
-        return await source.connect(at);
-      } catch (error) {
-        if (error instanceof SqlError || Date.now() > untilMs) {
-          throw new UsageError(`--target: ${nameOf(server)}: ${(error as Error).message}`);
-        }
-        await sleep(LOOK_MS);
-      }
+/**
+ * Acquires the database of the address, and makes it the default of the source's new sessions.
+ *
+ * @param sessions one on each server, all of which must share the database
+ */
+export async function acquireDatabase(
+  source: MysqlSource,
+  address: Address,
+  [first, ...others]: readonly [Session, ...Session[]],
+  waits = false,
+): Promise<TestDatabase> {
+  const name = address.database ?? DEFAULT_DATABASE;
+  const database = await TestDatabase.acquire(source, first, name, waits);
+  try {
+    for (const [i, session] of others.entries()) {
+      await database.assertShared(session, nameOf(address.servers[i + 1] as ServerAddress));
     }
-  };
-  return (await Promise.all(servers.map(reach))) as [Session, ...Session[]];
-}
-
-/** Servers that run already and are not in our hands: nothing can be done to them but ask. */
-function runningServers(address: Address): Servers {
-  return {
-    address,
-    nodes: address.servers.map((server) => ({ name: nameOf(server), kind: 'server' })),
-    watch: (source) => address.servers.map((server) => source.pulseOf(server, nameOf(server))),
-    isGone: (source) => source.isDead(),
-    arm({ fault }) {
-      throw new UsageError(`Wavetank cannot ${fault} a server that it did not start`);
-    },
-    stop: () => Promise.resolve(),
-  };
+  } catch (error) {
+    await database.release('acquired');
+    throw error;
+  }
+  source.database = name;
+  return database;
 }

@@ -1,8 +1,8 @@
 import { readExactly } from '../settings/read-text.ts';
 
 /**
- * The password of the servers' account: from a file, else from the environment, else none. It is
- * handed to the connections only, and never to options, which are printed and kept.
+ * The database password: from a file, else from the environment, else empty. It is passed only to
+ * connections, never to the run's options, which are printed and saved.
  */
 export function readPassword(
   file: string | undefined,

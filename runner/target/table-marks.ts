@@ -1,15 +1,15 @@
 import { keyword, type SqlToken, symbol, tokenize } from '../../cluster/tidb/language.ts';
 
 /**
- * The comment by which Wavetank knows a table as its own. It names the table: a copy made by LIKE,
- * a renamed table and a restored dump keep the comment, and belong to somebody else.
+ * The comment by which Wavetank recognises its own tables. It includes the table's name, because a
+ * copy made with LIKE or a renamed table keeps the comment but belongs to somebody else.
  */
 export function markOf(database: string, table: string): string {
   return `made by Wavetank, which drops it: ${database}.${table}`.toLowerCase();
 }
 
-/** Words that follow the options of a table. */
-const BEHIND_OPTIONS: ReadonlySet<unknown> = new Set([
+/** Tokens that end the options of a table. */
+const AFTER_OPTIONS: ReadonlySet<unknown> = new Set([
   keyword.PARTITION,
   keyword.IGNORE,
   keyword.REPLACE,
@@ -21,7 +21,7 @@ const BEHIND_OPTIONS: ReadonlySet<unknown> = new Set([
   symbol.semicolon,
 ]);
 
-/** The text with a mark on each table that it creates; CREATE TABLE … LIKE takes none. */
+/** Adds the comment to each table that `sql` creates. CREATE TABLE … LIKE cannot take one. */
 export function withMarks(sql: string, database: string): string {
   if (!/\bcreate\b/i.test(sql)) return sql;
   const tokens = tokenize(sql);
@@ -30,21 +30,23 @@ export function withMarks(sql: string, database: string): string {
   tokens.forEach(({ tokenType }, at) => {
     const isFirst = at === 0 || tokens[at - 1]?.tokenType === symbol.semicolon;
     if (tokenType !== keyword.CREATE || !isFirst) return;
-    const name = nameBehind(tokens, at);
+    const name = indexOfName(tokens, at);
     const last = name === undefined ? undefined : endOfOptions(tokens, name + 1);
     if (name === undefined || last === undefined) return;
     const { stopOffset } = tokens[last] as SqlToken;
-    const [home = '', , table = ''] = tokens.slice(name - 2, name + 1).map(({ image }) => image);
-    const place = tokens[name - 1]?.tokenType === symbol.dot ? home : database;
-    const mark = markOf(place, table).replaceAll("'", "''");
+    const [qualifier = '', , table = ''] = tokens
+      .slice(name - 2, name + 1)
+      .map(({ image }) => image);
+    const schema = tokens[name - 1]?.tokenType === symbol.dot ? qualifier : database;
+    const mark = markOf(schema, table).replaceAll("'", "''");
     marked += `${sql.slice(done, stopOffset)} COMMENT='${mark}'`;
     done = stopOffset;
   });
   return marked + sql.slice(done);
 }
 
-/** Place of the name in `CREATE TABLE IF NOT EXISTS name`; undefined for other statements. */
-function nameBehind(tokens: readonly SqlToken[], create: number): number | undefined {
+/** Index of the name in `CREATE TABLE IF NOT EXISTS name`; undefined for other statements. */
+function indexOfName(tokens: readonly SqlToken[], create: number): number | undefined {
   let at = create + 1;
   if (tokens[at]?.tokenType === keyword.OR) at += 2;
   if (tokens[at]?.tokenType !== keyword.TABLE) return undefined;
@@ -52,7 +54,7 @@ function nameBehind(tokens: readonly SqlToken[], create: number): number | undef
   return tokens[at + 1]?.tokenType === symbol.dot ? at + 2 : at;
 }
 
-/** Place of the last token of the options; undefined for a copy of another table. */
+/** Index of the last token of the options; undefined for a copy of another table. */
 function endOfOptions(tokens: readonly SqlToken[], from: number): number | undefined {
   let depth = 0;
   for (let at = from; at < tokens.length; at++) {
@@ -61,7 +63,7 @@ function endOfOptions(tokens: readonly SqlToken[], from: number): number | undef
     if (first && (tokenType === keyword.LIKE || (depth === 1 && tokenType === keyword.SELECT))) {
       return undefined;
     }
-    if (depth === 0 && BEHIND_OPTIONS.has(tokenType)) return at - 1;
+    if (depth === 0 && AFTER_OPTIONS.has(tokenType)) return at - 1;
     if (tokenType === symbol.leftParenthesis) depth++;
     else if (tokenType === symbol.rightParenthesis) depth--;
   }

@@ -1,7 +1,7 @@
-/** Longest delay that a timer of Node takes, ms. */
+/** The longest delay that `setTimeout` accepts. */
 const TIMER_MAX_MS = 2 ** 31 - 1;
 
-/** Time as it passes on the wall, in µs since the clock was made. */
+/** Wall-clock time, in µs since the clock was created. */
 export class WallClock {
   private readonly startMs = performance.now();
   private readonly timers = new Set<NodeJS.Timeout>();
@@ -11,7 +11,7 @@ export class WallClock {
     return this.usAt(performance.now());
   }
 
-  /** A moment of `performance.now()` on this clock. */
+  /** Converts a value of `performance.now()` to this clock. */
   protected usAt(ms: number): number {
     return Math.max(0, Math.round((ms - this.startMs) * 1000));
   }
@@ -21,19 +21,19 @@ export class WallClock {
     return new Promise((resolve) => this.at(this.nowUs() + us, resolve));
   }
 
-  /** Runs an action at a time; `advanceTo` throws its errors. */
+  /** Schedules an action; `advanceTo` rethrows its errors. */
   at(timeUs: number, action: () => void): void {
-    const leftMs = Math.max(0, (timeUs - this.nowUs()) / 1000);
-    const ring = (): void => {
+    const remainingMs = Math.max(0, (timeUs - this.nowUs()) / 1000);
+    const fire = (): void => {
       this.timers.delete(timer);
       try {
-        if (leftMs > TIMER_MAX_MS) this.at(timeUs, action);
+        if (remainingMs > TIMER_MAX_MS) this.at(timeUs, action);
         else action();
       } catch (error) {
         this.failure ??= { error };
       }
     };
-    const timer = setTimeout(ring, Math.min(leftMs, TIMER_MAX_MS));
+    const timer = setTimeout(fire, Math.min(remainingMs, TIMER_MAX_MS));
     this.timers.add(timer);
   }
 
@@ -42,7 +42,7 @@ export class WallClock {
     if (this.failure !== undefined) throw this.failure.error;
   }
 
-  /** Drops all pending actions. */
+  /** Cancels all pending actions. */
   stop(): void {
     for (const timer of this.timers) clearTimeout(timer);
     this.timers.clear();

@@ -1,30 +1,31 @@
 import { spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
+import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { KubeConfig, KubernetesObjectApi } from '@kubernetes/client-node';
+import { KubeConfig, KubernetesObjectApi, type RequestContext } from '@kubernetes/client-node';
 import { Guard } from '../../runner/target/processes/guard.ts';
 import { freePorts } from '../../runner/target/processes/started-servers.ts';
 import { findProgram, install } from '../servers/system-package.ts';
 import type { Certificate } from './kubelet.ts';
 
+type User = 'admin' | 'wavetank' | 'viewer';
+
 const START_LIMIT_MS = 120_000;
 /** Where the programs are installed if they are not on the PATH. */
 const PACKAGES = join(tmpdir(), 'wavetank-kubernetes-server');
 
-/** An API server of Kubernetes and its store, on this machine only: no pod ever runs. */
+/** A real kube-apiserver with etcd and RBAC, on loopback. No pod ever runs. */
 export class KubernetesApi {
-  /** File that leads clients to it. */
-  readonly kubeconfig: string;
+  port = 0;
   readonly certificate: Certificate;
   private readonly guard: Guard;
 
-  /** @param folder where its data lies */
+  /** @param folder for its data */
   constructor(private readonly folder: string) {
     this.guard = new Guard(folder);
-    this.kubeconfig = join(folder, 'kubeconfig');
     const [cert, key] = ['crt', 'key'].map((end) => join(folder, `apiserver.${end}`));
     this.certificate = { cert, key } as Certificate;
   }
@@ -32,11 +33,12 @@ export class KubernetesApi {
   async start(): Promise<void> {
     const { folder } = this;
     const [clients, peers, port] = await freePorts(3);
+    this.port = port ?? 0;
     const accounts = join(folder, 'accounts.pem');
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     writeFileSync(accounts, String(privateKey.export({ type: 'pkcs1', format: 'pem' })));
     const tokens = join(folder, 'tokens.csv');
-    writeFileSync(tokens, 'token,admin,1,system:masters\n');
+    writeFileSync(tokens, 'admin,admin,1,system:masters\nwavetank,wavetank,2\nviewer,viewer,3\n');
     const store = `http://127.0.0.1:${clients}`;
     this.run('etcd', {
       'data-dir': join(folder, 'etcd'),
@@ -49,6 +51,7 @@ export class KubernetesApi {
       'etcd-servers': store,
       'cert-dir': folder,
       'token-auth-file': tokens,
+      'authorization-mode': 'RBAC',
       'bind-address': '127.0.0.1',
       'advertise-address': '127.0.0.1',
       'secure-port': port,
@@ -59,11 +62,29 @@ export class KubernetesApi {
       'service-account-signing-key-file': accounts,
       'disable-admission-plugins': 'ServiceAccount',
     });
-    const where = { name: 'test', server: `https://127.0.0.1:${port}`, skipTLSVerify: true };
-    const config = new KubeConfig();
-    config.loadFromClusterAndUser(where, { name: 'admin', token: 'token' });
-    writeFileSync(this.kubeconfig, config.exportConfig());
-    await this.untilReady(KubernetesObjectApi.makeApiClient(config));
+    await this.untilReady(KubernetesObjectApi.makeApiClient(this.admin));
+  }
+
+  get admin(): KubeConfig {
+    return configOf('admin', this.port);
+  }
+
+  /** Writes a kubeconfig for a user, and returns its path. */
+  kubeconfig(user: User, port = this.port): string {
+    const path = join(this.folder, `kubeconfig-${user}-${port}`);
+    writeFileSync(path, configOf(user, port).exportConfig());
+    return path;
+  }
+
+  /** Gives a user a Role in the default namespace. */
+  async grant(user: User, rules: readonly object[]): Promise<void> {
+    const objects = KubernetesObjectApi.makeApiClient(this.admin);
+    const apiGroup = 'rbac.authorization.k8s.io';
+    const common = { apiVersion: `${apiGroup}/v1`, metadata: { name: user, namespace: 'default' } };
+    await objects.create({ ...common, kind: 'Role', rules });
+    const roleRef = { apiGroup, kind: 'Role', name: user };
+    const subjects = [{ apiGroup, kind: 'User', name: user }];
+    await objects.create({ ...common, kind: 'RoleBinding', roleRef, subjects });
   }
 
   /** Also removes the folder. */
@@ -92,7 +113,26 @@ export class KubernetesApi {
   }
 }
 
-/** The path of a program; conda-forge has both in one go, Debian has no API server. */
+/**
+ * The client library makes a TLS handshake for each request, which the polling mocks cannot afford.
+ */
+class KeepAliveConfig extends KubeConfig {
+  private readonly agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
+
+  override async applySecurityAuthentication(context: RequestContext): Promise<void> {
+    context.setHeaderParam('Authorization', `Bearer ${this.getCurrentUser()?.token}`);
+    context.setAgent(this.agent);
+  }
+}
+
+function configOf(user: User, port: number): KubeConfig {
+  const cluster = { name: 'test', server: `https://127.0.0.1:${port}`, skipTLSVerify: true };
+  const config = new KeepAliveConfig();
+  config.loadFromClusterAndUser(cluster, { name: user, token: user });
+  return config;
+}
+
+/** The path of a program. Both come from conda-forge, since Debian has no API server. */
 function programOf(name: string): string {
   const path = join(PACKAGES, 'bin', name);
   const known = findProgram(name) ?? (existsSync(path) ? path : undefined);

@@ -12,26 +12,26 @@ export interface Certificate {
 }
 
 /**
- * The part of a machine that the API server hands requests about pods to: it leads connections to
- * real ports of this machine, and tells logs that a test has written.
+ * A mock of the kubelet's streaming API, to which the API server proxies: it forwards ports of pods
+ * to local ports, and streams the log lines that a test has written.
  */
 export class Kubelet {
   port = 0;
   private readonly server;
   private readonly sockets = new WebSocketServer({ noServer: true, handleProtocols: firstOf });
-  private readonly ways = new Set<{ readonly pod: string; readonly end: () => void }>();
+  private readonly tunnels = new Set<{ readonly pod: string; readonly end: () => void }>();
   private readonly logs = new Map<string, string[]>();
-  private readonly readers = new Set<{ readonly pod: string; readonly answer: ServerResponse }>();
+  private readonly readers = new Set<{ readonly pod: string; readonly response: ServerResponse }>();
 
-  /** @param leadTo the real port behind one of a pod; undefined while nobody listens there */
+  /** @param localPortOf the local port that serves a port of a pod; undefined while it is down */
   constructor(
     { cert, key }: Certificate,
-    private readonly leadTo: (pod: string, port: number) => number | undefined,
+    private readonly localPortOf: (pod: string, port: number) => number | undefined,
   ) {
     const files = { cert: readFileSync(cert), key: readFileSync(key) };
-    this.server = createServer(files, (request, answer) => this.tellLog(request, answer));
+    this.server = createServer(files, (request, response) => this.streamLog(request, response));
     this.server.on('upgrade', (request, socket, head) => {
-      this.sockets.handleUpgrade(request, socket, head, (way) => this.forward(request, way));
+      this.sockets.handleUpgrade(request, socket, head, (tunnel) => this.forward(request, tunnel));
     });
   }
 
@@ -41,7 +41,7 @@ export class Kubelet {
   }
 
   stop(): void {
-    for (const { end } of this.ways) end();
+    for (const { end } of this.tunnels) end();
     this.server.closeAllConnections();
     this.server.close();
   }
@@ -50,50 +50,50 @@ export class Kubelet {
   log(pod: string, line: string): void {
     const text = `${new Date().toISOString().slice(0, -1)}000000Z ${line}\n`;
     this.logs.set(pod, [...(this.logs.get(pod) ?? []), text]);
-    for (const reader of this.readers) if (reader.pod === pod) reader.answer.write(text);
+    for (const reader of this.readers) if (reader.pod === pod) reader.response.write(text);
   }
 
-  /** Ends the process in a pod: its connections and its log end with it. */
-  end(pod: string): void {
-    for (const way of this.ways) if (way.pod === pod) way.end();
-    for (const reader of this.readers) if (reader.pod === pod) reader.answer.end();
+  /** Closes the connections and log streams of a pod whose process has exited. */
+  closeStreams(pod: string): void {
+    for (const tunnel of this.tunnels) if (tunnel.pod === pod) tunnel.end();
+    for (const reader of this.readers) if (reader.pod === pod) reader.response.end();
   }
 
-  private tellLog({ url = '' }: IncomingMessage, answer: ServerResponse): void {
+  private streamLog({ url = '' }: IncomingMessage, response: ServerResponse): void {
     const { pathname, searchParams } = new URL(url, 'https://kubelet');
     const [, , , pod = ''] = pathname.split('/');
     const since = searchParams.get('sinceTime') ?? '';
-    answer.writeHead(200, { 'Content-Type': 'text/plain' });
-    answer.flushHeaders();
+    response.writeHead(200, { 'Content-Type': 'text/plain' });
+    response.flushHeaders();
     for (const line of this.logs.get(pod) ?? [])
-      if (line.slice(0, 19) >= since.slice(0, 19)) answer.write(line);
-    const reader = { pod, answer };
+      if (line.slice(0, 19) >= since.slice(0, 19)) response.write(line);
+    const reader = { pod, response };
     this.readers.add(reader);
-    answer.on('close', () => this.readers.delete(reader));
+    response.on('close', () => this.readers.delete(reader));
   }
 
   /** Two channels, data and errors; each begins with the port. */
-  private forward({ url = '' }: IncomingMessage, way: WebSocket): void {
+  private forward({ url = '' }: IncomingMessage, tunnel: WebSocket): void {
     const { pathname, searchParams } = new URL(url, 'https://kubelet');
     const [, , , pod = ''] = pathname.split('/');
     const port = Number(searchParams.get('port') ?? searchParams.get('ports'));
-    for (const channel of [0, 1]) way.send(Buffer.from([channel, port % 256, port >> 8]));
-    const real = this.leadTo(pod, port);
-    if (real === undefined) {
-      way.send('\x01connection refused', { binary: true });
+    for (const channel of [0, 1]) tunnel.send(Buffer.from([channel, port % 256, port >> 8]));
+    const localPort = this.localPortOf(pod, port);
+    if (localPort === undefined) {
+      tunnel.send('\x01connection refused', { binary: true });
       return;
     }
-    const socket = connect(real, '127.0.0.1');
-    const known = { pod, end: () => void socket.destroy() };
-    this.ways.add(known);
-    socket.on('data', (data) => way.send(Uint8Array.of(0, ...data)));
+    const socket = connect(localPort, '127.0.0.1');
+    const entry = { pod, end: () => void socket.destroy() };
+    this.tunnels.add(entry);
+    socket.on('data', (data) => tunnel.send(Uint8Array.of(0, ...data)));
     socket.on('error', () => undefined);
     socket.on('close', () => {
-      this.ways.delete(known);
-      way.close();
+      this.tunnels.delete(entry);
+      tunnel.close();
     });
-    way.on('message', (data: Buffer) => socket.write(Uint8Array.from(data.subarray(1))));
-    way.on('close', () => socket.destroy());
+    tunnel.on('message', (data: Buffer) => socket.write(Uint8Array.from(data.subarray(1))));
+    tunnel.on('close', () => socket.destroy());
   }
 }
 

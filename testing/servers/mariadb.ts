@@ -1,5 +1,5 @@
 /**
- * A MariaDB server of our own, as an oracle for values: it agrees with MySQL on operators,
+ * A MariaDB server for tests, as an oracle for values: it agrees with MySQL on operators,
  * precedence and most functions. It listens on a socket in a temporary folder only.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { newMariaDb } from './mariadb-data.ts';
 
-/** Time within which the server must answer its socket. */
+/** Time within which the server must accept connections. */
 const START_LIMIT_MS = 30_000;
 
 /** A running server. */
@@ -20,7 +20,7 @@ export interface MariaDb {
    * UPDATE leaves as it is does not count as affected.
    */
   readonly connection: Connection;
-  /** Ends the server and removes its data. */
+  /** Stops the server and removes its data. */
   stop(): Promise<void>;
 }
 
@@ -45,7 +45,7 @@ export async function startMariaDb(): Promise<MariaDb> {
 async function connect(child: ChildProcess, socketPath: string): Promise<Connection> {
   const deadline = Date.now() + START_LIMIT_MS;
   for (;;) {
-    if (child.exitCode !== null) throw new Error(`mariadbd ended with code ${child.exitCode}`);
+    if (child.exitCode !== null) throw new Error(`mariadbd exited with code ${child.exitCode}`);
     try {
       return await createConnection({
         socketPath,

@@ -19,12 +19,12 @@ function digest(algorithm: string): (bytes: Uint8Array) => Uint8Array {
   return (bytes) => new Uint8Array(createHash(algorithm).update(bytes).digest());
 }
 
-/** Results as a backend answers them. */
+/** Results in the form in which a backend returns them. */
 export function results(...list: QueryResult[]): Reply {
   return { kind: 'results', results: list, failure: undefined, state: IDLE };
 }
 
-/** A session that answers when a test says so, with the reply of the test. */
+/** A session that responds when and how a test says. */
 export class ScriptedBackend implements Backend {
   /** Requests in order. */
   readonly asked: (TextToRun | string)[] = [];
@@ -47,7 +47,7 @@ export class ScriptedBackend implements Backend {
     this.closed++;
   }
 
-  /** Answers the last request. */
+  /** Responds to the last request. */
   answer(reply: Reply): void {
     const { waiting } = this;
     if (waiting === undefined) throw new Error('nothing was asked');

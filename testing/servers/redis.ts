@@ -7,14 +7,14 @@ import { systemProgram } from './system-package.ts';
 /** Time within which the server must listen. */
 const START_LIMIT_MS = 30_000;
 
-/** A Redis server of our own, on this machine only, that can be ended and started again. */
+/** A Redis server for tests, on loopback, that can be stopped and restarted. */
 export class RedisServer {
   readonly port: number;
   private readonly folder: string;
   private readonly password: string;
   private child: ChildProcess | undefined = undefined;
 
-  /** @param folder where its data lies */
+  /** @param folder for its data */
   constructor(folder: string, port: number, password = '') {
     this.folder = folder;
     this.password = password;
@@ -23,9 +23,9 @@ export class RedisServer {
 
   async start(): Promise<void> {
     const program = systemProgram('redis-server', 'redis-server');
-    const place = ['--bind', '127.0.0.1', '--port', String(this.port), '--dir', this.folder];
-    const keeping = ['--appendonly', 'yes', '--save', '', '--requirepass', this.password];
-    this.child = spawn(program, [...place, ...keeping], { stdio: 'ignore' });
+    const location = ['--bind', '127.0.0.1', '--port', String(this.port), '--dir', this.folder];
+    const settings = ['--appendonly', 'yes', '--save', '', '--requirepass', this.password];
+    this.child = spawn(program, [...location, ...settings], { stdio: 'ignore' });
     const deadline = Date.now() + START_LIMIT_MS;
     while (!(await this.listens())) {
       if (Date.now() > deadline) throw new Error('redis-server does not listen');

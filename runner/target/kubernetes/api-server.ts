@@ -1,145 +1,169 @@
 import { once, setMaxListeners } from 'node:events';
-import { get as getInClear } from 'node:http';
-import { get, type RequestOptions } from 'node:https';
+import { get as httpGet } from 'node:http';
+import { get as httpsGet, type RequestOptions } from 'node:https';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import {
   ApiException,
-  KubeConfig,
+  type KubeConfig,
   type KubernetesObject,
   KubernetesObjectApi,
   PortForward,
+  type V1ResourceAttributes,
+  type V1SelfSubjectAccessReview,
 } from '@kubernetes/client-node';
 import { UsageError } from '../../settings/usage-error.ts';
+import { withTimeout } from '../timeout.ts';
+import { LOGIN_LIMIT_MS, loadKubeconfig, REQUEST_LIMIT_MS } from './kubeconfig.ts';
 
-const GONE = 404;
-/** Address of the API server where no configuration has one. */
-const NOWHERE = 'http://localhost:8080';
+const NOT_FOUND = 404;
 
-/** An object with a name, as the API server takes and gives it. */
-export interface Thing extends KubernetesObject {
+/** A Kubernetes object with a name. */
+export interface Resource extends KubernetesObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { readonly name: string } & KubernetesObject['metadata'];
 }
 
-/** One namespace, as the account of the usual kubeconfig may see and change it. */
+/** A client for one namespace, with the default kubeconfig. Every request has a time limit. */
 export class ApiServer {
-  private readonly config = usualConfig();
+  private readonly closing = new AbortController();
+  private readonly config: KubeConfig = loadKubeconfig(this.closing.signal);
   private readonly objects = KubernetesObjectApi.makeApiClient(this.config);
-  private readonly over = new AbortController();
 
   constructor(readonly namespace: string) {
-    // A tunnel and a log for each pod.
-    setMaxListeners(0, this.over.signal);
-  }
-
-  /** @param labels a selector, such as `app=web,tier in (a, b)` */
-  async list<T extends Thing>(apiVersion: string, kind: string, labels: string): Promise<T[]> {
-    const { objects, namespace } = this;
-    const rest = [undefined, undefined, undefined, undefined, labels] as const;
-    const { items } = await objects.list<T>(apiVersion, kind, namespace, ...rest);
-    return items;
-  }
-
-  /** Undefined if there is none. */
-  read<T extends Thing>(thing: T): Promise<T | undefined> {
-    return ifThere(this.objects.read<T>(this.here(thing)));
-  }
-
-  create<T extends Thing>(thing: T, how?: 'dry run'): Promise<T> {
-    return this.objects.create(this.here(thing), undefined, how && 'All');
-  }
-
-  replace<T extends Thing>(thing: T): Promise<T> {
-    return this.objects.replace(this.here(thing));
-  }
-
-  /** Asks for the end of an object; some take a while to follow. */
-  async delete(thing: Thing, graceSeconds?: number): Promise<void> {
-    await ifThere(this.objects.delete(this.here(thing), undefined, undefined, graceSeconds));
-  }
-
-  /** Hands on the lines of a container's log until it ends, or the connection does. */
-  async follow(pod: string, filter: Record<string, string>, line: (text: string) => void) {
-    const options: RequestOptions = { signal: this.over.signal };
-    await this.config.applyToHTTPSOptions(options);
-    const server = this.config.getCurrentCluster()?.server ?? '';
-    const query = new URLSearchParams({ ...filter, follow: 'true', timestamps: 'true' });
-    const url = `${server}/api/v1/namespaces/${this.namespace}/pods/${pod}/log?${query}`;
-    const ask = url.startsWith('https:') ? get : getInClear;
-    await new Promise<void>((resolve) => {
-      ask(url, options, (answer) => {
-        answer.on('error', () => undefined).on('close', resolve);
-        createInterface({ input: answer })
-          .on('line', line)
-          .on('error', () => undefined);
-      }).on('error', () => resolve());
-    });
-  }
-
-  /** Opens a port of this machine that leads to one of a pod, as `kubectl port-forward` does. */
-  async openTunnel(pod: string, port: number): Promise<number> {
-    const forward = new PortForward(this.config);
-    const lead = async (socket: Socket): Promise<void> => {
-      socket.on('error', () => undefined);
-      // A pod that is away, or does not listen, says so on the second channel.
-      const trouble = new PassThrough().on('data', () => socket.destroy());
-      const { namespace } = this;
-      const way = await forward.portForward(namespace, pod, [port], socket, trouble, socket);
-      if (typeof way === 'function') return;
-      way.onclose = () => socket.destroy();
-      if (socket.destroyed) way.close();
-      else socket.on('close', () => way.close());
-    };
-    const server = createServer((socket) => {
-      lead(socket).catch(() => socket.destroy());
-    });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    this.over.signal.addEventListener('abort', () => server.close());
-    return (server.address() as AddressInfo).port;
+    // Every tunnel, connection and log stream listens.
+    setMaxListeners(0, this.closing.signal);
   }
 
   get isClosed(): boolean {
-    return this.over.signal.aborted;
+    return this.closing.signal.aborted;
   }
 
-  /** Follows no log and opens no tunnel any more. */
+  /**
+   * Runs the credential plugin, if there is one. It may wait for the user, so it gets more time.
+   */
+  async logIn(): Promise<void> {
+    const login = this.config.applyToHTTPSOptions({});
+    await withTimeout(login, LOGIN_LIMIT_MS, 'the credential plugin');
+  }
+
+  /** @param labels a selector, such as `app=web,tier in (a, b)` */
+  async list<T extends Resource>(apiVersion: string, kind: string, labels: string): Promise<T[]> {
+    const { objects, namespace } = this;
+    const rest = [undefined, undefined, undefined, undefined, labels] as const;
+    const { items } = await this.send(() => objects.list<T>(apiVersion, kind, namespace, ...rest));
+    return items;
+  }
+
+  /** Undefined if it does not exist. */
+  read<T extends Resource>(resource: T): Promise<T | undefined> {
+    return ifFound(this.send(() => this.objects.read<T>(this.inNamespace(resource))));
+  }
+
+  create<T extends Resource>(resource: T, mode?: 'dry run'): Promise<T> {
+    const dryRun = mode && 'All';
+    return this.send(() => this.objects.create(this.inNamespace(resource), undefined, dryRun));
+  }
+
+  replace<T extends Resource>(resource: T): Promise<T> {
+    return this.send(() => this.objects.replace(this.inNamespace(resource)));
+  }
+
+  /** Requests the deletion; finalizers may delay it. */
+  async delete(resource: Resource, graceSeconds?: number): Promise<void> {
+    const named = this.inNamespace(resource);
+    await ifFound(this.send(() => this.objects.delete(named, undefined, undefined, graceSeconds)));
+  }
+
+  /** As `kubectl auth can-i`. */
+  async isAllowed(attributes: V1ResourceAttributes): Promise<boolean> {
+    const review: V1SelfSubjectAccessReview = {
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SelfSubjectAccessReview',
+      metadata: {},
+      spec: { resourceAttributes: { ...attributes, namespace: this.namespace } },
+    };
+    const { status } = await this.send(() => this.objects.create(review));
+    return status?.allowed === true;
+  }
+
+  /** Streams the log of a container until it or the connection ends. */
+  async followLog(pod: string, filter: Record<string, string>, sink: (line: string) => void) {
+    const options: RequestOptions = {};
+    await this.send(() => this.config.applyToHTTPSOptions(options));
+    const server = this.config.getCurrentCluster()?.server ?? '';
+    const query = new URLSearchParams({ ...filter, follow: 'true', timestamps: 'true' });
+    const url = `${server}/api/v1/namespaces/${this.namespace}/pods/${pod}/log?${query}`;
+    const get = url.startsWith('https:') ? httpsGet : httpGet;
+    await new Promise<void>((resolve) => {
+      const request = get(url, options, (response) => {
+        clearTimeout(timer);
+        response.on('error', () => undefined);
+        createInterface({ input: response })
+          .on('line', sink)
+          .on('error', () => undefined);
+      });
+      const timer = setTimeout(() => request.destroy(), REQUEST_LIMIT_MS).unref();
+      request.on('error', () => undefined).on('close', resolve);
+    });
+  }
+
+  /** Opens a local port that leads to a port of a pod, as `kubectl port-forward` does. */
+  async openTunnel(pod: string, port: number): Promise<number> {
+    const { signal } = this.closing;
+    const server = createServer((socket) => {
+      const destroy = (): void => void socket.destroy();
+      signal.addEventListener('abort', destroy);
+      socket.on('error', () => undefined);
+      socket.on('close', () => signal.removeEventListener('abort', destroy));
+      this.forward(socket, pod, port).catch(destroy);
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    signal.addEventListener('abort', () => server.close());
+    return (server.address() as AddressInfo).port;
+  }
+
+  /** Aborts all requests, log streams and tunnels. */
   close(): void {
-    this.over.abort();
+    this.closing.abort();
   }
 
-  private here<T extends Thing>(thing: T): T {
-    return { ...thing, metadata: { ...thing.metadata, namespace: this.namespace } };
+  private async forward(socket: Socket, pod: string, port: number): Promise<void> {
+    // A pod that is gone, or does not listen, says so on the error channel.
+    const errors = new PassThrough().on('data', () => socket.destroy());
+    const forwarder = new PortForward(this.config);
+    const stream = await forwarder.portForward(this.namespace, pod, [port], socket, errors, socket);
+    if (typeof stream === 'function') return;
+    stream.onclose = () => socket.destroy();
+    // An orderly close would wait for an API server that may hang.
+    if (socket.destroyed) stream.terminate();
+    else socket.on('close', () => stream.terminate());
+  }
+
+  private async send<T>(request: () => Promise<T>): Promise<T> {
+    if (this.isClosed) throw new Error('the connection to the API server is closed');
+    return withTimeout(request(), REQUEST_LIMIT_MS, 'the API server');
+  }
+
+  private inNamespace<T extends Resource>(resource: T): T {
+    return { ...resource, metadata: { ...resource.metadata, namespace: this.namespace } };
   }
 }
 
-/** As `kubectl` finds it; throws a `UsageError` if there is none. */
-function usualConfig(): KubeConfig {
-  const config = new KubeConfig();
+/** Undefined for an object, or a kind of object, that the API server does not have. */
+export async function ifFound<T>(response: Promise<T>): Promise<T | undefined> {
   try {
-    config.loadFromDefault();
+    return await response;
   } catch (error) {
-    throw new UsageError(`--target: KUBECONFIG: ${(error as Error).message}`);
-  }
-  const { server = NOWHERE } = config.getCurrentCluster() ?? {};
-  if (server !== NOWHERE) return config;
-  throw new UsageError('--target: no Kubernetes cluster is configured: try kubectl cluster-info');
-}
-
-/** Undefined for things, and kinds of things, that the API server does not have. */
-export async function ifThere<T>(answer: Promise<T>): Promise<T | undefined> {
-  try {
-    return await answer;
-  } catch (error) {
-    if (error instanceof ApiException && error.code === GONE) return undefined;
+    if (error instanceof ApiException && error.code === NOT_FOUND) return undefined;
     throw error;
   }
 }
 
 export function reasonOf(error: unknown): string {
-  if (!(error instanceof ApiException)) return (error as Error).message;
+  if (!(error instanceof ApiException)) return (error as Error).message.trim();
   const { body } = error as ApiException<string | { message?: string }>;
   try {
     const { message } =
@@ -150,8 +174,8 @@ export function reasonOf(error: unknown): string {
   }
 }
 
-/** The same error, but with the remedy in our hands if it is the API server that refuses. */
-export function refusalIn(error: unknown): unknown {
-  if (!(error instanceof ApiException)) return error;
+/** A request that fails before the run is for the user to fix; it is not a bug in Wavetank. */
+export function asUsageError(error: unknown): UsageError {
+  if (error instanceof UsageError) return error;
   return new UsageError(`--target: Kubernetes: ${reasonOf(error)}`);
 }

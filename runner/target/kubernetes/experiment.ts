@@ -1,101 +1,123 @@
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import { COMPONENTS, type OperatedCluster } from './operators.ts';
+import { isRole } from '../../../nemesis/targets.ts';
+import { FAULT_SUPPORT, isSupportedBy, type SupportedBy } from '../fault-support.ts';
+import { COMPONENTS, componentOf, type OperatedCluster, POD_LABELS } from './operators.ts';
 
 type Spec = Readonly<Record<string, unknown>>;
 
-/** One fault in the words of Chaos Mesh: an object of its own, or a step of a Workflow. */
+export const CHAOS_API = 'chaos-mesh.org/v1alpha1';
+export const CHAOS_KINDS = ['PodChaos', 'NetworkChaos', 'TimeChaos', 'IOChaos'] as const;
+
+/** A fault as a Chaos Mesh experiment: an object of its own, or a step of a Workflow. */
 export interface Experiment {
-  readonly kind: 'PodChaos' | 'NetworkChaos' | 'TimeChaos' | 'IOChaos';
+  readonly kind: (typeof CHAOS_KINDS)[number];
   readonly spec: Spec;
 }
 
-const BY_PD = 'PD does it: use pd-ctl';
-const REASONS: Readonly<Record<string, string>> = {
-  reset: 'it breaks no single calls: use loss',
-  power_cut: 'writes handed to the kernel survive there: use kill',
-  pause: 'it stops pods, it does not pause them: use kill',
-  bridge: 'it has no such partition: use two partitions',
-  clog: 'it drops packets, it does not hold them: use loss or delay',
-  reorder: 'it reorders only what it delays: use delay',
-  strobe: 'it sets a clock once: use skew',
-  slow_disk: 'it adds a delay, it does not multiply one: use stall_disk',
-  scheduler: BY_PD,
-  region_operation: BY_PD,
-  scale_out: 'TiDB Operator does it: change the replicas of the cluster',
-};
+type Translation = (planned: PlannedFault, cluster: OperatedCluster) => Experiment;
 
-/** Where each component keeps its data, as TiDB Operator mounts it. */
+/** Where TiDB Operator mounts the data of each component. */
 const VOLUMES: Readonly<Record<string, string>> = { tikv: '/var/lib/tikv', pd: '/var/lib/pd' };
 
-/** The experiment that injects the same fault; or why Chaos Mesh has none. */
-export function experimentFor(planned: PlannedFault, where: OperatedCluster): Experiment | string {
-  const { after, fault, target, parameters } = planned;
-  if (after !== undefined) return 'it waits for no event: leave out after';
-  if (target.startsWith('pd-') && !/^pd-\d/.test(target)) {
-    return `it does not know who is ${target}: name a member, such as pd-0`;
-  }
-  const whom = { mode: 'all', selector: selectorOf(target, where) };
-  // The first container of a TiDB pod is the one that prints its slow log.
-  const container = { containerNames: [target.replace(/-\d.*$/, '')] };
-  const network = (action: string, detail: Spec): Experiment => ({
-    kind: 'NetworkChaos',
-    spec: { action, ...whom, direction: 'to', ...detail },
-  });
-  const { percent, correlation, latencyUs, jitterUs, offsetUs } = parameters;
-  switch (fault) {
-    case 'kill':
-      return { kind: 'PodChaos', spec: { action: 'pod-failure', ...whom } };
-    case 'partition':
-      return network('partition', otherSide(planned, where));
-    case 'loss':
-    case 'corrupt':
-    case 'duplicate': {
-      const share = { [fault]: String(percent), correlation: String(correlation) };
-      return network(fault, { [fault]: share });
-    }
-    case 'delay': {
-      const late = { latency: span(Number(latencyUs)), jitter: span(Number(jitterUs)) };
-      return network(fault, { delay: { ...late, correlation: String(correlation) } });
-    }
-    case 'skew': {
-      const timeOffset = span(Number(offsetUs));
-      return { kind: 'TimeChaos', spec: { ...whom, ...container, timeOffset } };
-    }
-    case 'stall_disk': {
+const TRANSLATIONS: Readonly<Record<SupportedBy<'chaosMesh'>, Translation>> = {
+  // SIGKILL. The action pod-failure only swaps the image, so the kubelet stops the server
+  // gracefully.
+  kill: ({ target }, cluster) => ({
+    kind: 'PodChaos',
+    spec: { action: 'container-kill', ...serverOf(target, cluster) },
+  }),
+  partition: (planned, cluster) => network(planned, cluster, otherSide(planned, cluster)),
+  loss: packetFault,
+  corrupt: packetFault,
+  duplicate: packetFault,
+  delay(planned, cluster) {
+    const { latencyUs, jitterUs, correlation } = planned.parameters;
+    const delay = {
+      latency: goDuration(Number(latencyUs)),
+      jitter: goDuration(Number(jitterUs)),
+      correlation: String(correlation),
+    };
+    return network(planned, cluster, { delay });
+  },
+  skew: ({ target, parameters: { offsetUs } }, cluster) => ({
+    kind: 'TimeChaos',
+    spec: { ...serverOf(target, cluster), timeOffset: goDuration(Number(offsetUs)) },
+  }),
+  stall_disk: ({ target, atUs, untilUs }, cluster) => ({
+    kind: 'IOChaos',
+    spec: {
+      action: 'latency',
+      ...serverOf(target, cluster),
+      volumePath: VOLUMES[componentOf(target)],
       // Every call waits until the fault is over.
-      const delay = span(planned.untilUs - planned.atUs);
-      const stalled = { volumePath: VOLUMES[target.replace(/-\d+$/, '')], delay, percent: 100 };
-      return { kind: 'IOChaos', spec: { action: 'latency', ...whom, ...container, ...stalled } };
-    }
-    default:
-      return REASONS[fault] ?? 'it has nothing of the kind';
-  }
+      delay: goDuration(untilUs - atUs),
+      percent: 100,
+    },
+  }),
+};
+
+/** The experiment that injects a fault, or the reason why Chaos Mesh has none. */
+export function experimentFor(
+  planned: PlannedFault,
+  cluster: OperatedCluster,
+): Experiment | string {
+  const { after, fault, target, parameters } = planned;
+  if (after !== undefined) return 'it cannot wait for an event: remove "after" from the plan';
+  const { from = '' } = parameters;
+  const role = `${target},${from}`.split(',').find(isRole);
+  if (role !== undefined) return `it cannot find the ${role}: name a member, such as pd-0`;
+  if (!isSupportedBy('chaosMesh', fault)) return FAULT_SUPPORT[fault].chaosMesh;
+  return TRANSLATIONS[fault](planned, cluster);
 }
 
-/** From whom a node is cut off: from those named, or from the rest of the cluster. */
-function otherSide({ target, parameters }: PlannedFault, where: OperatedCluster): Spec {
+/** Keeps a pod down by swapping its image. TiDB Operator v2 reverts that. */
+export function podFailure(node: string, cluster: OperatedCluster): Experiment {
+  return { kind: 'PodChaos', spec: { action: 'pod-failure', ...podsOf(node, cluster) } };
+}
+
+function packetFault(planned: PlannedFault, cluster: OperatedCluster): Experiment {
+  const { fault, parameters } = planned;
+  const { percent, correlation } = parameters;
+  const share = { [fault]: String(percent), correlation: String(correlation) };
+  return network(planned, cluster, { [fault]: share });
+}
+
+function network({ fault, target }: PlannedFault, cluster: OperatedCluster, details: Spec) {
+  const spec = { action: fault, ...podsOf(target, cluster), direction: 'to', ...details };
+  return { kind: 'NetworkChaos', spec } as const;
+}
+
+/** The other side of a partition: the nodes named in `from`, or the rest of the cluster. */
+function otherSide({ target, parameters }: PlannedFault, cluster: OperatedCluster): Spec {
   const { direction, from } = parameters;
   const others =
-    from === undefined ? selectorOf(target, where, 'NotIn') : selectorOf(String(from), where);
-  const ways: Readonly<Record<string, string>> = { in: 'from', out: 'to', both: 'both' };
-  return { direction: ways[String(direction)], target: { mode: 'all', selector: others } };
+    from === undefined ? podsOf(target, cluster, 'NotIn') : podsOf(String(from), cluster);
+  const directions: Readonly<Record<string, string>> = { in: 'from', out: 'to', both: 'both' };
+  return { direction: directions[String(direction)], target: others };
 }
 
-/** Nodes of the cluster: those named, or all others. */
-function selectorOf(nodes: string, where: OperatedCluster, operator: 'In' | 'NotIn' = 'In'): Spec {
-  const { namespace, cluster, labels, memberOf } = where;
-  return {
+/** The container has to be named: the first one in a TiDB pod only prints the slow log. */
+function serverOf(node: string, cluster: OperatedCluster): Spec {
+  return { ...podsOf(node, cluster), containerNames: [componentOf(node)] };
+}
+
+/** Selects the pods of the named nodes, or those of all other nodes. */
+function podsOf(nodes: string, where: OperatedCluster, operator: 'In' | 'NotIn' = 'In'): Spec {
+  const { namespace, cluster, memberOf } = where;
+  const labels = POD_LABELS[where.operator];
+  const selector = {
     namespaces: [namespace],
     labelSelectors: { [labels.cluster]: cluster },
     expressionSelectors: [
-      // Pods without a label are not in any list of its values.
+      // NotIn alone would also match pods without the label, such as those of the monitor.
       { key: labels.component, operator: 'In', values: Object.keys(COMPONENTS) },
       { key: labels.member, operator, values: nodes.split(',').map(memberOf) },
     ],
   };
+  return { mode: 'all', selector };
 }
 
-/** A length of time as Go reads it. */
-export function span(us: number): string {
+/** A duration as Go parses it. */
+export function goDuration(us: number): string {
   return `${us / 1000}ms`;
 }

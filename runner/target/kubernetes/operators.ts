@@ -1,13 +1,14 @@
-/** Keys of the labels that an Operator gives to the pods of a cluster. */
-export interface PodLabels {
+/** The keys of the labels that TiDB Operator puts on the pods of a cluster. */
+interface PodLabels {
   readonly cluster: string;
   readonly component: string;
-  /** Its value is another one for each pod, and stays when the pod is made anew. */
+  /** Its value is unique to a pod, and stays the same when the pod is recreated. */
   readonly member: string;
 }
 
-/** TiDB Operator v1, whose clusters are of kind TidbCluster, and v2, with the kind Cluster. */
-export const OPERATORS = {
+export type OperatorVersion = 'v1' | 'v2';
+
+export const POD_LABELS: Readonly<Record<OperatorVersion, PodLabels>> = {
   v1: {
     cluster: 'app.kubernetes.io/instance',
     component: 'app.kubernetes.io/component',
@@ -18,24 +19,29 @@ export const OPERATORS = {
     component: 'pingcap.com/component',
     member: 'pingcap.com/instance',
   },
-} as const satisfies Readonly<Record<string, PodLabels>>;
+};
 
-/** Kinds of nodes, as their containers are named too, with names for the port of their clients. */
+/** The components, which also name their containers, with the names of their client ports. */
 export const COMPONENTS = { tidb: ['server', 'mysql-client'], tikv: [], pd: ['client'] } as const;
 
 export type Component = keyof typeof COMPONENTS;
 
-/** A cluster whose pods are chosen by their labels. */
+/** A cluster whose pods are selected by their labels. */
 export interface OperatedCluster {
   readonly namespace: string;
   readonly cluster: string;
-  readonly labels: PodLabels;
-  /** The value of the label `member` that the pod of a node has. */
+  readonly operator: OperatorVersion;
+  /** The value of the `member` label on the pod of a node. */
   memberOf(node: string): string;
 }
 
-/** A cluster of TiDB Operator v1: it names pods by the rule that we name nodes by. */
+/** A cluster of TiDB Operator v1, which numbers its pods as Wavetank numbers nodes. */
 export function ofVersion1(namespace: string, cluster: string): OperatedCluster {
   const memberOf = (node: string): string => `${cluster}-${node}`;
-  return { namespace, cluster, labels: OPERATORS.v1, memberOf };
+  return { namespace, cluster, operator: 'v1', memberOf };
+}
+
+/** `tikv-0` → `tikv`, `pd-leader` → `pd` */
+export function componentOf(node: string): string {
+  return node.replace(/-.*$/, '');
 }

@@ -1,111 +1,196 @@
-import { randomUUID } from 'node:crypto';
-import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
-import { type ApiServer, ifThere, reasonOf, type Thing } from './api-server.ts';
-import { type Experiment, span } from './experiment.ts';
+import { type ApiServer, reasonOf } from './api-server.ts';
+import { type Chaos, ChaosObject, INJECTION_LIMIT_MS } from './chaos-object.ts';
+import type { PodStates } from './pod-states.ts';
+import type { Member } from './pods.ts';
 
-/** A fault that asks the API server how it does. */
-export interface PodFault extends Omit<ArmedFault, 'hit'> {
-  /** Looks again; called once a second. */
-  look(): Promise<void>;
-  /** Takes the fault back for good. */
+/** Time in which the kubelet reports a container that was killed. */
+const STATUS_LIMIT_MS = 10_000;
+/** Time in which a fault has to be gone, and its server ready again. */
+const RECOVERY_MS = 300_000;
+/** With 0, a second pod could start while the first is still running. */
+const GRACE_SECONDS = 1;
+
+/** A fault that is driven by polling the API server. */
+export interface PodFault extends ArmedFault {
+  /** Called after each poll of the pods. */
+  poll(): Promise<void>;
+  /** Ends the fault at the end of the run. */
   restore(): Promise<void>;
 }
 
-/** Time in which a fault is seen; a short one is not taken back before that. */
-const SIGHT_MS = 30_000;
-const CHAOS = 'chaos-mesh.org/v1alpha1';
+/** A network, clock or disk fault. Only Chaos Mesh can see whether it is injected. */
+export class ChaosMeshFault implements PodFault {
+  private object: ChaosObject | undefined = undefined;
+  private startedMs = Number.POSITIVE_INFINITY;
+  private endedMs = Number.POSITIVE_INFINITY;
 
-/** Objects that Wavetank has made for a cluster and not deleted; undefined without Chaos Mesh. */
-export async function leftoversOf(api: ApiServer, cluster: string): Promise<Chaos[] | undefined> {
-  const kinds: readonly Experiment['kind'][] = ['PodChaos', 'NetworkChaos', 'TimeChaos', 'IOChaos'];
-  const lists = kinds.map((kind) => api.list<Chaos>(CHAOS, kind, `wavetank=${cluster}`));
-  const found = await ifThere(Promise.all(lists));
-  return found?.flat();
+  constructor(
+    readonly hit: string,
+    private readonly api: ApiServer,
+    private readonly chaos: Chaos,
+  ) {}
+
+  inject(): undefined {
+    this.startedMs = performance.now();
+    this.object = new ChaosObject(this.api, this.chaos);
+  }
+
+  async poll(): Promise<void> {
+    await this.object?.poll();
+  }
+
+  heal(): void {
+    const nowMs = performance.now();
+    if (!this.inForce() && nowMs < this.startedMs + INJECTION_LIMIT_MS) return;
+    this.endedMs = Math.min(this.endedMs, nowMs);
+    // The injector calls this again until the fault is over.
+    this.restore().catch(() => undefined);
+  }
+
+  async restore(): Promise<void> {
+    await this.object?.delete();
+  }
+
+  inForce(): boolean {
+    return this.object?.wasInjected === true;
+  }
+
+  isOver(): boolean {
+    return this.object?.isGone === true;
+  }
+
+  isHopeless(): boolean {
+    return performance.now() > this.endedMs + RECOVERY_MS;
+  }
+
+  trouble(): string {
+    return this.object?.problem ?? '';
+  }
+
+  effect(): string {
+    return this.inForce() ? 'as reported by Chaos Mesh' : '';
+  }
 }
 
-/** An object of Chaos Mesh. Its duration ends it should nobody be left to do so. */
-export function objectFor(
-  { kind, spec }: Experiment,
-  { fault, atUs, untilUs }: PlannedFault,
-  cluster: string,
-): Chaos {
-  const place = randomUUID().slice(0, 8);
-  const name = `wavetank-${fault.replaceAll('_', '-')}-${place}`;
-  const metadata = { name, labels: { wavetank: cluster } };
-  const duration = span(untilUs - atUs);
-  return { apiVersion: CHAOS, kind, metadata, spec: { ...spec, duration } };
+export interface KillOptions {
+  readonly api: ApiServer;
+  readonly states: PodStates;
+  readonly member: Member;
+  /** A new `container-kill` object. Absent without Chaos Mesh: the pod is deleted instead. */
+  readonly newChaos: (() => Chaos) | undefined;
 }
 
-export interface Chaos extends Thing {
-  readonly spec: object;
-  readonly status?: {
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
-    readonly experiment?: {
-      readonly containerRecords?: readonly {
-        readonly events?: readonly { readonly type: string; readonly message?: string }[];
-      }[];
-    };
-  };
-}
+/**
+ * Kills a server, and again whenever the kubelet restarts it, until the fault ends. It takes effect
+ * only when the pod's status shows that the process has ended, whatever Chaos Mesh reports.
+ */
+export class PodKill implements PodFault {
+  readonly hit: string;
+  private objects: ChaosObject[] = [];
+  /** The process that was to be killed last, until it is seen to have ended. */
+  private victim: string | undefined = undefined;
+  /** When to stop waiting for that. */
+  private victimDeadlineMs = 0;
+  private hasKilled = false;
+  private isInjected = false;
+  private endedMs: number | undefined = undefined;
+  private hasReplacedPod = false;
+  private problem = '';
 
-/** A fault by Chaos Mesh: the object is gone once all that it did is taken back. */
-export function chaosFault(api: ApiServer, object: Chaos, isBack: () => boolean): PodFault {
-  const seenByMs = Date.now() + SIGHT_MS;
-  let created: Promise<unknown> | undefined;
-  let isInjected = false;
-  let looksInVain = 0;
-  let why = '';
-  const restore = async (): Promise<void> => {
-    await created;
-    await api.delete(object);
-  };
-  return {
-    restore,
-    inject(): undefined {
-      created = api.create(object).catch((error: unknown) => {
-        why = reasonOf(error);
+  constructor(private readonly options: KillOptions) {
+    this.hit = options.member.name;
+  }
+
+  inject(): undefined {
+    this.isInjected = true;
+    this.kill();
+  }
+
+  async poll(): Promise<void> {
+    if (!this.isInjected) return;
+    const { states, member } = this.options;
+    const process = states.processOf(member);
+    if (this.victim !== undefined && process !== this.victim) {
+      this.hasKilled = true;
+      this.victim = undefined;
+      this.problem = '';
+    }
+    await this.pollObjects();
+    if (this.endedMs === undefined) {
+      if (this.victim === undefined && process !== undefined) this.kill();
+    } else await this.skipBackOff();
+  }
+
+  heal(): void {
+    this.endedMs ??= performance.now();
+  }
+
+  async restore(): Promise<void> {
+    this.heal();
+    await Promise.all(this.objects.map((object) => object.delete()));
+    await this.skipBackOff();
+  }
+
+  inForce(): boolean {
+    return this.hasKilled;
+  }
+
+  isOver(): boolean {
+    if (this.endedMs === undefined || this.isAwaitingVictim || this.objects.length > 0)
+      return false;
+    return this.options.states.isUp(this.options.member);
+  }
+
+  isHopeless(): boolean {
+    return this.endedMs !== undefined && performance.now() > this.endedMs + RECOVERY_MS;
+  }
+
+  trouble(): string {
+    return this.problem || (this.isHopeless() ? 'its pod is not ready' : '');
+  }
+
+  private get isAwaitingVictim(): boolean {
+    return this.victim !== undefined && performance.now() < this.victimDeadlineMs;
+  }
+
+  private kill(): void {
+    const { api, states, member, newChaos } = this.options;
+    this.victim = states.processOf(member);
+    this.victimDeadlineMs = performance.now() + INJECTION_LIMIT_MS;
+    if (newChaos !== undefined) this.objects.push(new ChaosObject(api, newChaos()));
+    else {
+      this.problem = 'its pod was deleted, but the container kept running';
+      this.deletePod().catch((error: unknown) => {
+        this.problem = reasonOf(error);
       });
-    },
-    heal() {
-      // Whether it worked is seen by the next looks; the injector asks again.
-      if (isInjected || Date.now() > seenByMs) restore().catch(() => undefined);
-    },
-    async look() {
-      await created;
-      const found = await api.read(object);
-      looksInVain = found === undefined ? looksInVain + 1 : 0;
-      if (found === undefined) return;
-      const { conditions = [], experiment } = found.status ?? {};
-      isInjected = conditions.some((one) => one.type === 'AllInjected' && one.status === 'True');
-      const events = experiment?.containerRecords?.flatMap((record) => record.events ?? []) ?? [];
-      why = isInjected ? '' : (events.findLast(({ type }) => type === 'Failed')?.message ?? '');
-    },
-    inForce: () => isInjected,
-    // The pods are looked at after the object: their states are known by its second look.
-    isOver: () => looksInVain > 1 && isBack(),
-    trouble: () => why,
-  };
-}
+    }
+  }
 
-/** A kill without Chaos Mesh: the pod is deleted, and again whenever it comes back. */
-export function deletedPod(api: ApiServer, name: string, isBack: () => boolean): PodFault {
-  const seenByMs = Date.now() + SIGHT_MS;
-  let hasEnded = false;
-  const look = async (): Promise<void> => {
-    // Without any grace, a second pod could begin beside the first.
-    if (!hasEnded) await api.delete({ apiVersion: 'v1', kind: 'Pod', metadata: { name } }, 1);
-  };
-  return {
-    look,
-    inject: () => void look().catch(() => undefined),
-    heal() {
-      hasEnded ||= !isBack() || Date.now() > seenByMs;
-    },
-    async restore() {
-      hasEnded = true;
-    },
-    inForce: () => !isBack(),
-    isOver: () => hasEnded && isBack(),
-  };
+  /** Deletes the objects once their kill has been seen, or is no longer expected. */
+  private async pollObjects(): Promise<void> {
+    for (const object of this.objects) {
+      if (!this.isAwaitingVictim) await object.delete();
+      await object.poll();
+      if (this.victim === undefined) continue;
+      this.problem = object.problem || 'Chaos Mesh reported a kill, but the container kept running';
+      if (!object.wasInjected) continue;
+      this.victimDeadlineMs = Math.min(this.victimDeadlineMs, performance.now() + STATUS_LIMIT_MS);
+    }
+    this.objects = this.objects.filter(({ isGone }) => !isGone);
+  }
+
+  /** The back-off comes from our kills, and would extend the fault. A new pod starts at once. */
+  private async skipBackOff(): Promise<void> {
+    const { states, member } = this.options;
+    if (!this.hasKilled || this.hasReplacedPod || !states.isBackingOff(member)) return;
+    await this.deletePod();
+    this.hasReplacedPod = true;
+  }
+
+  private deletePod(): Promise<void> {
+    const { api, member } = this.options;
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: member.pod } };
+    return api.delete(pod, GRACE_SECONDS);
+  }
 }

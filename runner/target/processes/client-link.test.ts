@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ClientLink, ON_TIME } from './client-link.ts';
+import { ClientLink, NO_DELAY } from './client-link.ts';
 
 /** A server that echoes its input. */
 const server = createServer((socket) => void socket.on('error', () => {}).pipe(socket));
@@ -14,44 +14,47 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
-/** Says a word and resolves to the answer and how long it took. */
-async function ask(connection: Duplex, word: string): Promise<{ answer: string; tookMs: number }> {
-  const askedMs = Date.now();
+/** Sends a word, and resolves to the response and its latency. */
+async function echo(
+  connection: Duplex,
+  word: string,
+): Promise<{ response: string; tookMs: number }> {
+  const sentMs = Date.now();
   connection.write(word);
-  const [answer] = await once(connection, 'data');
-  return { answer: String(answer), tookMs: Date.now() - askedMs };
+  const [response] = await once(connection, 'data');
+  return { response: String(response), tookMs: Date.now() - sentMs };
 }
 
-test('held data arrives in order when it is let go', async () => {
+test('held data arrives in order when it is released', async () => {
   const connection = link.open();
-  await ask(connection, 'ready');
+  await echo(connection, 'ready');
   link.hold();
-  const heard: string[] = [];
-  connection.on('data', (bytes) => heard.push(String(bytes)));
+  const received: string[] = [];
+  connection.on('data', (bytes) => received.push(String(bytes)));
   for (const word of ['a', 'b', 'c']) connection.write(word);
   await sleep(50);
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   link.release();
-  while (heard.join('').length < 3) await sleep(5);
-  expect(heard.join('')).toBe('abc');
+  while (received.join('').length < 3) await sleep(5);
+  expect(received.join('')).toBe('abc');
   connection.destroy();
 });
 
-test('an answer is late by the latency, and on time again afterwards', async () => {
+test('a response is delayed by the latency until the delay is removed', async () => {
   const connection = link.open();
-  await ask(connection, 'ready');
-  link.lateness = { latencyMs: 300, jitterMs: 100, correlation: 0.25 };
-  const late = await ask(connection, 'late');
-  expect(late.answer).toBe('late');
+  await echo(connection, 'ready');
+  link.delay = { latencyMs: 300, jitterMs: 100, correlation: 0.25 };
+  const late = await echo(connection, 'late');
+  expect(late.response).toBe('late');
   expect(late.tookMs).toBeGreaterThanOrEqual(199);
-  link.lateness = ON_TIME;
-  expect((await ask(connection, 'soon')).tookMs).toBeLessThan(late.tookMs);
+  link.delay = NO_DELAY;
+  expect((await echo(connection, 'soon')).tookMs).toBeLessThan(late.tookMs);
   connection.destroy();
 });
 
-test('a connection that the server ends is closed for its client', async () => {
+test('a connection that the server closes is closed for its client', async () => {
   const connection = link.open();
-  await ask(connection, 'ready');
+  await echo(connection, 'ready');
   const closed = once(connection.resume(), 'close');
   connection.end();
   await closed;

@@ -5,10 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { nemesisOf } from '../../../nemesis/index.ts';
-import type { Plan } from '../../../nemesis/plan.ts';
 import type { Target } from '../../../nemesis/targets.ts';
 import { readClusterFile, topologyOf } from './cluster-file.ts';
-import { demandFeasible } from './faults.ts';
+import { processProblem } from './faults.ts';
 
 const EXAMPLES = fileURLToPath(new URL('../../../examples/', import.meta.url));
 
@@ -26,9 +25,9 @@ function read(text: string) {
 
 const THREE = 'servers:\n  galera: { count: 3, ports: [sql], command: "mariadbd --port={sql}" }\n';
 
-function planOf(fault: Plan['faults'][number]['fault'], parameters = {}): Plan {
+function faultOf(fault: PlannedFault['fault'], parameters = {}): PlannedFault {
   const { name: nemesis } = nemesisOf('random_kill');
-  return { faults: [{ atUs: 1, untilUs: 2, nemesis, fault, target: 'galera-1', parameters }] };
+  return { atUs: 1, untilUs: 2, nemesis, fault, target: 'galera-1', parameters };
 }
 
 test('a file names kinds of servers, which are targets by their number', () => {
@@ -47,29 +46,29 @@ const FILES = readdirSync(EXAMPLES).filter((name) => name.endsWith('.yaml'));
 test.each(FILES)('%s in examples/ can be read, and its servers killed', (name) => {
   const file = readClusterFile(join(EXAMPLES, name));
   const [{ name: target }] = topologyOf(file) as [Target, ...Target[]];
-  const kill = { ...planOf('kill').faults[0], target } as PlannedFault;
-  expect(() => demandFeasible({ faults: [kill] }, file)).not.toThrow();
+  const kill = { ...faultOf('kill'), target } as PlannedFault;
+  expect(processProblem(kill, file)).toBeUndefined();
 });
 
 test('PD’s schedulers need its address', () => {
-  const plan = planOf('scheduler', { scheduler: 'shuffle-leader-scheduler' });
-  const refusal = /the file has no pd-api, the address to ask PD at/;
-  expect(() => demandFeasible(plan, read(THREE))).toThrow(refusal);
+  const scheduler = faultOf('scheduler', { scheduler: 'shuffle-leader-scheduler' });
+  const refusal = /the file has no pd-api/;
+  expect(processProblem(scheduler, read(THREE))).toMatch(refusal);
   const cluster = readClusterFile(join(EXAMPLES, 'tidb-cluster.yaml'));
-  expect(() => demandFeasible(plan, cluster)).not.toThrow();
+  expect(processProblem(scheduler, cluster)).toBeUndefined();
 });
 
-test('mistakes in the file are told with their place', () => {
+test('mistakes in the file are reported with their position', () => {
   expect(() => read('servers:\n  db: { ports: [sql], comand: x }\n')).toThrow(
     /cluster\.yaml:2:.*unknown key "comand"/,
   );
   const wrong = 'servers:\n  DB: {}\n  db: { ports: [1], count: 12, log: [a] }\n';
   for (const message of [
-    '2:3 servers.DB: expected a name of small letters, digits and dashes, such as sql',
-    '3:7 servers.db.command: expected a command, or a list of its words',
-    '3:17 servers.db.ports[0]: expected a text, got 1',
+    '2:3 servers.DB: expected a name of lowercase letters, digits and dashes, such as sql',
+    '3:7 servers.db.command: expected a command, or a list of its arguments',
+    '3:17 servers.db.ports[0]: expected a string, got 1',
     '3:21 servers.db.count: expected a whole number from 1 to 9, got 12',
-    '3:32 servers.db.log: expected a text, got a list',
+    '3:32 servers.db.log: expected a string, got a list',
   ]) {
     expect(() => read(wrong)).toThrow(message);
   }
@@ -78,11 +77,12 @@ test('mistakes in the file are told with their place', () => {
 
 test('a fault that cannot be injected into processes is refused with the reason', () => {
   const file = read(THREE);
-  expect(() => demandFeasible(planOf('kill'), file)).not.toThrow();
-  expect(() => demandFeasible(planOf('skew', { offsetUs: 1 }), file)).toThrow(
-    'cannot inject skew into galera-1, a real process: the processes of a machine share its clock',
+  expect(processProblem(faultOf('kill'), read(`keep-up: 3\n${THREE}`))).toMatch('use at most 2');
+  expect(processProblem(faultOf('kill'), file)).toBeUndefined();
+  expect(processProblem(faultOf('skew', { offsetUs: 1 }), file)).toMatch(
+    'the processes of one machine share its clock',
   );
-  expect(() => demandFeasible(planOf('partition', { direction: 'both' }), file)).toThrow(
-    /its file has no cut-off and rejoin/,
+  expect(processProblem(faultOf('partition', { direction: 'both' }), file)).toMatch(
+    /its kind has no cut-off and rejoin/,
   );
 });

@@ -7,69 +7,72 @@ import { UsageError } from '../../settings/usage-error.ts';
 
 /**
  * The file behind `--target=processes:<file>`: which servers to start, and how. In commands, files
- * and variables `{data}` stands for the folder of a server, `{sql}` for its port of that name, and
- * `{galera.group}` for the addresses of all servers of a kind, with commas between them, and
- * `{galera-0.group}` for that of one.
+ * and variables, `{data}` is the server's folder, `{sql}` its port of that name, `{galera.group}`
+ * the comma-separated addresses of all servers of a kind, and `{galera-0.group}` the address of
+ * one.
  */
 
-/** A kind of server, or a port. */
-export const WORD = z
+/** The name of a kind of server, or of a port. */
+export const IDENTIFIER = z
   .string()
-  .regex(/^[a-z][a-z\d-]*$/, 'expected a name of small letters, digits and dashes, such as sql');
-const MOST = 9;
+  .regex(
+    /^[a-z][a-z\d-]*$/,
+    'expected a name of lowercase letters, digits and dashes, such as sql',
+  );
+const MAX_COUNT = 9;
 
-/** A text, which YAML may take for a number. */
-export const TEXT = scalarSchema({ expected: 'a text', parse: (text) => text });
+/** A string, which YAML may have parsed as a number. */
+export const STRING = scalarSchema({ expected: 'a string', parse: (text) => text });
 
-/** A command: a text that is split at blanks, or a list that is taken as it is. */
+/** A string is split at whitespace; a list is taken as it is. */
 const COMMAND = z
-  .union([z.string(), z.array(TEXT)], 'expected a command, or a list of its words')
+  .union([z.string(), z.array(STRING)], 'expected a command, or a list of its arguments')
   .transform(wordsOf);
 
-/** The words of a command that no shell reads. */
+/** The program and its arguments. No shell is involved. */
 export function wordsOf(command: string | string[]): string[] {
   return typeof command === 'string' ? command.trim().split(/\s+/) : command;
 }
 
 const SERVER = z.strictObject({
-  /** How many there are; their names end in a number: `galera-0`. */
-  count: scalarSchema(wholeNumber(1, MOST)).default(1),
+  /** The number of servers; their names end in an index: `galera-0`. */
+  count: scalarSchema(wholeNumber(1, MAX_COUNT)).default(1),
   /** Names of ports; a free one is found for each. Clients use the one called `sql`. */
-  ports: z.array(WORD).min(1, 'expected the name of a port'),
-  /** Makes the data folder, once. */
+  ports: z.array(IDENTIFIER).min(1, 'expected the name of a port'),
+  /** Initialises the data folder, once. */
   prepare: COMMAND.optional(),
   command: COMMAND,
-  /** Added to the command when no other server of the file is up. */
+  /** Appended to the command when no other server of the file is up. */
   'when-alone': COMMAND.default([]),
-  environment: z.record(z.string(), TEXT).default({}),
+  environment: z.record(z.string(), STRING).default({}),
   /** Files that are written into the folder first. */
   files: z.record(z.string().regex(/^[\w.-]+$/), z.string()).default({}),
-  /** Account that it runs as when Wavetank runs as root. */
+  /** The user that it runs as when Wavetank runs as root. */
   'run-as': z.string().optional(),
-  /** Log that the server writes itself, beside its standard output. */
+  /** A log file that the server writes in addition to its standard output. */
   log: z.string().optional(),
-  /** SQL that cuts a server off from the others, and SQL that ends that. */
+  /** SQL that partitions a server from the others, and SQL that heals the partition. */
   'cut-off': z.string().optional(),
   rejoin: z.string().optional(),
 });
 
 const CLUSTER = z.strictObject({
-  /** Account that clients use; it has no password. */
+  /** The database user of the clients; it has no password. */
   user: z.string().default('root'),
   /** No fault leaves fewer servers up than this. */
-  'keep-up': scalarSchema(wholeNumber(0, MOST)).default(0),
-  /** Where PD's HTTP API is reached, such as `{pd.client}`: its schedulers are faults, too. */
+  'keep-up': scalarSchema(wholeNumber(0, MAX_COUNT)).default(0),
+  /** The address of PD's HTTP API, such as `{pd.client}`, for schedulers and region operations. */
   'pd-api': z.string().optional(),
-  /** SQL that one server executes when all are up, before the run: global settings. */
+  /** SQL that one server executes when all are up, before the run, such as SET GLOBAL. */
   'set-up': z.array(z.string()).default([]),
-  servers: z.record(WORD, SERVER),
+  servers: z.record(IDENTIFIER, SERVER),
 });
 
 export type ServerKind = z.output<typeof SERVER>;
 
 export type ClusterFile = z.output<typeof CLUSTER>;
 
-/** Reads the file. Throws a `UsageError` with one line for each thing that is wrong. */
+/** Reads the file. Throws a `UsageError` with one line for each mistake. */
 export function readClusterFile(path: string): ClusterFile {
   return readCheckedYaml(path, readText('--target', path), CLUSTER).value;
 }
@@ -81,9 +84,17 @@ export function serversIn({ servers }: ClusterFile) {
   );
 }
 
+export const KEEP_UP_REACHED = 'keep-up allows no further server to be affected';
+
+/** Why a value of `keep-up` would prevent every fault; undefined if it would not. */
+export function keepUpProblem(keepUp: number, servers: number): string | undefined {
+  if (keepUp < servers) return undefined;
+  return `${keepUp} of ${servers} servers must stay up, so no fault can be injected: use at most ${servers - 1}`;
+}
+
 const TIDB_KINDS = ['tidb', 'tikv', 'pd'] as const;
 
-/** The servers of a file as targets: kinds that TiDB has keep their name. */
+/** The servers of a file as targets: TiDB's components keep their kind. */
 export function topologyOf(file: ClusterFile): readonly Target[] {
   return serversIn(file).map(({ name, kind }) => ({ name, kind: targetKindOf(kind) }));
 }
@@ -92,7 +103,7 @@ export function targetKindOf(kind: string): TargetKind {
   return TIDB_KINDS.find((known) => known === kind) ?? 'server';
 }
 
-/** Fills `{name}` in. Throws a `UsageError` for a name that stands for nothing. */
+/** Replaces each `{name}`. Throws a `UsageError` for an unknown placeholder. */
 export function fillIn(text: string, values: ReadonlyMap<string, string>): string {
   return text.replace(/\{([a-z][a-z\d.-]*)\}/g, (_, name: string) => {
     const value = values.get(name);

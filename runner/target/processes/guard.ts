@@ -2,10 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 /**
- * Ends the servers when Wavetank ends, however it ends: a shell of its own reads their process
- * groups from a pipe, and the pipe breaks with the process that holds it, also by SIGKILL. Debian's
- * shell takes a group only behind `kill -s`. In a container nobody may fetch the dead: the wait for
- * them has an end.
+ * Kills the servers when Wavetank exits, even by SIGKILL: a separate shell reads their process
+ * groups from a pipe, and acts when the pipe closes. dash accepts a group only after `kill -s`. The
+ * wait is bounded, because in a container nobody may reap the zombies.
  */
 const SCRIPT = `
 groups=
@@ -23,7 +22,7 @@ done
 rm -rf -- "$1"
 `;
 
-/** Ends the process groups given to it, and removes its folder, once this process is gone. */
+/** Kills the process groups given to it, and removes its folder, once this process is gone. */
 export class Guard {
   private readonly shell: ChildProcess;
 
@@ -33,7 +32,7 @@ export class Guard {
       detached: true,
       stdio: ['pipe', 'ignore', 'ignore'],
     });
-    // A shell that is gone cannot be written to; the servers are then ended one by one.
+    // If the shell is gone, the servers are still killed one by one.
     this.shell.stdin?.on('error', () => undefined);
   }
 
@@ -41,12 +40,12 @@ export class Guard {
     this.shell.stdin?.write(`+ ${group}\n`);
   }
 
-  /** Forgets a group that has ended: the system may reuse its number. */
+  /** Forgets a group that has exited: the system may reuse its ID. */
   forget(group: number): void {
     this.shell.stdin?.write(`- ${group}\n`);
   }
 
-  /** Ends all groups, removes the folder, and resolves when that is done. */
+  /** Kills all groups and removes the folder. */
   async end(): Promise<void> {
     if (this.shell.exitCode !== null) return;
     const ended = once(this.shell, 'exit');

@@ -10,20 +10,20 @@ function fileWith(command: readonly string[], port = 'sql'): ClusterFile {
   return { user: 'root', 'keep-up': 0, 'set-up': [], servers: { db: server } };
 }
 
-test('a program that is not there is named', async () => {
+test('a missing program is named', async () => {
   await expect(StartedServers.start(fileWith(['no-such-server']), () => {})).rejects.toThrow(
-    /^--target: db-0 did not start: there is no program no-such-server: install it, or name its path$/,
+    /^--target: db-0 did not start: program no-such-server not found: install it, or give its path$/,
   );
 });
 
-test('a server that ends at once is told with its last words', async () => {
+test('a server that exits at once is reported with the end of its log', async () => {
   const file = fileWith(['sh', '-c', 'echo "unknown option"; exit 7']);
   await expect(StartedServers.start(file, () => {})).rejects.toThrow(
     '--target: db-0 did not start: exit code 7\n  unknown option',
   );
 });
 
-test('a server that never starts again after its kill is given up, and is a finding', async () => {
+test('a server that cannot restart after a kill is given up, and is a finding', async () => {
   const listen = 'require("net").createServer().listen({port}, "127.0.0.1")';
   const again = '[ -e started ] && echo "the log is torn" && exit 3';
   const once = `${again}; touch started; exec node -e '${listen}'`;
@@ -39,7 +39,7 @@ test('a server that never starts again after its kill is given up, and is a find
     }
     servers.drainLogs(() => {});
     expect(servers.findings()[0]?.cause).toMatch(
-      /^db-0 ended by itself: exit code 3; its last words: .*the log is torn$/,
+      /^db-0 crashed: exit code 3; its log says: .*the log is torn$/,
     );
   } finally {
     await servers.stop();

@@ -1,0 +1,36 @@
+import { compose } from '../../checker/checker.ts';
+import type { Loaded } from '../../runner/run/load-definitions.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import { simulate } from '../../runner/simulation/simulate.ts';
+import { UNWATCHED } from '../../runner/simulation/simulation.ts';
+import { assembleTarget } from '../../runner/target/assemble-target.ts';
+import { type Diagnosis, failed, ok } from '../../runner/target/diagnosis.ts';
+
+const RUN_TIME_US = 2 * SECOND_US;
+const LIMIT_MS = 30_000;
+const SUBJECT = 'trial run';
+
+/** Runs a user's case briefly and without faults: only that shows which privileges it needs. */
+export async function tryCase(
+  { options, kind }: Loaded,
+  stopping: () => boolean,
+): Promise<Diagnosis> {
+  const deadlineMs = performance.now() + LIMIT_MS;
+  let firstError: string | undefined;
+  const input = await assembleTarget(
+    { ...options, runTimeUs: RUN_TIME_US, plan: { faults: [] } },
+    {
+      ...UNWATCHED,
+      operation({ error }) {
+        firstError ??= error;
+      },
+      stopping: () => stopping() || performance.now() > deadlineMs,
+    },
+    kind,
+    true,
+  );
+  const { verdict, check, cause } = compose((await simulate(input)).checks);
+  if (verdict === 'valid') return ok(SUBJECT, 'valid without faults');
+  const hint = firstError === undefined ? '' : `; first error: ${firstError}`;
+  return failed(SUBJECT, `${verdict} without faults: ${check}: ${cause}${hint}`);
+}

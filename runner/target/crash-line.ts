@@ -1,0 +1,43 @@
+/** The prefix that a log collector adds: `db-1  | `, `host tidb[7]: `, a timestamp. */
+const PREFIX = String.raw`(?:^|\| |\[\d+\]: |^\S+Z )`;
+
+/** The first line of a crash report. */
+const CRASH = new RegExp(
+  [
+    // The Go runtime.
+    `${PREFIX}(?:panic|fatal error): `,
+    // TiDB, TiKV and PD; TiKV logs its panics at this level.
+    String.raw`\] ?\[FATAL\]`,
+    // Rust, before TiKV has installed its panic hook.
+    String.raw`\bthread '.*'(?: \(\d+\))? panicked at\b`,
+    // MySQL and MariaDB.
+    String.raw`(?:mysqld|mariadbd)\S* got (?:signal|exception) `,
+    String.raw`\bAssertion (?:.* failed|failure)`,
+    // systemd.
+    "Main process exited, code=dumped|Failed with result 'oom-kill'",
+  ].join('|'),
+);
+
+/** TiDB, TiKV and PD with `log.format = "json"`. */
+const JSON_CRASH = /(?<!\\)"level": ?"FATAL"/i;
+
+/** Whether a log line reports that the server crashed. */
+export function isCrashLine(line: string): boolean {
+  // Quoted text may be a statement, or the message of a panic that was recovered.
+  const [unquoted = ''] = line.split('"', 1);
+  return CRASH.test(unquoted) || JSON_CRASH.test(line);
+}
+
+const QUOTED_CHARACTERS = 300;
+
+/**
+ * The cause of a finding, from what is known of a crash.
+ *
+ * @param exit how the process ended: `exit code 1`
+ */
+export function describeCrash(node: string, line: string | undefined, exit?: string): string {
+  const crashed = exit === undefined ? `${node} crashed` : `${node} crashed: ${exit}`;
+  if (line === undefined) return crashed;
+  const quote = line.length > QUOTED_CHARACTERS ? `${line.slice(0, QUOTED_CHARACTERS)}…` : line;
+  return `${crashed}; its log says: ${quote}`;
+}

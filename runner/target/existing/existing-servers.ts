@@ -1,0 +1,222 @@
+import { tmpdir } from 'node:os';
+import type { CheckResult } from '../../../checker/checker.ts';
+import type { PlannedFault } from '../../../nemesis/fault.ts';
+import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
+import { type Address, parseAddress } from '../../settings/address.ts';
+import { cannotInject, type Diagnosis, subjectOf } from '../diagnosis.ts';
+import { faultsSupportedBy, sampleFault } from '../fault-support.ts';
+import { HealthProbe, portCheck } from '../health-probe.ts';
+import type { MysqlSource } from '../mysql-source.ts';
+import { PD_ROOT, PdApi, type SchedulerJournal } from '../pd/pd-api.ts';
+import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
+import { KEEP_UP_REACHED } from '../processes/cluster-file.ts';
+import type { Intent, Servers } from '../servers.ts';
+import { CommandFault } from './command-fault.ts';
+import { LogCollector } from './log-collector.ts';
+import { isInstalled, runCommand } from './run-command.ts';
+import {
+  commandFor,
+  commandProblem,
+  type ExistingServer,
+  existingNodes,
+  existingServers,
+  type ServersFile,
+} from './servers-file.ts';
+import { type UndoCommand, UndoJournal } from './undo-journal.ts';
+
+const ALIVE_INTERVAL_MS = 1000;
+const ALIVE_LIMIT_MS = 5000;
+const DELETE_LIMIT_MS = 15_000;
+
+/** A script that sends DELETE to its arguments until one responds with success or 404. */
+const DELETE_SCRIPT = `(async () => {
+  for (const url of process.argv.slice(1)) {
+    const request = { method: 'DELETE', signal: AbortSignal.timeout(4000) };
+    const response = await fetch(url, request).catch(() => undefined);
+    if (response?.ok || response?.status === 404) process.exit(0);
+  }
+  process.exit(1);
+})()`;
+
+/** Existing servers, into which faults are injected by the commands in their file. */
+export class ExistingServers implements Servers {
+  readonly address: Address;
+  readonly nodes: Servers['nodes'];
+  private readonly journal: UndoJournal;
+  private readonly servers: readonly ExistingServer[];
+  private readonly logs: LogCollector;
+  private readonly pd: PdApi | undefined;
+  private readonly probes = new Map<string, HealthProbe>();
+  private readonly started: CommandFault[] = [];
+  private readonly lines: [node: string, line: string][] = [];
+  private stopping: Promise<void> | undefined = undefined;
+
+  constructor(
+    private readonly file: ServersFile,
+    private readonly say: (text: string) => void,
+  ) {
+    this.address = parseAddress(file.address);
+    this.nodes = existingNodes(file);
+    this.servers = existingServers(file);
+    this.journal = new UndoJournal();
+    this.logs = new LogCollector(this.servers, this.journal.folder);
+    const pd = file['pd-api'];
+    this.pd = pd === undefined ? undefined : new PdApi(pd, schedulerJournal(this.journal, pd));
+  }
+
+  /** Each fault of each kind of server, on the first server of that kind. */
+  async sampleFaults(): Promise<readonly PlannedFault[]> {
+    const byCommand = Object.values(this.file.servers).flatMap(({ running, faults }) => {
+      const [first] = Object.keys(running);
+      const defined = faultsSupportedBy('command').filter((fault) => fault in faults);
+      return first === undefined ? [] : defined.map((fault) => sampleFault(fault, first));
+    });
+    return this.pd === undefined ? byCommand : [...byCommand, ...samplePdFaults()];
+  }
+
+  async inspect({ plan }: Intent): Promise<readonly Diagnosis[]> {
+    const problems = plan.faults.flatMap((fault) => {
+      const problem = commandProblem(fault, this.file) ?? this.missingProgram(fault);
+      return problem === undefined ? [] : [cannotInject(fault, problem)];
+    });
+    const [logs, pd] = await Promise.all([this.logs.start(), inspectPd(this.pd, plan)]);
+    return [...logs, ...pd, ...problems];
+  }
+
+  watch(source: MysqlSource): readonly HealthProbe[] {
+    for (const server of this.servers) this.probes.set(server.name, this.probeOf(server, source));
+    return [...this.probes.values()];
+  }
+
+  async rehearseUndo(planned: PlannedFault): Promise<string | undefined> {
+    const undo = this.commandsOf(planned)?.undo;
+    return undo && (await runCommand(undo, this.journal.folder)).failure;
+  }
+
+  arm(planned: PlannedFault): ArmedFault | NotNow {
+    const byPd = armPdFault(this.pd, planned);
+    if (byPd !== undefined) return byPd;
+    const { fault, target } = planned;
+    const probe = this.probes.get(target);
+    const commands = this.commandsOf(planned);
+    if (!probe || !commands) return `${target} has no command for ${fault}`;
+    return new CommandFault({
+      ...commands,
+      fault,
+      server: target,
+      probe,
+      journal: this.journal,
+      admit: (armed) => this.admit(armed),
+      isOutageExpected: () => this.isOutageExpected(),
+      log: (line) => void this.lines.push([target, line]),
+    });
+  }
+
+  /** The output of fault commands and, once the servers are stopped, their logs. */
+  drainLogs(sink: (node: string, line: string) => void): void {
+    for (const [node, line] of this.lines.splice(0)) sink(node, line);
+  }
+
+  /** A server is given time to recover from a long fault. */
+  isGone(source: MysqlSource): boolean {
+    return source.isDead() && !this.isOutageExpected();
+  }
+
+  async restore(): Promise<void> {
+    for (const fault of this.started.splice(0)) {
+      const problem = await fault.restore();
+      if (problem !== undefined) this.say(`warning: ${problem}`);
+    }
+  }
+
+  stop(): Promise<void> {
+    this.stopping ??= this.cleanUp();
+    return this.stopping;
+  }
+
+  findings(): readonly CheckResult[] {
+    return this.logs.findings();
+  }
+
+  private async cleanUp(): Promise<void> {
+    await this.restore();
+    for (const probe of this.probes.values()) probe.stop();
+    for (const name of (await this.pd?.restore()) ?? []) {
+      this.say(`warning: could not remove ${name} from PD; the next start retries`);
+    }
+    await this.logs.collect((node, line) => this.lines.push([node, line]));
+    this.journal.close();
+  }
+
+  private isOutageExpected(): boolean {
+    return this.started.some(({ mayCauseOutage }) => mayCauseOutage);
+  }
+
+  private commandsOf(planned: PlannedFault) {
+    const server = this.servers.find(({ name }) => name === planned.target);
+    const commands = server?.faults[planned.fault];
+    if (server === undefined || commands === undefined) return undefined;
+    const command = (words: readonly string[]) =>
+      commandFor(server, words, commands.limit / 1000, planned.parameters);
+    const undo = commands.undo && { ...command(commands.undo), fault: subjectOf(planned) };
+    return { do: command(commands.do), undo };
+  }
+
+  private missingProgram(planned: PlannedFault): string | undefined {
+    for (const [key, command] of Object.entries(this.commandsOf(planned) ?? {})) {
+      if (command === undefined || isInstalled(command)) continue;
+      return `${key}: program ${command.words[0]} not found: install it, or give its path`;
+    }
+    return undefined;
+  }
+
+  private admit(fault: CommandFault): NotNow | undefined {
+    const active = this.started.filter(({ stopsServer, isUndone }) => stopsServer && !isUndone);
+    const down = new Set(active.map(({ hit }) => hit));
+    if (fault.stopsServer && down.has(fault.hit)) return 'another fault has already stopped it';
+    const up = [...this.probes.values()].filter((each) => each.isHealthy && !down.has(each.name));
+    if (up.length <= this.file['keep-up']) return KEEP_UP_REACHED;
+    this.started.push(fault);
+    return undefined;
+  }
+
+  private probeOf(server: ExistingServer, source: MysqlSource): HealthProbe {
+    const { name, endpoint, alive } = server;
+    if (endpoint !== null && alive === undefined) return source.probeOf(endpoint, name);
+    if (endpoint !== null && alive?.[0] === 'port') {
+      return new HealthProbe(name, portCheck(endpoint));
+    }
+    const command = commandFor(server, alive ?? [], ALIVE_LIMIT_MS);
+    const run = async (): Promise<void> => {
+      const { failure } = await runCommand(command, this.journal.folder);
+      if (failure !== undefined) throw new Error(failure);
+    };
+    return new HealthProbe(name, { run }, ALIVE_INTERVAL_MS);
+  }
+}
+
+/** PD keeps a scheduler until it is removed, so its removal is an undo command like any other. */
+function schedulerJournal(journal: UndoJournal, addresses: string): SchedulerJournal {
+  const removals = new Map<string, UndoCommand>();
+  return {
+    adding(name) {
+      if (removals.has(name)) return;
+      const path = `${PD_ROOT}/schedulers/${encodeURIComponent(name)}`;
+      const urls = addresses.split(',').map((member) => `http://${member}${path}`);
+      const words = [process.execPath, '-e', DELETE_SCRIPT, ...urls];
+      const removal = {
+        fault: `scheduler ${name}`,
+        words,
+        limitMs: DELETE_LIMIT_MS,
+        cwd: tmpdir(),
+      };
+      removals.set(name, removal);
+      journal.add(removal);
+    },
+    removed(name) {
+      const removal = removals.get(name);
+      if (removal !== undefined) journal.remove(removal);
+      removals.delete(name);
+    },
+  };
+}

@@ -1,0 +1,71 @@
+import { runCheck } from '../../../checker/check.ts';
+import type { CheckResult } from '../../../checker/checker.ts';
+import { UPTIME_CHECK } from '../../../checker/run-checks.ts';
+import { describeCrash, isCrashLine } from '../crash-line.ts';
+import { type Diagnosis, failed, ok, skipped } from '../diagnosis.ts';
+import { ServerLog } from './server-log.ts';
+import { commandFor, type ExistingServer } from './servers-file.ts';
+
+const LOG_LIMIT_MS = 30_000;
+
+/**
+ * Fetches the logs of the existing servers that have a `log` command, and finds crashes in them.
+ */
+export class LogCollector {
+  private readonly logs = new Map<string, ServerLog>();
+  private readonly notes: string[] = [];
+  private crash: string | undefined = undefined;
+  private blindSpot: string | undefined = undefined;
+
+  constructor(
+    private readonly servers: readonly ExistingServer[],
+    private readonly folder: string,
+  ) {}
+
+  /** Notes where each log ends before the run. */
+  async start(): Promise<Diagnosis[]> {
+    const started = this.servers.map(async (server) => {
+      const { name } = server;
+      const subject = `log of ${name}`;
+      if (server.log === undefined) {
+        this.notes.push(`${name} has no log command`);
+        return skipped(subject, 'crashes go unnoticed: add a log command to its kind');
+      }
+      const log = new ServerLog(commandFor(server, server.log, LOG_LIMIT_MS), this.folder);
+      try {
+        await log.markStart();
+      } catch (error) {
+        log.dispose();
+        return failed(subject, (error as Error).message);
+      }
+      this.logs.set(name, log);
+      return ok(subject, 'its command succeeds');
+    });
+    return Promise.all(started);
+  }
+
+  /** Passes on the lines that were logged since `start`. */
+  async collect(sink: (node: string, line: string) => void): Promise<void> {
+    const collected = [...this.logs].map(async ([name, log]) => {
+      try {
+        const { lines, hasGap } = await log.newLines();
+        if (hasGap) this.notes.push(`the log of ${name} was rotated, so lines may be missing`);
+        if (lines.length === 0) this.notes.push(`${name} logged nothing`);
+        for (const line of lines) sink(name, line);
+        const crash = lines.find(isCrashLine);
+        if (crash !== undefined) this.crash ??= describeCrash(name, crash);
+      } catch (error) {
+        this.blindSpot ??= `cannot read the log of ${name}: ${(error as Error).message}`;
+      }
+      log.dispose();
+    });
+    await Promise.all(collected);
+  }
+
+  /** Without a log the check examines nothing: a crash then looks like any other outage. */
+  findings(): CheckResult[] {
+    const { crash, blindSpot } = this;
+    const note = this.notes.join('; ');
+    return [runCheck(UPTIME_CHECK, { servers: this.logs.size, crash, blindSpot, note })];
+  }
+}

@@ -1,0 +1,88 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { SqlError } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import {
+  type Address,
+  isOnKubernetes,
+  parseAddress,
+  parseClusterAddress,
+  type ServerAddress,
+} from '../settings/address.ts';
+import { UsageError } from '../settings/usage-error.ts';
+import { cannotInject } from './diagnosis.ts';
+import { ExistingServers } from './existing/existing-servers.ts';
+import type { MysqlSource } from './mysql-source.ts';
+import { StartedServers } from './processes/started-servers.ts';
+import type { Servers } from './servers.ts';
+import { readTargetFile } from './target-file.ts';
+
+const RETRY_MS = 200;
+
+/**
+ * The servers of a target, started if its file says how. Throws `Interrupted` if `stopping` says so
+ * while they start.
+ *
+ * @param target `mysql://…`, `kubernetes:…` or `processes:<file>`
+ */
+export async function openServers(
+  target: string,
+  say: (text: string) => void,
+  stopping?: () => boolean,
+): Promise<Servers> {
+  if (isOnKubernetes(target)) {
+    const { KubernetesServers } = await import('./kubernetes/kubernetes-servers.ts');
+    return KubernetesServers.open(parseClusterAddress(target), say, stopping);
+  }
+  const { file } = readTargetFile(target) ?? {};
+  if (file === undefined) return serversAt(parseAddress(target));
+  if ('existing' in file) return new ExistingServers(file.existing, say);
+  return StartedServers.start(file.toStart, say, stopping);
+}
+
+export function nameOf({ host, port }: ServerAddress): string {
+  return `${host}:${port}`;
+}
+
+/**
+ * A session on each server. Throws a `UsageError` if one refuses, or is unreachable for too long.
+ */
+export async function connectToAll(
+  source: MysqlSource,
+  { servers }: Address,
+  patienceMs: number,
+  stopping = () => false,
+) {
+  const deadlineMs = Date.now() + patienceMs;
+  let hasFailed = false;
+  const connect = async (server: ServerAddress, index: number): Promise<Session> => {
+    for (;;) {
+      try {
+        return await source.connect(index);
+      } catch (error) {
+        hasFailed ||= error instanceof SqlError || Date.now() > deadlineMs || stopping();
+        if (hasFailed)
+          throw new UsageError(`--target: ${nameOf(server)}: ${(error as Error).message}`);
+        await sleep(RETRY_MS);
+      }
+    }
+  };
+  if (servers.length === 0) throw new UsageError('--target: it has no server that speaks SQL');
+  return (await Promise.all(servers.map(connect))) as [Session, ...Session[]];
+}
+
+const NO_COMMANDS = 'an address alone allows no faults: use --target=processes:<file>';
+
+/**
+ * Existing servers of which only the address is known: they can be observed, but not controlled.
+ */
+function serversAt(address: Address): Servers {
+  return {
+    address,
+    nodes: address.servers.map((server) => ({ name: nameOf(server), kind: 'server' })),
+    inspect: async ({ plan }) => plan.faults.map((fault) => cannotInject(fault, NO_COMMANDS)),
+    watch: (source) => address.servers.map((server) => source.probeOf(server, nameOf(server))),
+    arm: () => NO_COMMANDS,
+    isGone: (source) => source.isDead(),
+    stop: () => Promise.resolve(),
+  };
+}

@@ -1,0 +1,88 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { PlannedFault } from '../../../nemesis/fault.ts';
+import type { ArmedFault } from '../../../nemesis/inject/index.ts';
+import { MockPd } from '../../../testing/servers/mock-pd.ts';
+import { PdApi } from './pd-api.ts';
+import { armPdFault, inspectPd } from './pd-faults.ts';
+
+const POLLING = { timeout: 20_000, interval: 10 };
+
+let pd: MockPd;
+let api: PdApi;
+beforeEach(async () => {
+  pd = await MockPd.start();
+  api = new PdApi(pd.address);
+});
+afterEach(() => pd.stop());
+
+function planned(parameters: PlannedFault['parameters']): PlannedFault {
+  const fault = 'scheduler' in parameters ? 'scheduler' : 'region_operation';
+  return { nemesis: 'by-hand', fault, target: 'pd', parameters, atUs: 0, untilUs: 1 };
+}
+
+/** Injects a fault, and heals it at once. */
+async function injectAndHeal(parameters: PlannedFault['parameters']): Promise<ArmedFault> {
+  const fault = armPdFault(api, planned(parameters)) as ArmedFault;
+  fault.inject();
+  const heal = (): boolean => {
+    fault.heal();
+    return fault.isOver();
+  };
+  await expect.poll(heal, POLLING).toBe(true);
+  return fault;
+}
+
+test.each([
+  ['merge-with-sibling', { name: 'merge-region', source_region_id: 2, target_region_id: 8 }],
+  ['move-neighbour-in', { name: 'transfer-peer', region_id: 8, from_store_id: 2, to_store_id: 1 }],
+  ['move-region', { name: 'transfer-peer', region_id: 2, from_store_id: 1, to_store_id: 4 }],
+])('%s ignores the missing left sibling and the TiFlash store', async (operation, operator) => {
+  expect((await injectAndHeal({ operation, pick: 0 })).inForce()).toBe(true);
+  expect(pd.operators).toEqual([operator]);
+});
+
+test.each([
+  { operation: 'split', pick: 0 },
+  { operation: 'transfer-leader', pick: 0 },
+])('$operation takes no effect if PD refuses it or is unreachable', async (parameters) => {
+  pd.hasLeader = false;
+  const refused = await injectAndHeal(parameters);
+  expect([refused.inForce(), refused.trouble?.()]).toEqual([false, expect.stringMatching(/500/)]);
+  pd.stop();
+  const unheard = await injectAndHeal(parameters);
+  expect(unheard.inForce()).toBe(false);
+  expect(unheard.trouble?.()).toContain(`cannot reach PD at ${pd.address}`);
+});
+
+test('a region operation is repeated until PD has a leader again', async () => {
+  pd.hasLeader = false;
+  const fault = armPdFault(api, planned({ operation: 'split', pick: 0 })) as ArmedFault;
+  fault.inject();
+  await expect.poll(() => fault.trouble?.(), POLLING).not.toBe('');
+  pd.hasLeader = true;
+  await expect.poll(() => fault.inForce(), POLLING).toBe(true);
+});
+
+test('a scheduler is observed and removed, however short its fault is', async () => {
+  const before = [...pd.schedulers];
+  expect((await injectAndHeal({ scheduler: 'shuffle-leader-scheduler' })).inForce()).toBe(true);
+  expect([...pd.schedulers]).toEqual(before);
+});
+
+test('a scheduler that PD already ran takes no effect, and is never removed', async () => {
+  const fault = await injectAndHeal({ scheduler: 'balance-leader-scheduler' });
+  await api.restore();
+  expect([fault.inForce(), fault.trouble?.()]).toEqual([
+    false,
+    'PD already ran balance-leader-scheduler',
+  ]);
+  expect(pd.schedulers).toContain('balance-leader-scheduler');
+});
+
+test('before the run, such a scheduler is a warning, and an unreachable PD a failure', async () => {
+  const plan = { faults: [planned({ scheduler: 'balance-leader-scheduler' })] };
+  const statuses = async () => (await inspectPd(api, plan)).map(({ status }) => status);
+  expect(await statuses()).toEqual(['ok', 'warning']);
+  pd.stop();
+  expect(await statuses()).toEqual(['failed']);
+});

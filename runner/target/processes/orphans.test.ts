@@ -1,0 +1,42 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { Guard } from './guard.ts';
+import { createWorkFolder, killOrphans } from './orphans.ts';
+
+/** A process that runs in a folder until it is killed, in its own process group. */
+function worker(cwd: string): ChildProcess {
+  return spawn('sleep', ['100'], { cwd, detached: true, stdio: 'ignore' });
+}
+
+test('the guard kills the servers and removes their folder when its pipe closes', async () => {
+  const root = createWorkFolder();
+  const server = worker(root);
+  const ended = once(server, 'exit');
+  const guard = new Guard(root);
+  guard.add(server.pid as number);
+  await guard.end();
+  expect(await ended).toEqual([null, 'SIGKILL']);
+  expect(existsSync(root)).toBe(false);
+});
+
+test('servers whose run is gone are killed at the next start, and no others', async () => {
+  const harness = spawn('true');
+  await once(harness, 'exit');
+  const orphaned = mkdtempSync(join(tmpdir(), `wavetank-servers-${harness.pid}-`));
+  const root = createWorkFolder();
+  const [orphan, ours, stranger] = [worker(orphaned), worker(root), worker(tmpdir())];
+  const ended = once(orphan, 'exit');
+  expect(killOrphans()).toBe(1);
+  expect(await ended).toEqual([null, 'SIGKILL']);
+  expect([existsSync(orphaned), existsSync(root)]).toEqual([false, true]);
+  for (const server of [ours, stranger]) {
+    expect(server.exitCode ?? server.signalCode).toBeNull();
+    server.kill();
+  }
+  const guard = new Guard(root);
+  await guard.end();
+});

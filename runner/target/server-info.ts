@@ -1,0 +1,65 @@
+import { SqlError } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+
+/** Connections besides those of the concurrent clients: verifier, readers, probe and heartbeat. */
+export const RESERVED_CONNECTIONS = 6;
+/** MySQL's default, which TiDB reports before v6.2 but does not enforce. */
+const MYSQL_MAX_CONNECTIONS = 151;
+
+/** Settings of the ledger that only TiDB supports. */
+export const TIDB_ONLY = [
+  'txnMode',
+  'primaryKey',
+  'verifyFrom',
+  'memoryMix',
+  'quotaProbe',
+  'memQuotaBytes',
+] as const;
+
+export interface ServerVersion {
+  readonly product: 'TiDB' | 'MariaDB' | 'MySQL';
+  /** `TiDB v8.5.0`, `MariaDB 10.11.6`. */
+  readonly name: string;
+  /** Whether it is a TiDB that runs on unistore instead of TiKV. */
+  readonly hasEmbeddedStore: boolean;
+}
+
+/** How many clients this account can still connect at the same time. */
+export async function freeConnections(session: Session, { product }: ServerVersion) {
+  const { rows } = await session.execute('SELECT @@max_connections, @@max_user_connections');
+  const [total = 0, perUser = 0] = (rows[0] ?? []).map(Number);
+  const isUnlimited = total === 0 || (product === 'TiDB' && total === MYSQL_MAX_CONNECTIONS);
+  const status = await session.execute("SHOW GLOBAL STATUS LIKE 'Threads_connected'");
+  // This session is closed before the run.
+  const used = Math.max(0, Number(status.rows[0]?.[1] ?? 1) - 1);
+  const free = Math.min(isUnlimited ? Infinity : total - used, perUser === 0 ? Infinity : perUser);
+  return free - RESERVED_CONNECTIONS;
+}
+
+/** VERSION() looks like `8.0.11-TiDB-v8.5.0`, `10.11.6-MariaDB-0+deb12u1` or `8.0.36`. */
+export async function readServerVersion(session: Session): Promise<ServerVersion> {
+  const { rows } = await session.execute('SELECT VERSION()');
+  const text = String(rows[0]?.[0]);
+  const tidb = /-TiDB-(v?[\w.-]+)/.exec(text);
+  if (tidb !== null) {
+    const hasEmbeddedStore = (await storeOf(session)) === 'unistore';
+    return { product: 'TiDB', name: `TiDB ${tidb[1]}`, hasEmbeddedStore };
+  }
+  const number = /^(?:5\.5\.5-)?([\d.]+)/.exec(text)?.[1] ?? text;
+  const product = /mariadb/i.test(text) ? 'MariaDB' : 'MySQL';
+  return { product, name: `${product} ${number}`, hasEmbeddedStore: false };
+}
+
+/** `tidb_version()` names the store since v6.2; before that only the configuration does. */
+async function storeOf(session: Session): Promise<string | undefined> {
+  for (const sql of ['SELECT tidb_version()', 'SELECT @@tidb_config']) {
+    try {
+      const { rows } = await session.execute(sql);
+      const [, store] = /(?:^Store: |"store": ?")(\w+)/m.exec(String(rows[0]?.[0])) ?? [];
+      if (store !== undefined) return store;
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+    }
+  }
+  return undefined;
+}

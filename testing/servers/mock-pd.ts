@@ -1,0 +1,77 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+type Response = readonly [status: number, body: unknown];
+
+function region(id: number, stores: readonly number[]) {
+  const peers = stores.map((store) => ({ store_id: store, role_name: 'Voter' }));
+  return { id, peers, leader: peers[0] };
+}
+
+/** PD serialises a missing region as an empty one, without `peers`. */
+const NO_REGION = { id: 0, start_key: '', end_key: '', leader: { role_name: 'Voter' } };
+const TIFLASH = { id: 9, state_name: 'Up', labels: [{ key: 'engine', value: 'tiflash' }] };
+const STORES = [TIFLASH, ...[1, 2, 3, 4].map((id) => ({ id, state_name: 'Up' }))];
+
+/** The HTTP API of PD v8.5 for two regions, as in server/api/ and pkg/response/ of its source. */
+export class MockPd {
+  readonly schedulers = new Set(['balance-leader-scheduler', 'balance-region-scheduler']);
+  readonly operators: unknown[] = [];
+  hasLeader = true;
+  port = 0;
+  private readonly server = createServer(async (request, response) => {
+    let text = '';
+    for await (const chunk of request) text += String(chunk);
+    const route = `${request.method} ${request.url?.replace('/pd/api/v1', '')}`;
+    const [status, body] = this.respond(route, JSON.parse(text || '{}'));
+    response.writeHead(status).end(JSON.stringify(body));
+  });
+
+  static async start(): Promise<MockPd> {
+    const pd = new MockPd();
+    await once(pd.server.listen(0, '127.0.0.1'), 'listening');
+    pd.port = (pd.server.address() as AddressInfo).port;
+    return pd;
+  }
+
+  get address(): string {
+    return `127.0.0.1:${this.port}`;
+  }
+
+  stop(): void {
+    this.server.close();
+    this.server.closeAllConnections();
+  }
+
+  private respond(route: string, body: { name: string; target_region_id?: number }): Response {
+    if (!this.hasLeader) return [500, '[PD:apiutil:ErrRedirect]redirect failed'];
+    const [, removed] = /^DELETE \/schedulers\/(.+)/.exec(route) ?? [];
+    if (removed !== undefined) {
+      if (this.schedulers.delete(removed)) return [200, 'The scheduler is removed.'];
+      return [404, '[PD:scheduler:ErrSchedulerNotFound]scheduler not found'];
+    }
+    switch (route) {
+      case 'GET /region/key/0':
+        return [200, region(2, [1, 2, 3])];
+      case 'GET /regions/sibling/2':
+        return [200, { count: 2, regions: [NO_REGION, region(8, [2, 3, 4])] }];
+      case 'GET /stores':
+        return [200, { stores: STORES.map((store) => ({ store })) }];
+      case 'GET /schedulers':
+        return [200, [...this.schedulers]];
+      case 'POST /schedulers':
+        if (this.schedulers.has(body.name)) {
+          return [500, '[PD:scheduler:ErrSchedulerExisted]scheduler existed'];
+        }
+        this.schedulers.add(body.name);
+        return [200, 'The scheduler is created.'];
+      case 'POST /operators':
+        if (body.target_region_id === 0) return [500, 'region 0 not found'];
+        this.operators.push(body);
+        return [200, 'The operator is created.'];
+      default:
+        return [404, '404 page not found'];
+    }
+  }
+}
