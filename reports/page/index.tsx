@@ -41,7 +41,7 @@ function Page(data: PageData): JSX.Element {
       {data.shrunk && <Smallest {...data.shrunk} />}
       <Rerun {...data} />
       <Checks {...data} />
-      <Section title="Timeline" tools={<RangeButtons {...data} view={view} />}>
+      <Section id="timeline" title="Timeline" tools={<RangeButtons {...data} view={view} />}>
         <Timeline
           view={view}
           lanes={lanes}

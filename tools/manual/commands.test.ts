@@ -78,7 +78,8 @@ describe('commands in the manual', () => {
     const found = own.find((line) => line.page === page && line.text.startsWith(begin));
     // A quarter of a minute ends as the whole one does.
     const words = found?.words.slice(2).map((word) => word.replace('time=1m', 'time=15s')) ?? [];
-    const args = [...words, ...(words[0] === 'run' ? ['--seed=1'] : []), '--quiet'];
+    const needsSeed = words[0] === 'run' && !words.includes('--seed');
+    const args = [...words, ...(needsSeed ? ['--seed=1'] : []), '--quiet'];
     // Only to shrink a run takes processes.
     const { stdout } =
       words[0] === 'shrink'

@@ -11,6 +11,12 @@ describe('the manual', () => {
     expect(fillTables(text), 'the page is out of date; renew it with: npm run docs').toBe(text);
   });
 
+  test('the README links to every page', () => {
+    const links = linksOf(ALL.find(({ name }) => name === 'README.md')?.text ?? '');
+    const names = ALL.map(({ name }) => name).filter((name) => name.startsWith('docs/'));
+    expect(names.filter((name) => !links.includes(name))).toEqual([]);
+  });
+
   test.each(ALL)('every link of $name leads somewhere', ({ path, text }) => {
     const broken = linksOf(text).filter((link) => !leadsSomewhere(path, link));
     expect(broken).toEqual([]);
