@@ -9,10 +9,10 @@ import { OpFeed, type RecordedChecker } from './recorded/checker.ts';
 import { Scalars } from './recorded/scalars.ts';
 import { type HistoryHints, WORKLOADS, type WorkloadName } from './workloads.ts';
 
-/** The end of a cause, which says how often each anomaly was seen. */
+/** The suffix of a cause that counts each anomaly. */
 export const ANOMALY_COUNTS = / \((?:[\w-]+ × \d+(?:, )?)+\)$/;
 
-/** The operation by which a case makes its tables, and says whose SQL the servers speak. */
+/** The operation that creates the tables of a case and records the SQL dialect. */
 export const SETUP = 'setup';
 
 export interface SetupValue {
@@ -20,10 +20,10 @@ export interface SetupValue {
 }
 
 /**
- * Promises of each isolation level. TiDB takes its timestamps from one place, so that its snapshots
- * are never older than the latest commit; others may answer from a replica that lags.
+ * The guarantee of each isolation level. TiDB has a single timestamp oracle, so a snapshot is never
+ * older than the latest commit; other databases may read from a lagging replica.
  */
-const PROMISES: Readonly<Record<SetupValue['dialect'], Readonly<Record<string, ModelName>>>> = {
+const GUARANTEES: Readonly<Record<SetupValue['dialect'], Readonly<Record<string, ModelName>>>> = {
   tidb: {
     'read-uncommitted': 'strong-read-uncommitted',
     'read-committed': 'strong-read-committed',
@@ -39,35 +39,35 @@ const PROMISES: Readonly<Record<SetupValue['dialect'], Readonly<Record<string, M
 };
 
 /**
- * Judges a run of a case by the same judge that `wavetank check` has for its histories, and by
- * whether each client got on once all was healed.
+ * Checks a run with the checker that `wavetank check` uses for its workload, and checks that every
+ * client made progress after the faults were healed.
  */
 export class WorkloadChecker implements HistoryChecker {
   private readonly name: string;
-  private readonly judge: RecordedChecker;
+  private readonly checker: RecordedChecker;
   private readonly feed: OpFeed;
   private readonly progress: Op[] = [];
   private dialect: SetupValue['dialect'] = 'tidb';
   private latestError = '';
-  /** Why the history cannot be judged; empty if it can. */
+  /** Why the history cannot be checked; otherwise empty. */
   private unreadable = '';
 
   constructor(
     name: string,
-    /** The workload that its histories are judged as. */
+    /** The workload whose checker applies. */
     readonly workload: WorkloadName,
     private readonly isolation: string,
     readonly hints: HistoryHints = {},
   ) {
     const scalars = new Scalars();
     this.name = `${name}.${CHECKED[workload] ?? workload}`;
-    this.judge = WORKLOADS[workload](scalars, hints);
-    this.feed = new OpFeed(this.judge, scalars);
+    this.checker = WORKLOADS[workload](scalars, { initialValue: { value: null }, ...hints });
+    this.feed = new OpFeed(this.checker, scalars);
   }
 
-  /** The promise of the isolation level; known once the `setup` of the run was observed. */
+  /** The guarantee of the isolation level; known once the `setup` operation was observed. */
   get model(): ModelName {
-    return PROMISES[this.dialect][this.isolation] ?? 'strict-serializable';
+    return GUARANTEES[this.dialect][this.isolation] ?? 'strict-serializable';
   }
 
   observe(op: Op): void {
@@ -99,27 +99,27 @@ export class WorkloadChecker implements HistoryChecker {
       findings.inconclusive(this.unreadable);
       return 0;
     }
-    const { anomalies, problem, succeeded } = this.judge.conclude(true);
+    const { anomalies, problem, succeeded } = this.checker.conclude(true);
     const forbidden = anomalies.filter((anomaly) => isForbiddenBy(this.model, anomaly.name));
     const [worst] = forbidden;
     if (worst !== undefined) {
       const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
       const ops = worst.witnesses.map(({ position }) => position);
-      findings.add(this.seenAtUs(worst), `${told(worst)} (${names.join(', ')})`, ops);
-    } else if (problem !== '') findings.inconclusive(this.why(problem));
+      findings.add(this.seenAtUs(worst), `${causeOf(worst)} (${names.join(', ')})`, ops);
+    } else if (problem !== '') findings.inconclusive(this.withLatestError(problem));
     return succeeded;
   }
 
-  /** Operations mostly prove nothing because they failed. */
-  private why(problem: string): string {
+  /** A history is usually inconclusive because its operations failed. */
+  private withLatestError(problem: string): string {
     const { latestError } = this;
     return latestError === '' ? problem : `${problem}; the latest error was: ${latestError}`;
   }
 
-  /** End of the last operation that shows an anomaly; infinite if none has a known end. */
+  /** The last completion among the evidence of an anomaly; infinite if all are indeterminate. */
   private seenAtUs({ name, witnesses }: Anomaly): number {
-    const { position, completedAt, length } = this.judge.operations;
-    // The others were open beside the first: it fits nowhere, however they end.
+    const { position, completedAt, length } = this.checker.operations;
+    // The other operations are concurrent with the first, which fails however they complete.
     const needed = name === 'not-linearizable' ? witnesses.slice(0, 1) : witnesses;
     const shown = new Set(needed.map((witness) => witness.position));
     let atUs = Number.NEGATIVE_INFINITY;
@@ -154,10 +154,10 @@ const CHECKED: Readonly<Partial<Record<WorkloadName, string>>> = {
 };
 
 /**
- * One sentence, with the operations of a cycle by their numbers. The most frequent cycle is a torn
- * read: of two transactions one read a write of the other and missed another.
+ * Describes an anomaly in one sentence. The most common cycle is a fractured read: one transaction
+ * saw one write of another and missed a second.
  */
-function told({ text, reasons, witnesses }: Anomaly): string {
+function causeOf({ text, reasons, witnesses }: Anomaly): string {
   if (reasons.length === 0) return text;
   const numberOf = (_: string, i: string): string =>
     `operation ${witnesses[Number(i) - 1]?.position}`;
@@ -166,5 +166,5 @@ function told({ text, reasons, witnesses }: Anomaly): string {
   const saw = reasons.findIndex(({ kind }) => kind === 'wr');
   if (reasons.length !== 2 || missed < 0 || saw < 0) return `${text}: ${steps}`;
   const [reader, writer] = [missed, saw].map((i) => witnesses[i]?.position);
-  return `operation ${reader} saw only a part of operation ${writer}: ${steps}`;
+  return `operation ${reader} saw only part of operation ${writer}: ${steps}`;
 }

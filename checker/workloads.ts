@@ -1,28 +1,31 @@
-import { CounterChecker } from './counter.ts';
 import { EtcdChecker } from './etcd/checker.ts';
 import { IsolationChecker } from './isolation/index.ts';
 import type { ModelName } from './isolation/models.ts';
-import { KafkaChecker } from './kafka.ts';
 import { LinearChecker } from './linear/checker.ts';
-import { MultiRegisterModel, RegisterModel } from './linear/register-model.ts';
+import { MultiRegisterModel } from './linear/multi-register-model.ts';
+import { type InitialValue, RegisterChecker } from './linear/register-checker.ts';
+import { RegisterModel } from './linear/register-model.ts';
 import { CounterModel, MutexModel, QueueModel } from './linear/small-models.ts';
-import {
-  BankChecker,
-  LongForkChecker,
-  MonotonicChecker,
-  SequentialChecker,
-  UniqueIdsChecker,
-} from './plain-checkers.ts';
 import type { RecordedChecker } from './recorded/checker.ts';
 import type { Scalars } from './recorded/scalars.ts';
-import { SetChecker } from './set.ts';
-import { TotalQueueChecker } from './total-queue.ts';
+import { HistoryError } from './recorded/tape.ts';
+import { BankChecker } from './workload/bank.ts';
+import { CounterChecker } from './workload/counter.ts';
+import { KafkaChecker } from './workload/kafka.ts';
+import { LongForkChecker } from './workload/long-fork.ts';
+import { MonotonicChecker } from './workload/monotonic.ts';
+import { SequentialChecker } from './workload/sequential.ts';
+import { SetChecker } from './workload/set.ts';
+import { TotalQueueChecker } from './workload/total-queue.ts';
+import { UniqueIdsChecker } from './workload/unique-ids.ts';
 
 export interface HistoryHints {
-  /** Of a bank: the sum of all balances. */
+  /** For a bank, the sum of all balances. */
   readonly total?: number;
-  /** The model that the database is to keep. */
+  /** The consistency model that the database promises. */
   readonly model?: ModelName;
+  /** For the workloads in {@link WITH_INITIAL_VALUE}. */
+  readonly initialValue?: InitialValue;
 }
 
 export const WORKLOADS = {
@@ -30,18 +33,21 @@ export const WORKLOADS = {
   'rw-register': (scalars) => new IsolationChecker('registers', scalars),
   bank: (scalars, hints?) => new BankChecker(scalars, hints?.total),
   set: (scalars) => new SetChecker(scalars),
-  'cas-register': (scalars) => new LinearChecker(scalars, new RegisterModel(scalars)),
+  'cas-register': (scalars, hints?) =>
+    new RegisterChecker(scalars, new RegisterModel(scalars), hints?.initialValue),
   'long-fork': (scalars) => new LongForkChecker(scalars),
   monotonic: (scalars) => new MonotonicChecker(scalars),
   sequential: (scalars) => new SequentialChecker(scalars),
-  // A key that was never put has an empty text.
-  kv: (scalars) => new LinearChecker(scalars, new RegisterModel(scalars, true)),
-  'multi-register': (scalars) => new LinearChecker(scalars, new MultiRegisterModel(scalars)),
-  // Few counters promise more than to converge.
+  // A missing key reads as the empty string.
+  kv: (scalars, hints?) =>
+    new RegisterChecker(scalars, new RegisterModel(scalars, true), hints?.initialValue),
+  'multi-register': (scalars, hints?) =>
+    new RegisterChecker(scalars, new MultiRegisterModel(scalars), hints?.initialValue),
+  // Most counters promise only to converge.
   counter: (scalars, hints?) =>
     hints?.model === 'strict-serializable'
-      ? new LinearChecker(scalars, new CounterModel(scalars))
-      : new CounterChecker(scalars),
+      ? new LinearChecker(scalars, new CounterModel(scalars, initialCount(hints)))
+      : new CounterChecker(scalars, initialCount(hints)),
   mutex: (scalars) => new LinearChecker(scalars, new MutexModel(scalars)),
   queue: (scalars) => new LinearChecker(scalars, new QueueModel(scalars)),
   etcd: (scalars) => new EtcdChecker(scalars),
@@ -54,5 +60,18 @@ export const WORKLOADS = {
 
 export type WorkloadName = keyof typeof WORKLOADS;
 
-/** All of them, in the order of the help text. */
+/** In the order of the help text. */
 export const WORKLOAD_NAMES = Object.keys(WORKLOADS) as WorkloadName[];
+
+export const WITH_INITIAL_VALUE: readonly WorkloadName[] = [
+  'cas-register',
+  'kv',
+  'multi-register',
+  'counter',
+];
+
+function initialCount({ initialValue = { value: 0 } }: HistoryHints = {}): number {
+  const count = initialValue === 'any' ? undefined : (initialValue.value ?? 0);
+  if (Number.isSafeInteger(count)) return Number(count);
+  throw new HistoryError('--initial-value: expected an integer for a counter');
+}

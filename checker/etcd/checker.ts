@@ -1,11 +1,11 @@
 import { LinearChecker } from '../linear/checker.ts';
-import { AnomalyLog, type Judgement } from '../recorded/anomaly.ts';
+import { type Analysis, AnomalyLog } from '../recorded/anomaly.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import type { Scalars } from '../recorded/scalars.ts';
 import { EtcdModel, WATCH } from './model.ts';
 import { type HashedText, plainValue } from './store.ts';
 
-/** Judges what etcd's robustness tests keep: the requests of each client, and its watches. */
+/** Checks a report of etcd's robustness tests: the requests and watches of all clients. */
 export class EtcdChecker extends LinearChecker {
   private readonly watches: Watch[] = [];
 
@@ -18,23 +18,25 @@ export class EtcdChecker extends LinearChecker {
 
   override begin(operation: number, event: OperationEvent): void {
     super.begin(operation, event);
-    if (event.f !== event.form.scalars.codeOf(WATCH)) return;
-    const { form, value, answer } = event;
-    const responses = (form.plainAt(answer) ?? []) as Watch['responses'];
-    const watch = { operation, request: form.plainAt(value) as Watch['request'], responses };
+    if (event.f !== event.tape.scalars.codeOf(WATCH)) return;
+    const { tape, value, response } = event;
+    const responses = (tape.plainAt(response) ?? []) as Watch['responses'];
+    const watch = { operation, request: tape.plainAt(value) as Watch['request'], responses };
     this.watches.push(watch);
-    for (const seen of eventsOf(watch)) this.etcd.see({ ...seen, ModRevision: seen.Revision });
+    for (const seen of eventsOf(watch))
+      this.etcd.recordPut({ ...seen, ModRevision: seen.Revision });
   }
 
-  override conclude(isWhole: boolean): Judgement {
+  override conclude(hasStart: boolean): Analysis {
     const log = new AnomalyLog(this.operations, () => WATCH);
     checkWatches(this.watches, log);
-    const ofWatches = log.judgement();
+    const ofWatches = log.analysis();
     // Watches alone say nothing about requests.
     if (this.watches.length === this.operations.length) return ofWatches;
-    const { anomalies, problem } = super.conclude(isWhole);
+    const { anomalies, problem } = super.conclude(hasStart);
+    const notes = this.etcd.unchecked;
     const all = [...anomalies, ...ofWatches.anomalies];
-    return { ...ofWatches, anomalies: all, problem: all.length > 0 ? '' : problem };
+    return { ...ofWatches, anomalies: all, notes, problem: all.length > 0 ? '' : problem };
   }
 }
 
@@ -53,7 +55,7 @@ interface WatchEvent {
 
 interface WatchResponse {
   readonly Events?: readonly WatchEvent[] | null;
-  /** Whether it only says that all events up to its revision have come. */
+  /** Whether it only confirms that all events up to its revision were delivered. */
   readonly IsProgressNotify?: boolean;
   readonly Revision?: number;
 }
@@ -64,33 +66,30 @@ interface Watch {
   readonly responses: readonly WatchResponse[];
 }
 
-/**
- * Checks the promises that etcd makes to those who watch keys: each event comes once, in the order
- * of revisions, with all others of its revision, and none is left out.
- */
+/** Checks etcd's watch guarantees: events are unique, ordered by revision, atomic and reliable. */
 function checkWatches(watches: readonly Watch[], log: AnomalyLog): void {
   const known = new Map<string, { event: WatchEvent; operation: number }>();
   for (const watch of watches) {
     checkOrder(watch, log);
     for (const event of eventsOf(watch)) {
-      const other = known.get(placeOf(event));
-      if (other === undefined) known.set(placeOf(event), { event, operation: watch.operation });
+      const other = known.get(identityOf(event));
+      if (other === undefined) known.set(identityOf(event), { event, operation: watch.operation });
       else if (textOf(other.event) !== textOf(event)) {
         log.add('different-events', [other.operation, watch.operation], () => {
-          return `one watch got ${textOf(other.event)}, another ${textOf(event)}`;
+          return `one watch received ${textOf(other.event)}, another ${textOf(event)}`;
         });
       }
     }
   }
   const all = [...known.values()].sort((one, other) => one.event.Revision - other.event.Revision);
   for (const watch of watches) {
-    const seen = new Set(eventsOf(watch).map(placeOf));
+    const seen = new Set(eventsOf(watch).map(identityOf));
     const [from, to] = rangeOf(watch);
     for (const { event, operation } of all) {
-      if (event.Revision < from || event.Revision > to || !isWanted(watch, event)) continue;
-      if (seen.has(placeOf(event))) continue;
+      if (event.Revision < from || event.Revision > to || !matches(watch, event)) continue;
+      if (seen.has(identityOf(event))) continue;
       log.add('missed-event', [watch.operation, operation], () => {
-        return `a watch did not get ${textOf(event)}, between others that it got`;
+        return `a watch missed ${textOf(event)}, but received later events`;
       });
     }
   }
@@ -105,15 +104,16 @@ function checkOrder(watch: Watch, log: AnomalyLog): void {
   for (const { Events, IsProgressNotify, Revision = 0 } of watch.responses) {
     const before = last;
     for (const event of Events ?? []) {
-      if (!isWanted(watch, event)) add('unasked-event', event, 'came to a watch of other keys');
-      if (seen.has(placeOf(event))) add('repeated-event', event, 'came twice');
+      if (!matches(watch, event))
+        add('unasked-event', event, 'was delivered to a watch on other keys');
+      if (seen.has(identityOf(event))) add('repeated-event', event, 'was delivered twice');
       else if (event.Revision < last)
-        add('event-out-of-order', event, `came after revision ${last}`);
+        add('event-out-of-order', event, `was delivered after revision ${last}`);
       else if (event.Revision === before)
-        add('split-revision', event, 'came after others of its revision');
+        add('split-revision', event, 'was delivered separately from its revision');
       else if (event.Revision <= promised)
-        add('late-event', event, `came when all up to ${promised} had`);
-      seen.add(placeOf(event));
+        add('late-event', event, `was delivered after progress to ${promised}`);
+      seen.add(identityOf(event));
       last = Math.max(last, event.Revision);
     }
     if (IsProgressNotify === true) promised = Math.max(promised, Revision);
@@ -124,7 +124,7 @@ function eventsOf({ responses }: Watch): WatchEvent[] {
   return responses.flatMap(({ Events }) => Events ?? []);
 }
 
-/** Revisions of which a watch surely had to get all events. */
+/** The revisions for which a watch must have received all events. */
 function rangeOf(watch: Watch): [from: number, to: number] {
   const [first] = watch.responses;
   const notified = first?.IsProgressNotify === true ? (first.Revision ?? 0) + 1 : undefined;
@@ -133,11 +133,11 @@ function rangeOf(watch: Watch): [from: number, to: number] {
   return [from, from === 0 ? -1 : (events.at(-1)?.Revision ?? -1)];
 }
 
-function isWanted({ request: { Key, WithPrefix } }: Watch, event: WatchEvent): boolean {
+function matches({ request: { Key, WithPrefix } }: Watch, event: WatchEvent): boolean {
   return WithPrefix === true ? event.Key.startsWith(Key) : event.Key === Key;
 }
 
-function placeOf({ Revision, Key }: WatchEvent): string {
+function identityOf({ Revision, Key }: WatchEvent): string {
   return `${Revision} ${Key}`;
 }
 

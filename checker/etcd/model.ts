@@ -1,21 +1,14 @@
-import {
-  type Call,
-  ObjectModel,
-  REFUSED,
-  SILENT,
-  TextStates,
-  type TimedCall,
-} from '../linear/object-model.ts';
+import { type Call, IGNORED, ILLEGAL, ObjectModel, TextStates } from '../linear/object-model.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
-import { HistoryProblem } from '../recorded/form.ts';
+import { HistoryError } from '../recorded/tape.ts';
 import {
-  type Answer,
+  apply,
   type HashedText,
   type KeyValue,
   NEW_STORE,
-  perform,
   plainValue,
   type Request,
+  type Response,
   type Store,
   type StoreOperation,
   type Transaction,
@@ -30,14 +23,16 @@ const CHANGE = 1;
 
 interface Exchange {
   readonly request: Request;
-  readonly answer: Answer;
+  readonly response: Response;
   readonly results: string;
+  /** Reports have `Version` only since January 2025. An existing key has at least version 1. */
+  readonly hasVersions: boolean;
 }
 
 /**
- * One etcd that does all requests in some order. Answers tell the revision that they were given at,
- * which leaves little choice: a request without an answer took a revision that no other has, or it
- * was never done.
+ * A single etcd that applies all requests in some order. Responses carry their revision, which
+ * prunes the search: an indeterminate request either took a revision that no other has, or was
+ * never applied.
  */
 export class EtcdModel extends ObjectModel {
   readonly kinds = {
@@ -46,84 +41,100 @@ export class EtcdModel extends ObjectModel {
     leaseGrant: CHANGE,
     leaseRevoke: CHANGE,
     compact: CHANGE,
-    defragment: SILENT,
-    [WATCH]: SILENT,
+    defragment: IGNORED,
+    [WATCH]: IGNORED,
   };
   private readonly exchanges: Exchange[] = [];
   private readonly states = new TextStates<Store>();
-  /** Revisions of changes that were answered, and the last that any answer tells. */
+  /** The revisions of acknowledged changes, and the highest revision in any response. */
   private readonly taken = new Set<number>();
   private last = 0;
-  /** By what was put: how many requests ask for it, and the revisions at which it was seen. */
-  private readonly asked = new Map<string, number>();
+  /** For each key and value: how many requests put it, and the revisions at which it was seen. */
+  private readonly requested = new Map<string, number>();
   private readonly seen = new Map<string, Set<number>>();
-  /** By revision: what was put, where an answer shows it. */
+  /** The key and value that were put at each revision, if a response shows them. */
   private readonly puts = new Map<number, string>();
 
-  take(call: Call, { form, value, answer: node }: OperationEvent, isAnswer: boolean): void {
-    if (call.kind === SILENT) return;
-    if (!isAnswer) {
-      const request = form.plainAt(value) as Request;
-      const answer = form.plainAt(node) as Answer;
-      const all = answer.Txn?.Results ?? (answer.Range ? [answer.Range] : []);
-      const results = textOfResults(answer.Txn?.Failure === true, all);
-      call.a = this.exchanges.push({ request, answer, results }) - 1;
-      for (const put of putsOf(request)) this.asked.set(put, (this.asked.get(put) ?? 0) + 1);
-      for (const { KVs } of all) for (const pair of KVs ?? []) this.see(pair);
+  parse(call: Call, { tape, value, response: node }: OperationEvent, isCompletion: boolean): void {
+    if (call.kind === IGNORED) return;
+    if (!isCompletion) {
+      const request = tape.plainAt(value) as Request;
+      const response = tape.plainAt(node) as Response;
+      const all = response.Txn?.Results ?? (response.Range ? [response.Range] : []);
+      const hasVersions = all.every(({ KVs }) => (KVs ?? []).every(({ Version }) => Version));
+      const results = textOfResults(response.Txn?.Failure === true, all, hasVersions);
+      call.a = this.exchanges.push({ request, response, results, hasVersions }) - 1;
+      for (const put of putsOf(request))
+        this.requested.set(put, (this.requested.get(put) ?? 0) + 1);
+      for (const { KVs } of all) for (const pair of KVs ?? []) this.recordPut(pair);
     }
-    const { Txn } = (this.exchanges[call.a] as Exchange).request;
-    if (Txn && operationsOf(Txn).every(({ Type }) => Type === 'range-operation')) call.kind = READ;
+    if (isRead((this.exchanges[call.a] as Exchange).request)) call.kind = READ;
   }
 
-  override first(calls: Iterable<TimedCall>): number {
+  /** What the history does not allow to check. */
+  get unchecked(): string[] {
+    const { exchanges } = this;
+    const notes: string[] = [];
+    if (exchanges.some(({ hasVersions }) => !hasVersions)) {
+      notes.push('the responses have no Version field, so key versions were not checked');
+    }
+    if (exchanges.some(({ request }) => request.Range?.Revision)) {
+      notes.push('the contents of reads at an older revision were not checked');
+    }
+    return notes;
+  }
+
+  override initialState(): number {
     let uncertain = 0;
-    for (const { a, kind } of calls) {
-      const { answer } = this.exchanges[a] as Exchange;
-      const { Revision = 0 } = answer;
+    for (const exchange of this.exchanges) {
+      const { Revision = 0 } = exchange.response;
       this.last = Math.max(this.last, Revision);
-      if (hasSurelyChanged(this.exchanges[a] as Exchange)) this.taken.add(Revision);
-      else if (kind === CHANGE) uncertain++;
+      if (changedRevision(exchange)) this.taken.add(Revision);
+      else if (!isRead(exchange.request)) uncertain++;
     }
     const missing = this.last - NEW_STORE.revision - this.taken.size - uncertain;
     if (missing > 0) {
-      const text = `${missing} changes are not in this history, such as those of other clients`;
-      throw new HistoryProblem(`${text}: name the folder with the files of all clients`);
+      const text = `${missing} revisions are missing from this history, probably those of other clients`;
+      throw new HistoryError(`${text}: pass the folder that holds all clients`);
     }
     return this.stateOf(NEW_STORE);
   }
 
   step(state: number, _kind: number, a: number): number {
     const store = this.states.contents[state] as Store;
-    const { request, answer, results } = this.exchanges[a] as Exchange;
-    const { ClientError = '', Revision = 0 } = answer;
+    const { request, response, results, hasVersions } = this.exchanges[a] as Exchange;
+    const { ClientError = '', Revision = 0 } = response;
     const stale = request.Range?.Revision ?? 0;
     if (stale !== 0 && stale !== store.revision) {
-      // Older contents are not kept.
-      return stale < store.revision && Revision === store.revision ? state : REFUSED;
+      if (ClientError !== '') {
+        return stale < store.compacted || stale > store.revision ? state : ILLEGAL;
+      }
+      // The model keeps no older contents.
+      return stale < store.revision && Revision === store.revision ? state : ILLEGAL;
     }
-    if (isLost(answer)) {
+    if (isIndeterminate(response)) {
       return this.mayTake(store.revision + 1, request)
-        ? this.stateOf(perform(store, request).store)
-        : REFUSED;
+        ? this.stateOf(apply(store, request).store)
+        : ILLEGAL;
     }
-    const done = perform(store, request);
+    const done = apply(store, request);
     const { revision } = done.store;
-    if ((done.isOutOfReach === true) !== (ClientError !== '')) return REFUSED;
-    // Some answers do not tell their revision.
-    if (Revision > 0 && Revision !== revision) return REFUSED;
-    if (textOfResults(done.failure, done.results) !== results) return REFUSED;
+    if ((done.isRevisionUnavailable === true) !== (ClientError !== '')) return ILLEGAL;
+    // Some responses carry no revision.
+    if (Revision > 0 && Revision !== revision) return ILLEGAL;
+    if (textOfResults(done.failure, done.results, hasVersions) !== results) return ILLEGAL;
     return this.stateOf(done.store);
   }
 
-  /** Changes stand at even places, and what found the store as they left it right behind them. */
+  /** Changes get even ranks, and the reads of their revision the next odd one. */
   override rank(a: number): number {
     const exchange = this.exchanges[a] as Exchange;
-    const { Revision = 0 } = exchange.answer;
-    if (isLost(exchange.answer) || Revision <= 0) return Number.NaN;
-    return 2 * Revision + (hasSurelyChanged(exchange) ? 0 : 1);
+    const { Revision = 0 } = exchange.response;
+    if (isIndeterminate(exchange.response) || Revision <= 0) return Number.NaN;
+    return 2 * Revision + (changedRevision(exchange) ? 0 : 1);
   }
 
-  override onlyLooks(kind: number): boolean {
+  override isReadOnly(kind: number): boolean {
     return kind === READ;
   }
 
@@ -132,27 +143,27 @@ export class EtcdModel extends ObjectModel {
   }
 
   override describe(_kind: number, a: number): string {
-    const { request, answer } = this.exchanges[a] as Exchange;
-    const told = answer.Error || answer.ClientError || `revision ${answer.Revision}`;
-    return `${textOfRequest(request)} → ${told}`;
+    const { request, response } = this.exchanges[a] as Exchange;
+    const result = response.Error || response.ClientError || `revision ${response.Revision}`;
+    return `${textOfRequest(request)} → ${result}`;
   }
 
-  /** Whether a request without an answer may have made a revision. */
+  /** Whether an indeterminate request may have created a revision. */
   private mayTake(revision: number, request: Request): boolean {
     if (!request.Txn) return true;
     if (revision > this.last || this.taken.has(revision)) return false;
     const puts = putsOf(request);
     const seen = this.puts.get(revision);
     if (seen !== undefined && !puts.includes(seen)) return false;
-    // A value that nobody else puts was put when it was seen to be.
+    // A value that only this request puts must have the revision at which it was seen.
     return puts.every(
-      (put) => this.asked.get(put) !== 1 || this.seen.get(put)?.has(revision) !== false,
+      (put) => this.requested.get(put) !== 1 || this.seen.get(put)?.has(revision) !== false,
     );
   }
 
-  /** Takes note of who has which value since which revision. */
-  see({ Key, Value, ModRevision = 0 }: KeyValue): void {
-    // A request for the keys alone shows no values.
+  /** Records the revision at which a key got a value. */
+  recordPut({ Key, Value, ModRevision = 0 }: KeyValue): void {
+    // A keys-only request returns no values.
     if (Value === undefined || Object.keys(Value).length === 0) return;
     const put = textOfPut(Key, Value);
     this.puts.set(ModRevision, put);
@@ -170,6 +181,11 @@ function operationsOf({ OperationsOnSuccess, OperationsOnFailure }: Transaction)
   return [...(OperationsOnSuccess ?? []), ...(OperationsOnFailure ?? [])];
 }
 
+function isRead({ Range, Txn }: Request): boolean {
+  if (!Txn) return Boolean(Range);
+  return operationsOf(Txn).every(({ Type }) => Type === 'range-operation');
+}
+
 function putsOf({ Txn }: Request): string[] {
   const puts = operationsOf(Txn ?? {}).filter(({ Type }) => Type === 'put-operation');
   return puts.map(({ Put }) => textOfPut(Put.Key, Put.Value));
@@ -179,15 +195,15 @@ function textOfPut(key: string, value: HashedText): string {
   return JSON.stringify([key, plainValue(value)]);
 }
 
-/** Whether the client got no answer, so that the request may have been done or not. */
-function isLost(answer: Answer): boolean {
-  return (answer.Error ?? '') !== '';
+/** Whether the request may or may not have been applied. */
+function isIndeterminate(response: Response): boolean {
+  return (response.Error ?? '') !== '';
 }
 
-/** Whether a request with an answer surely raised the revision. */
-function hasSurelyChanged({ request, answer }: Exchange): boolean {
-  const { Txn } = answer;
-  if (isLost(answer) || !Txn) return false;
+/** Whether a request is known to have incremented the revision. */
+function changedRevision({ request, response }: Exchange): boolean {
+  const { Txn } = response;
+  if (isIndeterminate(response) || !Txn) return false;
   const { OperationsOnFailure, OperationsOnSuccess } = request.Txn ?? {};
   const done = (Txn.Failure === true ? OperationsOnFailure : OperationsOnSuccess) ?? [];
   return done.some(({ Type, Put }, i) =>

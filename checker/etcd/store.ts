@@ -1,6 +1,8 @@
-/** Requests and answers as etcd's robustness tests write them, and the parts of them that count. */
+/**
+ * The requests and responses in the reports of etcd's robustness tests, and a model of the store.
+ */
 
-/** A text, or only its hash where it is long. */
+/** A value, or only its hash if it is long. */
 export interface HashedText {
   readonly Value?: string;
   readonly Hash?: number;
@@ -26,7 +28,7 @@ export interface StoreOperation {
   readonly Delete: { readonly Key: string };
 }
 
-/** A number, or its digits where it is too long for one. */
+/** A number, or a string of digits if a double would round it. */
 export type LeaseId = number | string;
 
 export interface Transaction {
@@ -51,14 +53,14 @@ export interface KeyValue {
   readonly Version?: number;
 }
 
-/** The answer to one operation of a transaction. */
+/** The result of one operation of a transaction. */
 export interface Result {
   readonly KVs?: readonly KeyValue[] | null;
   readonly Count?: number;
   readonly Deleted?: number;
 }
 
-export interface Answer {
+export interface Response {
   readonly Range?: Result | null;
   readonly Txn?: { readonly Failure?: boolean; readonly Results?: readonly Result[] | null } | null;
   readonly ClientError?: string;
@@ -66,10 +68,10 @@ export interface Answer {
   readonly Error?: string;
 }
 
-/** Texts from this length on are kept as hashes. */
+/** Values of this length or more are stored as FNV-1a hashes. */
 const HASHED_FROM = 20;
 
-/** A value by which two can be compared, however they were written. */
+/** The canonical text of a value, whether or not it was hashed. */
 export function plainValue({ Value = '', Hash = 0 }: HashedText = {}): string {
   if (Hash !== 0) return `#${Hash}`;
   if (Value.length < HASHED_FROM) return Value;
@@ -78,18 +80,22 @@ export function plainValue({ Value = '', Hash = 0 }: HashedText = {}): string {
   return `#${hash >>> 0}`;
 }
 
-/** The results of a request as a text: equal for equal results. */
-export function textOfResults(failure: boolean, results: readonly Result[]): string {
+/** A string that is equal for equal results. */
+export function textOfResults(
+  failure: boolean,
+  results: readonly Result[],
+  withVersions: boolean,
+): string {
   const texts = results.map(({ KVs, Count = 0, Deleted = 0 }) => {
     const pairs = (KVs ?? []).map(({ Key, Value, ModRevision = 0, Version = 0 }) =>
-      JSON.stringify([Key, plainValue(Value), ModRevision, Version]),
+      JSON.stringify([Key, plainValue(Value), ModRevision, withVersions ? Version : 0]),
     );
     return `${pairs.join()} ${Count} ${Deleted}`;
   });
   return `${failure} ${texts.join(';')}`;
 }
 
-/** A request as a person reads it: `if a is at 5: put a 1, get b`. */
+/** A request for a report: `if a is at 5: put a 1, get b`. */
 export function textOfRequest({ Type, Range, Txn, ...request }: Request): string {
   if (Range) return textOfRange(Range);
   if (!Txn) {
@@ -124,7 +130,7 @@ interface Entry {
   readonly lease: LeaseId;
 }
 
-/** The contents of an etcd. Every change that touches a key raises the revision by one. */
+/** The state of etcd. Every request that changes a key increments the revision. */
 export interface Store {
   readonly revision: number;
   readonly compacted: number;
@@ -143,18 +149,18 @@ export interface Outcome {
   readonly store: Store;
   readonly failure: boolean;
   readonly results: readonly Result[];
-  /** Whether the revision in question is gone, or is still to come. */
-  readonly isOutOfReach?: boolean;
+  /** Whether the requested revision is compacted or in the future. */
+  readonly isRevisionUnavailable?: boolean;
 }
 
-/** Does what a request asks for, as one etcd without faults would. */
-export function perform(store: Store, { Txn, Range, ...request }: Request): Outcome {
+/** Applies a request as a single etcd without faults would. */
+export function apply(store: Store, { Txn, Range, ...request }: Request): Outcome {
   const nothing = { store, failure: false, results: [] };
   if (Txn) return transact(store, Txn);
   if (Range) return { ...nothing, results: [read(store, Range)] };
   if (request.LeaseGrant) {
     const id = request.LeaseGrant.LeaseID;
-    // A client without an answer does not know the lease, and cannot use it.
+    // The client of a failed grant does not know the lease ID, so it cannot use the lease.
     if (id === 0) return nothing;
     return { ...nothing, store: { ...store, leases: new Set(store.leases).add(id) } };
   }
@@ -162,9 +168,9 @@ export function perform(store: Store, { Txn, Range, ...request }: Request): Outc
     return { ...nothing, store: revoke(store, request.LeaseRevoke.LeaseID) };
   }
   const compacted = request.Compact?.Revision ?? 0;
-  const isOutOfReach = compacted <= store.compacted || compacted > store.revision;
-  return isOutOfReach
-    ? { ...nothing, isOutOfReach }
+  const isRevisionUnavailable = compacted <= store.compacted || compacted > store.revision;
+  return isRevisionUnavailable
+    ? { ...nothing, isRevisionUnavailable }
     : { ...nothing, store: { ...store, compacted } };
 }
 
@@ -206,9 +212,9 @@ function revoke(store: Store, lease: LeaseId): Store {
 
 function read({ entries }: Store, options: NonNullable<Request['Range']>): Result {
   const { Start, End = '', Limit = 0, KeysOnly = false } = options;
-  const isWanted = (key: string): boolean =>
+  const matches = (key: string): boolean =>
     End === '' ? key === Start : key >= Start && key < End;
-  const found = [...entries].filter(([key]) => isWanted(key)).sort(([a], [b]) => (a < b ? -1 : 1));
+  const found = [...entries].filter(([key]) => matches(key)).sort(([a], [b]) => (a < b ? -1 : 1));
   const shown = Limit > 0 && End !== '' ? found.slice(0, Limit) : found;
   const KVs = shown.map(([Key, { value, modified, version }]) => {
     const Value = KeysOnly && End !== '' ? {} : { Value: value };

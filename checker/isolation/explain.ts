@@ -1,4 +1,4 @@
-import type { Reason } from '../recorded/anomaly.ts';
+import type { CycleEdge } from '../recorded/anomaly.ts';
 import { formatVirtualTime } from '../virtual-time.ts';
 import type { Step } from './cycles.ts';
 import { eachSuccessor, PROCESS, REAL_TIME, RW, type VersionOrder, WR, WW } from './digraph.ts';
@@ -11,7 +11,7 @@ export function explainCycle(
   data: Transactions,
   order: VersionOrder,
   steps: readonly Step[],
-): Reason[] {
+): CycleEdge[] {
   const names = new Map(steps.map(({ from }, i) => [from, `T${i + 1}`]));
   return steps.map((step) => ({
     kind: Object.entries(KINDS).find(([, bit]) => (step.kind & bit) !== 0)?.[0] ?? '',
@@ -28,15 +28,16 @@ function reasonFor(
   const [a, b] = [names.get(from), names.get(to)];
   const { process, completedAt, invokedAt } = data.operations;
   if ((kind & (WW | WR | RW)) === 0) {
-    if ((kind & PROCESS) !== 0) return `process ${process.at(from)} ended ${a} and then began ${b}`;
+    if ((kind & PROCESS) !== 0)
+      return `process ${process.at(from)} completed ${a} before it invoked ${b}`;
     const [ended, began] = [completedAt.at(from), invokedAt.at(to)].map(timeText);
-    return `${a} had ended (${ended}) before ${b} began (${began})`;
+    return `${a} completed (${ended}) before ${b} was invoked (${began})`;
   }
   const { versions, isWrite, version } = data;
   const wrote = data.model === 'lists' ? 'appended' : 'wrote';
   const value = (of: number): string => versions.valueText(of);
   const source = (kind & WR) !== 0 ? to : from;
-  for (let access = data.first.at(source); access < data.behind.at(source); access++) {
+  for (let access = data.first.at(source); access < data.limit.at(source); access++) {
     const seen = version.at(access);
     if (seen < 0 || (isWrite.at(access) === 1) !== ((kind & WW) !== 0)) continue;
     const key = versions.keyText(data.key.at(access));
@@ -49,12 +50,13 @@ function reasonFor(
       if (writer !== to || text !== '') return;
       text =
         isWrite.at(access) === 1
-          ? `${b} ${wrote} ${value(next)} to key ${key} after ${a} had ${wrote.replace('wrote', 'written')} ${value(seen)}`
-          : `${a} read key ${key} ${stateText(data, seen)}, without the ${value(next)} that ${b} ${wrote}`;
+          ? `${b} ${wrote} ${value(next)} to key ${key} after ${a} ${wrote} ${value(seen)}`
+          : `${a} read key ${key} ${stateText(data, seen)}, ` +
+            `without the ${value(next)} that ${b} ${wrote}`;
     });
     if (text !== '') return text;
   }
-  return `${a} came before ${b}`;
+  return `${a} precedes ${b}`;
 }
 
 function stateText({ versions, model }: Transactions, version: number): string {
@@ -67,10 +69,10 @@ function timeText(at: number): string {
   return at < 10_000_000 ? `at ${at}` : formatVirtualTime(at);
 }
 
-/** Values of a list that are shown; of a longer one the last ones. */
+/** Longer lists are shown by their last values. */
 const VALUES_SHOWN = 8;
 
-/** A transaction as a history spells it: `[append 5 1] [r 6 [1 2]]`. */
+/** A transaction in the notation of a history: `[append 5 1] [r 6 [1 2]]`. */
 export function describeTransaction(
   data: Transactions,
   lists: ListOrder | undefined,
@@ -78,7 +80,7 @@ export function describeTransaction(
 ): string {
   const { versions, isWrite, key, version, model } = data;
   const texts: string[] = [];
-  for (let access = data.first.at(transaction); access < data.behind.at(transaction); access++) {
+  for (let access = data.first.at(transaction); access < data.limit.at(transaction); access++) {
     const of = versions.keyText(key.at(access));
     const seen = version.at(access);
     if (isWrite.at(access) === 1) {
@@ -93,12 +95,12 @@ export function describeTransaction(
 function listText(data: Transactions, lists: ListOrder, key: number, last: number): string {
   const { versions } = data;
   if (versions.isInitial(last)) return '';
-  const place = lists.place[last] as number;
-  // A reading that disagrees with the longest one is known by its last value only.
+  const position = lists.position[last] as number;
+  // Only the last value is stored of a read that is no prefix of the longest one.
   const isOdd =
     data.disagreeingKeys.has(key) || lists.repetitions.some((odd) => odd.version === last);
-  if (place < 0 || isOdd) return `… ${versions.valueText(last)}`;
-  const from = Math.max(0, place + 1 - VALUES_SHOWN);
-  const shown = [...lists.versionsOf(key).subarray(from, place + 1)];
+  if (position < 0 || isOdd) return `… ${versions.valueText(last)}`;
+  const from = Math.max(0, position + 1 - VALUES_SHOWN);
+  const shown = [...lists.versionsOf(key).subarray(from, position + 1)];
   return `${from > 0 ? '… ' : ''}${shown.map((version) => versions.valueText(version)).join(' ')}`;
 }

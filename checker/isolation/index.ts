@@ -1,43 +1,41 @@
 /**
- * Isolation: which orders of its transactions a history allows.
+ * Transactional isolation, checked as in Elle (Kingsbury and Alvaro, VLDB 2020).
  *
- * After Elle (Kingsbury and Alvaro, VLDB 2020). Clients append values to lists, or write them to
- * registers, each value once, and read. So a value that is read tells its writer, and a list tells
- * all earlier appends. From that follows which transaction must come before which:
+ * Clients append unique values to lists, or write them to registers, and read. A value therefore
+ * identifies its writer, and a list reveals all earlier appends. That gives the dependencies:
  *
  *     ww  b wrote the version after a's        wr  b read a version that a wrote
- *     rw  b replaced a version that a read     and the order within one process, or in real time
+ *     rw  b replaced a version that a read     plus process order and real-time order
  *
- * A cycle of such edges is a proof that no order exists, and the kinds of edges in it say which
- * models it rules out (`models.ts`). Some things need no cycle: a value of a failed transaction,
- * for instance, must not be seen at all.
+ * A cycle of dependencies proves that no serial order exists, and its kinds of edges determine
+ * which models it rules out (`models.ts`). Some anomalies need no cycle, such as a read of an
+ * aborted write.
  *
- *     history ─▶ transactions ─▶ order of values ─▶ edges ─▶ knots ─▶ shortest cycles ─▶ sentences
+ *     history ─▶ transactions ─▶ version order ─▶ graph ─▶ components ─▶ shortest cycles ─▶ report
  *
- * Most histories of lists have none, and are replayed in one order instead (`replay.ts`).
+ * Most list histories have no anomaly, which `replay.ts` proves without building the graph.
  *
- * All but the last two steps take linear time and keep tens of bytes an access, in typed columns.
- * An anomaly that is found exists in every clean interpretation of the history. Some are missed:
- * values that were appended and never read have no place in the order, and an operation without a
- * known end may hide something.
+ * All but the last two steps take linear time and tens of bytes per access, in typed columns. The
+ * checker is sound but not complete: values that were appended and never read have no position in
+ * the version order, and an indeterminate operation may hide an anomaly.
  */
 
-import { type Anomaly, AnomalyLog, type Judgement } from '../recorded/anomaly.ts';
+import { type Analysis, type Anomaly, AnomalyLog } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';
 import { FAIL } from '../recorded/operations.ts';
 import { findCycles } from './cycles.ts';
 import { dependencies } from './digraph.ts';
 import { describeTransaction, explainCycle } from './explain.ts';
-import { byWeight } from './models.ts';
+import { bySeverity } from './models.ts';
 import { canBeReplayed } from './replay.ts';
 import { Transactions } from './transactions.ts';
 import {
-  type Evidence,
+  type CheckContext,
   type ListOrder,
-  type ListPlaces,
+  type ListPositions,
   orderLists,
   orderRegisters,
-  placeValues,
+  positionValues,
 } from './version-order.ts';
 import {
   checkForeignReads,
@@ -46,44 +44,45 @@ import {
   checkStaleKeys,
 } from './without-cycles.ts';
 
-/** Judges transactions that append to lists, or write registers, and read. */
+/** Checks transactions that read and append to lists, or read and write registers. */
 export class IsolationChecker extends Transactions implements RecordedChecker {
-  conclude(isWhole: boolean): Judgement {
+  conclude(hasStart: boolean): Analysis {
     const succeeded = this.operations.completed.length;
     const problem = problemOf(this, succeeded);
-    if (problem !== '') return { succeeded, anomalies: [], problem };
-    const places = this.model === 'lists' ? placeValues(this) : undefined;
-    const isSound = places !== undefined && canBeReplayed(this, places);
-    return { succeeded, anomalies: isSound ? [] : searchAll(this, places, isWhole), problem };
+    if (problem !== '') return { succeeded, anomalies: [], problem, notes: [] };
+    const positions = this.model === 'lists' ? positionValues(this) : undefined;
+    const isSound = positions !== undefined && canBeReplayed(this, positions);
+    const anomalies = isSound ? [] : searchAll(this, positions, hasStart);
+    return { succeeded, anomalies, problem, notes: [] };
   }
 }
 
-/** Looks for one kind of anomaly after the other. */
+/** Searches for every kind of anomaly. */
 export function searchAll(
   data: Transactions,
-  places: ListPlaces | undefined,
-  isWhole: boolean,
+  positions: ListPositions | undefined,
+  hasStart: boolean,
 ): Anomaly[] {
   const { operations } = data;
-  const lists = places && orderLists(data, places);
+  const lists = positions && orderLists(data, positions);
   const log = new AnomalyLog(operations, (each) => describeTransaction(data, lists, each));
-  const evidence: Evidence = { data, previous: data.previousAccesses(), log, lists };
-  const order = lists ?? orderRegisters(evidence);
+  const context: CheckContext = { data, previous: data.previousAccesses(), log, lists };
+  const order = lists ?? orderRegisters(context);
   if (lists !== undefined) checkLists(data, lists, log);
-  checkOwnAccesses(evidence, order);
-  checkForeignReads(evidence, isWhole);
-  checkLostUpdates(evidence);
+  checkOwnAccesses(context, order);
+  checkForeignReads(context, hasStart);
+  checkLostUpdates(context);
   const cycles = findCycles(dependencies(data, order), operations.length).map(
-    ({ name, knots, shortest }): Anomaly => ({
+    ({ name, components, shortest }): Anomaly => ({
       name,
-      count: knots,
-      text: `${shortest.length} transactions fit in no order`,
+      count: components,
+      text: `dependency cycle of ${shortest.length} transactions`,
       reasons: explainCycle(data, order, shortest),
-      witnesses: shortest.map(({ from }) => log.witness(from)),
+      witnesses: shortest.map(({ from }) => log.show(from)),
     }),
   );
-  if (cycles.some(({ name }) => /-(process|realtime)$/.test(name))) checkStaleKeys(evidence, order);
-  return [...log.judgement().anomalies, ...cycles].sort(byWeight);
+  if (cycles.some(({ name }) => /-(process|realtime)$/.test(name))) checkStaleKeys(context, order);
+  return [...log.analysis().anomalies, ...cycles].sort(bySeverity);
 }
 
 function checkLists(data: Transactions, { repetitions }: ListOrder, log: AnomalyLog): void {
@@ -97,24 +96,24 @@ function checkLists(data: Transactions, { repetitions }: ListOrder, log: Anomaly
     log.add('incompatible-order', readers, (first, second) => {
       const [one, other] = lists.map((list) => {
         const texts = [...list.subarray(0, VALUES_SHOWN)].map((code) =>
-          versions.scalars.textOf(code),
+          versions.scalars.literalOf(code),
         );
         return `[${texts.join(' ')}${list.length > VALUES_SHOWN ? ' …' : ''}]`;
       });
       const text = `${first} read key ${versions.keyText(key)} as ${one}, ${second} as ${other}`;
-      return `${text}: neither is the beginning of the other`;
+      return `${text}: neither is a prefix of the other`;
     });
   }
 }
 
 const VALUES_SHOWN = 20;
 
-/** Why a history cannot be judged: it is empty, or a value has two writers. */
+/** Why a history cannot be checked: nothing committed, or a value has two writers. */
 function problemOf({ versions, operations }: Transactions, committed: number): string {
   if (committed === 0) return 'no transaction is known to have committed';
   for (const [version, first, second] of versions.rewritten) {
     if (operations.outcome.at(first) === FAIL) continue;
-    // A write that failed and was tried again counts for the second try only.
+    // If a failed write was retried, only the successful attempt counts.
     if (operations.outcome.at(second) === FAIL) versions.writer.values[version] = first;
     else {
       const key = versions.keyText(versions.keyOfVersion(version));

@@ -7,7 +7,7 @@ import { WORKLOADS } from '../workloads.ts';
 import { searchAll } from './index.ts';
 import { canBeReplayed } from './replay.ts';
 import { Transactions } from './transactions.ts';
-import { placeValues } from './version-order.ts';
+import { positionValues } from './version-order.ts';
 
 type Access = readonly [f: string, key: number, value: unknown];
 
@@ -60,7 +60,7 @@ function historyOf(plan: readonly Planned[], appends: boolean): Op[] {
   return ops.map((op, index) => ({ index, ...op }));
 }
 
-/** One of the readings returns other values, or one that failed is taken for a success. */
+/** One of the reads returns other values, or one that failed is taken for a success. */
 function distorted(ops: readonly Op[], at: number, length: number): Op[] {
   const { value, ...op } = ops[at % ops.length] as Op;
   const accesses = (value as Access[]).map(([f, key, read]): Access => {
@@ -69,7 +69,7 @@ function distorted(ops: readonly Op[], at: number, length: number): Op[] {
   return ops.with(at % ops.length, { ...op, outcome: 'ok', value: accesses });
 }
 
-test('a history of lists that can be replayed shows no anomaly, and a sound one can be', () => {
+test('a list history that can be replayed has no anomaly, and a correct one can be replayed', () => {
   let refused = 0;
   const cases = fc.tuple(fc.array(planned, { minLength: 2, maxLength: 12 }), fc.nat(), fc.nat(5));
   fc.assert(
@@ -80,10 +80,10 @@ test('a history of lists that can be replayed shows no anomaly, and a sound one 
         const data = new Transactions('lists', scalars);
         const feed = new OpFeed(data, scalars);
         for (const op of ops) feed.observe(op);
-        const places = placeValues(data);
-        const isReplayed = canBeReplayed(data, places);
+        const positions = positionValues(data);
+        const isReplayed = canBeReplayed(data, positions);
         if (ops === sound) expect(isReplayed).toBe(true);
-        else if (isReplayed) expect(searchAll(data, places, true)).toEqual([]);
+        else if (isReplayed) expect(searchAll(data, positions, true)).toEqual([]);
         else refused++;
       }
     }),
@@ -93,15 +93,15 @@ test('a history of lists that can be replayed shows no anomaly, and a sound one 
 });
 
 test.each(['list-append', 'rw-register'] as const)(
-  'a history of %s in which each transaction takes effect at one moment shows no anomaly',
+  'a history of %s in which each transaction is atomic has no anomaly',
   (workload) => {
     fc.assert(
       fc.property(fc.array(planned, { minLength: 1, maxLength: 30 }), (plan) => {
         const scalars = new Scalars();
-        const judge = WORKLOADS[workload](scalars);
-        const feed = new OpFeed(judge, scalars);
+        const checker = WORKLOADS[workload](scalars);
+        const feed = new OpFeed(checker, scalars);
         for (const op of historyOf(plan, workload === 'list-append')) feed.observe(op);
-        expect(judge.conclude(true).anomalies).toEqual([]);
+        expect(checker.conclude(true).anomalies).toEqual([]);
       }),
       { seed: 1, numRuns: 500 },
     );

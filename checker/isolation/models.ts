@@ -1,7 +1,7 @@
 /**
- * The models that an anomaly rules out. A model is broken by each anomaly that it or any
- * weaker model forbids. Sources: Adya, Liskov and O'Neil 2000; Bailis et al. 2013; Cerone and
- * Gotsman 2016. Data only, no predicates: PL-2.99 and PL-3 then forbid the same cycles.
+ * Consistency models and the anomalies that they forbid. A model also forbids everything that a
+ * weaker one forbids. Sources: Adya, Liskov and O'Neil 2000; Bailis et al. 2013; Cerone and Gotsman
+ * 2016. Histories have no predicate reads, so PL-2.99 and PL-3 forbid the same cycles.
  */
 
 interface Model {
@@ -73,7 +73,7 @@ export type ModelName = keyof typeof MODELS;
 /** Weaker ones first. */
 export const MODEL_NAMES = Object.keys(MODELS) as ModelName[];
 
-/** By itself, or by a weaker one. */
+/** Directly, or through a weaker model. */
 function forbids(model: ModelName, anomaly: string): boolean {
   const { forbids: own, implies } = MODELS[model];
   return own.some((one) => one === anomaly) || implies.some((weaker) => forbids(weaker, anomaly));
@@ -84,12 +84,12 @@ export function isForbiddenBy(model: ModelName, anomaly: string): boolean {
   return weakestWithout(anomaly) < 0 || forbids(model, anomaly);
 }
 
-/** The worse anomaly first: the one that rules out a weaker model. */
-export function byWeight(one: { name: string }, other: { name: string }): number {
+/** The more severe anomaly first: the one that rules out a weaker model. */
+export function bySeverity(one: { name: string }, other: { name: string }): number {
   return weakestWithout(one.name) - weakestWithout(other.name);
 }
 
-/** Place of the weakest model that forbids an anomaly; -1 if no model knows it. */
+/** Index of the weakest model that forbids an anomaly; -1 if none does. */
 function weakestWithout(anomaly: string): number {
   return MODEL_NAMES.findIndex((model) => forbids(model, anomaly));
 }

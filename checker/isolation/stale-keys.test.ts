@@ -11,17 +11,17 @@ interface Event {
   readonly until: number;
 }
 
-/** Names of the anomalies that a workload's judge finds. */
+/** Names of the anomalies that a workload's checker finds. */
 function found(workload: 'list-append' | 'kv', events: readonly Event[]): string[] {
   const scalars = new Scalars();
-  const judge = WORKLOADS[workload](scalars);
-  const feed = new OpFeed(judge, scalars);
+  const checker = WORKLOADS[workload](scalars);
+  const feed = new OpFeed(checker, scalars);
   const inOrder = [...events].sort((one, other) => one.until - other.until);
   for (const [index, { f, value, from, until }] of inOrder.entries()) {
     const times = { invokedAtUs: from, completedAtUs: until };
     feed.observe({ index, process: index, f, value, outcome: 'ok', ...times });
   }
-  return judge.conclude(true).anomalies.map(({ name }) => name);
+  return checker.conclude(true).anomalies.map(({ name }) => name);
 }
 
 const ELEMENTS = [1, 2, 3];

@@ -7,7 +7,7 @@ import { WORKLOADS } from '../workloads.ts';
 
 type Event = Omit<Op, 'index' | 'process'>;
 
-/** An object as a child would build it: its new content, or undefined if this cannot happen. */
+/** A naive model: returns the new content, or undefined if the operation is illegal. */
 type Reference = (content: readonly number[], f: string, value: number) => number[] | undefined;
 
 interface Subject {
@@ -52,7 +52,7 @@ const SUBJECTS: readonly Subject[] = [
   },
 ];
 
-/** Tries every order, with no idea of its own. */
+/** Tries every order by brute force. */
 function hasOrder(left: readonly Event[], content: readonly number[], is: Reference): boolean {
   if (left.every(({ outcome }) => outcome === 'info')) return true;
   return left.some((next) => {
@@ -82,21 +82,21 @@ function events(words: readonly string[]): fc.Arbitrary<Event[]> {
   return fc.array(event, { minLength: 1, maxLength: 6 });
 }
 
-/** Whether the judge of a workload finds nothing wrong. */
+/** Whether the checker of a workload finds nothing wrong. */
 function isAccepted(workload: Subject['workload'], given: readonly Event[]): boolean {
   const scalars = new Scalars();
-  const judge = WORKLOADS[workload](scalars, { model: 'strict-serializable' });
-  const feed = new OpFeed(judge, scalars);
-  // The register holds 0 first: otherwise a reading may say what it began with.
+  const checker = WORKLOADS[workload](scalars, { model: 'strict-serializable' });
+  const feed = new OpFeed(checker, scalars);
+  // The reference register starts at 0.
   const zero = { f: 'write', value: 0, outcome: 'ok', invokedAtUs: -2, completedAtUs: -1 } as const;
   const all = workload === 'cas-register' ? [zero, ...given] : given;
   all.forEach((event, index) => {
     feed.observe({ ...event, index, process: index });
   });
-  return judge.conclude(true).anomalies.length === 0;
+  return checker.conclude(true).anomalies.length === 0;
 }
 
-describe('an operation fits where trying all orders on a naive object finds one', () => {
+describe('the checker agrees with a brute-force search over a naive model', () => {
   test.each(SUBJECTS)('$workload', ({ workload, words, first, reference }) => {
     const found = { yes: 0, no: 0 };
     fc.assert(

@@ -1,26 +1,44 @@
 import { entryOf } from '../entry-of.ts';
 import { GrowingInt32, GrowingUint8 } from '../growing.ts';
-import { AnomalyLog, type Judgement } from '../recorded/anomaly.ts';
+import { type Analysis, AnomalyLog } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { FAIL, OK, Operations } from '../recorded/operations.ts';
 import { NIL, type Scalars } from '../recorded/scalars.ts';
-import { ANYTHING, type Call, type ObjectModel, SILENT, type TimedCall } from './object-model.ts';
+import { ANY_STATE, type Call, IGNORED, type ObjectModel } from './object-model.ts';
 import { type Calls, type DeadEnd, OrderSearch } from './search.ts';
 
-/** States to look at, over all keys. */
-const EFFORT = 16_000_000;
-/** States to look at for one key before the others have had their turn. */
-const FIRST_EFFORT = 10_000;
+/** Search states to visit over all keys. */
+const STATE_BUDGET = 16_000_000;
+/** Search states to visit for each key in the first round; each round allows ten times more. */
+const FIRST_ROUND_STATES = 10_000;
+/** Operations shown in a report: the one that cannot be linearized, and some concurrent ones. */
+const SHOWN_OPERATIONS = 8;
+
+const TOO_MANY_ORDERS = 'too many operations are concurrent or indeterminate';
+
+/** A key that is not linearizable. The calls of the dead end are indexes into `members`. */
+export interface Violation extends DeadEnd {
+  readonly key: number;
+  readonly members: readonly number[];
+}
+
+/** The result of searching all keys from one initial state. */
+export interface Linearization {
+  readonly violations: readonly Violation[];
+  /** Why the search is inconclusive; otherwise empty. */
+  readonly problem: string;
+}
 
 /**
- * Judges objects such as registers and locks: each operation must seem to take effect at one moment
- * between its begin and its end. Every key is judged by itself, since a history is linearizable if
- * each of its objects is.
+ * Checks that objects such as registers and locks are linearizable: each operation must appear to
+ * take effect atomically between its invocation and its completion. Linearizability is local, so
+ * each key is checked separately.
  */
 export class LinearChecker implements RecordedChecker {
   readonly operations = new Operations();
   readonly names: readonly string[];
+  protected readonly log = new AnomalyLog(this.operations, (each) => this.describe(each));
   private readonly kinds: ReadonlyMap<number, number>;
   private readonly kind = new GrowingUint8();
   private readonly key = new GrowingInt32();
@@ -28,7 +46,7 @@ export class LinearChecker implements RecordedChecker {
   private readonly b = new GrowingInt32();
 
   constructor(
-    scalars: Scalars,
+    protected readonly scalars: Scalars,
     private readonly model: ObjectModel,
   ) {
     this.names = Object.keys(model.kinds);
@@ -39,83 +57,77 @@ export class LinearChecker implements RecordedChecker {
 
   begin(operation: number, event: OperationEvent): void {
     for (const column of [this.key, this.a, this.b]) column.push(NIL);
-    this.kind.push(SILENT);
-    this.take(operation, event, false);
+    this.kind.push(IGNORED);
+    this.parse(operation, event, false);
   }
 
   end(operation: number, outcome: number, event: OperationEvent): void {
-    if (outcome === OK) this.take(operation, event, true);
+    if (outcome === OK) this.parse(operation, event, true);
   }
 
-  conclude(isWhole: boolean): Judgement {
-    const { operations, model } = this;
-    const log = new AnomalyLog(operations, (operation) => this.textOf(operation));
-    if (operations.completed.length === 0) return log.judgement('no operation succeeded');
-    let problem = '';
-    let open = [...this.byKey()];
-    let left = EFFORT;
-    // One key that is quickly refuted settles a history, however hard the others are.
-    for (let limit = FIRST_EFFORT; open.length > 0 && left > 0 && log.isEmpty; limit *= 10) {
-      const undecided = open.filter(([key, all]) => {
-        const members = all.filter((operation) => this.tells(operation));
-        const first = isWhole ? model.first(this.timed(all)) : ANYTHING;
+  conclude(hasStart: boolean): Analysis {
+    if (this.operations.completed.length === 0) return this.log.analysis('no operation succeeded');
+    const { violations, problem } = hasStart ? this.searchFromStart() : this.search(ANY_STATE);
+    for (const violation of violations) this.report(violation);
+    return this.log.analysis(problem);
+  }
+
+  protected searchFromStart(): Linearization {
+    return this.search(this.model.initialState());
+  }
+
+  /** @param keys the keys to search; absent: all */
+  protected search(initial: number, keys?: readonly number[]): Linearization {
+    const violations: Violation[] = [];
+    let undecided = [...this.byKey()].filter(([key]) => keys?.includes(key) ?? true);
+    let left = STATE_BUDGET;
+    // One key that is refuted quickly decides the history, however hard the other keys are.
+    for (let limit = FIRST_ROUND_STATES; left > 0 && violations.length === 0; limit *= 10) {
+      undecided = undecided.filter(([key, members]) => {
         const search = new OrderSearch(this.callsOf(members));
-        const { deadEnd, gaveUp, effort } = search.run(first, Math.min(limit, left));
+        const { deadEnd, gaveUp, effort } = search.run(initial, Math.min(limit, left));
         left -= effort;
-        if (deadEnd !== undefined) this.tell(log, key, members, deadEnd);
+        if (deadEnd !== undefined) violations.push({ ...deadEnd, key, members });
         return gaveUp;
       });
-      const [[key] = [NIL]] = undecided;
-      problem = undecided.length > 0 ? `gave up on ${model.name(key)}: ${TOO_MANY_ORDERS}` : '';
-      open = undecided;
+      if (undecided.length === 0) return { violations, problem: '' };
     }
-    return log.judgement(problem);
+    const [[key] = [NIL]] = undecided;
+    return { violations, problem: `gave up on ${this.model.name(key)}: ${TOO_MANY_ORDERS}` };
   }
 
-  private take(operation: number, event: OperationEvent, isAnswer: boolean): void {
-    const call: Call = {
-      key: this.key.at(operation),
-      kind: this.kinds.get(event.f) ?? SILENT,
-      a: this.a.at(operation),
-      b: this.b.at(operation),
-    };
-    this.model.take(call, event, isAnswer);
-    for (const name of ['key', 'kind', 'a', 'b'] as const)
-      this[name].values[operation] = call[name];
-  }
-
-  /** Whether an operation says anything: a reading without an answer does not. */
-  private tells(operation: number): boolean {
-    const outcome = this.operations.outcome.at(operation);
-    if (outcome === FAIL) return false;
-    return outcome === OK || !this.model.onlyLooks(...this.effectOf(operation));
-  }
-
-  private effectOf(operation: number): [kind: number, a: number, b: number] {
+  protected effectOf(operation: number): [kind: number, a: number, b: number] {
     return [this.kind.at(operation), this.a.at(operation), this.b.at(operation)];
   }
 
-  /** Operations that are not silent by their key, in the order of their beginnings. */
-  private byKey(): Map<number, number[]> {
-    const { invokedAt } = this.operations;
-    const members = new Map<number, number[]>();
-    for (let operation = 0; operation < this.kind.length; operation++) {
-      if (this.kind.at(operation) === SILENT) continue;
-      entryOf(members, this.key.at(operation), () => []).push(operation);
+  private parse(operation: number, event: OperationEvent, isCompletion: boolean): void {
+    const call: Call = {
+      key: this.key.at(operation),
+      kind: this.kinds.get(event.f) ?? IGNORED,
+      a: this.a.at(operation),
+      b: this.b.at(operation),
+    };
+    this.model.parse(call, event, isCompletion);
+    for (const name of ['key', 'kind', 'a', 'b'] as const) {
+      this[name].values[operation] = call[name];
     }
-    for (const list of members.values()) {
-      list.sort((one, other) => invokedAt.at(one) - invokedAt.at(other) || one - other);
-    }
-    return members;
   }
 
-  private *timed(members: readonly number[]): Generator<TimedCall> {
-    const { invokedAt, completedAt } = this.operations;
-    for (const operation of members) {
-      const [kind, a, b] = this.effectOf(operation);
-      const times = { beganAt: invokedAt.at(operation), endedAt: completedAt.at(operation) };
-      yield { key: this.key.at(operation), kind, a, b, ...times };
+  /** Failed operations and reads without a response do not constrain the order. */
+  private isRelevant(operation: number): boolean {
+    const outcome = this.operations.outcome.at(operation);
+    if (outcome === FAIL || this.kind.at(operation) === IGNORED) return false;
+    return outcome === OK || !this.model.isReadOnly(...this.effectOf(operation));
+  }
+
+  /** The relevant operations of each key, in order of invocation. */
+  private byKey(): Map<number, number[]> {
+    const members = new Map<number, number[]>();
+    for (const operation of this.operations.inInvocationOrder()) {
+      if (!this.isRelevant(operation)) continue;
+      entryOf(members, this.key.at(operation), () => []).push(operation);
     }
+    return members;
   }
 
   private callsOf(members: readonly number[]): Calls {
@@ -123,39 +135,29 @@ export class LinearChecker implements RecordedChecker {
     const at = (call: number): number => members[call] as number;
     return {
       count: members.length,
-      beganAt: Float64Array.from(members, (operation) => operations.invokedAt.at(operation)),
-      endedAt: Float64Array.from(members, (operation) => operations.completedAt.at(operation)),
+      invokedAt: Float64Array.from(members, (operation) => operations.invokedAt.at(operation)),
+      completedAt: Float64Array.from(members, (operation) => operations.completedAt.at(operation)),
       step: (state, call) => model.step(state, kind.at(at(call)), a.at(at(call)), b.at(at(call))),
-      onlyLooks: (call) => model.onlyLooks(...this.effectOf(at(call))),
+      isReadOnly: (call) => model.isReadOnly(...this.effectOf(at(call))),
       rank: (call) => model.rank(a.at(at(call))),
       effect: (call) => this.effectOf(at(call)).join(' '),
     };
   }
 
-  private tell(
-    log: AnomalyLog,
-    key: number,
-    members: readonly number[],
-    { due, latest, open }: DeadEnd,
-  ): void {
+  private report({ key, members, due, latest, concurrent }: Violation): void {
     const before = latest === undefined ? [] : [latest];
-    const shown = [due, ...before, ...open].map((call) => members[call] as number);
-    log.add('not-linearizable', shown.slice(0, WITNESSES), (...names) => {
-      const [one, other] = shown.map((each, i) => [names[i], this.textOf(each)]);
-      const why = this.model.why(this.kind.at(shown[0] ?? 0));
-      const reason = why === '' ? '' : `: ${why}`;
-      const ended = latest === undefined ? '' : `; ${other?.join(', ')}, had ended before`;
-      const where = `${one?.join(` on ${this.model.name(key)}, `)}`;
-      return `${where}, fits at no moment between its begin and its end${reason}${ended}`;
+    const shown = [due, ...before, ...concurrent].map((call) => members[call] as number);
+    this.log.add('not-linearizable', shown.slice(0, SHOWN_OPERATIONS), (name, previous) => {
+      const [operation = 0, predecessor = 0] = shown;
+      const why = this.model.whyIllegal(this.kind.at(operation));
+      const subject = `${name} on ${this.model.name(key)} (${this.describe(operation)})`;
+      const after =
+        latest === undefined ? '' : ` after ${previous} (${this.describe(predecessor)})`;
+      return `${subject} cannot be linearized${after}${why === '' ? '' : `: ${why}`}`;
     });
   }
 
-  private textOf(operation: number): string {
+  private describe(operation: number): string {
     return this.model.describe(...this.effectOf(operation));
   }
 }
-
-/** Operations that are shown: the one that does not fit, and some that were open then. */
-const WITNESSES = 8;
-
-const TOO_MANY_ORDERS = 'too many operations were open at the same time, or had no known end';

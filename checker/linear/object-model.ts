@@ -1,16 +1,15 @@
 import { PairIndex } from '../pair-index.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
-import { LIST } from '../recorded/form.ts';
 import type { Scalars } from '../recorded/scalars.ts';
 
-/** No state: the operation could not have happened. */
-export const REFUSED = -1;
-/** The state of which nothing is known yet, where a history lacks its beginning. */
-export const ANYTHING = -2;
-/** Kind of an operation that tells nothing. */
-export const SILENT = 255;
+/** The result of a step that the model does not allow. */
+export const ILLEGAL = -1;
+/** An unknown state, which allows any first operation. */
+export const ANY_STATE = -2;
+/** The kind of an operation that does not constrain the order. */
+export const IGNORED = 255;
 
-/** An operation as an event tells it, in codes: its object, and what was done. */
+/** An operation as codes: its key, its kind and up to two arguments. */
 export interface Call {
   key: number;
   kind: number;
@@ -18,72 +17,66 @@ export interface Call {
   b: number;
 }
 
-/** A call and its time; ∞ if its end is not known. */
-export interface TimedCall extends Readonly<Call> {
-  readonly beganAt: number;
-  readonly endedAt: number;
-}
-
 /**
- * An object whose operations seem to take effect one by one: a register, a lock, … Its states are
- * numbers from 0. A history may have many such objects, each with a key.
+ * The sequential specification of an object such as a register or a lock. States are numbered from
+ * 0. A history may have many such objects, each with a key.
  */
 export abstract class ObjectModel {
   abstract readonly kinds: Readonly<Record<string, number>>;
 
   constructor(protected readonly scalars: Scalars) {}
 
-  /** Reads key and values of an operation, whose kind is known, as it was asked for or answered. */
-  abstract take(call: Call, event: OperationEvent, isAnswer: boolean): void;
+  /** Fills in the key and arguments of a call from its invocation or completion. */
+  abstract parse(call: Call, event: OperationEvent, isCompletion: boolean): void;
 
   abstract step(state: number, kind: number, a: number, b: number): number;
 
-  /** The object with a key, in a sentence; the key is nil where there is one object only. */
+  /** The name of an object in a message; the key is nil if there is only one object. */
   abstract name(key: number): string;
 
-  /** The state before all calls, given those on one object, failed ones included. */
-  first(_calls: Iterable<TimedCall>): number {
+  /** The state before the first operation. */
+  initialState(): number {
     return 0;
   }
 
   /** Whether a call leaves every known state as it is. */
-  onlyLooks(_kind: number, _a: number, _b: number): boolean {
+  isReadOnly(_kind: number, _a: number, _b: number): boolean {
     return false;
   }
 
-  /** Where a call stands in the order, if its answer tells; see `Calls.rank`. */
+  /** The position of a call in the order, if its response reveals it; see `Calls.rank`. */
   rank(_a: number): number {
     return Number.NaN;
   }
 
   describe(kind: number, a: number, _b: number): string {
     const word = Object.keys(this.kinds).find((each) => this.kinds[each] === kind);
-    return `${word} ${this.scalars.textOf(a)}`;
+    return `${word} ${this.scalars.literalOf(a)}`;
   }
 
-  /** Why a call that fits nowhere was impossible, where that is plain: `it was held`. */
-  why(_kind: number): string {
+  /** Why a call of this kind was illegal, if there is only one possible reason. */
+  whyIllegal(_kind: number): string {
     return '';
   }
 }
 
-/** The node of a value; in `[key value]`, as for one of many objects, that of the second. */
+/** The node of the value of an event. For `[key value]`, also sets the key of the call. */
 export function keyedValue(
   call: Pick<Call, 'key'>,
-  { form, f, value, key }: OperationEvent,
+  { tape, f, value, key }: OperationEvent,
 ): number {
   call.key = key;
-  if (!form.isOpen(value)) return value;
-  if (form.kinds[value] !== LIST || form.countIn(value) !== 2) {
-    throw form.unlike(value, `${form.scalars.textOf(f)} needs one value or [key value]`);
+  if (!tape.isCollection(value)) return value;
+  if (!tape.isTuple(value, 2)) {
+    throw tape.unexpected(value, `expected ${tape.scalars.textOf(f)} with a value or [key value]`);
   }
-  call.key = form.codeAt(value + 1);
-  return form.after(value + 1);
+  call.key = tape.codeAt(value + 1);
+  return tape.after(value + 1);
 }
 
-/** Numbers for states that are texts, by hashes of 64 bits: a text of any length costs the same. */
+/** Numbers the states that are strings by a 64-bit hash, so that their length costs no memory. */
 export class TextStates<Content = string> {
-  /** By state: what its text stands for, where that was told. */
+  /** The content of each state, if one was given. */
   readonly contents: Content[] = [];
   private readonly hashes = new PairIndex(256);
 
@@ -93,8 +86,8 @@ export class TextStates<Content = string> {
     return state;
   }
 
-  /** The state of a text with more behind it. */
-  stateBehind(state: number, more: string): number {
+  /** The state of a string after more is appended. */
+  stateAfterAppend(state: number, more: string): number {
     const { highs, lows } = this.hashes;
     return this.extended(highs[state] as number, lows[state] as number, more);
   }

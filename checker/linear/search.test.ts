@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NIL, Scalars } from '../recorded/scalars.ts';
-import { REFUSED } from './object-model.ts';
+import { ILLEGAL } from './object-model.ts';
 import { CAS, READ, RegisterModel, WRITE } from './register-model.ts';
 import { type Calls, OrderSearch } from './search.ts';
 
@@ -29,37 +29,37 @@ const call = fc
     return { ...rest, until: isKnown ? rest.from + length : Number.POSITIVE_INFINITY };
   });
 
-/** Tries every order, with no idea of its own. */
+/** Tries every order by brute force. */
 function hasOrder(left: readonly Call[], state: number, model: RegisterModel): boolean {
   if (left.every(({ until }) => until === Number.POSITIVE_INFINITY)) return true;
   return left.some((next) => {
     const others = left.filter((other) => other !== next);
     if (others.some((other) => other.until < next.from)) return false;
     const after = model.step(state, next.kind, next.a, next.b);
-    return after !== REFUSED && hasOrder(others, after, model);
+    return after !== ILLEGAL && hasOrder(others, after, model);
   });
 }
 
 const MODEL = new RegisterModel(new Scalars());
 const EMPTY = MODEL.stateOf(NIL);
 
-/** Result of a search for calls in the order of their beginnings. */
+/** Result of a search for calls in the order of invocation. */
 function searched(calls: readonly Call[]) {
   const at = (call: number): Call => calls[call] as Call;
-  const asked: Calls = {
+  const input: Calls = {
     count: calls.length,
-    beganAt: Float64Array.from(calls, ({ from }) => from),
-    endedAt: Float64Array.from(calls, ({ until }) => until),
+    invokedAt: Float64Array.from(calls, ({ from }) => from),
+    completedAt: Float64Array.from(calls, ({ until }) => until),
     step: (state, call) => MODEL.step(state, at(call).kind, at(call).a, at(call).b),
-    onlyLooks: (call) => MODEL.onlyLooks(at(call).kind, at(call).a, at(call).b),
+    isReadOnly: (call) => MODEL.isReadOnly(at(call).kind, at(call).a, at(call).b),
     effect: (call) => [at(call).kind, at(call).a, at(call).b].join(),
     rank: () => Number.NaN,
   };
-  const { deadEnd, gaveUp } = new OrderSearch(asked).run(EMPTY, 10_000);
+  const { deadEnd, gaveUp } = new OrderSearch(input).run(EMPTY, 10_000);
   return { isOrdered: deadEnd === undefined, gaveUp };
 }
 
-test('an order is found exactly where trying all of them finds one', () => {
+test('the search finds an order if and only if brute force does', () => {
   const found = { yes: 0, no: 0 };
   const calls = fc.array(call, { minLength: 1, maxLength: 6 });
   fc.assert(
@@ -74,7 +74,7 @@ test('an order is found exactly where trying all of them finds one', () => {
   expect(Math.min(found.yes, found.no)).toBeGreaterThan(100);
 });
 
-test('a write of the value that is there already can take effect after another write', () => {
+test('a write of the current value can take effect after another write', () => {
   const write = (a: number, from: number, until: number) => ({ kind: WRITE, a, b: 0, from, until });
   const calls = [write(1, 0, 1), write(1, 2, 9), write(2, 3, 4)];
   const read = { kind: READ, a: 1, b: 0, from: 10, until: 11 };

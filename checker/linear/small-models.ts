@@ -1,34 +1,34 @@
-/** Objects whose rule is a few lines long: locks, queues and counters. */
+/** Models of locks, queues and counters. */
 
 import type { OperationEvent } from '../recorded/event-reader.ts';
-import { HistoryProblem, LIST } from '../recorded/form.ts';
-import { NIL } from '../recorded/scalars.ts';
+import { NIL, type Scalars } from '../recorded/scalars.ts';
+import { HistoryError, LIST } from '../recorded/tape.ts';
 import {
-  ANYTHING,
+  ANY_STATE,
   type Call,
+  IGNORED,
+  ILLEGAL,
   keyedValue,
   ObjectModel,
-  REFUSED,
-  SILENT,
   TextStates,
 } from './object-model.ts';
 
 const ACQUIRE = 0;
 const RELEASE = 1;
 
-/** A lock that one client holds at a time, and that any may release. State 1: it is held. */
+/** A lock that one client holds at a time and any client may release. State 1 is held. */
 export class MutexModel extends ObjectModel {
   readonly kinds = { acquire: ACQUIRE, lock: ACQUIRE, release: RELEASE, unlock: RELEASE };
 
-  /** One of many locks is asked for as `[key value]`; answers hold fencing tokens and the like. */
-  take(call: Call, { form, value, key }: OperationEvent, isAnswer: boolean): void {
-    if (isAnswer) return;
-    const isKeyed = form.isOpen(value) && form.kinds[value] === LIST;
-    call.key = isKeyed ? form.codeAt(value + 1) : key;
+  /** An invocation with `[key value]` selects a lock. Completions may hold fencing tokens. */
+  parse(call: Call, { tape, value, key }: OperationEvent, isCompletion: boolean): void {
+    if (isCompletion) return;
+    const isKeyed = tape.isCollection(value) && tape.kinds[value] === LIST;
+    call.key = isKeyed ? tape.codeAt(value + 1) : key;
   }
 
   step(state: number, kind: number): number {
-    return state === kind || state === ANYTHING ? 1 - kind : REFUSED;
+    return state === kind || state === ANY_STATE ? 1 - kind : ILLEGAL;
   }
 
   name(key: number): string {
@@ -39,8 +39,8 @@ export class MutexModel extends ObjectModel {
     return kind === ACQUIRE ? 'acquire' : 'release';
   }
 
-  override why(kind: number): string {
-    return kind === ACQUIRE ? 'it was held' : 'nobody held it';
+  override whyIllegal(kind: number): string {
+    return kind === ACQUIRE ? 'the lock was held' : 'the lock was not held';
   }
 }
 
@@ -48,56 +48,63 @@ const ENQUEUE = 0;
 const DEQUEUE = 1;
 
 /**
- * A queue that hands each element out once, in any order. Elements do not touch each other, so each
- * is an object of its own, whose state says how often it is in the queue. That a client found the
- * queue empty is not judged.
+ * An unordered queue that delivers each element once. Elements are independent, so each is a
+ * separate object whose state is its number of copies. A dequeue that found the queue empty is not
+ * checked.
  */
 export class QueueModel extends ObjectModel {
   readonly kinds = { enqueue: ENQUEUE, dequeue: DEQUEUE };
 
-  take(call: Call, { form, value }: OperationEvent): void {
-    call.key = value < 0 ? NIL : form.codeAt(value);
+  parse(call: Call, { tape, value }: OperationEvent): void {
+    call.key = value < 0 ? NIL : tape.codeAt(value);
     call.a = call.key;
     if (call.key !== NIL) return;
-    if (call.kind === ENQUEUE) throw new HistoryProblem('an enqueue has no value');
-    call.kind = SILENT;
+    if (call.kind === ENQUEUE) throw new HistoryError('an enqueue has no value');
+    call.kind = IGNORED;
   }
 
   step(state: number, kind: number): number {
-    if (state === ANYTHING) return state;
+    if (state === ANY_STATE) return state;
     if (kind === ENQUEUE) return state + 1;
-    return state === 0 ? REFUSED : state - 1;
+    return state === 0 ? ILLEGAL : state - 1;
   }
 
   name(): string {
     return 'the queue';
   }
 
-  override why(): string {
-    return 'the queue did not hold it then';
+  override whyIllegal(): string {
+    return 'the element was not in the queue';
   }
 }
 
 const READ = 0;
 const ADD = 1;
 
-/** A counter that begins with 0. Where readings are marked as final, only these count. */
+/** A linearizable counter. If some reads are marked as final, only those are checked. */
 export class CounterModel extends ObjectModel {
   readonly kinds = { read: READ, add: ADD };
   private readonly states = new TextStates<number>();
   private hasFinal = false;
 
-  take(call: Call, event: OperationEvent): void {
-    const node = keyedValue(call, event);
-    this.hasFinal ||= event.isFinal;
-    call.a = node < 0 ? NIL : event.form.codeAt(node);
-    call.b = event.isFinal ? 1 : 0;
-    if (call.a === NIL || Number.isSafeInteger(this.scalars.numberOf(call.a))) return;
-    throw event.form.unlike(node, 'a counter needs whole numbers');
+  constructor(
+    scalars: Scalars,
+    private readonly initial = 0,
+  ) {
+    super(scalars);
   }
 
-  override first(): number {
-    return this.stateOf(0);
+  parse(call: Call, event: OperationEvent): void {
+    const node = keyedValue(call, event);
+    this.hasFinal ||= event.isFinal === true;
+    call.a = node < 0 ? NIL : event.tape.codeAt(node);
+    call.b = event.isFinal === true ? 1 : 0;
+    if (call.a === NIL || Number.isSafeInteger(this.scalars.numberOf(call.a))) return;
+    throw event.tape.unexpected(node, 'expected an integer for a counter');
+  }
+
+  override initialState(): number {
+    return this.stateOf(this.initial);
   }
 
   step(state: number, kind: number, a: number, isFinal: number): number {
@@ -105,12 +112,12 @@ export class CounterModel extends ObjectModel {
     if (kind === READ) {
       if (this.hasFinal && isFinal === 0) return state;
       const after = this.stateOf(number);
-      return state === ANYTHING || state === after ? after : REFUSED;
+      return state === ANY_STATE || state === after ? after : ILLEGAL;
     }
-    return state === ANYTHING ? state : this.stateOf((this.states.contents[state] ?? 0) + number);
+    return state === ANY_STATE ? state : this.stateOf((this.states.contents[state] ?? 0) + number);
   }
 
-  override onlyLooks(kind: number): boolean {
+  override isReadOnly(kind: number): boolean {
     return kind === READ;
   }
 

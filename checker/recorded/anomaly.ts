@@ -1,83 +1,93 @@
 import type { Operations } from './operations.ts';
 
-export interface Witness {
+/** An operation that a report shows as evidence of an anomaly. */
+export interface ShownOperation {
   readonly position: number;
   readonly process: number;
   readonly text: string;
 }
 
-/** Why one transaction of a cycle comes before the next. */
-export interface Reason {
+/** Why one transaction of a cycle precedes the next. */
+export interface CycleEdge {
   /** `ww`, `wr`, `rw`, `process` or `realtime`. */
   readonly kind: string;
   /** One sentence, with T1, T2, … for the transactions of the cycle. */
   readonly text: string;
 }
 
-/** Something that a history shows and that some model forbids, with all it takes to agree. */
+/** Behaviour that some consistency model forbids, with the evidence for it. */
 export interface Anomaly {
   /** Adya's name where there is one: `G1a`, `G-single`, `lost-update`, … */
   readonly name: string;
-  /** How often it was seen; of cycles, in how many sets of transactions that reach each other. */
+  /** Number of occurrences; for cycles, the number of strongly connected components with one. */
   readonly count: number;
-  /** One sentence about the first. */
+  /** Describes the first occurrence. */
   readonly text: string;
-  readonly witnesses: readonly Witness[];
-  /** The edges of the cycle: the first leads from the first witness to the second, and so on. */
-  readonly reasons: readonly Reason[];
+  readonly witnesses: readonly ShownOperation[];
+  /** The edges of the cycle: the first leads from `witnesses[0]` to `witnesses[1]`, and so on. */
+  readonly reasons: readonly CycleEdge[];
 }
 
-export interface Judgement {
+/** The result of checking a history. */
+export interface Analysis {
   readonly succeeded: number;
   readonly anomalies: readonly Anomaly[];
-  /** Why nothing can be said; empty if something can. */
+  /** Why the verdict is unknown; otherwise empty. */
   readonly problem: string;
+  /** Assumptions that the verdict depends on, and what was not checked. */
+  readonly notes: readonly string[];
 }
 
-/** Collects anomalies by name; only the first of each name is told. */
+/** Counts anomalies by name, and keeps the evidence of the first of each name. */
 export class AnomalyLog {
+  readonly notes: string[] = [];
   private readonly found = new Map<string, Anomaly>();
 
-  /** @param spell an operation as the history has it */
+  /** @param describe formats an operation for the report */
   constructor(
     private readonly operations: Operations,
-    private readonly spell: (operation: number) => string,
+    private readonly describe: (operation: number) => string,
   ) {}
 
-  get isEmpty(): boolean {
-    return this.found.size === 0;
+  get names(): string[] {
+    return [...this.found.keys()];
   }
 
   /**
-   * @param by operations that show it
-   * @param tell one sentence, given their names; called for the first anomaly of a name only
+   * @param explain builds the message from the names of the operations; called only for the first
+   * anomaly of a name
    */
   add(
     name: string,
-    by: readonly number[],
-    tell: (...names: string[]) => string,
-    spell = this.spell,
+    evidence: readonly number[],
+    explain: (...names: string[]) => string,
+    describe = this.describe,
   ): void {
     const known = this.found.get(name) ?? {
       name,
       count: 0,
       reasons: [],
-      text: tell(...by.map((each) => this.operations.name(each))),
-      witnesses: by.map((each) => this.witness(each, spell)),
+      text: explain(...evidence.map((each) => this.operations.name(each))),
+      witnesses: evidence.map((each) => this.show(each, describe)),
     };
     this.found.set(name, { ...known, count: known.count + 1 });
   }
 
-  witness(operation: number, spell = this.spell): Witness {
+  show(operation: number, describe = this.describe): ShownOperation {
     const { position, process } = this.operations;
-    const text = spell(operation);
+    const text = describe(operation);
     return { position: position.at(operation), process: process.at(operation), text };
   }
 
-  /** @param problem why nothing can be said where nothing was found */
-  judgement(problem = ''): Judgement {
+  /** @param problem why the verdict is unknown if there is no anomaly */
+  analysis(problem = ''): Analysis {
     const anomalies = [...this.found.values()];
     const succeeded = this.operations.completed.length;
-    return { succeeded, anomalies, problem: anomalies.length > 0 ? '' : problem };
+    return {
+      succeeded,
+      anomalies,
+      problem: anomalies.length > 0 ? '' : problem,
+      notes: this.notes,
+    };
   }
 }

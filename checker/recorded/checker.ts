@@ -1,25 +1,25 @@
 import type { Op } from '../history.ts';
-import { AnomalyLog, type Judgement } from './anomaly.ts';
+import { type Analysis, AnomalyLog } from './anomaly.ts';
 import type { OperationEvent, OperationSink } from './event-reader.ts';
-import { Form } from './form.ts';
 import { Operations, OUTCOMES } from './operations.ts';
 import { NIL, type Scalars } from './scalars.ts';
+import { Tape } from './tape.ts';
 
-/** Judges one kind of workload, wherever its history comes from. */
+/** Checks one workload, whether its history comes from a file or from a run. */
 export interface RecordedChecker extends OperationSink {
   /**
-   * Judges the operations taken. May be called once.
+   * Checks the recorded operations. May be called once.
    *
-   * @param isWhole whether the history has its beginning
+   * @param hasStart false if the start of the history is missing
    */
-  conclude(isWhole: boolean): Judgement;
+  conclude(hasStart: boolean): Analysis;
 }
 
-/** A judge that looks at one operation after the other. */
-export abstract class PlainChecker implements RecordedChecker {
+/** A checker that processes operations as they are read. */
+export abstract class StreamingChecker implements RecordedChecker {
   abstract readonly names: readonly string[] | undefined;
   readonly operations = new Operations();
-  protected readonly log = new AnomalyLog(this.operations, (operation) => this.spell(operation));
+  protected readonly log = new AnomalyLog(this.operations, (operation) => this.describe(operation));
 
   constructor(protected readonly scalars: Scalars) {}
 
@@ -27,40 +27,42 @@ export abstract class PlainChecker implements RecordedChecker {
 
   abstract end(operation: number, outcome: number, event: OperationEvent): void;
 
-  conclude(isWhole: boolean): Judgement {
-    return this.log.judgement(this.finish(isWhole));
+  conclude(hasStart: boolean): Analysis {
+    return this.log.analysis(this.finish(hasStart));
   }
 
-  /** Judges what only the whole history shows; returns why that proves nothing, or nothing. */
-  protected abstract finish(isWhole: boolean): string;
+  /**
+   * Runs the checks that need the whole history; returns why the verdict is unknown, or nothing.
+   */
+  protected abstract finish(hasStart: boolean): string;
 
-  /** An operation as the history has it, for anomalies that do not say it themselves. */
-  protected spell(operation: number): string {
+  /** Formats an operation for anomalies that bring no formatter of their own. */
+  protected describe(operation: number): string {
     return this.operations.name(operation);
   }
 }
 
-/** Hands operations of a run to a taker, as if they had been read from a file. */
+/** Feeds the operations of a run to a sink, as if they had been read from a file. */
 export class OpFeed {
-  private readonly form: Form;
+  private readonly tape: Tape;
 
   constructor(
-    private readonly taker: OperationSink,
+    private readonly sink: OperationSink,
     scalars: Scalars,
   ) {
-    this.form = new Form(scalars);
+    this.tape = new Tape(scalars);
   }
 
   observe(op: Op): void {
-    const { taker, form } = this;
-    const { operations } = taker;
-    form.clear();
-    const value = form.pushPlain(op.value);
-    const f = form.scalars.codeOf(op.f);
-    const event: OperationEvent = { form, f, value, key: NIL, isFinal: false, answer: -1 };
+    const { sink, tape } = this;
+    const { operations } = sink;
+    tape.clear();
+    const value = tape.pushPlain(op.value);
+    const f = tape.scalars.codeOf(op.f);
+    const event: OperationEvent = { tape, f, value, key: NIL, isFinal: false, response: -1 };
     const operation = operations.begin(op.process, op.invokedAtUs, op.index);
-    taker.begin(operation, event);
+    sink.begin(operation, event);
     operations.end(operation, OUTCOMES[op.outcome], op.completedAtUs, op.index);
-    taker.end(operation, OUTCOMES[op.outcome], event);
+    sink.end(operation, OUTCOMES[op.outcome], event);
   }
 }

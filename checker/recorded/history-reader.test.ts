@@ -5,33 +5,33 @@ import { HistoryReader } from './history-reader.ts';
 import { Operations } from './operations.ts';
 import { Scalars } from './scalars.ts';
 
-/** Writes down what a reader hands over. */
-class Notebook implements OperationSink {
+/** Records the events that a reader delivers. */
+class Recorder implements OperationSink {
   readonly operations = new Operations();
   readonly lines: string[] = [];
 
-  begin(operation: number, { form, f, value }: OperationEvent): void {
-    this.lines.push(`${operation} ${form.scalars.textOf(f)} ${form.textAt(value)}`);
+  begin(operation: number, { tape, f, value }: OperationEvent): void {
+    this.lines.push(`${operation} ${tape.scalars.textOf(f)} ${tape.textAt(value)}`);
   }
 
-  end(operation: number, outcome: number, { form, value }: OperationEvent): void {
-    this.lines.push(`${operation} ended ${outcome} ${form.textAt(value)}`);
+  end(operation: number, outcome: number, { tape, value }: OperationEvent): void {
+    this.lines.push(`${operation} ended ${outcome} ${tape.textAt(value)}`);
   }
 }
 
-/** Reads a text that comes in pieces of these lengths, again and again. */
+/** Reads a text in chunks, cycling through these lengths. */
 function read(text: string, lengths: readonly number[]) {
   const bytes = new TextEncoder().encode(text);
-  const notebook = new Notebook();
-  const reader = new HistoryReader(notebook, new Scalars());
+  const recorder = new Recorder();
+  const reader = new HistoryReader(recorder, new Scalars());
   for (let at = 0, i = 0; at < bytes.length; i++) {
     const length = lengths[i % lengths.length] as number;
     reader.push(bytes.subarray(at, at + length), false);
     at += length;
   }
   reader.push(new Uint8Array(0), true);
-  const { strangeLines, firstStrange, cutOffLine } = reader;
-  return { lines: notebook.lines, strangeLines, firstStrange, cutOffLine };
+  const { ignoredLines, firstIgnored, truncatedLine } = reader;
+  return { lines: recorder.lines, ignoredLines, firstIgnored, truncatedLine };
 }
 
 const EVENTS = [
@@ -54,7 +54,7 @@ const TEXTS: Readonly<Record<string, string>> = {
   ).join(',\n'),
 };
 
-test.each(Object.entries(TEXTS))('%s read the same in pieces of any length', (_, text) => {
+test.each(Object.entries(TEXTS))('%s read the same in chunks of any length', (_, text) => {
   const whole = read(text, [text.length + 9]);
   expect(whole.lines).toHaveLength(EVENTS.length);
   expect(read(`${text}\n`, [text.length + 9])).toEqual(whole);

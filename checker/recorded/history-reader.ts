@@ -1,66 +1,67 @@
 import { EventReader, type OperationSink } from './event-reader.ts';
-import { Form } from './form.ts';
-import { FormReader, type FormSink } from './form-reader.ts';
+import { JepsenLog } from './jepsen-log.ts';
 import type { Scalars } from './scalars.ts';
+import { HistoryError, Tape } from './tape.ts';
+import { TapeReader, type TapeSink } from './tape-reader.ts';
 
-/** Name of a `cas` that was answered with "the register holds something else". */
-export const REFUSED_CAS = 'refused-cas';
-
-/**
- * `INFO  jepsen.util - 4  :invoke  :read  nil`, with or without the text before the process. Newer
- * ones have `[jepsen worker 4] jepsen.util: 4`.
- */
-const LOGGED = /^(?:.*jepsen\.util\S*(?: -)? )?([^\s{]+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(.*)$/;
+/** An EDN or JSON operation on one line. */
+const ONE_LINE_OPERATION = /^[[(]?\{.*type"?:? *[:"](?:invoke|ok|fail|info)\b/;
 
 /**
- * A history's text, piece by piece, to a taker: operations as EDN or JSON, in one vector or one a
- * line, or lines of Jepsen's log, in which a failed `cas` is an answer.
+ * Streams a history to a sink. The input is EDN or JSON, as one vector or one operation per line,
+ * or Jepsen's log.
  */
-export class HistoryReader implements FormSink {
-  /** Lines that are no operation, and the first of them. */
-  strangeLines = 0;
-  firstStrange = '';
+export class HistoryReader implements TapeSink {
+  /** Number of lines that are not operations, and the first of them. */
+  ignoredLines = 0;
+  firstIgnored = '';
+  private truncatedLogLine = 0;
   private readonly events: EventReader;
-  private readonly reader: FormReader;
-  private readonly logged: FormReader;
+  private readonly reader: TapeReader;
+  /** Parses the operations that were extracted from lines of a log. */
+  private readonly logged: TapeReader;
+  private readonly log = new JepsenLog();
   private readonly encoder = new TextEncoder();
 
-  constructor(taker: OperationSink, scalars: Scalars) {
-    const form = new Form(scalars);
-    this.events = new EventReader(form, taker);
-    this.reader = new FormReader(form, this);
-    this.logged = new FormReader(form, this);
+  constructor(sink: OperationSink, scalars: Scalars) {
+    const tape = new Tape(scalars);
+    this.events = new EventReader(tape, sink);
+    this.reader = new TapeReader(tape, this);
+    this.logged = new TapeReader(tape, { operation: () => this.operation(), line() {} });
   }
 
-  push(piece: Uint8Array, last: boolean): void {
-    this.reader.push(piece, last);
+  /** Throws a {@link HistoryError} that names the line. */
+  push(chunk: Uint8Array, last: boolean): void {
+    try {
+      this.reader.push(chunk, last);
+    } catch (error) {
+      if (!(error instanceof HistoryError) || error.message.startsWith('line ')) throw error;
+      throw new HistoryError(`line ${this.reader.startLine}: ${error.message}`);
+    }
   }
 
-  /** Line of the operation in which the text ended; 0 if it ended after one. */
-  get cutOffLine(): number {
-    return this.reader.cutOffLine;
+  /** Line of an operation that is incomplete; 0 if there is none. */
+  get truncatedLine(): number {
+    return this.reader.truncatedLine || this.truncatedLogLine;
   }
 
-  get isWhole(): boolean {
+  get hasStart(): boolean {
     return this.events.orphans === 0;
   }
 
-  form(): void {
+  operation(): void {
     this.events.take();
   }
 
   line(text: string): void {
-    const [, process, type, f, rest = ''] = LOGGED.exec(text) ?? [];
-    if (process === undefined) {
-      if (this.strangeLines++ === 0) this.firstStrange = text;
-      return;
-    }
-    this.reader.isLog = true;
-    const [value = '', error] = rest.split('\t');
-    const isAnswer =
-      type === 'fail' && f === 'cas' && !value.startsWith(':') && error === undefined;
-    const fields = isAnswer ? `:ok :f :${REFUSED_CAS}` : `:${type} :f :${f}`;
-    const event = `{:process ${process} :type ${fields} :value ${value || 'nil'}}`;
-    this.logged.push(this.encoder.encode(event), false);
+    const { log, reader } = this;
+    // A history may have been pasted below some lines of the log.
+    const isPasted = log.isDetected && !log.hasOperations && ONE_LINE_OPERATION.test(text);
+    const line = isPasted ? { event: text } : log.read(text);
+    reader.isLog = log.isDetected && (log.hasOperations || this.events.count === 0 || reader.isLog);
+    if (typeof line === 'object') {
+      this.logged.pushLine(this.encoder.encode(line.event), reader.startLine);
+    } else if (line === 'truncated') this.truncatedLogLine ||= reader.startLine;
+    else if (line === 'message' && this.ignoredLines++ === 0) this.firstIgnored = text;
   }
 }

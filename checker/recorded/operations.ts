@@ -2,34 +2,34 @@ import { GrowingFloat64, GrowingInt32, GrowingUint8 } from '../growing.ts';
 
 /** Codes of {@link Operations.outcome}. */
 export const OK = 0;
-/** Surely not applied. */
+/** Definitely not applied. */
 export const FAIL = 1;
-/** It may have happened, at any time after its invocation. */
+/** Indeterminate: it may have taken effect at any time after its invocation. */
 export const INFO = 2;
 
 export const OUTCOMES = { ok: OK, fail: FAIL, info: INFO } as const;
 
 /**
- * The operations of a history in the order in which they were begun, as columns. Times are on one
- * axis: µs where the history has them for both ends, else positions in the history.
+ * The operations of a history in order of invocation, stored as columns. Times are in µs if the
+ * history has timestamps for both events, otherwise they are positions in the history.
  */
 export class Operations {
   readonly process = new GrowingInt32();
   readonly outcome = new GrowingUint8();
-  /** -∞ if the history begins later. */
+  /** -∞ if the invocation precedes the start of the history. */
   readonly invokedAt = new GrowingFloat64();
   /** ∞ if unknown. */
   readonly completedAt = new GrowingFloat64();
-  /** Where a person finds it: the position of its last event. */
+  /** Index of its last event, by which reports refer to it. */
   readonly position = new GrowingInt32();
-  /** Those that ended `ok`, in the order of their ends. */
+  /** The `ok` operations in order of completion. */
   readonly completed = new GrowingInt32();
 
   get length(): number {
     return this.outcome.length;
   }
 
-  /** Begins an operation, whose end is not known yet; returns its number. */
+  /** Records an invocation and returns the number of the operation. */
   begin(process: number, at: number, position: number): number {
     this.process.push(process);
     this.outcome.push(INFO);
@@ -47,8 +47,8 @@ export class Operations {
     this.completed.push(operation);
   }
 
-  /** Operations by when they began; mostly they are in that order already. */
-  inOrderOfBeginning(): Int32Array {
+  /** Operations sorted by invocation time; most histories are sorted already. */
+  inInvocationOrder(): Int32Array {
     const { invokedAt, length } = this;
     const order = new Int32Array(length);
     let isSorted = true;
@@ -60,15 +60,15 @@ export class Operations {
   }
 
   /**
-   * Goes through all begins and known ends in the order of time. Where a begin and an end have the
-   * same time, they may have overlapped: the begin comes first.
+   * Visits all invocations and `ok` completions in time order. An invocation and a completion with
+   * equal times may have overlapped, so the invocation is visited first.
    */
-  inTime({ begin, end }: Record<'begin' | 'end', (operation: number) => void>): void {
+  inTimeOrder({ begin, end }: Record<'begin' | 'end', (operation: number) => void>): void {
     const { completed, completedAt, invokedAt } = this;
     let ended = 0;
-    for (const operation of this.inOrderOfBeginning()) {
-      const beganAt = invokedAt.at(operation);
-      while (ended < completed.length && completedAt.at(completed.at(ended)) < beganAt) {
+    for (const operation of this.inInvocationOrder()) {
+      const now = invokedAt.at(operation);
+      while (ended < completed.length && completedAt.at(completed.at(ended)) < now) {
         end(completed.at(ended++));
       }
       begin(operation);

@@ -1,10 +1,10 @@
 /**
- * The scalars of a history as 32-bit codes, so that columns of them can be typed arrays. An integer
- * of up to 30 bits is its own code; nil has one; everything else is numbered on first sight. A
- * keyword is the string that it spells: `:append` in EDN is `"append"` in JSON.
+ * Interns the scalars of a history as 32-bit codes, so that columns of them can be typed arrays. An
+ * integer of up to 30 bits is its own code, nil has a fixed one, and other values are numbered on
+ * first use. A keyword equals the string with its name: `:append` in EDN is `"append"` in JSON.
  */
 
-/** A value that is no list and no map. */
+/** A value that is neither a list nor a map. */
 export type Scalar = string | number | boolean | null;
 
 const INLINE_LIMIT = 2 ** 30;
@@ -26,7 +26,7 @@ export class Scalars {
     return code;
   }
 
-  /** Number of scalars that were numbered before it; negative if it has no number. */
+  /** Index among the interned scalars; negative for nil and small integers. */
   ordinalOf(code: number): number {
     return code - INLINE_LIMIT;
   }
@@ -36,7 +36,7 @@ export class Scalars {
     return code < INLINE_LIMIT ? code : (this.named[code - INLINE_LIMIT] as Scalar);
   }
 
-  /** The code's number; NaN if it stands for something else. */
+  /** The numeric value of a code; NaN if it is not a number. */
   numberOf(code: number): number {
     if (code !== NIL && code < INLINE_LIMIT) return code;
     const scalar = this.scalarOf(code);
@@ -46,13 +46,22 @@ export class Scalars {
   textOf(code: number): string {
     return code === NIL ? 'nil' : String(this.scalarOf(code));
   }
+
+  /** Like {@link textOf}, but quotes a string that could be mistaken for a number or for nil. */
+  literalOf(code: number): string {
+    const scalar = this.scalarOf(code);
+    const isAmbiguous = typeof scalar === 'string' && NOT_A_STRING.test(scalar);
+    return isAmbiguous ? `"${scalar}"` : this.textOf(code);
+  }
 }
+
+const NOT_A_STRING = /^(?:-?\d{1,15}(?:\.\d+)?|nil|true|false|)$/;
 
 function isInline(value: number): boolean {
   return Number.isInteger(value) && value >= -INLINE_LIMIT && value < INLINE_LIMIT;
 }
 
-/** Small numbers for a few words, by the words' codes. */
+/** Maps the codes of a few known words to small numbers. */
 export class WordTable {
   private readonly numbers: Uint8Array;
 

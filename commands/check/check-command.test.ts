@@ -3,13 +3,13 @@ import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import type { Command, CommandRunner } from '../../testing/golden-command.ts';
 import { ExpectedError, unknownCommand } from '../../testing/golden-command.ts';
 import { runGoldenScripts } from '../../testing/golden-script.ts';
-import { renderHistory } from './check-command.ts';
+import { parseInitialValue, renderHistory } from './check-command.ts';
 import { checkHistory } from './check-history.ts';
 
-/** `5-9 fail txn [[:r x nil]]`: begin, end, outcome, kind and value of an operation. */
+/** `5-9 fail txn [[:r x nil]]`: invocation, completion, outcome, name and value of an operation. */
 const OPERATION = /^(\d+)-(\d+) (?:(ok|fail|info) )?(?:([a-z-]+) )?(.+)$/;
 
-/** Writes a history, one operation a command, and judges it as `wavetank check` does. */
+/** Writes a history, one operation per command, and checks it as `wavetank check` does. */
 class CheckScript implements CommandRunner {
   private readonly lines: string[] = [];
 
@@ -19,7 +19,9 @@ class CheckScript implements CommandRunner {
     const workload = WORKLOAD_NAMES.find((name) => command.args.flag(name));
     const model = MODEL_NAMES.find((name) => command.args.flag(name));
     const total = command.args.optionalInteger('total');
+    const initial = command.args.optionalText('initial');
     const request = {
+      ...(initial === undefined ? {} : { initialValue: parseInitialValue(initial) }),
       ...(model === undefined ? {} : { model }),
       ...(workload === undefined ? {} : { workload }),
       ...(total === undefined ? {} : { total }),

@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
 import { worst } from '../../checker/checker.ts';
 import { MODEL_NAMES } from '../../checker/isolation/models.ts';
+import type { InitialValue } from '../../checker/linear/register-checker.ts';
 import type { Anomaly } from '../../checker/recorded/anomaly.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
-import { printable } from '../../reports/text/printable.ts';
 import { oneLine, painted } from '../../reports/text/terminal.ts';
 import { count, counted, signed } from '../../reports/wording.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
@@ -11,53 +11,73 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { namesRun } from '../../runner/store/run-folder.ts';
 import type { CheckFlags } from '../flags/command-options.ts';
+import { readEach, reportUnreadable } from '../shared/each-file.ts';
 import { hasColour } from '../shared/outcome.ts';
-import { isSegment, piecesOf } from './check-files.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
+import { historyChunks, isSegment } from './history-files.ts';
 
-/** `wavetank check`: judges histories; the worst verdict gives the exit code. */
+/**
+ * `wavetank check`: the worst verdict gives the exit code. An unreadable file among several gives
+ * the code of a usage error, unless another file is invalid.
+ */
 export async function checkCommand(files: readonly string[], flags: CheckFlags): Promise<number> {
   const request = requestOf(flags);
   const histories: CheckedHistory[] = [];
-  for (const file of files) {
+  const unreadable = await readEach(files, async (file) => {
     const history = await checkFile(file, request);
     histories.push(history);
     if (flags.json !== true) process.stdout.write(renderHistory(history, hasColour()));
-  }
-  const verdict = histories.map((history) => history.verdict).reduce(worst);
+  });
+  reportUnreadable(unreadable, histories.length);
+  const atBest = unreadable.length > 0 ? 'unknown' : 'valid';
+  const verdict = histories.map((history) => history.verdict).reduce(worst, atBest);
   if (flags.json === true) {
-    process.stdout.write(`${JSON.stringify({ schema: 'wavetank.check/1', verdict, histories })}\n`);
+    const result = { schema: 'wavetank.check/1', verdict, histories, unreadable };
+    process.stdout.write(`${JSON.stringify(result)}\n`);
   }
-  return EXIT[verdict];
+  return unreadable.length > 0 && verdict !== 'invalid' ? EXIT.usage : EXIT[verdict];
 }
 
-/** Runs need the simulator's code, which takes longer to load than most histories to judge. */
+/** A run needs the simulator, which takes longer to load than most histories take to check. */
 async function checkFile(file: string, request: CheckRequest): Promise<CheckedHistory> {
   const folder = isSegment(file) ? dirname(file) : file;
-  if (!namesRun(folder)) return checkHistory(file, piecesOf(file), request);
+  if (!namesRun(folder)) return checkHistory(file, historyChunks(file), request);
   const { checkRun } = await import('./check-run.ts');
   return checkRun(folder, request);
 }
 
-function requestOf({ workload, model, total }: CheckFlags): CheckRequest {
+function requestOf({ workload, model, total, initialValue }: CheckFlags): CheckRequest {
   if (total !== undefined && !/^-?\d{1,15}$/.test(total)) {
-    throw new UsageError(`--total: expected a whole number, got "${total}"`);
+    throw new UsageError(`--total: expected an integer, got "${total}"`);
   }
   return {
     ...(model === undefined ? {} : { model: oneNamed('model', model, MODEL_NAMES) }),
     ...(workload === undefined ? {} : { workload: oneNamed('workload', workload, WORKLOAD_NAMES) }),
     ...(total === undefined ? {} : { total: Number(total) }),
+    ...(initialValue === undefined ? {} : { initialValue: parseInitialValue(initialValue) }),
   };
+}
+
+/** `any`, or a scalar as EDN or JSON writes it. A bare word is a string. */
+export function parseInitialValue(text: string): InitialValue {
+  if (text === 'any') return text;
+  if (text === 'nil' || text === 'null') return { value: null };
+  if (text === 'true' || text === 'false') return { value: text === 'true' };
+  if (/^-?\d{1,15}(?:\.\d+)?$/.test(text)) return { value: Number(text) };
+  if (/^[[{(#]/.test(text)) {
+    throw new UsageError(`--initial-value: expected nil, a number, a string or any, got ${text}`);
+  }
+  return { value: text.replace(/^:|^"(.*)"$/s, '$1') };
 }
 
 export function renderHistory(history: CheckedHistory, colour: boolean): string {
   const { file, workload, verdict, operations, problem, notes, anomalies }: CheckedHistory =
     JSON.parse(JSON.stringify(history), (_, value) =>
-      typeof value === 'string' ? printable(value) : value,
+      typeof value === 'string' ? oneLine(value) : value,
     );
-  const sign = painted({ colour }, verdict, signed(verdict));
+  const label = painted({ colour }, verdict, signed(verdict));
   const size = `${counted(operations.all, 'operation')}, ${count(operations.ok)} ok`;
-  const lines = [`${sign}  ${file}: ${workload}, ${size}`];
+  const lines = [`${label}  ${file}: ${workload}, ${size}`];
   if (problem !== '') lines.push(`  ${problem}`);
   lines.push(...notes.map((note) => `  ${note}`));
   for (const anomaly of anomalies) lines.push('', ...anomalyLines(history, anomaly, colour));
@@ -69,19 +89,19 @@ export function renderHistory(history: CheckedHistory, colour: boolean): string 
 
 function anomalyLines({ allowed }: CheckedHistory, anomaly: Anomaly, colour: boolean): string[] {
   const { name, count: times, text, witnesses, reasons } = anomaly;
-  const often = times > 1 ? ` × ${count(times)}` : '';
-  const harmless = allowed.includes(name) ? ' (allowed)' : '';
+  const occurrences = times > 1 ? ` × ${count(times)}` : '';
+  const allowance = allowed.includes(name) ? ' (allowed)' : '';
   const names = witnesses.map((_, i) => (reasons.length > 0 ? `T${i + 1} = ` : ''));
   return [
-    `  ${painted({ colour }, 'plain', oneLine(name))}${often}${harmless}: ${oneLine(text)}`,
-    ...witnesses.map((witness, i) => {
-      const by = witness.process < 0 ? '' : `, process ${witness.process}`;
-      return `    ${names[i]}operation ${witness.position}${by}: ${oneLine(witness.text)}`;
+    `  ${painted({ colour }, 'plain', oneLine(name))}${occurrences}${allowance}: ${oneLine(text)}`,
+    ...witnesses.map((shown, i) => {
+      const by = shown.process < 0 ? '' : `, process ${shown.process}`;
+      return `    ${names[i]}operation ${shown.position}${by}: ${oneLine(shown.text)}`;
     }),
     ...reasons.map(({ kind, text: why }, i) => {
       const next = ((i + 1) % reasons.length) + 1;
       return `    T${i + 1} ─${kind}→ T${next}: ${why}`;
     }),
-    ...(reasons.length > 0 ? ['    so T1 would have to come before itself'] : []),
+    ...(reasons.length > 0 ? ['    so T1 would have to precede itself'] : []),
   ];
 }

@@ -1,12 +1,13 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import { WorkloadDetector } from '../../checker/detect-workload.ts';
 import { isForbiddenBy, type RuledOut, ruledOutBy } from '../../checker/isolation/models.ts';
-import { Recogniser } from '../../checker/recognise.ts';
 import type { Anomaly } from '../../checker/recorded/anomaly.ts';
-import { HistoryProblem } from '../../checker/recorded/form.ts';
 import { HistoryReader } from '../../checker/recorded/history-reader.ts';
 import { Scalars } from '../../checker/recorded/scalars.ts';
+import { HistoryError } from '../../checker/recorded/tape.ts';
 import {
   type HistoryHints,
+  WITH_INITIAL_VALUE,
   WORKLOAD_NAMES,
   WORKLOADS,
   type WorkloadName,
@@ -17,105 +18,121 @@ import { STRONGEST } from '../flags/command-options.ts';
 
 export interface CheckedHistory {
   readonly file: string;
-  /** One of `--workload`, or the case of a run that is judged by rules of its own. */
+  /** One of `--workload`, or the case of a run that has its own rules. */
   readonly workload: string;
   readonly verdict: VerdictKind;
-  /** Reason for the verdict `unknown`; else empty. */
+  /** CycleEdge for the verdict `unknown`; else empty. */
   readonly problem: string;
   readonly operations: { readonly all: number; readonly ok: number };
   readonly anomalies: readonly Anomaly[];
-  /** Those that do no harm. */
+  /** Names of the anomalies that the model allows. */
   readonly allowed: readonly string[];
   readonly ruledOut: RuledOut;
-  /** Remarks on the file: it was cut off, or has lines that were left out. */
+  /** Assumptions that the verdict depends on, and what was ignored or not checked. */
   readonly notes: readonly string[];
 }
 
-/** How a history is judged. Anomalies that the model allows do no harm. */
+/** The options of a check. */
 export interface CheckRequest extends HistoryHints {
-  /** Absent: recognised. */
+  /** Absent: detected from the history. */
   readonly workload?: WorkloadName;
 }
 
-/** Judges the text of a history, piece by piece. Throws a `UsageError` if there is none in it. */
+/** Checks a history as it streams in. Throws a `UsageError` if it is malformed or empty. */
 export async function checkHistory(
   file: string,
   source: AsyncGenerator<Uint8Array>,
   request: CheckRequest,
 ): Promise<CheckedHistory> {
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   try {
-    const workload = request.workload ?? (await recognise(file, source, pieces));
+    const workload = request.workload ?? (await detectWorkload(file, source, chunks));
+    rejectUnusedInitialValue(workload, request);
     const scalars = new Scalars();
-    const judge = WORKLOADS[workload](scalars, request);
-    const reader = new HistoryReader(judge, scalars);
-    for (const piece of pieces.splice(0)) reader.push(piece, false);
-    for await (const piece of source) reader.push(piece, false);
+    const checker = WORKLOADS[workload](scalars, request);
+    const reader = new HistoryReader(checker, scalars);
+    for (const chunk of chunks.splice(0)) reader.push(chunk, false);
+    for await (const chunk of source) reader.push(chunk, false);
     reader.push(new Uint8Array(0), true);
-    const all = judge.operations.length;
+    const all = checker.operations.length;
     if (all === 0) throw noOperations(file, reader);
-    const { succeeded, anomalies, problem } = judge.conclude(reader.isWhole);
+    const { succeeded, anomalies, problem, notes } = checker.conclude(reader.hasStart);
     const names = anomalies.map(({ name }) => name);
     const allowed = names.filter((name) => !isForbiddenBy(request.model ?? STRONGEST, name));
-    const isBroken = allowed.length < names.length;
+    const isInvalid = allowed.length < names.length;
     return {
       file,
       workload,
       problem,
       anomalies,
       allowed,
-      verdict: isBroken ? 'invalid' : problem === '' ? 'valid' : 'unknown',
+      verdict: isInvalid ? 'invalid' : problem === '' ? 'valid' : 'unknown',
       operations: { all, ok: succeeded },
       ruledOut: ruledOutBy(names),
-      notes: notesOn(reader),
+      notes: [...notes, ...notesOnModel(names, request), ...notesOnFile(reader)],
     };
   } catch (error) {
-    if (!(error instanceof HistoryProblem)) throw error;
-
+    if (!(error instanceof HistoryError)) throw error;
     throw new UsageError(`${file}: ${printable(error.message)}`);
   } finally {
-    // After an error there may be more to read, and a program that unpacks it.
+    // After an error, a decompressor may still be running.
     await source.return(undefined);
   }
 }
 
-/** A workload that is not certain by then is taken for the likeliest one. */
+/** After this many bytes, the most likely workload is taken. */
 const SAMPLE_BYTES = 1 << 27;
 
-/** Reads until the workload is certain, and keeps all that it has read in `pieces`. */
-async function recognise(
+/** Reads until the workload is certain, and buffers the input in `chunks`. */
+async function detectWorkload(
   file: string,
   source: AsyncIterator<Uint8Array>,
-  pieces: Uint8Array[],
+  chunks: Uint8Array[],
 ): Promise<WorkloadName> {
-  const recogniser = new Recogniser();
-  const reader = new HistoryReader(recogniser, new Scalars());
-  for (let kept = 0; recogniser.certain === undefined && kept < SAMPLE_BYTES; ) {
+  const detector = new WorkloadDetector();
+  const reader = new HistoryReader(detector, new Scalars());
+  for (let kept = 0; detector.certain === undefined && kept < SAMPLE_BYTES; ) {
     const next = await source.next();
     if (next.done === true) break;
     kept += next.value.length;
-    pieces.push(next.value);
+    chunks.push(next.value);
     reader.push(next.value, false);
   }
-  if (recogniser.certain === undefined) reader.push(new Uint8Array(0), true);
-  if (recogniser.best !== undefined) return recogniser.best;
-  if (recogniser.operations.length === 0) throw noOperations(file, reader);
+  if (detector.certain === undefined) reader.push(new Uint8Array(0), true);
+  if (detector.best !== undefined) return detector.best;
+  if (detector.operations.length === 0) throw noOperations(file, reader);
   const flag = `--workload=${WORKLOAD_NAMES.join('|')}`;
-  throw new UsageError(`${file}: no workload recognised: say it with ${flag}`);
+  throw new UsageError(`${file}: cannot detect the workload: pass ${flag}`);
 }
 
-function noOperations(file: string, { firstStrange }: HistoryReader): UsageError {
+function noOperations(file: string, { firstIgnored }: HistoryReader): UsageError {
   const expected = 'expected lines such as {:type :invoke, :process 0, :f :read, :value nil}';
-  const sample = printable(firstStrange.slice(0, 60));
-  const hint = sample === '' ? `: ${expected}` : `; ${expected}, not: ${sample}`;
+  const sample = printable(firstIgnored.slice(0, 60));
+  const hint = sample === '' ? `: ${expected}` : `; ${expected}, got: ${sample}`;
   return new UsageError(`${file}: no operations found${hint}`);
 }
 
-function notesOn({ strangeLines, firstStrange, cutOffLine, isWhole }: HistoryReader): string[] {
-  const strange = `${strangeLines}, such as ${firstStrange.slice(0, 60)}`;
+function rejectUnusedInitialValue(workload: WorkloadName, { initialValue }: CheckRequest): void {
+  if (initialValue === undefined || WITH_INITIAL_VALUE.includes(workload)) return;
+  if (initialValue !== 'any' && initialValue.value === null) return;
+  const supported = WITH_INITIAL_VALUE.join(', ');
+  throw new HistoryError(`--initial-value applies to ${supported}, but this is ${workload}`);
+}
+
+/** A history does not record the model that its test checked. */
+function notesOnModel(anomalies: readonly string[], { model }: CheckRequest): string[] {
+  const isAllowed = (name: string): boolean => !isForbiddenBy('read-uncommitted', name);
+  const isTransactional = anomalies.some((name) => /^G[12-]|^lost-update$/.test(name));
+  if (model !== undefined || !isTransactional || !anomalies.every(isAllowed)) return [];
+  return [`assumed the model ${STRONGEST}: pass --model if the database promises less`];
+}
+
+function notesOnFile(reader: HistoryReader): string[] {
+  const { ignoredLines, firstIgnored, truncatedLine, hasStart } = reader;
+  const ignored = `${ignoredLines}, such as ${firstIgnored.slice(0, 60)}`;
   return [
-    !isWhole && 'the beginning is missing: values without a write are taken as older ones',
-    cutOffLine > 0 && `the history ends in the middle of an operation, in line ${cutOffLine}`,
-    strangeLines > 0 && `ignored lines without an operation: ${strange}`,
+    !hasStart && 'the start is missing: values without a write are assumed to be older',
+    truncatedLine > 0 && `ignored the truncated operation in line ${truncatedLine}`,
+    ignoredLines > 0 && `ignored lines without an operation: ${ignored}`,
   ].filter((note) => note !== false);
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { checkCommand } from './check-command.ts';
+import { checkCommand, renderHistory } from './check-command.ts';
 import { checkRun } from './check-run.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'wavetank-check-run-'));
@@ -33,8 +33,8 @@ const SKEW = [
   },
 ];
 
-/** Keeps a run of a case with these operations, the second and third at the same time. */
-function keep(
+/** Saves a run of a case with these operations, the second and third at the same time. */
+function save(
   name: string,
   caseOverrides: object,
   operations: readonly object[],
@@ -52,10 +52,10 @@ function keep(
   return folder;
 }
 
-describe('a run is judged by its own contract', () => {
+describe('a run is checked against its own contract', () => {
   test('which allows what its isolation level allows, unless a model is named', async () => {
-    const weak = keep('list-append', { isolation: 'repeatable-read' }, SKEW);
-    const strong = keep('list-append', { isolation: 'serializable' }, SKEW);
+    const weak = save('list-append', { isolation: 'repeatable-read' }, SKEW);
+    const strong = save('list-append', { isolation: 'serializable' }, SKEW);
     const expected = { workload: 'list-append', verdict: 'valid' };
     expect(await checkRun(weak, {})).toMatchObject(expected);
     expect(await checkRun(strong, {})).toMatchObject({ ...expected, verdict: 'invalid' });
@@ -63,18 +63,19 @@ describe('a run is judged by its own contract', () => {
     expect(named.verdict).toBe('invalid');
   });
 
-  test('which tells of a run that was invalid for another reason than its history', async () => {
-    const summary = { verdict: 'invalid', cause: 'a quota ended a worker by a panic' };
-    const weak = keep('list-append', { isolation: 'repeatable-read' }, SKEW, summary);
+  test('with a note if the run was invalid for a reason outside its history', async () => {
+    const summary = { verdict: 'invalid', cause: 'a worker hit\na panic' };
+    const weak = save('list-append', { isolation: 'repeatable-read' }, SKEW, summary);
     const checked = await checkRun(weak, {});
     expect(checked).toMatchObject({
       verdict: 'valid',
       notes: [expect.stringContaining('a panic')],
     });
+    expect(renderHistory(checked, false)).toContain('a worker hit a panic');
   });
 
   test('also if only a file of its history is named', async () => {
-    const folder = keep('monotonic', {}, [
+    const folder = save('monotonic', {}, [
       { f: 'setup', value: { dialect: 'tidb' } },
       { f: 'read', value: { 0: 0, 1: 0 } },
     ]);
@@ -103,26 +104,26 @@ describe('a run of a case that is defined elsewhere', () => {
   );
   const draws = (...numbers: number[]): object[] => numbers.map((value) => ({ f: 'draw', value }));
 
-  test('is judged by its rules', async () => {
-    const good = await checkRun(keep(file, {}, draws(1, 2, 3)), {});
-    // The run had no phase in which clients prove that they get on.
+  test('is checked by its rules', async () => {
+    const good = await checkRun(save(file, {}, draws(1, 2, 3)), {});
+    // The run had no phase in which clients prove that they make progress.
     expect(good).toMatchObject({ workload: 'tickets', verdict: 'unknown', anomalies: [] });
-    const bad = await checkRun(keep(file, {}, draws(1, 2, 2)), {});
+    const bad = await checkRun(save(file, {}, draws(1, 2, 2)), {});
     const anomaly = { name: 'tickets.drawn-once', text: '2 was drawn twice' };
     expect(bad).toMatchObject({ workload: 'tickets', verdict: 'invalid', anomalies: [anomaly] });
     expect(bad.operations).toEqual({ all: 3, ok: 3 });
   });
 
-  test('is judged as a workload if one is named', async () => {
+  test('is checked as a workload if one is named', async () => {
     const adds = [...draws(1).map((draw) => ({ ...draw, f: 'add' })), { f: 'read', value: [1] }];
-    const checked = await checkRun(keep(file, {}, adds), { workload: 'set' });
+    const checked = await checkRun(save(file, {}, adds), { workload: 'set' });
     expect(checked).toMatchObject({ workload: 'set', verdict: 'valid' });
   });
 
-  test('is refused when the file or the program is no longer at hand', async () => {
+  test('is refused when the file or the program is gone', async () => {
     const gone = join(store, 'gone.mjs');
-    await expect(checkRun(keep(gone, {}, draws(1)), {})).rejects.toThrow(`no file ${gone}`);
+    await expect(checkRun(save(gone, {}, draws(1)), {})).rejects.toThrow(`no file ${gone}`);
     const reason = 'a program defined the case tickets';
-    await expect(checkRun(keep('program:tickets', {}, draws(1)), {})).rejects.toThrow(reason);
+    await expect(checkRun(save('program:tickets', {}, draws(1)), {})).rejects.toThrow(reason);
   });
 });

@@ -7,56 +7,63 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { outOf } from '../flags/resolve.ts';
-import { piecesOf } from './check-files.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
+import { historyChunks } from './history-files.ts';
 
 /**
- * Judges a kept run anew, by the contract that its options give it, or by the rules of its case.
+ * Checks a saved run again, against its isolation level or the rules of its case.
  *
- * @param name of a run folder, or `last`
- * @param request overrules the contract where it names a workload or a model
+ * @param name a run folder, or `last`
+ * @param request overrides the workload or model of the run
  */
 export async function checkRun(name: string, request: CheckRequest): Promise<CheckedHistory> {
   const folder = RunFolder.find(await outOf({}), name);
   const { options, summary } = folder.readRecord();
-  const checked = await judgeAnew(folder.path, options, request);
+  const checked = await checkAgain(folder.path, options, request);
   if (summary?.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;
-  const note = `the run itself was invalid, by more than its history tells: ${summary.cause}`;
+  const note = `the run itself was invalid, for a reason outside its history: ${summary.cause}`;
   return { ...checked, notes: [...checked.notes, note] };
 }
 
-async function judgeAnew(
+async function checkAgain(
   path: string,
   options: RunOptions,
   request: CheckRequest,
 ): Promise<CheckedHistory> {
   if (isForeign(options.case) && request.workload !== undefined) {
-    return checkHistory(path, piecesOf(path), request);
+    return checkHistory(path, historyChunks(path), request);
   }
-  const judge = (await kindOf(options.case)).make(options).checker();
-  if (!(judge instanceof WorkloadChecker)) return judgedBy(judge, path, labelOf(options.case));
-  // The model depends on whose SQL the servers spoke, which the first operation says.
+  const checker = (await kindOf(options.case)).make(options).checker();
+  if (!(checker instanceof WorkloadChecker)) return checkWith(checker, path, labelOf(options.case));
+  // The model depends on the SQL dialect, which the first operation records.
   for await (const op of readHistory(path)) {
-    judge.observe(op);
+    checker.observe(op);
     break;
   }
-  const { workload, model, hints } = judge;
-  return checkHistory(path, piecesOf(path), { workload, model, ...hints, ...request });
+  const { workload, model, hints } = checker;
+  return checkHistory(path, historyChunks(path), {
+    workload,
+    model,
+    // The tables of a case start empty.
+    initialValue: { value: null },
+    ...hints,
+    ...request,
+  });
 }
 
-async function judgedBy(
-  judge: HistoryChecker,
+async function checkWith(
+  checker: HistoryChecker,
   file: string,
   workload: string,
 ): Promise<CheckedHistory> {
   const operations = { all: 0, ok: 0 };
   for await (const op of readHistory(file)) {
-    judge.observe(op);
+    checker.observe(op);
     operations.all++;
     if (op.outcome === 'ok') operations.ok++;
   }
   if (operations.all === 0) throw new UsageError(`${file}: no operations found`);
-  const results = judge.conclude();
+  const results = checker.conclude();
   const { verdict, cause } = compose(results);
   const invalid = results.filter((result) => result.verdict === 'invalid');
   return {

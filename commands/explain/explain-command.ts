@@ -2,7 +2,7 @@ import { printable } from '../../reports/text/printable.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
-import { piecesOfFile } from '../check/check-files.ts';
+import { fileChunks } from '../check/history-files.ts';
 import type { Explanation, LogExtent } from './incident.ts';
 import { renderExplanation } from './incident-text.ts';
 import { Incidents } from './incidents.ts';
@@ -18,7 +18,7 @@ export async function explainCommand(
   const incidents = new Incidents();
   const logs: LogExtent[] = [];
   const texts = files.flatMap((name) =>
-    isArchive(name) ? filesInArchive(name) : [{ name, pieces: piecesOfFile(name) }],
+    isArchive(name) ? filesInArchive(name) : [{ name, pieces: fileChunks(name) }],
   );
   const servers = new Set(texts.map(({ name }) => serverOf(name)));
   let problem = 'no file is in it';

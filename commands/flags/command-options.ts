@@ -18,7 +18,8 @@ import {
   withOutput,
 } from './setting-options.ts';
 
-export type CheckFlags = Texts<'workload' | 'model' | 'total'> & Pick<OutputFlags, 'json'>;
+export type CheckFlags = Texts<'workload' | 'model' | 'total' | 'initialValue'> &
+  Pick<OutputFlags, 'json'>;
 
 /** The default model: it allows no anomaly. */
 export const STRONGEST: ModelName = 'strict-serializable';
@@ -38,6 +39,10 @@ export function withCheckOptions(command: Command): Command {
     .option('--workload <name>', `${WORKLOAD_NAMES.join(', ')} (default: detected)`)
     .option('--model <name>', `consistency model to check (default: ${STRONGEST})`)
     .option('--total <n>', 'bank: expected sum of all balances (default: that of the first read)')
+    .option(
+      '--initial-value <value>',
+      'value of registers and counters before the first write, or any (default: nil)',
+    )
     .option('--json', 'print the result as one JSON object')
     .addHelpText('after', FORMATS);
 }

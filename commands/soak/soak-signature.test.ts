@@ -21,12 +21,12 @@ const SAME: readonly (readonly [string, string])[] = [
     'pd-2 issued a timestamp 3.1 s older than another',
   ],
   [
-    'operation 7 on key 1, read 0, fits at no moment; operation 2, read 3, had ended before',
-    'operation 9 on key 4, cas 1 → 2, fits at no moment between its begin and its end',
+    'operation 7 on key 1 (read 0) cannot be linearized after operation 2 (read 3)',
+    'operation 9 on key 4 (cas 1 → 2) cannot be linearized',
   ],
   [
-    'operation 7 saw only a part of operation 6: operation 7 read key 1 when it was empty',
-    'operation 9 saw only a part of operation 3: operation 9 read the value 4',
+    'operation 7 saw only part of operation 6: operation 7 read key 1 when it was empty',
+    'operation 9 saw only part of operation 3: operation 9 read the value 4',
   ],
   ['logged as "execute sql panic"', 'logged as "copIteratorWork meet panic"'],
   ['attempt 1: no answer within 9 s to: COMMIT', 'attempt 2: no answer within 0.5 s to: BEGIN'],

@@ -16,8 +16,8 @@ const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
   // The fault that was active on a node.
   [/\b((?:tikv|tidb|pd)-\d+), [a-z ]+ \d[^,]*,/g, '$1'],
   [/\b(no answer) within .*/, '$1'],
-  [/ on key .* (fits at no moment)\b.*/, ' $1'],
-  [/\b(saw only a part|fit in no order)\b.*/, '$1'],
+  [/ on key .* (cannot be linearized)\b.*/, ' $1'],
+  [/\b(saw only part|dependency cycle)\b.*/, '$1'],
   [/"[^"]*"/g, '"…"'],
   [/(?:file:\/\/)?(?:\/[\w.@+-]+)+\/([\w.-]+)/g, '$1'],
   [/\b(tikv|tidb|pd|acc|conn|client|worker|region|store)([-_ #]?)\d+\b/gi, '$1$2N'],

@@ -6,8 +6,8 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { systemProgram } from '../../testing/servers/system-package.ts';
 import { STRONGEST } from '../flags/command-options.ts';
-import { piecesOf } from './check-files.ts';
 import { type CheckedHistory, checkHistory } from './check-history.ts';
+import { historyChunks } from './history-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-check-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -42,14 +42,14 @@ const LINES = EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('');
 async function checked(name: string, bytes: string | Uint8Array): Promise<CheckedHistory> {
   const file = join(folder, name);
   writeFileSync(file, bytes);
-  return checkHistory(file, piecesOf(file), { model: STRONGEST });
+  return checkHistory(file, historyChunks(file), { model: STRONGEST });
 }
 
 describe('a history is the same', () => {
   test.each([
-    ['one operation a line', LINES],
+    ['one operation per line', LINES],
     ['all in one array', JSON.stringify(EVENTS, null, 2)],
-    ['lines that end as on Windows, behind a mark', `\ufeff${LINES.replaceAll('\n', '\r\n')}`],
+    ['CRLF with a byte-order mark', `\ufeff${LINES.replaceAll('\n', '\r\n')}`],
     ['UTF-16', new Uint8Array(Buffer.from(`\ufeff${LINES}`, 'utf16le'))],
     ['gzip', new Uint8Array(gzipSync(LINES))],
   ])('as %s', async (_, bytes) => {
@@ -63,7 +63,7 @@ describe('a history is the same', () => {
   });
 });
 
-test('a compressed file that was cut off is judged by its readable part', async () => {
+test('the readable part of a truncated compressed file is checked', async () => {
   const packed = new Uint8Array(gzipSync(LINES));
   const { verdict, operations } = await checked('cut.gz', packed.subarray(0, packed.length / 2));
   expect(verdict).toBe('valid');
@@ -75,28 +75,30 @@ test.each([
   ['zstd', 'zstd'],
   ['xz', 'xz-utils'],
   ['bzip2', 'bzip2'],
-])('an error in a file packed by %s ends the check', async (program, packageName) => {
+])('an error in a file compressed by %s ends the check', async (program, packageName) => {
   const torn = '{:type :ok, :f :read, :process 0, :value [1 2}\n'.repeat(4000);
   const packed = new Uint8Array(
     execFileSync(systemProgram(program, packageName), ['-c'], { input: torn }),
   );
-  await expect(checked(`torn.${program}`, packed)).rejects.toThrow('line 1: "}" closes nothing');
+  await expect(checked(`torn.${program}`, packed)).rejects.toThrow('line 1: unmatched "}"');
   const broken = packed.subarray(0, 8);
-  await expect(checked(`broken.${program}`, broken)).rejects.toThrow(`${program} cannot unpack`);
+  await expect(checked(`broken.${program}`, broken)).rejects.toThrow(
+    `${program} cannot decompress`,
+  );
 });
 
-test('a folder stands for the history in it', async () => {
+test('a folder is searched for its history', async () => {
   const store = join(folder, 'latest');
   mkdirSync(store);
-  await expect(checkHistory(store, piecesOf(store), { model: STRONGEST })).rejects.toThrow(
-    'holds no history such as history.edn',
+  await expect(checkHistory(store, historyChunks(store), { model: STRONGEST })).rejects.toThrow(
+    'contains no history such as history.edn',
   );
   writeFileSync(join(store, 'history.edn'), LINES);
-  const { operations } = await checkHistory(store, piecesOf(store), { model: STRONGEST });
+  const { operations } = await checkHistory(store, historyChunks(store), { model: STRONGEST });
   expect(operations.ok).toBe(40);
 });
 
-test('a folder of the robustness tests of etcd stands for all clients', async () => {
+test("all clients in a report of etcd's robustness tests are read", async () => {
   const report = join(folder, 'report');
   ['a', 'b'].forEach((key, client) => {
     const put = { Type: 'put-operation', Put: { Key: key, Value: { Value: '1' } } };
@@ -111,7 +113,7 @@ test('a folder of the robustness tests of etcd stands for all clients', async ()
     const file = join(report, `client-${client}`, 'operations.json');
     writeFileSync(file, `${JSON.stringify(operation, null, 2)}\n`);
   });
-  const { verdict, operations } = await checkHistory(report, piecesOf(report), {
+  const { verdict, operations } = await checkHistory(report, historyChunks(report), {
     model: STRONGEST,
   });
   expect([verdict, operations.ok]).toEqual(['valid', 2]);
@@ -122,16 +124,16 @@ test('a segment that a killed run was still compressing counts once', async () =
   mkdirSync(run);
   writeFileSync(join(run, 'history-000.ndjson'), LINES);
   writeFileSync(join(run, 'history-000.ndjson.gz'), new Uint8Array(gzipSync(LINES)));
-  const { verdict, operations } = await checkHistory(run, piecesOf(run), { model: STRONGEST });
+  const { verdict, operations } = await checkHistory(run, historyChunks(run), { model: STRONGEST });
   expect([verdict, operations.all]).toEqual(['valid', 40]);
 });
 
 test('a file that cannot be read is named with the reason', async () => {
   const missing = join(folder, 'missing.edn');
-  await expect(checkHistory(missing, piecesOf(missing), { model: STRONGEST })).rejects.toThrow(
+  await expect(checkHistory(missing, historyChunks(missing), { model: STRONGEST })).rejects.toThrow(
     `no file ${missing}`,
   );
   await expect(checked('a.zip', Uint8Array.of(0x50, 0x4b, 3, 4))).rejects.toThrow(
-    'unpack it first',
+    'extract it first',
   );
 });

@@ -1,27 +1,27 @@
 import { resized } from '../growing.ts';
-import type { Scalar, Scalars } from './scalars.ts';
+import { NIL, type Scalar, type Scalars } from './scalars.ts';
 
-/** The text of a history is malformed; the message says where and why. */
-export class HistoryProblem extends Error {}
+/** The history is malformed; the message says where and why. */
+export class HistoryError extends Error {}
 
 /** Kinds of a node. */
 export const SCALAR = 0;
 export const LIST = 1;
 export const MAP = 2;
-/** A number too long for a code, such as a time: it gets a code only when one is asked for. */
+/** A number too large for a code, such as a timestamp. It is interned only on demand. */
 export const LONG = 3;
 
 const FIRST_CAPACITY = 1024;
 
 /**
- * One value of a history, such as an operation with everything in it, flat in two columns: a scalar
- * is a node with its code, a list or a map is a node that says where it ends, followed by its
- * members. The same form is filled again and again, so reading a history makes no object per
- * operation.
+ * One parsed value, such as an operation, flattened into two columns like the tape of simdjson. A
+ * scalar is one node with its code. A list or map is a node that points past its last member,
+ * followed by the members. One tape is reused for all operations, so parsing allocates no object
+ * per operation.
  */
-export class Form {
+export class Tape {
   kinds = new Uint8Array(FIRST_CAPACITY);
-  /** Of a scalar its code; of a list or a map the node after its last one. */
+  /** For a scalar its code; for a list or map the index after its last node. */
   codes = new Int32Array(FIRST_CAPACITY);
   length = 0;
   private longs = new Float64Array(16);
@@ -29,11 +29,11 @@ export class Form {
 
   constructor(readonly scalars: Scalars) {}
 
-  /** Forgets everything, and makes sure that `room` nodes fit. */
-  clear(room = 1): void {
+  /** Empties the tape and reserves `capacity` nodes. */
+  clear(capacity = 1): void {
     this.length = 0;
     this.longCount = 0;
-    if (room > this.kinds.length) this.resize(room);
+    if (capacity > this.kinds.length) this.resize(capacity);
   }
 
   pushLong(value: number): void {
@@ -49,7 +49,7 @@ export class Form {
     return this.length++;
   }
 
-  /** Adds a value that is plain JSON already; returns its node. */
+  /** Appends a plain JSON value and returns its node. */
   pushPlain(value: unknown): number {
     if (typeof value !== 'object' || value === null) {
       return this.push(SCALAR, this.scalars.codeOf((value ?? null) as Scalar));
@@ -65,7 +65,7 @@ export class Form {
   plainAt(node: number): unknown {
     if (node < 0) return null;
     if (this.kinds[node] === LONG) return this.numberAt(node);
-    if (!this.isOpen(node)) return this.scalars.scalarOf(this.codeAt(node));
+    if (!this.isCollection(node)) return this.scalars.scalarOf(this.codeAt(node));
     const members: unknown[] = [];
     for (let at = node + 1; at < this.after(node); at = this.after(at))
       members.push(this.plainAt(at));
@@ -74,7 +74,7 @@ export class Form {
     return Object.fromEntries(pairs);
   }
 
-  /** The code of a scalar; a list or a map has that of its text. */
+  /** The code of a scalar; a list or map is interned by its text. */
   codeAt(node: number): number {
     const code = this.codes[node] as number;
     if (this.kinds[node] === SCALAR) return code;
@@ -82,7 +82,7 @@ export class Form {
     return this.scalars.codeOf(this.textAt(node, Number.POSITIVE_INFINITY));
   }
 
-  /** The number that stands there; NaN if something else does. */
+  /** The numeric value of a node; NaN if it is not a number. */
   numberAt(node: number): number {
     if (this.kinds[node] === LONG) return this.longs[this.codes[node] as number] as number;
     return this.kinds[node] === SCALAR
@@ -90,40 +90,55 @@ export class Form {
       : Number.NaN;
   }
 
-  isOpen(node: number): boolean {
-    return node >= 0 && (this.kinds[node] === LIST || this.kinds[node] === MAP);
+  isCollection(node: number): boolean {
+    // Nodes past the end are left over from an earlier value.
+    if (node < 0 || node >= this.length) return false;
+    return this.kinds[node] === LIST || this.kinds[node] === MAP;
+  }
+
+  /** Whether a node is a list of exactly `length` members. */
+  isTuple(node: number, length: number): boolean {
+    return this.isCollection(node) && this.kinds[node] === LIST && this.countIn(node) === length;
+  }
+
+  /** Whether a value is nil or absent. */
+  isNil(node: number): boolean {
+    return node < 0 || (this.kinds[node] === SCALAR && this.codes[node] === NIL);
   }
 
   /** The node after this one and everything in it. */
   after(node: number): number {
-    return this.isOpen(node) ? (this.codes[node] as number) : node + 1;
+    const kind = this.kinds[node];
+    return kind === LIST || kind === MAP ? (this.codes[node] as number) : node + 1;
   }
 
   /** The node of the value that a map has for a name; -1 if there is none. */
   memberOf(map: number, name: string): number {
     const code = this.scalars.codeOf(name);
-    if (!this.isOpen(map)) return -1;
+    if (!this.isCollection(map)) return -1;
     for (let key = map + 1; key < this.after(map); key = this.after(key + 1)) {
       if (this.codeAt(key) === code) return key + 1;
     }
     return -1;
   }
 
-  /** How many nodes stand side by side in a list; a map has two for each of its entries. */
+  /** Number of direct children; a map has two for each entry. */
   countIn(node: number, end = this.after(node)): number {
     let count = 0;
     for (let at = node + 1; at < end; at = this.after(at)) count++;
     return count;
   }
 
-  /** A node as EDN, cut when it grows long. */
+  /** A node as EDN, truncated at about `limit` characters. */
   textAt(node: number, limit = 200): string {
     if (node < 0 || node >= this.length) return 'nil';
-    if (!this.isOpen(node)) return this.scalars.textOf(this.codeAt(node));
+    if (!this.isCollection(node)) return this.scalars.literalOf(this.codeAt(node));
     const parts: string[] = [];
     let length = 0;
     for (let at = node + 1; at < this.after(node) && length < limit; at = this.after(at)) {
-      const part = this.textAt(at, limit - length);
+      // JSON has only strings as keys, so quotes around a key would carry no information.
+      const isKey = this.kinds[node] === MAP && parts.length % 2 === 0;
+      const part = isKey ? this.scalars.textOf(this.codeAt(at)) : this.textAt(at, limit - length);
       length += part.length + 1;
       parts.push(length < limit ? part : '…');
     }
@@ -131,13 +146,13 @@ export class Form {
     return this.kinds[node] === MAP ? `{${text}}` : `[${text}]`;
   }
 
-  /** The problem that something else than expected stands there. */
-  unlike(node: number, expected: string): HistoryProblem {
-    return new HistoryProblem(`${expected}, not ${this.textAt(node)}`);
+  /** The error for a node that does not have the expected shape. */
+  unexpected(node: number, expected: string): HistoryError {
+    return new HistoryError(`${expected}, got ${this.textAt(node)}`);
   }
 
-  private resize(room: number): void {
-    this.kinds = resized(this.kinds, room);
-    this.codes = resized(this.codes, room);
+  private resize(capacity: number): void {
+    this.kinds = resized(this.kinds, capacity);
+    this.codes = resized(this.codes, capacity);
   }
 }

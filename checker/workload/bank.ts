@@ -1,0 +1,71 @@
+import { StreamingChecker } from '../recorded/checker.ts';
+import type { OperationEvent } from '../recorded/event-reader.ts';
+import { FAIL, OK } from '../recorded/operations.ts';
+import { NIL, type Scalars } from '../recorded/scalars.ts';
+import { MAP } from '../recorded/tape.ts';
+
+/**
+ * Transfers move money between accounts. Every read of all accounts is a snapshot, so its sum is
+ * constant and no balance is negative. Empty accounts may be absent.
+ */
+export class BankChecker extends StreamingChecker {
+  readonly names = ['read', 'transfer'];
+  private readonly read = this.scalars.codeOf('read');
+  private sum = this.total;
+  private reads = 0;
+  private hasTransfers = false;
+  private mayHaveMoved = false;
+
+  /** @param total sum of all balances; absent: that of the first read */
+  constructor(
+    scalars: Scalars,
+    private readonly total?: number,
+  ) {
+    super(scalars);
+  }
+
+  end(operation: number, outcome: number, { f, tape, value }: OperationEvent): void {
+    if (f !== this.read) {
+      this.hasTransfers = true;
+      this.mayHaveMoved ||= outcome !== FAIL;
+      return;
+    }
+    if (outcome !== OK) return;
+    if (!tape.isCollection(value)) {
+      throw tape.unexpected(value, 'expected a read with a balance for each account');
+    }
+    this.reads++;
+    const add = (name: string, problem: string): void => {
+      const explain = (reader: string): string => `${reader} ${problem}`;
+      this.log.add(name, [operation], explain, () => `read ${tape.textAt(value)}`);
+    };
+    let sum = 0;
+    let lowest = 0;
+    for (let node = value + 1; node < tape.after(value); node = tape.after(node)) {
+      if (tape.kinds[value] === MAP) node = tape.after(node);
+      const balance = tape.numberAt(node);
+      if (Number.isNaN(balance)) {
+        if (tape.codeAt(node) !== NIL) throw tape.unexpected(node, 'expected a balance');
+        add('missing-balance', 'read an account without a balance');
+        return;
+      }
+      sum += balance;
+      lowest = Math.min(lowest, balance);
+    }
+    this.sum ??= sum;
+    if (sum !== this.sum)
+      add('wrong-total', `read balances that sum up to ${sum}, not ${this.sum}`);
+    if (lowest < 0) add('negative-balance', `read a balance of ${lowest}`);
+  }
+
+  protected finish(): string {
+    if (this.reads === 0) return 'no read of the accounts succeeded';
+    if (this.reads === 1 && this.total === undefined) {
+      return 'the accounts were read only once, and no expected total was given';
+    }
+    if (this.total === undefined) {
+      this.log.notes.push(`assumed the total ${this.sum} of the first read: --total sets another`);
+    }
+    return this.hasTransfers && !this.mayHaveMoved ? 'no transfer succeeded' : '';
+  }
+}

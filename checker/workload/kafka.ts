@@ -1,0 +1,178 @@
+import { entryOf } from '../entry-of.ts';
+import { GrowingInt32 } from '../growing.ts';
+import { StreamingChecker } from '../recorded/checker.ts';
+import type { OperationEvent } from '../recorded/event-reader.ts';
+import { FAIL, OK } from '../recorded/operations.ts';
+import { NIL } from '../recorded/scalars.ts';
+import type { Tape } from '../recorded/tape.ts';
+
+interface Message {
+  readonly value: number;
+  readonly operation: number;
+}
+
+interface Step {
+  readonly from: number;
+  readonly to: number;
+  readonly operation: number;
+}
+
+class Partition {
+  readonly messages = new Map<number, Message>();
+  /** The offset of each value, once it is known. */
+  readonly offsets = new Map<number, number>();
+  /** The operation that sends each value. */
+  readonly senders = new Map<number, number>();
+  /** The first operation that polled each value. */
+  readonly polled = new Map<number, number>();
+  readonly steps: Step[] = [];
+  lastPolled = -1;
+}
+
+/**
+ * Clients send messages to partitions and poll them. An offset always holds the same message, and
+ * every message below a polled offset must be polled too. A consumer never skips or rewinds, unless
+ * it subscribes to topics, whose partitions may be rebalanced.
+ */
+export class KafkaChecker extends StreamingChecker {
+  readonly names = 'send poll txn assign subscribe crash debug-topic-partitions'.split(' ');
+  private readonly partitions = new Map<number, Partition>();
+  /** The last polled offset for each process and key. */
+  private readonly positions = new Map<number, Map<number, number>>();
+  /** The code of the `:f` of each operation. */
+  private readonly name = new GrowingInt32();
+  /** Whether partitions may move from one consumer to another at any time. */
+  private isBalanced = false;
+
+  override begin(operation: number, { f, tape, value }: OperationEvent): void {
+    this.name.push(f);
+    this.eachAccess(tape, value, (access, node) => {
+      if (access !== 'send') return;
+      const message = tape.after(node);
+      const sent = tape.isCollection(message) ? tape.after(message + 1) : message;
+      this.partition(keyAt(tape, node)).senders.set(tape.codeAt(sent), operation);
+    });
+  }
+
+  end(operation: number, outcome: number, { f, tape, value }: OperationEvent): void {
+    const word = this.scalars.textOf(f);
+    if (word === 'subscribe') this.isBalanced = true;
+    else if (word === 'assign') this.positions.delete(this.operations.process.at(operation));
+    if (outcome !== OK) return;
+    this.eachAccess(tape, value, (access, node) => {
+      if (access === 'poll') this.poll(operation, tape, node);
+      else if (tape.isCollection(tape.after(node)))
+        this.record(operation, tape, node, tape.after(node));
+    });
+  }
+
+  protected finish(hasStart: boolean): string {
+    let hasPolled = false;
+    for (const [key, partition] of this.partitions) {
+      const { senders, offsets, polled, lastPolled } = partition;
+      hasPolled ||= polled.size > 0;
+      for (const [value, reader] of polled) {
+        const sender = senders.get(value);
+        const text = this.scalars.textOf(value);
+        if (sender === undefined) {
+          if (hasStart)
+            this.report('unexpected-element', [reader], key, `${text} was polled, but never sent`);
+        } else if (this.operations.outcome.at(sender) === FAIL) {
+          this.report('G1a', [sender, reader], key, `${text} was polled, although its send failed`);
+        }
+      }
+      for (const [value, sender] of senders) {
+        const offset = offsets.get(value) ?? Number.POSITIVE_INFINITY;
+        if (polled.has(value) || offset > lastPolled || !this.operations.isOk(sender)) continue;
+        const text = `${this.scalars.textOf(value)} was sent to offset ${offset} and never polled`;
+        this.report('lost-element', [sender], key, `${text}, but offset ${lastPolled} was`);
+      }
+      if (!this.isBalanced) this.checkSteps(key, partition);
+    }
+    return hasPolled ? '' : 'no message was polled';
+  }
+
+  protected override describe(operation: number): string {
+    return this.scalars.textOf(this.name.at(operation));
+  }
+
+  private eachAccess(tape: Tape, value: number, visit: (f: string, node: number) => void): void {
+    if (!tape.isCollection(value)) return;
+    for (let node = value + 1; node < tape.after(value); node = tape.after(node)) {
+      // The invocation of a poll has no arguments.
+      if (node + 2 < tape.after(node)) visit(tape.textAt(node + 1), node + 2);
+    }
+  }
+
+  /** Records the messages of a poll, `{key [[offset value] …]}`. */
+  private poll(operation: number, tape: Tape, polled: number): void {
+    if (!tape.isCollection(polled)) return;
+    const process = this.operations.process.at(operation);
+    const positions = entryOf(this.positions, process, () => new Map());
+    for (let key = polled + 1; key < tape.after(polled); key = tape.after(tape.after(key))) {
+      const messages = tape.after(key);
+      for (let node = messages + 1; node < tape.after(messages); node = tape.after(node)) {
+        const offset = this.record(operation, tape, key, node);
+        const partition = this.partition(keyAt(tape, key));
+        const value = tape.codeAt(tape.after(node + 1));
+        if (!partition.polled.has(value)) partition.polled.set(value, operation);
+        if (Number.isNaN(offset)) continue;
+        partition.lastPolled = Math.max(partition.lastPolled, offset);
+        const from = positions.get(keyAt(tape, key));
+        if (from !== undefined) partition.steps.push({ from, to: offset, operation });
+        positions.set(keyAt(tape, key), offset);
+      }
+    }
+  }
+
+  /** Records a message `[offset value]`; returns its offset, or NaN if that is unknown. */
+  private record(operation: number, tape: Tape, key: number, node: number): number {
+    if (!tape.isCollection(node))
+      throw tape.unexpected(node, 'expected a message as [offset value]');
+    const offset = tape.numberAt(node + 1);
+    const value = tape.codeAt(tape.after(node + 1));
+    if (Number.isNaN(offset)) return offset;
+    const code = keyAt(tape, key);
+    const { messages, offsets } = this.partition(code);
+    const known = messages.get(offset);
+    if (known === undefined) messages.set(offset, { value, operation });
+    else if (known.value !== value) {
+      const others = [known.value, value].map((each) => this.scalars.textOf(each)).join(' and ');
+      const by = [known.operation, operation];
+      this.report('inconsistent-offset', by, code, `offset ${offset} holds both ${others}`);
+    }
+    const earlier = offsets.get(value);
+    if (earlier === undefined) offsets.set(value, offset);
+    else if (earlier !== offset) {
+      const text = `${this.scalars.textOf(value)} appears at offsets ${earlier} and ${offset}`;
+      this.report('duplicate-elements', [operation], code, text);
+    }
+    return offset;
+  }
+
+  private checkSteps(key: number, { steps, messages }: Partition): void {
+    const known = [...messages.keys()].sort((one, other) => one - other);
+    const ranks = new Map(known.map((offset, rank) => [offset, rank]));
+    for (const { from, to, operation } of steps) {
+      const isSkip = (ranks.get(to) ?? 0) > (ranks.get(from) ?? 0) + 1;
+      if (to > from && !isSkip) continue;
+      const text = `a consumer polled offset ${to} directly after ${from}`;
+      this.report(isSkip ? 'poll-skip' : 'nonmonotonic-poll', [operation], key, text);
+    }
+  }
+
+  private partition(key: number): Partition {
+    return entryOf(this.partitions, key, () => new Partition());
+  }
+
+  private report(name: string, by: readonly number[], key: number, text: string): void {
+    const where = key === NIL ? '' : `key ${this.scalars.textOf(key)}: `;
+    this.log.add(name, by, () => `${where}${text}`);
+  }
+}
+
+/** The code of a key as a string: JSON writes the same key as 9 in a send and "9" in a poll. */
+function keyAt(tape: Tape, node: number): number {
+  const code = tape.codeAt(node);
+  return code === NIL ? NIL : tape.scalars.codeOf(tape.scalars.textOf(code));
+}

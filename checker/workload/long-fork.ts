@@ -1,0 +1,68 @@
+import { entryOf } from '../entry-of.ts';
+import { StreamingChecker } from '../recorded/checker.ts';
+import type { OperationEvent } from '../recorded/event-reader.ts';
+import { OK } from '../recorded/operations.ts';
+import { NIL } from '../recorded/scalars.ts';
+import type { Tape } from '../recorded/tape.ts';
+
+/** A read of one group of keys. */
+interface GroupRead {
+  readonly operation: number;
+  /** Whether each key had been written. */
+  readonly written: ReadonlyMap<number, boolean>;
+  readonly text: string;
+}
+
+/**
+ * Every key is written once, and groups of keys are read together. Of any two reads of a group, one
+ * must include all writes of the other. Otherwise two writes were observed in opposite orders.
+ */
+export class LongForkChecker extends StreamingChecker {
+  readonly names = undefined;
+  private readonly read = new Set(['r', 'read', 'get'].map((word) => this.scalars.codeOf(word)));
+  /** The distinct states in which each group of keys was read. */
+  private readonly groups = new Map<string, Map<string, GroupRead>>();
+
+  end(operation: number, outcome: number, { tape, value }: OperationEvent): void {
+    if (outcome !== OK || !tape.isCollection(value)) return;
+    const written = this.statesIn(tape, value);
+    if (written.size < 2) return;
+    const keys = [...written.keys()].sort((a, b) => a - b);
+    const group = entryOf(this.groups, keys.join(), () => new Map());
+    const state = keys.map((key) => (written.get(key) === true ? 1 : 0)).join('');
+    if (group.has(state)) return;
+    const read = { operation, written, text: tape.textAt(value) };
+    for (const other of group.values()) this.compare(other, read);
+    group.set(state, read);
+  }
+
+  protected finish(): string {
+    return this.groups.size === 0 ? 'no read of several keys succeeded' : '';
+  }
+
+  /** For each key that a transaction read, whether it had been written. */
+  private statesIn(tape: Tape, value: number): Map<number, boolean> {
+    const written = new Map<number, boolean>();
+    for (let node = value + 1; node < tape.after(value); node = tape.after(node)) {
+      if (!tape.isCollection(node) || !this.read.has(tape.codeAt(node + 1))) continue;
+      const key = node + 2;
+      const read = tape.after(key);
+      written.set(tape.codeAt(key), read < tape.after(node) && tape.codeAt(read) !== NIL);
+    }
+    return written;
+  }
+
+  private compare(one: GroupRead, other: GroupRead): void {
+    if (!hasMore(one, other) || !hasMore(other, one)) return;
+    const explain = (a: string, b: string): string =>
+      `${a} and ${b} each saw a write that the other missed`;
+    const describe = (operation: number): string =>
+      (operation === one.operation ? one : other).text;
+    this.log.add('long-fork', [one.operation, other.operation], explain, describe);
+  }
+}
+
+/** Whether one saw a write that the other did not. */
+function hasMore(one: GroupRead, other: GroupRead): boolean {
+  return [...one.written].some(([key, written]) => written && other.written.get(key) === false);
+}

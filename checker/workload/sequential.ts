@@ -1,0 +1,41 @@
+import { entryOf } from '../entry-of.ts';
+import { StreamingChecker } from '../recorded/checker.ts';
+import type { OperationEvent } from '../recorded/event-reader.ts';
+import { OK } from '../recorded/operations.ts';
+
+/**
+ * A client appends elements to its chain in order with `write [chain element]`, and others read it
+ * with `read [chain [elements]]`. A read that returns an element must return all earlier ones.
+ */
+export class SequentialChecker extends StreamingChecker {
+  readonly names = ['write', 'read'];
+  private readonly write = this.scalars.codeOf('write');
+  /** The acknowledged elements of each chain, in order. */
+  private readonly chains = new Map<number, number[]>();
+  private reads = 0;
+
+  end(operation: number, outcome: number, { f, tape, value }: OperationEvent): void {
+    if (outcome !== OK || !tape.isCollection(value)) return;
+    const chain = tape.codeAt(value + 1);
+    const second = tape.after(value + 1);
+    const added = entryOf(this.chains, chain, () => []);
+    if (f === this.write) {
+      added.push(tape.numberAt(second));
+      return;
+    }
+    this.reads++;
+    const found = new Set<number>();
+    for (let node = second + 1; node < tape.after(second); node++) found.add(tape.numberAt(node));
+    const last = [...found].reduce((one, other) => Math.max(one, other), Number.NEGATIVE_INFINITY);
+    const missing = added.find((element) => element < last && !found.has(element));
+    if (missing === undefined) return;
+    const where = `${last} in chain ${this.scalars.textOf(chain)}`;
+    const explain = (name: string) =>
+      `${name} saw ${where}, but not ${missing}, which was written earlier`;
+    this.log.add('out-of-order', [operation], explain, () => `read ${tape.textAt(value)}`);
+  }
+
+  protected finish(): string {
+    return this.reads === 0 ? 'no chain was read' : '';
+  }
+}
