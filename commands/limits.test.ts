@@ -66,7 +66,7 @@ test('control characters in the name of a rule do not reach the terminal', async
     `export default {
       name: 'named', summary: 'a rule with control characters', concurrency: 1, tables: [],
       client: () => () => ({ f: 'read', value: null, perform: (session) => session.execute('SELECT 1').then(() => 1) }),
-      rules: { [${rule}]: () => ${rule} },
+      rules: { [${rule}]: () => ({ cause: ${rule}, ops: [0] }) },
     };`,
   );
   for (const line of ['run ./named.mjs --run-time=10ms --nemesis=none', 'check last']) {

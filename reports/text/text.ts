@@ -30,7 +30,8 @@ export function renderText(report: RunReport, options: TextOptions): string {
     return `${sign} ${oneLine(nameOfLine(line))}${when}: ${oneLine(line.cause)}`;
   });
   const around = first && faultsAround(report.faults, first.atUs, first.beganUs);
-  const violation = first && `First seen at ${clockMs(first.atUs)} by ${first.check}. ${around}`;
+  const violation =
+    first && `First seen at ${clockMs(first.atUs)} by ${oneLine(first.check)}. ${around}`;
   const parts = [counters(report), joined(failed), violation, seededDefects(summary)];
   return `${joined(parts, '\n\n')}\n\n${lastLines(report, options)}\n`;
 }
@@ -62,7 +63,7 @@ function counters(report: RunReport): string {
     ['checks', checkCounts(report.checks)],
     ...notExercisedRows(report.checks),
   ];
-  return rows.map(([name, value]) => `${name.padEnd(14)}${value}`).join('\n');
+  return rows.map(([name, value]) => `${name.padEnd(14)}${oneLine(value)}`).join('\n');
 }
 
 function breachRows({ coverage }: RunSummary): [string, string][] {

@@ -2,6 +2,7 @@ import { type CheckResult, compose } from '../../checker/checker.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { Anomaly } from '../../reports/model/shrink-report.ts';
 import { ruleIn } from '../simulation/violation.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
 
 /** Two runs fail in the same way if the same check fails, and the same invariant if it has any. */
 
@@ -43,7 +44,7 @@ export function findFailure(
   return failures.find((failure) => failure.check === check && failure.rule === rule);
 }
 
-/** The name of the invariant, or else of the check. */
+/** The name of the invariant, or else of the check, safe for a terminal. */
 export function anomalyName({ check, rule }: Anomaly): string {
-  return rule === '' ? check : rule;
+  return oneLine(rule === '' ? check : rule);
 }
