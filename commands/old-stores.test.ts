@@ -24,7 +24,9 @@ const OUT = `${FOLDER}kept`;
 
 describe('a store written before traces had a version', () => {
   test('is read whole: a configuration, and plans in both forms', async () => {
-    const { options, out } = await resolve(undefined, { config: CONFIG, seed: '3' });
+    // A run saved before the quota probe existed is read as one without it.
+    const flagsOfRun = { config: CONFIG, seed: '3', quotaProbe: 'off' };
+    const { options, out } = await resolve(undefined, flagsOfRun);
     expect(out).toBe(await outOf({ config: CONFIG }));
     expect(options).toEqual(RunFolder.find(OUT, 'last').readRecord().options);
     for (const [file, count] of [

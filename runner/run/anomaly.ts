@@ -1,8 +1,8 @@
 import { type CheckResult, compose } from '../../checker/checker.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { Anomaly } from '../../reports/model/shrink-report.ts';
-import { ruleIn } from '../simulation/violation.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
+import { ruleIn } from '../simulation/violation.ts';
 
 /** Two runs fail in the same way if the same check fails, and the same invariant if it has any. */
 

@@ -24,6 +24,7 @@ import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { RedisServer } from '../../testing/servers/redis.ts';
 
 const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock --concurrency=4';
+const SOAK = `soak ${FAILING} --seeds=1..1 --no-shrink`;
 
 const home = mkdtempSync(join(tmpdir(), 'wavetank-installed-'));
 let failed: RunSummary;
@@ -55,16 +56,16 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(home, { recursive: true }));
 
-/** Command line, exit code and a part of the output. `RUN` and `SOAK` stand for folders. */
+/** Command line, exit code and a part of the output. `RUN` and `NIGHT` stand for folders. */
 const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   ['plan bank --seed=1 --run-time=1m', 0, 'fault: kill'],
   ['replay RUN', 0, /^same: hash/],
   ['check RUN', 1, '✗ invalid'],
-  ['shrink RUN --budget=2m', 0, 'bank.balances still fails'],
-  [`soak ${FAILING} --seeds=1..1 --out=night`, 1, /report: night\/soak\/\S+report\.html/],
-  ['soak merge SOAK --out=merged', 1, 'report: merged/index.html'],
-  ['mutants txn.pointGetSkipsLock', 0, 'killed'],
-  ['reproduce 32624 --run-time=1s --scale=1/1024', 1, 'not reproduced'],
+  ['shrink RUN --budget=2m --jobs=1', 0, 'bank.balances still fails'],
+  [`${SOAK} --out=night`, 1, /report: night\/soak\/\S+report\.html/],
+  ['soak merge NIGHT --out=merged', 1, 'report: merged/index.html'],
+  ['mutants txn.pointGetSkipsLock --jobs=1', 0, 'killed'],
+  ['reproduce 32624 --run-time=1s --scale=1/1024 --jobs=1', 1, 'not reproduced'],
   ['explain tidb.log', 0, 'quota'],
   ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],
   ['list cases', 0, 'ledger'],
@@ -77,7 +78,7 @@ describe('an installed copy', () => {
       const errors: Error[] = [];
       page.on('pageerror', (error) => errors.push(error));
       await page.goto(pathToFileURL(join(home, failed.report)).href);
-      expect(await page.locator('h1').first().textContent()).toContain('invalid');
+      expect(await page.locator('#verdict').textContent()).toContain('invalid');
       await page.click('#rerun button');
       expect(await page.locator('#rerun li').first().getAttribute('data-hash')).toBe(failed.hash);
       expect(errors).toEqual([]);
@@ -85,7 +86,7 @@ describe('an installed copy', () => {
   });
 
   test.each(COMMANDS)('runs %s', async (line, exitCode, output) => {
-    const ended = await wavetank(line.replace('RUN', failed.runDir).replace('SOAK', soakFolder));
+    const ended = await wavetank(line.replace('RUN', failed.runDir).replace('NIGHT', soakFolder));
     expect(ended.stderr).not.toMatch(/internal error|could not be written/);
     expect(ended.stdout).toMatch(output);
     expect(ended.exitCode).toBe(exitCode);
@@ -114,7 +115,7 @@ describe('an installed copy', () => {
     await redis.start();
     const queue = `--queue=redis://127.0.0.1:${port}`;
     const worker = wavetank(`worker ${queue} --jobs=1`);
-    const soak = await wavetank(`soak ${FAILING} --seeds=1..1 ${queue} --out=queued`);
+    const soak = await wavetank(`${SOAK} ${queue} --out=queued`);
     worker.kill('SIGTERM');
     await worker;
     await redis.stop();
@@ -144,7 +145,7 @@ describe('an installation that has lost its templates', () => {
     return () => renameSync(`${reports}-lost`, reports);
   });
 
-  test.each([`run ${FAILING} --seed=1`, `soak ${FAILING} --seeds=1..1`])(
+  test.each([`run ${FAILING} --seed=1`, SOAK])(
     'warns under --quiet and names no report: %s',
     async (line) => {
       const { exitCode, stdout, stderr } = await wavetank(`${line} --quiet --out=broken`);
