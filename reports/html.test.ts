@@ -183,7 +183,7 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await page.goto(pathToFileURL(path).href);
       const section = page.locator('#smallest');
-      await section.locator('svg').getByText('open until 48.8 ms').waitFor();
+      await section.locator('svg').getByText('avoidable until 48.8 ms').waitFor();
       const text = await section.textContent();
       expect(text).toContain('It still fails with 1 fault, 2 clients, 3 nodes, 12 operations');
       expect(text).toContain('From 48.8 ms, all 4 re-randomized runs fail');

@@ -1,6 +1,6 @@
 /**
- * PD, stores and one transaction client without SQL, for tests of transactions. Everything is the
- * real thing; only the wiring is shorter than in `cluster/cluster.ts`.
+ * PD, stores and one transaction client without SQL, for tests of transactions. Nothing is mocked;
+ * only the wiring is shorter than in `cluster/cluster.ts`.
  */
 
 import { bootstrapCluster } from '../cluster/bootstrap.ts';
@@ -17,7 +17,7 @@ import { TxnClient, TxnStorage } from '../cluster/tidb/txn/index.ts';
 import { type Engine, Store, StoreStorage } from '../cluster/tikv/index.ts';
 
 const CLIENT = 9;
-/** Another client, which acts behind the back of the first. */
+/** A second client, of which the first knows nothing. */
 const STRANGER = 8;
 const PD = 1;
 const STORES = [2, 3];

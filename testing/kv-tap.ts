@@ -1,13 +1,13 @@
 /**
- * A tap on the stores of a {@link KvCluster}: it notes every request that arrives, and a rule may
- * let something happen to a request instead of its being served.
+ * A tap on the stores of a {@link KvCluster}: it records every request that arrives, and a rule may
+ * intercept it.
  */
 import type { Process, RpcError } from '../cluster/sim/index.ts';
 import { Call } from '../cluster/sim/rpc.ts';
 import type { KvRequest, KvRequestBody, RegionError } from '../cluster/tikv/request.ts';
 import type { KvCluster } from './kv-cluster.ts';
 
-/** Fate of a request that is not simply served. */
+/** What happens to an intercepted request. */
 export type Reaction =
   /** A region error; nothing is executed. */
   | { readonly kind: 'refuse'; readonly error: RegionError }
@@ -15,10 +15,10 @@ export type Reaction =
   | { readonly kind: 'break' }
   /** It is executed, then the connection breaks. */
   | { readonly kind: 'lose-answer' }
-  /** The network keeps it for a while. */
+  /** The network delays it. */
   | { readonly kind: 'hold'; readonly us: number };
 
-/** Looks at a request before the store does; undefined lets it pass. */
+/** Inspects a request before the store does; undefined lets it pass. */
 export type Rule = (body: KvRequestBody, store: number) => Reaction | undefined;
 
 /** One request as a store received it. */
@@ -32,7 +32,7 @@ export interface Received {
 const BREAK_US = 1000;
 const BROKEN: RpcError = { kind: 'rpc-error', reason: 'Unavailable' };
 
-/** See above. Stores started after the tap must be named to `watch`. */
+/** Stores that start after the tap must be passed to `watch`. */
 export class KvTap {
   readonly received: Received[] = [];
   rule: Rule | undefined = undefined;
@@ -43,7 +43,7 @@ export class KvTap {
     for (const store of cluster.engines.keys()) this.watch(store);
   }
 
-  /** Taps the present incarnation of a store. */
+  /** Taps the current incarnation of a store. */
   watch(store: number): void {
     const process = this.cluster.world.process(store) as Process;
     const accept = process.accept.bind(process);
@@ -79,7 +79,7 @@ export function first(times: number, kind: KvRequestBody['kind'], reaction: Reac
   return (body) => (body.kind === kind && left-- > 0 ? reaction : undefined);
 }
 
-/** The same request, but its answer is dropped. */
+/** The same request, but its response is dropped. */
 function unheard(call: Call): Call {
   return new Call(call.caller, call.to, call.request, () => {});
 }

@@ -129,13 +129,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (command?.kind === 'write') this.reads.committed(state.reads, command.modifies);
   }
 
-  read(region: RegionInfo, store: number, applied: number, askedUs: number): void {
+  read(region: RegionInfo, store: number, applied: number, requestedUs: number): void {
     const state = this.stateOf(region);
     const next = applied + 1;
     const appliedUs = state.log.ledAt(next);
-    if (appliedUs === undefined || appliedUs >= askedUs) return;
+    if (appliedUs === undefined || appliedUs >= requestedUs) return;
     const read = `${this.nameOf(store)} served a read of region ${region.id}`;
-    const earlier = `${duration(askedUs - appliedUs)} before the read began`;
+    const earlier = `${duration(requestedUs - appliedUs)} before the read began`;
     this.fail('raft.fresh-read', `${read} without entry ${next}, which was applied ${earlier}`);
   }
 

@@ -8,7 +8,7 @@ import { nameOfKey, older } from './message-parts.ts';
 export type Fate = 'committed' | 'rolled back';
 
 const TRANSACTIONS_KEPT = 100_000;
-/** Stands in for the commit timestamp of a transaction that was rolled back. */
+/** Replaces the commit timestamp of a transaction that was rolled back. */
 const ROLLED_BACK = -1;
 
 /** Each transaction is decided once, for all of its rows. */

@@ -11,7 +11,7 @@ const SHOWN_BY: Readonly<Record<RaftBug, string>> = {
   'vote-not-persisted-before-reply': 'vote-waits-for-disk',
   'vote-twice-per-term': 'vote-once-per-term',
   'vote-ignores-log': 'election-complete-log',
-  'vote-ignores-lease': 'check-quorum-loyal-followers',
+  'vote-ignores-lease': 'check-quorum-leader-lease',
   'uninitialised-peer-forgets-vote': 'vote-uninitialised',
   'ack-before-persist': 'disk-slow-follower',
   'leader-counts-itself-before-persist': 'disk-slow-leader',
@@ -24,7 +24,7 @@ const SHOWN_BY: Readonly<Record<RaftBug, string>> = {
   'single-step-joint': 'member-joint-disjoint',
   'conf-change-while-pending': 'member-one-at-a-time',
   'pre-vote-bumps-term': 'pre-vote-changes-nothing',
-  'late-good-night': 'hibernate-late-good-night',
+  'late-good-night': 'hibernate-stale-message',
 };
 
 /** Output of the script with the defect, or the error that stops it. */

@@ -10,12 +10,12 @@ import { applyCommitMerge, applyPrepareMerge, applyRollbackMerge } from './regio
 import { applySplit } from './region/split.ts';
 import type { RegionError } from './request.ts';
 
-/** Outcome of applying an entry: done, refused because the region changed, or not possible yet. */
+/** Outcome of applying an entry: done, rejected because the region changed, or not possible yet. */
 export type Outcome = 'done' | 'wait' | RegionError;
 
 /**
- * Applies one committed entry to a peer's region. Every peer comes to the same outcome, because it
- * depends on nothing but the entries before. Source: TiKV `raftstore::store::fsm::apply`.
+ * Applies one committed entry to a peer's region. The outcome depends only on earlier entries, so
+ * it is the same on every peer. Source: TiKV `raftstore::store::fsm::apply`.
  */
 export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: Lock[]): Outcome {
   const { payload } = entry;
@@ -28,7 +28,7 @@ export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: L
     return outdated(peer);
   switch (payload.kind) {
     case 'write':
-      if (passesOver(peer, entry.index)) return 'done';
+      if (skipsWrite(peer, entry.index)) return 'done';
       peer.store.engine.apply(payload.modifies, released);
       peer.locks.applied(payload.modifies, released);
       peer.store.splitCheck.wrote(peer, payload.modifies.length);
@@ -55,12 +55,12 @@ export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: L
       compactLog(peer, payload.index);
       return 'done';
     case 'change-peer':
-      throw new Error('a change of members travels as a conf-change entry');
+      throw new Error('a membership change must be a conf-change entry');
   }
 }
 
 /** A seeded defect. */
-function passesOver(peer: Peer, index: number): boolean {
+function skipsWrite(peer: Peer, index: number): boolean {
   return index % 50 === 0 && !peer.isLeader && peer.store.bugs.has('raft.followerSkipsWrite');
 }
 
@@ -68,7 +68,7 @@ function outdated(peer: Peer): RegionError {
   return peer.store.epochNotMatch(peer.region);
 }
 
-/** The log up to `index` is known to every peer, or so long that a snapshot is cheaper. */
+/** Every peer has the log up to `index`, or lags so far that a snapshot is cheaper. */
 function compactLog(peer: Peer, index: number): void {
   if (index <= peer.storage.log.truncatedIndex || peer.detached) return;
   peer.raft.compact(index);

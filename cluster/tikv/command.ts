@@ -3,23 +3,21 @@ import type { Entry } from '../raft/index.ts';
 import type { SortedRun } from './columns/sorted-run.ts';
 import type { PeerInfo, RegionEpoch, RegionInfo } from './request.ts';
 
-/**
- * The ids of a region that a split makes: its own, and one for each peer of its parent, in order.
- */
+/** The ids for a new region of a split: its own, and one for each peer of its parent, in order. */
 export interface NewRegionIds {
   readonly region: number;
   readonly peers: readonly number[];
 }
 
 /**
- * Command that a region agrees on: the payload of a log entry. Every command carries the epoch that
- * its proposer saw, because a split, a merge or a change of members may be applied between the
- * proposal and its own application. Source: kvproto `raft_cmdpb`.
+ * The payload of a log entry. Every command carries the epoch that its proposer saw, because a
+ * split, a merge or a membership change may be applied between its proposal and its application.
+ * Source: kvproto `raft_cmdpb`.
  */
 export type RaftCommand =
   /** Changes to keys, decided by the leader, applied by everyone. */
   | { readonly kind: 'write'; readonly epoch: RegionEpoch; readonly modifies: readonly Modify[] }
-  /** The region gives away everything before its last split key; see `split.ts`. */
+  /** Splits off everything before the last split key; see `split.ts`. */
   | {
       readonly kind: 'batch-split';
       readonly epoch: RegionEpoch;
@@ -36,7 +34,7 @@ export type RaftCommand =
       /** How many single changes it makes; `conf_ver` grows by as much. */
       readonly changes: number;
     }
-  /** The source of a merge takes no more writes; see `merge.ts`. */
+  /** The source of a merge stops accepting writes; see `merge.ts`. */
   | {
       readonly kind: 'prepare-merge';
       readonly epoch: RegionEpoch;
@@ -44,21 +42,21 @@ export type RaftCommand =
       /** First entry that some peer of the source may not have yet. */
       readonly minIndex: number;
     }
-  /** The target of a merge takes the source in. */
+  /** The target of a merge absorbs the source. */
   | {
       readonly kind: 'commit-merge';
       readonly epoch: RegionEpoch;
       readonly source: RegionInfo;
       /** Index of the source's prepare-merge. */
       readonly commit: number;
-      /** The end of the source's log, for peers of it that lag. */
+      /** The tail of the source's log, for its lagging peers. */
       readonly entries: readonly Entry<RaftCommand>[];
     }
-  /** The source of a merge that cannot be had goes on by itself. */
+  /** Aborts a merge; the source accepts writes again. */
   | { readonly kind: 'rollback-merge'; readonly epoch: RegionEpoch; readonly commit: number }
-  /** Records that no reader at or after `safePoint` needs are dropped, the same by every peer. */
+  /** Every peer drops the records that no reader at or after `safePoint` needs. */
   | { readonly kind: 'gc'; readonly epoch: RegionEpoch; readonly safePoint: number }
-  /** Records that were sorted elsewhere become the region's own; see `ingest.ts`. */
+  /** Ingests records that were sorted elsewhere; see `ingest.ts`. */
   | { readonly kind: 'ingest-sst'; readonly epoch: RegionEpoch; readonly run: SortedRun }
-  /** Entries up to `index` may be forgotten. */
+  /** Entries up to `index` may be compacted. */
   | { readonly kind: 'compact-log'; readonly epoch: RegionEpoch; readonly index: number };

@@ -27,7 +27,7 @@ export interface Executed {
   readonly blockedBy: Lock | undefined;
   /**
    * Locks of an async commit or 1PC that the concurrency manager now shows to readers. The caller
-   * must have it withdraw them once the modifies are applied, or surely never will be.
+   * must withdraw them once the modifies are applied, or are known never to be.
    */
   readonly memoryLocks: readonly Lock[];
 }
@@ -40,12 +40,12 @@ function decided(reply: KvReplyBody, modifies: readonly Modify[], blockedBy?: Lo
 const NO_LOCKS: readonly Lock[] = [];
 
 /**
- * Runs the Percolator rule that a request asks for. The store's records stay as they are; max_ts
- * moves, and calculated timestamps put their locks into memory.
+ * Runs the Percolator command of a request. The store's records are not changed, but max_ts
+ * advances, and a calculated timestamp publishes in-memory locks.
  *
- * A command that may write a rollback moves max_ts first, so that no calculated commit timestamp
- * can fall on it. (TiKV lets its Rollback and ResolveLock go without, since their clients are sure
- * to send no prewrite any more.)
+ * A command that may write a rollback advances max_ts first, so that no calculated commit timestamp
+ * can collide with it. (TiKV skips this for Rollback and ResolveLock, because their clients send no
+ * more prewrites.)
  */
 export function execute(
   reader: MvccReader,
@@ -76,7 +76,7 @@ export function execute(
       return decided(reply, modifies, lockIn(errors));
     }
     case 'check-txn-status': {
-      // A rollback may be written at lockTs, and readers up to callerStartTs be let past.
+      // A rollback may be written at lockTs, and readers up to callerStartTs may bypass the lock.
       concurrency.advance(body.lockTs);
       concurrency.advance(body.callerStartTs);
       concurrency.advance(body.currentTs);
@@ -84,7 +84,7 @@ export function execute(
       return decided({ kind: body.kind, ...outcome }, modifies);
     }
     case 'check-secondary-locks': {
-      // No calculated commit timestamp may fall on the rollback that this may write.
+      // No calculated commit timestamp may collide with the rollback that this may write.
       concurrency.advance(body.startTs);
       concurrency.advance(body.currentTs);
       const { modifies, status } = checkSecondaryLocks(reader, body, rules);
@@ -103,7 +103,7 @@ function runPrewrite(
   body: PrewriteRequest,
   rules: Rules,
 ): Executed {
-  if (body.mutations.some(looksForAbsence)) concurrency.willRead(body.startTs);
+  if (body.mutations.some(checksAbsence)) concurrency.willRead(body.startTs);
   const result = prewrite(reader, body, concurrency.maxTs, rules);
   const { modifies, errors, minCommitTs, onePcCommitTs, memoryLocks } = result;
   concurrency.publish(memoryLocks);
@@ -111,8 +111,8 @@ function runPrewrite(
   return { reply, modifies, blockedBy: undefined, memoryLocks };
 }
 
-/** An insert reads: that the key is absent. */
-function looksForAbsence({ op }: PrewriteRequest['mutations'][number]): boolean {
+/** An insert is also a read: it checks that the key is absent. */
+function checksAbsence({ op }: PrewriteRequest['mutations'][number]): boolean {
   return op === 'insert' || op === 'check-not-exists';
 }
 

@@ -5,9 +5,9 @@ import type { RegionInfo } from './request.ts';
 /**
  * Drops a region's records that no reader at or after `safePoint` needs. Returns how many.
  *
- * Every peer of a region does so at the same place of the log. A record that is written anew
- * afterwards (a rollback's flag on a commit) then finds the same state everywhere, and needs no
- * fence as it does in TiKV, whose stores collect each by itself.
+ * Every peer of a region does this at the same log index. A record that is rewritten afterwards (to
+ * set the overlapped-rollback flag) therefore finds the same state everywhere, and needs no GC
+ * fence, unlike in TiKV, whose stores run GC independently.
  */
 export function collectGarbage(
   engine: Engine,

@@ -1,7 +1,7 @@
 /**
- * Physical import: records that were sorted outside become a region's own in one entry of its log,
- * without locks, latches or a look at single keys. TiDB Lightning and IMPORT INTO load empty
- * tables so. Source: TiKV `sst_importer`, `IngestSst` in `raftstore::store::fsm::apply`.
+ * Physical import: a region ingests externally sorted records in one log entry, without locks,
+ * latches or checks of single keys. TiDB Lightning and IMPORT INTO load empty tables this way.
+ * Source: TiKV `sst_importer`, `IngestSst` in `raftstore::store::fsm::apply`.
  */
 import type { Engine } from './columns/engine.ts';
 import type { SortedRun } from './columns/sorted-run.ts';
@@ -9,8 +9,8 @@ import { boundsIn } from './region/snapshot.ts';
 import type { RegionInfo } from './request.ts';
 
 /**
- * Every peer takes the run in, or none does: when records came in between, by an ordinary write or
- * a repeated request. The client is told to ask again, and the answer to that names the reason.
+ * Either every peer ingests the run, or none does because a write or a duplicate request added
+ * records first. The client then retries, and that response gives the reason.
  */
 export function ingest(engine: Engine, region: RegionInfo, run: SortedRun): boolean {
   if (recordsIn(engine, region, run) > 0) return false;

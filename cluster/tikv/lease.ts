@@ -1,16 +1,17 @@
 /**
- * How long a leader may answer reads alone after a quorum has confirmed it, µs. Less than the least
- * election timeout, and on the monotonic clock. Source: TiKV `raft-store-max-leader-lease`, 9 s.
+ * How long a leader may serve local reads after a quorum has confirmed it, µs. It is shorter than
+ * the minimum election timeout, and measured on the monotonic clock. Source: TiKV
+ * `raft-store-max-leader-lease`, 9 s.
  */
 export const LEASE_US = 9_000_000;
 
-/** With less than this left a read also asks for a new lease. */
+/** With less than this left, a read also renews the lease. */
 const RENEW_US = LEASE_US / 4;
 
 /**
- * The leader's right to read without asking. It counts from before the proposal or the round of
- * heartbeats that a quorum answered: since then no member of that quorum has helped another peer to
- * lead. While leadership is being handed over that does not hold, so the lease is *suspect*.
+ * The leader lease. It starts before the proposal or heartbeat round that a quorum acknowledged,
+ * because no member of that quorum votes for another peer within it. That does not hold during a
+ * leader transfer, so the lease is then *suspect*.
  */
 export class Lease {
   private untilUs = 0;
@@ -23,7 +24,7 @@ export class Lease {
     if (sinceUs + LEASE_US > this.untilUs) this.untilUs = sinceUs + LEASE_US;
   }
 
-  /** Leadership is being handed over: earlier confirmations prove nothing any more. */
+  /** A leader transfer has started: earlier confirmations no longer count. */
   suspect(nowUs: number): void {
     this.untilUs = 0;
     this.suspectSinceUs = nowUs;
@@ -38,7 +39,7 @@ export class Lease {
     return nowUs < this.untilUs;
   }
 
-  /** Whether it is time to ask for a longer one. */
+  /** Whether it is time to renew. */
   endsSoon(nowUs: number): boolean {
     return this.untilUs - nowUs < RENEW_US;
   }

@@ -7,17 +7,17 @@ import type { Lease } from './lease.ts';
 import type { PeerStorage } from './peer-storage.ts';
 import type { RegionInfo, WriteRequestBody } from './request.ts';
 
-/** A request of a transaction, and the decision of its leader, which is yet to be carried out. */
+/** A transactional request and the leader's decision, which has not been applied yet. */
 export interface Decision {
   readonly body: WriteRequestBody;
   readonly executed: Executed;
-  /** The locks and records before. */
+  /** The locks and records before the decision. */
   readonly reader: MvccReader;
-  /** The store calculates timestamps of commits above this one. */
+  /** The store calculates commit timestamps above this one. */
   readonly maxTs: number;
 }
 
-/** The region that a peer answers for, and the last entry that it has applied. */
+/** A peer's region and applied index. */
 export type PeerState = Pick<PeerStorage, 'region' | 'applied'>;
 
 /** A peer as its observer knows it. */
@@ -31,7 +31,7 @@ export interface ObservedPeer {
   readonly isLeader: boolean;
 }
 
-/** Promises of a peer before a message came. */
+/** A peer's Raft state before it handled a message. */
 export interface RaftStatus
   extends Pick<Raft<RaftCommand>, 'term' | 'vote' | 'leader' | 'commit' | 'hibernated'> {
   /** Of its log. */
@@ -39,7 +39,7 @@ export interface RaftStatus
   readonly lastTerm: number;
 }
 
-/** Observer of the peers of all regions, at the steps on which consensus rests. */
+/** Observes the Raft steps of all peers. */
 export interface RaftObserver {
   /** A write of a peer is on its disk. */
   saved(storage: PeerStorage): void;
@@ -47,37 +47,34 @@ export interface RaftObserver {
   sent(peer: ObservedPeer, message: RaftMessage<RaftCommand>): void;
   /** A peer applies all entries up to `index` now. */
   applies(peer: ObservedPeer, index: number): void;
-  /** A read that was asked for at `askedUs` may go on, since a quorum has confirmed its leader. */
-  readConfirmed(peer: ObservedPeer, askedUs: number): void;
-  /** A leader answers a read by its lease, without asking. */
+  /** A quorum has confirmed the leader for a read that was requested at `requestedUs`. */
+  readConfirmed(peer: ObservedPeer, requestedUs: number): void;
+  /** A leader serves a lease read. */
   readLocally(peer: ObservedPeer): void;
   /** A peer is about to replace its data by a snapshot of the state at `index`. */
   restores(storage: PeerStorage, index: number): void;
-  /** A peer has dealt with a message. */
+  /** A peer has handled a message. */
   stepped(peer: ObservedPeer, before: RaftStatus, message: RaftMessage<RaftCommand>): void;
-  /** A leader has proposed a change of members as entry `index`. */
+  /** A leader has proposed a membership change as entry `index`. */
   proposedMembers(peer: ObservedPeer, index: number): void;
   changedMembers(peer: ObservedPeer): void;
 }
 
 /**
- * Observer of regions: the counters of a run, and the assertions that are always on. A store tells
- * and never asks, so an observer cannot change what happens.
+ * Observes the stores, for the counters and the invariants of a run. A store only notifies it and
+ * never queries it, so an observer cannot affect the run.
  */
 export interface StoreObserver {
   readonly raft: RaftObserver;
   /** A peer became leader of its region. */
   elected(region: RegionInfo, term: number, store: number): void;
-  /** A peer is leader no more, and knows it. */
+  /** A peer has stepped down. */
   steppedDown(region: RegionInfo, store: number): void;
-  /** A leader begins to hand over, or its region to merge, while it alone knows so many locks. */
+  /** A leader transfer or a merge starts while the leader has this many in-memory locks. */
   leaves(region: RegionInfo, locks: number): void;
-  /** A leader was told to hand over, and has. */
+  /** A requested leader transfer has completed. */
   transferred(region: RegionInfo): void;
-  /**
-   * A peer applied an entry, as its region's leader or not; there is no command if the region had
-   * changed and refused it.
-   */
+  /** A peer applied an entry. There is no command if it was rejected for a stale epoch. */
   applied(
     region: RegionInfo,
     index: number,
@@ -86,28 +83,28 @@ export interface StoreObserver {
     command: RaftCommand | undefined,
     leads: boolean,
   ): void;
-  /** A leader has decided about a request that changes rows or locks. */
+  /** A leader has decided on a request that changes rows or locks. */
   decided(region: RegionInfo, decision: Decision): void;
-  /** A leader answers a read that was asked for at `askedUs`, having applied up to `applied`. */
-  read(region: RegionInfo, store: number, applied: number, askedUs: number): void;
-  /** A peer that does not lead answers a read. */
+  /** A leader serves a read that was requested at `requestedUs`, having applied up to `applied`. */
+  read(region: RegionInfo, store: number, applied: number, requestedUs: number): void;
+  /** A follower serves a read. */
   readOnReplica(): void;
-  /** A peer that does not lead takes it that it has all that was committed at or below `ts`. */
+  /** A follower assumes that it has everything committed at or below `ts`. */
   safeTsAdvanced(at: PeerState, ts: number): void;
-  /** A leader lets a replica read. It calculates timestamps of commits above `maxTs`. */
+  /** A leader grants a follower read. It calculates commit timestamps above `maxTs`. */
   followerRead(region: RegionInfo, readTs: number, maxTs: number): void;
-  /** A leader tells its replicas that no more will be committed at or below a timestamp. */
+  /** A leader announces that nothing more will be committed at or below a timestamp. */
   resolved(at: PeerState, resolvedTs: number): void;
   /** All that is visible at `readTs` in a range of a region was read. */
   scanned(at: PeerState, start: string, end: string, readTs: number): void;
   /** The locks of transactions that began by `maxVersion` were listed. */
   locksScanned(region: RegionInfo, maxVersion: number): void;
-  /** A row was read at `readTs`, or seen not to be there. */
+  /** A row was read at `readTs`, whether or not it exists. */
   readRow(at: PeerState, key: Key, readTs: number): void;
   /** A peer applied a split of its region into `after`. */
   split(before: RegionInfo, after: readonly RegionInfo[], leads: boolean): void;
-  /** A peer of `target` took `source` in, whose peer there had so many entries yet to apply. */
+  /** A peer of `target` absorbed `source`, whose local peer had `missing` entries left to apply. */
   merged(target: RegionInfo, source: RegionInfo, leads: boolean, missing: number): void;
-  /** A peer applied a change of its region's members. */
+  /** A peer applied a membership change. */
   membersChanged(before: RegionInfo, after: RegionInfo, leads: boolean): void;
 }

@@ -5,21 +5,21 @@ import { type Process, Rng } from '../sim/index.ts';
 /** A tick of Raft, µs. Source: TiKV `raft-base-tick-interval`, 1 s. */
 export const TICK_US = 1_000_000;
 
-interface Home {
+interface StoreState {
   readonly process: Process;
   readonly bugs: Bugs;
-  /** Peers of an earlier incarnation have been brought back. */
+  /** The peers of an earlier incarnation have been restored. */
   readonly started: boolean;
 }
 
 /**
- * How Raft behaves for one peer: TiKV's values. A peer that was there before this incarnation
- * refuses votes for an election timeout, because it may have promised a lease it has forgotten.
+ * The Raft configuration of one peer, with TiKV's values. A restored peer rejects votes for an
+ * election timeout, because it may have granted a lease before the restart.
  */
-export function raftConfig(home: Home, peer: number, region: number): RaftConfig {
-  const { process, bugs } = home;
+export function raftConfig(store: StoreState, peer: number, region: number): RaftConfig {
+  const { process, bugs } = store;
   const rng = new Rng(process.world.seed, `raft/${peer}/${process.incarnation}`);
-  const restarted = process.incarnation > 1 && !home.started;
+  const restarted = process.incarnation > 1 && !store.started;
   return {
     ...DEFAULT_RAFT_CONFIG,
     id: peer,

@@ -1,16 +1,16 @@
 import type { PeerStorage } from './peer-storage.ts';
 
-/** Applied entries below which nothing is collected (`raft-log-gc-threshold`). */
+/** Minimum number of applied entries worth compacting (`raft-log-gc-threshold`). */
 const THRESHOLD = 50;
 /**
- * Entries kept for the sake of a peer that lags; beyond, it gets a snapshot (`…-count-limit`). TiKV
- * derives 73,728 from the size of a region, 96 MiB, and so it shrinks with the scale.
+ * Entries kept for a lagging peer; beyond that it gets a snapshot (`…-count-limit`). TiKV derives
+ * 73,728 from the region size of 96 MiB, so the limit shrinks with the scale.
  */
 const COUNT_LIMIT_PER_KEY = 73_728 / 657_930;
 
 /**
- * The last entry of a leader's log that may be forgotten, since every peer has it; undefined if it
- * is not worth it. Source: TiKV `on_raft_gc_log_tick`.
+ * The index up to which a leader's log may be compacted; undefined if that is not worthwhile.
+ * Source: TiKV `on_raft_gc_log_tick`.
  *
  * @param matchOf last entry that another peer is known to have
  */

@@ -2,7 +2,7 @@ import type { RaftMessage } from '../raft/index.ts';
 import type { RaftCommand } from './command.ts';
 import type { PeerInfo, RegionInfo } from './request.ts';
 
-/** A message of one region's Raft, with the data that the receiving store needs to place it. */
+/** A Raft message of one region, with the metadata that the receiving store needs to route it. */
 export interface RegionMessage {
   readonly kind: 'raft';
   /** The region as the sender knows it. */
@@ -16,7 +16,7 @@ export interface GcPeerMessage {
   readonly peer: number;
   /** Its region as the sender knows it. */
   readonly region: RegionInfo;
-  /** The region that took it in, if it was merged. */
+  /** The region that absorbed it, if it was merged. */
   readonly mergedInto: RegionInfo | undefined;
 }
 
@@ -34,15 +34,15 @@ export interface CheckStalePeerMessage {
 export type StoreMessage = RegionMessage | GcPeerMessage | CheckStalePeerMessage;
 
 /**
- * All that one store has to say to another at a time: regions share their messages, as TiKV's
- * `BatchRaftMessage`, so the cost of the network does not grow with idle regions.
+ * All pending messages from one store to another. As in TiKV's `BatchRaftMessage`, regions share a
+ * batch, so network cost does not grow with the number of idle regions.
  */
 export interface BatchRaftMessage {
   readonly kind: 'batch-raft';
   readonly messages: readonly StoreMessage[];
 }
 
-/** Enough to tell batches apart in the trace. */
+/** Enough to distinguish batches in the trace. */
 export function digestOf(messages: BatchRaftMessage['messages']): number {
   let digest = messages.length;
   for (const message of messages) {

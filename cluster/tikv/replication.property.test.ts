@@ -11,7 +11,7 @@ const steps: fc.Arbitrary<TikvStep[]> = fc.array(
 const seed = fc.nat(1_000_000);
 
 const TITLE =
-  'after any failure acknowledged writes are read, refused ones are not, and all works again';
+  'after any failure, acknowledged writes are read, rejected ones are not, and the cluster recovers';
 
 test(TITLE, () => {
   const law = fc.property(seed, steps, (drawn, schedule) => {

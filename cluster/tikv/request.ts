@@ -1,7 +1,7 @@
 /**
- * The wire between TiDB and TiKV. Every request names the region and the epoch it was meant for; a
- * store that sees otherwise answers with a region error and does nothing. Names are kvproto's
- * (`kvrpcpb`, `errorpb`, `coprocessor`).
+ * The RPC interface between TiDB and TiKV. Every request names its region and epoch; if they do not
+ * match, the store returns a region error and does nothing. Names are kvproto's (`kvrpcpb`,
+ * `errorpb`, `coprocessor`).
  */
 
 import type { Lock } from '../mvcc/records.ts';
@@ -31,7 +31,7 @@ export interface RegionEpoch {
   readonly version: number;
 }
 
-/** Role of a replica. The last two exist only while a joint change is under way. */
+/** Role of a replica. The last two exist only in a joint state. */
 export type PeerRole = 'voter' | 'learner' | 'incoming-voter' | 'demoting-voter';
 
 /** A replica of a region on a store. */
@@ -63,7 +63,7 @@ export interface GetRequest {
 export interface BatchGetRequest {
   readonly kind: 'batch-get';
   readonly keys: readonly Key[];
-  /** As in a scan; other values may be answered as NULL. */
+  /** As in a scan; other values may be returned as NULL. */
   readonly columns?: readonly number[] | undefined;
   readonly readTs: number;
   readonly bypass: readonly number[];
@@ -93,7 +93,7 @@ export interface CopRequest {
   readonly limit: number | undefined;
   /** Computes the result from the rows; without one they are the result. */
   readonly program?: CopProgram | undefined;
-  /** Answer once the result has this many rows, and say where to go on; without one, never. */
+  /** Respond once the result has this many rows, with the key to resume at; absent: no paging. */
   readonly pageSize?: number | undefined;
 }
 
@@ -104,8 +104,8 @@ export interface SplitRegionRequest {
 }
 
 /**
- * A follower asks its leader how far it must have applied the log to serve a read. Names the keys
- * to be read, because the leader may know of locks that are on their way.
+ * A follower asks its leader which index it must apply before it serves a read. It names the keys,
+ * because the leader may have in-memory locks on them.
  */
 export interface ReadIndexRequest {
   readonly kind: 'read-index';
@@ -130,14 +130,14 @@ export interface GcRequest {
   readonly safePoint: number;
 }
 
-/** Makes records that were sorted elsewhere the region's own (import_sstpb `MultiIngest`). */
+/** Ingests records that were sorted elsewhere (import_sstpb `MultiIngest`). */
 export interface IngestRequest {
   readonly kind: 'ingest';
   /** Within the region, which must have no records of the space yet. */
   readonly run: SortedRun;
 }
 
-/** Every request a store answers. */
+/** Every request that a store serves. */
 export type KvRequestBody =
   | SplitRegionRequest
   | ScanLockRequest
@@ -162,8 +162,14 @@ export type WriteRequestBody = Exclude<
   KvRequestBody,
   {
     kind:
-      | ('get' | 'batch-get' | 'cop' | 'scan-lock' | 'read-index')
-      | ('split-region' | 'gc' | 'ingest');
+      | 'get'
+      | 'batch-get'
+      | 'cop'
+      | 'scan-lock'
+      | 'read-index'
+      | 'split-region'
+      | 'gc'
+      | 'ingest';
   }
 >;
 
@@ -171,13 +177,13 @@ export interface KvRequest {
   readonly region: number;
   readonly epoch: RegionEpoch;
   readonly body: KvRequestBody;
-  /** A peer that does not lead may answer (get, batch-get and cop only). */
+  /** A follower may serve it (get, batch-get and cop only). */
   readonly replicaRead?: boolean;
-  /** Any peer may answer, from the past that it has completely; same kinds (`stale_read`). */
+  /** Any peer whose safe_ts covers it may serve it; same kinds (`stale_read`). */
   readonly staleRead?: boolean;
 }
 
-/** Why a store refuses to look at a request. Source: kvproto `errorpb`. */
+/** Why a store rejects a request without executing it. Source: kvproto `errorpb`. */
 export type RegionError =
   | { readonly kind: 'NotLeader'; readonly leaderStore: number | undefined }
   | { readonly kind: 'RegionNotFound' }
@@ -186,11 +192,11 @@ export type RegionError =
   | { readonly kind: 'StoreNotMatch' }
   | { readonly kind: 'ServerIsBusy'; readonly reason: string }
   | { readonly kind: 'StaleCommand' }
-  /** The leader is new and does not know yet how far its region has been read. */
+  /** The leader is new and has not synced its max_ts yet. */
   | { readonly kind: 'MaxTimestampNotSynced' }
-  /** The leader cannot yet, or not at present, prove that it still leads. */
+  /** The leader cannot currently confirm its leadership. */
   | { readonly kind: 'ReadIndexNotReady' }
-  /** A stale read is younger than the past that this peer has completely. */
+  /** A stale read is above this peer's safe_ts. */
   | { readonly kind: 'DataIsNotReady'; readonly safeTs: number }
   /** The region is about to become part of its neighbour. */
   | { readonly kind: 'ProposalInMergingMode' };
@@ -206,7 +212,7 @@ export interface GetReply {
 export interface BatchGetReply {
   readonly kind: 'batch-get';
   readonly values: readonly (readonly Stored[] | undefined)[];
-  /** Locks met; the keys they cover must be asked again. */
+  /** Locks encountered; their keys must be requested again. */
   readonly locked: readonly Lock[];
 }
 
@@ -217,8 +223,8 @@ export interface CopError {
 }
 
 /**
- * Result of a task. With `locked` set nothing is returned and it must be repeated; with `error` it
- * need not be tried again.
+ * Result of a task. With `locked`, nothing is returned and the task must be retried; with `error`,
+ * it must not be.
  */
 export interface CopReply {
   readonly kind: 'cop';
@@ -235,7 +241,7 @@ export interface CopReply {
   readonly warnings?: readonly CopWarning[] | undefined;
   /** One for the scan and one for each executor of the program; only with a program. */
   readonly summaries?: readonly CopSummary[] | undefined;
-  /** Visible rows looked at, and records looked at (`processed_versions`, `total_versions`). */
+  /** Visible rows and all records scanned (`processed_versions`, `total_versions`). */
   readonly processedKeys: number;
   readonly totalKeys: number;
   /** Time the store spent and the time the request waited there, µs. */
@@ -243,30 +249,30 @@ export interface CopReply {
   readonly waitUs: number;
 }
 
-/** Answers that carry only key errors; none means done. */
+/** Responses that carry only key errors; none means success. */
 export interface KeyErrorsReply {
   readonly kind: 'commit' | 'pessimistic-rollback' | 'batch-rollback' | 'resolve-lock';
   readonly errors: readonly KeyError[];
 }
 
-/** Answer to a prewrite; the timestamps are 0 with errors. */
+/** Response to a prewrite; the timestamps are 0 if there are errors. */
 export interface PrewriteReply {
   readonly kind: 'prewrite';
   readonly errors: readonly KeyError[];
-  /** Async commit: the least commit timestamp as far as these keys go; 0 = two phases. */
+  /** Async commit: the minimum commit timestamp of these keys; 0 = two-phase commit. */
   readonly minCommitTs: number;
-  /** 1PC: where the transaction was committed; 0 = it was not. */
+  /** 1PC: the commit timestamp; 0 = not committed. */
   readonly onePcCommitTs: number;
 }
 
-/** Answer to a lock request; `values` only without errors, in the order of the keys. */
+/** Response to a lock request; `values`, in the order of the keys, only if there are no errors. */
 export interface PessimisticLockReply {
   readonly kind: 'pessimistic-lock';
   readonly errors: readonly KeyError[];
   readonly values: readonly LockedValue[];
 }
 
-/** Answer to a heartbeat: the lock's TTL now. */
+/** Response to a heartbeat: the lock's current TTL. */
 export interface TxnHeartBeatReply {
   readonly kind: 'txn-heart-beat';
   readonly ttlMs: number;
@@ -307,14 +313,14 @@ export interface IngestReply {
   readonly refused?: 'the range is not empty';
 }
 
-/** How far the leader has applied its log, or a lock that stands in the way. */
+/** The leader's applied index, or a lock that blocks the read. */
 export interface ReadIndexReply {
   readonly kind: 'read-index';
   readonly index: number;
   readonly locked?: Lock;
 }
 
-/** Every answer of a store. */
+/** Every response of a store. */
 export type KvReplyBody =
   | SplitRegionReply
   | ScanLockReply
@@ -331,7 +337,7 @@ export type KvReplyBody =
   | TxnHeartBeatReply
   | CheckTxnStatusReply;
 
-/** Envelope of an answer: either a region error or a body. */
+/** Envelope of a response: either a region error or a body. */
 export interface KvReply {
   readonly regionError?: RegionError;
   readonly body?: KvReplyBody;

@@ -52,8 +52,8 @@ describe('the lanes of the timeline', () => {
     const outages = [{ ...seen, fault: 'kill tikv-0' }, seen];
     const [lane] = toLanes({ ...QUIET, outages });
     expect(lane?.spans.map(({ label, look }) => [label, look])).toEqual([
-      ['no answer, waited 2 s', 'silent'],
-      ['no answer, not planned, waited 2 s', 'down'],
+      ['no response, waited 2 s', 'silent'],
+      ['no response, not planned, waited 2 s', 'down'],
     ]);
   });
 

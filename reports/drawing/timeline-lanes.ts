@@ -8,9 +8,9 @@ import type { TimeWindow } from './downsample.ts';
 import type { Span } from './lanes.ts';
 
 /**
- * A span of the timeline. `hint` is the text at the pointer, `look` the style: `down` (the
- * node is not running meanwhile), `fault` (it runs, disturbed), `missed` (a fault without effect),
- * `silent` (it did not answer), `leads` (it leads a region, or PD), `plain` (no fault at all).
+ * A span of the timeline. `hint` is the tooltip, and `look` the style: `down` (the node is not
+ * running), `fault` (it runs under a fault), `missed` (a fault without effect), `silent` (it did
+ * not respond), `leads` (it leads a region, or PD), `plain` (no fault at all).
  */
 export interface LaneSpan extends Span {
   readonly hint: string;
@@ -60,18 +60,23 @@ function faultSpan(fault: FaultRecord): LaneSpan {
   const effect = tookEffect ? 'took effect' : 'did not take effect';
   const state = `${effect}, ${healed ? 'healed' : 'not healed'}`;
   const title = `${nemesis}: ${kind} ${hit}`;
-  const told = hinted(title, { fromUs, untilUs }, state, fault.effect, fault.note);
-  if (!tookEffect) return { ...told, label: `${kind} (no effect)`, look: 'missed' };
+  const hintedSpan = hinted(title, { fromUs, untilUs }, state, fault.effect, fault.note);
+  if (!tookEffect) return { ...hintedSpan, label: `${kind} (no effect)`, look: 'missed' };
   const isDown = isFaultName(kind) && FAULT_KINDS[kind].impact === 'down';
-  return { ...told, label: kind, look: isDown ? 'down' : 'fault' };
+  return { ...hintedSpan, label: kind, look: isDown ? 'down' : 'fault' };
 }
 
 function outageSpan({ why, waitedUs, fault, ...time }: Outage): LaneSpan {
   const isPlanned = fault !== undefined;
-  const cause = isPlanned ? `under ${fault}` : 'no fault of the plan explains it';
-  const told = hinted(`no answer: ${why}`, time, cause, `clients waited up to ${span(waitedUs)}`);
-  const label = `no answer${isPlanned ? '' : ', not planned'}, waited ${span(waitedUs)}`;
-  return { ...told, label, look: isPlanned ? 'silent' : 'down' };
+  const cause = isPlanned ? `during ${fault}` : 'no planned fault explains it';
+  const hintedSpan = hinted(
+    `no response: ${why}`,
+    time,
+    cause,
+    `clients waited up to ${span(waitedUs)}`,
+  );
+  const label = `no response${isPlanned ? '' : ', not planned'}, waited ${span(waitedUs)}`;
+  return { ...hintedSpan, label, look: isPlanned ? 'silent' : 'down' };
 }
 
 function operationSpan({ index, f, outcome, invokedAtUs, completedAtUs }: PageOperation): LaneSpan {
@@ -79,22 +84,22 @@ function operationSpan({ index, f, outcome, invokedAtUs, completedAtUs }: PageOp
   return { ...hinted(`#${index} ${f} ${outcome}`, time), label: `#${index}` };
 }
 
-/** A plain span whose hint has its label, its time, and those of the remarks that say something. */
+/** A plain span whose tooltip has its label, its time and the non-empty remarks. */
 function hinted(label: string, time: Omit<Span, 'label'>, ...remarks: string[]): LaneSpan {
   const { fromUs, untilUs } = time;
   const lines = [label, `${clockMs(fromUs)} to ${clockMs(untilUs)}`, ...remarks.filter(Boolean)];
   return { fromUs, untilUs, label, hint: lines.join('\n'), look: 'plain' };
 }
 
-/** Leaders before the last of them that are drawn. */
-const REIGNS = 3;
-/** Of a reign that began long ago only the end is drawn; µs. */
+/** Number of latest leader terms that are drawn. */
+const TERMS_DRAWN = 3;
+/** Bounds of the time window, µs; a longer term is drawn only at its end. */
 const LONGEST_US = 60_000_000;
 const SHORTEST_US = 1_000_000;
 
 /**
- * A lane for each node that led or that the headline names, and below it one for the faults that it
- * met meanwhile.
+ * A lane for each node that led or that the headline names, and below it one for its faults in that
+ * time.
  */
 export function drawScene(
   { reigns }: Scene,
@@ -102,7 +107,7 @@ export function drawScene(
   atUs: number,
   sentence: string,
 ): TimeWindow & { readonly lanes: readonly Lane[] } {
-  const shown = reigns.slice(-REIGNS);
+  const shown = reigns.slice(-TERMS_DRAWN);
   const blamed = sentence.match(/\b(?:tikv|pd)-\d+\b/g) ?? [];
   const nodes = [...new Set([...shown.map(({ node }) => node), ...blamed])].sort();
   const hits = faults.filter((fault) => fault.tookEffect && fault.atUs <= atUs);
@@ -122,8 +127,8 @@ export function drawScene(
 }
 
 /**
- * End of the timeline of a shrunk run: that of its safety phase, or a little after the run was
- * lost, which may have been later.
+ * End of the timeline of a shrunk run: that of its safety phase, or a little after the failure
+ * became inevitable, if that is later.
  */
 export function courseEndUs({ after, noReturn }: Pick<ShrunkRun, 'after' | 'noReturn'>): number {
   return Math.max(after.seconds * 1e6, (noReturn?.lostAtUs ?? 0) * 1.1);
@@ -131,7 +136,7 @@ export function courseEndUs({ after, noReturn }: Pick<ShrunkRun, 'after' | 'noRe
 
 /**
  * The timeline of a shrunk run, from the start of its safety phase: a lane for each target of a
- * fault, and one that says from when on the run was lost.
+ * fault, and one that shows when the failure became inevitable.
  */
 export function shrunkLanes(shrunk: ShrunkRun): Lane[] {
   const faults = shrunk.contributions.flatMap(({ part }) => (typeof part === 'string' ? [] : part));
@@ -145,11 +150,11 @@ export function shrunkLanes(shrunk: ShrunkRun): Lane[] {
   if (shrunk.noReturn === undefined) return lanes;
   const { lostAtUs } = shrunk.noReturn;
   const then = span(lostAtUs);
-  const open = { fromUs: 0, untilUs: lostAtUs, label: `open until ${then}` };
-  const lost = { fromUs: lostAtUs, untilUs: courseEndUs(shrunk), label: 'sure to fail' };
+  const open = { fromUs: 0, untilUs: lostAtUs, label: `avoidable until ${then}` };
+  const lost = { fromUs: lostAtUs, untilUs: courseEndUs(shrunk), label: 'failure inevitable' };
   const spans: LaneSpan[] = [
-    { ...open, hint: `before ${then} it could have ended otherwise`, look: 'plain' },
-    { ...lost, hint: `sure to fail from ${then} on`, look: 'down' },
+    { ...open, hint: `before ${then} some re-randomized runs pass`, look: 'plain' },
+    { ...lost, hint: `from ${then} on, all re-randomized runs fail`, look: 'down' },
   ];
   return [...lanes, { name: 'outcome', isNode: false, spans: spans.slice(lostAtUs > 0 ? 0 : 1) }];
 }

@@ -78,7 +78,7 @@ function branching(
     },
     safetyBegins: (startUs) =>
       cluster.at(startUs + atUs, () => {
-        cluster.freshChances(salt);
+        cluster.reseedNetwork(salt);
         for (const stream of streams) stream.reseed(salt);
       }),
   };

@@ -15,7 +15,7 @@ import type { MvccWorld } from './mvcc-world.ts';
 export type Resolved = 'bypass' | 'retry';
 
 /**
- * Client-go's lock resolver, one request between two yields: asks the primary, then settles the
+ * Client-go's lock resolver, one request between two yields: checks the primary, then resolves the
  * lock. `callerStartTs` is 0 for a writer.
  */
 export function* resolve(
@@ -81,7 +81,7 @@ function settle(world: MvccWorld, startTs: number, keys: readonly Key[], commitT
   world.send(() => resolveLock(engine, request, { bugs }));
 }
 
-/** An async commit whose time is over; false if a lock says that it is none any more. */
+/** Resolves an expired async commit; false if a lock shows that it fell back to two phases. */
 function* recover(world: MvccWorld, primary: Lock, currentTs: number): Generator<void, boolean> {
   const { startTs, secondaries = [] } = primary;
   let commitTs = primary.minCommitTs;

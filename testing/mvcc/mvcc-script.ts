@@ -56,8 +56,7 @@ interface Session {
 const DEFAULT_TTL_MS = 3000;
 /**
  * The vocabulary of `cluster/mvcc/testdata`: one command of a script is one request to a store,
- * sent by the session that prefixes it. An answer that is an error is thrown, worded as the script
- * shows it.
+ * sent by the session that prefixes it. An error response is thrown, worded as the script shows it.
  *
  * begin ts=10 [pessimistic] · get a b [at=20|newest] [bypass=10] · lock a [for_update=15] [absent]
  * [retry] [ttl=] [primary=] · prewrite a=1 b=delete c=lock d=insert:4 e=absent primary=a [ttl=]
@@ -327,7 +326,7 @@ export class MvccScript implements CommandRunner {
   }
 }
 
-/** A store said no. */
+/** A store rejected a request. */
 function refusal(errors: readonly KeyError[]): ExpectedError {
   return new ExpectedError(errors.map(shownError).join('\n'));
 }
@@ -372,6 +371,6 @@ function timestamp(text: string): number {
 
 function milliseconds(text: string): number {
   const ms = Number(/^(\d+)ms$/.exec(text)?.[1]);
-  if (Number.isNaN(ms)) throw new Error(`${text} is no duration such as 100ms`);
+  if (Number.isNaN(ms)) throw new Error(`${text} is not a duration such as 100ms`);
   return ms;
 }

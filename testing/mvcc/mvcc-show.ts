@@ -45,14 +45,14 @@ export function shownWrite(key: Key, write: StoredWrite): string {
   return parts.join(' ');
 }
 
-/** The answer to CheckTxnStatus. */
+/** The response to CheckTxnStatus. */
 export function shownStatus({ lockTtlMs, commitTs, action }: TxnStatus): string {
   const why = action === 'NoAction' ? '' : ` (${action})`;
   if (lockTtlMs > 0) return `alive ttl=${lockTtlMs}ms${why}`;
   return commitTs > 0 ? `committed ${shownTs(commitTs)}` : `rolled back${why}`;
 }
 
-/** The answer to CheckSecondaryLocks. */
+/** The response to CheckSecondaryLocks. */
 export function shownSecondaries(status: SecondaryLocksStatus): readonly string[] {
   if (status.kind === 'locked') return status.locks.map(shownLock);
   return [status.kind === 'committed' ? `committed ${shownTs(status.commitTs)}` : 'rolled back'];

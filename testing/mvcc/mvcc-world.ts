@@ -37,7 +37,7 @@ export function nameOf(key: Key): string {
   return String(key.values[0]);
 }
 
-/** Changes of one transaction, as it told the model. */
+/** Changes of one transaction, as it declared them to the model. */
 export type Changes = ReadonlyMap<string, readonly Stored[] | null>;
 
 /** A transaction as the model knows it. */
@@ -48,7 +48,7 @@ interface Known {
   readonly changes: Changes;
   /** Undefined until it is decided. */
   commitTs: number | undefined;
-  /** The outcome that its client was told; undefined if it died before. */
+  /** The outcome reported to its client; undefined if that died before. */
   told: 'committed' | 'failed' | undefined;
 }
 
@@ -58,7 +58,7 @@ interface Observation {
   readonly value: readonly Stored[] | undefined;
 }
 
-/** Common fields of the answers to all commands. */
+/** Common fields of the responses to all commands. */
 interface Answer {
   readonly modifies: readonly Modify[];
   readonly errors?: readonly KeyError[];
@@ -75,7 +75,7 @@ export class MvccWorld {
   /** Requests already sent; each may reach the store again. */
   readonly sent: (() => void)[] = [];
   readonly bugs: Bugs;
-  /** How far the store has been read. */
+  /** The store's max_ts. */
   maxTs = 0;
   private readonly transactions = new Map<number, Known>();
   private readonly observations: Observation[] = [];
@@ -103,8 +103,8 @@ export class MvccWorld {
   }
 
   /**
-   * Sends a command, and remembers it for redelivery. A prewrite that was refused for good is not
-   * repeated: its client had the answer, so the request cannot still be on its way.
+   * Sends a command, and remembers it for redelivery. A prewrite that failed definitely is not
+   * repeated: its client got the response, so the request cannot still be in flight.
    */
   send<R extends Answer>(command: () => R): R {
     const result = command();
@@ -121,13 +121,13 @@ export class MvccWorld {
     this.transactions.set(startTs, { ...known, commitTs: undefined, told: undefined });
   }
 
-  /** A client was told the outcome of its transaction. */
+  /** The outcome of a transaction was reported to its client. */
   tell(startTs: number, told: 'committed' | 'failed'): void {
     const known = this.transactions.get(startTs);
     if (known !== undefined) known.told = told;
   }
 
-  /** Notes a read or a look at a timestamp. */
+  /** Records a read or a status check at a timestamp. */
   advanceMaxTs(ts: number): void {
     if (ts !== MAX_TS) this.maxTs = Math.max(this.maxTs, ts);
   }
@@ -141,8 +141,7 @@ export class MvccWorld {
   }
 
   /**
-   * Reads a key in a snapshot. Answers with the lock in the way, if there is one; the value is
-   * judged at the end.
+   * Reads a key in a snapshot. Returns the blocking lock, if any; the value is checked at the end.
    */
   observe(key: string, readTs: number, bypass: readonly number[]): Lock | undefined {
     if (!this.bugs.has('txn.maxTsIgnoresReads')) this.advanceMaxTs(readTs);
@@ -153,7 +152,7 @@ export class MvccWorld {
     return undefined;
   }
 
-  /** Checks the invariants of a world at rest. */
+  /** Checks the invariants once no request is in flight. */
   checker(): readonly string[] {
     for (const seen of this.observations) {
       const expected = this.modelValue(seen.key, seen.readTs);
@@ -234,20 +233,20 @@ export class MvccWorld {
     return commitTs;
   }
 
-  /** A key has one lock, and a place among its records belongs to one transaction. */
+  /** A key has one lock, and each timestamp among its records belongs to one transaction. */
   private checkModify(modify: Modify): void {
     if (modify.kind === 'put-lock') {
       const standing = this.engine.lock(modify.lock.key);
       if (standing === undefined || standing.startTs === modify.lock.startTs) return;
-      this.violations.push(`${nameOf(modify.lock.key)}: a lock buried another's`);
+      this.violations.push(`${nameOf(modify.lock.key)}: a lock overwrote another's`);
     } else if (modify.kind === 'put-write') {
       const there = this.engine.writes(modify.key, modify.write.commitTs);
       if (!there.valid || there.commitTs !== modify.write.commitTs) return;
       if (there.startTs === modify.write.startTs) return;
-      // An unprotected rollback may be buried; a protected one must be remembered.
+      // An unprotected rollback may be overwritten; a protected one must be preserved.
       if (there.type === WRITE_ROLLBACK && !there.protectedRollback) return;
       if (modify.write.overlappedRollback) return;
-      this.violations.push(`${nameOf(modify.key)}: a record buried another's`);
+      this.violations.push(`${nameOf(modify.key)}: a record overwrote another's`);
     }
   }
 
@@ -331,7 +330,7 @@ export class MvccClient {
     return this.world.send(() => commit(engine, request, { bugs }));
   }
 
-  /** Gives one key up. */
+  /** Rolls one key back. */
   rollback(name: string): CommandResult {
     const { engine, bugs } = this.world;
     const { startTs } = this;

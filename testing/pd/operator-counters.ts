@@ -1,6 +1,6 @@
 import type { Operator, OperatorStatus } from '../../cluster/pd/operators/operator.ts';
 
-/** How many operators of one description have got how far since the beginning. */
+/** How many operators of one description have reached each status. */
 export type OperatorTally = Readonly<Record<OperatorStatus, number>>;
 
 const EMPTY: OperatorTally = {

@@ -11,16 +11,16 @@ const CATCH_UP_US = 200_000;
 const MERGE_US = 100_000;
 /** Time from the loss of a leader to the next one, µs. */
 const ELECTION_US = 10_000_000;
-/** Silence after which a leader calls a peer down, µs. */
+/** Time without a response after which a leader reports a peer as down, µs. */
 const PEER_DOWN_US = 600_000_000;
 
-/** A store of the model; `downUs` says since when it is away. */
+/** A store of the model; `downUs` says since when it is down. */
 export interface ModelStore {
   readonly id: number;
   downUs: number | undefined;
 }
 
-/** A region as it really is, which PD only hears of. */
+/** The true state of a region, which PD knows only from heartbeats. */
 export interface ModelRegion {
   info: RegionInfo;
   leader: number;
@@ -34,10 +34,10 @@ export interface ModelRegion {
 }
 
 /**
- * Stores and regions without Raft and without data, which obey PD by TiKV's rules: a command for
- * another epoch is void and so is one that would change nothing, a leader does not remove itself, a
- * learner takes time, a merge is settled by the target's epoch. Unlike TiKV, the model does *not*
- * refuse a change that would cost the quorum: PD must not ask for one in the first place.
+ * Stores and regions without Raft or data, which execute PD's commands by TiKV's rules: a command
+ * with a stale epoch or without effect is ignored, a leader does not remove itself, a learner needs
+ * time to catch up, and the target's epoch decides a merge. Unlike TiKV, the model does *not*
+ * reject a change that would cost the quorum: PD must not request one in the first place.
  */
 export class PdModel {
   readonly stores = new Map<number, ModelStore>();
@@ -48,7 +48,7 @@ export class PdModel {
     this.askIds = askIds;
   }
 
-  /** Obeys a command. Returns the regions that have something new to report. */
+  /** Executes a command. Returns the regions that have something new to report. */
   obey(response: RegionHeartbeatResponse, nowUs: number): ModelRegion[] {
     const region = this.regions.get(response.region);
     if (region === undefined || !this.isUp(this.leaderStore(region))) return [];
@@ -102,7 +102,7 @@ export class PdModel {
     return [left, region];
   }
 
-  /** A store goes away; its peers lag from now on. */
+  /** A store goes down; its peers lag from now on. */
   kill(id: number, nowUs: number): void {
     const store = this.stores.get(id);
     if (store !== undefined) store.downUs = nowUs;
@@ -151,7 +151,7 @@ export class PdModel {
     return this.stores.get(store)?.downUs === undefined;
   }
 
-  /** Whether both halves of the configuration have a majority on stores that are there. */
+  /** Whether both halves of the configuration have a majority on live stores. */
   hasQuorum({ info }: ModelRegion): boolean {
     const halves = [
       info.peers.filter(({ role }) => role === 'voter' || role === 'incoming-voter'),

@@ -24,8 +24,7 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /**
- * The vocabulary of `cluster/pd/testdata`: a coordinator, and a model of the cluster it has to do
- * with.
+ * The commands of `cluster/pd/testdata`: a coordinator, and a model of its cluster.
  *
  * config max_replicas=3 known_regions=0 … · defect pd.name · store 1 2 3 up|down|removing ·
  * region 1 [a,b) on 1,2,3 leader 1 [size=96] [keys=] [epoch=1/1] [learner=4] [pending=4] ·
@@ -273,7 +272,7 @@ function decreeOf(kind: string, region: number, first: number, second: number): 
     case 'split-region':
       return { kind, region };
     default:
-      throw new Error(`${kind} is no decree`);
+      throw new Error(`${kind} is not an admin request`);
   }
 }
 
@@ -311,7 +310,7 @@ function shownTime(us: number): string {
 function timeOf(text: string): number {
   const [, amount, unit = ''] = /^(\d+)([a-z]+)$/.exec(text) ?? [];
   const factor = UNITS[unit];
-  if (amount === undefined || factor === undefined) throw new Error(`${text} is no time`);
+  if (amount === undefined || factor === undefined) throw new Error(`${text} is not a duration`);
   return Number(amount) * factor;
 }
 

@@ -5,7 +5,7 @@ import { OperatorCounters } from './operator-counters.ts';
 import { type ModelRegion, PdModel } from './pd-model.ts';
 
 const STORE_HEARTBEAT_US = 10_000_000;
-/** Interval at which the model is asked for changes of its own. */
+/** Interval at which the model is polled for its own changes. */
 const MODEL_STEP_US = 50_000;
 /** Ids of regions and peers that PD gives out begin here, above those a script gives. */
 const FIRST_ID = 1000;
@@ -17,9 +17,9 @@ export interface PdObserver {
 }
 
 /**
- * A coordinator and a model of the cluster it has to do with, in one time. Messages take none.
- * Stores send their heartbeats every ten seconds; regions are reported by the test, or, once the
- * stores are {@link PdWorld.obeys | obedient}, whenever they have changed.
+ * A coordinator and a model of its cluster, on one clock and with instant messages. Stores send
+ * their heartbeats every ten seconds. Regions are reported by the test or, if {@link PdWorld.obeys}
+ * is set, whenever they change.
  */
 export class PdWorld {
   readonly pd: Coordinator;
@@ -54,13 +54,13 @@ export class PdWorld {
     );
   }
 
-  /** A store is there, and says so. */
+  /** Starts a store, which sends a heartbeat. */
   addStore(id: number): void {
     this.model.stores.set(id, { id, downUs: undefined });
     this.storeHeartbeat(id);
   }
 
-  /** A store says how it is. */
+  /** Sends a store's heartbeat. */
   storeHeartbeat(id: number): void {
     const regions = [...this.model.regions.values()];
     const here = regions.filter(({ info }) => info.peers.some(({ store }) => store === id));
@@ -69,7 +69,7 @@ export class PdWorld {
     this.pd.cluster.storeHeartbeat({ store: id, ...counts }, this.nowUs);
   }
 
-  /** A region's leader says how it is. */
+  /** Sends the heartbeat of a region's leader. */
   heartbeat(region: ModelRegion): void {
     const { id } = region.info;
     const known = this.pd.cluster.region(id);
@@ -87,7 +87,7 @@ export class PdWorld {
     }
   }
 
-  /** Time passes, from one thing to do to the next. */
+  /** Advances time, from one due task to the next. */
   elapse(lengthUs: number): void {
     const untilUs = this.nowUs + lengthUs;
     for (;;) {

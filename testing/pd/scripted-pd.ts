@@ -4,19 +4,19 @@ import { composeTs } from '../../cluster/shared/timestamp.ts';
 import type { Call, Handler, Process } from '../../cluster/sim/index.ts';
 import type { RegionInfo } from '../../cluster/tikv/request.ts';
 
-/** First id that is given away; those below belong to regions that were there from the start. */
+/** First id that is allocated; lower ones belong to the initial regions. */
 const FIRST_ID = 20;
 
 /** A command of an operator, without its region. */
-export type Wish = RegionHeartbeatResponse extends infer Response
+export type StepWithoutRegion = RegionHeartbeatResponse extends infer Response
   ? Response extends { kind: string }
     ? Omit<Response, 'region' | 'epoch'>
     : never
   : never;
 
 /**
- * A PD that does nothing by itself: it answers stores, gives out timestamps and ids in order,
- * believes the heartbeats of leaders, and passes the requests of a test on to them.
+ * A PD that schedules nothing: it responds to stores, issues timestamps and ids in order, trusts
+ * the heartbeats of leaders, and forwards the commands of a test to them.
  */
 export class ScriptedPd implements Handler {
   /** Its knowledge of the regions. */
@@ -26,10 +26,10 @@ export class ScriptedPd implements Handler {
   private process: Process | undefined;
   private nextId = FIRST_ID;
   private newestTs = 0;
-  /** Told of each timestamp. */
+  /** Called with each timestamp. */
   onTimestamp: (ts: number) => void = () => {};
 
-  /** Begins, or after a kill goes on, to serve. */
+  /** Starts serving, also after a kill. */
   start(process: Process): void {
     this.process = process;
     process.handle(this);
@@ -53,12 +53,12 @@ export class ScriptedPd implements Handler {
     return this.nextId++;
   }
 
-  /** Tells a region's leader to take a step, as of the region that PD knows. */
-  push(id: number, wish: Wish): void {
+  /** Sends a step to a region's leader, with the epoch that PD knows. */
+  push(id: number, command: StepWithoutRegion): void {
     const route = this.regions.get(id);
     if (route === undefined) throw new Error(`PD knows no region ${id}`);
     const { epoch } = route.region;
-    const step = { ...wish, region: id, epoch } as RegionHeartbeatResponse;
+    const step = { ...command, region: id, epoch } as RegionHeartbeatResponse;
     this.running.send(route.leaderStore, { kind: 'operator-step', step }, id);
   }
 
@@ -83,7 +83,7 @@ export class ScriptedPd implements Handler {
       case 'store-heartbeat':
         return { kind: 'ok' };
       default:
-        throw new Error(`the scripted PD does not answer ${request.kind}`);
+        throw new Error(`the scripted PD does not serve ${request.kind}`);
     }
   }
 

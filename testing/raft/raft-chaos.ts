@@ -8,7 +8,7 @@ export type ChaosStep = readonly [kind: number, target: number, choice: number];
 /** Settings of a random run. */
 export interface ChaosSetting {
   readonly seed: number;
-  /** Founding voters, `1 … voters`; the peers behind them up to 5 know nothing. */
+  /** Founding voters, `1 … voters`; the other peers up to 5 start uninitialized. */
   readonly voters: number;
   /** Bit `id - 1`: the peer's disk syncs only now and then. */
   readonly slowDisks: number;
@@ -27,7 +27,7 @@ export const CHAOS_KINDS = 100;
 /**
  * Plays a random schedule: messages are delivered in any order, duplicated and lost, disks are
  * slow, peers crash and lose unsynced writes, the membership changes. Then all is healed and the
- * group must make progress. Answers with the violations.
+ * group must make progress. Returns the violations.
  */
 export function playChaos(
   setting: ChaosSetting,
@@ -132,7 +132,7 @@ class Chaos {
     return all.filter(({ raft }) => raft?.role === 'leader').map(({ id }) => id);
   }
 
-  /** Cuts a peer off, in one direction or both, from all others or from one. */
+  /** Partitions a peer, in one direction or both, from all others or from one. */
   private isolate(id: number, choice: number): void {
     const { world } = this;
     for (const other of world.hosts.keys()) {

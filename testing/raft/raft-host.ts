@@ -30,8 +30,8 @@ export interface HostListener {
 }
 
 /**
- * One peer with a disk and a state machine, run as a driver must run it. The disk holds the synced
- * writes; a crash loses the rest. A slow disk syncs only when it is told to.
+ * One peer with a disk and a state machine, driven as a real driver must. The disk holds the synced
+ * writes; a crash loses the rest. A slow disk syncs only on request.
  */
 export class RaftHost {
   readonly id: number;
@@ -61,7 +61,7 @@ export class RaftHost {
     this.raft = new Raft(config, restored);
   }
 
-  /** Carries out all that the peer has ready. */
+  /** Handles all pending Readys of the peer. */
   pump(): void {
     while (this.raft?.hasReady() === true) this.carryOut(this.raft.ready(), this.raft);
   }
@@ -124,10 +124,11 @@ export class RaftHost {
     this.writes.push(ready);
     if (!this.slow) this.finishWrites(this.writes.length);
     if (snapshot !== undefined) this.install(snapshot, raft);
-    const told = ready.committed.filter(
+    const applied = ready.committed.filter(
       ({ payload, kind }) => payload !== undefined || kind !== 'normal',
     );
-    if (told.length > 0) listener.event(`${this.id} applies ${told.map(shownEntry).join(', ')}`);
+    if (applied.length > 0)
+      listener.event(`${this.id} applies ${applied.map(shownEntry).join(', ')}`);
     for (const entry of ready.committed) this.apply(entry, raft);
     for (const to of ready.snapshotsWanted) raft.provideSnapshot(to, this.snapshot());
     this.reads.push(...ready.readStates);

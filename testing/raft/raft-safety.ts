@@ -3,16 +3,17 @@ import type { RaftHost } from './raft-host.ts';
 
 /**
  * Checks a group for Raft's guarantees (figure 3 of the paper): election safety, log matching,
- * leader completeness, state machine safety; and linearizable reads. It knows everything, at once.
+ * leader completeness, state machine safety; and linearizable reads. It sees the state of all peers
+ * at once.
  */
 export class RaftSafety {
-  /** Broken guarantees, each once. */
+  /** Violated guarantees, each once. */
   readonly violations: string[] = [];
   private readonly leaders = new Map<number, number>();
   private readonly votes = new Map<string, number>();
-  /** For each place in some log (index and term), its content and the term before it. */
+  /** For each log position (index and term), its content and the previous term. */
   private readonly contents = new Map<string, string>();
-  /** Entries that were looked at already, with the term before them. */
+  /** Entries that were already checked, with the previous term. */
   private readonly looked = new Map<Entry<string>, number>();
   private readonly committed = new Map<number, Entry<string>>();
   private readonly appliedAt = new Map<number, string>();
@@ -21,7 +22,7 @@ export class RaftSafety {
   private readonly lowerBounds = new Map<number, number>();
   private highest = 0;
 
-  /** Looks at all peers after something has happened. */
+  /** Checks all peers after an event. */
   check(hosts: Iterable<RaftHost>): void {
     for (const { raft } of hosts) {
       if (raft === undefined) continue;
@@ -40,7 +41,7 @@ export class RaftSafety {
     else if (before !== to) this.report(`one vote: ${ballot} votes for ${before} and ${to}`);
   }
 
-  /** A peer has applied an entry; all peers must apply the same at the same place. */
+  /** A peer has applied an entry; all peers must apply the same entry at the same index. */
   applied(peer: number, entry: Entry<string>): void {
     const { index } = entry;
     const text = contentOf(entry);

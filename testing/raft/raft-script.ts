@@ -13,7 +13,7 @@ import { shownConf, shownEntry, shownMessage, shownStatus, shownTerms } from './
 import { RaftWorld } from './raft-world.ts';
 
 /**
- * The vocabulary of `cluster/raft/testdata`: a group of peers whose messages lie still until they
+ * The vocabulary of `cluster/raft/testdata`: a group of peers whose messages are held until they
  * are delivered. Every command prints its effects: changes of role, entries applied, reads served,
  * snapshots installed, and violations of Raft's guarantees.
  *
@@ -104,7 +104,7 @@ export class RaftScript implements CommandRunner {
       voteRefusalTicks: args.optionalInteger('refuse-votes') ?? 0,
     };
     const voters = args.rest().map(Number);
-    // The lower its id, the sooner a peer loses patience, unless the script says otherwise.
+    // The lower its id, the sooner a peer times out, unless the script says otherwise.
     const random = (id: number, bound: number): number =>
       ((this.timeouts.get(id) ?? 9 + id) - 10) % bound;
     this.world = new RaftWorld(random, settings, this.defects);
@@ -333,7 +333,7 @@ export class RaftScript implements CommandRunner {
     return ids.length === 0 ? [...this.now.hosts.values()] : ids.map((id) => this.now.host(id));
   }
 
-  /** Messages under way on a link, of a kind; all of them where nothing is said. */
+  /** Messages in flight on a link, of a kind; all of them by default. */
   private matching(args: Args): RaftMessage<string>[] {
     const first = args.flag('first');
     const last = args.flag('last');

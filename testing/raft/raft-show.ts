@@ -21,7 +21,7 @@ function detailsOf(message: RaftMessage<string>): string[] {
       return reject ? [`after ${index}`, `hint=${hint}@${logTerm}`] : [`match=${index}`];
     case 'heartbeat':
     case 'heartbeat-response': {
-      const number = message.mark === 'hibernate' ? 'night' : 'round';
+      const number = message.mark === 'hibernate' ? 'hibernation' : 'round';
       return [`commit=${commit}`, ...(context === 0 ? [] : [`${number}=${context}`])];
     }
     case 'vote':

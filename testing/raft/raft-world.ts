@@ -13,13 +13,13 @@ import {
 import { RaftHost } from './raft-host.ts';
 import { RaftSafety } from './raft-safety.ts';
 
-/** More messages than any healthy group needs to come to rest. */
+/** More messages than any healthy group needs to become idle. */
 const MANY = 10_000;
 
 /** A group of peers, the messages between them, and the check of their safety. */
 export class RaftWorld {
   readonly hosts = new Map<number, RaftHost>();
-  /** Messages under way, oldest first. */
+  /** Messages in flight, oldest first. */
   inFlight: RaftMessage<string>[] = [];
   readonly safety = new RaftSafety();
   /** Events in words; the reader empties the list. */
@@ -45,7 +45,7 @@ export class RaftWorld {
     this.add(id, restored);
   }
 
-  /** Adds a peer that knows nothing. */
+  /** Adds an uninitialized peer. */
   addSpare(id: number): void {
     this.add(id, EMPTY_RESTORED);
   }
@@ -83,13 +83,13 @@ export class RaftWorld {
     if (kind === 'snapshot') this.act(from, (raft) => raft.reportSnapshot(to, true));
   }
 
-  /** Delivers the messages under way, and those that follow from them, until all is quiet. */
+  /** Delivers the messages in flight, and those that they cause, until none is left. */
   stabilize(deliver = (message: RaftMessage<string>): void => this.deliver(message)): void {
     for (let count = 0; ; count++) {
       const message = this.inFlight[0];
       if (message === undefined) return;
       if (count > MANY) {
-        this.safety.report('messages that never come to rest');
+        this.safety.report('the messages never stop');
         this.inFlight = [];
         return;
       }

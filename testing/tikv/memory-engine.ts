@@ -16,11 +16,11 @@ export interface KeyState {
 }
 
 /**
- * The plainest store there can be: a map of keys to lists of records. Percolator's tests run on it,
+ * The simplest possible store: a map from keys to lists of records. Percolator's tests run on it,
  * and the column engine is compared with it.
  *
- * It is stricter than a store in one way: a cursor that outlived its welcome (see
- * {@link MvccReader.writes}) throws instead of showing another key's records.
+ * It is stricter than a store in one way: an invalidated cursor (see {@link MvccReader.writes})
+ * throws instead of showing another key's records.
  */
 export class MemoryEngine implements MvccReader {
   private readonly states = new Map<string, KeyState>();
@@ -125,7 +125,7 @@ class ListCursor implements WriteCursor {
 
   private current(): StoredWrite {
     const record = this.valid ? this.records[this.at] : undefined;
-    if (record === undefined) throw new Error('the cursor stands on no record');
+    if (record === undefined) throw new Error('the cursor is not on a record');
     return record;
   }
 }

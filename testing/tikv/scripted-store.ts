@@ -1,7 +1,7 @@
 /**
- * Stores that answer coprocessor requests by script, below a real client with one statement: for
- * tests of the memory that is held, when, and until when. The script sets the size of the answers;
- * nothing is allocated for them.
+ * Stores with scripted coprocessor responses, below a real client with one statement, for testing
+ * how much memory is held and when. The script sets the size of the responses; nothing is allocated
+ * for them.
  */
 import { type Bugs, NO_BUGS } from '../../cluster/shared/bugs.ts';
 import { NumberColumn } from '../../cluster/shared/columns/column.ts';
@@ -23,9 +23,8 @@ import type { CopReply, CopRequest, KvRequest } from '../../cluster/tikv/request
 import { KvCluster, keyOf, SPACE } from '../kv-cluster.ts';
 import { memoryNode } from '../memory-node.ts';
 
-/** Rows of an answer, and bytes that they take as TiKV sends them: about 100 MiB, and no array. */
+/** Rows of a response, and their encoded size: about 100 MiB, without any array. */
 const ROWS = 12_900_000;
-/** See above. */
 export const ANSWER_BYTES = encodedChunkBytes({ columns: [allNull(ROWS)], length: ROWS }, [BIGINT]);
 
 function allNull(rows: number): NumberColumn {
@@ -43,7 +42,7 @@ export interface StatementSettings extends CopSettings {
   readonly quota: number;
   readonly oomAction: 'cancel' | 'log';
   readonly bugs: Bugs;
-  /** Time that a store takes to answer, µs; undefined: forever. */
+  /** Time that a store takes to respond, µs; undefined: forever. */
   readonly answerUs: (request: CopRequest, nth: number) => number | undefined;
 }
 
@@ -59,13 +58,12 @@ const DEFAULTS: StatementSettings = {
   answerUs: () => 1000,
 };
 
-/** See above. */
 export class ScriptedStores {
   readonly cluster: KvCluster;
   readonly settings: StatementSettings;
   /** Requests as they arrived. */
   readonly asked: CopRequest[] = [];
-  /** Answers that the reader has taken in. */
+  /** Responses that the reader has consumed. */
   readonly consumed: ConsumedResponse[] = [];
   /** Memory actions taken. */
   readonly acted: ActionEvent[] = [];
@@ -110,7 +108,7 @@ export class ScriptedStores {
     return this.cluster.process;
   }
 
-  /** Most that the statement has held. */
+  /** The statement's peak memory. */
   get peak(): number {
     return this.session.statement.tracker.maxConsumed;
   }
@@ -136,7 +134,7 @@ export class ScriptedStores {
     return new SelectResult(this.cluster.client, spec, 'leader');
   }
 
-  /** Reads a scan to its end, each answer taking its consumer a while; how many rows came. */
+  /** Reads a scan to its end, spending some time on each response; returns the number of rows. */
   *read(scan: SelectResult, eachUs = 100): Wait<number> {
     let rows = 0;
     try {

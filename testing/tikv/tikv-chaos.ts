@@ -3,8 +3,8 @@ import type { BugName } from '../../cluster/shared/bugs.ts';
 import type { PeerInfo, RegionInfo } from '../../cluster/tikv/request.ts';
 import { keyOf } from '../mvcc/mvcc-world.ts';
 import { TikvClient } from './tikv-client.ts';
-import { copiesOf } from './tikv-copies.ts';
 import { TikvOracle } from './tikv-oracle.ts';
+import { copiesOf } from './tikv-replicas.ts';
 import { PD, TikvWorld } from './tikv-world.ts';
 
 /** One event: its kind, and two numbers to choose with. */
@@ -23,9 +23,9 @@ const RECOVERY_US = 240 * SECOND;
 const REST_US = 300 * SECOND;
 
 /**
- * Plays a random schedule on real stores: reads, writes, splits, merges, moves, while stores die,
- * lose power, are cut off and have disks that stall. Then all is healed, and the cluster must work
- * again and its copies agree. Answers with the violations.
+ * Plays a random schedule on real stores: reads, writes, splits, merges and moves, while stores
+ * die, lose power, are partitioned and have disks that stall. Then everything is healed, the
+ * cluster must recover, and its replicas must agree. Returns the violations.
  */
 export function playTikvChaos(
   seed: number,
@@ -54,7 +54,7 @@ class Chaos {
         replicas: 3,
         splitAt: ['h', 'n'],
         profile: 'v8.5.0',
-        // Logs are cut after a few entries, so that snapshots are common.
+        // Logs are compacted after a few entries, so that snapshots are common.
         splitKeys: 800,
         seed: `${seed}`,
         tailUs: 300,
@@ -188,11 +188,11 @@ class Chaos {
     this.world.pd.push(source.id, { kind: 'merge', target });
   }
 
-  /** The next step on the way of some peer to another store. */
+  /** The next step of moving some peer to another store. */
   private changeMembers(choice: number, target: number): void {
     const region = this.region(choice);
     if (region === undefined) return;
-    const requests = wishesFor(region, target, () => this.world.pd.allocate());
+    const requests = changesFor(region, target, () => this.world.pd.allocate());
     if (requests !== undefined) this.world.pd.push(region.id, { kind: 'change-peer', requests });
   }
 
@@ -202,7 +202,7 @@ class Chaos {
   }
 }
 
-function wishesFor(
+function changesFor(
   { peers }: RegionInfo,
   target: number,
   allocate: () => number,

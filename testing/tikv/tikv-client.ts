@@ -6,7 +6,7 @@ import { shownReply } from './tikv-show.ts';
 import type { TikvWorld } from './tikv-world.ts';
 
 const TTL_MS = 3000;
-/** Time that a lock request waits at a store before it asks again, ms. */
+/** Time that a lock request waits at a store before it is retried, ms. */
 const LOCK_WAIT_MS = 1000;
 
 /** Destination of a request, as a script gives it; PD knows the parts that are left out. */
@@ -23,14 +23,14 @@ interface Session {
   readonly keys: Set<string>;
 }
 
-/** A request under way. */
+/** A request in flight. */
 export interface Flight {
-  answered: boolean;
+  responded: boolean;
 }
 
 /**
- * A client that sends exactly the given requests and reports the answers as they come: no retries,
- * no cache of regions. Keys of one request lie in one region.
+ * A client that sends exactly the given requests and reports the responses as they arrive, without
+ * retries or a region cache. The keys of one request are in one region.
  */
 export class TikvClient {
   private readonly world: TikvWorld;
@@ -64,7 +64,7 @@ export class TikvClient {
     this.sessions.set(name, { startTs, forUpdateTs: startTs, keys: new Set() });
   }
 
-  /** Locks keys, and waits for others' locks on them if told to. */
+  /** Locks keys, optionally waiting for other transactions' locks. */
   lock(name: string, names: readonly string[], wait: boolean): KvRequestBody {
     const session = this.session(name);
     const isFirstLock = session.keys.size === 0;
@@ -97,22 +97,22 @@ export class TikvClient {
     return { kind: 'commit', ...this.all(name), commitTs };
   }
 
-  /** Gives the pessimistic locks back. */
+  /** Releases the pessimistic locks. */
   release(name: string): KvRequestBody {
     return { kind: 'pessimistic-rollback', ...this.all(name), forUpdateTs: MAX_TS };
   }
 
-  /** Sends a request; its answer becomes an event called `label`. */
+  /** Sends a request; its response becomes an event called `label`. */
   send(label: string, body: KvRequestBody, at: string, to: Destination): Flight {
-    const flight: Flight = { answered: false };
+    const flight: Flight = { responded: false };
     this.request(body, at, to, (reply, error) => {
-      flight.answered = true;
-      this.world.tell(`${label} → ${shownReply(reply, error, this.nameOf)}`);
+      flight.responded = true;
+      this.world.report(`${label} → ${shownReply(reply, error, this.nameOf)}`);
     });
     return flight;
   }
 
-  /** Sends a request to where PD sees the region of a key, unless told otherwise. */
+  /** Sends a request, by default to the leader that PD knows for the key's region. */
   request(
     body: KvRequestBody,
     at: string,
@@ -171,5 +171,5 @@ export class TikvClient {
   }
 }
 
-/** A key and its value as a script says them. */
+/** A key and its value as a script writes them. */
 export type Pair = readonly [key: string, value: string];

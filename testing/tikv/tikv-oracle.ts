@@ -4,16 +4,16 @@ import type { KvReply, RegionError } from '../../cluster/tikv/request.ts';
 /** Knowledge of one key. Values are 1, 2, 3 … in the order in which their writes began. */
 interface KeyHistory {
   written: number;
-  /** The greatest value that a client was told of, by the answer to its write or by a read. */
+  /** The greatest value that any client has seen, in the response to a write or a read. */
   known: number;
-  /** Values whose writes were refused for good. */
+  /** Values whose writes failed definitely. */
   readonly refused: Set<number>;
 }
 
 /**
- * Judges the answers to clients of single keys. A write begins with a fresh timestamp and is
- * refused if something was committed above it, hence values are committed in their order; so a read
- * shows nothing older than any client knew when it began, and nothing that was refused.
+ * Checks the responses to clients of single keys. A write starts with a new timestamp and fails if
+ * something was committed above it, so values are committed in their order. A read must therefore
+ * return nothing older than any client knew when it began, and nothing whose write failed.
  */
 export class TikvOracle {
   readonly violations: string[] = [];
@@ -24,7 +24,7 @@ export class TikvOracle {
     return ++this.history(key).written;
   }
 
-  /** Whether the write was acknowledged; its answer is judged. */
+  /** Checks the response to a write, and returns whether it was acknowledged. */
   wrote(
     key: string,
     value: number,
@@ -38,12 +38,13 @@ export class TikvOracle {
       if (isFinal(regionError)) this.refused(key, value);
       return false;
     }
-    if (body?.kind !== 'prewrite') throw new Error('a write is answered as a prewrite');
+    if (body?.kind !== 'prewrite') throw new Error('a write must get a prewrite response');
     if (body.errors.length > 0) {
       this.refused(key, value);
       return false;
     }
-    if (history.refused.has(value)) this.violations.push(`${key}=${value} is told both ways`);
+    if (history.refused.has(value))
+      this.violations.push(`${key}=${value} was both acknowledged and rejected`);
     history.known = Math.max(history.known, value);
     return true;
   }
@@ -53,7 +54,7 @@ export class TikvOracle {
     return this.history(key).known;
   }
 
-  /** A read was answered; undefined stands for no value. */
+  /** A read returned; undefined stands for no value. */
   saw(key: string, least: number, value: number | undefined): void {
     const history = this.history(key);
     const seen = value ?? 0;
@@ -78,7 +79,7 @@ export class TikvOracle {
   }
 }
 
-/** A peer that is destroyed does not know the fate of its proposals. */
+/** A destroyed peer does not know the outcome of its proposals. */
 function isFinal({ kind }: RegionError): boolean {
   return kind !== 'RegionNotFound';
 }

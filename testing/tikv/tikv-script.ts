@@ -5,7 +5,7 @@ import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import type { KvRequestBody } from '../../cluster/tikv/request.ts';
 import { type Args, type Command, type CommandRunner, unknownCommand } from '../golden-script.ts';
 import { keyOf } from '../mvcc/mvcc-world.ts';
-import type { Wish } from '../pd/scripted-pd.ts';
+import type { StepWithoutRegion } from '../pd/scripted-pd.ts';
 import { type Destination, TikvClient } from './tikv-client.ts';
 import {
   shownData,
@@ -19,7 +19,7 @@ import { PD, TikvWorld } from './tikv-world.ts';
 
 const MS = 1000;
 const SECOND = 1_000_000;
-/** Patience with an answer, µs. */
+/** Timeout for a response, µs. */
 const PATIENCE_US = SECOND;
 /** Time without an event after which none is expected, µs. */
 const LONG_US = 120 * SECOND;
@@ -30,7 +30,7 @@ type Shown = readonly string[] | undefined;
 
 /**
  * The vocabulary of `cluster/tikv/testdata`. Every command prints its effects, in the order of
- * time: elections, splits, merges, answers to requests.
+ * time: elections, splits, merges, responses to requests.
  *
  * cluster stores=3 [replicas=3] [at=m,t] [profile=v8.5.0] [split-keys=] · defect name
  * [no-wait] put a=1 b=2 [on tikv-2] [region=] [version=] · get a [on tikv-2] [region=] [version=] ·
@@ -146,7 +146,7 @@ export class TikvScript implements CommandRunner {
     const key = after(words, 'at') ?? 'k';
     for (let i = 1; i <= Number(words[0]); i++) {
       const flight = this.client.send('load', this.client.put([[key, `${i}`]]), at(key), {});
-      this.world.pass(PATIENCE_US, () => flight.answered);
+      this.world.pass(PATIENCE_US, () => flight.responded);
     }
     this.world.events = this.world.events.filter(({ text }) => text !== 'load → ok');
     return undefined;
@@ -184,13 +184,13 @@ export class TikvScript implements CommandRunner {
     return this.send(`${how} ${by}`, this.client[how](by), this.client.firstKeyOf(by), sending);
   }
 
-  /** Sends a request and waits for its answer for a while, unless told not to. */
+  /** Sends a request and, unless `no-wait` is given, waits for its response for a while. */
   private send(name: string, body: KvRequestBody, key: string, { to, wait }: Sending): Shown {
     const label = to.store === undefined ? name : `${name} on tikv-${to.store}`;
     const flight = this.client.send(label, body, at(key), to);
     if (!wait) return undefined;
-    this.world.pass(PATIENCE_US, () => flight.answered);
-    return flight.answered ? undefined : [`${label}: no answer yet`];
+    this.world.pass(PATIENCE_US, () => flight.responded);
+    return flight.responded ? undefined : [`${label}: no response yet`];
   }
 
   private next(): Shown {
@@ -206,7 +206,7 @@ export class TikvScript implements CommandRunner {
     return this.operate(id, { kind: 'transfer-leader', peer: this.peerOn(id, to) });
   }
 
-  /** Wishes of PD: a peer that is to be added gets a fresh id, one that is there keeps its own. */
+  /** Membership changes from PD: a new peer gets a new id, and an existing one keeps its own. */
   private change(args: Args): Shown {
     const id = regionIn(args.rest());
     const { pd } = this.world;
@@ -229,9 +229,9 @@ export class TikvScript implements CommandRunner {
     return this.operate(regionIn(words), { kind: 'merge', target });
   }
 
-  private operate(id: number, wish: Wish): Shown {
+  private operate(id: number, command: StepWithoutRegion): Shown {
     return this.act(() => {
-      this.world.pd.push(id, wish);
+      this.world.pd.push(id, command);
       this.world.pass(SETTLE_US);
     });
   }
@@ -278,7 +278,7 @@ export class TikvScript implements CommandRunner {
     const node = nodeOf(after(words, 'on') ?? '');
     const log = this.world.storage(node).peers.get(regionIn(words))?.log;
     if (log === undefined) return ['nothing'];
-    const begin = `begins behind ${log.truncatedIndex}@${log.truncatedTerm}`;
+    const begin = `starts after ${log.truncatedIndex}@${log.truncatedTerm}`;
     return [begin, ...log.entries.map(shownEntry)];
   }
 
@@ -323,7 +323,7 @@ function shownPairs(pairs: readonly (readonly [string, string])[]): string {
   return pairs.map(([key, value]) => `${key}=${value}`).join(' ');
 }
 
-/** Destination of a request, whether to wait for its answer, and its other words. */
+/** Destination of a request, whether to wait for its response, and its other words. */
 interface Sending {
   readonly to: Destination;
   readonly wait: boolean;
@@ -349,7 +349,7 @@ function at(name: string): string {
   return keyOf(name).encoded;
 }
 
-/** Takes `word` and the word behind it out; answers with the latter. */
+/** Removes `word` and the word after it; returns the latter. */
 function after(words: string[], word: string): string | undefined {
   const at = words.indexOf(word);
   return at < 0 ? undefined : words.splice(at, 2)[1];
@@ -364,12 +364,12 @@ function regionIn(words: readonly string[]): number {
 function nodeOf(name: string): number {
   if (name === 'pd') return PD;
   const node = Number(/^tikv-(\d+)$/.exec(name)?.[1]);
-  if (Number.isNaN(node)) throw new Error(`${name} is no node`);
+  if (Number.isNaN(node)) throw new Error(`${name} is not a node`);
   return node;
 }
 
 function duration(text: string): number {
   const [, number, unit] = /^(\d+)(ms|s)$/.exec(text) ?? [];
-  if (number === undefined) throw new Error(`${text} is no duration such as 15s`);
+  if (number === undefined) throw new Error(`${text} is not a duration such as 15s`);
   return Number(number) * (unit === 's' ? SECOND : MS);
 }

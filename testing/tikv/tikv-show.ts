@@ -11,7 +11,7 @@ import { keyOf, nameOf } from '../mvcc/mvcc-world.ts';
 
 const { space: SPACE } = keyOf('');
 
-/** Says whose timestamp it is. */
+/** Names the transaction of a timestamp. */
 export type Namer = (startTs: number) => string;
 
 /** The name of an encoded bound; '' where there is none. */
@@ -41,7 +41,7 @@ export function shownPeers({ peers }: RegionInfo): string {
 /** Role and progress of a peer. */
 export function shownPeer(peer: Peer): string {
   const { raft, storage, locks, region } = peer;
-  if (!storage.initialised) return `peer ${peer.id} knows nothing yet, term ${raft.term}`;
+  if (!storage.initialised) return `peer ${peer.id} is uninitialized, term ${raft.term}`;
   const parts = [`peer ${peer.id} ${roleOf(peer)} in term ${raft.term}`];
   parts.push(`applied ${storage.applied}`, shownRegion(region));
   if (storage.merging !== undefined) parts.push(`merging into ${storage.merging.target.id}`);
@@ -56,7 +56,7 @@ function roleOf({ isLeader, leaderStore, raft }: Peer): string {
   return leaderStore === undefined ? `is ${raft.role}` : `follows tikv-${leaderStore}`;
 }
 
-/** The answer to a request. */
+/** The response to a request. */
 export function shownReply(
   reply: KvReply | undefined,
   error: RpcError | undefined,
@@ -72,7 +72,7 @@ function shownRegionError(error: RegionError): string {
   switch (error.kind) {
     case 'NotLeader': {
       const { leaderStore } = error;
-      return `NotLeader, ${leaderStore === undefined ? 'nobody known' : `tikv-${leaderStore} may`}`;
+      return `NotLeader, ${leaderStore === undefined ? 'leader unknown' : `tikv-${leaderStore} may lead`}`;
     }
     case 'EpochNotMatch':
       return `EpochNotMatch, now ${error.currentRegions.map(shownRegion).join(' and ')}`;

@@ -1,6 +1,6 @@
 /**
- * Real stores on the simulated world, a PD that does as it is told, and a client that knows nothing
- * of retries. The scripts of `cluster/tikv/testdata` run on them.
+ * Real stores in the simulated world, a scripted PD, and a client without retries. The scripts of
+ * `cluster/tikv/testdata` run on them.
  */
 import { bootstrapCluster } from '../../cluster/bootstrap.ts';
 import { InvariantViolation } from '../../cluster/invariants/invariant-names.ts';
@@ -19,9 +19,9 @@ import { rangeOf } from './tikv-show.ts';
 /** Node of PD; a store's node is its number. */
 export const PD = 50;
 const CLIENT = 60;
-/** Time that the client waits for an answer, µs. */
+/** The client's request timeout, µs. */
 const TIMEOUT_US = 60_000_000;
-/** Step of time in which the end of a wait is looked for, µs. */
+/** Polling interval for the end of a wait, µs. */
 const STEP_US = 100;
 
 /** Size and settings of a cluster. */
@@ -33,39 +33,39 @@ export interface TikvOptions {
   readonly profile: ProfileName;
   /** Records at which a region splits by itself. */
   readonly splitKeys: number | undefined;
-  /**
-   * Seed of all chance, and how far latencies vary; without them everything takes the same time.
-   */
+  /** The random seed, and the latency jitter; without them all latencies are equal. */
   readonly seed?: string;
   readonly tailUs?: number;
 }
 
-/** Tells scripts of events in the stores; notes violated assertions instead of throwing them. */
+/**
+ * Reports events in the stores to scripts; records violated invariants instead of throwing them.
+ */
 class Narrator extends Invariants {
-  private readonly tell: (text: string) => void;
+  private readonly report: (text: string) => void;
 
-  constructor(nowUs: () => number, tell: (text: string) => void) {
+  constructor(nowUs: () => number, report: (text: string) => void) {
     super(nowUs, (id) => `tikv-${id}`);
-    this.tell = tell;
+    this.report = report;
   }
 
   override elected(region: RegionInfo, term: number, store: number): void {
     super.elected(region, term, store);
-    this.tell(`tikv-${store} leads region ${region.id} in term ${term}`);
+    this.report(`tikv-${store} leads region ${region.id} in term ${term}`);
   }
 
   override split(before: RegionInfo, after: readonly RegionInfo[], leads: boolean): void {
     super.split(before, after, leads);
-    if (leads) this.tell(`region ${before.id} is split into ${after.map(rangeOf).join(' and ')}`);
+    if (leads) this.report(`region ${before.id} is split into ${after.map(rangeOf).join(' and ')}`);
   }
 
   override merged(target: RegionInfo, source: RegionInfo, leads: boolean, missing: number): void {
     super.merged(target, source, leads, missing);
-    if (leads) this.tell(`region ${source.id} is merged into ${rangeOf(target)}`);
+    if (leads) this.report(`region ${source.id} is merged into ${rangeOf(target)}`);
   }
 }
 
-/** See above. Throws nothing of its own; `violation` holds the finding of an assertion. */
+/** It throws nothing itself; `violation` holds a violated invariant. */
 export class TikvWorld {
   readonly world: World;
   readonly pd = new ScriptedPd();
@@ -87,7 +87,7 @@ export class TikvWorld {
     this.world = new World(options.seed ?? 'tikv', { minUs: 500, tailUs: options.tailUs ?? 0 });
     this.observer = new Narrator(
       () => this.world.nowUs,
-      (text) => this.tell(text),
+      (text) => this.report(text),
     );
     this.client = this.world.start(CLIENT, 'client');
     this.pd.onTimestamp = (ts) => {
@@ -121,7 +121,7 @@ export class TikvWorld {
   }
 
   /** Something happened that a script shows. */
-  tell(text: string): void {
+  report(text: string): void {
     this.events.push({ atUs: this.world.nowUs, text });
   }
 
@@ -161,13 +161,13 @@ export class TikvWorld {
     else this.disks.get(node)?.lostPower();
   }
 
-  /** Lets nothing through from one node to another any more. */
+  /** Blocks the link from one node to another. */
   cut(from: number, to: number): void {
     this.world.network.link(from, to).impose('script', { kind: 'block' });
     this.cuts.push([from, to]);
   }
 
-  /** Mends all cuts. */
+  /** Heals all partitions. */
   heal(): void {
     const { cuts } = this;
     this.cuts = [];
@@ -185,7 +185,7 @@ export class TikvWorld {
     );
   }
 
-  /** Lets time pass, until `done` says so or the time is over. */
+  /** Advances time until `done` returns true or the time is up. */
   pass(us: number, done: () => boolean = () => false): void {
     const until = this.world.nowUs + us;
     while (this.world.nowUs < until && !done()) {
@@ -203,7 +203,7 @@ export class TikvWorld {
       action();
     } catch (error) {
       if (!(error instanceof InvariantViolation)) throw error;
-      this.tell(`VIOLATED ${error.invariant}: ${error.message}`);
+      this.report(`VIOLATED ${error.invariant}: ${error.message}`);
     }
   }
 
@@ -219,7 +219,7 @@ export class TikvWorld {
     bootstrapCluster(this.storages, [this.pd.regions], ranges);
   }
 
-  /** The first store leads everything, and every leader knows that it may calculate timestamps. */
+  /** The first store leads all regions, and every leader has synced its max_ts. */
   private elect(): void {
     const first = this.store(1);
     if (first === undefined) return;

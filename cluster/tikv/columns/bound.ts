@@ -1,11 +1,11 @@
 import { Bound, type KeySpace, type StorageKind, type Stored } from '../../shared/key.ts';
 
-/** Mark before a value that is not NULL, the greatest there is. */
+/** The marker before a non-NULL value; the greatest marker. */
 const VALUE = 2;
 
 /**
- * Reads an encoded range end back into a bound of `space`. Ends outside the space are clamped. A
- * region may end in the middle of a value, which then stands for the least one that begins so.
+ * Decodes a range end into a bound of `space`. Ends outside the space are clamped. A region may end
+ * in the middle of a value, which then means the smallest value with that prefix.
  */
 export function decodeBound(space: KeySpace, encoded: string): Bound {
   if (encoded <= space.prefix) return new Bound(encoded, [], false);

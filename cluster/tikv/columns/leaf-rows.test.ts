@@ -5,7 +5,7 @@ import { Dictionary } from '../../shared/columns/dictionary.ts';
 import { keySpace, makeKey } from '../../shared/key.ts';
 import { LeafRows } from './leaf-rows.ts';
 
-test('garbage is collected also at the moment when an earlier collection is forgotten', () => {
+test('GC also works at the moment when an earlier cached GC result is evicted', () => {
   const space = keySpace({ tableId: 1, indexId: 0, name: 't', keyKinds: ['int'], valueKinds: [] });
   const rows = new LeafRows(space, new Dictionary());
   const flags = { overlappedRollback: false, protectedRollback: false };

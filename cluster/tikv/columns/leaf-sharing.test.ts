@@ -26,7 +26,7 @@ const WHOLE = {
 };
 const REPLICAS = 3;
 
-/** Change of the data by one entry of the log, or by a replica that errs. */
+/** A change of the data by one log entry, or by a faulty replica. */
 type Change =
   | { readonly kind: 'put'; readonly key: number; readonly ts: number; readonly type: WriteType }
   | { readonly kind: 'forget'; readonly key: number; readonly ts: number }
@@ -97,7 +97,7 @@ function records(engine: Engine): string[] {
   return found;
 }
 
-/** A store among others, and one that has all to itself and goes through the same. */
+/** A store that shares leaves, and one that shares nothing and gets the same changes. */
 class Pair {
   readonly shared: Engine;
   readonly alone = new Engine(new Dictionary());
@@ -113,7 +113,7 @@ class Pair {
   }
 }
 
-test('replicas that share rows hold what each would hold alone, wherever they lag or err', () => {
+test('replicas that share rows hold what each would hold alone, even when they lag or diverge', () => {
   const law = fc.property(log, happenings, (entries, steps) => {
     const dictionary = new Dictionary();
     const pairs = Array.from({ length: REPLICAS }, () => new Pair(dictionary));
@@ -145,7 +145,7 @@ function sharedLeaves(a: Engine, b: Engine): number {
   return b.tree(space).leaves.filter((leaf) => columns.has(leaf.columns)).length;
 }
 
-test('a replica takes over the rows that a faster one has written, and keeps its own', () => {
+test('a replica reuses the rows that a faster one has written, and keeps its own', () => {
   const dictionary = new Dictionary();
   const [fast, slow] = [new Engine(dictionary), new Engine(dictionary)];
   const entries = Array.from({ length: 1000 }, (_, i): Change => {
@@ -162,7 +162,7 @@ test('a replica takes over the rows that a faster one has written, and keeps its
   expect(records(slow)).not.toEqual(records(fast));
 });
 
-test('successors are remembered for as many rows as a few full regions hold', () => {
+test('split and GC results are cached for as many rows as a few full regions hold', () => {
   const forgottenOf = (regionRows: number): number[] => {
     const dictionary = new Dictionary();
     sharedLeavesOf(dictionary).regionsHold(regionRows);

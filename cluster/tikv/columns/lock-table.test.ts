@@ -4,7 +4,7 @@ import { keySpace, makeKey } from '../../shared/key.ts';
 import { Rng } from '../../sim/index.ts';
 import { LockTable } from './lock-table.ts';
 
-test('a scan meets the first lock in its way, among few locks and among many', () => {
+test('a scan finds the first blocking lock, among few locks and among many', () => {
   const rng = new Rng('1', 'locks');
   const anySpace = () =>
     keySpace({

@@ -2,14 +2,14 @@ import type { Lock } from '../../mvcc/records.ts';
 import type { Bound, Key } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 
-/** So few locks are looked through sooner than kept by their first values. */
+/** Up to this many locks, a linear search is cheaper than an index. */
 const FEW = 48;
 
 /**
- * The lock column family of one store, and locks that are in memory only. Where a scan has been,
- * locks that can block a reader (those that will become a put or a delete) are also kept by first
- * key value, because most scans fix it: they read the entries of one account. Most spaces of most
- * stores are never scanned: those of indexes, and of regions that are led elsewhere.
+ * The lock column family of one store, or locks that are only in memory. In spaces that have been
+ * scanned, locks that can block a reader (puts and deletes) are also indexed by their first key
+ * value, because most scans fix it: they read the entries of one account. Most spaces are never
+ * scanned on most stores, such as indexes and regions whose leader is elsewhere.
  */
 export class LockTable {
   private readonly byKey = new KeyMap<Lock>();
@@ -25,7 +25,7 @@ export class LockTable {
     return this.byKey.get(key);
   }
 
-  /** Writes a lock in place of the key's former one. */
+  /** Sets or replaces a key's lock. */
   put(lock: Lock): void {
     const old = this.byKey.set(lock.key, lock);
     const byLead = this.blocking?.get(lock.key.space.id);
@@ -43,9 +43,7 @@ export class LockTable {
     return lock;
   }
 
-  /**
-   * The first lock of a space in `[start, end)` that stands in the way of a reader at `readTs`.
-   */
+  /** The first lock of a space in `[start, end)` that blocks a reader at `readTs`. */
   firstBlocking(
     space: number,
     start: Bound,
@@ -81,7 +79,7 @@ export class LockTable {
     return locks;
   }
 
-  /** At least the locks that may block a scan. */
+  /** A superset of the locks that may block a scan. */
   private near(space: number, start: Bound, end: Bound): readonly Lock[] {
     if (this.byKey.size <= FEW) {
       this.blocking = undefined;
@@ -119,7 +117,7 @@ function unblock(byLead: Map<Lead, Lock[]>, lock: Lock): void {
   else if (last !== lock) locks[locks.indexOf(lock)] = last;
 }
 
-/** First value of a key as a Map finds it quickly; large integers may share one. */
+/** The first value of a key, in a form that a `Map` finds quickly; large integers may collide. */
 type Lead = number | string | null;
 
 function leadOf({ values }: Bound): Lead | undefined {

@@ -4,7 +4,7 @@ import { WRITE_ROLLBACK, type WriteRecord } from '../../mvcc/records.ts';
 export const TYPE_BITS = 3;
 /** Bit of a commit record that shares its timestamp with a rollback. */
 export const OVERLAPPED = 4;
-/** Bit of a rollback that must stay. */
+/** Bit of a protected rollback. */
 export const PROTECTED = 8;
 
 export function kindOf(write: WriteRecord): number {

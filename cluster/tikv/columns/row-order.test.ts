@@ -33,7 +33,7 @@ const table = fc
     }),
   );
 
-test('rows are put in the order of their encoded keys, equal ones as they came', () => {
+test('rows are sorted by their encoded keys, and the sort is stable', () => {
   fc.assert(
     fc.property(table, ({ kinds, rows }) => {
       const space = keySpace({

@@ -5,10 +5,9 @@ import { compareWide } from '../../shared/columns/wide-order.ts';
 const EXACT_BITS = 53;
 
 /**
- * The rows of columns in order of their values, the first column deciding first, as keys sort. Each
- * row becomes one double: as much of its first value as there is room for, then its number. Those
- * are sorted natively, and only rows that look alike so far are compared value by value. Ten
- * million keys take a few seconds, where comparing whole keys would take a minute.
+ * Sorts row numbers by the values of the columns, as keys sort. Each row is packed into one double:
+ * as many bits of its first value as fit, then its number. These are sorted natively, and only ties
+ * are compared value by value. Ten million keys take a few seconds instead of a minute.
  */
 export function rowOrder(columns: readonly Column[], rows: number): Int32Array {
   const filled = columns.filter(({ allNull }) => !allNull);
@@ -30,7 +29,7 @@ export function rowOrder(columns: readonly Column[], rows: number): Int32Array {
   return order;
 }
 
-/** Sorts each stretch of rows with the same prefix. */
+/** Sorts each run of rows with the same prefix. */
 function sortTies(order: Int32Array, prefixes: Float64Array, columns: readonly Column[]): void {
   const comparisons = columns.map((column) => comparisonOf(column, order.length));
   const compare = (a: number, b: number): number => {
@@ -50,7 +49,7 @@ function sortTies(order: Int32Array, prefixes: Float64Array, columns: readonly C
   }
 }
 
-/** Integers of `[0, span)` that never contradict the order of a column's values. */
+/** Integers in `[0, span)` that are monotonic in a column's values. */
 function prefixesOf(column: Column, rows: number, span: number): Float64Array {
   const values = roughValues(column, rows);
   let [least, most] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
@@ -59,7 +58,7 @@ function prefixesOf(column: Column, rows: number, span: number): Float64Array {
     if (value < least) least = value;
     if (value > most) most = value;
   }
-  // NULL comes first, in a place of its own. Halves, because the largest doubles lie too far apart.
+  // NULL gets its own lowest value. Halving avoids an overflow in the difference of large doubles.
   const width = most / 2 - least / 2;
   const scale = width < span / 4 - 1 ? 2 : span / 4 / (width + 1);
   for (let row = 0; row < rows; row++) {
@@ -70,7 +69,7 @@ function prefixesOf(column: Column, rows: number, span: number): Float64Array {
   return values;
 }
 
-/** A column's values as doubles that never contradict their order; NaN is NULL. */
+/** Doubles that are monotonic in a column's values; NaN is NULL. */
 function roughValues(column: Column, rows: number): Float64Array {
   const values = new Float64Array(rows);
   if (column.kind === 'string') {
@@ -89,12 +88,12 @@ function roughValues(column: Column, rows: number): Float64Array {
   return values;
 }
 
-/** A label may move those that were given before it: so all are given before any is read. */
+/** Assigning a label may change earlier ones, so all are assigned before any is read. */
 function giveLabels({ codes, dictionary: { order } }: StringColumn, rows: number): void {
   for (let row = 0; row < rows; row++) {
     if ((codes[row] as number) >= 0) order.label(codes[row] as number);
   }
-  // Then few look alike, and a search can guess where one lies.
+  // Even spacing gives few ties, and lets a search interpolate.
   order.spread();
 }
 

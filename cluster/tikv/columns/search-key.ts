@@ -10,9 +10,9 @@ const HIGH = 1;
 const LOW = 2;
 
 /**
- * Numbers by which columns are searched for a bound, made once for all searches on all replicas.
- * Labels of strings stay the same until the order is spread anew; a new string may cause that
- * itself.
+ * The numbers by which columns are searched for a bound, computed once for all searches on all
+ * replicas. String labels are valid until the next relabelling, which a new string may itself
+ * cause.
  */
 export function searchKeyOf(bound: Bound, dictionary: Dictionary): SearchKey {
   const { order } = dictionary;
@@ -92,7 +92,7 @@ export function compareAt(
   );
 }
 
-/** NaN, which is NULL, comes first. A difference would be a new object on its way to the caller. */
+/** NaN, which is NULL, comes first. Returning a difference would allocate a heap number. */
 function compareNumbers(a: number, b: number): number {
   if (a === b) return 0;
   return a > b ? 1 : -1;

@@ -3,50 +3,53 @@ import type { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { KeySpace } from '../../shared/key.ts';
 import type { LeafRows } from './leaf-rows.ts';
 
-/** Least number of rows whose successors are remembered. */
+/** Minimum number of rows whose split and GC results are cached. */
 const REMEMBERED_ROWS = 1 << 18;
 /** Or as many rows as this number of full regions have, if that is more. */
 const REMEMBERED_REGIONS = 3;
 
-/** Passed entries of the queue are let go in lots. */
-const LOT = 1024;
+/** Evicted entries are removed from the queue in batches of this size. */
+const BATCH = 1024;
 
 interface Remembered {
   readonly rows: LeafRows;
-  /** How many they were then. */
+  /** Their number at that time. */
   readonly count: number;
 }
 
-/** Rows that one cluster's stores begin with, and rows that lately came apart or lost garbage. */
+/**
+ * Lets the replicas of a cluster keep sharing leaves: holds the empty rows that all stores start
+ * with, and the rows that were recently split or garbage-collected.
+ */
 class SharedLeaves {
   /**
-   * Number of rows whose successors are remembered, the latest that were divided or lost garbage:
-   * enough for a region's garbage collection to reach all its replicas. Rows refer to all their
-   * successors: if these were remembered until every store has followed, so would be every state
-   * that a leaf ever had. A store that falls further behind goes on with its own copies.
+   * Number of rows whose split and GC results are cached: enough for a region's GC to reach all its
+   * replicas. Rows refer to all their successors, so caching them until every store has followed
+   * would retain every state that a leaf ever had. A store that lags further continues with its own
+   * copies.
    */
   private reach = REMEMBERED_ROWS;
   private readonly beginnings = new Map<number, LeafRows>();
   /** Oldest first, from `passed` on. */
   private remembered: Remembered[] = [];
-  /** Numbers the rows of leaves. */
+  /** Counter for the ids of `LeafRows`. */
   made = 0;
   private passed = 0;
   private total = 0;
 
-  /** @param rows of a region that is full */
+  /** @param rows the number of rows in a full region */
   regionsHold(rows: number): void {
     this.reach = Math.max(REMEMBERED_ROWS, REMEMBERED_REGIONS * rows);
   }
 
-  /** The rows with which every store's tree of a space begins: none, when the first asks. */
+  /** The empty rows with which every store's tree of a space starts. */
   beginning({ id }: KeySpace, none: () => LeafRows): LeafRows {
     const known = this.beginnings.get(id) ?? none();
     this.beginnings.set(id, known);
     return known;
   }
 
-  /** Rows came apart, or lost some. */
+  /** Records that rows were split or garbage-collected. */
   remember(rows: LeafRows): void {
     this.remembered.push({ rows, count: rows.rows });
     this.total += rows.rows;
@@ -55,7 +58,7 @@ class SharedLeaves {
       this.total -= oldest.count;
       this.forget(oldest.rows);
     }
-    if (this.passed < LOT) return;
+    if (this.passed < BATCH) return;
     this.remembered = this.remembered.slice(this.passed);
     this.passed = 0;
   }

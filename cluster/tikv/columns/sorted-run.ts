@@ -8,12 +8,12 @@ import { Leaf } from './leaf.ts';
 import { LeafRows } from './leaf-rows.ts';
 import { rowOrder } from './row-order.ts';
 
-/** Rows of a run's leaves: long, for they are read more often than written. */
+/** Rows per leaf of a run: many, because they are read more often than written. */
 const RUN_LEAF_ROWS = 4096;
 
 /**
- * Records of one key space in order of their keys, each a put of one transaction: TiKV's SST file
- * to be ingested. Its rows are shared by all stores that ingest it, as hard links to one file are.
+ * Records of one key space in key order, all puts of one transaction: TiKV's SST file for
+ * ingestion. All stores that ingest it share its rows, like hard links to one file.
  */
 export interface SortedRun {
   readonly space: KeySpace;
@@ -23,10 +23,10 @@ export interface SortedRun {
 }
 
 /**
- * Sorts rows by their keys, and gives them as leaves. Rows of neighbouring leaves lie side by side
- * in memory, so that a scan can lend many of them as one.
+ * Sorts rows by key, and returns them as leaves. Adjacent leaves are contiguous in memory, so that
+ * a scan can return many of them as one zero-copy view.
  *
- * @param columns the key's values, then those stored under it; of any order, keys all different
+ * @param columns the key's values, then the stored values; in any order, with distinct keys
  */
 export function sortIntoLeaves(
   space: KeySpace,
@@ -37,7 +37,7 @@ export function sortIntoLeaves(
 ): Leaf[] {
   const order = rowOrder(columns.slice(0, space.keyKinds.length), rows);
   const kinds = [...space.keyKinds, ...space.valueKinds];
-  // An index may have a column of the table's key among its own: it is kept once.
+  // An index may contain a column of the table's key; it is stored once.
   const gathered = new Map<Column, Column>();
   const sorted = columns.map((column, i) => {
     const kept = gathered.get(column) ?? gather(column, kinds[i] as StorageKind, dictionary, order);
@@ -62,7 +62,7 @@ export function sortIntoLeaves(
   return leaves;
 }
 
-/** A run's leaves from the key `start` on and before `end`, cut where a border lies within one. */
+/** A run's leaves within `[start, end)`; a leaf that crosses a boundary is cut. */
 export function runWithin(
   space: KeySpace,
   leaves: readonly Leaf[],

@@ -40,7 +40,7 @@ function record(type: WriteType, ts: number): WriteRecord {
   return { type, startTs: ts, commitTs: ts, overlappedRollback: false, protectedRollback: false };
 }
 
-/** The obviously right one: every record in a list. */
+/** The reference implementation: every record in a list. */
 class Model {
   readonly records = new Map<string, { key: Key; write: WriteRecord; value: Stored[] | null }>();
 
@@ -110,7 +110,7 @@ test('a scan sees at any time what a list of all records would show', () => {
   fc.assert(law, { seed: 1, numRuns: 60 });
 });
 
-test('a leaf that remembers its visible rows shows each reader those of its own time', () => {
+test('a leaf that caches its visible rows still shows each reader its own snapshot', () => {
   const reads = fc.array(fc.oneof(fc.integer({ min: 0, max: 61 }), fc.constant(MAX_TS)));
   const rounds = fc.array(fc.tuple(fc.array(step, { maxLength: 3 }), reads), { size: 'medium' });
   const law = fc.property(fc.array(step), rounds, (first, rounds) => {
@@ -220,7 +220,7 @@ test('a range may end in the middle of a value, as a region may', () => {
   }
 });
 
-test('keys are found however often the labels of their strings have to be spread anew', () => {
+test('keys are found however often their strings are relabelled', () => {
   const engine = new Engine(new Dictionary());
   const key = (i: number) => makeKey(space, [`acc${i}`, 7]);
   const order: number[] = [];

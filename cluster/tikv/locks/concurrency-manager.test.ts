@@ -27,7 +27,7 @@ function prewriteOf(...names: string[]): PrewriteRequest {
   };
 }
 
-/** A store with an async commit of `a` and `b` on its way, calculated after a read at 20. */
+/** A store with an async commit of `a` and `b` in progress, calculated after a read at 20. */
 function onItsWay(bugs: Bugs = NO_BUGS) {
   const engine = new Engine(new Dictionary());
   const concurrency = new ConcurrencyManager(bugs);
@@ -43,7 +43,7 @@ function scanAll(engine: Engine, concurrency: ConcurrencyManager, readTs: number
   return scan(engine, concurrency, { ...request, descending: false, limit: undefined });
 }
 
-test('a calculated timestamp lies above every read', () => {
+test('a calculated timestamp is above every read', () => {
   const { executed, concurrency } = onItsWay();
   expect(executed.reply).toMatchObject({ minCommitTs: 21, errors: [] });
   expect(executed.memoryLocks).toHaveLength(2);
@@ -66,7 +66,7 @@ test('every kind of read sees the lock before it is in the store, until it is wi
   expect(lockSeen(30).map((lock) => lock?.startTs)).toEqual([10, 10, 10]);
 });
 
-test('each kind of read moves max_ts, a read of the newest version does not', () => {
+test('each kind of read advances max_ts, except a read of the latest version', () => {
   const { engine, concurrency } = onItsWay();
   point(engine, concurrency, { kind: 'get', key: keyOf('x'), readTs: 30, bypass: [] });
   expect(concurrency.maxTs).toBe(30);
@@ -78,7 +78,7 @@ test('each kind of read moves max_ts, a read of the newest version does not', ()
   expect(concurrency.maxTs).toBe(50);
 });
 
-test('commands that read, or may write a rollback, move max_ts too', () => {
+test('commands that read, or may write a rollback, also advance max_ts', () => {
   const engine = new MemoryEngine();
   const concurrency = new ConcurrencyManager(NO_BUGS);
   const run = (body: Parameters<typeof execute>[2]): number => {
@@ -87,9 +87,9 @@ test('commands that read, or may write a rollback, move max_ts too', () => {
   };
   const key = keyOf('a');
   const lock = { kind: 'pessimistic-lock', keys: [key], primary: key, startTs: 5 } as const;
-  const wish = { ttlMs: 1, isFirstLock: true, waitTimeoutMs: 0, forUpdateTs: 7 } as const;
-  expect(run({ ...lock, ...wish, shouldNotExist: [false], returnValues: false })).toBe(0);
-  expect(run({ ...lock, ...wish, shouldNotExist: [true], returnValues: false })).toBe(7);
+  const options = { ttlMs: 1, isFirstLock: true, waitTimeoutMs: 0, forUpdateTs: 7 } as const;
+  expect(run({ ...lock, ...options, shouldNotExist: [false], returnValues: false })).toBe(0);
+  expect(run({ ...lock, ...options, shouldNotExist: [true], returnValues: false })).toBe(7);
   const secondaries = { kind: 'check-secondary-locks', keys: [keyOf('b')] } as const;
   expect(run({ ...secondaries, startTs: 9, currentTs: 8 })).toBe(9);
   expect(run({ ...secondaries, startTs: 9, currentTs: 10 })).toBe(10);
@@ -112,6 +112,6 @@ test.each<[BugName, (bugs: Bugs) => unknown, unknown]>([
     },
     { rows: 0 },
   ],
-])('%s lets a commit fall into a snapshot already read', (bug, act, seen) => {
+])('%s lets a commit land in a snapshot that was already read', (bug, act, seen) => {
   expect(act(new Set([bug]))).toMatchObject(seen as object);
 });

@@ -9,7 +9,7 @@ function waits(detector: DeadlockDetector, waiter: number, holder: number, nowUs
   return detector.detect({ waiter, holder, key }, nowUs)?.at(-1)?.key.encoded;
 }
 
-test('the edge that closes a circle is refused, and names the key others wait for', () => {
+test('an edge that closes a cycle is rejected, with the key that others wait for', () => {
   const detector = new DeadlockDetector(LIFE_US);
   expect(waits(detector, 1, 2)).toBeUndefined();
   expect(waits(detector, 2, 3)).toBeUndefined();
@@ -18,7 +18,7 @@ test('the edge that closes a circle is refused, and names the key others wait fo
   expect(waits(detector, 4, 1)).toBe("4's");
 });
 
-test('an edge that was taken back, or is too old, closes nothing', () => {
+test('a removed or expired edge closes no cycle', () => {
   const detector = new DeadlockDetector(LIFE_US);
   waits(detector, 1, 2);
   detector.remove(1, 2);
@@ -28,7 +28,7 @@ test('an edge that was taken back, or is too old, closes nothing', () => {
   expect(waits(detector, 2, 1, LIFE_US + 1)).toBeUndefined();
 });
 
-test('a transaction may wait for several, and each way round is seen', () => {
+test('a transaction may wait for several others, and every cycle is found', () => {
   const detector = new DeadlockDetector(LIFE_US);
   waits(detector, 1, 2);
   waits(detector, 1, 3);

@@ -1,11 +1,11 @@
 import type { Key } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 
-/** A command that must be alone on some keys from its snapshot until it is applied. */
+/** A command that needs exclusive access to some keys, from its snapshot until it is applied. */
 export interface Latched {
   /** The same key may be named twice. */
   readonly latchKeys: readonly Key[];
-  /** How many keys it waits for; kept by {@link Latches}. */
+  /** Number of keys that it still waits for; maintained by {@link Latches}. */
   missing: number;
   /** Called when it owns all. */
   start(): void;

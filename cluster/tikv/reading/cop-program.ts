@@ -1,16 +1,16 @@
 /**
  * The program of a coprocessor request, which computes its result from the rows.
  *
- * A real TiKV gets a list of executors and their expressions as protobuf and interprets them. Here
- * the request carries an object that can already do the work: TiDB compiles its plan to closures
- * over typed columns, and a store runs them without knowing what they compute. So one evaluator
- * serves both kinds of node, as TiDB and TiKV promise of their two, and stores import nothing of
- * TiDB: the interface is theirs, the code behind it comes with the message, as the protobuf does.
+ * A real TiKV receives a list of executors and expressions as protobuf, and interprets them. Here
+ * the request carries executable code instead: TiDB compiles its plan to closures over typed
+ * columns, and a store runs them without knowing what they compute. So one evaluator serves both
+ * kinds of node, which TiDB and TiKV promise to be equivalent, and the stores import nothing from
+ * TiDB.
  *
- * This is honest because a program is *pure*: it sees the columns of the rows it is given and the
- * constants it was compiled with, nothing of the session and nothing of the store. Each run starts
- * anew, because a request may be repeated, and on another store. Purity also lets a store
- * keep a result for as long as its rows stay (`bulk-scan.ts`).
+ * This is sound because a program is *pure*: it sees only its input columns and its compiled
+ * constants, and nothing of the session or the store. Each run starts from scratch, because a
+ * request may be retried on another store. Purity also lets a store cache a result while its rows
+ * are unchanged (`bulk-scan.ts`).
  */
 import type { Column } from '../../shared/columns/column.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
@@ -21,13 +21,13 @@ export const BATCH_ROWS = 1024;
 
 /** A selection, a partial aggregation, a TopN or a limit, in the order in which they run. */
 export interface CopProgram {
-  /** Executors above the scan: each costs time for every row that it takes in. */
+  /** Number of executors above the scan; each costs time per input row. */
   readonly executors: number;
-  /** How it picks rows, if it does nothing else. */
+  /** Its TopN, if it does nothing else. */
   readonly picks?: PickingRule | undefined;
-  /** Its aggregation of rows with these strings, if that is all it does, and of this kind. */
+  /** Its aggregation, if it does nothing else and qualifies for the fast path. */
   bulk?(strings: Dictionary): BulkGrouping | undefined;
-  /** Begins with the rows of one request. */
+  /** Starts a run for one request. */
   start(): CopRun;
 }
 
@@ -36,9 +36,9 @@ export interface CopProgram {
  * the groups nor their order.
  */
 export interface BulkGrouping {
-  /** The same for programs that compute the same. */
+  /** Equal for equivalent programs. */
   readonly name: string;
-  /** The groups of some rows, together with those of `earlier` ones, which stay as they are. */
+  /** Aggregates rows and merges them with `earlier` groups, which are not modified. */
   groups(rows: PickedRows, earlier: PickedRows | undefined): PickedRows;
 }
 
@@ -51,7 +51,7 @@ export interface CopWarning {
 /** One executor's part in a request. Source: tipb `ExecutorExecutionSummary`. */
 export interface CopSummary {
   readonly rows: number;
-  /** Batches that it was asked for. */
+  /** Number of batches requested from it. */
   readonly iterations: number;
 }
 
@@ -61,7 +61,7 @@ export interface CopResult {
   readonly warnings: readonly CopWarning[];
   /** One for each executor above the scan, the lowest first. */
   readonly summaries: readonly CopSummary[];
-  /** Rows that the executors above the scan took in, all together. */
+  /** Total input rows of the executors above the scan. */
   readonly work: number;
 }
 
@@ -69,21 +69,21 @@ export interface CopResult {
 export interface ScannedRows extends CopResult {
   /** Visible rows. */
   readonly processedKeys: number;
-  /** Records looked at, older versions and Lock records included. */
+  /** Records scanned, including older versions and Lock records. */
   readonly totalKeys: number;
   /** Where the next page begins; undefined: nothing is left to be read. */
   readonly resumeAt: string | undefined;
 }
 
-/** A program at work on one request. May throw `SqlError`, which becomes the answer. */
+/** A program's run for one request. May throw `SqlError`, which becomes the response. */
 export interface CopRun {
-  /** Rows of the result that are settled: a page is measured by them. */
+  /** Result rows that are final; they count towards the page size. */
   readonly produced: number;
   /**
-   * Takes rows in, in the order of the scan; the columns are lent for the call. Where they hold
-   * rows that it picked before, they stand for `scanned` rows. False: no further row can matter.
+   * Processes rows in scan order; the columns are valid only during the call. If they contain
+   * cached TopN rows, they represent `scanned` rows. Returns false if no further row can matter.
    */
   process(columns: readonly Column[], rows: number, scanned?: number): boolean;
-  /** The result of all that was taken in; the columns belong to the caller. */
+  /** The result for all input; the columns belong to the caller. */
   finish(): CopResult;
 }

@@ -28,7 +28,7 @@ function imported(dictionary: Dictionary): Leaf[] {
   return sortIntoLeaves(SPACE, dictionary, columns, rows, 7);
 }
 
-/** Stretches of leaves, as a scan visits them: leaf, first row, rows. */
+/** Ranges of leaves, as a scan visits them: leaf, first row, rows. */
 type Stretch = readonly [leaf: Leaf, from: number, count: number];
 
 function gather(dictionary: Dictionary, stretches: readonly Stretch[], selects: boolean) {
@@ -50,7 +50,7 @@ function isLent(column: Column | undefined, leaf: Leaf): boolean {
   return column.codes.buffer === source.codes.buffer;
 }
 
-test('neighbouring leaves of an import are lent as one run of rows', () => {
+test('adjacent leaves of an import are returned as one zero-copy view', () => {
   const dictionary = new Dictionary();
   const [a, b, c] = imported(dictionary) as [Leaf, Leaf, Leaf];
   const stretches = [
@@ -58,14 +58,14 @@ test('neighbouring leaves of an import are lent as one run of rows', () => {
     [b, 0, 4096],
     [c, 0, 50],
   ] as const;
-  const lent = gather(dictionary, stretches, false);
-  expect(lent.rows).toBe(4242);
-  expect(isLent(lent.columns[1], a)).toBe(true);
-  expect(lent.columns.map(({ nullFree }) => nullFree)).toEqual([true, true, false]);
-  expect(valuesOf(lent)).toEqual(valuesOf(gather(dictionary, stretches, true)));
+  const zeroCopy = gather(dictionary, stretches, false);
+  expect(zeroCopy.rows).toBe(4242);
+  expect(isLent(zeroCopy.columns[1], a)).toBe(true);
+  expect(zeroCopy.columns.map(({ nullFree }) => nullFree)).toEqual([true, true, false]);
+  expect(valuesOf(zeroCopy)).toEqual(valuesOf(gather(dictionary, stretches, true)));
 });
 
-test('where another leaf comes in between, everything is copied', () => {
+test('if another leaf comes in between, everything is copied', () => {
   const dictionary = new Dictionary();
   const [a, , c] = imported(dictionary) as [Leaf, Leaf, Leaf];
   const [, other] = imported(dictionary) as [Leaf, Leaf, Leaf];
@@ -79,7 +79,7 @@ test('where another leaf comes in between, everything is copied', () => {
   expect(valuesOf(copied)).toEqual(valuesOf(gather(dictionary, stretches, true)));
 });
 
-test('when the rows were handed on, the next are gathered from the start', () => {
+test('after the rows are cleared, gathering starts over', () => {
   const dictionary = new Dictionary();
   const [a, b] = imported(dictionary) as [Leaf, Leaf];
   const gathered = gather(dictionary, [[a, 0, 4096]], false);

@@ -3,7 +3,7 @@ import type { Key } from '../../shared/key.ts';
 import type { ConcurrencyManager } from '../locks/concurrency-manager.ts';
 import type { BatchGetReply, BatchGetRequest, GetReply, GetRequest } from '../request.ts';
 
-/** KvGet: the value of one key at a timestamp, or the lock that stands in the way. */
+/** KvGet: the value of one key at a timestamp, or the lock that blocks it. */
 export function point(
   reader: MvccReader,
   concurrency: ConcurrencyManager,
@@ -17,7 +17,7 @@ export function point(
   return value === undefined ? { kind: 'get' } : { kind: 'get', value };
 }
 
-/** KvBatchGet: values in order; a key behind a lock answers nothing and its lock is listed. */
+/** KvBatchGet: values in order; a locked key has no value, and its lock is listed. */
 export function pointBatch(
   reader: MvccReader,
   concurrency: ConcurrencyManager,

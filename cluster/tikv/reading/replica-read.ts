@@ -16,20 +16,20 @@ import type {
 } from '../request.ts';
 import type { Store } from '../store.ts';
 
-/** Requests that a follower may answer. */
+/** Requests that a follower may serve. */
 export type ReplicaReadBody = GetRequest | BatchGetRequest | CopRequest;
 
-/** How long a follower waits for its leader's word, µs. */
+/** Timeout of a follower's ReadIndex request, µs. */
 const READ_INDEX_US = 10_000_000;
 
 /**
- * Follower read: a replica that does not lead answers as if it did. It asks the leader how far the
- * log has been applied, waits until it has come as far, and reads its own copy.
+ * Follower read: a follower gets the leader's applied index, waits until it has applied as much,
+ * and reads its own copy.
  *
- * The leader must know of the read, or an async commit could calculate a timestamp below it; and a
- * lock that the leader keeps in memory while it is on its way would not be seen by the follower. So
- * the question carries the timestamp and the keys, and the answer may be a lock. Source: TiKV
- * `raftstore` ReadIndex with `ReadIndexRequest.key_ranges`, `concurrency_manager`.
+ * The leader must learn of the read, or an async commit could calculate a timestamp below it. And
+ * the follower cannot see the leader's in-memory locks. So the request carries the timestamp and
+ * the keys, and the response may be a lock. Source: TiKV `raftstore` ReadIndex with
+ * `ReadIndexRequest.key_ranges`, `concurrency_manager`.
  */
 export function readOnFollower(store: Store, call: Call, request: KvRequest): void {
   const error = checkFollower(store, request);
@@ -39,21 +39,21 @@ export function readOnFollower(store: Store, call: Call, request: KvRequest): vo
     return;
   }
   const body = request.body as ReplicaReadBody;
-  const question: KvRequest = { ...request, replicaRead: false, body: readIndexOf(body) };
+  const readIndexRequest: KvRequest = { ...request, replicaRead: false, body: readIndexOf(body) };
   const { process } = store.context;
-  const askedUs = process.world.nowUs;
-  process.call(leader, question, body.readTs | 0, READ_INDEX_US, (answer, rpcError) => {
-    const reply = rpcError === undefined ? (answer as KvReply) : { regionError: NOT_READY };
+  const requestedUs = process.world.nowUs;
+  process.call(leader, readIndexRequest, body.readTs | 0, READ_INDEX_US, (response, rpcError) => {
+    const reply = rpcError === undefined ? (response as KvReply) : { regionError: NOT_READY };
     const known = reply.body as ReadIndexReply | undefined;
     if (known === undefined) call.respond({ regionError: NOT_READY }, 1);
     else if (known.locked !== undefined) call.respond({ body: lockedReply(body, known.locked) }, 1);
-    else readAt(store, call, request, { index: known.index, askedUs });
+    else readAt(store, call, request, { index: known.index, requestedUs });
   });
 }
 
 const NOT_READY: RegionError = { kind: 'ReadIndexNotReady' };
 
-/** A peer that is here, has data, and knows the region as the client does. */
+/** Checks that the peer exists, is initialized, and has the request's epoch. */
 export function checkFollower(store: Store, { region, epoch }: KvRequest): RegionError | undefined {
   const peer = store.raft.peers.get(region);
   if (peer === undefined || !peer.storage.initialised) return { kind: 'RegionNotFound' };
@@ -65,14 +65,14 @@ function readAt(
   store: Store,
   call: Call,
   request: KvRequest,
-  { index, askedUs }: { readonly index: number; readonly askedUs: number },
+  { index, requestedUs }: { readonly index: number; readonly requestedUs: number },
 ): void {
   const peer = store.raft.peers.get(request.region);
   if (peer === undefined) {
     call.respond({ regionError: { kind: 'RegionNotFound' } }, 1);
     return;
   }
-  peer.whenApplied(index, askedUs, (reason) => {
+  peer.whenApplied(index, requestedUs, (reason) => {
     const error = reason ?? checkFollower(store, request);
     if (error === undefined) {
       store.context.observer.readOnReplica();
@@ -99,8 +99,8 @@ function lockedReply(body: ReplicaReadBody, locked: Lock): KvReplyBody {
   return { kind: 'cop', ...nothing, processUs: 0, waitUs: 0, locked };
 }
 
-/** The leader's side: notes the read, and answers with how far its log is applied. */
-export function answerReadIndex(
+/** The leader's side: records the read, and returns its applied index. */
+export function serveReadIndex(
   concurrency: ConcurrencyManager,
   applied: number,
   request: ReadIndexRequest,

@@ -4,9 +4,8 @@ import type { ConcurrencyManager } from '../locks/concurrency-manager.ts';
 import type { RegionInfo, ScanLockReply, ScanLockRequest } from '../request.ts';
 
 /**
- * KvScanLock: the locks garbage collection has to settle before it may go on. Locks on their way
- * into the store are among them, and none can follow with a commit timestamp at or below
- * `maxVersion` (tikv issue 9526).
+ * KvScanLock: the locks that GC must resolve before it may proceed. They include in-memory locks,
+ * and no later lock can commit at or below `maxVersion` (tikv issue 9526).
  */
 export function scanLocks(
   engine: Engine,

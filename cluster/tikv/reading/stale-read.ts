@@ -4,9 +4,9 @@ import type { Store } from '../store.ts';
 import { checkFollower, type ReplicaReadBody } from './replica-read.ts';
 
 /**
- * Stale read: a snapshot of the past is read from any replica that is known to have all of it,
- * without a word to the leader. One that cannot know answers `DataIsNotReady`, and has itself told
- * from then on. The leader knows in any case. Source: TiKV `RegionReadProgress`, `stale_read`.
+ * Stale read: any replica whose safe_ts covers the snapshot serves it without contacting the
+ * leader. Otherwise it returns `DataIsNotReady`, and subscribes to the leader's resolved
+ * timestamps. The leader can always serve it. Source: TiKV `RegionReadProgress`, `stale_read`.
  */
 export function readStale(store: Store, call: Call, request: KvRequest): void {
   const error = checkFollower(store, request);

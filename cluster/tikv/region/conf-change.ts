@@ -7,33 +7,35 @@ import type { Proposer } from '../proposer.ts';
 import type { PeerInfo, RegionError, RegionInfo } from '../request.ts';
 
 /**
- * Changes of a region's members (TiKV `ChangePeer`, `ChangePeerV2`). PD asks for single changes;
- * one of them is a simple step, several are a joint one, which PD also ends. The list of peers
- * after the change travels in the entry, so that all peers agree on it, and Raft learns of it when
- * the entry is applied.
+ * Membership changes of a region (TiKV `ChangePeer`, `ChangePeerV2`). A single requested change is
+ * a simple one; several enter a joint state, which PD also ends. The entry carries the resulting
+ * list of peers, so that all peers agree on it, and Raft is updated when the entry is applied.
  */
 
 /**
- * Proposes a change; no wishes at all end a joint phase. Returns why not, if it cannot be: a leader
- * does not remove itself, and a change must leave a quorum alive.
+ * Proposes a change; an empty list leaves the joint state. Returns an error if it is not allowed: a
+ * leader must not remove itself, and a quorum must stay alive.
  */
 export function proposeMembers(
   peer: Peer,
-  wishes: readonly PeerChangeRequest[],
+  requests: readonly PeerChangeRequest[],
   proposer: Proposer,
 ): RegionError | undefined {
   const { region, raft } = peer;
-  const peers = wishes.length === 0 ? settled(region) : changed(region, wishes);
+  const peers = requests.length === 0 ? settled(region) : changed(region, requests);
   const command: RaftCommand = {
     kind: 'change-peer',
     epoch: region.epoch,
     peers,
-    changes: wishes.length === 0 ? passing(region).length : wishes.length,
+    changes: requests.length === 0 ? inTransition(region).length : requests.length,
   };
   const error =
-    peer.leaderError() ?? peer.refusal(command) ?? needless(region, peers) ?? unsafe(peer, peers);
+    peer.leaderError() ??
+    peer.refusal(command) ??
+    checkNoOp(region, peers) ??
+    checkSafety(peer, peers);
   if (error !== undefined) return error;
-  const index = raft.proposeConfChange(confChangeOf(wishes), command);
+  const index = raft.proposeConfChange(confChangeOf(requests), command);
   if (index !== undefined) peer.store.observer.raft.proposedMembers(peer, index);
   return peer.register(index, proposer);
 }
@@ -62,28 +64,28 @@ export function applyMembers(
   return true;
 }
 
-function confChangeOf(wishes: readonly PeerChangeRequest[]): ConfChange {
-  const changes: PeerChange[] = wishes.map(({ kind, peer }) => ({ kind, id: peer.id }));
+function confChangeOf(requests: readonly PeerChangeRequest[]): ConfChange {
+  const changes: PeerChange[] = requests.map(({ kind, peer }) => ({ kind, id: peer.id }));
   const [change] = changes;
   if (change === undefined) return { kind: 'leave-joint' };
   if (changes.length === 1) return { kind: 'simple', change };
   return { kind: 'enter-joint', changes, leave: 'explicit' };
 }
 
-/** Peers in a role that only a joint phase knows. */
-function passing({ peers }: RegionInfo): readonly PeerInfo[] {
+/** Peers in a role that exists only in a joint state. */
+function inTransition({ peers }: RegionInfo): readonly PeerInfo[] {
   return peers.filter(({ role }) => role === 'incoming-voter' || role === 'demoting-voter');
 }
 
-/** A command that was obeyed already may come again. */
-function needless({ peers }: RegionInfo, next: readonly PeerInfo[]): RegionError | undefined {
+/** A command that was already executed may be sent again. */
+function checkNoOp({ peers }: RegionInfo, next: readonly PeerInfo[]): RegionError | undefined {
   const same = (peer: PeerInfo): boolean =>
     peers.some(({ id, role }) => id === peer.id && role === peer.role);
   if (next.length !== peers.length || !next.every(same)) return undefined;
   return { kind: 'ServerIsBusy', reason: 'the change changes nothing' };
 }
 
-/** The peers after the joint phase. */
+/** The peers after leaving the joint state. */
 function settled({ peers }: RegionInfo): PeerInfo[] {
   return peers.map((peer) => {
     if (peer.role === 'incoming-voter') return { ...peer, role: 'voter' };
@@ -91,10 +93,10 @@ function settled({ peers }: RegionInfo): PeerInfo[] {
   });
 }
 
-function changed(region: RegionInfo, wishes: readonly PeerChangeRequest[]): PeerInfo[] {
-  const joint = wishes.length > 1;
+function changed(region: RegionInfo, requests: readonly PeerChangeRequest[]): PeerInfo[] {
+  const joint = requests.length > 1;
   const peers = [...region.peers];
-  for (const { kind, peer } of wishes) {
+  for (const { kind, peer } of requests) {
     const at = peers.findIndex(({ id }) => id === peer.id);
     const wasVoter = at >= 0 && (peers[at] as PeerInfo).role === 'voter';
     if (kind === 'remove') {
@@ -111,7 +113,7 @@ function changed(region: RegionInfo, wishes: readonly PeerChangeRequest[]): Peer
 }
 
 /** Source: TiKV `Peer::check_conf_change`. */
-function unsafe(peer: Peer, peers: readonly PeerInfo[]): RegionError | undefined {
+function checkSafety(peer: Peer, peers: readonly PeerInfo[]): RegionError | undefined {
   const busy = (reason: string): RegionError => ({ kind: 'ServerIsBusy', reason });
   const own = peers.find(({ id }) => id === peer.id);
   if (own === undefined || own.role === 'learner') return busy('the leader cannot leave');

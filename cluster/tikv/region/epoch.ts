@@ -14,8 +14,8 @@ const DEPENDS: Readonly<Record<RaftCommand['kind'], { version: boolean; confVer:
 };
 
 /**
- * Whether a command means the region as it is. Asked when it is proposed and again when it is
- * applied: in between, the region may have been split, merged or moved. Source: TiKV
+ * Whether a command's epoch matches the region. Checked when it is proposed and again when it is
+ * applied, because the region may have been split, merged or moved in between. Source: TiKV
  * `raftstore::store::util::compare_region_epoch`.
  */
 export function commandFits({ kind, epoch }: RaftCommand, region: RegionInfo): boolean {

@@ -7,19 +7,19 @@
  *                                  │  propose to the local target
  *   target  ─────────────────── commit-merge ──▶ owns both ranges
  *                                  │
- *                  target changed meanwhile: rollback-merge ──▶ source goes on
+ *                  target changed meanwhile: rollback-merge ──▶ source resumes
  * ```
  *
- * Both regions have peers on the same stores, so no data moves. The invariant: when a target's peer
- * applies commit-merge, the source's peer beside it has applied everything up to prepare-merge. The
- * command therefore carries the end of the source's log. And a rollback must exclude a commit:
- * commit-merge names the target's epoch of the time of prepare-merge, so once the target has moved
- * on from that epoch, no commit-merge can be applied any more.
+ * Both regions have peers on the same stores, so no data moves. The invariant: when a peer of the
+ * target applies commit-merge, the source's peer on that store has applied everything up to
+ * prepare-merge. The command therefore carries the tail of the source's log. A rollback must also
+ * exclude a commit: commit-merge names the target's epoch at the time of prepare-merge, so it can
+ * no longer be applied once that epoch has changed.
  */
 import type { Outcome } from '../apply.ts';
 import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
-import { NO_ANSWER } from '../proposer.ts';
+import { IGNORE_OUTCOME } from '../proposer.ts';
 import type { RegionEpoch, RegionError, RegionInfo } from '../request.ts';
 import { isOlder } from './epoch.ts';
 
@@ -30,7 +30,7 @@ type RollbackMerge = Extract<RaftCommand, { kind: 'rollback-merge' }>;
 /** How far a peer of the source may lag behind its leader (`merge-max-log-gap`). */
 const MAX_LOG_GAP = 10;
 
-/** PD wants `source` merged into `target`. Returns why not, if that cannot begin. */
+/** Starts to merge `source` into `target` for PD. Returns an error if that is not possible. */
 export function proposeMerge(source: Peer, target: RegionInfo): RegionError | undefined {
   const { region, raft, store } = source;
   const local = store.peers.get(target.id);
@@ -44,7 +44,7 @@ export function proposeMerge(source: Peer, target: RegionInfo): RegionError | un
     minIndex = Math.min(minIndex, match);
   }
   if (minIndex < source.storage.log.truncatedIndex) return not('entries are compacted');
-  // Any peer may have to hand the entries behind `minIndex` to the one that lags.
+  // Any peer may have to pass the entries after `minIndex` to a lagging one.
   if (minIndex < source.lastSnapshotIndex) return not('a peer lags behind the snapshot of another');
   for (let index = minIndex + 1; index <= raft.lastIndex; index++) {
     if (raft.log.at(index)?.payload?.kind === 'compact-log') return not('entries are compacted');
@@ -53,12 +53,15 @@ export function proposeMerge(source: Peer, target: RegionInfo): RegionError | un
     const { epoch } = source.region;
     const target = local.region;
     store.observer.leaves(source.region, source.locks.toPropose().length);
-    source.propose({ kind: 'prepare-merge', epoch, target, minIndex: minIndex + 1 }, NO_ANSWER);
+    source.propose(
+      { kind: 'prepare-merge', epoch, target, minIndex: minIndex + 1 },
+      IGNORE_OUTCOME,
+    );
   });
   return undefined;
 }
 
-/** The source stops: from here on it takes no proposals and serves no reads. */
+/** Freezes the source: from now on it accepts no proposals and serves no reads. */
 export function applyPrepareMerge(source: Peer, command: PrepareMerge, index: number): void {
   const { storage, store } = source;
   const { version, confVer } = storage.region.epoch;
@@ -71,8 +74,9 @@ export function applyPrepareMerge(source: Peer, command: PrepareMerge, index: nu
 }
 
 /**
- * Regular step of a peer of a frozen source: it proposes to the target beside it, which has effect
- * where that leads; or, leading itself, it gives up when the target has changed.
+ * Called periodically for each peer of a frozen source. It proposes commit-merge to the local
+ * target, which succeeds on the target's leader. If the target has changed, the source's leader
+ * rolls back.
  */
 export function checkMerge(source: Peer): void {
   const { merging } = source.storage;
@@ -104,7 +108,7 @@ export function checkMerge(source: Peer): void {
       commit: merging.commit,
       entries,
     },
-    NO_ANSWER,
+    IGNORE_OUTCOME,
   );
 }
 
@@ -112,12 +116,12 @@ function rollBack(source: Peer): void {
   const { merging } = source.storage;
   if (merging === undefined) return;
   const { epoch } = source.region;
-  source.propose({ kind: 'rollback-merge', epoch, commit: merging.commit }, NO_ANSWER);
+  source.propose({ kind: 'rollback-merge', epoch, commit: merging.commit }, IGNORE_OUTCOME);
 }
 
 /**
- * The target takes the source in. If the source's peer on this store lags, it is given the entries
- * it lacks; if it is not there yet, the target waits for it.
+ * The target absorbs the source. If the source's local peer lags, it is given the missing entries;
+ * if it does not exist yet, the target waits for it.
  */
 export function applyCommitMerge(target: Peer, command: CommitMerge): Outcome {
   const { store, storage } = target;
@@ -142,9 +146,9 @@ export function applyCommitMerge(target: Peer, command: CommitMerge): Outcome {
 }
 
 /**
- * Has the local source apply all it had agreed to; false if it cannot yet. Entries that come before
- * those of the command are in its own log, since it had acknowledged them when the merge began; it
- * may not have heard that they are committed, and no leader is left to tell it.
+ * Makes the local source apply everything up to prepare-merge; false if it cannot yet. Entries
+ * before those in the command are in its own log, because it had acknowledged them when the merge
+ * began. It may not know that they are committed, and no leader is left to notify it.
  */
 function catchUp(source: Peer, { commit, entries }: CommitMerge): boolean {
   if (source.store.bugs.has('merge.commitWithoutCatchUp')) return true;
@@ -157,7 +161,7 @@ function catchUp(source: Peer, { commit, entries }: CommitMerge): boolean {
   return true;
 }
 
-/** The source goes on by itself. */
+/** Unfreezes the source. */
 export function applyRollbackMerge(source: Peer, command: RollbackMerge): void {
   const { storage, store } = source;
   if (storage.merging?.commit !== command.commit) return;

@@ -8,7 +8,7 @@ import type { RegionInfo } from '../request.ts';
 
 /** Above every encoded key. */
 const INFINITY_KEY = prefixEnd('');
-/** Size of a record on the wire: the seed's rows are about 65 bytes. */
+/** Size of a record on the wire; the rows of TiDB issue 32624 are about 65 bytes. */
 const RECORD_BYTES = 65;
 
 /** All data of a region as of one index: leaves are shared with the store that made it. */
@@ -28,7 +28,7 @@ export function boundsIn(
   return [decodeBound(space, region.startKey), decodeBound(space, end)];
 }
 
-/** Takes a snapshot. Costs one step a leaf; nothing is copied. */
+/** Takes a snapshot. It costs one step per leaf; nothing is copied. */
 export function takeSnapshot(engine: Engine, region: RegionInfo): RegionSnapshot {
   const trees = [];
   let records = 0;
@@ -55,7 +55,7 @@ export function installSnapshot(engine: Engine, snapshot: RegionSnapshot): void 
   for (const lock of snapshot.locks) engine.locks.put(lock);
 }
 
-/** Forgets all data of a region. */
+/** Deletes all data of a region. */
 export function clearRange(engine: Engine, region: RegionInfo): void {
   for (const tree of engine.allTrees()) tree.replace(...boundsIn(tree, region), []);
   for (const { key } of engine.locks.inRange(region.startKey, region.endKey)) {

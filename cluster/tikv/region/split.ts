@@ -6,10 +6,10 @@ import type { RegionInfo } from '../request.ts';
 type BatchSplit = Extract<RaftCommand, { kind: 'batch-split' }>;
 
 /**
- * Splits a region: each key ends a new region, and the old id keeps the keys from the last one on
- * (`right-derive-when-split`). No data moves, since both halves live in the same engine. The peers
- * of a new region are made by each peer of the old one as it applies the command; the leader's has
- * the new region elect it at once.
+ * Splits a region: each key ends a new region, and the old id keeps the range from the last key on
+ * (`right-derive-when-split`). No data moves, because all parts are in the same engine. Each peer
+ * of the old region creates the local peers of the new ones as it applies the command; those on the
+ * leader's store campaign at once.
  */
 export function applySplit(peer: Peer, command: BatchSplit): void {
   const { store, storage } = peer;
@@ -22,7 +22,7 @@ export function applySplit(peer: Peer, command: BatchSplit): void {
   const keepsKeys = store.bugs.has('split.keepsItsKeys');
   const startKey = keepsKeys ? before.startKey : (command.keys.at(-1) as string);
   storage.region = { ...before, startKey, epoch };
-  // The sizes are not known yet: the parts are taken to be alike.
+  // The sizes are not known yet, so the parts are assumed to be equal.
   peer.approximateRecords = Math.floor(peer.approximateRecords / (parts.length + 1));
   for (const region of parts) {
     const part = createPart(peer, region);
@@ -54,9 +54,9 @@ function newRegions(
 }
 
 /**
- * The local peer of a new region. It may be there already: a faster store's messages may have made
- * it without any data, and the vote of such a peer must not be forgotten (tikv#9579); or a snapshot
- * has brought it, which knows more than this split does.
+ * The local peer of a new region, which may already exist. A faster store's messages may have
+ * created it uninitialized, and its vote must not be forgotten (tikv#9579). Or a snapshot has
+ * initialized it, and is newer than this split.
  */
 function createPart({ store }: Peer, region: RegionInfo): Peer | undefined {
   const own = region.peers.find((peer) => peer.store === store.node);

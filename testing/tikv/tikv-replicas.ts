@@ -5,39 +5,39 @@ import { shownPeer, shownRegion } from './tikv-show.ts';
 import type { TikvWorld } from './tikv-world.ts';
 
 /**
- * Compares all copies of all regions in a cluster at rest. Answers with the faults: keys without a
- * region, peers that are missing, lag, or have other data.
+ * Compares all replicas of all regions in an idle cluster. Returns the problems: keys without a
+ * region, and peers that are missing, lag or have different data.
  */
 export function copiesOf(world: TikvWorld): string[] {
-  const complaints: string[] = [];
+  const problems: string[] = [];
   let end = '';
   for (const { region } of world.pd.regions.all()) {
-    if (region.startKey !== end) complaints.push(`a gap before ${shownRegion(region)}`);
+    if (region.startKey !== end) problems.push(`a gap before ${shownRegion(region)}`);
     end = region.endKey;
-    complaints.push(...copiesOfRegion(world, region));
+    problems.push(...copiesOfRegion(world, region));
   }
-  if (end !== '') complaints.push('a gap at the end');
-  return complaints;
+  if (end !== '') problems.push('a gap at the end');
+  return problems;
 }
 
 function copiesOfRegion(world: TikvWorld, region: RegionInfo): string[] {
-  const complaints: string[] = [];
+  const problems: string[] = [];
   let first: readonly string[] | undefined;
   for (const { id, store } of region.peers) {
     const peer = world.store(store)?.raft.peers.get(region.id);
     if (peer === undefined || peer.id !== id) {
-      complaints.push(`${shownRegion(region)}: no peer ${id} on tikv-${store}`);
+      problems.push(`${shownRegion(region)}: no peer ${id} on tikv-${store}`);
       continue;
     }
     const copy = [`applied ${peer.storage.applied}`, ...contents(peer.store.engine, region)];
     first ??= copy;
     const differs = copy.length !== first.length || copy.some((word, i) => word !== first?.[i]);
-    if (differs) complaints.push(`tikv-${store}: other data: ${firstDifference(copy, first)}`);
+    if (differs) problems.push(`tikv-${store}: other data: ${firstDifference(copy, first)}`);
     if (differs || shownRegion(peer.region) !== shownRegion(region)) {
-      complaints.push(`tikv-${store}: ${shownPeer(peer)}, should be ${shownRegion(region)}`);
+      problems.push(`tikv-${store}: ${shownPeer(peer)}, should be ${shownRegion(region)}`);
     }
   }
-  return complaints;
+  return problems;
 }
 
 function firstDifference(some: readonly string[], others: readonly string[]): string {
