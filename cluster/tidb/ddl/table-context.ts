@@ -3,7 +3,7 @@ import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { type Stored, tablePrefix } from '../../shared/key.ts';
 import type { Wait } from '../../sim/index.ts';
 import { dateInError } from '../executor/expression/coerce.ts';
-import { lacksMonthOrDay, partialDate } from '../executor/expression/dates/parse-moment.ts';
+import { lacksMonthOrDay, partialDate } from '../executor/expression/dates/parse-datetime.ts';
 import { ZERO_DATETIME } from '../executor/expression/dates/temporal.ts';
 import { toStoredZone } from '../executor/expression/dates/zoned.ts';
 import { storedDatum, textOf } from '../executor/expression/stored-datum.ts';

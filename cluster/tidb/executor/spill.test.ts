@@ -16,7 +16,7 @@ import { NO_BUGS } from '../../shared/bugs.ts';
 import { BIGINT, type SqlType } from '../schema/catalog-type.ts';
 import { type Aggregate, aggregateType } from './aggregate/aggregate.ts';
 import { HashAgg } from './aggregate/hash/hash-agg.ts';
-import { CteFullScan, CteTable, SharedCte } from './common-table/cte.ts';
+import { CteFullScan, CteTable, SharedCte } from './cte/cte.ts';
 import { constant } from './expression/expression-constant.ts';
 import { HashJoin } from './join/hash-join.ts';
 import type { Plan } from './plan.ts';

@@ -92,10 +92,10 @@ export class SessionTransaction {
   *commit(): Wait<undefined> {
     const txn = this.open;
     if (txn === undefined) return;
-    const { isStaleRead: readsPast } = this;
+    const { isStaleRead } = this;
     this.forget();
     this.texts = [];
-    if (readsPast) txn.rollback();
+    if (isStaleRead) txn.rollback();
     else yield* this.during(txn, this.commitOnce(txn));
   }
 

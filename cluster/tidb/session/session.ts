@@ -392,11 +392,11 @@ export class SqlSession implements StatementSession {
    */
   private withTimeLimit<T>(
     statement: Plannable,
-    { demands, reads }: Planned,
+    { statementHints, reads }: Planned,
     body: Wait<T>,
   ): Wait<T> {
     if (!isQuery(statement) || reads !== 'snapshot') return body;
-    const limitMs = demands.maxExecutionMs ?? this.variables.number('max_execution_time');
+    const limitMs = statementHints.maxExecutionMs ?? this.variables.number('max_execution_time');
     return limitMs === 0 ? body : withinMs(limitMs, this, body);
   }
 

@@ -4,7 +4,7 @@ import type { Datum } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { composeTs, physicalMs, TSO_START_MS } from '../../shared/timestamp.ts';
 import type { Wait } from '../../sim/index.ts';
-import { parseDatetime } from '../executor/expression/dates/parse-moment.ts';
+import { parseDatetime } from '../executor/expression/dates/parse-datetime.ts';
 import type { TidbNode } from '../node.ts';
 import type { Expression } from '../sql/index.ts';
 import type { Plannable } from '../sql/planner/index.ts';

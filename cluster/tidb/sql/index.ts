@@ -1,29 +1,28 @@
 /**
- * The SQL front end: from the text of a statement to a syntax tree.
+ * The SQL front end: parses a statement into a syntax tree.
  *
  *     text ──▶ tokenizer ──▶ parser ──▶ tree ──▶ (catalog, planner, executor)
  *       │                      ▲
  *       └──▶ statement cache ──┘
  *
- * The language is MySQL's as TiDB speaks it: `"x"` is a string, `||` is OR, `--` opens a comment
- * only before a blank, a word behind a dot is a name, `count(` is an aggregate while `count` may be
- * a column, version comments (`!` and `T!` behind the opening) are executed. Ready-made parsers
- * were tried first; each either misreads precedence (and we execute these trees) or does not know
- * TiDB's statements.
+ * The dialect is TiDB's MySQL: `"x"` is a string, `||` is OR, `--` starts a comment only before
+ * whitespace, a word after a dot is a name, `count(` is an aggregate while `count` may be a column,
+ * and version comments (those that start with `!` or `T!`) are executed. The parser is hand-written
+ * because existing ones either get precedence wrong or lack TiDB's statements.
  *
- * - `tokenizer.ts` reads tokens by hand, because those rules look at their surroundings;
- *   `literal-scanner.ts` reads literals, exactly: BIGINT over all 64 bits, decimals unrounded.
- * - `precedence.ts` holds the one operator table. The expression rule climbs it; so does the
- *   printer of the tests (`testing/sql/restore.ts`).
- * - `token-reader.ts` takes tokens from left to right. `parser-*.ts` is the grammar on top of it,
- *   one family of statements a file, chained by inheritance: expression, query, ddl, session, and
- *   `parser.ts` on top.
- * - `parse-error.ts` words error 1064 as TiDB does, with its way of counting columns.
- * - `statement-cache.ts` answers for a text that differs from an earlier one only in its literals
- *   without parsing: load generators send nothing else.
+ * - `tokenizer.ts` is hand-written because those rules depend on context. `literal-scanner.ts`
+ *   reads literals exactly: all 64 bits of a BIGINT, and decimals without rounding.
+ * - `precedence.ts` holds the only operator table. The expression parser climbs it, and the tests'
+ *   printer (`testing/sql/restore.ts`) uses it too.
+ * - `token-reader.ts` consumes tokens from left to right. `parser-*.ts` is the grammar, one family
+ *   of statements per file, chained by inheritance: expression, query, ddl, session. `parser.ts` is
+ *   the entry point.
+ * - `parse-error.ts` formats error 1064 as TiDB does, including its column numbering.
+ * - `statement-cache.ts` skips parsing for SQL that differs from earlier SQL only in its literals,
+ *   which is all that load generators send.
  *
- * Left out: stored programs, partitions, MATCH AGAINST, LIMIT outside parentheses that already
- * hold one. Each is error 1235, and names the clause.
+ * Not simulated: stored programs, partitions, MATCH AGAINST, and a LIMIT outside parentheses that
+ * already contain one. Each fails with error 1235, which names the clause.
  */
 export type * from './ast/ast.ts';
 export { type CachedText, StatementCache } from './statement-cache.ts';

@@ -1,12 +1,12 @@
 /**
- * Names of SQL that TiDB understands and Wavetank leaves out: functions, and clauses that the
- * grammar does not know. `docs/sql.md` says why.
+ * SQL that TiDB supports and Wavetank does not simulate: functions, and clauses that the grammar
+ * lacks. `docs/sql.md` gives the reasons.
  */
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import { PROFILE_NAMES, type ProfileName } from '../../shared/profiles.ts';
 
-/** By the version they came with. */
+/** Unsupported functions, by the version that introduced them. */
 const FUNCTIONS: Readonly<Record<ProfileName, ReadonlySet<string>>> = {
   'v5.5.0-nightly': namesIn(`
     ACOS AES_DECRYPT AES_ENCRYPT APPROX_COUNT_DISTINCT APPROX_PERCENTILE ASIN ATAN ATAN2
@@ -35,12 +35,12 @@ const FUNCTIONS: Readonly<Record<ProfileName, ReadonlySet<string>>> = {
     VEC_L2_DISTANCE VEC_L2_NORM VEC_NEGATIVE_INNER_PRODUCT`),
 };
 
-/** TiDB knows these names, and says that it has no such functions, or had none before. */
+/** Names that TiDB's parser knows but that are not implemented, at least in older versions. */
 const UNKNOWN_TO_TIDB: ReadonlySet<string> = namesIn(`
   DES_DECRYPT DES_ENCRYPT ENCRYPT IS_FREE_LOCK IS_USED_LOCK MASTER_POS_WAIT OLD_PASSWORD
   RELEASE_ALL_LOCKS UUID_SHORT VALIDATE_PASSWORD_STRENGTH`);
 
-/** Error 1305, or the refusal of a function that this version of TiDB has. */
+/** Error 1305, or error 1235 if this version of TiDB has the function. */
 export function missingFunction(name: string, database: string, version: ProfileName): SqlError {
   const versions = PROFILE_NAMES.slice(0, PROFILE_NAMES.indexOf(version) + 1);
   if (versions.some((each) => FUNCTIONS[each].has(name))) {
@@ -53,7 +53,7 @@ export function missingFunction(name: string, database: string, version: Profile
 
 const DEFINES = String.raw`^\s*(?:create|alter|drop|show\s+create)\s+(?:or\s+replace\s+)?`;
 
-/** Statements whose grammar is left out, by their first words. */
+/** Statements that the grammar lacks, by their first words. */
 const STATEMENTS = `admin|alter\\s+(?:database|schema|instance|range)|binlog|calibrate|call|cancel|
   (?:create|drop)\\s+(?:statistics|procedure)|drop\\s+stats|load\\s+stats|plan\\s+replayer|
   query\\s+watch|recommend|rename\\s+user|restart|set\\s+(?:default\\s+)?role|
@@ -62,10 +62,13 @@ const STATEMENTS = `admin|alter\\s+(?:database|schema|instance|range)|binlog|cal
   column_stats_usage|extended|grants|histograms_in_flight|import|master|placement|privileges|
   profiles?|replica|restores|session_states|slave|stats_\\w+|table\\s+\\S+\\s+next_row_id)`;
 
-/** A clause by the words that begin it, where the grammar stops at one of them. */
+/** Unsupported clauses, recognized when a parse error falls within their pattern. */
 const CLAUSES: readonly (readonly [RegExp, string])[] = [
   [/\bpartitions?\b(?:\s+by)?/gi, 'partitions'],
-  [/\breferences\b/gi, 'REFERENCES behind a column: write FOREIGN KEY (column) REFERENCES …'],
+  [
+    /\breferences\b/gi,
+    'REFERENCES in a column definition: write FOREIGN KEY (column) REFERENCES …',
+  ],
   [/\bgenerated\s+always\b|\bas\s*\(/gi, 'generated columns'],
   [/\bfulltext\b|\bspatial\b/gi, 'FULLTEXT indexes'],
   [
@@ -90,7 +93,7 @@ const CLAUSES: readonly (readonly [RegExp, string])[] = [
   [new RegExp(`${DEFINES}(?:user|role)\\b`, 'gi'), 'accounts'],
   [/^\s*(?:grant|revoke)\b/gi, 'accounts'],
   [/\bplacement\s+policy\b.*/gis, 'placement policies'],
-  [/\b(?:enum|set)\s*\([^)]*\b(?:0x|[bx]')/gi, 'bytes as members of an ENUM'],
+  [/\b(?:enum|set)\s*\([^)]*\b(?:0x|[bx]')/gi, 'binary literals as ENUM members'],
   [new RegExp(`${DEFINES}resource\\s+group\\b`, 'gi'), 'resource groups'],
   [new RegExp(`${DEFINES}(?:global\\s+|session\\s+)?binding\\b`, 'gi'), 'plan bindings'],
   [/^\s*load\s+data\b/gi, 'LOAD DATA'],
@@ -108,14 +111,14 @@ const CLAUSES: readonly (readonly [RegExp, string])[] = [
   [/\bfetch\s+(?:first|next)\b/gi, 'FETCH FIRST'],
   [/\bif\s+(?:not\s+)?exists\b/gi, 'IF EXISTS in ALTER TABLE'],
   [/\b(?:in)?visible\b/gi, 'invisible indexes'],
-  [/^\s*analyze\s+table\s+\S+\s+\w+/gi, 'ANALYZE of a part of a table'],
+  [/^\s*analyze\s+table\s+\S+\s+\w+/gi, 'ANALYZE of part of a table'],
   [
     /^\s*alter\s+table\s+\S+\s+(?:alter\s+index|attributes|cache|compact|force|lock|nocache|ttl)\b.*/gis,
-    'this change of a table',
+    'this ALTER TABLE clause',
   ],
-  [/\balter\s+(?:index|constraint|check)\b.*/gis, 'this change of a table'],
+  [/\balter\s+(?:index|constraint|check)\b.*/gis, 'this ALTER TABLE clause'],
   [/\b(?:algorithm|lock)\b/gi, 'ALGORITHM and LOCK'],
-  [/\bconvert\s+to\s+character\b|\badd\s+(?:column\s*)?\(/gi, 'this change of a table'],
+  [/\bconvert\s+to\s+character\b|\badd\s+(?:column\s*)?\(/gi, 'this ALTER TABLE clause'],
   [/^\s*alter\s+table\s[^,]*\border\s+by\b/gi, 'ALTER TABLE … ORDER BY'],
   [/\binto\s+(?:outfile|dumpfile)\b/gi, 'INTO OUTFILE'],
   [/\bwith\s+rollup\b/gi, 'WITH ROLLUP'],
@@ -129,7 +132,7 @@ const CLAUSES: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Statements that TiDB's own grammar understands only to refuse them. */
+/** Statements that TiDB parses only to reject them with a specific error. */
 const MISUSES: readonly (readonly [RegExp, number, string])[] = [
   [/^\s*optimize\b.*/gis, 8200, 'OPTIMIZE TABLE is not supported'],
   [
@@ -161,8 +164,8 @@ export function tooDeeplyNested(): SqlError {
   return notSimulated('a statement nested this deeply: keep to the limit of 100 levels');
 }
 
-/** The refusal of a clause that covers the place where the grammar stopped; if any does. */
-export function refusalAt(text: string, offset: number): SqlError | undefined {
+/** The error for the unsupported clause, if any, that contains the offset of a parse error. */
+export function unsupportedClauseAt(text: string, offset: number): SqlError | undefined {
   const clause = CLAUSES.find(([words]) => covers(text, words, offset));
   if (clause !== undefined) return notSimulated(clause[1]);
   const misuse = MISUSES.find(([words]) => covers(text, words, offset));

@@ -1,35 +1,35 @@
 /**
- * Statements by text, without parsing texts again that differ only in their literals.
+ * Caches parsed statements, so that SQL that differs only in its literals is not parsed again.
  *
- * Load generators send literal SQL, every text new: `… WHERE account_id = "acc17"`, then `"acc18"`.
- * The first text of a shape is parsed; the cache keeps the tree and the *shape*: the pieces of text
- * between those literals whose value is the tree's only use of them. A later text has the shape if
- * it starts with the first piece, goes on with a literal of the same type, then with the second
- * piece, and so on to its end. Comparing pieces is a memory comparison, so a hit costs little more
- * than reading the literals themselves.
+ * Load generators send literal SQL that never repeats: `… WHERE account_id = "acc17"`, then
+ * `"acc18"`. The first statement is parsed, and the cache keeps its tree and its *shape*: the
+ * pieces of text between the free literals, those that affect nothing but a value. Later SQL has
+ * that shape if it starts with the first piece, continues with a literal of the same type, then the
+ * second piece, and so on to the end. Pieces are compared as plain memory, so a hit costs little
+ * more than scanning the literals.
  *
- * Literals that decide more than a value (a select list names columns, LIMIT, ORDER BY 1, lengths
- * of types, decimals and integers beyond BIGINT, SET, hints) are never cut out by the parser and so
- * stay part of a piece. Blanks and comments are part of the pieces too: programs repeat them
- * exactly, and a text that does not is merely a shape of its own.
+ * Literals that affect more than a value (in a select list, where they name columns; LIMIT; ORDER
+ * BY 1; type lengths; decimals and integers above BIGINT; SET; hints) are pinned by the parser and
+ * stay part of a piece. So do whitespace and comments: programs repeat them exactly, and SQL that
+ * does not simply has another shape.
  *
- * Why a hit is right: tokens depend only on the text from their first character on, the pieces
- * begin and end at token borders of a text the parser accepted, and the literals in between are
- * read by the very scanner the tokenizer uses.
+ * A hit is correct because a token depends only on the text from its first character on, the pieces
+ * start and end at token boundaries of SQL that the parser accepted, and the literals between them
+ * are read by the same scanner that the tokenizer uses.
  */
 import { MAX_SIGNED } from '../../shared/datum.ts';
 import type { LiteralValue, Statement } from './ast/ast.ts';
 import { isDigit, isQuote, LiteralScanner, type ScannedType } from './parser/literal-scanner.ts';
 import { parse } from './parser/parser.ts';
 
-/** How many shapes a cache keeps unless told otherwise. */
+/** Default number of shapes in a cache. */
 const DEFAULT_CAPACITY = 512;
-/** How much of the text before its first literal picks the bucket. */
+/** Maximum length of the prefix that selects a bucket. */
 const PREFIX_LENGTH = 48;
 
-/** Answer of `lookup`. */
+/** The result of `lookup`. */
 export interface CachedText {
-  /** The statements of the text; one unless it holds `;` between statements. */
+  /** One statement, or several if the SQL separates them with `;`. */
   readonly statements: readonly Statement[];
   /** Literal values by ordinal, for this text. */
   readonly literals: readonly LiteralValue[];
@@ -39,7 +39,7 @@ export interface CachedText {
 interface Entry {
   readonly statements: readonly Statement[];
   readonly parameterCount: number;
-  /** One more than there are types. */
+  /** The text around the literals; one more piece than `types` has entries. */
   readonly pieces: readonly string[];
   readonly types: readonly ScannedType[];
   readonly bucket: number;
@@ -47,15 +47,15 @@ interface Entry {
   usedAt: number;
 }
 
-/** A bounded cache of parsed texts; the least recently used shape makes room. */
+/** An LRU cache of parsed SQL, keyed by shape. */
 export class StatementCache {
   readonly #scanner = new LiteralScanner();
-  /** Entries by hash of their first characters, the one last hit in front. */
+  /** Entries by the hash of their prefix, most recently hit first. */
   readonly #buckets = new Map<number, Entry[]>();
   #clock = 0;
   /** Shapes held now. */
   size = 0;
-  /** Lookups answered without parsing, and those that ran the parser. */
+  /** Lookups served without parsing; `misses` counts those that ran the parser. */
   hits = 0;
   misses = 0;
 
@@ -84,7 +84,7 @@ export class StatementCache {
     const { pieces, types } = entry;
     const first = pieces[0] as string;
     if (types.length === 0) return text === first ? [] : undefined;
-    if (!standsAt(text, 0, first)) return undefined;
+    if (!matchesAt(text, 0, first)) return undefined;
     const literals: LiteralValue[] = [];
     const scanner = this.#scanner;
     let at = first.length;
@@ -95,7 +95,7 @@ export class StatementCache {
       literals.push(value);
       at = scanner.end;
       const piece = pieces[i + 1] as string;
-      if (!standsAt(text, at, piece)) return undefined;
+      if (!matchesAt(text, at, piece)) return undefined;
       at += piece.length;
     }
     return at === text.length ? literals : undefined;
@@ -119,7 +119,7 @@ export class StatementCache {
     return { statements, literals: freeLiterals.map((token) => token.payload), parameterCount };
   }
 
-  /** Linear in the capacity, which is little beside the parse that made it necessary. */
+  /** Linear in the capacity, which is cheap next to the parse that caused it. */
   #evict(): void {
     const entries = [...this.#buckets.values()].flat();
     const oldest = entries.reduce((one, other) => (other.usedAt < one.usedAt ? other : one));
@@ -131,7 +131,7 @@ export class StatementCache {
 }
 
 /** `startsWith` goes character by character, which takes three times as long. */
-function standsAt(text: string, at: number, piece: string): boolean {
+function matchesAt(text: string, at: number, piece: string): boolean {
   return text.slice(at, at + piece.length) === piece;
 }
 
@@ -142,8 +142,8 @@ function moveToFront(bucket: Entry[], index: number): void {
 }
 
 /**
- * A hash of how the text begins, up to the first character that could belong to a literal, so that
- * texts of one shape meet in one bucket. A wrong guess costs a parse, never a wrong answer.
+ * Hashes the prefix before the first character that could start a literal, so that statements of
+ * one shape share a bucket. A wrong guess costs a parse, never a wrong result.
  */
 function bucketOf(text: string): number {
   const end = Math.min(text.length, PREFIX_LENGTH);

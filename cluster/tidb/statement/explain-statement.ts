@@ -7,8 +7,8 @@ import { formatBytes } from '../memory/format-bytes.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import { showRows } from '../show/index.ts';
 import type { Explain } from '../sql/index.ts';
+import { ExplainTexts } from '../sql/planner/explain-text.ts';
 import type { Plannable, Planned } from '../sql/planner/index.ts';
-import { ExplainTexts } from '../sql/planner/texts.ts';
 import { isPlannable } from './prepared-texts.ts';
 import { okResult } from './run-statement.ts';
 

@@ -1,6 +1,6 @@
 import { cached } from '../../../shared/cached.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
-import { ensureCapacity } from '../with-room.ts';
+import { ensureCapacity } from '../ensure-capacity.ts';
 
 /** Index directly by code once the dictionary has fewer than this many strings per row. */
 const MAX_SLOTS_PER_ROW = 64;
@@ -59,8 +59,8 @@ export class CodeGroups {
 
   /** Returns the slots to the pool. The table must not be used afterwards. */
   close(): void {
-    const { pool: spare, slots } = this;
-    if (spare !== undefined && spare.length < MAX_POOLED) spare.push(slots.fill(0));
+    const { pool, slots } = this;
+    if (pool !== undefined && pool.length < MAX_POOLED) pool.push(slots.fill(0));
     this.pool = undefined;
   }
 

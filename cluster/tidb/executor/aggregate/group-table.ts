@@ -1,9 +1,10 @@
 import type { Column, StringColumn } from '../../../shared/columns/column.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
+import { ensureCapacity } from '../ensure-capacity.ts';
 import { take } from '../rows/columns.ts';
-import { KeyWords, keyColumns, NULL_WORD, WordTable } from '../rows/keys.ts';
-import { ensureCapacity } from '../with-room.ts';
+import { KeyWords, NULL_WORD, WordTable } from '../rows/keys.ts';
+import { keyColumns } from '../rows/sort-keys.ts';
 import { CodeGroups } from './code-groups.ts';
 
 /**

@@ -11,6 +11,7 @@ import {
   UNSIGNED_BIGINT,
 } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
+import { ensureCapacity } from '../ensure-capacity.ts';
 import {
   type NotNull,
   toDecimal,
@@ -24,7 +25,6 @@ import { addDecimals, decimal, divideDecimals } from '../expression/decimal.ts';
 import { readValue, toStored, type Value } from '../expression/value.ts';
 import { LOAD_FACTOR } from '../go-map-bytes.ts';
 import { append, columnFor, computeColumn, take } from '../rows/columns.ts';
-import { ensureCapacity } from '../with-room.ts';
 import {
   type Aggregate,
   type BitsName,

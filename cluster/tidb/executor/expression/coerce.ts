@@ -11,7 +11,7 @@ import {
   parseTime,
   partialDate,
   readDatetime,
-} from './dates/parse-moment.ts';
+} from './dates/parse-datetime.ts';
 import {
   type Datetime,
   datetimeNumber,

@@ -14,9 +14,9 @@ import type { Case, Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, SessionView } from '../context.ts';
 import { cast, isTemporal, toDecimal, truth } from './coerce.ts';
 import { withDerivedCollation } from './collation.ts';
+import { comparison } from './comparison.ts';
 import { rescale } from './decimal.ts';
 import { computed, constant, ofOne } from './expression-constant.ts';
-import { comparison } from './predicates.ts';
 
 /** The type to which all these types can be converted. Source: MySQL "Control Flow". */
 export function commonType(types: readonly SqlType[]): SqlType {

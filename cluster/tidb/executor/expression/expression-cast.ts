@@ -12,7 +12,7 @@ import type { Compiled, Evaluate, SessionView } from '../context.ts';
 import { cast, dateInError } from './coerce.ts';
 import { derivationOf, literalIn, withDerivation } from './collation.ts';
 import { ofOne } from './expression-constant.ts';
-import { decoded, MAX_STRING_BYTES, tooLong } from './functions/text-functions.ts';
+import { decoded, MAX_STRING_BYTES, tooLong } from './functions/string-functions.ts';
 import { textOf } from './stored-datum.ts';
 
 type Cast = Extract<Expression, { kind: 'cast' }>;

@@ -1,10 +1,8 @@
 /** Function lookup by name, and the control flow, session and hash functions. */
 
 import { md5, sha1 } from '@noble/hashes/legacy.js';
-import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { charsetName } from '../../../shared/charsets.ts';
-import { notSimulated, SqlError } from '../../../shared/errors.ts';
+import { SqlError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/profiles.ts';
 import {
   BIGINT,
@@ -21,14 +19,16 @@ import type { Compiled, Evaluate, SessionView, StatementContext } from '../conte
 import { type FunctionTable, of, unary } from './call.ts';
 import { toDatetime, toInteger, toText, truth } from './coerce.ts';
 import { derivationOf, inOneCollation, literalIn, withDerivedCollation } from './collation.ts';
+import { comparer, comparison, withComparisonType } from './comparison.ts';
 import { DATE_FUNCTIONS } from './dates/date-functions.ts';
 import { SHORTEST_SCALE } from './dates/temporal.ts';
 import { choose, chosenType, commonType, converted } from './expression-case.ts';
 import { computed, constant, ofOne, varying } from './expression-constant.ts';
+import { crc32, digest, sha2 } from './functions/hashes.ts';
 import { NUMBER_FUNCTIONS } from './functions/number-functions.ts';
 import { sleepCall } from './functions/sleep.ts';
-import { STRING_FUNCTIONS, trimString } from './functions/text-functions.ts';
-import { comparer, comparison, isTest, withComparisonType } from './predicates.ts';
+import { STRING_FUNCTIONS, trimString } from './functions/string-functions.ts';
+import { isTest } from './logic.ts';
 import { type Value, valueText } from './value.ts';
 
 type Args2 = readonly [Compiled, Compiled];
@@ -222,7 +222,6 @@ function uuid({ nowUs, session }: StatementContext): string {
  * Selects the arguments that determine a result's collation. Source: TiDB
  * `expression/collation.go`.
  */
-
 type Parts = (args: readonly Compiled[]) => readonly (Compiled | undefined)[];
 
 const ALL: Parts = (args) => args;
@@ -276,26 +275,4 @@ function resultType(
   if (parts === undefined) return literalIn(type, session);
   const types = parts.flatMap((part) => part?.type ?? []);
   return withDerivedCollation(type, types, name.toLowerCase(), session);
-}
-
-function digest(hash: (bytes: Uint8Array) => Uint8Array, binary: string): string {
-  return bytesToHex(hash(Uint8Array.from(binary, (byte) => byte.charCodeAt(0))));
-}
-
-function sha2(binary: string, bits: number): string | null {
-  if (bits === 0 || bits === 256) return digest(sha256, binary);
-  if (![224, 384, 512].includes(bits)) return null;
-  throw notSimulated(`SHA2 of ${bits} bits`);
-}
-
-/** The polynomial of zlib, bits reversed. */
-const POLYNOMIAL = 0xedb88320;
-
-function crc32(binary: string): number {
-  let crc = -1;
-  for (let at = 0; at < binary.length; at++) {
-    crc ^= binary.charCodeAt(at);
-    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? POLYNOMIAL : 0);
-  }
-  return ~crc >>> 0;
 }

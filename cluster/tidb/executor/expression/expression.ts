@@ -32,6 +32,7 @@ import type {
 import type { Compiled, SessionView } from '../context.ts';
 import { fromHex } from './bytes.ts';
 import { literalIn } from './collation.ts';
+import { between, comparison } from './comparison.ts';
 import { addInterval, unitCall } from './dates/interval.ts';
 import { formatDecimal } from './decimal.ts';
 import { arithmetic, bitwise, complement, negate } from './expression-arithmetic.ts';
@@ -39,24 +40,11 @@ import { caseWhen } from './expression-case.ts';
 import { castCall, castTo, collate, convertUsing, ofConnection } from './expression-cast.ts';
 import { constant, varying } from './expression-constant.ts';
 import { functionNamed, trimCall } from './expression-function.ts';
-import { regexpTest } from './functions/text-functions.ts';
-import {
-  between,
-  comparison,
-  conjunction,
-  disjunction,
-  exclusive,
-  exists,
-  inList,
-  inSortedList,
-  inSubquery,
-  isTest,
-  like,
-  negation,
-  quantified,
-  type Subquery,
-  scalarSubquery,
-} from './predicates.ts';
+import { regexpTest } from './functions/string-functions.ts';
+import { inList, inSortedList } from './in-list.ts';
+import { like } from './like.ts';
+import { conjunction, disjunction, exclusive, isTest, negation } from './logic.ts';
+import { exists, inSubquery, quantified, type Subquery, scalarSubquery } from './subquery.ts';
 import type { Value } from './value.ts';
 
 export interface Resolver {

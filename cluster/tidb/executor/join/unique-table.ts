@@ -1,8 +1,8 @@
 import { cached } from '../../../shared/cached.ts';
 import type { Derived, SharedArray } from '../../../shared/columns/shared-array.ts';
+import { ensureCapacity } from '../ensure-capacity.ts';
 import { CodeSet } from '../rows/code-set.ts';
 import { isNullWord } from '../rows/keys.ts';
-import { ensureCapacity } from '../with-room.ts';
 
 const TAG_WIDTH = 7;
 const TAG_BITS = 2 ** TAG_WIDTH - 1;
@@ -75,12 +75,12 @@ export class UniqueTable {
    * duplicate.
    */
   add(keys: CodedKeys): boolean {
-    const { codes, length, secondKeys: seconds = ensureCapacity(ZEROS, length) } = keys;
+    const { codes, length, secondKeys = ensureCapacity(ZEROS, length) } = keys;
     for (let row = 0; row < length; row++) {
       const code = codes[row] as number;
       if (code >= this.codeLimit) this.codeLimit = code + 1;
       if (code < 0) return false;
-      const secondKey = seconds[row] as number;
+      const secondKey = secondKeys[row] as number;
       if ((secondKey & TAG_BITS) === secondKey) continue;
       if (isNullWord(secondKey)) return false;
       this.tagsAreKeys = false;
@@ -113,7 +113,7 @@ export class UniqueTable {
     const { codes, length, secondKeys: probeKeys = ensureCapacity(ZEROS, length) } = keys;
     this.probe = ensureCapacity(this.probe, length);
     this.build = ensureCapacity(this.build, length);
-    const { probe, build, rows, secondKeys: seconds } = this;
+    const { probe, build, rows, secondKeys } = this;
     // Keys that had to be converted are in a scratch array, and may differ between statements.
     if (shared !== undefined && shared.buffer === probeKeys.buffer && this.tagsAreKeys) {
       return this.findAmongCandidates(codes, probeKeys, length, shared);
@@ -123,7 +123,7 @@ export class UniqueTable {
     let count = 0;
     for (let i = 0; i < likely; i++) {
       const word = probeKeys[probe[i] as number] as number;
-      if (word !== (seconds === undefined ? word & TAG_BITS : seconds[build[i] as number]))
+      if (word !== (secondKeys === undefined ? word & TAG_BITS : secondKeys[build[i] as number]))
         continue;
       probe[count] = probe[i] as number;
       build[count++] = build[i] as number;
@@ -191,14 +191,14 @@ export class UniqueTable {
   }
 
   private insert(
-    { codes, length, secondKeys: seconds = ensureCapacity(ZEROS, length) }: CodedKeys,
+    { codes, length, secondKeys = ensureCapacity(ZEROS, length) }: CodedKeys,
     first: number,
   ): void {
     const { rows, tags } = this;
     for (let row = 0; row < length; row++) {
       rows[codes[row] as number] = first + row;
-      tags[codes[row] as number] = (seconds[row] as number) & TAG_BITS;
+      tags[codes[row] as number] = (secondKeys[row] as number) & TAG_BITS;
     }
-    this.secondKeys?.set(seconds.subarray(0, length), first);
+    this.secondKeys?.set(secondKeys.subarray(0, length), first);
   }
 }

@@ -7,7 +7,7 @@ import type { Compiled, StatementContext } from '../context.ts';
 import { orderWithNull } from '../expression/compare.ts';
 import { readValue } from '../expression/value.ts';
 import { RowBuffer, rowNumbers, take } from '../rows/columns.ts';
-import { computeKey } from '../rows/keys.ts';
+import { computeKey } from '../rows/sort-keys.ts';
 
 /** A sort key. NULL sorts first, or last when descending. */
 export interface SortKey {

@@ -10,10 +10,10 @@ export interface ColumnDefinition {
   readonly defaultValue: Expression | undefined;
   readonly onUpdate: Expression | undefined;
   readonly autoIncrement: boolean;
-  /** AUTO_RANDOM[(bits)]: 5 bits unless said otherwise; undefined without it. */
+  /** AUTO_RANDOM[(bits)], 5 bits by default; undefined without the attribute. */
   readonly autoRandomBits: number | undefined;
   readonly primaryKey: boolean;
-  /** CLUSTERED or NONCLUSTERED behind PRIMARY KEY; undefined without either. */
+  /** CLUSTERED or NONCLUSTERED after PRIMARY KEY; undefined without either. */
   readonly clustered: boolean | undefined;
   readonly unique: boolean;
   readonly comment: string | undefined;
@@ -32,12 +32,12 @@ export interface IndexDefinition {
   readonly type: 'primary' | 'unique' | 'index';
   readonly name: string | undefined;
   readonly parts: readonly IndexPart[];
-  /** Primary keys only; undefined when nothing was said. */
+  /** Primary keys only; undefined if not specified. */
   readonly clustered: boolean | undefined;
   readonly comment: string | undefined;
 }
 
-/** Fate of rows when the one that they refer to goes, or gets another key. */
+/** What happens to child rows when their parent row is deleted or its key is updated. */
 export type ReferenceAction = 'RESTRICT' | 'CASCADE' | 'SET NULL' | 'NO ACTION' | 'SET DEFAULT';
 
 /** `FOREIGN KEY (a) REFERENCES t (b) ON DELETE … ON UPDATE …`. */
@@ -56,13 +56,13 @@ export interface CheckDefinition {
   readonly condition: Expression;
 }
 
-/** `name = value` behind a table or database definition; the name in upper case. */
+/** `name = value` after a table or database definition; the name is in upper case. */
 export interface DefinitionOption {
   readonly name: string;
   readonly value: string;
 }
 
-/** Where a new column goes: at the end unless said otherwise. */
+/** Position of a new column; last by default. */
 export type ColumnPosition =
   | { readonly place: 'last' }
   | { readonly place: 'first' }
@@ -79,7 +79,7 @@ export type TableChange =
       readonly change: 'modify-column';
       readonly from: string;
       readonly column: ColumnDefinition;
-      /** `last`: it stays where it is. */
+      /** `last` means that the column keeps its position. */
       readonly position: ColumnPosition;
     }
   | { readonly change: 'add-index'; readonly index: IndexDefinition }
@@ -103,11 +103,11 @@ export type TableChange =
       readonly value: Expression | undefined;
     }
   | { readonly change: 'set-options'; readonly options: readonly DefinitionOption[] }
-  /** ENABLE and DISABLE KEYS, which nothing comes of. */
+  /** ENABLE KEYS and DISABLE KEYS, which have no effect. */
   | { readonly change: 'switch-keys'; readonly on: boolean }
   | { readonly change: 'set-tiflash-replica'; readonly count: number };
 
-/** Statements that change the schema, by their kinds. */
+/** DDL statements by kind. */
 export type SchemaStatements = Tagged<{
   'create-table': {
     table: TableName;

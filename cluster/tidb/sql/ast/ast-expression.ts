@@ -2,8 +2,8 @@ import type { Bytes, Datum } from '../../../shared/datum.ts';
 import type { Query } from './ast-query.ts';
 
 /**
- * The value of a literal, ready to be computed with. Integers are a `number` up to 2^53 - 1 and a
- * `bigint` above, so that every BIGINT, signed or unsigned, is exact; strings are unescaped.
+ * The parsed value of a literal. Integers are a `number` up to 2^53 - 1 and a `bigint` above, so
+ * that every BIGINT, signed or unsigned, is exact. Strings are unescaped.
  */
 export type LiteralValue = Datum | Bytes;
 
@@ -15,7 +15,7 @@ export type VariableScope = 'session' | 'global' | 'instance';
 /** Prefix operators. `!` and `NOT` bind differently but mean the same, so both are `NOT`. */
 export type UnaryOperator = '-' | '+' | '~' | 'NOT' | 'BINARY';
 
-/** Operators that compare two scalars and answer 1, 0 or NULL (`<=>` never NULL). */
+/** Operators that compare two scalars and return 1, 0 or NULL (`<=>` never NULL). */
 export type ComparisonOperator = '=' | '<=>' | '!=' | '<' | '<=' | '>' | '>=';
 
 /** Infix operators, one name each: `&&` is AND, `||` is OR, `%` is MOD, `<>` is !=. */
@@ -76,7 +76,7 @@ export interface DataType {
   readonly zerofill: boolean;
   readonly charset: string | undefined;
   readonly collation: string | undefined;
-  /** BINARY: characters compare by their codes, unless COLLATE says otherwise. */
+  /** The BINARY attribute: use the binary collation unless COLLATE names another. */
   readonly byCode?: true;
   /** ENUM and SET members; empty otherwise. */
   readonly members: readonly string[];
@@ -85,7 +85,7 @@ export interface DataType {
 /** One end of a window's frame. */
 export interface FrameBound {
   readonly side: 'preceding' | 'following' | 'current-row';
-  /** How far away: rows, a number, an INTERVAL. Undefined: all the way; or the current row. */
+  /** The offset: rows, a number or an INTERVAL. Undefined for UNBOUNDED and CURRENT ROW. */
   readonly distance: Expression | undefined;
 }
 
@@ -98,7 +98,7 @@ export interface WindowFrame {
 
 /** `([base] [PARTITION BY …] [ORDER BY …] [frame])`. */
 export interface WindowSpecification {
-  /** A named window that this one adds to. */
+  /** The named window that this one extends. */
   readonly base: string | undefined;
   readonly partitionBy: readonly Expression[];
   readonly orderBy: readonly OrderItem[];
@@ -111,21 +111,21 @@ export interface NamedWindow {
   readonly specification: WindowSpecification;
 }
 
-/** Expressions by their kinds. */
+/** Expressions by kind. */
 export type Expressions = Tagged<{
   /** A literal. TRUE and FALSE are type `bool` with value 1 and 0. */
   literal: {
     type: LiteralType;
     value: LiteralValue;
     /**
-     * Index into the literal values of the text (see the statement cache) when the value may differ
-     * between two texts that share this tree; undefined when the value is part of the tree.
-     * Evaluate as `ordinal === undefined ? value : literals[ordinal]`.
+     * Index into the statement's literal values (see the statement cache), if the value may differ
+     * between statements that share this tree; undefined if the value is part of the tree. Evaluate
+     * as `ordinal === undefined ? value : literals[ordinal]`.
      */
     ordinal: number | undefined;
   };
   parameter: {
-    /** Position among the markers of the text, from 0. */
+    /** Position among the `?` markers, from 0. */
     index: number;
   };
   /** `[schema.][table.]name`, spelled as written. */
@@ -178,7 +178,7 @@ export type Expressions = Tagged<{
   };
   /** `CAST(operand AS type)` and `CONVERT(operand, type)`. */
   cast: {
-    /** It is a literal such as DATE '2026-11-21': a text that is no date is an error. */
+    /** A typed literal such as DATE '2026-11-21', for which an invalid string is an error. */
     literal?: true;
     operand: Expression;
     type: DataType;
@@ -206,7 +206,7 @@ export type Expressions = Tagged<{
   subquery: { query: Query };
   /** `(a, b, …)` or `ROW(a, b, …)` with at least two members. */
   row: { members: readonly Expression[] };
-  /** `VALUES(column)` in ON DUPLICATE KEY UPDATE: the value the row would have been given. */
+  /** `VALUES(column)` in ON DUPLICATE KEY UPDATE: the value that would have been inserted. */
   'inserted-value': { column: ColumnReference };
   /** `DEFAULT` as a row value or assignment, or `DEFAULT(column)`. */
   default: { column: ColumnReference | undefined };
@@ -216,7 +216,7 @@ export type Expressions = Tagged<{
     /** NTH_VALUE counts from the end. */
     fromLast: boolean;
     ignoreNulls: boolean;
-    /** The name of a window, which is taken as it is, or one of its own. */
+    /** The name of a window, or an inline specification. */
     over: string | WindowSpecification;
   };
 }>;
@@ -236,7 +236,7 @@ export type AggregateCall = Expressions['aggregate'];
 export type Trim = Expressions['trim'];
 export type WindowCall = Expressions['window'];
 
-/** Nodes by their kinds, each tagged by its own. */
+/** Adds a `kind` tag to each node type of a map. */
 export type Tagged<Nodes> = {
   readonly [Kind in keyof Nodes]: { readonly kind: Kind } & Readonly<Nodes[Kind]>;
 };

@@ -6,7 +6,7 @@ export interface TableName {
   readonly name: string;
 }
 
-/** `USE|FORCE|IGNORE INDEX (names)` behind a table. */
+/** `USE|FORCE|IGNORE INDEX (names)` after a table. */
 export interface IndexHint {
   readonly action: 'USE' | 'FORCE' | 'IGNORE';
   readonly indexes: readonly string[];
@@ -43,7 +43,7 @@ export interface Join {
   readonly straight: boolean;
 }
 
-/** Anything that may stand in FROM. */
+/** Anything that can appear in FROM. */
 export type TableReference = TableSource | DerivedTable | Join;
 
 /** `*` or `[schema.]table.*` in a select list. */
@@ -57,7 +57,7 @@ export interface SelectExpression {
   readonly kind: 'expression';
   readonly expression: Expression;
   readonly alias: string | undefined;
-  /** The expression as it was written: the column's name in the answer when there is no alias. */
+  /** The expression as written, which names the result column if there is no alias. */
   readonly text: string;
 }
 
@@ -69,7 +69,7 @@ export interface Limit {
   readonly offset: Expression | undefined;
 }
 
-/** FOR UPDATE, FOR SHARE / LOCK IN SHARE MODE and their reaction to a lock already held. */
+/** FOR UPDATE or FOR SHARE / LOCK IN SHARE MODE, with its lock wait policy. */
 export interface LockClause {
   readonly strength: 'update' | 'share';
   readonly wait: 'block' | 'nowait' | 'skip-locked' | { readonly seconds: number };
@@ -119,5 +119,5 @@ export interface SetOperation {
   readonly limit: Limit | undefined;
 }
 
-/** Anything that yields rows and may stand in a subquery. */
+/** Anything that returns rows and can be a subquery. */
 export type Query = Select | SetOperation;

@@ -52,12 +52,12 @@ export type ShowSubject =
   | 'stats-buckets'
   | 'analyze-status';
 
-/** Statements about sessions, variables, transactions and the server, by their kinds. */
+/** Statements about sessions, variables, transactions and the server, by kind. */
 export type SessionStatements = Tagged<{
   use: { database: string };
   /** BEGIN [PESSIMISTIC|OPTIMISTIC] and START TRANSACTION …. */
   begin: {
-    /** Undefined: as `tidb_txn_mode` says. */
+    /** Undefined means `tidb_txn_mode`. */
     mode: 'pessimistic' | 'optimistic' | undefined;
     readOnly: boolean;
     /** WITH CONSISTENT SNAPSHOT: the start timestamp is fetched now. */
@@ -91,14 +91,14 @@ export type SessionStatements = Tagged<{
     /** Database of SHOW TABLES FROM and the like, and of SHOW CREATE DATABASE. */
     database: string | undefined;
     like: string | undefined;
-    /** `LIKE ?`: its place among the parameters. */
+    /** For `LIKE ?`, the index of the parameter. */
     likeMarker: number | undefined;
     where: Expression | undefined;
   };
   /** EXPLAIN [ANALYZE] [FORMAT = …] statement; DESC and DESCRIBE are the same. */
   explain: {
     analyze: boolean;
-    /** In lower case; `row` unless said otherwise. */
+    /** In lower case; `row` by default. */
     format: string;
     statement: Statement;
   };
@@ -136,7 +136,7 @@ export type SessionStatements = Tagged<{
   'admin-check-table': { tables: readonly TableName[] };
   'analyze-table': {
     tables: readonly TableName[];
-    /** ALL COLUMNS, whatever `tidb_analyze_column_options` says. */
+    /** ALL COLUMNS, which overrides `tidb_analyze_column_options`. */
     allColumns: boolean;
   };
   /** SPLIT TABLE t [INDEX i] BETWEEN (…) AND (…) REGIONS n | BY (…), (…). */
@@ -158,7 +158,7 @@ export type SessionStatements = Tagged<{
   'lock-tables': {
     tables: readonly { readonly table: TableName; readonly mode: 'READ' | 'WRITE' }[];
   };
-  /** FLUSH PRIVILEGES, TABLES, STATUS, …: the words behind FLUSH, in upper case. */
+  /** FLUSH PRIVILEGES, TABLES, STATUS, …: the words after FLUSH, in upper case. */
   flush: { subject: string };
 }>;
 

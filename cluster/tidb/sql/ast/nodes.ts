@@ -1,4 +1,4 @@
-/** Makes nodes of the syntax tree, also those that no text spells, and takes FROM apart. */
+/** Constructors for syntax tree nodes, including synthetic ones, and a walk over FROM. */
 import type { Binary, BinaryOperator, ColumnReference, Expression } from './ast-expression.ts';
 import type { Join, Limit, Select, SelectExpression, TableReference } from './ast-query.ts';
 
@@ -39,7 +39,7 @@ export function innerJoin(left: TableReference, right: TableReference, on?: Expr
   };
 }
 
-/** A query without any clause but these. */
+/** A SELECT with only these clauses. */
 export function selectNode(clauses: Partial<Select>): Select {
   return {
     kind: 'select',

@@ -1,7 +1,7 @@
 /**
- * Reads one literal at a given place of a text. The tokenizer and the statement cache both call
- * it, so that they cannot disagree about where a literal ends or what it is worth. Integers
- * and strings, which load generators send, are read by their codes; all others by patterns.
+ * Reads one literal at a given offset. The tokenizer and the statement cache both use it, so they
+ * cannot disagree about a literal's end or value. Integers and strings, which load generators send,
+ * are scanned by character code; other literals use regular expressions.
  */
 import { MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
 import type { LiteralType, LiteralValue } from '../ast/ast.ts';
@@ -22,7 +22,7 @@ export function isQuote(code: number): boolean {
   return code === 39 || code === 34;
 }
 
-/** The match of a sticky pattern at a place. */
+/** Matches a sticky pattern at an offset. */
 export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
   pattern.lastIndex = at;
   return pattern.exec(text);
@@ -37,10 +37,10 @@ const QUOTED_DIGITS = /x'((?:[\da-f]{2})*)'|b'([01]*)'/iy;
 const OPEN_DIGITS = /[xb]'/iy;
 const INTRODUCER = /n(?=')|_(?:utf8mb4|utf8|binary|latin1|ascii)/iy;
 
-/** `--` opens a comment only before a blank, a control character or the end. */
+/** `--` starts a comment only before whitespace, a control character or the end. */
 const COMMENT = /(?:#|--(?![!-~\x80-\uffff]))[^\n]*|\/\*(?![!+]|T!).*?\*\//sy;
 
-/** Meaning of a character behind a backslash. `\%` and `\_` keep it: LIKE needs it. */
+/** Backslash escapes. `\%` and `\_` keep their backslash, because LIKE needs it. */
 const ESCAPED: Readonly<Record<string, string>> = {
   n: '\n',
   t: '\t',
@@ -53,8 +53,8 @@ const ESCAPED: Readonly<Record<string, string>> = {
 };
 
 /**
- * Where the blank run that starts at `position` ends: spaces, `-- ` and `#` comments, and plain
- * C comments. Not `/*!`, `/*T!` and `/*+`, whose content counts.
+ * Skips whitespace, `-- ` and `#` comments, and plain C comments; returns the next offset. Stops at
+ * `/*!`, `/*T!` and `/*+`, whose content is significant.
  */
 export function skipBlank(text: string, position: number): number {
   for (let at = position; ; ) {
@@ -67,11 +67,11 @@ export function skipBlank(text: string, position: number): number {
 }
 
 /**
- * The scanner. It answers through fields rather than an object per literal, because the statement
- * cache calls it for every literal of every statement.
+ * Returns its results in fields rather than in a new object, because the statement cache calls it
+ * for every literal of every statement.
  */
 export class LiteralScanner {
-  /** Index behind the literal last found. */
+  /** Offset after the last literal found. */
   end = 0;
   /** Value of the literal last found. */
   value: LiteralValue = null;
@@ -133,7 +133,7 @@ export class LiteralScanner {
     return isQuote(text.charCodeAt(quote)) ? this.#strings(text, quote) : undefined;
   }
 
-  /** A string and the strings that follow it with only blanks between: they are one value. */
+  /** A string. Adjacent strings separated only by whitespace are concatenated. */
   #strings(text: string, start: number): ScannedType {
     let quote = text.charCodeAt(start);
     let value = '';

@@ -1,12 +1,12 @@
 import { SqlError } from '../../../shared/errors.ts';
 
 const ER_PARSE_ERROR = 1064;
-/** Longest piece of the statement that an error repeats (TiDB's limit). */
+/** Maximum length of the SQL that an error quotes (TiDB's limit). */
 const NEAR_LIMIT = 2048;
 
 /**
- * A statement the grammar does not accept: error 1064, SQLSTATE 42000, in TiDB's words. Line and
- * column are those of the place where the reader stood behind the offending token.
+ * A syntax error: error 1064, SQLSTATE 42000, with TiDB's message. Line and column point just past
+ * the offending token.
  */
 export class ParseError extends SqlError {
   /** From 1. */
@@ -15,9 +15,9 @@ export class ParseError extends SqlError {
   readonly column: number;
 
   /**
-   * @param text the whole statement text
-   * @param start offset of the token that does not fit; the length of the text at its end
-   * @param stop offset behind that token
+   * @param text the whole SQL text
+   * @param start offset of the offending token, or the text's length at the end of input
+   * @param stop offset after that token
    */
   constructor(text: string, start: number, stop: number) {
     const { line, column } = positionOf(text, stop);
@@ -28,8 +28,8 @@ export class ParseError extends SqlError {
 }
 
 /**
- * Line and column as TiDB counts them: its reader starts the column at 0 on the first line and at 1
- * on every later one, and we keep that so that the texts are equal.
+ * Line and column as TiDB counts them. Its columns start at 0 on the first line and at 1 on later
+ * lines; we copy that so that the messages match.
  */
 export function positionOf(text: string, offset: number): { line: number; column: number } {
   let line = 1;

@@ -76,7 +76,7 @@ test.each([
   `b'1001101'`,
   '0b01001101',
   `'é𝄞'`,
-])('the string %s is worth what MariaDB says', async (spelling) => {
+])('the string %s has the same value as in MariaDB', async (spelling) => {
   const value = literalValueOf(spelling);
   const hex = isBytes(value) ? value.hex.toUpperCase() : hexOf(String(value));
   expect(hex).toBe(await evaluate(`HEX(${spelling})`));
@@ -94,7 +94,7 @@ test.each([
   '.5',
   '00.10',
   '12345678901234567890.12',
-])('the number %s is worth what MariaDB says', async (spelling) => {
+])('the number %s has the same value as in MariaDB', async (spelling) => {
   const text = restoreLiteral('int', literalValueOf(spelling)).replace(/\.$/, '');
   expect(text).toBe(String(await evaluate(spelling)));
 });

@@ -1,6 +1,6 @@
 /**
- * Names in GROUP BY, HAVING and ORDER BY. Each may mean an item of the select list, by its alias or
- * its column; which of the two comes first depends on the clause. Source: TiDB `gbyResolver`,
+ * Name resolution in GROUP BY, HAVING and ORDER BY. A name may refer to a select list alias or to a
+ * column; which takes precedence depends on the clause. Source: TiDB `gbyResolver`,
  * `havingWindowAndOrderbyExprResolver`.
  */
 import { notSimulated, SqlError } from '../../../shared/errors.ts';
@@ -24,8 +24,8 @@ import { aggregatesIn, columnsIn, isQuery, rebuilt, windowsIn } from './walk.ts'
 export type Items = readonly SelectExpression[];
 
 /**
- * The select list's item that a bare name means, by its alias or column: of several the first that
- * is no column, or else the one column. Throws 1052 if there are two.
+ * The select item that an unqualified name refers to, by alias or column name. Among several
+ * matches the first non-column wins. Throws 1052 for two different columns.
  */
 export function itemNamed(
   { table, name }: ColumnReference,
@@ -45,7 +45,7 @@ export function itemNamed(
   return found;
 }
 
-/** A call can be named by its text. */
+/** The implicit name of an item; a function call is named by its source text. */
 function ownName({ expression, text }: SelectExpression): string | undefined {
   if (expression.kind === 'column') return expression.name;
   return expression.kind === 'function' ? text : undefined;
@@ -58,19 +58,19 @@ function isSame(a: ColumnReference, b: ColumnReference): boolean {
   return agree(a.name, b.name) && agree(a.table, b.table) && agree(a.schema, b.schema);
 }
 
-/** The expression with every name outside of subqueries replaced by its meaning. */
-function withMeanings(
+/** Replaces every name outside subqueries with the expression that it resolves to. */
+function resolveNames(
   expression: Expression,
-  meaningOf: (reference: ColumnReference, inAggregate: boolean) => Expression,
+  resolve: (reference: ColumnReference, inAggregate: boolean) => Expression,
 ): Expression {
   const outside = columnsIn(expression, ({ kind }) => kind !== 'aggregate' && kind !== 'window');
   return rebuilt(expression, (node) => {
-    if (node.kind === 'column') return meaningOf(node, !outside.includes(node));
+    if (node.kind === 'column') return resolve(node, !outside.includes(node));
     return isQuery(node) ? node : undefined;
   });
 }
 
-/** Keys of GROUP BY: positions and aliases replaced by what they stand for. Throws 1056, 1247. */
+/** The GROUP BY keys, with positions and aliases resolved. Throws 1056, 1247. */
 export function groupKeys({ groupBy }: Select, items: Items, scope: Scope): Expression[] {
   return groupBy.map(({ expression }) => groupKey(withoutSign(expression), items, scope));
 }
@@ -82,7 +82,7 @@ function groupKey(key: Expression, items: Items, scope: Scope): Expression {
     if (groupFunctionIn(item.expression) === undefined) return item.expression;
     throw new SqlError(1056, `Can't group on '${nameOf(item)}'`);
   }
-  return withMeanings(key, (reference) => {
+  return resolveNames(key, (reference) => {
     const isColumn = soleColumn(scope, reference) !== undefined;
     if (isColumn && key.kind !== 'column') return reference;
     const item = itemNamed(reference, items, 'group statement');
@@ -94,7 +94,7 @@ function groupKey(key: Expression, items: Items, scope: Scope): Expression {
   });
 }
 
-/** TiDB takes an integer for a position, and any other value for a constant. */
+/** Rejects `?` as a key: TiDB treats an integer as a position, any other value as a constant. */
 export function refuseParameter(key: Expression): void {
   if (key.kind === 'parameter') throw notSimulated('a parameter as a key of GROUP BY or ORDER BY');
 }
@@ -104,22 +104,22 @@ function groupFunctionIn(expression: Expression): 'group' | 'window' | undefined
   return windowsIn(expression).length > 0 ? 'window' : undefined;
 }
 
-/** Meanings that names in HAVING and ORDER BY may have. */
-export interface Meanings {
+/** What the names in HAVING and ORDER BY can refer to. */
+export interface ClauseNames {
   readonly items: Items;
-  /** Those of GROUP BY. */
+  /** The GROUP BY keys. */
   readonly keys: readonly Expression[];
   readonly scope: Scope;
   readonly env: PlanEnvironment;
 }
 
-/** The query with the names of its last clauses replaced. Throws 1052, 1054, 3594. */
-export function spelledOut(select: Select, meanings: Meanings): Select {
-  const { items, keys, scope } = meanings;
+/** The query with the names in GROUP BY, HAVING and ORDER BY resolved. Throws 1052, 1054, 3594. */
+export function withResolvedNames(select: Select, names: ClauseNames): Select {
+  const { items, keys, scope } = names;
   const having = inClause('having clause', () =>
     select.having === undefined
       ? undefined
-      : withMeanings(select.having, (name, inAggregate) => inHaving(name, inAggregate, meanings)),
+      : resolveNames(select.having, (name, inAggregate) => inHaving(name, inAggregate, names)),
   );
   const orderBy = orderKeys(select, items, scope);
   const groupBy = keys.map((expression) => ({ expression, descending: false }));
@@ -127,13 +127,13 @@ export function spelledOut(select: Select, meanings: Meanings): Select {
 }
 
 /**
- * Outside of aggregates, HAVING knows the select list and the keys of GROUP BY alone, and a key
- * comes before an alias.
+ * Outside aggregates, HAVING sees only the select list and the GROUP BY keys. A key takes
+ * precedence over an alias.
  */
 function inHaving(
   reference: ColumnReference,
   inAggregate: boolean,
-  { items, keys, scope, env }: Meanings,
+  { items, keys, scope, env }: ClauseNames,
 ): Expression {
   const column = soleColumn(scope, reference);
   const isKey = keys.some((key) => key.kind === 'column' && isSame(key, reference));
@@ -156,8 +156,8 @@ function withoutWindow(item: Expression, { name }: ColumnReference): Expression 
 }
 
 /**
- * Keys of ORDER BY: a position, an alias before a column, or any expression, in which a column
- * comes before an alias.
+ * Resolves the ORDER BY keys. A bare name prefers an alias to a column; inside an expression a
+ * column is preferred.
  */
 export function orderKeys({ orderBy }: Query, items: Items, scope: Scope): OrderItem[] {
   return orderBy.map((key) => ({ ...key, expression: orderKey(key.expression, items, scope) }));
@@ -169,12 +169,12 @@ function orderKey(key: Expression, items: Items, scope: Scope): Expression {
     return itemAt(key.value, items, 'order').expression;
   }
   if (key.kind === 'column') return itemNamed(key, items) ?? key;
-  return withMeanings(key, (name) =>
+  return resolveNames(key, (name) =>
     soleColumn(scope, name) === undefined ? (itemNamed(name, items) ?? name) : name,
   );
 }
 
-/** Replaces wildcards by the columns they stand for. Throws 1051. */
+/** Expands wildcards to columns. Throws 1051. */
 export function expandItems(items: readonly SelectItem[], source: Source): SelectExpression[] {
   return items.flatMap((item) => (item.kind === 'wildcard' ? expand(item, source) : [item]));
 }
@@ -195,29 +195,29 @@ function expand(wildcard: Wildcard, { scope, wildcard: all }: Source): SelectExp
   return columns.map(({ table, name, shown = name }) => itemNode(columnNode(shown, table), shown));
 }
 
-/** Blanks and other characters without a shape at the beginning of a text. */
-const UNSEEN = /^[^\p{L}\p{M}\p{N}\p{P}\p{S}]+/u;
+/** Leading whitespace and other non-printing characters. */
+const NON_PRINTING = /^[^\p{L}\p{M}\p{N}\p{P}\p{S}]+/u;
 
-/** Name of a column of the answer. */
+/** The name of a result column. */
 export function nameOf({ alias, expression, text }: SelectExpression): string {
   if (alias !== undefined) return alias;
   const bare = withoutSign(expression);
   if (bare.kind === 'column') return bare.name;
-  // TiDB takes out where comments end, and nothing else of them.
+  // TiDB strips only the comment terminators.
   if (bare.kind !== 'literal') return text.replaceAll('*/', '');
   if (bare.type === 'null') return 'NULL';
   if (bare.type === 'bool') return bare.value === 0 ? 'FALSE' : 'TRUE';
-  if (typeof bare.value === 'string') return bare.value.replace(UNSEEN, '');
+  if (typeof bare.value === 'string') return bare.value.replace(NON_PRINTING, '');
   return text.replace(/^[\t\n +(]+|[\t\n )]+$/g, '');
 }
 
-/** A plus sign changes nothing. */
+/** Strips unary plus, which has no effect. */
 function withoutSign(expression: Expression): Expression {
   const signed = expression.kind === 'unary' && expression.operator === '+';
   return signed ? withoutSign(expression.operand) : expression;
 }
 
-/** The item a bare integer stands for in GROUP BY and ORDER BY. Throws 1054. */
+/** The select item at a position in GROUP BY or ORDER BY. Throws 1054. */
 function itemAt(position: LiteralValue, items: Items, clause: 'group' | 'order'): SelectExpression {
   const item = items[Number(position) - 1];
   if (item !== undefined) return item;

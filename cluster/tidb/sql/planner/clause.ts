@@ -3,38 +3,38 @@ import type { ColumnReference } from '../ast/ast.ts';
 
 const DEFAULT_CLAUSE = 'field list';
 
-/** A name that leads to no column. The innermost clause around it is told. */
+/** An unknown column. The message names the innermost clause that contains it. */
 export class NameError extends SqlError {
-  private placed = false;
+  private hasClause = false;
 
-  /** Says where the name stands, unless that has been said. */
-  place(clause: string): void {
-    if (!this.placed) this.message = this.message.replace(DEFAULT_CLAUSE, clause);
-    this.placed = true;
+  /** Sets the clause in the message, unless it is already set. */
+  setClause(clause: string): void {
+    if (!this.hasClause) this.message = this.message.replace(DEFAULT_CLAUSE, clause);
+    this.hasClause = true;
   }
 }
 
 export function unknownColumn({ schema, table, name }: ColumnReference): NameError {
-  const spelled = [schema, table, name].filter((part) => part !== undefined).join('.');
-  return new NameError(1054, `Unknown column '${spelled}' in '${DEFAULT_CLAUSE}'`);
+  const qualifiedName = [schema, table, name].filter((part) => part !== undefined).join('.');
+  return new NameError(1054, `Unknown column '${qualifiedName}' in '${DEFAULT_CLAUSE}'`);
 }
 
-/** Error 1052. TiDB speaks of the field list in most clauses. */
+/** Error 1052. TiDB says "field list" for most clauses. */
 export function ambiguousColumn(name: string, clause = DEFAULT_CLAUSE): SqlError {
   return new SqlError(1052, `Column '${name}' in ${clause} is ambiguous`);
 }
 
-/** Error 1105 of a subquery that would have to be joined within ON. */
+/** Error 1105, for a subquery in ON that would need a join. */
 export function subqueryInOn(): SqlError {
   return new SqlError(1105, "ON condition doesn't support subqueries yet");
 }
 
-/** Returns the result of `compile`; the error of an unknown name in it tells this clause. */
+/** Runs `compile`, and attributes any unknown column error to this clause. */
 export function inClause<T>(clause: string, compile: () => T): T {
   try {
     return compile();
   } catch (error) {
-    if (error instanceof NameError) error.place(clause);
+    if (error instanceof NameError) error.setClause(clause);
     throw error;
   }
 }

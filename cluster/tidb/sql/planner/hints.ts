@@ -3,7 +3,7 @@ import { UNREADABLE } from '../parser/tokenizer.ts';
 import { type PlanEnvironment, type PlanState, warnOfNoop } from './scope.ts';
 import { aliasesIn, hasSubquery } from './walk.ts';
 
-/** Joins that can be asked for by the table they are to join. */
+/** Join hints, which name the table to be joined. */
 const JOINS = ['HASH_JOIN', 'MERGE_JOIN', 'INL_JOIN', 'INL_HASH_JOIN', 'INL_MERGE_JOIN'] as const;
 
 export interface JoinHint {
@@ -12,21 +12,21 @@ export interface JoinHint {
   readonly tables: readonly string[];
 }
 
-/** USE_INDEX and its relatives. */
+/** USE_INDEX, FORCE_INDEX or IGNORE_INDEX. */
 interface IndexChoice {
   readonly action: 'use' | 'ignore';
   readonly table: string;
-  /** Lower case; empty: none is to be used. */
+  /** In lower case. An empty list means that no index is to be used. */
   readonly indexes: readonly string[];
 }
 
 export class Hints {
   aggregation: 'HASH_AGG' | 'STREAM_AGG' | undefined = undefined;
   readonly joins: JoinHint[] = [];
-  /** Tables that must not be joined by hashing: NO_HASH_JOIN. */
-  readonly unhashed: string[] = [];
+  /** Tables named by NO_HASH_JOIN. */
+  readonly noHashJoin: string[] = [];
   readonly indexes: IndexChoice[] = [];
-  /** STRAIGHT_JOIN: tables are joined as they are written. */
+  /** STRAIGHT_JOIN: tables are joined in source order. */
   keepsOrder = false;
   /** LEADING: these are joined first, in this order. */
   leading: readonly string[] = [];
@@ -48,9 +48,9 @@ const FORMER: Readonly<Partial<Record<JoinHint['hint'], string>>> = {
   INL_JOIN: 'TIDB_INLJ',
 };
 
-/** Hints and options that change no plan here; SET_VAR is seen to before. */
+/** Hints and options that do not affect the plan here. SET_VAR is applied earlier. */
 // biome-ignore format: a word list is easier to scan in rows
-const IDLE: ReadonlySet<string> = new Set([
+const IGNORED: ReadonlySet<string> = new Set([
   'READ_FROM_STORAGE', 'QB_NAME', 'USE_TOJA', 'IGNORE_PLAN_CACHE', 'USE_PLAN_CACHE',
   'NO_INDEX_MERGE', 'READ_CONSISTENT_REPLICA', 'AGG_TO_COP', 'LIMIT_TO_COP', 'TIME_RANGE',
   'NTH_PLAN', 'USE_INDEX_MERGE', 'RESOURCE_GROUP', 'SET_VAR', 'HASH_JOIN_BUILD',
@@ -58,7 +58,7 @@ const IDLE: ReadonlySet<string> = new Set([
   'NO_ORDER_INDEX', 'MERGE', 'NO_DECORRELATE', 'SEMI_JOIN_REWRITE',
 ]);
 
-/** Reads hints as the parser leaves them: `HASH_JOIN(t1, t2)`. Unknown ones only earn a warning. */
+/** Interprets a query's hints, such as `HASH_JOIN(t1, t2)`. Unknown ones only cause a warning. */
 export function readHints(select: Select, env: PlanEnvironment): Hints {
   const { state } = env;
   const hints = new Hints();
@@ -73,46 +73,46 @@ export function readHints(select: Select, env: PlanEnvironment): Hints {
     else if (join !== undefined) hints.joins.push({ hint: join, tables: names });
     else if (name === 'HASH_AGG' || name === 'STREAM_AGG') hints.aggregation = name;
     else if (name === 'STRAIGHT_JOIN') hints.keepsOrder = true;
-    else if (name === 'NO_HASH_JOIN') hints.unhashed.push(...names);
+    else if (name === 'NO_HASH_JOIN') hints.noHashJoin.push(...names);
     else if (name === 'LEADING') hints.leading = names;
     else if (name === 'USE_INDEX' || name === 'IGNORE_INDEX') {
       const [table = '', ...indexes] = names;
       hints.indexes.push({ action: name === 'USE_INDEX' ? 'use' : 'ignore', table, indexes });
       const isOwn = !inside.includes('@');
       if (isOwn && !known.includes(table)) misplaced.push(withoutTable(word, inside, env.database));
-    } else if (!IDLE.has(name) && !demand(name, inside, state)) {
+    } else if (!IGNORED.has(name) && !applyStatementHint(name, inside, state)) {
       state.warn(8061, `Optimizer hint ${name} is not supported by TiDB and is ignored`);
     }
   }
-  const counts = select.hints.some((hint) => hint.toUpperCase() === 'SQL_CALC_FOUND_ROWS');
-  if (counts) warnOfNoop('SQL_CALC_FOUND_ROWS', env);
+  const calcsFoundRows = select.hints.some((hint) => hint.toUpperCase() === 'SQL_CALC_FOUND_ROWS');
+  if (calcsFoundRows) warnOfNoop('SQL_CALC_FOUND_ROWS', env);
   if (select.groupBy.some((key) => key.descending)) warnOfNoop('GROUP BY expr ASC|DESC', env);
   for (const message of misplaced) state.warn(1815, message);
-  // Where nothing is joined, a hint for joins matches no table.
+  // In a query without joins, a join hint matches no table.
   const joins = select.from?.kind === 'join' || hasSubquery([select.items, select.where]);
   for (const hint of hints.joins) {
     const missing = hint.tables.filter((table) => !joins || !known.includes(table));
     if (missing.length === 0) continue;
-    const message = `There are no matching table names for (${missing.join(', ')}) in optimizer hint ${spelled(hint)}. Maybe you can use the table alias name`;
+    const message = `There are no matching table names for (${missing.join(', ')}) in optimizer hint ${hintText(hint)}. Maybe you can use the table alias name`;
     state.warn(1815, message);
   }
   return hints;
 }
 
-/** Notes a demand on the statement as a whole; false if the hint is none. */
-function demand(name: string, inside: string, state: PlanState): boolean {
+/** Applies a statement-level hint; returns false if this is not one. */
+function applyStatementHint(name: string, inside: string, state: PlanState): boolean {
   const [, digits, unit = ''] = /^\s*(?:@\w+\s+)?(\d+)\s*(MB|GB)?\s*$/i.exec(inside) ?? [];
   if (digits === undefined) return false;
   const value = Number(digits);
-  if (name === 'MAX_EXECUTION_TIME' && unit === '') state.demands.maxExecutionMs = value;
+  if (name === 'MAX_EXECUTION_TIME' && unit === '') state.statementHints.maxExecutionMs = value;
   else if (name === 'MEMORY_QUOTA') {
-    state.demands.memoryQuota = value * (unit.toUpperCase() === 'GB' ? 2 ** 30 : 2 ** 20);
+    state.statementHints.memoryQuota = value * (unit.toUpperCase() === 'GB' ? 2 ** 30 : 2 ** 20);
     if (value === 0) state.warn(1815, 'Setting the MEMORY_QUOTA to 0 means no memory limit');
   } else return false;
   return true;
 }
 
-/** Warning of an index hint that names a table the query has not. */
+/** The warning for an index hint on a table that is not in the query. */
 function withoutTable(word: string, inside: string, database: string): string {
   const [written = ''] = inside
     .trim()
@@ -124,7 +124,7 @@ function withoutTable(word: string, inside: string, database: string): string {
   return `${word.toLowerCase()}(${all}) is inapplicable, check whether the table(${table}) exists`;
 }
 
-/** Names between commas or blanks, without their query block, in lower case. */
+/** The names in a hint's argument list, in lower case and without query blocks. */
 function namesIn(inside: string): string[] {
   return inside
     .split(/[\s,]+/)
@@ -132,17 +132,17 @@ function namesIn(inside: string): string[] {
     .map((name) => name.replace(/@.*$/, '').replaceAll('`', '').replace(/^.*\./, '').toLowerCase());
 }
 
-function spelled({ hint, tables }: JoinHint): string {
+function hintText({ hint, tables }: JoinHint): string {
   const names = [hint, FORMER[hint]].filter((name) => name !== undefined);
   return names.map((name) => `/*+ ${name}(${tables.join(', ')}) */`).join(' or ');
 }
 
 /**
- * A join hint that could not be followed. Source: TiDB `exhaust_physical_plans.go`.
+ * The warning for an inapplicable join hint. Source: TiDB `exhaust_physical_plans.go`.
  *
- * @param equal whether the join has columns that must be equal
+ * @param equal whether the join has an equality condition
  */
-export function inapplicable(wish: JoinHint, equal: boolean): string {
-  const why = equal || wish.hint === 'MERGE_JOIN' ? '' : ' without column equal ON condition';
-  return `Optimizer Hint ${spelled(wish)} is inapplicable${why}`;
+export function inapplicable(joinHint: JoinHint, equal: boolean): string {
+  const why = equal || joinHint.hint === 'MERGE_JOIN' ? '' : ' without column equal ON condition';
+  return `Optimizer Hint ${hintText(joinHint)} is inapplicable${why}`;
 }

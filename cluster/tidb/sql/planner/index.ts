@@ -1,40 +1,38 @@
 /**
  * # The planner
  *
- * Makes a tree of operators out of a statement's syntax tree: a query's rows come from tables
- * joined, filtered, grouped, sorted and projected, and each of these steps is planned over the plan
- * of the one before.
+ * Turns a statement's syntax tree into an operator tree. Tables are joined, filtered, grouped,
+ * sorted and projected, and each step is planned on top of the previous one.
  *
- * - `scope.ts`: which names lead to which columns; `source.ts`: rows and names of a part of FROM.
- * - `from.ts`: tables, derived tables, joins; conditions move down to where they can be checked
- *   first. `rewrite.ts` makes more of them, `join-group.ts` orders inner joins, `join-plan.ts`
- *   picks one of hashing, merging and looking up.
- * - `table-leaf.ts`: one table, and the work above it that its stores can do: conditions,
- *   partial aggregates, the first rows of an order. `access-path.ts`: by which key or index;
- *   `bounding.ts`: which conditions bound one.
- * - `select.ts`, with `group.ts`, `aggregation.ts`, `order-by.ts`: the clauses; `clause-names.ts`:
- *   what names mean in them; `full-groups.ts`: which of them a group allows.
- * - `window.ts`, `window-specification.ts`: window functions, one operator for each window.
- * - `common-table.ts`: WITH; `set-operation.ts`: UNION; `dml.ts`: INSERT, UPDATE, DELETE.
- * - `hints.ts`: demands of the statement on all this.
- * - `texts.ts`: how EXPLAIN spells it; `walk.ts`: the one visitor and transformer of trees.
+ * - `scope.ts`: name resolution; `source.ts`: the plan and scope of a part of FROM.
+ * - `from.ts`: tables, derived tables and joins, with predicate pushdown. `rewrite.ts` rewrites
+ *   queries, `join-group.ts` orders inner joins, and `join-plan.ts` chooses between hash, merge and
+ *   index joins by the costs in `join-cost.ts`.
+ * - `table-leaf.ts`: one table, and what is pushed down to its stores: filters, partial aggregates,
+ *   TopN. `access-path.ts` chooses the key or index; `bounding.ts` finds the conditions that give
+ *   ranges.
+ * - `select.ts`, with `group.ts`, `aggregation.ts` and `order-by.ts`: the clauses.
+ *   `clause-names.ts` resolves aliases and positions; `full-groups.ts` checks ONLY_FULL_GROUP_BY.
+ * - `window.ts`, `window-specification.ts`: window functions, one operator per window.
+ * - `cte.ts`: WITH; `set-operation.ts`: UNION; `dml.ts`: INSERT, UPDATE, DELETE.
+ * - `hints.ts`: optimizer hints.
+ * - `explain-text.ts`: expressions in EXPLAIN; `walk.ts`: the tree visitor and transformer.
  *
- * Choices rest on `estimate.ts`, rows and different values as ANALYZE counted them, or TiDB's
- * pseudo numbers, and on TiDB's costs, which stand beside the choices that they decide.
- * There are no histograms: a range holds the same part of any column. Rules stand where costs
- * nearly always lead to the same end: an aggregation goes to the stores if they can do it, an order
- * that a key has by itself is used.
+ * Choices use the estimates of `estimate.ts` (row and distinct counts from ANALYZE, or TiDB's
+ * pseudo statistics) and TiDB's cost formulas. There are no histograms, so a range has the same
+ * selectivity on any column. Rules replace costs where the outcome is nearly always the same: an
+ * aggregation is pushed down if it can be, and an order that a key provides is used.
  *
- * A plan holds no value of the statement: literals and parameters are read when it runs, so that
- * one plan serves all texts of a shape. `rewrite.ts` and `semi-join.ts` make joins of subqueries
- * where they can. Any other that mentions the query around it is run for each of its rows
- * (`Apply`), and the rest once before the statement. Absent: index merge.
+ * A plan contains no literal values. Literals and parameters are read at run time, so one plan
+ * serves all statements of the same shape. `rewrite.ts` and `semi-join.ts` turn subqueries into
+ * joins where they can. Other correlated subqueries run once per row (`Apply`), and uncorrelated
+ * ones once before the statement. Not simulated: index merge.
  */
 
 import type { Plan } from '../../executor/plan.ts';
-import type { Change } from '../../executor/write/insert.ts';
+import type { Change } from '../../executor/write/change.ts';
 import type { Delete, Insert, Query, Update } from '../ast/ast.ts';
-import { withCommonTables } from './common-table.ts';
+import { withCtes } from './cte.ts';
 import { planDelete, planInsert, planUpdate } from './dml.ts';
 import { Hints } from './hints.ts';
 import {
@@ -52,17 +50,17 @@ import { isQuery } from './walk.ts';
 export type Plannable = Query | Insert | Update | Delete;
 
 export interface Planned
-  extends Pick<PlanState, 'subqueries' | 'settings' | 'volatile' | 'filledTs' | 'demands'>,
+  extends Pick<PlanState, 'subqueries' | 'settings' | 'volatile' | 'filledTs' | 'statementHints'>,
     Pick<PlanState, 'warnings'> {
   readonly body:
     | { readonly kind: 'query'; readonly plan: Plan; readonly names: readonly string[] }
     | { readonly kind: 'change'; readonly change: Change };
   /**
-   * The transaction's snapshot, or the newest rows at for_update_ts, as statements do that lock or
-   * change rows. FOR UPDATE in a part of a query holds for that part.
+   * Whether it reads the transaction's snapshot or, like locking reads and DML, the latest rows at
+   * for_update_ts. A FOR UPDATE in part of a query applies only to that part.
    */
   readonly reads: 'snapshot' | 'newest' | 'both';
-  /** Reads no rows before it locks them, and so begins at the for_update_ts that there is. */
+  /** It reads no rows before locking, so it can start with the current for_update_ts. */
   readonly locksFirst: boolean;
 }
 
@@ -79,20 +77,20 @@ export function planStatement(statement: Plannable, request: PlanRequest): Plann
     planQuery,
   };
   const body = planBody(statement, env);
-  number(state, body);
+  assignPlanIds(state, body);
   const all = body.kind === 'change' || locksRows(statement as Query);
   const reads = all ? 'newest' : state.readsNewest ? 'both' : 'snapshot';
-  const { subqueries, settings, volatile, filledTs, demands, warnings } = state;
+  const { subqueries, settings, volatile, filledTs, statementHints, warnings } = state;
   const listsRows = statement.kind === 'insert' && statement.source.kind === 'values';
   const locksFirst = listsRows && subqueries.length === 0;
-  const facts = { settings, volatile, filledTs, demands, warnings };
+  const facts = { settings, volatile, filledTs, statementHints, warnings };
   return { subqueries, body, reads, locksFirst, ...facts };
 }
 
 function planBody(statement: Plannable, outer: PlanEnvironment): Planned['body'] {
   if (isQuery(statement)) return { kind: 'query', ...planQuery(statement, outer) };
   if (statement.kind === 'insert') return { kind: 'change', change: planInsert(statement, outer) };
-  const env = withCommonTables(statement, outer);
+  const env = withCtes(statement, outer);
   if (statement.kind === 'update') return { kind: 'change', change: planUpdate(statement, env) };
   return { kind: 'change', change: planDelete(statement, env) };
 }
@@ -100,7 +98,7 @@ function planBody(statement: Plannable, outer: PlanEnvironment): Planned['body']
 function planQuery(query: Query, outer: PlanEnvironment, wanted?: WantedColumns): PlannedQuery {
   const env = locksRows(query) ? { ...outer, readsNewest: true } : outer;
   env.state.readsNewest ||= env.readsNewest;
-  const inner = withCommonTables(query, env);
+  const inner = withCtes(query, env);
   if (query.kind === 'set-operation') return planSetOperation(query, inner);
   return planSelect(query, inner, wanted);
 }
@@ -110,12 +108,12 @@ function locksRows(query: Query): boolean {
   return query.kind === 'select' && query.lock !== undefined && query.lock.wait !== 'skip-locked';
 }
 
-/** Gives every operator its number: those of the body first, then those that run beside it. */
-function number({ subqueries, commonTables }: PlanState, body: Planned['body']): void {
+/** Assigns plan ids: the body first, then subqueries and CTEs. */
+function assignPlanIds({ subqueries, ctes }: PlanState, body: Planned['body']): void {
   let last = 0;
   const next = (): number => ++last;
   if (body.kind === 'query') body.plan.assignIds(next);
   else body.change.assignIds(next);
   for (const { plan } of subqueries) plan.assignIds(next);
-  for (const table of commonTables) table.assignIds(next);
+  for (const table of ctes) table.assignIds(next);
 }

@@ -9,20 +9,20 @@ import { TopN } from '../../executor/sort/top-n.ts';
 import { BIGINT } from '../../schema/catalog-type.ts';
 import type { Expression, Limit as LimitClause, Select } from '../ast/ast.ts';
 import { inClause } from './clause.ts';
-import { cutOff, type PushedLimit } from './reading/table-leaf.ts';
+import { type PushedLimit, withLimit } from './reading/table-leaf.ts';
 import { type PlanEnvironment, ScopeResolver } from './scope.ts';
 import type { PlanResolver } from './source.ts';
 import { isPure } from './walk.ts';
 
 /**
- * Stores sort for a LIMIT if they leave out more than this part of the rows: 15 of them share what
- * the node would do alone. Source: TiDB `getPlanCostVer24PhysicalTopN`.
+ * TopN is pushed down only if it keeps less than this fraction of the rows, because 15 coprocessor
+ * workers share the cost. Source: TiDB `getPlanCostVer24PhysicalTopN`.
  */
-const PUSHED_PART = 14 / 15;
+const MAX_PUSHED_FRACTION = 14 / 15;
 
 /**
- * Puts the rows of a resolver's plan in order and keeps the first of them. A key's own order is
- * used where there is one; stores sort and cut down their part where they can.
+ * Plans ORDER BY and LIMIT over a resolver's plan. It uses a key's order if there is one, and
+ * pushes TopN or Limit down to the stores where it can.
  */
 export function sortAndLimit(
   query: Pick<Select, 'orderBy' | 'limit'>,
@@ -35,22 +35,22 @@ export function sortAndLimit(
   const { plan, leaf, env } = resolver;
   const limit = query.limit && pushedLimit(plan, query.limit, env);
   const ascending = keys.every(({ descending }) => !descending);
-  // Without FROM there is one row, which has no column to be sorted with.
+  // Without FROM there is a single row, with no column to sort by.
   const isSorted = keys.length === 0 || plan.types.length === 0;
   if (isSorted || (ascending && plan.isOrderedBy(keys.map(({ compiled }) => compiled.column)))) {
-    return limit === undefined ? plan : (leaf?.limited(limit) ?? cutOff(plan, limit));
+    return limit === undefined ? plan : (leaf?.limited(limit) ?? withLimit(plan, limit));
   }
   const inKeyOrder = leaf?.ordered(keys, limit);
   if (inKeyOrder !== undefined) return inKeyOrder;
   if (limit === undefined) return new Sort(plan, keys);
   const { estimate } = limit.pushed;
-  const pays = estimate < PUSHED_PART * plan.estimate || plan.estimate <= 1;
+  const isWorthPushing = estimate < MAX_PUSHED_FRACTION * plan.estimate || plan.estimate <= 1;
   const pure = query.orderBy.every(({ expression }) => isPure(expression));
-  const top = pure && pays ? leaf?.top(keys, limit) : undefined;
+  const top = pure && isWorthPushing ? leaf?.top(keys, limit) : undefined;
   return new TopN(top ?? plan, keys, limit.window, limit.text).withEstimate(estimate);
 }
 
-/** An ENUM is sorted by the places of its members. */
+/** An ENUM sorts by member index. */
 function ranked(key: Compiled): Compiled {
   if (key.type.members === undefined) return key;
   return { ...key, ...ofOne(BIGINT, key, (value, ctx) => toInteger(value, key.type, ctx)) };
@@ -70,14 +70,14 @@ function pushedLimit(plan: Plan, limit: LimitClause, env: PlanEnvironment): Push
   };
 }
 
-/** LIMIT, ready to run. */
+/** Compiles a LIMIT clause. */
 export function windowFor({ offset, count }: LimitClause, env: PlanEnvironment): RowWindow {
   const resolver = new ScopeResolver(env, []);
   const bound = offset === undefined ? undefined : resolver.bind(offset);
   return { count: resolver.bind(count), offset: bound };
 }
 
-/** Rows up to the end of the window; a parameter is taken for 1. */
+/** Estimated offset + count; at least 1, since a parameter counts as 0. */
 function wantedRows({ offset, count }: LimitClause): number {
   const value = (expression: Expression | undefined): number =>
     expression?.kind === 'literal' ? Number(expression.value) : 0;

@@ -23,24 +23,21 @@ import {
   windowsIn,
 } from './walk.ts';
 
-/** Names that no statement can spell: their columns are no part of `*`. */
+/** Prefix of internal names, which SQL cannot spell. Their columns are excluded from `*`. */
 export const HIDDEN = '#';
 
-/**
- * A query in another form that gives the same rows for less. Subqueries of expressions are left as
- * they are.
- */
+/** Rewrites a query to an equivalent, cheaper form. Correlated subqueries are left unchanged. */
 export function rewritten(select: Select, env: PlanEnvironment): Select {
   if (select.from === undefined || env.outer !== undefined) return select;
-  const { rewritten: known } = env.state.learnt;
-  const form = known.get(select) ?? firstOfOrder(withJoinedSubqueries(select, env), env);
+  const { rewritten: known } = env.state.memo;
+  const form = known.get(select) ?? eliminateMaxMin(withJoinedSubqueries(select, env), env);
   known.set(select, form);
   return form;
 }
 
 /**
- * `x IN (SELECT y …)` is a join with the different values of y, in the cheapest order and way.
- * Source: TiDB `expressionRewriter.handleInSubquery`.
+ * Rewrites `x IN (SELECT y …)` to an inner join with the distinct values of y, so that it can be
+ * reordered. Source: TiDB `expressionRewriter.handleInSubquery`.
  */
 function withJoinedSubqueries(select: Select, env: PlanEnvironment): Select {
   const rest: Expression[] = [];
@@ -48,32 +45,35 @@ function withJoinedSubqueries(select: Select, env: PlanEnvironment): Select {
   for (const [i, condition] of conjuncts(select.where).entries()) {
     const isIn = condition.kind === 'in-subquery' && !condition.negated;
     const plain = isIn && condition.operand.kind !== 'row' && !hasSubquery(condition.operand);
-    if (!plain || from === undefined || !givesIntegers(condition.query, env)) {
+    if (!plain || from === undefined || !returnsIntegers(condition.query, env)) {
       rest.push(condition);
       continue;
     }
     const alias = `${HIDDEN}in${i}`;
     const on = binaryNode('=', condition.operand, columnNode(HIDDEN, alias));
-    from = innerJoin(from, hiddenTable(differentRows(condition.query), alias), on);
+    from = innerJoin(from, hiddenTable(distinctRows(condition.query), alias), on);
   }
   return from === select.from ? select : { ...select, from, where: allOf(rest) };
 }
 
-/** Of other types different values may equal one and the same. */
-function givesIntegers(query: Query, env: PlanEnvironment): boolean {
-  const [type, ...more] = typesAlone(query, env) ?? [];
+/** Only integers are safe: with other types, two distinct values may equal the same one. */
+function returnsIntegers(query: Query, env: PlanEnvironment): boolean {
+  const [type, ...more] = uncorrelatedTypes(query, env) ?? [];
   return more.length === 0 && type?.kind === 'int';
 }
 
-/** The types of a subquery's columns; undefined if it depends on anything around it. */
-export function typesAlone(query: Query, env: PlanEnvironment): readonly SqlType[] | undefined {
-  const { types: known } = env.state.learnt;
+/** The column types of a subquery; undefined if it is correlated. */
+export function uncorrelatedTypes(
+  query: Query,
+  env: PlanEnvironment,
+): readonly SqlType[] | undefined {
+  const { types: known } = env.state.memo;
   if (!known.has(query)) known.set(query, learnTypes(query, env));
   return known.get(query);
 }
 
 function learnTypes(query: Query, env: PlanEnvironment): readonly SqlType[] | undefined {
-  const state = new PlanState(env.state.learnt);
+  const state = new PlanState(env.state.memo);
   try {
     const alone = { ...env, outer: undefined, texts: undefined, state };
     const { types } = env.planQuery(query, alone).plan;
@@ -84,18 +84,18 @@ function learnTypes(query: Query, env: PlanEnvironment): readonly SqlType[] | un
   }
 }
 
-function differentRows(query: Query): Query {
+function distinctRows(query: Query): Query {
   if (query.kind === 'select' && isPlain(query)) return { ...query, distinct: true };
   const items = [itemNode(columnNode(HIDDEN, HIDDEN))];
   return selectNode({ distinct: true, items, from: hiddenTable(query) });
 }
 
-/** A query of one column, to stand in FROM. */
+/** Wraps a one-column query as a derived table. */
 function hiddenTable(query: Query, alias = HIDDEN): DerivedTable {
   return { kind: 'derived', query, alias, columns: [HIDDEN] };
 }
 
-/** Whether every row that FROM and WHERE let pass is one of the answer, by itself. */
+/** Whether each row that passes FROM and WHERE gives exactly one result row. */
 export function isPlain(select: Select): boolean {
   const { distinct, groupBy, having, limit, items } = select;
   const whole = !distinct && groupBy.length === 0 && having === undefined && limit === undefined;
@@ -103,10 +103,10 @@ export function isPlain(select: Select): boolean {
 }
 
 /**
- * The only MIN or MAX of a query is the first row of an order. Source: TiDB
+ * Rewrites a query's only MIN or MAX to ORDER BY … LIMIT 1. Source: TiDB
  * `rule_max_min_eliminate.go`.
  */
-function firstOfOrder(select: Select, env: PlanEnvironment): Select {
+function eliminateMaxMin(select: Select, env: PlanEnvironment): Select {
   const { items, from, where, groupBy, having, orderBy, lock } = select;
   const [call, ...more] = aggregatesIn([items, orderBy]);
   const column = call?.args[0];
@@ -121,22 +121,22 @@ function firstOfOrder(select: Select, env: PlanEnvironment): Select {
     orderBy: [{ expression: column, descending: call?.name === 'MAX' }],
     limit: limitNode(1),
   });
-  // An ENUM is sorted by the places of its members, but the largest is that of the largest text.
-  if (typesAlone(first, env)?.[0]?.members !== undefined) return select;
+  // An ENUM sorts by member index, but MIN and MAX compare it as a string.
+  if (uncorrelatedTypes(first, env)?.[0]?.members !== undefined) return select;
   const value = columnNode(HIDDEN, HIDDEN);
   const ofValue = rebuilt(items, ({ kind }) => (kind === 'column' ? value : undefined));
   return { ...select, items: ofValue, from: hiddenTable(first), where: undefined };
 }
 
 /**
- * An outer join is an inner one where a condition of WHERE can hold for no row whose optional side
- * is missing. Source: TiDB `rule_outer_to_inner_join.go`.
+ * Converts an outer join to an inner join if WHERE rejects all NULL-extended rows. Source: TiDB
+ * `rule_outer_to_inner_join.go`.
  */
-export function innerIfFilled(join: Join, pool: Pool): Join {
+export function simplifyOuterJoin(join: Join, pool: Pool): Join {
   if (join.type === 'inner' || join.natural || join.using.length > 0) return join;
   const optional = new Set(aliasesIn(join.type === 'left' ? join.right : join.left));
-  const filled = [...pool].some((condition) => rejectsNull(condition, optional));
-  return filled ? { ...join, type: 'inner' } : join;
+  const rejectsPadding = [...pool].some((condition) => rejectsNull(condition, optional));
+  return rejectsPadding ? { ...join, type: 'inner' } : join;
 }
 
 const COMPARISONS: readonly string[] = ['=', '!=', '<', '<=', '>', '>='];

@@ -8,7 +8,7 @@ import { type LockedTable, SelectLock } from '../../executor/write/select-lock.t
 import type { ColumnReference, Expression, Select, SelectExpression } from '../ast/ast.ts';
 import { partsOfFrom } from '../ast/nodes.ts';
 import { AggregationPlanner, type GroupKey } from './aggregation/aggregation.ts';
-import { checkFullGroups, groupsInFull } from './aggregation/full-groups.ts';
+import { checkFullGroups, isOnlyFullGroupBy } from './aggregation/full-groups.ts';
 import { group } from './aggregation/group.ts';
 import { inClause } from './clause.ts';
 import {
@@ -17,7 +17,7 @@ import {
   type Items,
   itemNamed,
   nameOf,
-  spelledOut,
+  withResolvedNames,
 } from './clause-names.ts';
 import { readHints } from './hints.ts';
 import { planFrom } from './join/from.ts';
@@ -35,7 +35,7 @@ import {
   warnOfNoop,
 } from './scope.ts';
 import { PlanResolver, type Pool, type Source, type Usage } from './source.ts';
-import { changes, columnsIn, conjuncts, holds, shapeOf } from './walk.ts';
+import { columnsIn, conjuncts, contains, isVolatile, shapeOf } from './walk.ts';
 import { planWindows } from './window/window.ts';
 
 /** Plans one SELECT: from, where, group, having, order, lock, projection, in the order they run. */
@@ -53,39 +53,39 @@ export function planSelect(
     joinSubqueries(pool, where);
     where.filter([...pool]);
   });
-  // Below groups and windows, and above ORDER BY with LIMIT, which leaves fewer rows to lock.
+  // Lock below groups and windows; otherwise above ORDER BY and LIMIT, to lock fewer rows.
   const locksAll = !isPlain({ ...query, having: undefined, limit: undefined });
   if (locksAll) where.plan = locked(where.plan, query, source, env);
   const items = expandItems(query.items, source);
   const keys = groupKeys(query, items, source.scope);
-  const meanings = { items, keys, scope: source.scope, env };
-  checkFullGroups(written, meanings);
-  const select = spelledOut(query, meanings);
+  const clauseNames = { items, keys, scope: source.scope, env };
+  checkFullGroups(written, clauseNames);
+  const select = withResolvedNames(query, clauseNames);
   const resolver = group(select, items, where, source) ?? where;
-  const inSight = (reference: ColumnReference) => itemNamed(reference, items);
-  resolver.itemNamed = inSight;
+  const findItem = (reference: ColumnReference) => itemNamed(reference, items);
+  resolver.itemNamed = findItem;
   inClause('having clause', () => resolver.filter(conjuncts(select.having)));
   resolver.itemNamed = undefined;
   planWindows(select, items, resolver);
   if (select.orderBy.length > 0) computeOnce(select, items, resolver);
   const outputs = items.map(({ expression }) => resolver.bind(expression));
-  resolver.itemNamed = inSight;
+  resolver.itemNamed = findItem;
   const names = items.map(nameOf);
   const head = { names, keys: source.scope[source.wildcard[0] ?? 0]?.keys };
-  if (select.distinct && !areDifferent(select, items, source)) {
+  if (select.distinct && !areDistinct(select, items, source)) {
     return { ...head, ...planDistinct(select, { items, outputs, resolver }) };
   }
   const sorted = sortAndLimit(select, resolver);
   const plan = locksAll ? sorted : locked(sorted, select, source, env);
-  // A column that is not read is not computed, so that it cannot fail either.
+  // An unused column is not evaluated, so it cannot raise an error.
   const read = outputs.map((output, i) => {
-    const isRead = wanted(names[i] as string, i) || holds(items[i], 'variable-assignment');
+    const isRead = wanted(names[i] as string, i) || contains(items[i], 'variable-assignment');
     return isRead ? output : constant(output.type, () => null);
   });
   return { ...head, ...project(plan, { items, outputs: read, resolver }) };
 }
 
-/** A select list, and its values as the resolver computes them. */
+/** A select list with its compiled expressions. */
 interface SelectList {
   readonly items: readonly SelectExpression[];
   readonly outputs: readonly Compiled[];
@@ -93,30 +93,31 @@ interface SelectList {
 }
 
 /**
- * `SELECT RAND() AS r … ORDER BY r` sorts by the values that it shows, and `@n := @n + 1` counts
- * rows before they are sorted, as in TiDB.
+ * Evaluates non-deterministic items once, as TiDB does: `SELECT RAND() AS r … ORDER BY r` sorts by
+ * the values that it returns, and `@n := @n + 1` counts rows before they are sorted.
  */
 function computeOnce({ orderBy }: Select, items: Items, resolver: PlanResolver): void {
-  const isSorted = orderBy.some(({ expression }) => changes(expression));
+  const isSorted = orderBy.some(({ expression }) => isVolatile(expression));
   const changing = items
     .map(({ expression }) => expression)
-    .filter((each) => (isSorted ? changes(each) : holds(each, 'variable-assignment')));
+    .filter((each) => (isSorted ? isVolatile(each) : contains(each, 'variable-assignment')));
   const columns = resolver.compute(changing.map((expression) => resolver.bind(expression)));
-  for (const [i, column] of columns.entries()) resolver.stand(changing[i] as Expression, column);
+  for (const [i, column] of columns.entries())
+    resolver.substitute(changing[i] as Expression, column);
 }
 
-/** Whether rows are different by themselves: they hold a unique key of their table. */
-function areDifferent({ orderBy }: Select, items: Items, { leaf, scope }: Source): boolean {
+/** Whether the rows are already distinct because they include a unique key. */
+function areDistinct({ orderBy }: Select, items: Items, { leaf, scope }: Source): boolean {
   if (leaf === undefined || orderBy.length > 0) return false;
   const columns = items.map(({ expression }) => columnOf(scope, expression)?.info);
-  const filled = columns.flatMap((info) => (info?.nullable === false ? info.offset : []));
-  return leaf.estimate.isUnique(filled);
+  const notNullOffsets = columns.flatMap((info) => (info?.nullable === false ? info.offset : []));
+  return leaf.estimate.isUnique(notNullOffsets);
 }
 
 function usageOf(select: Select): Usage {
   const joins = partsOfFrom(select.from).filter((part) => part.kind === 'join');
-  // NATURAL may mean any column.
-  const all = holds(select.items, 'wildcard') || joins.some(({ natural }) => natural);
+  // A NATURAL join may use any column.
+  const all = contains(select.items, 'wildcard') || joins.some(({ natural }) => natural);
   const names = new Set(columnsIn(select).map(({ name }) => name.toLowerCase()));
   for (const name of joins.flatMap(({ using }) => using)) names.add(name.toLowerCase());
   return { all, names, handles: select.lock !== undefined };
@@ -126,7 +127,7 @@ function project(plan: Plan, list: SelectList): Omit<PlannedQuery, 'names'> {
   const { outputs, resolver } = list;
   const copied = outputs.map(({ column }) => column);
   const kept = copied.filter((column, i) => column !== undefined && column > (copied[i - 1] ?? -1));
-  // USING leaves out one column of each pair by a projection.
+  // USING needs a projection to drop one column of each pair.
   const usesNames = resolver.scope.some(({ shadowed, hidden }) => shadowed && !hidden);
   const same = kept.length === plan.types.length && kept.length === outputs.length;
   const copies =
@@ -138,9 +139,9 @@ function project(plan: Plan, list: SelectList): Omit<PlannedQuery, 'names'> {
 }
 
 /**
- * Known facts about the columns of an answer, and the text of their projection in EXPLAIN.
+ * Describes the result columns, and builds their projection's EXPLAIN info.
  *
- * @param renames columns without a name are shown with new numbers, as above window functions
+ * @param renames unnamed columns get new numbers, as above window functions
  */
 function outputColumns(plan: Plan, { items, outputs, resolver }: SelectList, renames = false) {
   const { env, scope } = resolver;
@@ -155,17 +156,17 @@ function outputColumns(plan: Plan, { items, outputs, resolver }: SelectList, ren
     const known =
       expression.kind === 'column' ? scope.find((each) => each.label === label) : undefined;
     const distinct = Math.min(known?.distinct ?? distinctOf(plan.estimate), plan.estimate);
-    return { label: own, distinct, filled: known?.filled ?? isFilled(expression), text };
+    return { label: own, distinct, notNull: known?.notNull ?? isNeverNull(expression), text };
   });
   return { columns, info: shown.join(', ') };
 }
 
-function isFilled(expression: Expression): boolean {
+function isNeverNull(expression: Expression): boolean {
   if (expression.kind === 'literal') return expression.value !== null;
   return expression.kind === 'aggregate' && expression.name === 'COUNT';
 }
 
-/** DISTINCT: duplicates go before ORDER BY, which may then only speak of the select list. */
+/** DISTINCT removes duplicates before ORDER BY, which may then reference only the select list. */
 function planDistinct(select: Select, list: SelectList): Omit<PlannedQuery, 'names'> {
   const { items, outputs, resolver } = list;
   const { columns } = outputColumns(resolver.plan, list);
@@ -180,7 +181,7 @@ function planDistinct(select: Select, list: SelectList): Omit<PlannedQuery, 'nam
 /** FOR UPDATE on top of a plan. Throws 1235 for a form that TiDB does not support, 3568. */
 function locked(plan: Plan, { lock }: Select, source: Source, env: PlanEnvironment): Plan {
   if (lock === undefined || source.locks.length === 0) return plan;
-  // TiDB understands SKIP LOCKED, and locks nothing then.
+  // TiDB accepts SKIP LOCKED but then takes no locks.
   if (lock.wait === 'skip-locked') return plan;
   const locksForShare = env.profile.planner.locksForShare && plan instanceof PointGet;
   if (lock.strength === 'share' && !locksForShare) {
@@ -204,14 +205,14 @@ function lockedTables(names: readonly string[], { locks }: Source): LockedTable[
 }
 
 /**
- * ORDER BY of SELECT DISTINCT: it speaks of what the select list gives. Source: TiDB
+ * Resolves the ORDER BY of a SELECT DISTINCT against the select list. Source: TiDB
  * `PlanBuilder.checkOrderByInDistinct`.
  */
 class DistinctResolver extends PlanResolver {
   /** Number of the key that is being bound, from 1. */
   private key = 0;
 
-  /** @param plan gives the different rows */
+  /** @param plan returns the distinct rows */
   constructor(
     private readonly list: SelectList,
     private readonly columns: readonly PlannedColumn[],
@@ -252,8 +253,8 @@ class DistinctResolver extends PlanResolver {
   }
 
   private wrong(code: number, why: string): SqlError {
-    if (!groupsInFull(this.env)) {
-      return notSimulated('DISTINCT in an order of something that is not selected');
+    if (!isOnlyFullGroupBy(this.env)) {
+      return notSimulated('SELECT DISTINCT with ORDER BY on an unselected expression');
     }
     const text = `Expression #${this.key} of ORDER BY clause is not in SELECT list, ${why}`;
     return new SqlError(code, `${text}; this is incompatible with DISTINCT`);

@@ -17,6 +17,7 @@ import { Coercibility, type SqlType, storageKind } from '../../schema/catalog-ty
 import type { SetOperation } from '../ast/ast.ts';
 import { itemNode } from '../ast/nodes.ts';
 import { orderKeys } from './clause-names.ts';
+import { castText } from './explain-text.ts';
 import { sortAndLimit } from './order-by.ts';
 import { distinctOf } from './reading/estimate.ts';
 import { HIDDEN } from './rewrite.ts';
@@ -28,11 +29,10 @@ import {
   type ScopeColumn,
 } from './scope.ts';
 import { PlanResolver, referenceTo } from './source.ts';
-import { castText } from './texts.ts';
 
 /**
- * Plans UNION [ALL], EXCEPT and INTERSECT. Throws 1222 when the sides differ in width, 1105 for
- * EXCEPT ALL and INTERSECT ALL, which TiDB has not.
+ * Plans UNION [ALL], EXCEPT and INTERSECT. Throws 1222 if the column counts differ, and 1105 for
+ * EXCEPT ALL and INTERSECT ALL, which TiDB does not support.
  */
 export function planSetOperation(query: SetOperation, env: PlanEnvironment): PlannedQuery {
   const { operator } = query;
@@ -49,8 +49,8 @@ export function planSetOperation(query: SetOperation, env: PlanEnvironment): Pla
   const { plan, labels } = operator === 'UNION' ? union(query, sides) : difference(operator, sides);
   const columns = labels.map((label) => ({ label, distinct: distinctOf(plan.estimate) }));
   const scope = names.map((name, i): ScopeColumn => {
-    const place = { database: '', table: `${HIDDEN}${i}`, name: name.toLowerCase() };
-    return { ...place, ...(columns[i] as PlannedColumn), type: plan.types[i] as SqlType };
+    const qualifier = { database: '', table: `${HIDDEN}${i}`, name: name.toLowerCase() };
+    return { ...qualifier, ...(columns[i] as PlannedColumn), type: plan.types[i] as SqlType };
   });
   const items = scope.map((column) => itemNode(referenceTo(column)));
   const resolver = new PlanResolver(env, { scope, plan });
@@ -64,8 +64,8 @@ interface Sides {
   readonly env: PlanEnvironment;
 }
 
-/** Columns that a side is to give, with their names in EXPLAIN. */
-interface Wanted {
+/** The types and EXPLAIN names of the columns that an operand must return. */
+interface TargetColumns {
   readonly types: readonly SqlType[];
   readonly labels: readonly string[];
 }
@@ -86,7 +86,7 @@ function union(query: SetOperation, { left, right, env }: Sides) {
   return { plan: new HashAgg(plan, keys, [], info), labels };
 }
 
-/** The sides of a UNION on the left, where all can be united at once. */
+/** The inputs of a UNION on the left, if it can be flattened into this one. */
 function membersOf(
   { left, all }: SetOperation,
   plan: Plan,
@@ -96,7 +96,7 @@ function membersOf(
     return undefined;
   }
   const united = plan instanceof HashAgg && !all ? plan.inputs[0] : plan;
-  return united instanceof UnionAll && isAlike(united.types, types) ? united.inputs : undefined;
+  return united instanceof UnionAll && needsNoCast(united.types, types) ? united.inputs : undefined;
 }
 
 function difference(operator: 'EXCEPT' | 'INTERSECT', { left, right, env }: Sides) {
@@ -105,7 +105,7 @@ function difference(operator: 'EXCEPT' | 'INTERSECT', { left, right, env }: Side
   const labels = named(left);
   const pairs = labels.map((label, i) => `nulleq(${label}, ${named(right)[i]})`);
   const sides = {
-    left: isAlike(left.plan.types, types)
+    left: needsNoCast(left.plan.types, types)
       ? side(left, { types, labels }, env)
       : withKeys(left.plan, types).described(sideText(left, { types, labels }, env)),
     right: side(right, { types, labels: named(right) }, env),
@@ -114,7 +114,7 @@ function difference(operator: 'EXCEPT' | 'INTERSECT', { left, right, env }: Side
   return { plan: new SetDifference({ operator, ...sides, types, info }), labels };
 }
 
-/** The type in which values of two columns are equal or not. */
+/** The type in which two columns are compared for equality. */
 function comparedAs(a: SqlType, b: SqlType): SqlType {
   const mixed = (a.kind === 'string') !== (b.kind === 'string');
   if (mixed) return comparisonType(a, b);
@@ -124,22 +124,26 @@ function comparedAs(a: SqlType, b: SqlType): SqlType {
   return withDerivation(type, { collation, coercibility: Coercibility.implicit });
 }
 
-/** A plan with its columns once more, in other types. */
+/** Appends a copy of a plan's columns, cast to other types. */
 function withKeys(plan: Plan, types: readonly SqlType[]): Projection {
   const own = plan.types.map((type, i) => columnAt(i, type));
   return new Projection(plan, [...own, ...castColumns(plan, types)], 'cast');
 }
 
-/** A side of a set operation; its projection gives the columns of the whole. */
-function side(query: PlannedQuery, wanted: Wanted, env: PlanEnvironment): Plan {
+/** An operand of a set operation, projected to the result's columns. */
+function side(query: PlannedQuery, wanted: TargetColumns, env: PlanEnvironment): Plan {
   const casts = cast(query.plan, wanted.types);
   return casts instanceof Projection ? casts.described(sideText(query, wanted, env)) : casts;
 }
 
 /** The columns of a side, as EXPLAIN shows them. */
-function sideText(query: PlannedQuery, { types, labels }: Wanted, env: PlanEnvironment): string {
+function sideText(
+  query: PlannedQuery,
+  { types, labels }: TargetColumns,
+  env: PlanEnvironment,
+): string {
   const { plan, columns } = query;
-  const alike = isAlike(plan.types, types);
+  const alike = needsNoCast(plan.types, types);
   const shown = columns.map(({ label, text = label }, i) => {
     const given = text === label && !env.profile.planner.showsRenaming ? label : labels[i];
     if (alike) return text === given ? text : `${text}->${given}`;
@@ -151,12 +155,12 @@ function sideText(query: PlannedQuery, { types, labels }: Wanted, env: PlanEnvir
 }
 
 /**
- * A side of a set operation with columns of other types.
+ * Casts an operand of a set operation to other types.
  *
- * @param cuts texts that are longer are cut
+ * @param truncates also truncate strings that are too long
  */
-export function cast(plan: Plan, types: readonly SqlType[], cuts = false): Plan {
-  if (isAlike(plan.types, types, cuts)) return plan;
+export function cast(plan: Plan, types: readonly SqlType[], truncates = false): Plan {
+  if (needsNoCast(plan.types, types, truncates)) return plan;
   return new Projection(plan, castColumns(plan, types), 'cast');
 }
 
@@ -164,12 +168,16 @@ function castColumns(plan: Plan, types: readonly SqlType[]): Compiled[] {
   return types.map((type, i) => castTo(columnAt(i, plan.types[i] as SqlType), type));
 }
 
-function isAlike(given: readonly SqlType[], types: readonly SqlType[], cuts = false): boolean {
+function needsNoCast(
+  given: readonly SqlType[],
+  types: readonly SqlType[],
+  truncates = false,
+): boolean {
   return types.every((type, i) => {
     const own = given[i] as SqlType;
     const wide = type.kind !== 'decimal' || own.length === type.length;
     const kept = storageKind(own) === storageKind(type) && own.scale === type.scale && wide;
-    if (cuts && type.kind === 'string' && own.length > type.length) return false;
+    if (truncates && type.kind === 'string' && own.length > type.length) return false;
     return kept && own.kind === type.kind && own.unsigned === type.unsigned;
   });
 }

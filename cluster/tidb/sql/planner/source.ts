@@ -27,39 +27,39 @@ export interface Source {
   readonly wildcard: readonly number[];
   /** Tables whose rows FOR UPDATE would lock. */
   readonly locks: readonly LockedTable[];
-  /** Set where this is one table and `plan` nothing but its reader. */
+  /** Set if this is a single table and `plan` is just its reader. */
   readonly leaf?: TableLeaf | undefined;
 }
 
-/** Columns and rows that the query wants of its tables. */
+/** What the query needs from its tables. */
 export interface Usage {
   /** All columns that are not hidden. */
   readonly all: boolean;
-  /** Lower-case names of the columns that it mentions. */
+  /** Lower-case names of the columns that it references. */
   readonly names: ReadonlySet<string>;
-  /** FROM names nothing else: a bare name can mean nothing but its columns. */
+  /** FROM has only this table, so every unqualified name refers to it. */
   readonly alone?: boolean;
-  /** Handles are needed, to lock by or to write to. */
+  /** Handles are needed for locking or writing. */
   readonly handles: boolean;
 }
 
-/** Conditions of WHERE; those that a source has taken over are removed. */
+/** The WHERE conditions not yet applied. A source removes those that it applies. */
 export type Pool = Set<Expression>;
 
-/** Whether all names of an expression lead into a scope, and it holds no subquery. */
+/** Whether an expression has no subquery and all its names resolve in a scope. */
 export function onlyUses(expression: Expression, scope: Scope): boolean {
   if (hasSubquery(expression)) return false;
   return columnsIn(expression).every((reference) => findColumn(scope, reference) !== undefined);
 }
 
-/** Takes the conditions out of a pool that speak of nothing but a scope. */
+/** Removes and returns the conditions of a pool that involve only this scope. */
 export function takeOwn(pool: Pool, scope: Scope): Expression[] {
   const own = [...pool].filter((condition) => onlyUses(condition, scope));
   for (const condition of own) pool.delete(condition);
   return own;
 }
 
-/** A source with further conditions, which the stores check where it is one table. */
+/** Adds filter conditions to a source, pushing them down if it is a single table. */
 export function filtered(source: Source, conditions: Expression[], env: PlanEnvironment): Source {
   if (conditions.length === 0) return source;
   const leaf = source.leaf?.with(conditions);
@@ -67,12 +67,12 @@ export function filtered(source: Source, conditions: Expression[], env: PlanEnvi
   return { ...source, leaf, plan };
 }
 
-/** A reference that leads to this column of a scope, also beside columns of the same name. */
+/** A fully qualified reference to a scope column. */
 export function referenceTo({ database, table, name }: ScopeColumn): ColumnReference {
   return columnNode(name, table, database);
 }
 
-/** The expression with the names that lead into a scope spelled out: they lead there anywhere. */
+/** Fully qualifies the names that resolve in a scope, so that they stay unambiguous after joins. */
 export function qualified(expression: Expression, scope: Scope): Expression {
   return rebuilt(expression, (node) => {
     const at = node.kind === 'column' ? findColumn(scope, node) : undefined;
@@ -81,16 +81,16 @@ export function qualified(expression: Expression, scope: Scope): Expression {
 }
 
 /**
- * Resolves names over the rows of a plan that can be given more columns: correlated subqueries of
- * the expressions compiled are run by an `Apply` on top of it.
+ * Resolves names over a plan that it can extend: each correlated subquery in a compiled expression
+ * adds an `Apply` on top.
  */
 export class PlanResolver extends ScopeResolver {
-  /** The select list's item of a name, where subqueries see those. */
+  /** Looks up a select item by name, in clauses whose subqueries can see aliases. */
   itemNamed: ((reference: ColumnReference) => Expression | undefined) | undefined;
-  /** Window functions, and others to be computed once, by their text. */
+  /** Columns of window functions and other once-evaluated expressions, by expression shape. */
   private readonly computed = new Map<string, Compiled>();
 
-  /** The plan whose rows the expressions are computed on. */
+  /** The plan over whose rows the expressions are evaluated. */
   plan: Plan;
 
   constructor(
@@ -101,27 +101,27 @@ export class PlanResolver extends ScopeResolver {
     this.plan = source.plan;
   }
 
-  /** The table whose stores may help, as long as the plan is nothing but its reader. */
+  /** The table to push operators down to, while the plan is still just its reader. */
   get leaf(): TableLeaf | undefined {
     return this.plan === this.source.plan ? this.source.leaf : undefined;
   }
 
-  /** Lets only rows pass for which all conditions hold. */
+  /** Adds a Selection for these conditions. */
   filter(conditions: readonly Expression[]): Plan {
     if (conditions.length === 0) return this.plan;
-    // Subqueries among them change the plan.
+    // Compile first: subqueries in the conditions extend the plan.
     const compiled = conditions.map((condition) => compile(condition, this));
     this.plan = new Selection(this.plan, compiled, this.describe(conditions));
     return this.plan;
   }
 
-  /** From now on a column of the plan stands for expressions that read alike. */
-  stand(expression: Expression, column: Compiled): void {
+  /** Makes later occurrences of an expression resolve to this column. */
+  substitute(expression: Expression, column: Compiled): void {
     this.computed.set(shapeOf(expression), column);
     this.env.texts?.addColumn(column);
   }
 
-  override shownBelow(reference: ColumnReference): Compiled | undefined {
+  override resolveForSubquery(reference: ColumnReference): Compiled | undefined {
     const item = this.itemNamed?.(reference);
     return item === undefined ? this.ownColumn(reference) : compile(item, this);
   }
@@ -138,7 +138,7 @@ export class PlanResolver extends ScopeResolver {
     return this.computed.size > 0;
   }
 
-  /** Makes columns of values by one projection; their texts are their names in EXPLAIN. */
+  /** Appends columns for these values in one projection; their `text` is their EXPLAIN name. */
   compute(values: readonly Compiled[]): Compiled[] {
     if (values.length === 0) return [];
     const own = this.plan.types.map((type, at) => columnAt(at, type));
@@ -150,7 +150,7 @@ export class PlanResolver extends ScopeResolver {
     return added;
   }
 
-  /** Different values of a column of the plan, if known. */
+  /** The estimated distinct count of a plan column, if known. */
   distinctAt(column: number): number | undefined {
     return this.scope[column]?.distinct;
   }
@@ -160,7 +160,7 @@ export class PlanResolver extends ScopeResolver {
     return this.scope[column]?.label;
   }
 
-  /** A column of the plan; none for -1. */
+  /** A reference to a plan column; undefined for -1. */
   protected output(at: number): Compiled | undefined {
     const type = this.plan.types[at];
     return type && columnAt(at, type);

@@ -1,4 +1,4 @@
-/** Questions about syntax trees. `nodesIn` is the one visitor, `rebuilt` the one transformer. */
+/** Queries over syntax trees. `nodesIn` is the only visitor and `rebuilt` the only transformer. */
 import type {
   AggregateCall,
   ColumnReference,
@@ -14,7 +14,7 @@ import { partsOfFrom } from '../ast/nodes.ts';
 type Node = Statement | TableReference | SelectItem | Expression;
 type Test = (node: Node) => boolean;
 
-/** Splits a condition at its ANDs; equal rows are equal members. */
+/** Splits a condition at its ANDs, and a row equality into member equalities. */
 export function conjuncts(condition: Expression | undefined): Expression[] {
   if (condition === undefined) return [];
   if (condition.kind !== 'binary') return [condition];
@@ -33,7 +33,7 @@ export function equalSides(condition: Expression): [Expression, Expression] | []
   return isEqual ? [condition.left, condition.right] : [];
 }
 
-/** A copy of a tree in which nodes have given way to those that `change` has for them. */
+/** Copies a tree, replacing each node for which `change` returns a value. */
 export function rebuilt<T>(tree: T, change: (node: Node) => unknown): T {
   const copy = (node: unknown): unknown => {
     if (Array.isArray(node)) return node.map(copy);
@@ -45,7 +45,7 @@ export function rebuilt<T>(tree: T, change: (node: Node) => unknown): T {
   return copy(tree) as T;
 }
 
-/** Equal for trees that mean the same: with the same words, however they were typed. */
+/** A key that is equal for structurally equal trees, whatever their source formatting. */
 export function shapeOf(tree: unknown): string {
   return JSON.stringify(tree, (name, value) => {
     if (typeof value === 'bigint') return `${value}n`;
@@ -53,7 +53,7 @@ export function shapeOf(tree: unknown): string {
   });
 }
 
-/** The nodes of a tree, each before those below it, as far as `enters` allows. */
+/** The nodes of a tree in pre-order, descending only where `enters` allows. */
 export function nodesIn(tree: unknown, enters: Test = () => true): Node[] {
   const found: Node[] = [];
   const visit = (part: unknown): void => {
@@ -69,8 +69,8 @@ export function nodesIn(tree: unknown, enters: Test = () => true): Node[] {
 }
 
 /**
- * The same, down to subqueries and aggregates. SUM(x) OVER () is no aggregate, while x may hold
- * one.
+ * Like `nodesIn`, but stops at subqueries and aggregates. SUM(x) OVER () is not an aggregate,
+ * though x may contain one.
  */
 export function aboveGroups(tree: unknown, enters: Test = () => true): Node[] {
   const isOpen: Test = (node) =>
@@ -110,11 +110,11 @@ export function hasSubquery(tree: unknown): boolean {
   return nodesIn(tree).some(isQuery);
 }
 
-export function holds(tree: unknown, ...kinds: readonly Node['kind'][]): boolean {
+export function contains(tree: unknown, ...kinds: readonly Node['kind'][]): boolean {
   return nodesIn(tree).some(({ kind }) => kinds.includes(kind));
 }
 
-/** Functions that must run in TiDB: they ask the session, or answer differently every time. */
+/** Functions that cannot be pushed down: they read session state or are non-deterministic. */
 const SESSION_FUNCTIONS: ReadonlySet<string> = new Set([
   'RAND',
   'UUID',
@@ -132,11 +132,13 @@ const SESSION_FUNCTIONS: ReadonlySet<string> = new Set([
   'RELEASE_LOCK',
 ]);
 
-/** Whether a second look at an expression may find another value, or have another effect. */
-export function changes(expression: Expression): boolean {
-  const draws: Test = (node) => node.kind === 'function' && /^(?:RAND|UUID|SLEEP)$/.test(node.name);
+/** Whether evaluating an expression again may give another value or have a side effect. */
+export function isVolatile(expression: Expression): boolean {
+  const isVolatileCall: Test = (node) =>
+    node.kind === 'function' && /^(?:RAND|UUID|SLEEP)$/.test(node.name);
   return (
-    holds(expression, 'user-variable', 'variable-assignment') || nodesIn(expression).some(draws)
+    contains(expression, 'user-variable', 'variable-assignment') ||
+    nodesIn(expression).some(isVolatileCall)
   );
 }
 
@@ -154,14 +156,14 @@ const IMPURE: ReadonlySet<string> = new Set([
   'default',
 ]);
 
-/** Whether a store can compute an expression: it depends on nothing but the row and constants. */
+/** Whether an expression can be pushed down: it depends only on the row and constants. */
 export function isPure(expression: Expression): boolean {
   return !nodesIn(expression).some((node) =>
     node.kind === 'function' ? SESSION_FUNCTIONS.has(node.name) : IMPURE.has(node.kind),
   );
 }
 
-/** Names that a statement gives to the tables of FROM, in lower case. */
+/** The aliases or names of the tables in FROM, in lower case. */
 export function aliasesIn(from: TableReference | undefined): string[] {
   return partsOfFrom(from)
     .filter((part) => part.kind !== 'join')

@@ -6,7 +6,8 @@ import { BIGINT, decimalType, type SqlType, TEXT } from '../../../schema/catalog
 import type { Compiled } from '../../context.ts';
 import { MapBuckets, TABLE_BYTES } from '../../go-map-bytes.ts';
 import { type Aggregate, aggregateType, columnOf, stateBytes } from '../aggregate.ts';
-import { GroupKeyCodec, murmur3 } from '../group-key.ts';
+import { GroupKeyCodec } from '../group-key.ts';
+import { murmur3 } from '../murmur3.ts';
 import { KeyList } from './hash-agg-bytes.ts';
 
 const BUG = TABLE_BYTES['v5.5.0-nightly'];

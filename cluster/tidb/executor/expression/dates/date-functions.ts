@@ -26,7 +26,7 @@ import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import type { Value } from '../value.ts';
 import { DAY_NAMES, dateFormat, MONTH_NAMES, parseByFormat, timeFormat } from './date-format.ts';
 import { addSpan, digitsOfSecond } from './interval.ts';
-import { partialDate } from './parse-moment.ts';
+import { partialDate } from './parse-datetime.ts';
 import {
   type CalendarParts,
   clockOf,

@@ -7,7 +7,7 @@ import type { Aggregate } from '../../../executor/aggregate/aggregate.ts';
 export interface CostSettings {
   /** `tidb_cost_model_version`. */
   readonly model: 1 | 2;
-  /** Workers that share the work of a HashAgg. */
+  /** Number of HashAgg workers. */
   readonly concurrency: number;
 }
 
@@ -16,25 +16,25 @@ export interface AggregationStage {
   readonly rows: number;
   readonly groups: number;
   readonly aggregates: readonly Pick<Aggregate, 'name' | 'distinct'>[];
-  /** Keys that are given out: each is a FIRST_ROW. */
+  /** Keys in the output, each of which costs a FIRST_ROW. */
   readonly keptKeys: number;
   readonly keys: number;
-  /** Bytes of a row that it gives. */
+  /** Size of an output row. */
   readonly rowBytes: number;
   readonly inStores: boolean;
 }
 
-/** Nanoseconds of one step on one row. */
+/** Cost of one operation on one row, ns. */
 const CPU_FACTOR = 49.9;
 const MEMORY_FACTOR = 0.2;
-/** A HashAgg starts workers. */
+/** Startup cost of a HashAgg's workers, in row operations. */
 const START_STEPS = 30;
-/** A plain column takes next to nothing to compute. */
+/** Cost of evaluating a plain column, in row operations. */
 const COLUMN_STEPS = 0.01;
-/** `tidb_distsql_scan_concurrency`: stores work side by side. */
+/** `tidb_distsql_scan_concurrency`: the stores work in parallel. */
 const STORE_CONCURRENCY = 15;
 
-/** Whether an aggregation hashes in all its stages, as its groups come in order, too. */
+/** Whether hashing is cheaper than streaming over all stages, even for sorted input. */
 export function prefersHash(stages: readonly AggregationStage[], settings: CostSettings): boolean {
   const costs = settings.model === 2 ? costsOfModel2 : costsOfModel1;
   let difference = 0;

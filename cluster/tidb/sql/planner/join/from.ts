@@ -25,7 +25,7 @@ import type { Hints } from '../hints.ts';
 import { MIRRORED } from '../reading/bounding.ts';
 import { TableEstimate } from '../reading/estimate.ts';
 import { TableLeaf } from '../reading/table-leaf.ts';
-import { HIDDEN, innerIfFilled, isPlain } from '../rewrite.ts';
+import { HIDDEN, isPlain, simplifyOuterJoin } from '../rewrite.ts';
 import {
   columnOf,
   findColumn,
@@ -38,11 +38,11 @@ import {
 } from '../scope.ts';
 import { filtered, type Pool, qualified, type Source, takeOwn, type Usage } from '../source.ts';
 import { planSystemTable } from '../system-table.ts';
-import { columnsIn, conjuncts, holds, isPure, isQuery, rebuilt } from '../walk.ts';
+import { columnsIn, conjuncts, contains, isPure, isQuery, rebuilt } from '../walk.ts';
 import { type JoinGroup, joinAll } from './join-group.ts';
 import { type EqualPair, joined } from './join-plan.ts';
 
-/** Plans FROM, with as many conditions of the pool as it can use. */
+/** Plans FROM, consuming the conditions of the pool that it can apply. */
 export function planFrom(
   reference: TableReference | undefined,
   pool: Pool,
@@ -55,7 +55,7 @@ export function planFrom(
   return joinAll(planGroup(reference, pool, { ...usage, alone }, env), env);
 }
 
-/** Inner joins are gathered, so that the order of their members can be chosen. */
+/** Flattens inner joins into a group, so that they can be reordered. */
 function planGroup(
   from: TableReference,
   pool: Pool,
@@ -65,7 +65,7 @@ function planGroup(
   const single = (source: Source): JoinGroup => ({ members: [source], conditions: [] });
   if (from.kind === 'table') return single(planTable(from, pool, usage, env));
   if (from.kind === 'derived') return single(planDerived(from, pool, usage, env));
-  const join = innerIfFilled(from, pool);
+  const join = simplifyOuterJoin(from, pool);
   const { type, using, natural, straight } = join;
   if (type === 'inner') for (const condition of conjuncts(join.on)) pool.add(condition);
   const staysInPlace = type !== 'inner' || using.length > 0 || natural || straight;
@@ -82,16 +82,16 @@ function planGroup(
 }
 
 /**
- * The columns of both sides. ON speaks of these only, though it may be tested later. Throws 1054,
- * 1066 for two tables of one name, and 1105 for a set of rows in ON.
+ * The columns of both sides. ON may reference only these, even if it is evaluated later. Throws
+ * 1054, 1066 for a duplicate table name, and 1105 for an IN, ANY or ALL subquery in ON.
  */
 function joinedScope({ on }: Join, left: Scope, right: Scope, env: PlanEnvironment): Scope {
-  // Columns that a derived table reads and does not give belong to no table.
+  // Columns that a derived table reads but does not output belong to no table.
   const given = left.filter(({ name }) => name !== '');
   const names = new Set(given.map(({ database, table }) => `${database}.${table}`));
   const twice = right.find(({ database, table }) => names.has(`${database}.${table}`));
   if (twice !== undefined) throw new SqlError(1066, `Not unique table/alias: '${twice.table}'`);
-  if (holds(on, 'in-subquery', 'quantified')) throw subqueryInOn();
+  if (contains(on, 'in-subquery', 'quantified')) throw subqueryInOn();
   const resolver = new ScopeResolver(env, [...left, ...right]);
   inClause('on clause', () => {
     for (const name of columnsIn(on, (node) => !isQuery(node))) {
@@ -103,12 +103,12 @@ function joinedScope({ on }: Join, left: Scope, right: Scope, env: PlanEnvironme
 
 function planTable(source: TableSource, pool: Pool, usage: Usage, env: PlanEnvironment): Source {
   const { schema, name } = source.table;
-  const common = schema === undefined ? env.tables.get(name.toLowerCase()) : undefined;
-  if (common !== undefined) {
+  const cte = schema === undefined ? env.tables.get(name.toLowerCase()) : undefined;
+  if (cte !== undefined) {
     const { alias = name } = source;
     const object = alias === name ? name : `${name} AS ${alias}`;
-    const planned = common(object, (table) => narrowed({ ...table, alias }, pool, usage));
-    return withoutPicking(named(planned, alias));
+    const planned = cte(object, (table) => pushConditionsInto({ ...table, alias }, pool, usage));
+    return eliminateProjection(named(planned, alias));
   }
   const database = databaseOf(env, source.table);
   const system = env.systemTableOf(database, name);
@@ -126,7 +126,9 @@ function planTable(source: TableSource, pool: Pool, usage: Usage, env: PlanEnvir
   if (own.some(comparesNull)) {
     return { plan: new TableDual(0, typesAt(table, wanted)), scope, wildcard, locks: locksBy([]) };
   }
-  const conditions = own.filter((condition) => isPure(condition) && !isGiven(condition, scope));
+  const conditions = own.filter(
+    (condition) => isPure(condition) && !isAlwaysTrue(condition, scope),
+  );
   const request = { table, alias, scope, wanted, conditions, locks: usage.handles };
   const leaf = new TableLeaf(request, { ...env, hints: withIndexHints(source, table, env.hints) });
   const locks = locksBy(table.handle.map((offset) => wanted.indexOf(offset)));
@@ -135,7 +137,7 @@ function planTable(source: TableSource, pool: Pool, usage: Usage, env: PlanEnvir
   return rest.length === 0 ? { ...read, leaf } : filtered(read, rest, env);
 }
 
-/** A comparison with NULL holds for no row. */
+/** A comparison with NULL is never true. */
 function comparesNull(condition: Expression): boolean {
   if (condition.kind !== 'binary' || !(condition.operator in MIRRORED)) return false;
   const isNull = (side: Expression): boolean => side.kind === 'literal' && side.type === 'null';
@@ -143,12 +145,12 @@ function comparesNull(condition: Expression): boolean {
 }
 
 /** `column IS NOT NULL` of a column that is NOT NULL. */
-function isGiven(condition: Expression, scope: Scope): boolean {
+function isAlwaysTrue(condition: Expression, scope: Scope): boolean {
   if (condition.kind !== 'is' || condition.truth !== 'NULL' || !condition.negated) return false;
-  return columnOf(scope, condition.operand)?.filled === true;
+  return columnOf(scope, condition.operand)?.notNull === true;
 }
 
-/** USE INDEX behind a table has the effect of the hint of that name. Throws 1176. */
+/** Treats USE INDEX after a table like the hint of that name. Throws 1176. */
 function withIndexHints(source: TableSource, table: TableInfo, hints: Hints): Hints {
   const known = (name: string): string => {
     if (name.toLowerCase() === 'primary' || indexNamed(table, name)) return name.toLowerCase();
@@ -169,23 +171,23 @@ function wantedColumns(table: TableInfo, { all, names, handles }: Usage): number
         (all && !hidden) || names.has(lowerName) || (handles && table.handle.includes(offset)),
     )
     .map(({ offset }) => offset);
-  // Something must be read for rows to be counted by.
+  // At least one column must be read to carry the row count.
   return wanted.length > 0 ? wanted : [table.handle[0] as number];
 }
 
 function planDerived(source: DerivedTable, pool: Pool, usage: Usage, env: PlanEnvironment): Source {
   const wanted: WantedColumns = (name, at) =>
     usage.all || usage.names.has((source.columns[at] ?? name).toLowerCase());
-  const query = narrowed(source, pool, usage);
+  const query = pushConditionsInto(source, pool, usage);
   const planned = renamed(env.planQuery(query, env, wanted), source.columns);
-  return withoutPicking(named(planned, source.alias, '', planned.keys));
+  return eliminateProjection(named(planned, source.alias, '', planned.keys));
 }
 
 /**
- * A projection that only picks columns goes, as long as its query is not the whole: the names lead
- * to the columns below. Source: TiDB `rule_eliminate_projection.go`.
+ * Eliminates a derived table's projection if it only selects columns; the names then resolve to the
+ * columns below it. Source: TiDB `rule_eliminate_projection.go`.
  */
-function withoutPicking(source: Source): Source {
+function eliminateProjection(source: Source): Source {
   const picked = source.plan instanceof Projection ? source.plan.picks : undefined;
   if (picked === undefined) return source;
   const { from, columns } = picked;
@@ -200,7 +202,7 @@ function withoutPicking(source: Source): Source {
   return { ...source, plan: from, scope, wildcard };
 }
 
-/** The columns by the names that a list gives them, if there is one. Throws 1353. */
+/** Renames the columns by an explicit column list, if there is one. Throws 1353. */
 export function renamed(planned: PlannedQuery, names: readonly string[]): PlannedQuery {
   if (names.length === 0) return planned;
   if (names.length === planned.names.length) return { ...planned, names };
@@ -222,17 +224,17 @@ function named(
   const hidden = table.startsWith(HIDDEN);
   const scope = names.map((name, i): ScopeColumn => {
     const type = plan.types[i] as ScopeColumn['type'];
-    const { label, distinct, filled = false } = columns[i] as (typeof columns)[number];
-    const place = { database, table, name: name.toLowerCase(), shown: name };
-    return { ...place, type, keys, hidden, label, distinct, filled };
+    const { label, distinct, notNull = false } = columns[i] as (typeof columns)[number];
+    const qualifier = { database, table, name: name.toLowerCase(), shown: name };
+    return { ...qualifier, type, keys, hidden, label, distinct, notNull };
   });
   return { plan, scope, wildcard: hidden ? [] : [...scope.keys()], locks: [] };
 }
 
-/** A join whose sides stay where they are: outer, with USING, NATURAL or STRAIGHT_JOIN. */
+/** Plans a join that cannot be reordered: outer, USING, NATURAL or STRAIGHT_JOIN. */
 function planJoin(join: Join, pool: Pool, usage: Usage, env: PlanEnvironment): Source {
   const { type } = join;
-  // Conditions of ON on the optional side alone decide which of its rows there are.
+  // ON conditions that involve only the NULL-extended side are pushed down to it.
   const own: Pool = new Set(conjuncts(join.on));
   const left = planFrom(join.left, type === 'right' ? own : pool, usage, env);
   const right = planFrom(join.right, type === 'left' ? own : pool, usage, env);
@@ -240,14 +242,14 @@ function planJoin(join: Join, pool: Pool, usage: Usage, env: PlanEnvironment): S
   const names = sharedNames(join, left.scope, right.scope);
   const equal = names.map((name) => usingPair(name, left.scope, right.scope));
   const isShared = (at: number) => names.some((name) => name.toLowerCase() === both[at]?.name);
-  // A column named by USING appears once: the second is found only by its table's name.
+  // A USING column appears once; its second copy needs a table qualifier.
   const shift = left.scope.length;
   const scope = both.map((column, at) => {
     const isSecond = type === 'right' ? at < shift : at >= shift;
     return isSecond && isShared(at) ? { ...column, shadowed: true } : column;
   });
   const taken = type === 'inner' ? takeOwn(pool, scope) : [...own];
-  // Below the join, it is there twice.
+  // Below the join that column is ambiguous, so qualify the conditions.
   const conditions = names.length === 0 ? taken : taken.map((each) => qualified(each, scope));
   // `*` has the columns of USING first, then the rest of either side.
   const sides = [left.wildcard, right.wildcard.map((at) => at + shift)];
@@ -257,7 +259,7 @@ function planJoin(join: Join, pool: Pool, usage: Usage, env: PlanEnvironment): S
   return { ...joined({ type, left, right, conditions, equal }, env), scope, wildcard };
 }
 
-/** USING and NATURAL: the columns of one name. Throws 1052, 1054. */
+/** The equality for one column of USING or NATURAL. Throws 1052, 1054. */
 function usingPair(name: string, ...sides: [Scope, Scope]): EqualPair {
   const [left, right] = sides.map((scope) => {
     const at = findColumn(scope, columnNode(name), 'from clause') ?? -1;
@@ -291,11 +293,11 @@ function tableScope(table: TableInfo, alias: string, { statistics }: PlanEnviron
     keys,
     label: `${database}.${table.name.toLowerCase()}.${info.lowerName}`,
     distinct: estimate.distinct(info.offset),
-    filled: !info.nullable,
+    notNull: !info.nullable,
   }));
 }
 
-/** Names of the columns of each key that is unique and never NULL. */
+/** The column names of each unique, non-nullable key. */
 function keysOf({ clustered, handle, indexes, columns }: TableInfo): string[][] {
   const unique = indexes.filter((index) => index.unique).map((index) => index.columns);
   return [...(clustered ? [handle] : []), ...unique]
@@ -305,31 +307,35 @@ function keysOf({ clustered, handle, indexes, columns }: TableInfo): string[][] 
 }
 
 /**
- * A query of FROM with the conditions that concern it alone, which leave the pool: it gives no rows
- * that are dropped at once. Source: TiDB `LogicalProjection.PredicatePushDown`.
+ * Moves the conditions that involve only a derived table from the pool into its query. Source: TiDB
+ * `LogicalProjection.PredicatePushDown`.
  */
-function narrowed(derived: Omit<DerivedTable, 'kind'>, pool: Pool, { alone }: Usage): Query {
+function pushConditionsInto(
+  derived: Omit<DerivedTable, 'kind'>,
+  pool: Pool,
+  { alone }: Usage,
+): Query {
   const { query, alias, columns } = derived;
   if (query.kind !== 'select' || query.from === undefined || !isPlain(query)) return query;
-  // A variable that counts the rows sees all of them.
-  if (holds(query.items, 'variable-assignment')) return query;
-  const meaningOf = ({ schema, table, name }: ColumnReference): Expression | undefined => {
+  // A variable assignment may count rows, so it must see all of them.
+  if (contains(query.items, 'variable-assignment')) return query;
+  const resolve = ({ schema, table, name }: ColumnReference): Expression | undefined => {
     const own = table === undefined ? alone : table.toLowerCase() === alias.toLowerCase();
     return own && schema === undefined ? itemOf(name, query, columns) : undefined;
   };
   const taken = [...pool].filter((condition) => {
     const names = columnsIn(condition);
-    return names.length > 0 && isPure(condition) && names.every(meaningOf);
+    return names.length > 0 && isPure(condition) && names.every(resolve);
   });
   if (taken.length === 0) return query;
   for (const condition of taken) pool.delete(condition);
-  const inner = rebuilt(taken, (node) => (node.kind === 'column' ? meaningOf(node) : undefined));
+  const inner = rebuilt(taken, (node) => (node.kind === 'column' ? resolve(node) : undefined));
   return { ...query, where: allOf([...conjuncts(query.where), ...inner]) };
 }
 
-/** Column of the select list that a name stands for. */
+/** The underlying column of the select item with this name, if it is a plain column. */
 function itemOf(name: string, { items }: Select, list: readonly string[]): Expression | undefined {
-  if (holds(items, 'wildcard')) {
+  if (contains(items, 'wildcard')) {
     return items.length === 1 && list.length === 0 ? columnNode(name) : undefined;
   }
   const found = items.filter((item, i) => {

@@ -10,13 +10,13 @@ import { Sort } from '../../../executor/sort/sort.ts';
 import { isWrapped } from '../../../schema/catalog-type.ts';
 import type { Expression } from '../../ast/ast.ts';
 import { isNotNull } from '../../ast/nodes.ts';
+import { sortedTexts } from '../explain-text.ts';
 import { inapplicable, type JoinHint } from '../hints.ts';
 import { ascending } from '../order-by.ts';
-import { rowWidth } from '../reading/estimate.ts';
 import { costSettings, type PlanEnvironment, type Scope, ScopeResolver } from '../scope.ts';
 import { filtered, onlyUses, referenceTo, type Source, takeOwn } from '../source.ts';
-import { sortedTexts } from '../texts.ts';
 import { columnsIn } from '../walk.ts';
+import { hashJoinCost, lookUpJoinCost, planCost } from './join-cost.ts';
 
 type Side = 'left' | 'right';
 
@@ -25,13 +25,13 @@ export type EqualPair = Readonly<Record<Side, Compiled>>;
 
 interface JoinRequest extends Readonly<Record<Side, Source>> {
   readonly type: 'inner' | Side;
-  /** Known to be equal, as by USING and NATURAL. */
+  /** Equalities known in advance, from USING and NATURAL. */
   readonly equal: readonly EqualPair[];
   /** All other conditions. */
   readonly conditions: readonly Expression[];
 }
 
-/** Joins two sources, columns of the left before those of the right. */
+/** Joins two sources; the left columns come first. */
 export function joined(request: JoinRequest, env: PlanEnvironment): Source {
   const { type } = request;
   const equal = [...request.equal];
@@ -42,11 +42,11 @@ export function joined(request: JoinRequest, env: PlanEnvironment): Source {
     else equal.push(pair);
   }
   const input = (side: Side): Source =>
-    type === side ? request[side] : withFilledKeys(request[side], keysOf(equal, side), env);
+    type === side ? request[side] : withNonNullKeys(request[side], keysOf(equal, side), env);
   const [left, right] = [input('left'), input('right')];
-  // Columns of the optional side may be NULL from now on.
+  // Columns of the NULL-extended side become nullable.
   const columns = ({ scope }: Source, optional: boolean): Scope =>
-    optional ? scope.map((column) => ({ ...column, filled: false })) : scope;
+    optional ? scope.map((column) => ({ ...column, notNull: false })) : scope;
   const scope = [...columns(left, type === 'right'), ...columns(right, type === 'left')];
   const plan = new JoinPlanner({ type, left, right, equal, conditions }, scope, env).plan();
   const shift = (at: number): number => at + left.scope.length;
@@ -63,7 +63,7 @@ function keysText(equal: readonly EqualPair[], side: Side): string {
   return equal.map((pair) => pair[side].text).join(', ');
 }
 
-/** Without equal values every row meets every row. Of several keys that with most values counts. */
+/** Estimated join rows: the cross product divided by the largest distinct count of any key. */
 export function joinRows(join: Omit<JoinRequest, 'conditions'>): number {
   const { type, left, right, equal } = join;
   const distinct = ({ scope, plan }: Source, { column = -1 }: Compiled): number =>
@@ -73,7 +73,7 @@ export function joinRows(join: Omit<JoinRequest, 'conditions'>): number {
   return type === 'inner' ? rows : Math.max(rows, join[type].plan.estimate);
 }
 
-/** `a = b` with one side on each input, of types that words can compare. */
+/** Recognizes `a = b` with one side on each input and types that key words can compare. */
 export function equalPair(
   condition: Expression,
   { left: { scope: left }, right: { scope: right } }: Pick<JoinRequest, Side>,
@@ -106,26 +106,26 @@ function comparableByWords({ left, right }: EqualPair): boolean {
 }
 
 /**
- * A side of a join without the rows whose key is NULL, since those match no row: the stores leave
- * them out, or a Selection does. Source: TiDB `LogicalJoin.deriveOtherConditions`.
+ * Filters out a join side's rows with a NULL key, which cannot match. The filter is pushed down if
+ * possible. Source: TiDB `LogicalJoin.deriveOtherConditions`.
  *
- * @param keys the columns that the other side's must equal
+ * @param keys this side's join keys
  */
-function withFilledKeys(source: Source, keys: readonly Compiled[], env: PlanEnvironment): Source {
+function withNonNullKeys(source: Source, keys: readonly Compiled[], env: PlanEnvironment): Source {
   const columns = new Set(keys.flatMap(({ column = -1 }) => source.scope[column] ?? []));
-  const nullable = [...columns].filter(({ filled }) => !filled);
+  const nullable = [...columns].filter(({ notNull }) => !notNull);
   return filtered(source, nullable.map(referenceTo).map(isNotNull), env);
 }
 
-/** In the older cost model an index join has to look up so much less than there is. */
+/** In the older cost model, an index join must read this many times fewer rows than a scan. */
 const LOOKUP_ADVANTAGE = 3;
 
 /**
- * Picks the algorithm of a join: merging or looking up, where a hint wants it or it is plainly
- * cheaper, and otherwise hashing. Source: TiDB `planner/core/exhaust_physical_plans.go`.
+ * Chooses the join algorithm: merge or index join if hinted or cheaper, else hash join. Source:
+ * TiDB `planner/core/exhaust_physical_plans.go`.
  */
 class JoinPlanner {
-  /** Conditions beside the keys, compiled for the joined row, and as EXPLAIN shows them. */
+  /** The non-key conditions, compiled for the joined row; `otherTexts` are their EXPLAIN texts. */
   private readonly other: readonly Compiled[];
   private readonly otherTexts: string[] = [];
   private readonly estimate: number;
@@ -138,7 +138,7 @@ class JoinPlanner {
     const resolver = new ScopeResolver(env, scope);
     this.other = join.conditions.map((condition) => compile(condition, resolver));
     this.estimate = joinRows(join);
-    // An outer join tests those on one side only by themselves.
+    // EXPLAIN lists an outer join's one-sided conditions separately.
     const rest = new Set(join.conditions);
     const [left, right] = [takeOwn(rest, join.left.scope), takeOwn(rest, join.right.scope)];
     if (left.length > 0) this.otherTexts.push(`left cond:[${resolver.describe(left)}]`);
@@ -148,10 +148,12 @@ class JoinPlanner {
 
   plan(): Plan {
     const { env } = this;
-    const wish = env.hints.joins.find(({ tables }) => this.sidesNamed(tables).length > 0);
-    if (wish === undefined) return costSettings(env).model === 2 ? this.cheapest() : this.byRows();
-    const plan = this.wished(wish);
-    if (plan === undefined) env.state.warn(1815, inapplicable(wish, this.join.equal.length > 0));
+    const joinHint = env.hints.joins.find(({ tables }) => this.sidesNamed(tables).length > 0);
+    if (joinHint === undefined)
+      return costSettings(env).model === 2 ? this.cheapest() : this.byRows();
+    const plan = this.hinted(joinHint);
+    if (plan === undefined)
+      env.state.warn(1815, inapplicable(joinHint, this.join.equal.length > 0));
     return plan ?? this.hash();
   }
 
@@ -159,7 +161,7 @@ class JoinPlanner {
     return RIGHT_FIRST.filter((side) => tables.includes(aliasOf(this.join[side]) ?? ''));
   }
 
-  private wished({ hint, tables }: JoinHint): Plan | undefined {
+  private hinted({ hint, tables }: JoinHint): Plan | undefined {
     const { equal } = this.join;
     if (hint === 'MERGE_JOIN') return equal.length > 0 ? this.merge(equal, true) : undefined;
     if (hint === 'INL_JOIN' || hint === 'INL_HASH_JOIN') {
@@ -174,9 +176,9 @@ class JoinPlanner {
     const { left, right, equal } = this.join;
     let best = this.hash();
     if (equal.length === 0) return best;
-    const unhashed = this.sidesNamed(this.env.hints.unhashed).length > 0;
+    const unhashed = this.sidesNamed(this.env.hints.noHashJoin).length > 0;
     let cost = unhashed ? Infinity : planCost(left.plan) + planCost(right.plan) + best.cost;
-    // Merging is considered where both tables have the order of all pairs by themselves.
+    // A merge join is considered only if both tables are already sorted by all join keys.
     const key = left.leaf?.keyOrder.slice(0, equal.length) ?? [];
     const sorted = key.flatMap((at) => equal.find((pair) => pair.left.column === at) ?? []);
     const merge = sorted.length === equal.length ? this.merge(sorted, false) : undefined;
@@ -204,7 +206,7 @@ class JoinPlanner {
       .withCost(hashJoinCost(left.plan, right.plan, equal.length));
   }
 
-  /** @param sorts a side that is not in order is sorted */
+  /** @param sorts add a Sort to a side that is not already sorted */
   private merge(equal: readonly EqualPair[], sorts: boolean): Plan | undefined {
     const inOrder = (side: Side): Plan | undefined => {
       const { leaf, plan } = this.join[side];
@@ -219,7 +221,7 @@ class JoinPlanner {
     );
   }
 
-  /** The inner side's rows by the keys of the outer side's; undefined without an index for it. */
+  /** An index join with the given inner side; undefined if that side has no usable index. */
   private lookUp(inner: Side, hashes?: boolean): Plan | undefined {
     const { join, estimate } = this;
     const { type, equal } = join;
@@ -238,8 +240,8 @@ class JoinPlanner {
     ]);
     options[inner] = found.plan;
     const { cost, hashesOuter } = lookUpJoinCost(plan, found.plan, equal.length);
-    const way = { innerLeft: inner === 'left', hashesOuter: hashes ?? hashesOuter };
-    return new IndexJoin({ ...options, ...way, ranges: found.ranges })
+    const variant = { innerLeft: inner === 'left', hashesOuter: hashes ?? hashesOuter };
+    return new IndexJoin({ ...options, ...variant, ranges: found.ranges })
       .withEstimate(estimate)
       .withCost(cost - planCost(plan) - planCost(found.plan));
   }
@@ -253,63 +255,9 @@ class JoinPlanner {
 
 const RIGHT_FIRST: readonly Side[] = ['right', 'left'];
 
-/** Name of a source in the statement, if it is one table. */
+/** The alias of a source, if it is a single table. */
 function aliasOf({ scope }: Source): string | undefined {
   const [first] = scope;
   if (first === undefined || scope.some(({ table }) => table !== first.table)) return undefined;
   return first.table;
-}
-
-/**
- * Costs of the ways to join: the cheapest wins. Source: TiDB `plan_cost_ver2.go`. In the older
- * model hashing is left where looking up does not cost plainly less.
- */
-
-/** Nanoseconds of one step on one row, and of keeping one byte. */
-const CPU_FACTOR = 49.9;
-const MEMORY_FACTOR = 0.2;
-const START = 30 * CPU_FACTOR;
-const WORKERS = 5;
-/** Steps for each outer row of an index join. */
-const TASK_STEPS = 10;
-/** Outer rows are looked up together: a batch costs less than its rows by this factor. */
-const BATCH_RATIO = 6;
-/** Texts are mostly as short as this. */
-const TEXT_BYTES = 10;
-
-/** Cost of a plan with all below it: that of the rows which its readers read. */
-function planCost(plan: Plan): number {
-  return plan.inputs.reduce((sum, input) => sum + planCost(input), plan.cost);
-}
-
-/** A hash join beyond its inputs. */
-function hashJoinCost(left: Plan, right: Plan, keys: number): number {
-  const [build, probe] = left.estimate < right.estimate ? [left, right] : [right, left];
-  const probing = CPU_FACTOR * (keys + 1) * probe.estimate;
-  return START + tableCost(build.estimate, build, keys) + probing / WORKERS;
-}
-
-function tableCost(rows: number, { types }: Plan, keys: number): number {
-  const bytes = types.reduce((sum, type) => {
-    return sum + (type.kind === 'string' ? Math.min(type.length, TEXT_BYTES) : rowWidth([type]));
-  }, 0);
-  return rows * (CPU_FACTOR * (keys + 1) + MEMORY_FACTOR * bytes);
-}
-
-/**
- * An index join with all below it, and of which side's rows it makes its hash table.
- *
- * @param inner reads the rows that one outer row leads to
- */
-function lookUpJoinCost(outer: Plan, inner: Plan, keys: number) {
-  const { estimate: rows } = outer;
-  const ofOuter = tableCost(rows, outer, keys);
-  const ofInner = tableCost(rows * inner.estimate, inner, keys);
-  const probing = (planCost(inner) * rows) / BATCH_RATIO;
-  const own = START + CPU_FACTOR * TASK_STEPS * rows;
-  const table = Math.min(ofOuter, ofInner);
-  return {
-    cost: planCost(outer) + own + (probing + table) / WORKERS,
-    hashesOuter: ofOuter < ofInner,
-  };
 }

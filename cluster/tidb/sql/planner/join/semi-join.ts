@@ -3,23 +3,21 @@ import { SemiJoin } from '../../../executor/join/semi-join.ts';
 import { isWrapped, type SqlType } from '../../../schema/catalog-type.ts';
 import type { Expression, Query, Select } from '../../ast/ast.ts';
 import { allOf, itemNode } from '../../ast/nodes.ts';
-import { isPlain, typesAlone } from '../rewrite.ts';
+import { isPlain, uncorrelatedTypes } from '../rewrite.ts';
 import type { PlanResolver, Pool } from '../source.ts';
 import { aliasesIn, columnsIn, conjuncts, equalSides, hasSubquery } from '../walk.ts';
 
-/**
- * Keys that rows must, or must not, find in the rows of a query that speaks of nothing around it.
- */
+/** Keys that must, or must not, occur in the result of an uncorrelated query. */
 interface Membership {
   readonly keys: readonly Expression[];
   readonly query: Select;
   readonly anti: boolean;
-  readonly knowsNull: boolean;
+  readonly isNullAware: boolean;
 }
 
 /**
- * EXISTS, NOT EXISTS and NOT IN as joins, where the subquery meets the rows around it in nothing
- * but equalities; any other is run for each row. Source: TiDB
+ * Plans EXISTS, NOT EXISTS and NOT IN as semi joins if the subquery is correlated only through
+ * equalities. Other subqueries run once per row. Source: TiDB
  * `expressionRewriter.handleExistSubquery`.
  */
 export function joinSubqueries(pool: Pool, where: PlanResolver): void {
@@ -30,12 +28,12 @@ export function joinSubqueries(pool: Pool, where: PlanResolver): void {
   }
 }
 
-function joinOne({ keys, query, anti, knowsNull }: Membership, where: PlanResolver): boolean {
+function joinOne({ keys, query, anti, isNullAware }: Membership, where: PlanResolver): boolean {
   const { env } = where;
-  const types = typesAlone(query, env);
+  const types = uncorrelatedTypes(query, env);
   if (types?.length !== keys.length) return false;
   const compiled = keys.map((key) => where.bind(key));
-  if (!compiled.every((key, i) => isAlike(key, types[i] as SqlType))) return false;
+  if (!compiled.every((key, i) => haveSameKeyType(key, types[i] as SqlType))) return false;
   const { plan: right, columns } = env.planQuery(query, { ...env, outer: undefined });
   const pairs = compiled.map((key, i) => `eq(${key.text}, ${columns[i]?.label})`);
   const info = `equal:[${pairs.join(' ')}]`;
@@ -44,14 +42,14 @@ function joinOne({ keys, query, anti, knowsNull }: Membership, where: PlanResolv
     right,
     keys: compiled,
     anti,
-    isNullAware: knowsNull,
+    isNullAware,
     info,
   });
   return true;
 }
 
-/** Whether equal values of both are spelled alike. */
-function isAlike({ type }: Compiled, other: SqlType): boolean {
+/** Whether equal values of both types have the same key encoding. */
+function haveSameKeyType({ type }: Compiled, other: SqlType): boolean {
   const plain = type.kind === 'int' || (type.kind === 'string' && !type.bytes && !other.bytes);
   const alike = type.kind === other.kind && type.collation === other.collation;
   return plain && alike && isWrapped(type) === isWrapped(other);
@@ -64,10 +62,10 @@ function membershipOf(condition: Expression): Membership | undefined {
   if (inner.kind !== 'in-subquery' || inner.negated === negated) return undefined;
   const { operand, query } = inner;
   if (operand.kind === 'row' || hasSubquery(operand) || query.kind !== 'select') return undefined;
-  return { keys: [operand], query, anti: true, knowsNull: true };
+  return { keys: [operand], query, anti: true, isNullAware: true };
 }
 
-/** EXISTS: the columns that must equal something outside become the query's answer. */
+/** Decorrelates EXISTS: the columns equated with outer ones become the subquery's output. */
 function decorrelated(query: Query, anti: boolean): Membership | undefined {
   if (query.kind !== 'select' || query.from === undefined || !isPlain(query)) return undefined;
   const tables = new Set(aliasesIn(query.from));
@@ -92,5 +90,5 @@ function decorrelated(query: Query, anti: boolean): Membership | undefined {
   if (keys.length === 0 || hasSubquery(keys)) return undefined;
   const items = own.map((expression) => itemNode(expression));
   const inner: Select = { ...query, items, where: allOf(rest), orderBy: [] };
-  return { keys, query: inner, anti, knowsNull: false };
+  return { keys, query: inner, anti, isNullAware: false };
 }

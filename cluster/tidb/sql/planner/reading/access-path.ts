@@ -15,34 +15,34 @@ import { costSettings, type PlanEnvironment } from '../scope.ts';
 import { type AccessRequest, type Bounding, boundings, rangeText } from './bounding.ts';
 import { rowWidth, type TableEstimate } from './estimate.ts';
 
-/** Reading the records or an index, between the limits that conditions set. */
+/** A way to read a table: its records or an index, over the ranges that conditions give. */
 export interface AccessPath {
-  /** Undefined: the records. */
+  /** Undefined for a table scan. */
   readonly index: IndexInfo | undefined;
   readonly ranges: RangeBuilder;
-  /** Offsets of the columns it comes in order of, as long as values sort as keys do. */
+  /** Offsets of the columns that it is sorted by, up to the first whose key order differs. */
   readonly order: readonly number[];
-  /** Columns that have one value in all rows it gives. */
+  /** Columns that have a single value in its output. */
   readonly fixed: ReadonlySet<number>;
-  /** Conditions that its ranges fulfil. */
+  /** Conditions that its ranges already enforce. */
   readonly fulfilled: ReadonlySet<Expression>;
-  /** The index holds all columns wanted. */
+  /** The index covers all needed columns. */
   readonly covers: boolean;
-  /** Columns bounded, and a half for a last one that lies between limits. */
+  /** Number of key columns with equality bounds, plus 0.5 for a trailing interval. */
   readonly score: number;
   readonly rows: number;
   readonly rowCost: number;
-  /** It is worth a look-up where nothing is known of the table: see `preferRange`. */
+  /** It is selective enough to prefer when the table has no statistics; see `bestPath`. */
   readonly narrows: boolean;
-  /** All of a unique key is known: most rows there can be; undefined: any number. */
+  /** The maximum row count if a whole unique key is known; otherwise undefined. */
   readonly points: number | undefined;
-  /** For EXPLAIN: `7 9`, the values of its first column that are looked for. */
+  /** For EXPLAIN: the looked-up values of its first column, such as `7 9`. */
   readonly firstPoints: string;
   /** For EXPLAIN: `range:["acc1","acc1"]`, or nothing for a full scan. */
   readonly text: string;
 }
 
-/** All ways to reach a table's rows, the records first; hints leave some out. */
+/** All access paths of a table that the hints allow, the table scan first. */
 export function accessPaths(
   request: AccessRequest,
   estimate: TableEstimate,
@@ -55,11 +55,17 @@ export function accessPaths(
     const columns = index?.columns ?? table.handle;
     const types = typesAt(table, columns);
     const usable = index !== undefined || table.clustered ? bounds : [];
-    const { used, fixed, fulfilled, score, part } = keyBounds(table, columns, usable, estimate);
+    const {
+      used,
+      fixed,
+      fulfilled,
+      score,
+      part: selectivity,
+    } = keyBounds(table, columns, usable, estimate);
     const conditions = used.map(({ condition }) => condition);
     const sorted = types.findIndex((type) => !sortsAsKey(type));
-    const covers = wanted.every((offset) => isHeld(table, index, offset));
-    const rows = Math.max(part * estimate.rows, score === 0 ? 0 : 1);
+    const covers = wanted.every((offset) => isInIndex(table, index, offset));
+    const rows = Math.max(selectivity * estimate.rows, score === 0 ? 0 : 1);
     const isWhole = index?.unique !== false && used.length === columns.length;
     const read = { index, covers, rows };
     return {
@@ -68,7 +74,8 @@ export function accessPaths(
       order: sorted < 0 ? columns : columns.slice(0, sorted),
       fixed,
       fulfilled,
-      rowCost: model === 2 ? readingCost(table, read) : olderCost(request, read, !estimate.pseudo),
+      rowCost:
+        model === 2 ? costOfModel2(table, read) : costOfModel1(request, read, !estimate.pseudo),
       narrows: covers || score >= 1 || fulfilled.size * 2 > request.conditions.length,
       score,
       points: isWhole ? pointsOf(conditions) : undefined,
@@ -89,7 +96,7 @@ export function accessPaths(
   return (withoutRecords ? filled : [undefined, ...filled]).map(pathOf);
 }
 
-/** Names of the indexes to use and to ignore. A hint that names only unknown ones is none. */
+/** Names of the indexes to use and to ignore. A hint with only unknown indexes is dropped. */
 function hintedIndexes({ table, alias }: AccessRequest, { hints, state }: PlanEnvironment) {
   const named: { use?: string[]; ignore?: string[] } = {};
   for (const { action, indexes } of hints.indexes.filter((choice) => choice.table === alias)) {
@@ -104,10 +111,10 @@ function hintedIndexes({ table, alias }: AccessRequest, { hints, state }: PlanEn
   return named;
 }
 
-/** More keys than this are not got one by one. */
+/** Maximum keys for a batch point get. */
 const MAX_POINTS = 1024;
 
-/** How many keys there are, where all columns are bounded by points. */
+/** The number of keys, if every column has point conditions. */
 function pointsOf(conditions: readonly ColumnCondition[]): number | undefined {
   let points = 1;
   for (const condition of conditions) {
@@ -117,7 +124,7 @@ function pointsOf(conditions: readonly ColumnCondition[]): number | undefined {
   return points <= MAX_POINTS ? points : undefined;
 }
 
-/** The bounds that a key's leading columns can use, one each, and the part of the rows within. */
+/** The bounds usable by a key's leading columns, one per column, and their selectivity. */
 function keyBounds(
   table: TableInfo,
   columns: readonly number[],
@@ -128,27 +135,28 @@ function keyBounds(
   const fixed = new Set<number>();
   const fulfilled = new Set<Expression>();
   let score = 0;
-  let part = 1;
+  let selectivity = 1;
   for (const offset of columns) {
     const own = bounds.filter((bound) => bound.offset === offset);
     const equal = own.find(({ condition }) => condition.kind === 'points');
-    const bound = equal ?? (ordersAsText(typeAt(table, offset)) ? undefined : intersection(own));
+    const bound =
+      equal ?? (isStoredAsString(typeAt(table, offset)) ? undefined : intersection(own));
     if (bound === undefined) break;
     const { condition } = bound;
     used.push(bound);
     for (const { source } of equal ? [equal] : own) fulfilled.add(source);
     score += equal ? 1 : 0.5;
-    part *= estimate.part(offset, condition);
+    selectivity *= estimate.selectivity(offset, condition);
     if (condition.kind === 'interval') break;
     if (condition.values.length + Number(condition.orNull) > 1) continue;
     fixed.add(offset);
     const isOneRow = estimate.isUnique(columns.slice(0, used.length));
-    if (isOneRow) part = Math.min(part, 1 / Math.max(1, estimate.rows));
+    if (isOneRow) selectivity = Math.min(selectivity, 1 / Math.max(1, estimate.rows));
   }
-  return { used, fixed, fulfilled, score, part };
+  return { used, fixed, fulfilled, score, part: selectivity };
 }
 
-/** The intervals of one column as one. */
+/** Intersects the intervals on one column. */
 function intersection(bounds: readonly Bounding[]): Bounding | undefined {
   const limits = (end: 'low' | 'high'): Limit[] =>
     bounds.flatMap(({ condition }) => (condition.kind === 'interval' ? condition[end] : []));
@@ -156,25 +164,28 @@ function intersection(bounds: readonly Bounding[]): Bounding | undefined {
   return bounds[0] && { ...bounds[0], condition };
 }
 
-/** Decimals of many digits are kept as text, which does not sort as they do. */
-function ordersAsText(type: SqlType): boolean {
+/** Wide decimals are stored as strings, which do not sort numerically. */
+function isStoredAsString(type: SqlType): boolean {
   return type.kind === 'decimal' && storageKind(type) === 'string';
 }
 
-/** Whether values come in their order when keys come in theirs. */
+/** Whether key order equals value order for this type. */
 function sortsAsKey(type: SqlType): boolean {
-  return !ordersAsText(type) && !isWrapped(type);
+  return !isStoredAsString(type) && !isWrapped(type);
 }
 
-/** Keys hold strings as they compare, without blanks at their end: only records have those. */
-export function isHeld(table: TableInfo, index: IndexInfo | undefined, offset: number): boolean {
+/**
+ * Whether an index can supply a column. Keys hold strings only in collated form, without trailing
+ * spaces, so their values must come from the record.
+ */
+export function isInIndex(table: TableInfo, index: IndexInfo | undefined, offset: number): boolean {
   if (index === undefined) return true;
   const type = typeAt(table, offset);
   if (table.handle.includes(offset)) return isWholeInKey(type);
   return index.columns.includes(offset) && type.kind !== 'string';
 }
 
-/** Where a column lies among key values followed by stored values. */
+/** A column's position in the key values followed by the stored values. */
 export function positionOf(table: TableInfo, index: IndexInfo | undefined, offset: number): number {
   if (index === undefined) return table.position[offset] as number;
   const indexed = index.columns.indexOf(offset);
@@ -188,9 +199,8 @@ export function pathCost({ rows, rowCost }: Pick<AccessPath, 'rows' | 'rowCost'>
 }
 
 /**
- * The path with most columns bounded wins as long as nothing is known of the table, the cheapest
- * one otherwise, and where none is bounded. Source: TiDB's preference for range scans,
- * `skylinePruning`.
+ * Without statistics, the path with the most bounded columns wins. With statistics, or on a tie,
+ * the cheapest does. Source: TiDB's preference for range scans, `skylinePruning`.
  */
 export function bestPath(paths: readonly AccessPath[], estimate: TableEstimate): AccessPath {
   return paths.reduce((best, path) => {
@@ -201,21 +211,21 @@ export function bestPath(paths: readonly AccessPath[], estimate: TableEstimate):
   });
 }
 
-/** Nanoseconds of a store for one row, times the logarithm of its width. */
+/** A store's cost per row, ns, to be multiplied by the logarithm of the row width. */
 const SCAN_FACTOR = 40.7;
-/** Stores that a reader asks at once: `tidb_distsql_scan_concurrency`. */
+/** Concurrent store requests of a reader: `tidb_distsql_scan_concurrency`. */
 const STORES = 15;
 /**
- * The second read of a look-up, for each row: 32 requests a batch of 20,000 rows, 6 ms each, shared
+ * Per-row cost of an IndexLookUp's table read: 32 requests of 6 ms per batch of 20,000 rows, shared
  * by five workers.
  */
 const LOOK_UP = (32 / 20_000) * 6_000_000 * (1 / 5);
 
-/** The way to some rows, as far as it decides their cost. */
+/** The properties of a path that determine its cost. */
 type Read = Pick<AccessPath, 'index' | 'covers' | 'rows'>;
 
 /** Cost of reading one row from v6.5 on. Source: TiDB `plan_cost_ver2.go`. */
-function readingCost(table: TableInfo, { index, covers }: Read): number {
+function costOfModel2(table: TableInfo, { index, covers }: Read): number {
   const held = index ? [...index.columns, ...table.handle] : [...table.columns.keys()];
   const scan = (SCAN_FACTOR * logarithm2(Math.max(2, rowWidth(typesAt(table, held))))) / STORES;
   return covers ? scan : scan + LOOK_UP;
@@ -224,31 +234,31 @@ function readingCost(table: TableInfo, { index, covers }: Read): number {
 // The cost model before v6.5, which counts bytes. Sources: TiDB `planner/core/task.go`,
 // `statistics/table.go`.
 
-/** A store scans a byte. */
+/** Cost of scanning one byte in a store. */
 const BYTE_FACTOR = 1.5;
-/** TiDB handles one row in one step. */
+/** Cost of one operation on one row in TiDB. */
 const CPU_FACTOR = 3;
 const WORKERS = 5;
-/** Entries whose records are looked up together, sorted before. */
+/** Index entries that are sorted and looked up as one batch. */
 const BATCH = 20_000;
-/** Bytes of a key beside the columns of an index. */
+/** Key overhead besides the index columns, bytes. */
 const KEY = 20;
-/** Every column has a flag. */
+/** Flag byte per column. */
 const FLAG = 1;
-/** A number in a key, or any value of which nothing is known. */
+/** Size of a number in a key, or of any value without statistics. */
 const FULL = 8;
-/** Values are mostly small: numbers take few bytes in a record, and texts are short. */
+/** Assumed average sizes after ANALYZE: numbers are small and strings are short. */
 const SMALL_NUMBER = 2;
-const SHORT_TEXT = 9;
+const SHORT_STRING = 9;
 
-function olderCost({ table, wanted }: AccessRequest, read: Read, analyzed: boolean): number {
+function costOfModel1({ table, wanted }: AccessRequest, read: Read, analyzed: boolean): number {
   const { index, covers, rows } = read;
   const key = table.clustered && isNumbered(table) ? table.handle : [];
   const held = index
     ? [...index.columns, ...table.handle.filter((at) => !covers || wanted.includes(at))]
     : [...table.columns.keys()].filter((at) => !key.includes(at));
   const width = ({ kind, length }: SqlType): number => {
-    if (analyzed && kind === 'string') return Math.min(length + 1, SHORT_TEXT);
+    if (analyzed && kind === 'string') return Math.min(length + 1, SHORT_STRING);
     return analyzed && kind === 'int' && index === undefined ? SMALL_NUMBER : FULL;
   };
   const bytes = typesAt(table, held).reduce((sum, type) => sum + width(type) + FLAG, 0);

@@ -24,7 +24,7 @@ import type {
 import { type PlanEnvironment, ScopeResolver } from '../scope.ts';
 import { windowsIn } from '../walk.ts';
 
-/** A window with all that it inherits. */
+/** A window merged with the windows that it extends. */
 export interface ResolvedWindow extends Omit<WindowSpecification, 'base'> {
   /** For errors: `<unnamed window>` if it has none. */
   readonly name: string;
@@ -46,7 +46,7 @@ const FRAMELESS: ReadonlySet<string> = new Set([
 
 const CURRENT_ROW: FrameBound = { side: 'current-row', distance: undefined };
 
-/** The windows of one SELECT, by name and as they stand behind OVER. */
+/** Resolves the windows of one SELECT, both named and inline. */
 export class Windows {
   private readonly named = new Map<string, NamedWindow>();
 
@@ -63,8 +63,8 @@ export class Windows {
   }
 
   /**
-   * The window a call is over, with the frame that the function sees. Throws 1235, 3579 to 3592,
-   * 3595, 3596.
+   * The window of a call, with the function's effective frame. Throws 1235, 3579 to 3592, 3595,
+   * 3596.
    */
   of({ over, call }: WindowCall): ResolvedWindow {
     const window =
@@ -139,7 +139,7 @@ function checkFrame(name: string, { frame }: WindowSpecification): void {
   if (end.side === 'preceding' && end.distance === undefined) {
     throw new SqlError(3585, `Window '${name}': frame end cannot be UNBOUNDED PRECEDING.`);
   }
-  if (placeOf(start) > placeOf(end)) throw illegalFrame(name);
+  if (rankOf(start) > rankOf(end)) throw illegalFrame(name);
   for (const { distance } of [start, end]) {
     if (unit === 'ROWS' && distance?.kind === 'interval') {
       throw new SqlError(3596, `Window '${name}': INTERVAL can only be used with RANGE frames.`);
@@ -147,11 +147,14 @@ function checkFrame(name: string, { frame }: WindowSpecification): void {
   }
 }
 
-function placeOf({ side }: FrameBound): number {
+function rankOf({ side }: FrameBound): number {
   return { preceding: 0, 'current-row': 1, following: 2 }[side];
 }
 
-/** The frame a function sees; undefined: the whole partition. Source: TiDB `handleDefaultFrame`. */
+/**
+ * A function's effective frame; undefined for the whole partition. Source: TiDB
+ * `handleDefaultFrame`.
+ */
 function frameFor(name: string, { frame, orderBy }: ResolvedWindow): WindowFrame | undefined {
   if (name === 'ROW_NUMBER') return { unit: 'ROWS', start: CURRENT_ROW, end: CURRENT_ROW };
   if (FRAMELESS.has(name)) return undefined;
@@ -166,8 +169,8 @@ function frameFor(name: string, { frame, orderBy }: ResolvedWindow): WindowFrame
 }
 
 /**
- * The frame that functions see, ready to run. Throws 3587, 3588, 3589 where a distance does not
- * suit the key of ORDER BY, and 1235 for months and compound intervals.
+ * Compiles a frame. Throws 3587, 3588 or 3589 if an offset does not suit the ORDER BY key, and 1235
+ * for months and compound intervals.
  */
 export function plannedFrame(
   { name, frame }: ResolvedWindow,
@@ -176,7 +179,7 @@ export function plannedFrame(
 ): Frame | undefined {
   if (frame === undefined) return undefined;
   const { unit, start, end } = frame;
-  if (unit === 'GROUPS') throw new Error('GROUPS was refused before');
+  if (unit === 'GROUPS') throw new Error('GROUPS should have been rejected earlier');
   const endOf = (bound: FrameBound): FrameEnd => {
     if (unit === 'RANGE') checkRange(name, bound, orderBy);
     if (bound.side === 'current-row') return { kind: 'current-row' };

@@ -1,6 +1,6 @@
 import { SqlError, unsupported } from '../../../shared/errors.ts';
 import { Projection } from '../../executor/basic/projection.ts';
-import { CteFullScan, CteTable, SharedCte } from '../../executor/common-table/cte.ts';
+import { CteFullScan, CteTable, SharedCte } from '../../executor/cte/cte.ts';
 import type { Plan } from '../../executor/plan.ts';
 import { shownType } from '../../information-schema/described-table.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
@@ -18,31 +18,31 @@ import { partsOfFrom } from '../ast/nodes.ts';
 import { renamed } from './join/from.ts';
 import { windowFor } from './order-by.ts';
 import { distinctOf } from './reading/estimate.ts';
-import { type CommonTable, newLabel, type PlanEnvironment, type PlannedQuery } from './scope.ts';
+import { type CtePlanner, newLabel, type PlanEnvironment, type PlannedQuery } from './scope.ts';
 import { cast } from './set-operation.ts';
 import { aggregatesIn, nodesIn, windowsIn } from './walk.ts';
 
-/** A common table expression that is planned where it is mentioned, which is one place. */
-function inlinedTable(definition: CommonTableExpression, env: PlanEnvironment): CommonTable {
+/** A CTE that has a single reference and is inlined there. */
+function inlinedCte(definition: CommonTableExpression, env: PlanEnvironment): CtePlanner {
   return (_, narrow) => renamed(env.planQuery(narrow(definition), env), definition.columns);
 }
 
 /**
- * One that is computed once for all references, and may mention itself. It is planned when it is
- * first mentioned, and then throws 1222, 1235, 1353, 3573 to 3577. Source: TiDB
+ * A CTE that is materialized once for all references, and may be recursive. It is planned at its
+ * first reference, which may throw 1222, 1235, 1353 or 3573 to 3577. Source: TiDB
  * `PlanBuilder.buildCte`, `buildRecursiveCTE`.
  */
-function sharedTable(
+function sharedCte(
   definition: CommonTableExpression,
   env: PlanEnvironment,
   isRecursive: boolean,
-): CommonTable {
+): CtePlanner {
   const { name, columns, query } = definition;
-  const plan = (): CommonTable => {
+  const plan = (): CtePlanner => {
     const parts = isRecursive ? partsOf(definition) : undefined;
     const seed = renamed(env.planQuery(parts?.seed ?? query, env), columns);
-    const cte = new SharedCte(env.state.commonTables.length, seed.plan, parts?.distinct ?? false);
-    env.state.commonTables.push(cte);
+    const cte = new SharedCte(env.state.ctes.length, seed.plan, parts?.distinct ?? false);
+    env.state.ctes.push(cte);
     if (parts !== undefined) {
       const itself = () => readBy(new CteTable(cte), seed, env);
       const tables = new Map(env.tables).set(name.toLowerCase(), itself);
@@ -52,14 +52,14 @@ function sharedTable(
     }
     return (object) => readBy(new CteFullScan(cte, `CTE:${object}`), seed, env);
   };
-  let planned: CommonTable | undefined;
+  let planned: CtePlanner | undefined;
   return (object, narrow) => {
     planned ??= plan();
     return planned(object, narrow);
   };
 }
 
-/** Columns of tables keep their names, all others get new numbers. */
+/** In EXPLAIN, table columns keep their names and all others get new numbers. */
 function readBy(plan: Plan, seed: PlannedQuery, env: PlanEnvironment): PlannedQuery {
   const columns = seed.columns.map(({ label }) => ({
     label: label.startsWith('Column#') ? newLabel(env) : label,
@@ -68,7 +68,7 @@ function readBy(plan: Plan, seed: PlannedQuery, env: PlanEnvironment): PlannedQu
   return { plan, names: seed.names, columns };
 }
 
-/** The recursive part has the types of the first: a text is cut to the length that it had there. */
+/** Casts the recursive part to the seed's types, truncating strings to the seed's length. */
 function sameColumns(
   { plan, columns }: PlannedQuery,
   seed: PlannedQuery,
@@ -81,7 +81,7 @@ function sameColumns(
     const shown = columns.map(({ label, text = label }, i) => {
       if (text === label) return text;
       const type = types[i] as SqlType;
-      // A number is as wide as it is written.
+      // An integer literal's display width is its digit count.
       const length = /^\d+$/.exec(seed.columns[i]?.text ?? '')?.[0].length ?? type.length;
       const computed = type.kind === 'int' && text.endsWith(')');
       return `${computed ? `cast(${text}, ${shownType({ ...type, length }, profile.name)} BINARY)` : text}->${label}`;
@@ -91,9 +91,9 @@ function sameColumns(
   throw new SqlError(1222, 'The used SELECT statements have a different number of columns');
 }
 
-/** How often a part of a statement mentions a table that has no schema before its name. */
-function mentions(tree: Statement, name: string): number {
-  // Below a WITH that gives the name to another table, it means that one.
+/** Counts the unqualified references to a table name in a tree. */
+function countReferences(tree: Statement, name: string): number {
+  // A nested WITH that defines the same name shadows it.
   const nodes = nodesIn(tree, (node) => node === tree || !('with' in node && defines(node, name)));
   return nodes.filter((node) => node.kind === 'table' && isNamed(node, name)).length;
 }
@@ -107,16 +107,18 @@ function isNamed({ table }: TableSource, name: string): boolean {
   return table.schema === undefined && table.name.toLowerCase() === name.toLowerCase();
 }
 
-/** Splits a definition before the first part that mentions the table. Throws 1235, 3573, 3574. */
+/** Splits a recursive CTE into its seed and its recursive part. Throws 1235, 3573, 3574. */
 function partsOf({ name, query }: CommonTableExpression) {
   if (query.kind !== 'set-operation') throw definitionError(3573, name, 'should contain a UNION');
   if (query.orderBy.length > 0) {
     throw unsupported('ORDER BY over UNION in recursive Common Table Expression');
   }
   const operations = chainOf({ ...query, limit: undefined });
-  const first = operations.findIndex(({ left }) => mentions(left, name) === 0);
+  const first = operations.findIndex(({ left }) => countReferences(left, name) === 0);
   const split = operations[first];
-  const allLater = operations.slice(0, first + 1).every(({ right }) => mentions(right, name) > 0);
+  const allLater = operations
+    .slice(0, first + 1)
+    .every(({ right }) => countReferences(right, name) > 0);
   if (split === undefined || !allLater) {
     throw definitionError(
       3574,
@@ -137,7 +139,7 @@ function partsOf({ name, query }: CommonTableExpression) {
   return { seed: split.left, recursive, distinct: !split.all };
 }
 
-/** The operations of `a UNION b UNION c`, the last one, which is the outermost, first. */
+/** The operations of `a UNION b UNION c`, outermost (last) first. */
 function chainOf(query: SetOperation): SetOperation[] {
   const { left } = query;
   const plain =
@@ -145,9 +147,9 @@ function chainOf(query: SetOperation): SetOperation[] {
   return plain ? [query, ...chainOf(left)] : [query];
 }
 
-/** Throws 1235, 3575, 3576, 3577 for clauses that a recursive part may not hold. */
+/** Throws 1235, 3575, 3576 or 3577 for clauses not allowed in a recursive part. */
 function checkRecursive(part: Query, name: string): void {
-  const mentioned = mentions(part, name);
+  const references = countReferences(part, name);
   if (part.kind !== 'select' || part.from === undefined) {
     throw singleReference(name);
   }
@@ -164,7 +166,8 @@ function checkRecursive(part: Query, name: string): void {
       'can contain neither aggregation nor window functions in recursive query block',
     );
   }
-  if (mentioned > 1 || directly(part.from, name) !== mentioned) throw singleReference(name);
+  if (references > 1 || countDirectReferences(part.from, name) !== references)
+    throw singleReference(name);
   if (isOptional(part.from, name)) {
     throw new SqlError(
       3576,
@@ -173,17 +176,17 @@ function checkRecursive(part: Query, name: string): void {
   }
 }
 
-/** How often FROM mentions it, derived tables and subqueries aside. */
-function directly(from: TableReference, name: string): number {
+/** Counts the references in FROM itself, excluding derived tables and subqueries. */
+function countDirectReferences(from: TableReference, name: string): number {
   return partsOfFrom(from).filter((part) => part.kind === 'table' && isNamed(part, name)).length;
 }
 
-/** Whether it stands on the side of an outer join that may be missing. */
+/** Whether the table is on the NULL-extended side of an outer join. */
 function isOptional(from: TableReference, name: string): boolean {
   if (from.kind !== 'join') return false;
   const { type, left, right } = from;
-  if (type === 'left' && directly(right, name) > 0) return true;
-  if (type === 'right' && directly(left, name) > 0) return true;
+  if (type === 'left' && countDirectReferences(right, name) > 0) return true;
+  if (type === 'right' && countDirectReferences(left, name) > 0) return true;
   return isOptional(left, name) || isOptional(right, name);
 }
 
@@ -199,10 +202,10 @@ function singleReference(name: string): SqlError {
 }
 
 /**
- * Tables that a statement behind WITH sees: each is defined by those before it, a recursive one by
- * itself as well. Throws the error of a wrong recursive one once it is mentioned.
+ * Adds a statement's CTEs to the environment. Each sees the earlier ones, and a recursive one also
+ * sees itself. An invalid recursive CTE throws only when it is referenced.
  */
-export function withCommonTables(
+export function withCtes(
   statement: Query | Update | Delete,
   env: PlanEnvironment,
 ): PlanEnvironment {
@@ -210,19 +213,20 @@ export function withCommonTables(
   if (clause === undefined) return env;
   const tables = new Map(env.tables);
   const names = new Set(clause.tables.map(({ name }) => name.toLowerCase()));
-  // TiDB leaves its own format in the message.
+  // TiDB's message has this unexpanded format specifier.
   if (names.size < clause.tables.length)
     throw new SqlError(1066, "Not unique table/alias: '%-.192s'");
   for (const definition of clause.tables) {
-    const inSight = { ...env, tables: new Map(tables) };
+    const visible = { ...env, tables: new Map(tables) };
     const { name, query } = definition;
-    const recursive = clause.recursive && !defines(query, name) && mentions(query, name) > 0;
-    const inlined = env.profile.planner.inlinesCommonTables && mentions(statement, name) === 1;
+    const recursive = clause.recursive && !defines(query, name) && countReferences(query, name) > 0;
+    const inlined =
+      env.profile.planner.inlinesCommonTables && countReferences(statement, name) === 1;
     const table = recursive
-      ? sharedTable(definition, withCommonTables(query, inSight), true)
+      ? sharedCte(definition, withCtes(query, visible), true)
       : inlined
-        ? inlinedTable(definition, inSight)
-        : sharedTable(definition, inSight, false);
+        ? inlinedCte(definition, visible)
+        : sharedCte(definition, visible, false);
     tables.set(name.toLowerCase(), table);
   }
   return { ...env, tables };

@@ -15,6 +15,7 @@ import { withNumbers } from '../expression-case.ts';
 import { computed, constant, ofOne, ofTwo } from '../expression-constant.ts';
 import { compileRegexp, type Regexp } from '../regexp.ts';
 import type { Value } from '../value.ts';
+import { base64, fromBase64 } from './base64.ts';
 
 const BLANK = constant(TEXT, () => ' ');
 const firstByte = of(['bytes'], BIGINT, (a) => (a === '' ? 0 : a.charCodeAt(0)));
@@ -319,37 +320,6 @@ function flagsOf(matchType: string, loose: string): string {
   const letters = matchType.replace(/[^ci]/g, '').at(-1);
   const others = ['m', 's'].filter((flag) => matchType.includes(flag));
   return `${others.join('')}${letters === undefined ? loose : letters.replace('c', '')}`;
-}
-
-const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-/** Number of characters in a line of TO_BASE64. */
-const LINE = 76;
-
-function base64(bytes: string): string {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += 3) {
-    let bits = 0;
-    for (let i = 0; i < 3; i++) bits = (bits << 8) | (bytes.charCodeAt(at + i) || 0);
-    const left = bytes.length - at;
-    text += `${DIGITS[bits >> 18]}${DIGITS[(bits >> 12) & 63]}`;
-    text += left > 1 ? DIGITS[(bits >> 6) & 63] : '=';
-    text += left > 2 ? DIGITS[bits & 63] : '=';
-  }
-  return (text.match(new RegExp(`.{1,${LINE}}`, 'g')) ?? []).join('\n');
-}
-
-/** Decodes base64 to a binary string; undefined if the input is invalid. */
-function fromBase64(text: string): string | undefined {
-  const digits = text.replace(/\s/g, '');
-  if (digits.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(digits)) return undefined;
-  let bytes = '';
-  for (let at = 0; at < digits.length; at += 4) {
-    let bits = 0;
-    for (let i = 0; i < 4; i++)
-      bits = (bits << 6) | Math.max(0, DIGITS.indexOf(digits[at + i] as string));
-    bytes += String.fromCharCode(bits >> 16, (bits >> 8) & 255, bits & 255);
-  }
-  return bytes.slice(0, bytes.length - (digits.match(/=/g)?.length ?? 0));
 }
 
 /** `max_allowed_packet` in bytes. */

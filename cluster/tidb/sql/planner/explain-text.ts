@@ -1,7 +1,7 @@
 import { prefixEnd } from '../../../shared/key.ts';
 import type { Compiled } from '../../executor/context.ts';
 import { NUMBER_PREFIX } from '../../executor/expression/coerce.ts';
-import { parseDatetime } from '../../executor/expression/dates/parse-moment.ts';
+import { parseDatetime } from '../../executor/expression/dates/parse-datetime.ts';
 import { parseDecimal } from '../../executor/expression/decimal.ts';
 import { textOf } from '../../executor/expression/stored-datum.ts';
 import { valueText } from '../../executor/expression/value.ts';
@@ -18,7 +18,7 @@ import type { Binary, Expression, Expressions, LiteralValue } from '../ast/ast.t
 import { binaryNode } from '../ast/nodes.ts';
 import { hasSubquery } from './walk.ts';
 
-/** Name in EXPLAIN of an expression that is a column here; undefined if it is none. */
+/** The EXPLAIN name of an expression that is a column here; otherwise undefined. */
 type LabelOf = (expression: Expression) => string | undefined;
 
 const NO_LABEL: LabelOf = () => undefined;
@@ -52,13 +52,13 @@ const OPERATORS: Readonly<Record<string, string>> = {
 const PREFIXES: Readonly<Record<string, string>> = { NOT: 'not', '-': 'unaryminus', '~': 'bitneg' };
 
 /**
- * Texts of one EXPLAIN: expressions as TiDB spells them (`eq(test.t.a, 5)`), with the values of
- * this very statement, and numbers for columns that have no name. A statement that is only run is
- * planned without them. Source: TiDB `expression.ExplainExpressionList`.
+ * Builds the text of one EXPLAIN: expressions in TiDB's notation (`eq(test.t.a, 5)`) with this
+ * statement's literal values, and numbers for unnamed columns. Ordinary statements are planned
+ * without it. Source: TiDB `expression.ExplainExpressionList`.
  */
 export class ExplainTexts {
   private columns = 0;
-  /** Types of columns by their names: results computed with them may be cast. */
+  /** Column types by name, used to show implicit casts. */
   private readonly types = new Map<string, SqlType>();
 
   /** @param buffer changes of the open transaction, if there is one */
@@ -73,7 +73,7 @@ export class ExplainTexts {
     return (this.buffer?.range(prefix, prefixEnd(prefix)).length ?? 0) > 0;
   }
 
-  /** Columns of a table take numbers although their names are shown. */
+  /** Table columns use up column numbers, although they are shown by name. */
   addTable(
     count: number,
     wanted: readonly { readonly label: string; readonly type: SqlType }[],
@@ -82,17 +82,17 @@ export class ExplainTexts {
     for (const { label, type } of wanted) this.types.set(label, type);
   }
 
-  /** Notes the type of a column without a name. */
+  /** Records the type of an unnamed column. */
   addColumn({ text = '', type }: Compiled): void {
     this.types.set(text, type);
   }
 
-  /** A column without a name. */
+  /** Allocates a name for an unnamed column. */
   newColumn(): string {
     return `Column#${++this.columns}`;
   }
 
-  /** Conditions side by side, in the order of their texts. */
+  /** The texts of several conditions, sorted. */
   list(expressions: readonly Expression[], labelOf: LabelOf): string {
     const texts = expressions.flatMap((each) => this.conjuncts(each, labelOf));
     return sortedTexts(texts).join(', ');
@@ -104,7 +104,7 @@ export class ExplainTexts {
     const bare = text.startsWith('"') ? text.slice(1, -1) : text;
     if (type.kind === 'decimal') return valueText(parseDecimal(bare), type);
     if (type.kind === 'int' && text !== bare) return NUMBER_PREFIX.exec(bare)?.[0] ?? '0';
-    return asMoment(text, type) ?? text;
+    return asDatetime(text, type) ?? text;
   }
 
   expression(expression: Expression, labelOf: LabelOf): string {
@@ -114,7 +114,7 @@ export class ExplainTexts {
     const call = (name: string, args: readonly Expression[]): string =>
       `${name}(${args.map(sub).join(', ')})`;
     const compared = (name: string, args: readonly Expression[]): string =>
-      `${name}(${this.alike(args.map(sub)).join(', ')})`;
+      `${name}(${this.withImplicitCasts(args.map(sub)).join(', ')})`;
     switch (expression.kind) {
       case 'literal': {
         const { ordinal, value } = expression;
@@ -169,11 +169,11 @@ export class ExplainTexts {
     }
   }
 
-  /** Operands side by side: next to a date a text is one, next to a decimal an integer is cast. */
-  private alike(texts: readonly string[]): readonly string[] {
+  /** Shows implicit casts: a string compared with a date, or an integer with a decimal. */
+  private withImplicitCasts(texts: readonly string[]): readonly string[] {
     const types = texts.map((text) => this.types.get(text));
     if (types.some((type) => type?.kind === 'datetime' || type?.kind === 'date')) {
-      return texts.map((text) => asMoment(text, DATETIME) ?? text);
+      return texts.map((text) => asDatetime(text, DATETIME) ?? text);
     }
     if (!types.some((type) => type?.kind === 'decimal')) return texts;
     return texts.map((text, i) => {
@@ -191,7 +191,7 @@ export class ExplainTexts {
   }
 }
 
-/** Texts in the order in which TiDB shows conditions and keys. */
+/** Sorts texts as TiDB sorts conditions and keys in EXPLAIN. */
 export function sortedTexts(texts: readonly string[]): string[] {
   return [...texts].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }
@@ -216,21 +216,21 @@ function castInteger(operand: string, type: SqlType): string {
   return castText(operand, decimalType(digitsOf(type), 0));
 }
 
-/** A string constant as a date or time; undefined if it is none. */
-function asMoment(text: string, type: SqlType): string | undefined {
+/** Formats a string constant as a date or datetime; undefined if it is not one. */
+function asDatetime(text: string, type: SqlType): string | undefined {
   if (!text.startsWith('"') || (type.kind !== 'datetime' && type.kind !== 'date')) return undefined;
-  const moment = parseDatetime(text.slice(1, -1));
-  return moment === undefined ? undefined : valueText(moment, type);
+  const datetime = parseDatetime(text.slice(1, -1));
+  return datetime === undefined ? undefined : valueText(datetime, type);
 }
 
-/** BETWEEN as the two comparisons that it stands for. */
+/** Rewrites BETWEEN as two comparisons. */
 function asComparisons({ operand, low, high, negated }: Expressions['between']): Binary {
   return negated
     ? binaryNode('OR', binaryNode('<', operand, low), binaryNode('>', operand, high))
     : binaryNode('AND', binaryNode('>=', operand, low), binaryNode('<=', operand, high));
 }
 
-/** All parts that are expressions and hold no query. */
+/** The child expressions that contain no subquery. */
 function operandsOf(expression: Expression): Expression[] {
   const parts: unknown[] = Object.values(expression).flat();
   return parts.filter(
