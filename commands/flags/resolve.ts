@@ -51,7 +51,7 @@ export async function resolve(caseName: string | undefined, flags: RunFlags): Pr
   return { options: { ...options, plan }, out };
 }
 
-/** The whole path of a file that defines a case or a nemesis; any other name as it is. */
+/** The absolute path of a file that defines a case or a nemesis; other names are unchanged. */
 export function locate(name: string): string {
   if (!isCodeFile(name)) return name;
   if (isThere(name)) return resolvePath(name);
@@ -64,7 +64,7 @@ export function located(settings: Settings): Settings {
   return nemeses === undefined ? settings : { ...settings, nemeses: nemeses.map(locate) };
 }
 
-/** The settings of the file asked for, of the one that lies here, or of none. */
+/** The settings of the given file, or else of the default file if it exists. */
 export async function readConfig(config: string | false | undefined): Promise<FileSettings> {
   const file = config ?? (isThere(DEFAULT_CONFIG) && DEFAULT_CONFIG);
   if (file === false) return { settings: {} };
@@ -81,12 +81,12 @@ export async function outOf(flags: OutFlags): Promise<string> {
   return folderAt('--out', out ?? (await readConfig(flags.config)).settings.out ?? DEFAULTS.out);
 }
 
-/** Finds a kept run. A folder that is named needs no configuration, which may be a broken one. */
+/** Finds a saved run. A path needs no configuration file, which might be broken. */
 export async function runNamed(run: string, flags: OutFlags): Promise<RunFolder> {
   return RunFolder.find(existsSync(join(run, FILES.run)) ? '' : await outOf(flags), run);
 }
 
-/** A folder that there is, or that can still be made. */
+/** Checks that a folder exists or can be created. */
 export function folderAt(flag: string, path: string): string {
   let found = path;
   while (!existsSync(found)) found = dirname(found);

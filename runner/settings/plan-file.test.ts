@@ -104,7 +104,7 @@ describe('a plan file', () => {
     expect(skew?.parameters).toEqual({ offsetUs: -365 * 86_400 * SECOND_US });
   });
 
-  test('may have faults wait for an event, and strike where it happened', () => {
+  test('may have faults wait for an event, and target the node where it happened', () => {
     const text = [
       'faults:',
       '  - { after: { event: commit, nth: 30 }, at: 1ms, until: 2s, fault: kill, target: there }',
@@ -118,7 +118,7 @@ describe('a plan file', () => {
     expect(readPlan('p.yaml', writePlan(plan), topology, 600 * SECOND_US)).toEqual(plan);
   });
 
-  test('that an older version wrote may have marks, as many as it likes', () => {
+  test('that an older version wrote may have any number of aliases', () => {
     const other = '  - { at: 2m, until: 3m, fault: loss, target: T, parameters: *a1 }';
     const lines = Array.from({ length: 200 }, (_, i) =>
       other.replace('T', 'tikv-0').replace('2m, until: 3m', `${i + 2}m, until: ${i + 3}m`),
@@ -139,7 +139,7 @@ describe('a plan file', () => {
     );
   });
 
-  test('of 20,000 faults is read in seconds, with marks or without', () => {
+  test('of 20,000 faults is read in seconds, with or without aliases', () => {
     const faults = Array.from({ length: 20_000 }, (_, i) => {
       const parameters = i === 0 ? '&a { percent: 25, correlation: 25 }' : '*a';
       return `  - { at: ${i}s, until: ${i}s500ms, fault: loss, target: tikv-0, parameters: ${parameters} }`;
@@ -196,7 +196,7 @@ describe('a plan file', () => {
     ],
     ['no faults at all', 'fault: []\n', 'p.yaml:1:1 faults: expected a list, got nothing'],
   ];
-  test.each(mistakes)('with %s is refused, with the place', (_, text, line) => {
+  test.each(mistakes)('with %s is refused, with the location', (_, text, line) => {
     expect(() => readPlan('p.yaml', text, topology, 600 * SECOND_US)).toThrow(line);
   });
 });

@@ -109,6 +109,18 @@ describe('an installed copy', () => {
     expect((await server).exitCode).toBe(0);
   });
 
+  test('runs the preflight against a served cluster', async () => {
+    const server = wavetank('serve --port=0');
+    try {
+      const [banner] = await once(server.stdout, 'data');
+      const target = `mysql://root@127.0.0.1:${/-P (\d+)/.exec(String(banner))?.[1]}`;
+      expect(await wavetank(`preflight bank --target=${target}`)).toMatchObject({ exitCode: 0 });
+    } finally {
+      server.kill('SIGTERM');
+      await server;
+    }
+  });
+
   test('runs the seeds of a queue as a worker', async () => {
     const [port = 0] = await freePorts(1);
     const redis = new RedisServer(home, port);
@@ -123,7 +135,13 @@ describe('an installed copy', () => {
   });
 
   test('has no command that these tests leave out', () => {
-    const tested = ['run', 'serve', 'worker', ...COMMANDS.map(([line]) => line.split(' ')[0])];
+    const tested = [
+      'run',
+      'serve',
+      'preflight',
+      'worker',
+      ...COMMANDS.map(([line]) => line.split(' ')[0]),
+    ];
     const commands = buildProgram(() => {}).commands.map((command) => command.name());
     expect(commands.filter((name) => !tested.includes(name))).toEqual([]);
   });
