@@ -1,7 +1,7 @@
 import { cached } from '../shared/cached.ts';
 import type { Costs } from '../shared/costs.ts';
 import type { Profile } from '../shared/profiles.ts';
-import { DdlTurn } from './ddl/ddl-turn.ts';
+import { DdlLock } from './ddl/ddl-lock.ts';
 import { systemTable } from './information-schema/index.ts';
 import { RecordFiles, type RecordSink } from './memory/index.ts';
 import { type NodeParts, TidbNode, type TidbShared } from './node.ts';
@@ -28,7 +28,7 @@ export function tidbShared(
   return {
     onBroken,
     schema: new SchemaStore(),
-    ddlTurn: new DdlTurn(),
+    ddlLock: new DdlLock(),
     globals: new GlobalVariables(profile, costs),
     gc: new GcState(),
     statistics: new Map(),

@@ -10,27 +10,32 @@ import type { Transaction } from '../transaction.ts';
 import { eachChunk, eachRow } from './table-rows.ts';
 
 /**
- * ADMIN CHECK TABLE: at one timestamp, the entries of every index must be just those that the
- * records call for. Both sides are summed up as hashes first, which takes no memory; only where the
- * sums differ is the culprit looked for. Throws 8223 naming it. Source: TiDB `executor/admin.go`.
+ * ADMIN CHECK TABLE: at one timestamp, every index must have exactly the entries that the records
+ * require. Both sides are checksummed first, which needs no memory; the inconsistent entry is
+ * searched for only if the checksums differ. Throws 8223, naming it. Source: TiDB
+ * `executor/admin.go`.
  */
 export function* checkTables(session: StatementSession, names: readonly TableName[]): Wait<void> {
   const { storage, shared } = session.node.parts;
   for (const { schema, name } of names) {
     const table = shared.schema.table(schema ?? session.database, name);
     const txn = storage.snapshot(yield* storage.currentTs());
-    const sums = table.indexes.map((index) => ({ index, expected: new Sum(), found: new Sum() }));
+    const sums = table.indexes.map((index) => ({
+      index,
+      expected: new Checksum(),
+      found: new Checksum(),
+    }));
     yield* eachRow(txn, table, (row) => {
       for (const { index, expected } of sums) expected.add(indexKey(table, index, row));
     });
     for (const { index, expected, found } of sums) {
       yield* eachEntry(txn, index, (key) => found.add(key));
-      if (!found.equals(expected)) yield* nameCulprit(txn, table, index);
+      if (!found.equals(expected)) yield* throwInconsistency(txn, table, index);
     }
   }
 }
 
-class Sum {
+class Checksum {
   private count = 0;
   private low = 0;
   private high = 0;
@@ -42,12 +47,12 @@ class Sum {
     this.high = (this.high + Math.imul(hash ^ (hash >>> 11), 0x9e3779b1)) | 0;
   }
 
-  equals(other: Sum): boolean {
+  equals(other: Checksum): boolean {
     return this.count === other.count && this.low === other.low && this.high === other.high;
   }
 }
 
-function* nameCulprit(txn: Transaction, table: TableInfo, index: IndexInfo): Wait<void> {
+function* throwInconsistency(txn: Transaction, table: TableInfo, index: IndexInfo): Wait<void> {
   const missing = new Map<string, readonly Stored[]>();
   yield* eachRow(txn, table, (row) => missing.set(indexKey(table, index, row).encoded, row));
   let dangling: readonly Stored[] | undefined;

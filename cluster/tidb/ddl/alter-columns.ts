@@ -10,7 +10,7 @@ import {
   type ColumnInfo,
   columnNamed,
   columnsAt,
-  isNumbered,
+  hasIntHandle,
   primaryKey,
   type TableInfo,
 } from '../schema/catalog.ts';
@@ -24,7 +24,7 @@ import { storageKind } from '../schema/catalog-type.ts';
 import { checkKeyLength } from '../schema/check-column.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { ColumnPosition, TableChange } from '../sql/index.ts';
-import { giveRegions } from './table-context.ts';
+import { splitTableRegions } from './table-context.ts';
 import { rowsOfTable } from './table-rows.ts';
 
 type ColumnChange = Extract<TableChange, { change: `${'add' | 'drop' | 'modify'}-column` }>;
@@ -33,12 +33,12 @@ export function isColumnChange(change: TableChange): change is ColumnChange {
   return /^(?:add|drop|modify)-column$/.test(change.change);
 }
 
-/** TiDB's nodes take so long at most to learn of a new schema: its lease. */
+/** The schema lease: the longest that a TiDB node takes to see a new schema. */
 const LEASE_US = 1_000_000;
 
 /**
- * Gives a table other columns. All its rows are written anew under another id; transactions that
- * changed the old ones can no longer commit (8028). Throws 1054, 1060, 1090, 1091, 1138, 8200.
+ * Changes a table's columns by rewriting all rows under a new table id. Transactions that wrote to
+ * the old table can no longer commit (8028). Throws 1054, 1060, 1090, 1091, 1138, 8200.
  */
 export function* alterColumns(
   session: StatementSession,
@@ -46,14 +46,14 @@ export function* alterColumns(
   changes: readonly ColumnChange[],
   context: TableContext,
 ): Wait<void> {
-  // Columns are there until all others are.
+  // Drops are applied last, so other changes can still refer to those columns.
   const dropped = changes.filter(({ change }) => change === 'drop-column');
   const inOrder = [...changes.filter((change) => !dropped.includes(change)), ...dropped];
   let next = sameColumns(table);
   for (const change of inOrder) next = changedColumns(table, next, change, context);
   const { storage, shared, process } = session.node.parts;
-  const made = withColumns(table, yield* storage.allocateIds(1), next);
-  yield* giveRegions(session, made);
+  const altered = withColumns(table, yield* storage.allocateIds(1), next);
+  yield* splitTableRegions(session, altered);
   shared.schema.retire(table);
   yield* sleep(process, LEASE_US);
   try {
@@ -61,14 +61,14 @@ export function* alterColumns(
     const nowUs = VIRTUAL_EPOCH_US + process.wallUs();
     for (const row of yield* rowsOfTable(txn, table)) {
       const values = next.map((column) => valueIn(row, column, nowUs));
-      addRow(txn, made, values);
+      addRow(txn, altered, values);
     }
     yield* txn.commit();
   } catch (error) {
     shared.schema.retired.delete(table.id);
     throw error;
   }
-  shared.schema.put({ ...made, filledTs: yield* storage.currentTs() });
+  shared.schema.put({ ...altered, filledTs: yield* storage.currentTs() });
 }
 
 function valueIn(row: readonly Stored[], { info, from }: NextColumn, nowUs: number): Stored {
@@ -84,7 +84,7 @@ function valueIn(row: readonly Stored[], { info, from }: NextColumn, nowUs: numb
   throw new SqlError(1265, `Data truncated for column '${info.name}' at row 1`);
 }
 
-/** The columns after one change more. Throws 1054, 1060, 1090, 1091, 8200, … */
+/** Applies one change to a column list. Throws 1054, 1060, 1090, 1091, 8200, … */
 export function changedColumns(
   table: TableInfo,
   columns: readonly NextColumn[],
@@ -108,20 +108,20 @@ export function changedColumns(
   const was = change.change === 'modify-column' ? columnNamed(table, change.from) : undefined;
   const info = buildColumn(column, 0, primaryKey(table).includes(was?.offset ?? -1), context);
   const at = change.change === 'add-column' ? -1 : find(change.from);
-  const namesake = find(column.name);
-  if (namesake >= 0 && namesake !== at) {
+  const duplicate = find(column.name);
+  if (duplicate >= 0 && duplicate !== at) {
     throw new SqlError(1060, `Duplicate column name '${column.name}'`);
   }
   if (change.change === 'add-column') {
     const visible = columns.filter(({ info }) => !info.hidden);
-    return columns.toSpliced(placeOf(change.position, visible, table), 0, {
+    return columns.toSpliced(indexOfPosition(change.position, visible, table), 0, {
       info,
       from: undefined,
     });
   }
   if (at < 0) throw new SqlError(1054, `Unknown column '${change.from}' in '${table.name}'`);
   const old = columns[at] as NextColumn;
-  checkOrder(table, old, info);
+  checkCollation(table, old, info);
   checkWiderType(old.info, info);
   if (old.info.autoIncrement !== info.autoIncrement) {
     const reason = info.autoIncrement
@@ -132,10 +132,10 @@ export function changedColumns(
   const next = { info, from: old.from };
   if (change.position.place === 'last') return columns.with(at, next);
   const rest = columns.toSpliced(at, 1);
-  return rest.toSpliced(placeOf(change.position, rest, table), 0, next);
+  return rest.toSpliced(indexOfPosition(change.position, rest, table), 0, next);
 }
 
-/** Throws 8200 for keys and numbers, which TiDB gives to new tables only. */
+/** Throws 8200 for key and AUTO_INCREMENT attributes, which TiDB allows only in CREATE TABLE. */
 function checkConstraints(
   { database, name: table }: TableInfo,
   { change, column }: Exclude<ColumnChange, { readonly change: 'drop-column' }>,
@@ -152,7 +152,11 @@ function checkConstraints(
   );
 }
 
-function placeOf(position: ColumnPosition, columns: NextColumn[], { name }: TableInfo): number {
+function indexOfPosition(
+  position: ColumnPosition,
+  columns: NextColumn[],
+  { name }: TableInfo,
+): number {
   if (position.place === 'first') return 0;
   if (position.place === 'last') return columns.filter(({ info }) => !info.hidden).length;
   const before = columns.findIndex(({ info }) => info.lowerName === position.column.toLowerCase());
@@ -160,8 +164,8 @@ function placeOf(position: ColumnPosition, columns: NextColumn[], { name }: Tabl
   return before + 1;
 }
 
-/** Throws 8200 for texts of a key that would have to be sorted anew. */
-function checkOrder(table: TableInfo, { info: old, from }: NextColumn, next: ColumnInfo): void {
+/** Throws 8200 for changing the collation of an indexed column. */
+function checkCollation(table: TableInfo, { info: old, from }: NextColumn, next: ColumnInfo): void {
   const [before, after] = [collationOfType(old.type), collationOfType(next.type)];
   const [, was] = before?.split(/^utf8(?:mb4)?_/) ?? [];
   const [, is] = after?.split(/^utf8(?:mb4)?_/) ?? [];
@@ -171,7 +175,7 @@ function checkOrder(table: TableInfo, { info: old, from }: NextColumn, next: Col
   throw new SqlError(8200, `Unsupported modifying collation from ${before} to ${after}`);
 }
 
-/** Values stay as they are: only types that hold them all are taken. */
+/** Values are not converted, so the new type must be able to hold all old values. */
 function checkWiderType({ type: from }: ColumnInfo, { name, type: to }: ColumnInfo): void {
   const alike =
     from.kind === to.kind &&
@@ -184,7 +188,7 @@ function checkWiderType({ type: from }: ColumnInfo, { name, type: to }: ColumnIn
     to.members === undefined ||
     (from.members?.every((member, i) => to.members?.[i] === member) &&
       from.members.includes('') === to.members.includes(''));
-  // Digits are rounded in another way, and bytes filled up.
+  // Other floating-point types round differently, and BINARY is padded.
   const sameDigits = to.name === from.name || (from.name === 'FLOAT' && to.scale < 0);
   const wider =
     to.name === 'BINARY'
@@ -194,25 +198,25 @@ function checkWiderType({ type: from }: ColumnInfo, { name, type: to }: ColumnIn
   throw notSimulated(`a change of '${name}' to a type that may not hold its values`);
 }
 
-/** A column of a table to be, and where its values come from: an offset in the table that is. */
+/** A column of the new table, and the offset of its values in the old table. */
 interface NextColumn {
   readonly info: ColumnInfo;
   readonly from: number | undefined;
 }
 
-/** The table's columns as they are, the hidden one included. */
+/** The table's current columns, including the hidden one. */
 export function sameColumns({ columns }: TableInfo): NextColumn[] {
   return columns.map((info) => ({ info, from: info.offset }));
 }
 
-/** The table with other columns, under another id; keys of lost columns go. Throws 8200. */
+/** The table with new columns and a new id. Keys on dropped columns are removed. Throws 8200. */
 function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]): TableInfo {
   const columns = next.map(({ info }, offset) => ({ ...info, offset }));
   const moved = (offsets: readonly number[]): number[] =>
     offsets.map((offset) => next.findIndex(({ from }) => from === offset));
   const handle = moved(table.handle);
   if (handle.includes(-1)) {
-    const alone = table.clustered && isNumbered(table);
+    const alone = table.clustered && hasIntHandle(table);
     const subject = alone ? 'integer primary key' : 'primary key column';
     throw new SqlError(8200, `Unsupported drop ${subject}`);
   }

@@ -14,18 +14,18 @@ import {
 } from '../schema/catalog.ts';
 import {
   idCacheOf,
-  indexWanted,
+  missingIndex,
   type TableContext,
   withKeySpaces,
 } from '../schema/catalog-build.ts';
 import { checkComment } from '../schema/check-name.ts';
 import {
-  leadsTo,
+  referencesTable,
   referencesTo,
   withForeignKey,
   withoutForeignKey,
 } from '../schema/foreign-keys.ts';
-import { orderOfTexts, textOptions } from '../schema/text-order.ts';
+import { collationClauses, resolveCollation } from '../schema/resolve-collation.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type {
   AlterTable,
@@ -36,14 +36,14 @@ import type {
   TableName,
 } from '../sql/index.ts';
 import { alterColumns, changedColumns, isColumnChange, sameColumns } from './alter-columns.ts';
-import { checkTogether } from './alter-together.ts';
 import { checkColumnChanged, checkForeignKeys, checkRows } from './foreign-key-checks.ts';
 import { addIndex, indexed, withoutIndex } from './indexes.ts';
+import { checkTogether } from './multi-schema-change.ts';
 import { contextOf, existing, warnOfCheck } from './table-context.ts';
 
 /**
- * ALTER TABLE: all changes, or none where one fails. Each is checked against the table as it was.
- * Source: TiDB `ddl/multi_schema_change.go`.
+ * ALTER TABLE, atomically: all changes or none. Each is checked against the original table. Source:
+ * TiDB `ddl/multi_schema_change.go`.
  */
 export function* alterTable(session: StatementSession, statement: AlterTable): Wait<void> {
   const { changes, table: name } = statement;
@@ -52,14 +52,14 @@ export function* alterTable(session: StatementSession, statement: AlterTable): W
   checkCount(session, changes);
   const warned = session.warnings.length;
   for (const change of changes) checkAlone(altering, table, change);
-  // The change itself warns again.
+  // Drop the warnings of the check; applying the change repeats them.
   session.warnings.length = warned;
   if (changes.length > 1) checkTogether(table, changes);
   const { schema } = session;
   try {
     yield* changeAll(altering, changes);
   } catch (error) {
-    // A number of an index is not used again: entries of one that is taken back are there.
+    // Index ids are never reused, because a rolled-back index leaves its entries behind.
     const { nextIndexId } = schema.find(table.database, table.name) ?? table;
     if (changes.length > 1) schema.put({ ...table, nextIndexId });
     throw error;
@@ -86,7 +86,7 @@ interface Altering {
   readonly context: TableContext;
 }
 
-/** Throws the error of a change by itself. */
+/** Validates one change in isolation. */
 function checkAlone(altering: Altering, table: TableInfo, change: TableChange): void {
   const { session, name, context } = altering;
   if (isColumnChange(change)) {
@@ -100,7 +100,7 @@ function checkAlone(altering: Altering, table: TableInfo, change: TableChange): 
   else redefined(altering, table, change);
 }
 
-/** The table after a change of its definition alone; undefined for any other change. */
+/** The table after a metadata-only change; undefined for any other change. */
 function redefined({ session, context }: Altering, table: TableInfo, change: TableChange) {
   if (change.change === 'rename-column') return withRenamedColumn(table, change.from, change.to);
   if (change.change === 'rename-index') return withRenamedIndex(table, change.from, change.to);
@@ -108,7 +108,7 @@ function redefined({ session, context }: Altering, table: TableInfo, change: Tab
   if (change.change === 'drop-foreign-key') return withoutForeignKey(table, change.name);
   if (change.change !== 'set-default') return undefined;
   const column = columnOf(table, change.name);
-  // A column that may be NULL would still have to be given a value by every INSERT.
+  // In TiDB every INSERT would then have to give this nullable column a value.
   if (change.value === undefined && column.nullable) {
     throw notSimulated('DROP DEFAULT of a column that may be NULL');
   }
@@ -116,7 +116,7 @@ function redefined({ session, context }: Altering, table: TableInfo, change: Tab
   return withColumn(table, { ...column, defaultValue: given ?? { kind: 'none' } });
 }
 
-/** Columns change last: that writes all rows anew, and only renaming cannot fail any more. */
+/** Column changes come last: they rewrite all rows, and only renames cannot fail after them. */
 function* changeAll(altering: Altering, changes: readonly TableChange[]): Wait<void> {
   const { session, name, context } = altering;
   const { schema } = session;
@@ -135,7 +135,7 @@ function* changeAll(altering: Altering, changes: readonly TableChange[]): Wait<v
   }
 }
 
-/** One change, unless it is one of columns. */
+/** Applies one change, except to the column list. */
 function* changeTable(altering: Altering, change: TableChange): Wait<void> {
   const { session, name } = altering;
   const { schema } = session;
@@ -163,7 +163,7 @@ function* changeTable(altering: Altering, change: TableChange): Wait<void> {
   }
 }
 
-/** ALTER TABLE … COMMENT, AUTO_INCREMENT, ENGINE, … Throws 1235 for an impossible option. */
+/** ALTER TABLE … COMMENT, AUTO_INCREMENT, ENGINE, … Throws 1235 for an unsupported option. */
 function* setOptions({ session, name }: Altering, all: readonly DefinitionOption[]): Wait<void> {
   const { schema } = session;
   for (const option of all) {
@@ -172,24 +172,28 @@ function* setOptions({ session, name }: Altering, all: readonly DefinitionOption
       checkComment('table', table.name, option.value);
       schema.put({ ...table, comment: option.value });
     } else if (option.name === 'AUTO_INCREMENT') {
-      yield* continueAt(session, table, BigInt(option.value));
+      yield* rebase(session, table, BigInt(option.value));
     } else if (option.name === 'AUTO_ID_CACHE') {
       const idCache = idCacheOf([option]);
       if ((idCache === 1) !== (table.idCache === 1)) {
         const reason = 'the underlying implementation is different';
         throw new SqlError(1105, `Can't Alter AUTO_ID_CACHE between 1 and non-1, ${reason}`);
       }
-      yield* countAnew(session, { ...table, idCache }, schema.ids.of(table.countsAs).last);
+      yield* resetCounter(session, { ...table, idCache }, schema.ids.of(table.countsAs).last);
     } else {
-      // A character set belongs to its collation.
-      const collation = orderOfTexts(textOptions(all), table.collation, session.profile.name);
+      // The character set follows from the collation.
+      const collation = resolveCollation(
+        collationClauses(all),
+        table.collation,
+        session.profile.name,
+      );
       schema.put({ ...table, collation });
     }
   }
 }
 
-/** Numbers go on from `wanted`, or from where nodes have taken none yet. */
-function* continueAt(session: StatementSession, table: TableInfo, wanted: bigint): Wait<void> {
+/** Rebases AUTO_INCREMENT to `wanted`, or to the first id that no node has reserved. */
+function* rebase(session: StatementSession, table: TableInfo, wanted: bigint): Wait<void> {
   const { schema } = session;
   const next = BigInt(schema.ids.of(table.countsAs).last) + 1n;
   if (wanted < next) {
@@ -197,11 +201,11 @@ function* continueAt(session: StatementSession, table: TableInfo, wanted: bigint
     const message = `Can't reset AUTO_INCREMENT to ${wanted} ${instead}`;
     session.warnings.push({ level: 'Warning', code: 1105, message });
   }
-  yield* countAnew(session, table, toInt((wanted < next ? next : wanted) - 1n));
+  yield* resetCounter(session, table, toInt((wanted < next ? next : wanted) - 1n));
 }
 
-/** Another counter: nodes keep none of the numbers that they have taken from the old one. */
-function* countAnew({ node }: StatementSession, table: TableInfo, last: Id): Wait<void> {
+/** Switches to a new id counter, which discards the ranges that nodes have cached. */
+function* resetCounter({ node }: StatementSession, table: TableInfo, last: Id): Wait<void> {
   const { shared, storage, process } = node.parts;
   const countsAs = yield* storage.allocateIds(1);
   shared.schema.ids.begin(countsAs, last, process.world.nowUs, table.idCache);
@@ -227,28 +231,28 @@ function withColumn(table: TableInfo, column: ColumnInfo): TableInfo {
 
 function withRenamedIndex(table: TableInfo, from: string, to: string): TableInfo {
   const found = existingIndex(table, from);
-  const namesake = indexNamed(table, to);
-  if (namesake !== undefined && namesake !== found) {
-    throw new SqlError(1061, `Duplicate key name '${namesake.name}'`);
+  const duplicate = indexNamed(table, to);
+  if (duplicate !== undefined && duplicate !== found) {
+    throw new SqlError(1061, `Duplicate key name '${duplicate.name}'`);
   }
   const indexes = table.indexes.map((index) => (index === found ? { ...index, name: to } : index));
   return withKeySpaces({ ...table, indexes });
 }
 
-/** Adds a foreign key, with an index for its columns where there is none. */
+/** Adds a foreign key, and an index on its columns if there is none. */
 function* addForeignKey({ session, name }: Altering, definition: ForeignKeyDefinition): Wait<void> {
   const { sql } = session.profile;
   const table = withForeignKey(existing(session, name), definition, sql.numbersForeignKeys);
   const key = table.foreignKeys.at(-1) as ForeignKey;
   checkForeignKeys(session, table);
   yield* checkRows(session, table);
-  const index = sql.checksForeignKeys ? indexWanted(table, key) : undefined;
+  const index = sql.checksForeignKeys ? missingIndex(table, key) : undefined;
   if (index !== undefined) yield* addIndex(session, name, index);
   const { foreignKeys, foreignKeyCount } = table;
   session.schema.put({ ...existing(session, name), foreignKeys, foreignKeyCount });
 }
 
-/** Foreign keys that led to `before` lead to `after`, where a column may have another name, too. */
+/** Repoints foreign keys from `before` to `after`, optionally renaming a referenced column. */
 function redirect(
   schema: SchemaStore,
   before: TableInfo,
@@ -259,7 +263,7 @@ function redirect(
   for (const { child } of referencesTo(schema, before)) {
     const current = schema.table(child.database, child.name);
     const foreignKeys = current.foreignKeys.map((key) => {
-      if (!leadsTo(key, before)) return key;
+      if (!referencesTable(key, before)) return key;
       const { database, name: table } = after;
       return { ...key, database, table, referenced: key.referenced.map(renamed) };
     });
@@ -267,7 +271,7 @@ function redirect(
   }
 }
 
-/** Gives tables other names: all of them, or none where one fails. Throws 1050, 1146. */
+/** Renames tables atomically. Throws 1050, 1146. */
 export function renameTables(session: StatementSession, tables: RenameTables['tables']): void {
   const { schema } = session;
   const move = (before: TableInfo, after: TableInfo): void => {

@@ -4,18 +4,21 @@ import type { Wait } from '../../sim/index.ts';
 import { checkChangeable, databaseOf } from '../schema/catalog.ts';
 import { buildTable, withKeySpaces } from '../schema/catalog-build.ts';
 import { checkName } from '../schema/check-name.ts';
-import { orderOfTexts, textOptions } from '../schema/text-order.ts';
+import { collationClauses, resolveCollation } from '../schema/resolve-collation.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { CreateTable, DropTable, SchemaStatement, TableName } from '../sql/index.ts';
 import { alterTable, renameTables, tableExists } from './alter-table.ts';
 import { checkDropped, checkForeignKeys, checkTruncated } from './foreign-key-checks.ts';
 import { addIndex, indexed, withOldMessage, withoutIndex } from './indexes.ts';
-import { contextOf, existing, giveRegions, warnOfCheck } from './table-context.ts';
+import { contextOf, existing, splitTableRegions, warnOfCheck } from './table-context.ts';
 
-/** Changes the schema; in effect on all nodes at once. Throws 1050, 1051, 1091, 1146, 1235, … */
+/**
+ * Runs a DDL statement, which takes effect on all nodes at once. Throws 1050, 1051, 1091, 1146,
+ * 1235, …
+ */
 export function* runDdl(session: StatementSession, statement: SchemaStatement): Wait<void> {
   const { process, shared } = session.node.parts;
-  yield* shared.ddlTurn.take(process, () => change(session, statement));
+  yield* shared.ddlLock.run(process, () => change(session, statement));
 }
 
 function* change(session: StatementSession, statement: SchemaStatement): Wait<void> {
@@ -29,11 +32,11 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
       return yield* truncate(session, statement.table);
     case 'create-index': {
       const { table, index, ifNotExists } = statement;
-      const isNew = unless(session, ifNotExists, () => indexed(session, table, index));
+      const isNew = tryChange(session, ifNotExists, () => indexed(session, table, index));
       return isNew ? yield* addIndex(session, table, index) : undefined;
     }
     case 'drop-index':
-      unless(session, statement.ifExists, () =>
+      tryChange(session, statement.ifExists, () =>
         schema.put(withoutIndex(session, existing(session, statement.table), statement.name)),
       );
       return;
@@ -42,9 +45,13 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
     case 'rename-tables':
       return renameTables(session, statement.tables);
     case 'create-database': {
-      const standard = session.variables.text('collation_server');
-      const collation = orderOfTexts(textOptions(statement.options), standard, session.version);
-      unless(session, statement.ifNotExists, () =>
+      const serverCollation = session.variables.text('collation_server');
+      const collation = resolveCollation(
+        collationClauses(statement.options),
+        serverCollation,
+        session.version,
+      );
+      tryChange(session, statement.ifNotExists, () =>
         schema.createDatabase(statement.name, collation),
       );
       return;
@@ -53,31 +60,35 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
       if (schema.hasDatabase(statement.name)) {
         checkDropped(session, schema.tablesOf(statement.name));
       }
-      unless(session, statement.ifExists, () => schema.dropDatabase(statement.name));
+      tryChange(session, statement.ifExists, () => schema.dropDatabase(statement.name));
       if (session.database.toLowerCase() === statement.name.toLowerCase()) session.database = '';
       return;
   }
 }
 
 /** IF EXISTS and IF NOT EXISTS turn an error into a note. Returns true if there was no error. */
-function unless(session: StatementSession, forgiving: boolean, change: () => void): boolean {
+function tryChange(session: StatementSession, isConditional: boolean, change: () => void): boolean {
   try {
     change();
     return true;
   } catch (error) {
-    if (!(error instanceof SqlError) || !IS_OR_IS_NOT.has(error.code)) throw error;
-    forgive(session, forgiving, error);
+    if (!(error instanceof SqlError) || !EXISTENCE_ERRORS.has(error.code)) throw error;
+    throwOrNote(session, isConditional, error);
     return false;
   }
 }
 
-function forgive({ warnings }: StatementSession, forgiving: boolean, error: SqlError): void {
-  if (!forgiving) throw error;
+function throwOrNote(
+  { warnings }: StatementSession,
+  isConditional: boolean,
+  error: SqlError,
+): void {
+  if (!isConditional) throw error;
   warnings.push({ level: 'Note', code: error.code, message: error.message });
 }
 
-/** Databases, tables and indexes that are there already, or are not. */
-const IS_OR_IS_NOT: ReadonlySet<number> = new Set([1007, 1008, 1050, 1051, 1061, 1091]);
+/** Error codes for a database, table or index that already exists or does not exist. */
+const EXISTENCE_ERRORS: ReadonlySet<number> = new Set([1007, 1008, 1050, 1051, 1061, 1091]);
 
 function* createTable(session: StatementSession, statement: CreateTable): Wait<void> {
   const { schema } = session;
@@ -89,7 +100,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
     if (statement.like === undefined && !statement.ifNotExists) {
       buildTable(0, statement, contextOf(session, database));
     }
-    return forgive(session, statement.ifNotExists, tableExists(database, name));
+    return throwOrNote(session, statement.ifNotExists, tableExists(database, name));
   }
   const id = yield* session.node.parts.storage.allocateIds(1);
   const { process } = session.node.parts;
@@ -104,7 +115,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   for (const { check } of statement.columns) if (check !== undefined) warnOfCheck(session);
   const start = statement.options.find(({ name }) => name === 'AUTO_INCREMENT')?.value ?? '1';
   schema.ids.begin(id, toInt(BigInt(start) - 1n), process.world.nowUs, table.idCache);
-  yield* giveRegions(session, table);
+  yield* splitTableRegions(session, table);
   schema.put(table);
 }
 
@@ -117,15 +128,16 @@ function dropTables(session: StatementSession, statement: DropTable): void {
     const database = databaseOf(session, name);
     const table = schema.find(database, name.name);
     if (table !== undefined) schema.drop(table);
-    else if (!schema.leftOut.forget(database, name.name)) missing.push(`${database}.${name.name}`);
+    else if (!schema.unsupported.forget(database, name.name))
+      missing.push(`${database}.${name.name}`);
   }
-  const told = statement.ifExists || missing.length === 0 ? missing : [missing.join(',')];
-  for (const names of told) {
-    forgive(session, statement.ifExists, new SqlError(1051, `Unknown table '${names}'`));
+  const reported = statement.ifExists || missing.length === 0 ? missing : [missing.join(',')];
+  for (const names of reported) {
+    throwOrNote(session, statement.ifExists, new SqlError(1051, `Unknown table '${names}'`));
   }
 }
 
-/** A truncated table is a new one under the old name. */
+/** TRUNCATE replaces the table with a new one of the same name. */
 function* truncate(session: StatementSession, name: TableName): Wait<void> {
   const table = existing(session, name);
   checkTruncated(session, table);
@@ -133,7 +145,7 @@ function* truncate(session: StatementSession, name: TableName): Wait<void> {
   const { process, shared } = session.node.parts;
   shared.schema.retire(table);
   const fresh = withKeySpaces({ ...table, id, countsAs: id });
-  yield* giveRegions(session, fresh);
+  yield* splitTableRegions(session, fresh);
   shared.schema.ids.begin(id, 0, process.world.nowUs, table.idCache);
   shared.schema.put(fresh);
 }

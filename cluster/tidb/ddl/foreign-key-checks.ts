@@ -10,7 +10,7 @@ import {
 import { pick } from '../schema/catalog-keys.ts';
 import { type SqlType, typeOf } from '../schema/catalog-type.ts';
 import {
-  brokenReference,
+  foreignKeyViolation,
   isIndexed,
   type Reference,
   referencesFrom,
@@ -20,45 +20,45 @@ import type { StatementSession } from '../session/statement-session.ts';
 import type { DataType } from '../sql/index.ts';
 import { rowsOfTable } from './table-rows.ts';
 
-/** Whether foreign keys are heeded at all, and by this session. */
-function checks({ node, variables }: StatementSession): boolean {
+/** Whether this version enforces foreign keys and this session has them enabled. */
+function checksEnabled({ node, variables }: StatementSession): boolean {
   return node.parts.profile.sql.checksForeignKeys && variables.text('foreign_key_checks') === 'ON';
 }
 
 /**
- * Throws 1824 where a foreign key of the table leads nowhere, and 1822, 1830, 3734, 3780 where one
- * does not fit the table at its other end.
+ * Throws 1824 if a foreign key references a missing table, and 1822, 1830, 3734 or 3780 if it does
+ * not match the referenced table.
  */
 export function checkForeignKeys(session: StatementSession, table: TableInfo): void {
   if (!session.profile.sql.checksForeignKeys) return;
   const found = referencesFrom(session.schema, table);
   const lost = table.foreignKeys.find((key) => !found.some((reference) => reference.key === key));
-  if (lost !== undefined && checks(session)) {
+  if (lost !== undefined && checksEnabled(session)) {
     throw new SqlError(1824, `Failed to open the referenced table '${lost.table}'`);
   }
   for (const each of [...found, ...referencesTo(session.schema, table)]) checkReference(each);
 }
 
 function checkReference({ child, key, parent }: Reference): void {
-  const refused = 'Failed to add the foreign key constraint. Missing';
-  const place = `for constraint '${key.name}' in the referenced table '${key.table}'`;
+  const prefix = 'Failed to add the foreign key constraint. Missing';
+  const detail = `for constraint '${key.name}' in the referenced table '${key.table}'`;
   const columns = key.referenced.map((name, i) => {
     const column = columnNamed(parent, name);
-    if (column === undefined) throw new SqlError(3734, `${refused} column '${name}' ${place}`);
+    if (column === undefined) throw new SqlError(3734, `${prefix} column '${name}' ${detail}`);
     const own = child.columns[key.columns[i] as number] as ColumnInfo;
-    checkAlike(own, column, key);
+    checkCompatible(own, column, key);
     if (!own.nullable && [key.onDelete, key.onUpdate].includes('SET NULL')) {
       const why = `needed in a foreign key constraint '${key.name}' SET NULL`;
       throw new SqlError(1830, `Column '${own.name}' cannot be NOT NULL: ${why}`);
     }
     return column.offset;
   });
-  if (!isIndexed(parent, columns)) throw new SqlError(1822, `${refused} index ${place}`);
+  if (!isIndexed(parent, columns)) throw new SqlError(1822, `${prefix} index ${detail}`);
 }
 
 type Typed = Pick<ColumnInfo, 'name' | 'type'>;
 
-function checkAlike(own: Typed, referenced: Typed, { name }: ForeignKey): void {
+function checkCompatible(own: Typed, referenced: Typed, { name }: ForeignKey): void {
   const traits = ['name', 'collation', 'unsigned', 'bytes'] as const;
   if (traits.every((trait) => own.type[trait] === referenced.type[trait])) return;
   const columns = `Referencing column '${own.name}' and referenced column '${referenced.name}'`;
@@ -69,11 +69,11 @@ function referencedOffsets({ key, parent }: Reference): number[] {
   return key.referenced.map((name) => columnNamed(parent, name)?.offset as number);
 }
 
-/** Throws 1452 where a row of the table refers to none by its newest foreign key. */
+/** Throws 1452 if an existing row violates the table's newest foreign key. */
 export function* checkRows(session: StatementSession, table: TableInfo): Wait<void> {
   const newest = table.foreignKeys.at(-1);
   const reference = referencesFrom(session.schema, table).find(({ key }) => key === newest);
-  if (reference === undefined || !checks(session)) return;
+  if (reference === undefined || !checksEnabled(session)) return;
   const { key, parent } = reference;
   const referenced = referencedOffsets(reference);
   const txn = yield* session.node.parts.storage.begin(false);
@@ -82,37 +82,37 @@ export function* checkRows(session: StatementSession, table: TableInfo): Wait<vo
   for (const row of yield* rowsOfTable(txn, table)) {
     const values = pick(table, row, key.columns);
     if (values.includes(null) || known.has(values.join('\0'))) continue;
-    throw brokenReference(1452, reference);
+    throw foreignKeyViolation(1452, reference);
   }
 }
 
-/** Throws 3730 for a table that one which stays refers to. */
+/** Throws 3730 for dropping a table that a remaining table references. */
 export function checkDropped(session: StatementSession, tables: readonly TableInfo[]): void {
   const found = referenceOfOthers(session, tables);
   if (found === undefined) return;
-  const place = `a foreign key constraint '${found.key.name}' on table '${found.child.name}'`;
-  throw new SqlError(3730, `Cannot drop table '${found.parent.name}' referenced by ${place}.`);
+  const detail = `a foreign key constraint '${found.key.name}' on table '${found.child.name}'`;
+  throw new SqlError(3730, `Cannot drop table '${found.parent.name}' referenced by ${detail}.`);
 }
 
-/** Throws 1701 for a table that others refer to. */
+/** Throws 1701 for a table that another table references. */
 export function checkTruncated(session: StatementSession, table: TableInfo): void {
   const found = referenceOfOthers(session, [table]);
   if (found === undefined) return;
   const { child, key } = found;
-  const place = `(\`${child.database}\`.\`${child.name}\` CONSTRAINT \`${key.name}\`)`;
+  const detail = `(\`${child.database}\`.\`${child.name}\` CONSTRAINT \`${key.name}\`)`;
   throw new SqlError(
     1701,
-    `Cannot truncate a table referenced in a foreign key constraint ${place}`,
+    `Cannot truncate a table referenced in a foreign key constraint ${detail}`,
   );
 }
 
 function referenceOfOthers(session: StatementSession, tables: readonly TableInfo[]) {
-  if (!checks(session)) return undefined;
+  if (!checksEnabled(session)) return undefined;
   const found = tables.flatMap((table) => referencesTo(session.schema, table));
   return found.find(({ child }) => !tables.includes(child));
 }
 
-/** Throws 1553 if foreign keys need an index that `without` has no longer. */
+/** Throws 1553 if a foreign key needs an index that `without` no longer has. */
 export function checkIndexDropped(session: StatementSession, without: TableInfo, index: string) {
   if (!session.profile.sql.checksForeignKeys) return;
   const own = without.foreignKeys.map(({ columns }) => columns);
@@ -122,8 +122,8 @@ export function checkIndexDropped(session: StatementSession, without: TableInfo,
 }
 
 /**
- * Throws 1828 and 1829 for a column that a foreign key needs and that is dropped, 1832, 1833 and
- * 3780 for one that gets another type.
+ * Throws 1828 or 1829 for dropping a foreign key's column, and 1832, 1833 or 3780 for changing its
+ * type.
  */
 export function checkColumnChanged(
   { profile, schema }: StatementSession,
@@ -141,7 +141,7 @@ export function checkColumnChanged(
       throw new SqlError(1828, `Cannot drop column '${name}': needed ${used}`);
     }
     const other = columnNamed(parent, key.referenced[i] as string) as ColumnInfo;
-    checkAlike({ name, type: typeOf(type) }, other, key);
+    checkCompatible({ name, type: typeOf(type) }, other, key);
     if (!hasSameDigits(typeOf(type), typeAt(table, offset))) {
       throw new SqlError(1832, `Cannot change column '${name}': used ${used}`);
     }
@@ -154,15 +154,15 @@ export function checkColumnChanged(
       throw new SqlError(1829, `Cannot drop column '${name}': needed ${used} '${child.name}'`);
     }
     const own = child.columns[key.columns[i] as number] as ColumnInfo;
-    checkAlike(own, { name, type: typeOf(type) }, key);
+    checkCompatible(own, { name, type: typeOf(type) }, key);
     if (!hasSameDigits(typeOf(type), typeAt(table, offset))) {
-      const place = `'${child.database}.${child.name}'`;
-      throw new SqlError(1833, `Cannot change column '${name}': used ${used} ${place}`);
+      const detail = `'${child.database}.${child.name}'`;
+      throw new SqlError(1833, `Cannot change column '${name}': used ${used} ${detail}`);
     }
   }
 }
 
-/** Integers may be of any width, a DECIMAL keeps its digits. */
+/** Integer widths may differ, but a DECIMAL must keep its precision and scale. */
 function hasSameDigits(a: SqlType, b: SqlType): boolean {
   return a.kind !== 'decimal' || (a.length === b.length && a.scale === b.scale);
 }

@@ -24,7 +24,7 @@ export function indexed(
   return withOldMessage(session, 'index already exist', () => withIndex(table, definition));
 }
 
-/** Before v8.5, an index whose name is taken was told of in these words. */
+/** Before v8.5, a duplicate index name had the message `before`. */
 export function withOldMessage<T>(
   { profile }: StatementSession,
   before: string,
@@ -39,7 +39,7 @@ export function withOldMessage<T>(
   }
 }
 
-/** Adds an index and fills it in one transaction. Throws 1062 where it would not be unique. */
+/** Adds an index and backfills it in one transaction. Throws 1062 for a duplicate. */
 export function* addIndex(
   session: StatementSession,
   name: TableName,
@@ -63,10 +63,7 @@ export function* addIndex(
   shared.schema.put({ ...table, indexes: table.indexes.with(-1, filled) });
 }
 
-/**
- * The table without an index. Throws 1091, 1553, and 8200 for a primary key in whose order the
- * records themselves lie.
- */
+/** The table without an index. Throws 1091, 1553, and 8200 for a clustered primary key. */
 export function withoutIndex(
   session: StatementSession,
   table: TableInfo,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
 
-test('SPLIT TABLE makes more regions than PD has ids for at once', async () => {
+test('SPLIT TABLE can create more regions than PD allocates ids for in one batch', async () => {
   const cluster = new SimulatedSql();
   const session = await cluster.connect();
   await cluster.execute(session, 'CREATE TABLE t (id BIGINT PRIMARY KEY)');
@@ -10,7 +10,7 @@ test('SPLIT TABLE makes more regions than PD has ids for at once', async () => {
   expect(rows[0]?.[0]).toBe(600);
 });
 
-test('SPLIT TABLE refuses steps that leave regions without room for handles', async () => {
+test('SPLIT TABLE rejects a step that leaves too few handles per region', async () => {
   const cluster = new SimulatedSql();
   const session = await cluster.connect();
   await cluster.execute(session, 'CREATE TABLE t (id BIGINT PRIMARY KEY)');

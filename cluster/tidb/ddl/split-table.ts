@@ -7,7 +7,7 @@ import {
   type ColumnInfo,
   columnsAt,
   existingIndex,
-  isNumbered,
+  hasIntHandle,
   type TableInfo,
 } from '../schema/catalog.ts';
 import { keyValue, type Row } from '../schema/catalog-keys.ts';
@@ -15,23 +15,23 @@ import type { BoundStatement, StatementSession } from '../session/statement-sess
 import type { Expression, SplitTable } from '../sql/index.ts';
 import { okResult } from '../statement/run-statement.ts';
 
-/** Least number of integer handles in a region made by BETWEEN. */
-const LEAST_STEP = 1000n;
+/** Minimum number of integer handles per region for BETWEEN. */
+const MIN_STEP = 1000n;
 /** `split-region-max-num`. */
-const MOST_REGIONS = 1000;
+const MAX_REGIONS = 1000;
 
-/** The keys that SPLIT TABLE speaks of: those of the records, or of one index. */
+/** The key space that SPLIT TABLE splits: the records, or one index. */
 interface SplitSpace {
   readonly table: TableInfo;
   readonly space: KeySpace;
-  /** Columns that values may be given for, the first ones of the key. */
+  /** The leading key columns, for which values may be given. */
   readonly columns: readonly ColumnInfo[];
   readonly index: string | undefined;
 }
 
 /**
- * SPLIT TABLE t [INDEX i] BETWEEN (…) AND (…) REGIONS n | BY (…), …. Throws 8212 for ranges that
- * cannot be split, 1176 for an index that is not there. Source: TiDB `executor/split.go`.
+ * SPLIT TABLE t [INDEX i] BETWEEN (…) AND (…) REGIONS n | BY (…), …. Throws 8212 for a range that
+ * cannot be split, and 1176 for an unknown index. Source: TiDB `executor/split.go`.
  */
 export function* splitTable(
   session: StatementSession,
@@ -64,7 +64,7 @@ function splitSpace(session: StatementSession, { table: name, index }: SplitTabl
   return { table, space: found.space, columns: columnsAt(table, found.columns), index };
 }
 
-/** Throws 1105 for an end of BETWEEN with too few or too many values. */
+/** Throws 1105 if a BETWEEN bound has the wrong number of values. */
 function checkCount({ index, columns }: SplitSpace, end: 'lower' | 'upper', length: number): void {
   const text = `region ${end} value count should`;
   if (index !== undefined && length === 0) {
@@ -81,7 +81,7 @@ function* keyValues(
   { columns }: SplitSpace,
   bound: BoundStatement,
 ): Wait<Stored[]> {
-  if (values.length > columns.length) throw refused('value count does not match column count');
+  if (values.length > columns.length) throw splitError('value count does not match column count');
   const stored: Stored[] = [];
   for (const [i, value] of values.entries()) {
     const { name, type } = columns[i] as ColumnInfo;
@@ -93,27 +93,27 @@ function* keyValues(
   return stored;
 }
 
-function refused(reason: string): SqlError {
+function splitError(reason: string): SqlError {
   return new SqlError(8212, `Failed to split region ranges: ${reason}`);
 }
 
-/** The borders between `regions` regions of one width. */
+/** The split keys for `regions` regions of equal width. */
 function between(target: SplitSpace, low: Row, high: Row, regions: number): string[] {
   const { space, index, table } = target;
   const kind = index === undefined ? 'table' : 'index';
   if (regions < 1) throw new SqlError(1105, `Split ${kind} region num should more than 0`);
-  if (regions > MOST_REGIONS) {
-    throw new SqlError(1105, `Split ${kind} region num exceeded the limit ${MOST_REGIONS}`);
+  if (regions > MAX_REGIONS) {
+    throw new SqlError(1105, `Split ${kind} region num exceeded the limit ${MAX_REGIONS}`);
   }
   const from = encodeTuple(space, low);
   const to = encodeTuple(space, high);
   const subject = index === undefined ? `table \`${table.name}\`` : `index \`${index}\``;
   const whole = [low[0], high[0]].every((value) => value !== null && typeof value !== 'string');
-  const handle = index === undefined && isNumbered(table);
+  const handle = index === undefined && hasIntHandle(table);
   if (from >= to) {
     const [lower, upper] = [low, high].map((values) => (handle ? values[0] : `(${values.join()})`));
     const place = handle ? '' : `Split ${subject} region `;
-    throw refused(`${place}lower value ${lower} should less than the upper value ${upper}`);
+    throw splitError(`${place}lower value ${lower} should less than the upper value ${upper}`);
   }
   return handle && whole ? evenHandles(target, low, high, regions) : evenKeys(from, to, regions);
 }
@@ -121,23 +121,25 @@ function between(target: SplitSpace, low: Row, high: Row, regions: number): stri
 function evenHandles({ space }: SplitSpace, low: Row, high: Row, regions: number): string[] {
   const from = BigInt(low[0] as number);
   const step = (BigInt(high[0] as number) - from) / BigInt(regions);
-  if (step < LEAST_STEP) {
-    throw refused(`the region size is too small, expected at least ${LEAST_STEP}, but got ${step}`);
+  if (step < MIN_STEP) {
+    throw splitError(
+      `the region size is too small, expected at least ${MIN_STEP}, but got ${step}`,
+    );
   }
-  const places = Array.from({ length: regions - 1 }, (_, i) => from + BigInt(i + 1) * step);
-  return places.map((place) => encodeTuple(space, [BigInt.asIntN(64, place)]));
+  const points = Array.from({ length: regions - 1 }, (_, i) => from + BigInt(i + 1) * step);
+  return points.map((place) => encodeTuple(space, [BigInt.asIntN(64, place)]));
 }
 
-/** Code units of a key that are divided evenly. */
+/** Number of key code units that are interpolated. */
 const UNITS = 3;
 
-/** Keys spread between two others by the characters after their common beginning. */
+/** Interpolates split keys from the code units after the common prefix. */
 function evenKeys(from: string, to: string, regions: number): string[] {
   let common = 0;
   while (common < from.length && from[common] === to[common]) common++;
   const start = numberAt(from, common);
   const step = (numberAt(to, common) - start) / regions;
-  if (step < 1) throw refused(`the region size is too small, step ${step}`);
+  if (step < 1) throw splitError(`the region size is too small, step ${step}`);
   return Array.from({ length: regions - 1 }, (_, i) => {
     const place = Math.floor(start + (i + 1) * step);
     return from.slice(0, common) + unitsOf(place);
@@ -150,7 +152,7 @@ function numberAt(key: string, at: number): number {
   return number;
 }
 
-/** Without NULs, which would end a string. */
+/** Avoids NUL, which would terminate a string in the key. */
 function unitsOf(number: number): string {
   const units = [number / 2 ** 32, number / 2 ** 16, number].map(
     (part) => Math.floor(part) % 65536 || 1,

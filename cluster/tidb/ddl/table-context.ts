@@ -14,9 +14,9 @@ import type { StatementSession } from '../session/statement-session.ts';
 import type { Expression, LiteralValue, TableName } from '../sql/index.ts';
 
 /**
- * Facts about a session that decide how tables are built.
+ * The session settings that affect how a table is built.
  *
- * @param table that is changed, if it is there already
+ * @param table the existing table, for ALTER TABLE
  */
 export function contextOf(
   session: StatementSession,
@@ -34,7 +34,7 @@ export function contextOf(
   };
 }
 
-/** A CHECK is understood and left out, as long as a variable does not say otherwise (from v7.2). */
+/** CHECK constraints are parsed and ignored, as in TiDB unless enabled (from v7.2). */
 export function warnOfCheck({ profile, warnings }: StatementSession): void {
   warnings.push(
     profile.shown.newWords
@@ -43,21 +43,21 @@ export function warnOfCheck({ profile, warnings }: StatementSession): void {
   );
 }
 
-/** Records and each index begin regions of their own, so that they lie on several stores. */
-export function* giveRegions({ node }: StatementSession, table: TableInfo): Wait<void> {
+/** Splits regions at the records and at each index, so that they spread over the stores. */
+export function* splitTableRegions({ node }: StatementSession, table: TableInfo): Wait<void> {
   const spaces = [table.records, ...table.indexes.map(({ space }) => space)];
   const prefixes = spaces.map(({ prefix }) => prefix);
   yield* node.parts.storage.splitRegions([tablePrefix(table.id), ...prefixes]);
 }
 
-/** The table that a name means. Throws 1046, 1146. */
+/** Resolves a table name. Throws 1046, 1146. */
 export function existing(session: StatementSession, name: TableName): TableInfo {
   return session.schema.table(databaseOf(session, name), name.name);
 }
 
 const NOW = /^(?:NOW|CURRENT_TIMESTAMP|LOCALTIME|LOCALTIMESTAMP)$/;
 
-/** DEFAULT takes a literal, NULL or CURRENT_TIMESTAMP. Throws 1067 for an unfit value. */
+/** DEFAULT takes a literal, NULL or CURRENT_TIMESTAMP. Throws 1067 for an invalid value. */
 function defaultClause(
   session: StatementSession,
   column: string,
@@ -83,7 +83,7 @@ function defaultClause(
   }
   const stored = given === undefined ? undefined : storedDatum(given, type);
   if (stored === undefined || (stored === ZERO_DATETIME && strict && noZeroDate)) {
-    // For a TIME, before v8.5 also for a DATE, it is the error of the text.
+    // A TIME, and before v8.5 a DATE, reports the parse error instead.
     if (typeof given === 'string' && type.kind === 'time') {
       throw new SqlError(1292, `Truncated incorrect time value: '${given}'`);
     }
@@ -97,7 +97,7 @@ function defaultClause(
   return { kind: 'value', value: held as Stored, text };
 }
 
-/** A literal's value, or that with a minus before it. */
+/** A literal's value, negated if it has a minus sign. */
 function datumOf(value: LiteralValue, negative: boolean): Parameter | undefined {
   if (value === null || typeof value === 'string') return value;
   if (typeof value === 'number' || typeof value === 'bigint') return negative ? -value : value;

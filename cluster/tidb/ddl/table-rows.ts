@@ -6,7 +6,7 @@ import type { TableInfo } from '../schema/catalog.ts';
 import type { Row } from '../schema/catalog-keys.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Reads some columns of all records, or of all entries of an index, at a transaction's start. */
+/** Scans some columns of all records or index entries, at a transaction's start timestamp. */
 export function* eachChunk(
   txn: Transaction,
   space: KeySpace,
@@ -19,7 +19,7 @@ export function* eachChunk(
   for (let chunk = yield* scan.next(); chunk; chunk = yield* scan.next()) visit(chunk);
 }
 
-/** All rows of a table as a transaction sees them, in the order of the table's columns. */
+/** Visits all rows of a table in a transaction's snapshot, with columns in table order. */
 export function eachRow(txn: Transaction, table: TableInfo, visit: (row: Row) => void): Wait<void> {
   return eachChunk(txn, table.records, table.position, (chunk) => tuplesOf(chunk).forEach(visit));
 }

@@ -3,7 +3,7 @@ import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
-import { STANDARD_ORDER } from '../schema/text-order.ts';
+import { DEFAULT_COLLATION } from '../schema/resolve-collation.ts';
 import { zoneOf } from '../settings/time-zone.ts';
 import type { DescribedColumn } from '../sql/planner/system-table.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
@@ -60,7 +60,7 @@ function rowOf(column: DescribedColumn, position: number, version: ProfileName):
 
 /** The collation of text; NULL for bytes and for all other types. */
 export function collationOfType({ kind, name, collation }: SqlType): string | null {
-  return kind === 'string' && !/BINARY|BLOB/.test(name) ? (collation ?? STANDARD_ORDER) : null;
+  return kind === 'string' && !/BINARY|BLOB/.test(name) ? (collation ?? DEFAULT_COLLATION) : null;
 }
 
 /** Characters, bytes, digits, digits behind the point, digits of the second. */

@@ -1,7 +1,7 @@
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
-import { isNumbered, type TableInfo } from '../schema/catalog.ts';
-import { STANDARD_ORDER } from '../schema/text-order.ts';
+import { hasIntHandle, type TableInfo } from '../schema/catalog.ts';
+import { DEFAULT_COLLATION } from '../schema/resolve-collation.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
 
 /** The tables that people have made. */
@@ -46,12 +46,12 @@ export const PARTITIONS: SchemaTable = {
 
 /** @param table absent for one of the system */
 export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableInfo): Value[] {
-  const { database = 'INFORMATION_SCHEMA', collation = STANDARD_ORDER } = table ?? {};
+  const { database = 'INFORMATION_SCHEMA', collation = DEFAULT_COLLATION } = table ?? {};
   const { id = null, comment = '', clustered = false } = table ?? {};
   const kind = table ? 'BASE TABLE' : 'SYSTEM VIEW';
   const rows = (table && parts.shared.statistics.get(table.id)?.rows) ?? 0;
   const nextId = table?.autoColumn === undefined ? null : Number(ids.last(table.countsAs)) + 1;
-  const handle = table?.clustered && isNumbered(table) ? '(PK_IS_HANDLE)' : '';
+  const handle = table?.clustered && hasIntHandle(table) ? '(PK_IS_HANDLE)' : '';
   const sharding = table ? `NOT_SHARDED${handle}` : null;
   // How long rows are is not counted: the sizes are unknown once there are any.
   const size = rows === 0 ? 0 : null;

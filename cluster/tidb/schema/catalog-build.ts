@@ -13,9 +13,9 @@ import {
   type ColumnInfo,
   columnsAt,
   type ForeignKey,
+  hasIntHandle,
   type IndexInfo,
   indexNamed,
-  isNumbered,
   ROW_ID,
   type TableInfo,
   typesAt,
@@ -25,23 +25,23 @@ import { BIGINT, type SqlType, storageKind, typeOf } from './catalog-type.ts';
 import { checkColumn, prefixesOf } from './check-column.ts';
 import { checkComment, checkDistinct, checkName } from './check-name.ts';
 import { isIndexed, withForeignKey } from './foreign-keys.ts';
-import { inOrder, orderOfTexts, textOptions } from './text-order.ts';
+import { collationClauses, resolveCollation, withCollation } from './resolve-collation.ts';
 
-/** Facts from outside that building a table needs. */
+/** The context needed to build a table. */
 export interface TableContext {
   readonly database: string;
   readonly profile: Profile;
-  /** Of texts of which the definition does not say how they compare. */
+  /** Default collation of string columns. */
   readonly collation: string;
-  /** `tidb_enable_clustered_index`: which primary keys cluster when the definition does not say. */
+  /** `tidb_enable_clustered_index`: which primary keys are clustered by default. */
   readonly clusteredIndex: 'OFF' | 'ON' | 'INT_ONLY';
-  /** Turns a DEFAULT into its stored form. Throws 1067 when it does not fit. */
+  /** Converts a DEFAULT to its stored form. Throws 1067 if it is invalid. */
   defaultOf(column: string, type: SqlType, value: Expression): ColumnDefault;
 }
 
-/** Most columns and most indexes of a table. */
-const MOST_COLUMNS = 1017;
-const MOST_INDEXES = 64;
+/** Maximum columns and indexes of a table. */
+const MAX_COLUMNS = 1017;
+const MAX_INDEXES = 64;
 
 /** Builds a table from its definition. Throws 1060, 1061, 1063, 1068, 1072, 1075, 1235, … */
 export function buildTable(id: number, statement: CreateTable, context: TableContext): TableInfo {
@@ -53,7 +53,11 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   checkName('table', name);
   checkComment('table', name, comment);
   const { profile } = context;
-  const collation = orderOfTexts(textOptions(statement.options), context.collation, profile.name);
+  const collation = resolveCollation(
+    collationClauses(statement.options),
+    context.collation,
+    profile.name,
+  );
   const keys = keysOf(statement);
   const primary = keys.find(({ type }) => type === 'primary');
   const parts = primary?.parts.map((part) => part.column.toLowerCase()) ?? [];
@@ -63,10 +67,10 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   );
   checkColumns(columns);
   const key = primary === undefined ? [] : offsetsOf(columns, primary);
-  const numbered = isNumbered({ columns, handle: key });
+  const numbered = hasIntHandle({ columns, handle: key });
   const byDefault = { ON: true, OFF: false, INT_ONLY: numbered }[context.clusteredIndex];
   const clustered = primary !== undefined && (primary.clustered ?? byDefault);
-  // The records themselves are ordered by whole values.
+  // Records are keyed by whole values, never by prefixes.
   if (clustered && prefixesOf(columnsAt({ columns }, key), primary).some(Boolean)) {
     throw notSimulated('clustered keys on prefixes');
   }
@@ -114,14 +118,14 @@ function withForeignKeys(indexed: TableInfo, statement: CreateTable, { sql }: Pr
   for (const key of foreignKeys) table = withForeignKey(table, key, sql.numbersForeignKeys);
   if (!sql.checksForeignKeys) return table;
   for (const key of table.foreignKeys) {
-    const missing = indexWanted(table, key);
+    const missing = missingIndex(table, key);
     if (missing !== undefined) table = withIndex(table, missing);
   }
   return table;
 }
 
-/** The index that the columns of a foreign key still need. */
-export function indexWanted(table: TableInfo, key: ForeignKey): IndexDefinition | undefined {
+/** The index that a foreign key needs, if its columns have none. */
+export function missingIndex(table: TableInfo, key: ForeignKey): IndexDefinition | undefined {
   if (isIndexed(table, key.columns)) return undefined;
   return { ...indexOn(columnsAt(table, key.columns)), name: key.name };
 }
@@ -131,7 +135,7 @@ function indexOn(columns: readonly { readonly name: string }[]): IndexDefinition
   return { type: 'index', name: undefined, parts, clustered: undefined, comment: undefined };
 }
 
-/** A table with the key spaces that its id, its names and its columns now call for. */
+/** Rebuilds a table's key spaces after a change of its id, names or columns. */
 export function withKeySpaces(table: TableInfo): TableInfo {
   const moved = { ...table, ...layout(table) };
   const indexes = table.indexes.map((index) => ({ ...index, space: indexSpace(moved, index) }));
@@ -160,8 +164,8 @@ export function withIndex(table: TableInfo, definition: IndexDefinition): TableI
   }
   checkName('index', name);
   checkComment('index', name, definition.comment);
-  if (table.indexes.length === MOST_INDEXES) {
-    throw new SqlError(1069, `Too many keys specified; max ${MOST_INDEXES} keys allowed`);
+  if (table.indexes.length === MAX_INDEXES) {
+    throw new SqlError(1069, `Too many keys specified; max ${MAX_INDEXES} keys allowed`);
   }
   const nullable = !primary && key.some((column) => column.nullable);
   const shape = { id: table.nextIndexId, name, unique, primary, columns, prefixes, filledTs: 0 };
@@ -179,7 +183,10 @@ export function withIndex(table: TableInfo, definition: IndexDefinition): TableI
 
 type TableShape = Pick<TableInfo, 'id' | 'name' | 'columns' | 'handle' | 'keyNames'>;
 
-/** Record space and where each column lies in it: texts that keys fold are stored as well. */
+/**
+ * Builds the record key space and the column layout. Key columns that a collation folds are also
+ * stored as values.
+ */
 function layout(table: TableShape): Pick<TableInfo, 'handle' | 'stored' | 'position' | 'records'> {
   const { id, name, columns, handle } = table;
   const stored = columns
@@ -191,15 +198,15 @@ function layout(table: TableShape): Pick<TableInfo, 'handle' | 'stored' | 'posit
     tableId: id,
     indexId: 0,
     name,
-    told: toldOf(table, 'PRIMARY', handle),
+    told: displayOf(table, 'PRIMARY', handle),
     keyKinds: typesAt(table, handle).map(storageKind),
     valueKinds: typesAt(table, stored).map(storageKind),
   });
   return { handle, stored, position, records };
 }
 
-/** How clients are told of an entry of a key. */
-function toldOf(table: TableShape, key: string, offsets: readonly number[]) {
+/** The name and types with which error messages show a key. */
+function displayOf(table: TableShape, key: string, offsets: readonly number[]) {
   const name = table.keyNames === 'with-table' ? `${table.name}.${key}` : key;
   return { name, types: typesAt(table, offsets) };
 }
@@ -211,13 +218,13 @@ function indexSpace(table: TableShape, index: Omit<IndexInfo, 'space'>): KeySpac
     tableId: table.id,
     indexId: index.id,
     name: `${table.name}.${index.name}`,
-    told: toldOf(table, index.name, index.columns),
+    told: displayOf(table, index.name, index.columns),
     keyKinds: index.handleInKey ? [...indexed, ...handle] : indexed,
     valueKinds: index.unique ? handle : [],
   });
 }
 
-/** A column by its definition; `isKey` if it is part of the primary key. */
+/** Builds a column from its definition; `isKey` if it is part of the primary key. */
 export function buildColumn(
   definition: ColumnDefinition,
   offset: number,
@@ -227,7 +234,7 @@ export function buildColumn(
   const { name, defaultValue, autoIncrement, comment = '' } = definition;
   checkColumn(definition);
   const lowerName = name.toLowerCase();
-  const type = inOrder(typeOf(definition.type), definition, context);
+  const type = withCollation(typeOf(definition.type), definition, context);
   if (definition.autoRandomBits !== undefined) throw notSimulated('AUTO_RANDOM');
   if (autoIncrement && type.kind === 'real') throw notSimulated('AUTO_INCREMENT of a FLOAT');
   if (autoIncrement && type.kind !== 'int') {
@@ -275,7 +282,7 @@ function rowIdColumn(offset: number): ColumnInfo {
   };
 }
 
-/** The keys of a definition: those with lines of their own first, then those of columns. */
+/** The keys of a definition: table-level keys first, then column-level ones. */
 function keysOf(statement: CreateTable): IndexDefinition[] {
   const keys = [...statement.indexes];
   for (const { name, primaryKey, unique, clustered } of statement.columns) {
@@ -299,7 +306,7 @@ function offsetsOf(columns: readonly ColumnInfo[], definition: IndexDefinition):
   });
 }
 
-/** An index without a name is called after its first column, with a number when that is taken. */
+/** An unnamed index is named after its first column, with a numeric suffix if that is taken. */
 function indexName(table: TableInfo, definition: IndexDefinition): string {
   if (definition.name !== undefined) return definition.name;
   const base = definition.parts[0]?.column ?? 'index';
@@ -311,7 +318,7 @@ function indexName(table: TableInfo, definition: IndexDefinition): string {
 
 /** Throws 1060, 1117. */
 export function checkColumns(columns: readonly ColumnInfo[]): void {
-  if (columns.length > MOST_COLUMNS) throw new SqlError(1117, 'Too many columns');
+  if (columns.length > MAX_COLUMNS) throw new SqlError(1117, 'Too many columns');
   checkDistinct(columns.map(({ name }) => name));
 }
 

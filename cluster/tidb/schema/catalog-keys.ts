@@ -7,8 +7,8 @@ import type { SqlType } from './catalog-type.ts';
 export type Row = readonly Stored[];
 
 /**
- * A value as a key holds it. Under PAD SPACE a string equals itself with more blanks behind it, so
- * keys hold it without them. Those of a binary string count.
+ * A value in key form. Under PAD SPACE trailing spaces are insignificant, so keys omit them, except
+ * in binary strings.
  */
 export function keyValue(value: Stored, type: SqlType): Stored {
   if (typeof value !== 'string' || type.bytes === true) return value;
@@ -22,7 +22,7 @@ export function memberOf({ members = [], collation }: SqlType, text: string): st
   return members.find((member) => sortKey(member, collation) === key);
 }
 
-/** Whether a key holds a value as it is; otherwise a record holds it a second time. */
+/** Whether a key preserves a value exactly. If not, the record stores it a second time. */
 export function isWholeInKey({ kind, name, bytes, members, collation }: SqlType): boolean {
   if (kind !== 'string' || bytes === true) return true;
   return !folds(collation) && (name === 'CHAR' || members !== undefined);
@@ -30,7 +30,7 @@ export function isWholeInKey({ kind, name, bytes, members, collation }: SqlType)
 
 export function recordKey(table: TableInfo, row: Row): Key {
   const { records, handle } = table;
-  return spelledKey(makeKey(records, pick(table, row, handle)), row, handle);
+  return withOriginalValues(makeKey(records, pick(table, row, handle)), row, handle);
 }
 
 export function handleKey(table: TableInfo, handle: readonly Stored[]): Key {
@@ -44,7 +44,7 @@ export function recordValues(table: TableInfo, row: Row): Stored[] {
   return values;
 }
 
-/** A row put together from a record's key and values. */
+/** Assembles a row from a record's key and values. */
 export function rowOf(table: TableInfo, key: Row, values: Row): Stored[] {
   const row: Stored[] = new Array(table.columns.length);
   const { handle, stored } = table;
@@ -56,16 +56,16 @@ export function rowOf(table: TableInfo, key: Row, values: Row): Stored[] {
 export function indexKey(table: TableInfo, index: IndexInfo, row: Row): Key {
   const { columns, handleInKey, unique } = index;
   const values = pick(table, row, columns, handleInKey ? table.handle.length : 0);
-  const spelled = !unique || values.includes(null);
+  const needsHandle = !unique || values.includes(null);
   for (let i = columns.length; i < values.length; i++) {
     const offset = table.handle[i - columns.length] as number;
-    values[i] = spelled ? keyValue(row[offset] as Stored, typeAt(table, offset)) : null;
+    values[i] = needsHandle ? keyValue(row[offset] as Stored, typeAt(table, offset)) : null;
   }
-  return spelledKey(makeKey(index.space, values), row, index.columns);
+  return withOriginalValues(makeKey(index.space, values), row, index.columns);
 }
 
-/** The key with the values of its columns, for people, where it holds others. */
-function spelledKey(key: Key, row: Row, offsets: readonly number[]): Key {
+/** Attaches the original column values to a key whose stored values differ, for messages. */
+function withOriginalValues(key: Key, row: Row, offsets: readonly number[]): Key {
   for (let i = 0; i < offsets.length; i++) {
     if (row[offsets[i] as number] === key.values[i]) continue;
     key.spelled = offsets.map((at) => row[at] as Stored);
@@ -78,7 +78,10 @@ export function handleOfEntry(index: IndexInfo, key: Key, values: readonly Store
   return index.unique ? values : key.values.slice(index.columns.length);
 }
 
-/** Values at some offsets of a row, as keys hold them, with room for `more`: keys are kept. */
+/**
+ * The values at some offsets in key form, with `more` spare slots. Keys are long-lived, so the
+ * array is sized exactly.
+ */
 export function pick(table: TableInfo, row: Row, offsets: readonly number[], more = 0): Stored[] {
   const values: Stored[] = new Array(offsets.length + more);
   for (let i = 0; i < offsets.length; i++) {

@@ -13,7 +13,7 @@ export type TypeKind =
   | 'time'
   | 'null';
 
-/** Origins of a collation, in the numbers of COERCIBILITY(). */
+/** The values of COERCIBILITY(), which rank where a collation comes from. */
 export const Coercibility = {
   explicit: 0,
   none: 1,
@@ -34,25 +34,25 @@ export interface SqlType {
   readonly unsigned: boolean;
   /** Characters of a string, digits of a decimal, display width of an integer. */
   readonly length: number;
-  /** Digits behind the point, of seconds in a time; -1: as many as it takes. */
+  /** Fractional digits, of a number or of seconds; -1 for as many as needed. */
   readonly scale: number;
-  /** Moments of UTC, as TIMESTAMP columns hold them, and not the session's local time. */
+  /** Values are in UTC, as in TIMESTAMP columns, instead of the session's time zone. */
   readonly utc?: true;
-  /** A decimal whose values have as many digits as they came with, up to `scale`. */
+  /** A decimal whose values keep their own scale, up to `scale`. */
   readonly ownDigits?: true;
   /** A double that is shown with `scale` digits: the result of an aggregate, PI(). */
   readonly fixed?: true;
-  /** A binary string: every character is one byte, and blanks at the end count. */
+  /** A binary string: every character is one byte, and trailing spaces are significant. */
   readonly bytes?: true;
-  /** A literal such as 0x41: a number where one is wanted. */
+  /** A hex or bit literal such as 0x41, which is a number in numeric context. */
   readonly digits?: true;
-  /** How a text compares; undefined: as utf8mb4_bin says. */
+  /** The collation of a string; undefined means utf8mb4_bin. */
   readonly collation?: string | undefined;
-  /** Rank of its collation beside another text's, the least one winning; undefined: a column's. */
+  /** The lowest coercibility decides an operation's collation; undefined means a column's. */
   readonly coercibility?: Coercibility;
-  /** The texts that an ENUM may hold, in their order; as a number each is its place, from 1. */
+  /** The members of an ENUM, in order. In numeric context each is its index, from 1. */
   readonly members?: readonly string[];
-  /** Texts that are numbers where one is wanted: results of DAYNAME, and ENUMs that IF chose. */
+  /** Strings with a value in numeric context: DAYNAME's results, and ENUMs chosen by IF. */
   readonly numbers?: ReadonlyMap<string, number>;
 }
 
@@ -83,10 +83,10 @@ export const DATE = type('date', 'DATE', 10);
 /** TIME with microseconds. */
 export const TIME = type('time', 'TIME', 15, 6);
 
-/** Most digits a DECIMAL has, and most behind its point. */
+/** Maximum precision and scale of a DECIMAL. */
 export const MAX_DECIMAL_DIGITS = 65;
 export const MAX_DECIMAL_SCALE = 30;
-/** Most digits of a DECIMAL kept as a scaled 64-bit integer; larger ones are kept as text. */
+/** Maximum precision of a DECIMAL stored as a scaled 64-bit integer; wider ones are strings. */
 export const MAX_INT_DIGITS = 18;
 
 /** DECIMAL(length, scale), clipped to MySQL's limits. */
@@ -95,7 +95,7 @@ export function decimalType(length: number, scale: number): SqlType {
   return type('decimal', 'DECIMAL', digits, Math.min(scale, MAX_DECIMAL_SCALE));
 }
 
-/** How values of a type lie in a column. */
+/** The kind of column that stores values of a type. */
 export function storageKind(of: SqlType): StorageKind {
   if (of.kind === 'real') return 'real';
   if (of.kind === 'decimal') {
@@ -104,7 +104,7 @@ export function storageKind(of: SqlType): StorageKind {
   return of.kind === 'string' || of.kind === 'null' ? 'string' : 'int';
 }
 
-/** BIGINT UNSIGNED beyond 2^63 - 1 is kept as the negative number of the same bits. */
+/** Whether values above 2^63 - 1 are stored as negative numbers: BIGINT UNSIGNED. */
 export function isWrapped(of: SqlType): boolean {
   return of.kind === 'int' && of.unsigned && of.name === 'BIGINT';
 }
@@ -136,7 +136,7 @@ const TEXT_LENGTHS: ReadonlyMap<string, number> = new Map(
   ['TEXT', 'BLOB'].flatMap((kind) => SIZES.map(([size, bytes]) => [size + kind, bytes])),
 );
 
-/** The type a definition spells. Throws 1235 for those that are not built. */
+/** The type of a column definition. Throws 1235 for types that are not simulated. */
 export function typeOf(data: DataType): SqlType {
   const { name } = data;
   const integer = INTEGER_BITS.get(name);
@@ -145,7 +145,7 @@ export function typeOf(data: DataType): SqlType {
     return { ...type('int', name, width), unsigned: data.unsigned };
   }
   const text = TEXT_LENGTHS.get(name);
-  if (text !== undefined) return textType(...roomFor(data, text));
+  if (text !== undefined) return stringType(...smallestLobType(data, text));
   switch (name) {
     case 'DECIMAL':
       return { ...decimalType(data.length || 10, data.scale ?? 0), unsigned: data.unsigned };
@@ -154,10 +154,10 @@ export function typeOf(data: DataType): SqlType {
       return realType(data);
     case 'CHAR':
     case 'BINARY':
-      return textType(name, data.length ?? 1);
+      return stringType(name, data.length ?? 1);
     case 'VARCHAR':
     case 'VARBINARY':
-      return textType(name, data.length ?? 65_535);
+      return stringType(name, data.length ?? 65_535);
     case 'ENUM': {
       const members = data.members.map((member) => member.trimEnd());
       const length = Math.max(...members.map((member) => [...member].length));
@@ -177,26 +177,31 @@ export function typeOf(data: DataType): SqlType {
     case 'UNSIGNED':
       return name === 'SIGNED' ? BIGINT : UNSIGNED_BIGINT;
     default:
-      throw notSimulated(`the type ${name}${INSTEAD[name] ?? ''}`);
+      throw notSimulated(`the type ${name}${REPLACEMENTS[name] ?? ''}`);
   }
 }
 
-/** Types that hold the same values, for those that are left out. */
-const INSTEAD: Readonly<Record<string, string>> = {
+/** Suggested replacements for the types that are not simulated. */
+const REPLACEMENTS: Readonly<Record<string, string>> = {
   BIT: ': declare BIGINT UNSIGNED or TINYINT(1)',
   JSON: ': declare TEXT',
   SET: ': declare VARCHAR',
 };
 
-/** TEXT(100) is the shortest type that has room for 100 characters, BLOB(100) for 100 bytes. */
-function roomFor({ name, length = 0 }: DataType, longest: number): [name: string, length: number] {
+/** TEXT(100) is the smallest TEXT type that holds 100 characters; BLOB(100), 100 bytes. */
+function smallestLobType(
+  { name, length = 0 }: DataType,
+  longest: number,
+): [name: string, length: number] {
   if (length === 0 || !/^(?:TEXT|BLOB)$/.test(name)) return [name, longest];
   const bytes = length * (name === 'TEXT' ? 4 : 1);
-  const fitting = [...TEXT_LENGTHS].filter(([each, room]) => each.endsWith(name) && room >= bytes);
+  const fitting = [...TEXT_LENGTHS].filter(
+    ([each, capacity]) => each.endsWith(name) && capacity >= bytes,
+  );
   return fitting[0] ?? [name, longest];
 }
 
-function textType(name: string, length: number): SqlType {
+function stringType(name: string, length: number): SqlType {
   const text = type('string', name, length);
   return /BINARY|BLOB/.test(name) ? { ...text, bytes: true } : text;
 }

@@ -1,10 +1,10 @@
 /**
- * The catalog: which tables there are and how their rows become keys and columns.
+ * The catalog: the tables, and how their rows map to keys and columns.
  *
- * A row is a tuple in the order of the table's columns. Its key in the *record space* is made of
- * the primary key when that is clustered, else of a hidden column `_tidb_rowid`; the other columns
- * are the values stored there. Each other index is a space of its own, whose entries lead back to
- * the record's key (the *handle*):
+ * A row is a tuple in the order of the table's columns. Its key in the *record space* is the
+ * primary key if that is clustered, otherwise the hidden column `_tidb_rowid`; the other columns
+ * are stored as the value. Every other index has its own key space, whose entries point back to the
+ * record's key (the *handle*):
  *
  * ```
  *   CREATE TABLE t (a INT, b INT, c INT, PRIMARY KEY (a) CLUSTERED, KEY (b), UNIQUE (c))
@@ -13,10 +13,9 @@
  *   t.c        key (c, NULL) values (a)      c is NULL: key (NULL, a), so that NULLs never collide
  * ```
  *
- * The schema is one versioned object that all TiDB nodes of a cluster share, and a change takes
- * effect at once. The real thing keeps it in PD's etcd, and nodes follow within a lease, two
- * neighbouring versions living side by side (F1's protocol); that is left out. Definitions are
- * immutable: a change replaces a table's.
+ * The schema is one versioned object shared by all TiDB nodes of a cluster, and a change takes
+ * effect at once. In TiDB, nodes catch up within a lease and two adjacent versions coexist (F1's
+ * protocol); that is not simulated. Definitions are immutable: a change replaces the table's.
  */
 import { SqlError } from '../../shared/errors.ts';
 import type { KeySpace, Stored } from '../../shared/key.ts';
@@ -24,16 +23,16 @@ import type { ReferenceAction, TableName } from '../sql/ast/ast.ts';
 import { IdCounters } from './auto-ids.ts';
 import type { SqlType } from './catalog-type.ts';
 import { checkName } from './check-name.ts';
-import { LeftOut } from './left-out.ts';
-import { STANDARD_ORDER } from './text-order.ts';
+import { DEFAULT_COLLATION } from './resolve-collation.ts';
+import { UnsupportedTables } from './unsupported-tables.ts';
 
 /** Name of the hidden column that is the handle of tables without a clustered key. */
 export const ROW_ID = '_tidb_rowid';
 
-/** Value of a column that an INSERT does not mention. */
+/** The value of a column that an INSERT omits. */
 export type ColumnDefault =
   | { readonly kind: 'none' }
-  /** Of a decimal also the text, which may have more or fewer digits than the column. */
+  /** A decimal also keeps its source text, whose scale may differ from the column's. */
   | { readonly kind: 'value'; readonly value: Stored; readonly text?: string | undefined }
   | { readonly kind: 'now' };
 
@@ -49,7 +48,7 @@ export interface ColumnInfo {
   readonly onUpdateNow: boolean;
   readonly autoIncrement: boolean;
   readonly comment: string;
-  /** `_tidb_rowid`: there, but not part of `*`. */
+  /** `_tidb_rowid`, which is excluded from `*`. */
   readonly hidden: boolean;
 }
 
@@ -61,20 +60,20 @@ export interface IndexInfo {
   readonly primary: boolean;
   readonly columns: readonly number[];
   readonly space: KeySpace;
-  /** How many characters of a column the definition names; the index holds all of them. */
+  /** Declared prefix length of each column. The index nevertheless stores whole values. */
   readonly prefixes: readonly (number | undefined)[];
-  /** Timestamp from which on it has the entries of all rows. */
+  /** The timestamp at which its backfill was complete. */
   readonly filledTs: number;
-  /** The key ends with the handle: always without UNIQUE, and for entries with a NULL otherwise. */
+  /** The key ends with the handle: always in a non-unique index, and for NULLs in a unique one. */
   readonly handleInKey: boolean;
   readonly comment: string;
 }
 
-/** A foreign key, kept with the table whose rows refer to others. */
+/** A foreign key, stored with the child table. */
 export interface ForeignKey {
   readonly name: string;
   readonly columns: readonly number[];
-  /** The table that it leads to; there may be none of that name. */
+  /** The referenced table, which need not exist. */
   readonly database: string;
   readonly table: string;
   /** Names of that table's columns, in the same order. */
@@ -91,7 +90,7 @@ export interface TableInfo {
   readonly columns: readonly ColumnInfo[];
   /** Offsets of the columns that make the record's key. */
   readonly handle: readonly number[];
-  /** Offsets of the columns stored as values, in order: some of the handle's among them. */
+  /** Offsets of the columns stored as values, in order; may include handle columns. */
   readonly stored: readonly number[];
   /** Position of each column among key values followed by stored values. */
   readonly position: readonly number[];
@@ -102,25 +101,25 @@ export interface TableInfo {
   readonly keyNames: 'alone' | 'with-table';
   readonly indexes: readonly IndexInfo[];
   readonly foreignKeys: readonly ForeignKey[];
-  /** How many it has had: names are made of the number. */
+  /** Number of foreign keys ever created, used to generate names. */
   readonly foreignKeyCount: number;
-  /** Timestamp from which on it has all its rows: later than 0 where ALTER TABLE moved them. */
+  /** The timestamp from which it has all its rows; above 0 after ALTER TABLE rewrote them. */
   readonly filledTs: number;
   /** Ids of indexes are never used twice. */
   readonly nextIndexId: number;
-  /** Id of the first index that is listed behind a clustered primary key. */
+  /** Id of the first index that is listed after a clustered primary key. */
   readonly primaryBefore: number;
   readonly comment: string;
-  /** Of texts whose column does not say. */
+  /** Default collation of its string columns. */
   readonly collation: string;
-  /** The id under which its numbers are counted: that of the table it was made from, if any. */
+  /** The id of its auto id counter. A rewritten table keeps the original's. */
   readonly countsAs: number;
   /** AUTO_ID_CACHE, or 0. */
   readonly idCache: number;
   readonly autoColumn: number | undefined;
 }
 
-/** A column by its name, whatever its letters. */
+/** Finds a column by name, ignoring case. */
 export function columnNamed({ columns }: TableInfo, name: string): ColumnInfo | undefined {
   const lower = name.toLowerCase();
   return columns.find(({ lowerName }) => lowerName === lower);
@@ -142,15 +141,15 @@ export function indexNamed({ indexes }: TableInfo, name: string): IndexInfo | un
   return indexes.find((index) => index.name.toLowerCase() === name.toLowerCase());
 }
 
-/** The same of one that must be there. Throws 1176. */
+/** Like `indexNamed`, but throws 1176 if there is none. */
 export function existingIndex(table: TableInfo, name: string): IndexInfo {
   const found = indexNamed(table, name);
   if (found !== undefined) return found;
   throw new SqlError(1176, `Key '${name}' doesn't exist in table '${table.name}'`);
 }
 
-/** Records are known by one number: a column of the table, or a row id. */
-export function isNumbered({ columns, handle }: Pick<TableInfo, 'columns' | 'handle'>): boolean {
+/** Whether the handle is a single integer: a column, or the row id. */
+export function hasIntHandle({ columns, handle }: Pick<TableInfo, 'columns' | 'handle'>): boolean {
   return handle.length === 1 && columns[handle[0] as number]?.type.kind === 'int';
 }
 
@@ -159,51 +158,51 @@ export function primaryKey({ clustered, handle, indexes }: TableInfo): readonly 
   return clustered ? handle : (indexes.find(({ primary }) => primary)?.columns ?? []);
 }
 
-/** The database that a name means. Throws 1046. */
+/** The database of a table name, by default the session's. Throws 1046. */
 export function databaseOf(session: { readonly database: string }, name: TableName): string {
   const database = name.schema ?? session.database;
   if (database === '') throw new SqlError(1046, 'No database selected');
   return database;
 }
 
-/** A table's columns that people see. */
+/** A table's columns without the hidden row id. */
 export function visibleColumns(table: TableInfo): readonly ColumnInfo[] {
   return table.clustered ? table.columns : table.columns.slice(0, -1);
 }
 
-/** A database in which no table can be made; the catalog knows its name only. */
+/** A read-only database; the catalog knows only its name. */
 const INFORMATION_SCHEMA = 'INFORMATION_SCHEMA';
 
-/** Throws 1142 for a table of the system, which may not be changed. */
+/** Throws 1142 for a system table, which is read-only. */
 export function checkChangeable(command: string, database: string, name: string): void {
   if (database.toUpperCase() !== INFORMATION_SCHEMA) return;
   throw new SqlError(1142, `${command} command denied to user 'root'@'%' for table '${name}'`);
 }
 
-/** The schema of one cluster; see the essay above. */
+/** The schema of one cluster; see the comment at the top of this file. */
 export class SchemaStore {
   private readonly databases = new Map<string, Map<string, TableInfo>>();
-  /** As CREATE DATABASE has spelled them, by the same names in lower case. */
-  private readonly spelled = new Map<string, string>();
+  /** Database names in their original case, by lower-case name. */
+  private readonly originalNames = new Map<string, string>();
   private readonly collations = new Map<string, string>();
   private currentVersion = 1;
   readonly ids = new IdCounters();
-  readonly leftOut = new LeftOut();
-  /** Ids of tables whose rows have moved. */
+  readonly unsupported = new UnsupportedTables();
+  /** Ids of tables that were rewritten or truncated. */
   readonly retired = new Set<number>();
 
   constructor() {
     for (const name of ['mysql', 'test']) this.databases.set(name, new Map());
   }
 
-  /** Grows with every change; cached plans ask for it. */
+  /** Incremented by every change; cached plans compare it. */
   get version(): number {
     return this.currentVersion;
   }
 
-  /** Names of all databases, sorted behind that of the system. */
+  /** Names of all databases: INFORMATION_SCHEMA, then the others sorted. */
   databaseNames(): string[] {
-    const names = [...this.databases.keys()].map((name) => this.spelled.get(name) ?? name);
+    const names = [...this.databases.keys()].map((name) => this.originalNames.get(name) ?? name);
     return [INFORMATION_SCHEMA, ...names.sort((a, b) => (a < b ? -1 : 1))];
   }
 
@@ -212,15 +211,15 @@ export class SchemaStore {
     return this.databases.has(lower) || name.toUpperCase() === INFORMATION_SCHEMA;
   }
 
-  /** A database as CREATE has spelled it. Throws 1049. */
+  /** A database's name in its original case. Throws 1049. */
   nameOf(database: string): string {
     if (!this.hasDatabase(database)) throw new SqlError(1049, `Unknown database '${database}'`);
-    return this.spelled.get(database.toLowerCase()) ?? database;
+    return this.originalNames.get(database.toLowerCase()) ?? database;
   }
 
-  /** Collation of texts whose table does not say. */
+  /** The default collation of a database. */
   collationOf(database: string): string {
-    return this.collations.get(database.toLowerCase()) ?? STANDARD_ORDER;
+    return this.collations.get(database.toLowerCase()) ?? DEFAULT_COLLATION;
   }
 
   /** Adds a database. Throws 1007 when there is one of that name. */
@@ -231,7 +230,7 @@ export class SchemaStore {
       throw new SqlError(1007, `Can't create database '${name}'; database exists`);
     }
     this.databases.set(name.toLowerCase(), new Map());
-    this.spelled.set(name.toLowerCase(), name);
+    this.originalNames.set(name.toLowerCase(), name);
     this.collations.set(name.toLowerCase(), collation);
     this.currentVersion++;
   }
@@ -242,7 +241,7 @@ export class SchemaStore {
     if (!this.databases.delete(name.toLowerCase())) {
       throw new SqlError(1008, `Can't drop database '${name}'; database doesn't exist`);
     }
-    this.leftOut.forgetAll(name);
+    this.unsupported.forgetAll(name);
     this.currentVersion++;
   }
 
@@ -262,12 +261,12 @@ export class SchemaStore {
     return this.databases.get(database.toLowerCase())?.get(name.toLowerCase());
   }
 
-  /** The table. Throws 1146, and 1235 for one that TiDB would have. */
+  /** Finds a table. Throws 1146, or 1235 if it would exist in TiDB. */
   table(database: string, name: string): TableInfo {
     const found = this.find(database, name);
     if (found === undefined) {
       const missing = new SqlError(1146, `Table '${database}.${name}' doesn't exist`);
-      throw this.leftOut.refusal(database, name) ?? missing;
+      throw this.unsupported.errorFor(database, name) ?? missing;
     }
     return found;
   }
@@ -275,11 +274,11 @@ export class SchemaStore {
   /** Adds or replaces a table. Throws 1049. */
   put(table: TableInfo): void {
     this.tables(table.database).set(table.name.toLowerCase(), table);
-    this.leftOut.forget(table.database, table.name);
+    this.unsupported.forget(table.database, table.name);
     this.currentVersion++;
   }
 
-  /** Changes already made to this table's rows can no longer be committed. */
+  /** Prevents open transactions from committing their writes to this table. */
   retire({ id }: TableInfo): void {
     this.retired.add(id);
     this.currentVersion++;
@@ -290,7 +289,7 @@ export class SchemaStore {
     this.currentVersion++;
   }
 
-  /** Tables are as they were, but plans may differ now. */
+  /** Invalidates cached plans after ANALYZE. */
   statisticsChanged(): void {
     this.currentVersion++;
   }
@@ -302,7 +301,7 @@ export class SchemaStore {
   }
 }
 
-/** Throws 1044 for the server's own database, which can be neither made nor dropped. */
+/** Throws 1044 for INFORMATION_SCHEMA, which cannot be created or dropped. */
 function checkAccess(name: string): void {
   if (name.toUpperCase() !== INFORMATION_SCHEMA) return;
   throw new SqlError(1044, `Access denied for user 'root'@'%' to database '${name}'`);

@@ -10,15 +10,15 @@ import { type ColumnInfo, type IndexInfo, ROW_ID } from './catalog.ts';
 import { MAX_DECIMAL_DIGITS, MAX_DECIMAL_SCALE } from './catalog-type.ts';
 import { checkComment, checkName } from './check-name.ts';
 
-/** Characters that a column of this type has at most. */
-const LONGEST: ReadonlyMap<string, number> = new Map([
+/** Maximum length of each character and binary type. */
+const MAX_LENGTHS: ReadonlyMap<string, number> = new Map([
   ['CHAR', 255],
   ['BINARY', 255],
   ['VARCHAR', 16_383],
   ['VARBINARY', 65_535],
 ]);
 
-/** Types whose length is that of fractions of a second. */
+/** Types whose length is a fractional seconds precision. */
 const WITH_SECONDS: ReadonlySet<string> = new Set(['DATETIME', 'TIMESTAMP', 'TIME']);
 
 /** Types that can be CURRENT_TIMESTAMP. */
@@ -26,7 +26,7 @@ const HOLDS_NOW = /^(?:DATETIME|TIMESTAMP)$/;
 
 const FLOAT_DIGITS = 53;
 
-/** CURRENT_TIMESTAMP is for moments only, with as many digits as they have. */
+/** CURRENT_TIMESTAMP is valid only for DATETIME and TIMESTAMP, with the same precision. */
 function isWrongNow({ name: type, length = 0 }: DataType, value: Expression | undefined): boolean {
   if (value?.kind !== 'function' || !/^(?:NOW|CURRENT_TIMESTAMP|LOCALTIME)/.test(value.name)) {
     return false;
@@ -36,14 +36,14 @@ function isWrongNow({ name: type, length = 0 }: DataType, value: Expression | un
   return !HOLDS_NOW.test(type) || given !== length;
 }
 
-/** A column's size and text. Throws 1063, 1074, 1101, 1235, 1291, 1426, … */
+/** Validates a column definition. Throws 1063, 1074, 1101, 1235, 1291, 1426, … */
 export function checkColumn(column: ColumnDefinition): void {
   const { name, type, defaultValue, onUpdate, comment } = column;
   const { length = 0, scale = 0 } = type;
   if (name.toLowerCase() === ROW_ID) throw new SqlError(1166, `Incorrect column name '${name}'`);
   checkName('column', name);
   checkComment('field', name, comment);
-  const longest = LONGEST.get(type.name);
+  const longest = MAX_LENGTHS.get(type.name);
   if (longest !== undefined && length > longest) {
     const text = `Column length too big for column '${name}' (max = ${longest})`;
     throw new SqlError(1074, `${text}; use BLOB or TEXT instead`);
@@ -73,7 +73,7 @@ export function checkColumn(column: ColumnDefinition): void {
   if (type.zerofill) throw notSimulated('ZEROFILL');
 }
 
-/** DECIMAL(digits, scale) of a column, or of CAST, which calls itself by its operand. */
+/** Validates DECIMAL(digits, scale) of a column or a CAST; `name` is used in the error. */
 export function checkDigits(name: string, digits: number, scale: number): void {
   if (digits > MAX_DECIMAL_DIGITS) {
     const text = `Too-big precision ${digits} specified for '${name}'`;
@@ -91,10 +91,10 @@ function moreDigits(name: string): SqlError {
   return new SqlError(1427, `${text} (column '${name}').`);
 }
 
-/** Most bytes of a key. */
-const LONGEST_KEY = 3072;
+/** Maximum key length, bytes. */
+const MAX_KEY_BYTES = 3072;
 
-/** Bytes that a value takes in a key at most, where its type has no length. */
+/** Key size of each fixed-length type, bytes. */
 const BYTES_OF: Readonly<Record<string, number>> = {
   TINYINT: 1,
   SMALLINT: 2,
@@ -111,8 +111,8 @@ const BYTES_OF: Readonly<Record<string, number>> = {
 };
 
 /**
- * How many characters of a column are named, if not all. Throws 1071, 1089, 1167, 1170, 1391 where
- * a key cannot hold them.
+ * A key part's prefix length; undefined for the whole column. Throws 1071, 1089, 1167, 1170 or 1391
+ * if it is invalid.
  */
 function prefixOf(column: ColumnInfo, { length }: IndexPart): number | undefined {
   const { name, type } = column;
@@ -123,8 +123,8 @@ function prefixOf(column: ColumnInfo, { length }: IndexPart): number | undefined
   }
   if (length === undefined) {
     if (!isLong) return undefined;
-    const place = 'used in key specification without a key length';
-    throw new SqlError(1170, `BLOB/TEXT column '${name}' ${place}`);
+    const detail = 'used in key specification without a key length';
+    throw new SqlError(1170, `BLOB/TEXT column '${name}' ${detail}`);
   }
   if (isText && length === 0) {
     throw new SqlError(1391, `Key part '${name}' length cannot be 0`);
@@ -136,11 +136,11 @@ function prefixOf(column: ColumnInfo, { length }: IndexPart): number | undefined
         "the key part, or the storage engine doesn't support unique prefix keys",
     );
   }
-  if (length * widthOf(column) > LONGEST_KEY) throw tooLong(length * widthOf(column));
+  if (length * widthOf(column) > MAX_KEY_BYTES) throw tooLong(length * widthOf(column));
   return length === type.length && !isLong ? undefined : length;
 }
 
-/** The same of all columns of a key. */
+/** The prefix lengths of all parts of a key. */
 export function prefixesOf(key: readonly ColumnInfo[], { parts }: IndexDefinition): Prefixes {
   const prefixes = key.map((column, i) => prefixOf(column, parts[i] as IndexPart));
   checkKeyLength(key, prefixes);
@@ -149,12 +149,12 @@ export function prefixesOf(key: readonly ColumnInfo[], { parts }: IndexDefinitio
 
 type Prefixes = IndexInfo['prefixes'];
 
-/** Throws 1071 where the parts of a key are too long together. */
+/** Throws 1071 if the total length of a key's parts is too large. */
 export function checkKeyLength(key: readonly ColumnInfo[], prefixes: Prefixes): void {
   let sum = 0;
   for (const [i, column] of key.entries()) {
     sum += bytesOf(column, prefixes[i]);
-    if (sum > LONGEST_KEY) throw tooLong(sum);
+    if (sum > MAX_KEY_BYTES) throw tooLong(sum);
   }
 }
 
@@ -173,6 +173,6 @@ function widthOf({ type }: ColumnInfo): number {
 }
 
 function tooLong(bytes: number): SqlError {
-  const text = `Specified key was too long (${bytes} bytes); max key length is ${LONGEST_KEY} bytes`;
+  const text = `Specified key was too long (${bytes} bytes); max key length is ${MAX_KEY_BYTES} bytes`;
   return new SqlError(1071, text);
 }

@@ -16,14 +16,14 @@ export interface Reference {
   readonly parent: TableInfo;
 }
 
-/** The foreign keys that a table's rows refer by, and those that lead to them. */
+/** A table's own foreign keys (`from`) and those that reference it (`to`). */
 export interface Links {
   readonly from: readonly Reference[];
   readonly to: readonly Reference[];
 }
 
 /**
- * The table with one more foreign key. Without a name it gets a number, before v6 the name of its
+ * Adds a foreign key to a table. An unnamed one gets a numbered name or, before v6, that of its
  * first column. Throws 1072, 1239, 1826.
  */
 export function withForeignKey(
@@ -68,7 +68,7 @@ export function withoutForeignKey(table: TableInfo, name: string): TableInfo {
   throw new SqlError(1091, `Can't DROP '${name}'; check that column/key exists`);
 }
 
-/** Whether rows are found by these columns: a key begins with them. */
+/** Whether some key or index starts with these columns. */
 export function isIndexed(table: TableInfo, columns: readonly number[]): boolean {
   const begins = (key: readonly number[]): boolean => columns.every((at, i) => key[i] === at);
   if (table.clustered && begins(table.handle)) return true;
@@ -77,26 +77,26 @@ export function isIndexed(table: TableInfo, columns: readonly number[]): boolean
 
 export function referencesFrom(schema: SchemaStore, child: TableInfo): Reference[] {
   return child.foreignKeys.flatMap((key) => {
-    const parent = leadsTo(key, child) ? child : schema.find(key.database, key.table);
+    const parent = referencesTable(key, child) ? child : schema.find(key.database, key.table);
     return parent === undefined ? [] : [{ child, key, parent }];
   });
 }
 
-/** The foreign keys of all tables that lead to this one. */
+/** The foreign keys of all tables that reference this one. */
 export function referencesTo(schema: SchemaStore, parent: TableInfo): Reference[] {
   return schema
     .allTables()
     .flatMap((child) => child.foreignKeys.map((key) => ({ child, key, parent })))
-    .filter(({ key }) => leadsTo(key, parent));
+    .filter(({ key }) => referencesTable(key, parent));
 }
 
-/** Whether a foreign key names this table. */
-export function leadsTo(key: ForeignKey, { database, name }: TableInfo): boolean {
+/** Whether a foreign key references this table. */
+export function referencesTable(key: ForeignKey, { database, name }: TableInfo): boolean {
   const inDatabase = key.database.toLowerCase() === database.toLowerCase();
   return inDatabase && key.table.toLowerCase() === name.toLowerCase();
 }
 
-/** `CONSTRAINT … FOREIGN KEY … REFERENCES …`, as errors and SHOW CREATE TABLE spell it. */
+/** `CONSTRAINT … FOREIGN KEY … REFERENCES …`, as errors and SHOW CREATE TABLE print it. */
 export function constraintText(
   { columns, database }: TableInfo,
   key: ForeignKey,
@@ -114,10 +114,10 @@ export function constraintText(
   );
 }
 
-/** Errors 1451 and 1452: a row is referred to, or refers to none. */
-export function brokenReference(code: 1451 | 1452, { child, key }: Reference): SqlError {
+/** Errors 1451 (the row is still referenced) and 1452 (the referenced row is missing). */
+export function foreignKeyViolation(code: 1451 | 1452, { child, key }: Reference): SqlError {
   const text = constraintText(child, key, { separator: ', ', qualified: false });
-  const place = `\`${child.database}\`.\`${child.name.toLowerCase()}\`, ${text}`.slice(0, 192);
+  const detail = `\`${child.database}\`.\`${child.name.toLowerCase()}\`, ${text}`.slice(0, 192);
   const act = code === 1451 ? 'delete or update a parent row' : 'add or update a child row';
-  return new SqlError(code, `Cannot ${act}: a foreign key constraint fails (${place})`);
+  return new SqlError(code, `Cannot ${act}: a foreign key constraint fails (${detail})`);
 }

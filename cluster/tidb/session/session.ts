@@ -34,7 +34,7 @@ import type { SystemTable } from '../sql/planner/system-table.ts';
 import { isQuery } from '../sql/planner/walk.ts';
 import { TICK_US } from '../statement/expensive-query.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
-import { isPlannable, PreparedTexts } from '../statement/prepared-texts.ts';
+import { isPlannable, PreparedStatements } from '../statement/prepared-statements.ts';
 import {
   type Execution,
   type Outcome,
@@ -83,7 +83,7 @@ export class SqlSession implements StatementSession {
   private isClosing = false;
   private readonly runner: StatementRunner;
   private readonly userVariables = new Map<string, { value: Value; type: SqlType }>();
-  readonly prepared: PreparedTexts;
+  readonly prepared: PreparedStatements;
 
   /** @param hangUp closes the connection */
   constructor(
@@ -106,7 +106,7 @@ export class SqlSession implements StatementSession {
       interruption: this.interruption,
     });
     this.memory = new SessionMemory(node.memory, connectionId, new SessionMemorySettings(this));
-    this.prepared = new PreparedTexts(node, this);
+    this.prepared = new PreparedStatements(node, this);
     this.runner = new StatementRunner(node, this);
     node.sessions.set(connectionId, this);
     this.watchIdle();
@@ -187,7 +187,7 @@ export class SqlSession implements StatementSession {
   /** Finishes a command; returns the error to send to the client, if any. */
   ended(error: unknown): unknown {
     if (error instanceof SqlError) {
-      this.schema.leftOut.remember(this.running ?? '', this.database, error);
+      this.schema.unsupported.remember(this.running ?? '', this.database, error);
       logCommandFailed(this, error);
     }
     this.setActivity(undefined);
@@ -372,7 +372,7 @@ export class SqlSession implements StatementSession {
       statement.kind === 'select' &&
       statement.from === undefined &&
       execution.planned.subqueries.length === 0;
-    if (readsNoTable) return this.runner.runAlone(execution);
+    if (readsNoTable) return this.runner.runWithoutTables(execution);
     return this.txn.run(isQuery(statement), (txn) => this.runner.run(execution, txn));
   }
 

@@ -9,7 +9,7 @@ import type { SessionVariables } from '../settings/session-variables.ts';
 import type { Expression, LiteralValue, Select, Statement } from '../sql/index.ts';
 import type { Planned } from '../sql/planner/index.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
-import type { PreparedTexts } from '../statement/prepared-texts.ts';
+import type { PreparedStatements } from '../statement/prepared-statements.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import type { SessionActivity } from './session-activity.ts';
 import type { SessionTransaction } from './session-transaction.ts';
@@ -21,7 +21,7 @@ export interface StatementSession extends SessionView, SessionActivity {
   readonly schema: SchemaStore;
   readonly variables: SessionVariables;
   readonly txn: SessionTransaction;
-  readonly prepared: PreparedTexts;
+  readonly prepared: PreparedStatements;
   readonly diagnostics: Diagnostics;
   readonly warnings: Warning[];
   /** Closes the session after `wait_timeout` of idleness, unless that is 0 or the default. */

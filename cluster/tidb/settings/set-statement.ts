@@ -5,7 +5,7 @@ import type { Wait } from '../../sim/index.ts';
 import { formatDecimal } from '../executor/expression/decimal.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { BIGINT, DOUBLE, decimalType, TEXT, UNSIGNED_BIGINT } from '../schema/catalog-type.ts';
-import { wrongCharset } from '../schema/text-order.ts';
+import { wrongCharset } from '../schema/resolve-collation.ts';
 import type { BoundStatement, StatementSession } from '../session/statement-session.ts';
 import type {
   Expression,

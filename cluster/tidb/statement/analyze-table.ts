@@ -10,9 +10,9 @@ import { type Listing, listing } from '../show/listing.ts';
 import type { AnalyzeTable } from '../sql/index.ts';
 
 /**
- * ANALYZE TABLE: counts the rows of tables, and the different values of columns exactly, which TiDB
- * estimates. From v8.3 on it counts only the columns in keys, and those that queries have compared,
- * which are not recorded here. Throws 1046, 1146.
+ * ANALYZE TABLE: counts rows, and distinct values exactly where TiDB estimates them. From v8.3 TiDB
+ * analyzes only indexed columns and predicate columns; predicate columns are not recorded here.
+ * Throws 1046, 1146.
  */
 export function* analyzeTables(session: StatementSession, statement: AnalyzeTable): Wait<void> {
   const { storage, process, shared } = session.node.parts;
@@ -46,6 +46,6 @@ export function statsMeta({ node }: StatementSession): Listing {
     return [[database, name, '', time, 0, found.rows, time]];
   });
   const analyzed = node.parts.profile.shown.newColumns ? ['Last_analyze_time'] : [];
-  const place = ['Db_name', 'Table_name', 'Partition_name'];
-  return listing([...place, 'Update_time', '#Modify_count', '#Row_count', ...analyzed], rows);
+  const nameColumns = ['Db_name', 'Table_name', 'Partition_name'];
+  return listing([...nameColumns, 'Update_time', '#Modify_count', '#Row_count', ...analyzed], rows);
 }

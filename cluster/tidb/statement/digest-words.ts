@@ -1,8 +1,8 @@
 import type { ProfileName } from '../../shared/profiles.ts';
 
 /**
- * All words that are keywords in TiDB, also those that our grammar has no use for: in the normal
- * form of a statement they stand bare, all other names in quotes. Source: TiDB's list of keywords.
+ * All of TiDB's keywords, including those that our grammar does not use. In normalized SQL they are
+ * unquoted, and all other names are quoted. Source: TiDB's list of keywords.
  */
 const V5_5 = `
 ACCOUNT ACTION ADD ADDDATE ADMIN ADVISE AFTER AGAINST AGO ALGORITHM ALL ALTER ALWAYS ANALYZE AND ANY

@@ -10,12 +10,12 @@ import { nodesIn } from '../sql/planner/walk.ts';
 
 export type Field = readonly [string, string | number];
 
-/** Bytes of a statement's text that are shown. */
+/** Maximum length of the logged SQL, bytes. */
 const SQL_LENGTH = 8192;
 
 /**
- * The line about a statement that takes long or holds much: fields that are zero or empty are left
- * out. Source: TiDB `util/expensivequery`.
+ * Logs a statement that runs long or uses too much memory. Zero and empty fields are omitted.
+ * Source: TiDB `util/expensivequery`.
  */
 export function logExpensiveQuery(node: TidbNode, session: SessionActivity, message: string): void {
   const { log, profile } = node.parts;
@@ -23,7 +23,7 @@ export function logExpensiveQuery(node: TidbNode, session: SessionActivity, mess
   log('WARN', source, message, expensiveFields(node, session));
 }
 
-/** The fields of that line, in order; the alarm's record of running statements shows them too. */
+/** The fields of that log line, in order. The memory alarm's record shows them too. */
 export function expensiveFields(node: TidbNode, session: SessionActivity): Field[] {
   const { connectionId, peer, database } = session;
   const memory = session.memory.current;
@@ -72,13 +72,13 @@ function detailFields(details: ExecDetails): Field[] {
   return fields;
 }
 
-/** The tables that a statement names, in order, each as often as it does. */
+/** The table references of a statement, in order, with duplicates. */
 export function namedTables(tree: unknown): TableName[] {
   const nodes = nodesIn(tree).filter((node) => node.kind === 'table' || node.kind === 'insert');
   return nodes.map(({ table }) => table);
 }
 
-/** Statistics are versioned by the timestamp at which they were made. */
+/** The version of a table's statistics is the timestamp of their ANALYZE. */
 function statsVersion({ statistics }: TidbShared, tableId: number): number | string {
   const atUs = statistics.get(tableId)?.atUs;
   return atUs === undefined ? 'pseudo' : composeTs(TSO_START_MS + Math.floor(atUs / 1000), 0);
@@ -94,18 +94,17 @@ function shortened(sql: string): string {
   return length > SQL_LENGTH ? `${sql.slice(0, SQL_LENGTH)} len(${length})` : sql;
 }
 
-/** TiDB looks at its sessions so often; here only when one may have become slow. */
+/** TiDB's interval for checking its sessions. Here a check runs only when one may be slow. */
 export const TICK_US = 100_000;
 
 /**
- * Tells of statements that run for longer than `tidb_expensive_query_time_threshold`. While nothing
- * runs for long, one timer a threshold is all that this costs. Source: TiDB
- * `util/expensivequery`, `Handle.Run`.
+ * Logs statements that run longer than `tidb_expensive_query_time_threshold`. While nothing is
+ * slow, it costs one timer per threshold period. Source: TiDB `util/expensivequery`, `Handle.Run`.
  */
 export class ExpensiveWatch {
   private armed = false;
-  /** When a statement of a session was last told of. */
-  private readonly toldUs = new WeakMap<SessionActivity, number>();
+  /** When each session's statement was last logged. */
+  private readonly loggedUs = new WeakMap<SessionActivity, number>();
 
   constructor(private readonly node: TidbNode) {}
 
@@ -117,11 +116,11 @@ export class ExpensiveWatch {
     const { process } = this.node.parts;
     const due = Math.ceil((process.world.nowUs + us) / TICK_US) * TICK_US;
     this.armed = true;
-    process.after(due - process.world.nowUs, () => this.look());
+    process.after(due - process.world.nowUs, () => this.check());
   }
 
-  /** Tells of those that are over, and comes back when the next one may be. */
-  private look(): void {
+  /** Logs the statements over the threshold, and schedules the next check. */
+  private check(): void {
     const { process, profile } = this.node.parts;
     const repeats = profile.memory.expensiveQueries === 'repeated';
     const now = process.world.nowUs;
@@ -129,10 +128,10 @@ export class ExpensiveWatch {
     for (const session of this.node.sessions.values()) {
       if (session.running === undefined) continue;
       const { sinceUs } = session;
-      let lastUs = Math.max(sinceUs, this.toldUs.get(session) ?? 0);
+      let lastUs = Math.max(sinceUs, this.loggedUs.get(session) ?? 0);
       if (lastUs + this.thresholdUs() <= now && (lastUs === sinceUs || repeats)) {
         logExpensiveQuery(this.node, session, 'expensive_query');
-        this.toldUs.set(session, now);
+        this.loggedUs.set(session, now);
         lastUs = now;
       }
       if (lastUs === sinceUs || repeats) next = Math.min(next, lastUs);

@@ -4,7 +4,7 @@ import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
 test.each([
   ['v6.5.0', 1],
   ['v8.5.0', 2],
-] as const)('a statement that takes 130 s is told of in %s: %i times', async (profile, times) => {
+] as const)('a statement that takes 130 s is logged in %s: %i times', async (profile, times) => {
   const sql = new SimulatedSql(profile);
   const holder = await sql.connect();
   const waiter = await sql.connect();
@@ -19,7 +19,7 @@ test.each([
   expect(await sql.settle(waiting, 130_000_000)).toBeUndefined();
   await sql.execute(holder, 'COMMIT');
   await sql.settle(waiting, 10_000_000);
-  const told = sql.logs().filter((line) => line.includes('[expensive_query]'));
-  expect(told).toHaveLength(times);
-  expect(told[0]).toMatch(/\[cost_time=60[.\d]*s\] .*\[sql="UPDATE t SET v = 3"\]/);
+  const lines = sql.logs().filter((line) => line.includes('[expensive_query]'));
+  expect(lines).toHaveLength(times);
+  expect(lines[0]).toMatch(/\[cost_time=60[.\d]*s\] .*\[sql="UPDATE t SET v = 3"\]/);
 });

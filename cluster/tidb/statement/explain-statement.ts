@@ -9,10 +9,10 @@ import { showRows } from '../show/index.ts';
 import type { Explain } from '../sql/index.ts';
 import { ExplainTexts } from '../sql/planner/explain-text.ts';
 import type { Plannable, Planned } from '../sql/planner/index.ts';
-import { isPlannable } from './prepared-texts.ts';
+import { isPlannable } from './prepared-statements.ts';
 import { okResult } from './run-statement.ts';
 
-/** EXPLAIN and EXPLAIN ANALYZE. Throws 1105 for a format that TiDB has not, 1235. */
+/** EXPLAIN and EXPLAIN ANALYZE. Throws 1105 for a format that TiDB does not support, or 1235. */
 export function* explainStatement(
   session: StatementSession,
   explain: Explain,
@@ -27,10 +27,10 @@ export function* explainStatement(
   const runtime = analyze ? new RuntimeStats() : undefined;
   if (runtime === undefined) session.warnings.push(...planned.warnings);
   else yield* session.runExplained(planned, { ...bound, statement }, runtime);
-  return answer(planned, columnsOf(session, format, runtime));
+  return render(planned, columnsOf(session, format, runtime));
 }
 
-/** EXPLAIN FOR CONNECTION: the plan of a statement that this session has run, or runs. */
+/** EXPLAIN FOR CONNECTION: the plan of a session's running or last statement. */
 export function explainPlan(
   session: StatementSession,
   format: string,
@@ -38,14 +38,14 @@ export function explainPlan(
 ): QueryResult {
   const columns = columnsOf(session, formatOf(format));
   const texts = new ExplainTexts(literals, params);
-  return answer(
+  return render(
     session.node.planUncached(statement as Plannable, session, params, { texts }),
     columns,
   );
 }
 
-/** Formats that TiDB has beside ours. */
-const LEFT_OUT: readonly string[] = [
+/** TiDB's formats that are not simulated. */
+const UNSUPPORTED_FORMATS: readonly string[] = [
   'dot',
   'hint',
   'binary',
@@ -62,17 +62,17 @@ function formatOf(format: string): ExplainFormat {
   if (format === 'row' || format === 'brief' || format === 'verbose') return format;
   if (format === 'traditional') return 'row';
   if (format === 'json') throw new SqlError(1105, "explain format 'json' is not supported now");
-  if (LEFT_OUT.includes(format)) throw notSimulated(`EXPLAIN FORMAT = '${format}'`);
+  if (UNSUPPORTED_FORMATS.includes(format)) throw notSimulated(`EXPLAIN FORMAT = '${format}'`);
   throw new SqlError(1791, `Unknown EXPLAIN format name: '${format}'`);
 }
 
-/** The plan, and below it those of common tables, in the order in which they are met. */
+/** The statement's plan, followed by those of its CTEs in order of first reference. */
 function rootsOf({ body }: Planned): ExplainNode[] {
   const roots = [(body.kind === 'query' ? body.plan : body.change).explain()];
-  const met = new Set<ExplainNode['reads']>();
+  const seen = new Set<ExplainNode['reads']>();
   const visit = ({ reads, children }: ExplainNode): void => {
-    if (reads !== undefined && !met.has(reads)) {
-      met.add(reads);
+    if (reads !== undefined && !seen.has(reads)) {
+      seen.add(reads);
       roots.push(reads.explain());
     }
     for (const child of children) visit(child);
@@ -81,7 +81,7 @@ function rootsOf({ body }: Planned): ExplainNode[] {
   return roots;
 }
 
-/** A column of the answer, and its cell for an operator at the end of a branch of the tree. */
+/** A result column: its name, and its cell for an operator with the given tree prefix. */
 type Column = [name: string, cell: (node: ExplainNode, branch: string) => string];
 
 /** @param runtime measurements of EXPLAIN ANALYZE */
@@ -116,10 +116,10 @@ function columnsOf(
 }
 
 /**
- * The lines of plans one below the other, each drawn as a tree with its root on top. Source: TiDB
+ * Renders the plans one after another, each as a tree with its root on top. Source: TiDB
  * `explainPlanInRowFormat`.
  */
-function answer(planned: Planned, columns: readonly Column[]): QueryResult {
+function render(planned: Planned, columns: readonly Column[]): QueryResult {
   const rows: string[][] = [];
   const visit = (node: ExplainNode, first: string, rest: string): void => {
     rows.push(columns.map(([, cell]) => cell(node, first)));
@@ -132,17 +132,17 @@ function answer(planned: Planned, columns: readonly Column[]): QueryResult {
   return { ...okResult(), columns: columns.map(([name]) => name), rows };
 }
 
-/** `data:TableFullScan_4`: the executor that a reader's stores run; `brief` omits its number. */
+/** `data:TableFullScan_4`: a reader's pushed-down operator, whose id `brief` omits. */
 const READER_INFO = /^((?:data|index):(?!CTE_)\w+)_\d+$/;
 
-/** `data sources:[TableReader_4]`, the same of a Shuffle. */
+/** `data sources:[TableReader_4]`: the same for a Shuffle. */
 const SHUFFLE_INFO = /(data sources:\[\w+)_\d+\]$/;
 
 function unnumbered(info: string): string {
   return info.replace(READER_INFO, '$1').replace(SHUFFLE_INFO, '$1]');
 }
 
-/** Rows of an operator and all below it: by this the planner weighs orders of joins. */
+/** Total estimated rows of an operator and its descendants, the planner's join order cost. */
 function weight({ rows = 0, children }: ExplainNode): number {
   return children.reduce((sum, child) => sum + weight(child), rows);
 }

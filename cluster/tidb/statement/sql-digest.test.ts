@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ProfileName } from '../../shared/profiles.ts';
 import { normalizedSql, sqlDigest } from './sql-digest.ts';
 
-/** The first two stand in TiDB's document on memory control, the others came from real servers. */
+/** The first two are from TiDB's memory control documentation, the others from real servers. */
 test.each([
   [
     'desc analyze select * from t t1 join t t2 on t1.a=t2.a order by t1.a',
@@ -35,11 +35,11 @@ test.each([
   ['select /*+ HASH_AGG() */ a from t use index (b) /* why */', 'select `a` from `t`'],
   ["set @X = _utf8mb4'a', @@global.y = null", 'set @x = (_charset) ? , @@global.y = ?'],
   ['select * from a straight_join b where c is null', 'select * from `a` join `b` where `c` is ?'],
-])('%s is, normally, %s', (sql, normal) => {
+])('%s is normalized to %s', (sql, normal) => {
   expect(normalizedSql(sql, 'v6.5.0')).toBe(normal);
 });
 
-test('lists of values are one list since v8, and words become keywords with time', () => {
+test('v8 merges lists of values, and later versions have more keywords', () => {
   const sql = 'insert into t (secondary) values (1, 2), (3, 4);';
   const of = (profile: ProfileName) => normalizedSql(sql, profile);
   expect(of('v6.5.0')).toBe('insert into `t` ( `secondary` ) values ( ... ) , ( ... ) ;');

@@ -16,10 +16,10 @@ const LOCKS_ARE_OFF =
   'is not supported. To enable this experimental feature, ' +
   "set 'enable-table-lock' in the configuration file.";
 
-/** Names that FLUSH accepts; all of them are always up to date. */
+/** The FLUSH targets that are accepted; all are no-ops here. */
 const FLUSHED: readonly string[] = ['PRIVILEGES', 'STATUS', 'TABLES'];
 
-/** Runs a statement that the planner has no part in, other than BEGIN and COMMIT. */
+/** Runs a statement that has no plan, other than BEGIN and COMMIT. */
 export function* runUnplanned(session: StatementSession, bound: BoundStatement): Wait<QueryResult> {
   const { statement } = bound;
   switch (statement.kind) {

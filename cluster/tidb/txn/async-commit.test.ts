@@ -12,7 +12,7 @@ const ASYNC: CommitProtocols = { asyncCommit: true, onePc: false };
 const ONE_PC: CommitProtocols = { asyncCommit: false, onePc: true };
 const BOTH: CommitProtocols = { asyncCommit: true, onePc: true };
 
-/** A cluster whose stores know how far they have been read. */
+/** A cluster whose stores have synced their max_ts. */
 function settled(bugs: Bugs = NO_BUGS): KvCluster {
   const cluster = new KvCluster('1', bugs);
   cluster.pass(SECOND);
@@ -59,7 +59,7 @@ function commitUnder(
 }
 
 const PASS: Rule = () => undefined;
-/** Nothing but the prewrites ever gets through: the client dies before it tells anybody. */
+/** Blocks all commit requests, as if the client died after prewriting. */
 const NO_COMMIT: Rule = ({ kind }) => (kind === 'commit' ? { kind: 'break' } : undefined);
 /** The prewrite of `z` never arrives. */
 const NO_Z: Rule = (body) =>
@@ -68,7 +68,7 @@ const NO_Z: Rule = (body) =>
     : undefined;
 
 describe('async commit', () => {
-  test('the statement returns when the last key is prewritten; all commits follow', () => {
+  test('the statement returns when the last key is prewritten; the commits follow', () => {
     const cluster = settled();
     const tap = new KvTap(cluster);
     const writing = cluster.start(write(cluster, ASYNC, 'a', 'z'));
@@ -78,13 +78,13 @@ describe('async commit', () => {
     expect(primary?.secondaries?.map(({ values }) => values[0])).toEqual(['z']);
     expect(lockOn(cluster, 'z')?.secondaries).toEqual([]);
     cluster.pass(10_000);
-    const least = Math.max(primary?.minCommitTs as number, 0);
-    expect(tap.of('commit').every(({ commitTs }) => commitTs >= least)).toBe(true);
+    const minCommitTs = Math.max(primary?.minCommitTs as number, 0);
+    expect(tap.of('commit').every(({ commitTs }) => commitTs >= minCommitTs)).toBe(true);
     expect([lockOn(cluster, 'a'), lockOn(cluster, 'z')]).toEqual([undefined, undefined]);
     expect(readAll(cluster, 'a', 'z')).toEqual([1, 1]);
   });
 
-  test('a reader after the acknowledgement sees it, although no key is committed', () => {
+  test('a read after the acknowledgement sees the write, although no key is committed yet', () => {
     const { cluster } = commitUnder(NO_COMMIT, ASYNC, ['a', 'z']);
     const reading = cluster.start(read(cluster, 'z'));
     cluster.pass(60 * SECOND);
@@ -92,7 +92,7 @@ describe('async commit', () => {
     expect(cluster.run(read(cluster, 'a'))).toBe(1);
   });
 
-  test('a reader finishes the complete async commit of a dead client', () => {
+  test('a reader commits the fully prewritten transaction of a dead client', () => {
     const { cluster, tap } = commitUnder(NO_COMMIT, ASYNC, ['a', 'b', 'z']);
     cluster.pass(60 * SECOND);
     const locks = ['a', 'b', 'z'].map((name) => lockOn(cluster, name)?.minCommitTs as number);
@@ -104,7 +104,7 @@ describe('async commit', () => {
     expect(checked.map(({ values }) => values[0]).sort()).toEqual(['b', 'z']);
   });
 
-  test('the locks of an incomplete one are rolled back, and the missing key is barred', () => {
+  test('a partly prewritten transaction is rolled back, and its missing key can no longer be prewritten', () => {
     const cluster = settled();
     const tap = new KvTap(cluster);
     tap.rule = NO_Z;
@@ -118,7 +118,7 @@ describe('async commit', () => {
     expect(readAll(cluster, 'a', 'z')).toEqual([undefined, undefined]);
   });
 
-  test('more than the primary can name is committed in two phases', () => {
+  test('too many keys for the primary lock fall back to two-phase commit', () => {
     const secondaries = (names: string[]): unknown =>
       commitUnder(PASS, ASYNC, names).tap.of('prewrite')[0]?.secondaries?.length;
     const short = Array.from({ length: 100 }, (_, i) => `a${i}`);
@@ -126,7 +126,7 @@ describe('async commit', () => {
     expect(secondaries(short.map((name) => name.padEnd(20)))).toBeUndefined();
   });
 
-  test('a store that may not go beyond max_commit_ts declines, and two phases go on', () => {
+  test('a store that would exceed max_commit_ts declines, and the commit falls back to two phases', () => {
     const cluster = settled();
     const tap = new KvTap(cluster);
     tap.rule = (body) => {
@@ -140,7 +140,7 @@ describe('async commit', () => {
     expect(readAll(cluster, 'a', 'z')).toEqual([1, 1]);
   });
 
-  test('a lock that fell back sends the asker to the primary, which is judged alone', () => {
+  test('after a fallback, the resolver checks the primary alone', () => {
     const cluster = settled();
     const tap = new KvTap(cluster);
     tap.rule = (body) => {
@@ -152,8 +152,8 @@ describe('async commit', () => {
     cluster.start(write(cluster, ASYNC, 'a', 'z'));
     cluster.pass(10 * SECOND);
     expect(readAll(cluster, 'z', 'a')).toEqual([undefined, undefined]);
-    const asked = tap.of('check-txn-status').map(({ forceSyncCommit }) => forceSyncCommit);
-    expect(asked).toEqual([false, true]);
+    const forced = tap.of('check-txn-status').map(({ forceSyncCommit }) => forceSyncCommit);
+    expect(forced).toEqual([false, true]);
   });
 
   test('a conflict is a definite failure, and its locks are rolled back', () => {
@@ -167,7 +167,7 @@ describe('async commit', () => {
     expect(readAll(cluster, 'a', 'z')).toEqual([undefined, 1]);
   });
 
-  test('without PD it does not even begin', () => {
+  test('without PD no prewrite is sent', () => {
     const cluster = settled();
     const tap = new KvTap(cluster);
     const txn = cluster.run(cluster.storage.begin(false));
@@ -182,7 +182,7 @@ describe('async commit', () => {
 });
 
 describe('one-phase commit', () => {
-  test('one region, one request, no lock and no commit', () => {
+  test('keys in one region commit with one request and leave no lock', () => {
     const { cluster, tap, error } = commitUnder(PASS, BOTH, ['a', 'b']);
     expect(error).toBeUndefined();
     cluster.pass(SECOND);
@@ -193,7 +193,7 @@ describe('one-phase commit', () => {
   test.each([
     ['async commit', BOTH, 2],
     ['two phases', ONE_PC, 2],
-  ] as const)('keys in two regions go on with %s', (_name, protocols, commits) => {
+  ] as const)('keys in two regions fall back to %s', (_name, protocols, commits) => {
     const { cluster, tap, error } = commitUnder(PASS, protocols, ['a', 'z']);
     expect(error).toBeUndefined();
     expect(tap.of('prewrite').map(({ tryOnePc }) => tryOnePc)).toEqual([false, false]);
@@ -214,7 +214,7 @@ describe('one-phase commit', () => {
     expect(readAll(cluster, 'a', 'b')).toEqual([1, 1]);
   });
 
-  test('a repeated one is told of its commit', () => {
+  test('a retried one is reported as committed', () => {
     const rule = first(1, 'prewrite', { kind: 'lose-answer' });
     const { cluster, tap, error } = commitUnder(rule, BOTH, ['a', 'b']);
     expect(error).toBeUndefined();
@@ -228,9 +228,9 @@ describe('undetermined results', () => {
   const broken = first(1000, 'prewrite', { kind: 'break' });
 
   test.each([
-    ['async commit, answers lost', ASYNC, ['a', 'z'], lost, 1],
+    ['async commit, responses lost', ASYNC, ['a', 'z'], lost, 1],
     ['async commit, never executed', ASYNC, ['a', 'z'], broken, undefined],
-    ['1PC, answer lost', ONE_PC, ['a', 'b'], lost, 1],
+    ['1PC, response lost', ONE_PC, ['a', 'b'], lost, 1],
     ['1PC, never executed', ONE_PC, ['a', 'b'], broken, undefined],
   ])('%s: the connection is closed', (_name, protocols, names, rule, truth) => {
     const { cluster, tap, error } = commitUnder(rule, protocols, names);
@@ -241,14 +241,14 @@ describe('undetermined results', () => {
     expect(readAll(cluster, ...names)).toEqual([truth, truth]);
   });
 
-  test('in two phases a lost prewrite is a definite failure', () => {
+  test('in two-phase commit a lost prewrite response is a definite failure', () => {
     const { cluster, error } = commitUnder(lost, { asyncCommit: false, onePc: false }, ['a', 'z']);
     expect(error).toMatchObject({ code: 9002 });
     cluster.pass(60 * SECOND);
     expect(readAll(cluster, 'a', 'z')).toEqual([undefined, undefined]);
   });
 
-  test('an answer that comes after all settles it', () => {
+  test('a response to a later retry determines the result', () => {
     const { cluster, error } = commitUnder(first(2, 'prewrite', { kind: 'lose-answer' }), ASYNC, [
       'a',
       'z',
@@ -264,7 +264,7 @@ describe('undetermined results', () => {
     expect(error).toMatchObject({ code: 9005 });
   });
 
-  test('a leader that does not know its max_ts yet is waited for', () => {
+  test('the client waits for a leader whose max_ts is not synced yet', () => {
     const refuse = { kind: 'refuse', error: { kind: 'MaxTimestampNotSynced' } } as const;
     const { cluster, error } = commitUnder(first(5, 'prewrite', refuse), ASYNC, ['a', 'z']);
     expect(error).toBeUndefined();
@@ -272,7 +272,7 @@ describe('undetermined results', () => {
   });
 });
 
-/** Reads at the newest timestamp, again and again: every one moves max_ts. */
+/** Reads at the latest timestamp in a loop; each read advances max_ts. */
 function* readOn(cluster: KvCluster): Wait<void> {
   for (;;) {
     const readTs = yield* cluster.storage.currentTs();
@@ -280,7 +280,7 @@ function* readOn(cluster: KvCluster): Wait<void> {
   }
 }
 
-test('a one-phase commit that a split overtakes in the log is refused, and made once', () => {
+test('a one-phase commit that a split overtakes in the Raft log is rejected, and commits once', () => {
   let refused = 0;
   for (let delayUs = 0; delayUs < 1500; delayUs += 50) {
     const cluster = new KvCluster();

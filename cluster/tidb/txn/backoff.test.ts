@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Rng, type Wait, World } from '../../sim/index.ts';
 import { Backoffer, type BackoffKind } from './backoff.ts';
 
-/** Waits for the kinds in turn; returns the outcome and the virtual time that went by. */
+/** Backs off once per kind, in order; returns the backoffer and its error, if any. */
 function waitFor(kinds: readonly BackoffKind[], budgetMs: number) {
   const world = new World('1', { minUs: 1, tailUs: 1 });
   const process = world.start(1, 'tidb-0');
@@ -39,18 +39,18 @@ test('jitter keeps a wait between half and all of its length', () => {
   }
 });
 
-test('kinds grow apart from each other', () => {
+test('each kind backs off independently', () => {
   const { backoff } = waitFor(['regionMiss', 'staleCommand', 'regionMiss', 'staleCommand'], 20_000);
   expect(backoff.totalMs).toBe(2 + 2 + 4 + 4);
 });
 
-test('the budget counts twice, tidb_backoff_weight being 2', () => {
+test('the budget is doubled by the default tidb_backoff_weight', () => {
   const { backoff, error } = waitFor(times(100, 'regionMiss'), 1000);
   expect(error).toMatchObject({ code: 9005, message: 'Region is unavailable' });
   expect(backoff.totalMs).toBe(510 + 3 * 500);
 });
 
-test('a spent budget is reported as the kind that was waited for longest', () => {
+test('an exhausted budget fails with the error of the kind that waited longest', () => {
   const { error } = waitFor([...times(12, 'regionMiss'), ...times(5, 'tikvRPC')], 1600);
   expect(error).toMatchObject({ code: 9005, message: 'Region is unavailable' });
   const other = waitFor([...times(3, 'regionMiss'), ...times(30, 'tikvRPC')], 1600);
@@ -71,7 +71,7 @@ test.each([
   expect(waitFor(times(2000, kind), 100).error).toMatchObject({ code });
 });
 
-test('waiting for a busy store is not charged, up to ten minutes', () => {
+test('waiting for a busy store does not use the budget, up to ten minutes', () => {
   const { backoff, error } = waitFor(times(40, 'tikvServerBusy'), 1000);
   expect(error).toBeUndefined();
   expect(backoff.totalMs).toBeGreaterThan(100_000);

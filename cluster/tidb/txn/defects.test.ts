@@ -1,6 +1,6 @@
 /**
- * Seeded defects of the transaction client, and of the store where it meets the client: each breaks
- * a course of events that is sound without it.
+ * Seeded defects of the transaction client and of the store code that it depends on. Each case
+ * passes without its defect and fails with it.
  */
 import { describe, expect, test } from 'vitest';
 import type { DefectCase } from '../../../testing/defect-case.ts';
@@ -46,7 +46,7 @@ function touches(body: KvRequestBody, name: string): boolean {
 const CASES: readonly DefectCase[] = [
   {
     bug: 'txn.asyncNotLinearizable',
-    title: 'a snapshot taken before a commit was asked for does not see it',
+    title: 'a snapshot taken before a commit was requested does not see it',
     act: (bugs) => {
       const { cluster } = settled(bugs);
       const txn = begin(cluster, false);
@@ -83,7 +83,7 @@ const CASES: readonly DefectCase[] = [
   },
   {
     bug: 'txn.asyncCommittedButRolledBack',
-    title: 'a transaction judged while a prewrite was late is not reported as committed',
+    title: 'a transaction rolled back while a prewrite was delayed is not reported as committed',
     act: (bugs) => {
       const { cluster, tap } = settled(bugs);
       const txn = begin(cluster, true);
@@ -106,7 +106,7 @@ const CASES: readonly DefectCase[] = [
   },
   {
     bug: 'txn.ttlManagerStops',
-    title: 'the lock of a living transaction keeps others out',
+    title: 'the lock of a live transaction blocks others',
     act: (bugs) => {
       const { cluster } = settled(bugs);
       const holder = begin(cluster, true);
@@ -167,12 +167,12 @@ describe.each(CASES)('$bug', ({ bug, title, act, sound, broken }) => {
     expect(act(NO_BUGS)).toEqual(sound);
   });
 
-  test('with the defect it is not so', () => {
+  test('the defect breaks this', () => {
     expect(() => expect(act(new Set([bug]))).toEqual(sound)).toThrow();
     try {
       expect(act(new Set([bug]))).toEqual(broken);
     } catch (error) {
-      // One of the assertions that are always on may have been first.
+      // An invariant may catch the defect first.
       expect(String(error)).toMatch(/^InvariantViolation: /);
     }
   });

@@ -10,7 +10,7 @@ import { GcWorker } from './gc-worker.ts';
 const SECOND = 1_000_000;
 const SETTINGS = { enabled: true, lifeMs: 10_000, intervalMs: 60_000 };
 
-/** A cluster whose client collects garbage older than ten seconds, once a minute. */
+/** A cluster that runs GC once a minute, with a GC lifetime of ten seconds. */
 function collecting(bugs: Bugs = NO_BUGS): { cluster: KvCluster; tap: KvTap } {
   const cluster = new KvCluster('1', bugs);
   cluster.start(new GcWorker(cluster.client, () => SETTINGS).run());
@@ -37,7 +37,7 @@ function versions(cluster: KvCluster, name: string): number {
   return count;
 }
 
-test('old versions go, the newest stays, and reads below the safe point are refused', () => {
+test('GC removes old versions, keeps the newest, and rejects reads below the safe point', () => {
   const { cluster } = collecting();
   cluster.run(write(cluster, 1, 'a', 'z'));
   const early = cluster.run(cluster.storage.currentTs());
@@ -67,7 +67,7 @@ test('a running transaction keeps the versions that it may still read', () => {
   expect(versions(cluster, 'a')).toBe(1);
 });
 
-test('gc.ignoresRunningTransactions takes it away', () => {
+test('gc.ignoresRunningTransactions collects versions that a running transaction needs', () => {
   const { cluster } = collecting(new Set(['gc.ignoresRunningTransactions']));
   const txn = cluster.run(cluster.storage.begin(false));
   cluster.pass(65 * SECOND);
@@ -75,7 +75,7 @@ test('gc.ignoresRunningTransactions takes it away', () => {
   expect(() => cluster.run(reading)).toThrow(expect.objectContaining({ code: 9006 }));
 });
 
-/** `a` (primary) is committed, the commit of `z` never came through, and `a` was changed again. */
+/** `a` (the primary) is committed and later overwritten; the commit of `z` never arrived. */
 function withLeftover(bugs: Bugs): { cluster: KvCluster; tap: KvTap } {
   const { cluster, tap } = collecting(bugs);
   tap.rule = (body) =>
@@ -86,7 +86,7 @@ function withLeftover(bugs: Bugs): { cluster: KvCluster; tap: KvTap } {
   return { cluster, tap };
 }
 
-test('locks are settled before the records that decide about them are garbage', () => {
+test('locks are resolved before the records that decide their outcome are collected', () => {
   const { cluster, tap } = withLeftover(NO_BUGS);
   expect(cluster.engines.get(cluster.storeOf('z'))?.lock(keyOf('z'))).toBeDefined();
   cluster.pass(70 * SECOND);
@@ -104,7 +104,7 @@ test('gc.leavesLocks drops records that old locks depend on', () => {
   );
 });
 
-test('if locks cannot be settled no garbage is collected', () => {
+test('GC does not run if locks cannot be resolved', () => {
   const { cluster, tap } = collecting();
   cluster.run(write(cluster, 1, 'a'));
   cluster.run(write(cluster, 2, 'a'));
@@ -118,7 +118,7 @@ test('if locks cannot be settled no garbage is collected', () => {
   expect(versions(cluster, 'a')).toBe(1);
 });
 
-test('one node at a time collects, and another takes over when its lease is out', () => {
+test('one node at a time runs GC, and another takes over when its lease expires', () => {
   const state = new GcState();
   expect(state.acquireLease(1, 0, 120)).toBe(true);
   expect(state.acquireLease(2, 60, 120)).toBe(false);
@@ -128,7 +128,7 @@ test('one node at a time collects, and another takes over when its lease is out'
   expect(state.acquireLease(1, 190, 120)).toBe(false);
 });
 
-test('the report of a node holds for a while after its last sign of life', () => {
+test("a node's report stays valid until it expires", () => {
   const state = new GcState();
   state.report(1, 50, 100);
   state.report(2, 70, 200);

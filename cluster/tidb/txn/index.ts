@@ -1,7 +1,8 @@
 /**
  * # The transaction client
  *
- * The part of a TiDB node that talks to TiKV and PD: client-go's job. Life of a posting:
+ * The part of a TiDB node that talks to TiKV and PD, modelled on client-go. Lifecycle of a ledger
+ * transaction:
  *
  * ```
  *   begin      TxnStorage.begin ─ PdClient.timestamp                     start_ts
@@ -12,25 +13,23 @@
  *              or: Prewriter.run ─ commit_ts ─ commit primary ─ (secondaries, later)
  * ```
  *
- * **Trouble is ordinary.** A region has moved or split: the store refuses, the cache learns
- * (`region-cache.ts`), the keys are located anew (`region-request.ts`). Another transaction's lock
- * is in the way: its primary is asked and decides (`lock-resolver.ts`). A store does not answer:
- * wait and try again, within a budget (`backoff.ts`).
+ * **Errors are routine.** If a region has moved or split, the store returns a region error, the
+ * cache is updated (`region-cache.ts`) and the keys are located again (`region-request.ts`). If
+ * another transaction's lock is in the way, its primary decides the outcome (`lock-resolver.ts`).
+ * If a store does not respond, the request is retried within a backoff budget (`backoff.ts`).
  *
- * **Undetermined results.** When the answer to the request that decides is lost (the commit of the
- * primary; with async commit any prewrite) and no later answer settles it, the outcome is unknown.
- * The connection is closed; the client sees that and nothing else (`two-phase-commit.ts`).
+ * **Undetermined results.** If the response to the deciding request is lost (the primary's commit
+ * or, with async commit, any prewrite) and no retry gets one, the outcome is unknown. The
+ * connection is closed, and that is all that the client sees (`two-phase-commit.ts`).
  *
- * **Other people's leftovers.** A lock met on the way may belong to a client that is gone. Its
- * primary is asked, and for an async commit all of its keys (`async-commit-recovery.ts`). A lock
- * that no reader meets is found by the garbage collector before it drops old versions
- * (`gc-worker.ts`).
+ * **Orphaned locks.** A lock may belong to a client that is gone. Its primary is checked and, for
+ * an async commit, all its keys (`async-commit-recovery.ts`). Locks that no reader hits are
+ * resolved by GC before it drops old versions (`gc-worker.ts`).
  *
- * **Replicas.** A snapshot may be read from a follower (`RegionRequestSender.read`), which asks its
- * leader how far it must have come. Reads of the past go the same way.
+ * **Replica reads.** A follower can serve a snapshot (`RegionRequestSender.read`) after a ReadIndex
+ * request to its leader, or a stale read below its resolved timestamp.
  *
- * Left out: stale reads without a word to the leader (resolved timestamps), replica selectors that
- * know of slow stores, request batching of gRPC.
+ * Not simulated: replica selectors that avoid slow stores, gRPC request batching.
  */
 
 export { TxnClient } from './client.ts';

@@ -3,7 +3,7 @@ import { SqlError } from '../../shared/errors.ts';
 import type { Key } from '../../shared/key.ts';
 import { duplicateEntry } from '../ddl/duplicate-entry.ts';
 
-/** The error packet for a store's error about a key. Source: TiDB `store/driver/error`. */
+/** Converts a store's key error to a SQL error. Source: TiDB `store/driver/error`. */
 export function sqlErrorOf(error: KeyError): SqlError {
   switch (error.kind) {
     case 'WriteConflict':
@@ -41,7 +41,7 @@ function startTsOf(error: KeyError): number | string {
   return 'startTs' in error ? error.startTs : '?';
 }
 
-/** `ledger_accounts{acc1,7}`: which row or entry, for people. */
+/** Formats a key for messages: `ledger_accounts{acc1,7}`. */
 function describe(key: Key): string {
   return `${key.space.name}{${key.values.join(',')}}`;
 }

@@ -39,7 +39,7 @@ test('a transaction that touched nothing commits without a request', () => {
   expect(tap.received).toEqual([]);
 });
 
-test('a store is asked to wait for one second at most, as often as patience lasts', () => {
+test('each lock request waits at most one second, and is repeated until the timeout', () => {
   const { cluster, tap, txn } = begun();
   cluster.run(lock(txn, 'a'));
   const other = cluster.run(cluster.storage.begin(true));
@@ -60,7 +60,7 @@ test('locks of a failed statement are released, earlier ones are kept', () => {
   expect(locked(cluster, 'a', 'b', 'z')).toEqual(['a']);
 });
 
-test('a lock taken at the second try stays when a later statement gives its own back', () => {
+test('a lock acquired on retry is kept when a later statement releases its own', () => {
   const { cluster, tap, txn } = begun();
   tap.rule = first(1, 'pessimistic-lock', { kind: 'lose-answer' });
   cluster.run(lock(txn, 'a'));
@@ -71,7 +71,7 @@ test('a lock taken at the second try stays when a later statement gives its own 
   expect(locked(cluster, 'a', 'b')).toEqual(['a']);
 });
 
-test('a lock taken at the second try is not given back while it commits', () => {
+test('a lock acquired on retry is not released during commit', () => {
   const { cluster, tap, txn } = begun();
   tap.rule = first(1, 'pessimistic-lock', { kind: 'lose-answer' });
   cluster.run(lock(txn, 'a'));
@@ -80,7 +80,7 @@ test('a lock taken at the second try is not given back while it commits', () => 
   expect(tap.of('pessimistic-rollback')).toEqual([]);
 });
 
-test('a lock whose answers were all lost is released once, with the rest', () => {
+test('a lock whose responses were all lost is released once, with the rest', () => {
   const { cluster, tap, txn } = begun();
   cluster.run(lock(txn, 'a'));
   tap.rule = first(1000, 'pessimistic-lock', { kind: 'lose-answer' });
@@ -92,7 +92,7 @@ test('a lock whose answers were all lost is released once, with the rest', () =>
   expect(locked(cluster, 'a', 'z')).toEqual([]);
 });
 
-test('heartbeats come every ten seconds and end with the transaction', () => {
+test('heartbeats are sent every ten seconds until the transaction ends', () => {
   const { cluster, tap, txn } = begun();
   cluster.run(lock(txn, 'a'));
   cluster.pass(65 * SECOND);
@@ -103,7 +103,7 @@ test('heartbeats come every ten seconds and end with the transaction', () => {
   expect(tap.of('txn-heart-beat')).toHaveLength(6);
 });
 
-test('an optimistic transaction notes its locks, and they conflict at commit', () => {
+test('an optimistic transaction records its locks, and they conflict at commit', () => {
   const cluster = new KvCluster();
   const one = cluster.run(cluster.storage.begin(false));
   const two = cluster.run(cluster.storage.begin(false));
@@ -119,8 +119,8 @@ test('an optimistic transaction notes its locks, and they conflict at commit', (
   expect(() => cluster.run(two.commit())).toThrow(/^Write conflict, .*key=t\{a\}.*Optimistic/);
 });
 
-/** `one` holds z and wants a; `two` holds a and, last of all, wants z. */
-function circle(inOneCall: boolean) {
+/** `one` holds z and waits for a; `two` holds a and closes the cycle by requesting z. */
+function deadlock(inOneCall: boolean) {
   const { cluster, tap, txn: one } = begun();
   const two = cluster.run(cluster.storage.begin(true));
   cluster.run(lock(one, 'z'));
@@ -136,19 +136,19 @@ function circle(inOneCall: boolean) {
   return { first, last };
 }
 
-test('a deadlock over the keys of one call: the statement is run again without them', () => {
-  const { first, last } = circle(true);
+test('a deadlock on keys of the same call releases them and retries the statement', () => {
+  const { first, last } = deadlock(true);
   expect(last.error).toBeInstanceOf(LockConflict);
   expect(first.error).toBeInstanceOf(LockConflict);
 });
 
-test('a deadlock over the key of an earlier statement ends the transaction that closed it', () => {
-  const { first, last } = circle(false);
+test("a deadlock on an earlier statement's key aborts the transaction that closed the cycle", () => {
+  const { first, last } = deadlock(false);
   expect(last.error).toMatchObject({ code: 1213 });
   expect(first.done).toBe(false);
 });
 
-test('a request for locks is not repeated once its transaction was rolled back', () => {
+test('a lock request is not retried after its transaction was rolled back', () => {
   const { cluster, tap, txn } = begun();
   const error = { kind: 'ServerIsBusy', reason: 'for the test' } as const;
   tap.rule = first(1, 'pessimistic-lock', { kind: 'refuse', error });

@@ -5,7 +5,7 @@ import type { Wait } from '../../sim/index.ts';
 
 const SECOND = 1_000_000;
 
-/** A client that prewrites these keys over two regions and is then heard of no more. */
+/** Prewrites these keys over two regions, then blocks the client's commit. */
 function abandon(cluster: KvCluster, tap: KvTap, ...names: string[]): void {
   tap.rule = ({ kind }) => (kind === 'commit' ? { kind: 'break' } : undefined);
   cluster.start(write(cluster, ...names));
@@ -27,7 +27,7 @@ function lockOn(cluster: KvCluster, name: string): unknown {
   return cluster.lock(name);
 }
 
-test('a reader passes by the lock of a living transaction without waiting for its end', () => {
+test('a reader bypasses the lock of a live transaction without waiting', () => {
   const cluster = new KvCluster();
   const tap = new KvTap(cluster);
   abandon(cluster, tap, 'a', 'z');
@@ -40,7 +40,7 @@ test('a reader passes by the lock of a living transaction without waiting for it
   expect(lockOn(cluster, 'z')).toBeDefined();
 });
 
-test('the lock of a transaction that died is rolled back once its time is over', () => {
+test('the lock of a dead transaction is rolled back once its TTL has expired', () => {
   const cluster = new KvCluster();
   const tap = new KvTap(cluster);
   abandon(cluster, tap, 'a', 'z');
@@ -51,7 +51,7 @@ test('the lock of a transaction that died is rolled back once its time is over',
   expect(tap.of('resolve-lock').map(({ commitTs }) => commitTs)).toEqual([0]);
 });
 
-test('the outcome of a transaction is asked for once for all of its locks', () => {
+test("a transaction's status is checked once for all its locks", () => {
   const cluster = new KvCluster();
   const tap = new KvTap(cluster);
   abandon(cluster, tap, 'a', 'x', 'y', 'z');
@@ -71,7 +71,7 @@ test('a transaction of many keys is resolved a region at a time', () => {
   expect(tap.of('resolve-lock').map(({ keys }) => keys)).toEqual([undefined]);
 });
 
-test('a secondary seen before its primary was written does not doom the transaction', () => {
+test('a secondary lock seen before its primary is written does not abort the transaction', () => {
   const cluster = new KvCluster();
   cluster.run(write(cluster, 'b', 'y'));
   cluster.pass(SECOND);
@@ -91,7 +91,7 @@ test('a secondary seen before its primary was written does not doom the transact
   expect(cluster.run(read(cluster, 'z'))).toBe(1);
 });
 
-test('a pessimistic lock of a dead client gives way, and no record is left of it', () => {
+test('the pessimistic lock of a dead client is released without leaving a record', () => {
   const cluster = new KvCluster();
   const dead = cluster.run(cluster.storage.begin(true));
   const options = { waitUs: 50 * SECOND, returnValues: false, retry: false };
@@ -107,7 +107,7 @@ test('a pessimistic lock of a dead client gives way, and no record is left of it
   expect(tap.of('resolve-lock')).toEqual([]);
 });
 
-test('the commit of a pessimistic transaction ends an optimistic one in its way', () => {
+test('a committing pessimistic transaction rolls back an optimistic one that blocks it', () => {
   const cluster = new KvCluster();
   const tap = new KvTap(cluster);
   abandon(cluster, tap, 'a', 'z');
@@ -120,7 +120,7 @@ test('the commit of a pessimistic transaction ends an optimistic one in its way'
   expect(lockOn(cluster, 'a')).toBeUndefined();
 });
 
-/** Locks one key and writes another without a lock, as to an index that is not unique. */
+/** Locks one key and writes another without a lock, as for a non-unique index. */
 function* writeUnlocked(cluster: KvCluster, locked: string, unlocked: string): Wait<void> {
   const txn = yield* cluster.storage.begin(true);
   const forUpdateTs = yield* txn.fetchForUpdateTs();

@@ -17,7 +17,7 @@ test('a range lists changes by key, its end excluded', () => {
   expect(part.map(({ key }) => key.values[0])).toEqual(['a', 'b']);
 });
 
-test('reverting a statement brings back what it overwrote, deleted and added', () => {
+test('reverting a statement undoes its overwrites, deletes and inserts', () => {
   const buffer = new TxnMemBuffer();
   buffer.put(keyOf('a'), [1], false);
   buffer.put(keyOf('b'), [2], true);
@@ -32,7 +32,7 @@ test('reverting a statement brings back what it overwrote, deleted and added', (
   expect(buffer.get(keyOf('b'))?.presumeNotExists).toBe(true);
 });
 
-test('a delete keeps the promise that the key was absent', () => {
+test('a delete keeps the presumeNotExists flag', () => {
   const buffer = new TxnMemBuffer();
   buffer.put(keyOf('a'), [1], true);
   buffer.delete(keyOf('a'));

@@ -11,9 +11,9 @@ interface Undo {
   readonly bytes: number;
 }
 
-/** Part of all entries that are many to be put in their places one by one. */
-const MANY = 32;
-/** A node of the tree that client-go keeps keys in, beside the key. */
+/** The buffer is fully re-sorted if more than 1/n of its entries are new. */
+const RESORT_DIVISOR = 32;
+/** Size of a node in client-go's key tree, excluding the key. */
 const NODE_BYTES = 56;
 /** Size of the header before each value in its log. */
 const VALUE_HEADER_BYTES = 20;
@@ -24,7 +24,7 @@ export class TxnMemBuffer implements MemBuffer {
   private readonly entries = new KeyMap<Buffered>();
   private readonly undo: Undo[] = [];
   private sorted: Buffered[] = [];
-  /** Entries that are not in `sorted` as they are now; undefined: it holds nothing. */
+  /** Entries written since `sorted` was updated; undefined if `sorted` is invalid. */
   private recent: Buffered[] | undefined = undefined;
 
   get size(): number {
@@ -39,7 +39,7 @@ export class TxnMemBuffer implements MemBuffer {
     this.set({ key, values, presumeNotExists });
   }
 
-  /** A delete of a key that was presumed absent keeps the presumption: it must still be checked. */
+  /** Deleting a key keeps its presumeNotExists flag, because the check is still due. */
   delete(key: Key): void {
     const before = this.entries.get(key);
     this.set({ key, values: undefined, presumeNotExists: before?.presumeNotExists === true });
@@ -47,8 +47,8 @@ export class TxnMemBuffer implements MemBuffer {
 
   range(start: string, end: string): readonly Buffered[] {
     if (this.entries.size === 0) return [];
-    this.order();
-    return this.sorted.slice(placeOf(this.sorted, start), placeOf(this.sorted, end));
+    this.updateSorted();
+    return this.sorted.slice(lowerBound(this.sorted, start), lowerBound(this.sorted, end));
   }
 
   checkpoint(): number {
@@ -80,17 +80,17 @@ export class TxnMemBuffer implements MemBuffer {
     this.recent?.push(entry);
   }
 
-  /** A few entries are put in their places; with many, all are sorted. */
-  private order(): void {
+  /** Updates `sorted`: inserts a few new entries one by one, or else sorts everything. */
+  private updateSorted(): void {
     const { recent, sorted } = this;
     this.recent = [];
-    if (recent === undefined || recent.length > sorted.length / MANY) {
+    if (recent === undefined || recent.length > sorted.length / RESORT_DIVISOR) {
       this.sorted = this.entries.values().sort(byKey);
       return;
     }
     for (const entry of recent) {
       const { encoded } = entry.key;
-      const at = placeOf(sorted, encoded);
+      const at = lowerBound(sorted, encoded);
       sorted.splice(at, sorted[at]?.key.encoded === encoded ? 1 : 0, entry);
     }
   }
@@ -109,7 +109,7 @@ function byKey(a: Buffered, b: Buffered): number {
   return a.key.encoded < b.key.encoded ? -1 : 1;
 }
 
-/** Place of the first entry that is not before the key. */
-function placeOf(sorted: readonly Buffered[], encoded: string): number {
+/** Index of the first entry that is not below the key. */
+function lowerBound(sorted: readonly Buffered[], encoded: string): number {
   return countBefore(sorted, ({ key }) => key.encoded < encoded);
 }

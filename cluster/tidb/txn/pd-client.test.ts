@@ -6,14 +6,14 @@ import { PdClient } from './pd-client.ts';
 const SECOND = 1_000_000;
 const MEMBERS = [1, 2, 3];
 
-/** Three members that answer as told, and a client; `asked` notes each request with its member. */
+/** Three scripted PD members and a client; `requests` records each request with its member. */
 class ScriptedPd {
   readonly world = new World('1', { minUs: 80, tailUs: 20 });
-  readonly asked: [member: number, request: PdRequest][] = [];
+  readonly requests: [member: number, request: PdRequest][] = [];
   readonly log: string[] = [];
   readonly client: PdClient;
   readonly process: Process;
-  /** The member that serves; the others name it. */
+  /** The member that serves requests; the others redirect to it. */
   leader: number | undefined = 1;
   ts = 1000;
 
@@ -30,14 +30,14 @@ class ScriptedPd {
     this.world.start(member, `pd-${member}`).handle({
       onCall: (call) => {
         const request = call.request as PdRequest;
-        this.asked.push([member, request]);
+        this.requests.push([member, request]);
         call.respond(this.reply(member, request), 0);
       },
     });
   }
 
-  /** Asks for a timestamp; the outcome appears later. */
-  ask(): { ts?: number; error?: unknown } {
+  /** Requests a timestamp; the returned object is filled in later. */
+  requestTs(): { ts?: number; error?: unknown } {
     const outcome: { ts?: number; error?: unknown } = {};
     this.process.spawn(this.client.timestamp(), (error, ts) => {
       if (error === undefined) outcome.ts = ts as number;
@@ -58,15 +58,15 @@ class ScriptedPd {
   }
 }
 
-test('callers that ask while a request is under way share the next one, in order', () => {
+test('callers that arrive while a request is in flight share the next one, in order', () => {
   const pd = new ScriptedPd();
-  const early = [pd.ask(), pd.ask()];
+  const early = [pd.requestTs(), pd.requestTs()];
   pd.pass(50);
-  const late = [pd.ask(), pd.ask(), pd.ask()];
+  const late = [pd.requestTs(), pd.requestTs(), pd.requestTs()];
   pd.pass(2000);
   expect(early.map(({ ts }) => ts)).toEqual([1001, 1002]);
   expect(late.map(({ ts }) => ts)).toEqual([1003, 1004, 1005]);
-  expect(pd.asked.map(([, request]) => request)).toEqual([
+  expect(pd.requests.map(([, request]) => request)).toEqual([
     { kind: 'tso', count: 2 },
     { kind: 'tso', count: 3 },
   ]);
@@ -74,38 +74,38 @@ test('callers that ask while a request is under way share the next one, in order
 
 test('a waiter costs no event of its own', () => {
   const few = new ScriptedPd();
-  few.ask();
+  few.requestTs();
   few.pass(2000);
   const many = new ScriptedPd();
-  for (let i = 0; i < 500; i++) many.ask();
+  for (let i = 0; i < 500; i++) many.requestTs();
   many.pass(2000);
   expect(many.world.scheduler.trace.events).toBe(few.world.scheduler.trace.events);
 });
 
-test('a member that does not lead names the leader, which is asked next', () => {
+test('a follower redirects the client to the leader', () => {
   const pd = new ScriptedPd();
   pd.leader = 3;
-  const outcome = pd.ask();
+  const outcome = pd.requestTs();
   pd.pass(2 * SECOND);
   expect(outcome.ts).toBe(1001);
-  expect(pd.asked.map(([member]) => member)).toEqual([1, 3]);
+  expect(pd.requests.map(([member]) => member)).toEqual([1, 3]);
 });
 
-test('a dead leader is searched for among the members, once a second', () => {
+test('after the leader dies, the client tries one member per second', () => {
   const pd = new ScriptedPd();
   pd.leader = 2;
   pd.world.kill(1);
-  const outcome = pd.ask();
+  const outcome = pd.requestTs();
   pd.pass(0.5 * SECOND);
   expect(outcome.ts).toBeUndefined();
   pd.pass(SECOND);
   expect(outcome.ts).toBe(1001);
 });
 
-test('an outage is logged in the words of the PD client and ends in 9001', () => {
+test("an outage is logged with the PD client's messages and ends in 9001", () => {
   const pd = new ScriptedPd();
   for (const member of MEMBERS) pd.world.kill(member);
-  const outcome = pd.ask();
+  const outcome = pd.requestTs();
   pd.pass(30 * SECOND);
   expect(outcome).toEqual({});
   pd.pass(90 * SECOND);
@@ -123,7 +123,7 @@ test('an outage is logged in the words of the PD client and ends in 9001', () =>
 test('an outage of ten seconds is survived', () => {
   const pd = new ScriptedPd();
   pd.leader = undefined;
-  const outcome = pd.ask();
+  const outcome = pd.requestTs();
   pd.pass(10 * SECOND);
   expect(outcome).toEqual({});
   pd.leader = 2;
@@ -133,10 +133,10 @@ test('an outage of ten seconds is survived', () => {
 
 test('a timestamp that goes back ends the run', () => {
   const pd = new ScriptedPd();
-  pd.ask();
+  pd.requestTs();
   pd.pass(2000);
   pd.ts = 1000;
-  pd.ask();
+  pd.requestTs();
   expect(() => pd.pass(2000)).toThrow('timestamp fallback');
 });
 
@@ -144,14 +144,14 @@ test('requests other than timestamps find the leader too, or end in 9001', () =>
   const pd = new ScriptedPd();
   pd.leader = 2;
   let error: unknown;
-  const request = pd.client.ask({ kind: 'region-heartbeat', heartbeats: [] }, 'ok');
+  const request = pd.client.request({ kind: 'region-heartbeat', heartbeats: [] }, 'ok');
   pd.process.spawn(request, (thrown) => {
     error = thrown ?? 'done';
   });
   pd.pass(2 * SECOND);
   expect(error).toBe('done');
   pd.leader = undefined;
-  pd.process.spawn(pd.client.ask({ kind: 'alloc-id', count: 1 }, 'id'), (thrown) => {
+  pd.process.spawn(pd.client.request({ kind: 'alloc-id', count: 1 }, 'id'), (thrown) => {
     error = thrown;
   });
   pd.pass(60 * SECOND);

@@ -17,7 +17,7 @@ function* read(cluster: KvCluster, name: string): Wait<unknown> {
   return (yield* cluster.storage.snapshot(readTs).get(keyOf(name), readTs))?.[0];
 }
 
-/** Reads `a` with the first request meddled with: the stores asked, and the pause in between. */
+/** Reads `a` with the first request intercepted; returns the stores tried and the retry delay. */
 function readThrough(reaction: Reaction, times = 1): { stores: number[]; pauseUs: number } {
   const cluster = new KvCluster();
   cluster.run(write(cluster, 'a', 'z'));
@@ -32,20 +32,20 @@ function readThrough(reaction: Reaction, times = 1): { stores: number[]; pauseUs
 
 const refuse = (error: RegionError): Reaction => ({ kind: 'refuse', error });
 
-test('NotLeader with a hint: the leader it names is asked at once', () => {
+test('NotLeader with a hint: the named leader is tried at once', () => {
   const { stores, pauseUs } = readThrough(refuse({ kind: 'NotLeader', leaderStore: 3 }));
   expect(stores.slice(0, 2)).toEqual([2, 3]);
   expect(pauseUs).toBeLessThan(1000);
 });
 
-test('NotLeader without a hint: the region is located anew after a pause', () => {
+test('NotLeader without a hint: the region is located again after a backoff', () => {
   const { stores, pauseUs } = readThrough(refuse({ kind: 'NotLeader', leaderStore: undefined }));
   expect(stores).toEqual([2, 2]);
   expect(pauseUs).toBeGreaterThanOrEqual(2000);
 });
 
 test.each(['RegionNotFound', 'KeyNotInRegion', 'StoreNotMatch'] as const)(
-  '%s: the region is located anew after 2 ms',
+  '%s: the region is located again after 2 ms',
   (kind) => {
     const { stores, pauseUs } = readThrough(refuse({ kind }));
     expect(stores).toEqual([2, 2]);
@@ -54,7 +54,7 @@ test.each(['RegionNotFound', 'KeyNotInRegion', 'StoreNotMatch'] as const)(
   },
 );
 
-test('ServerIsBusy: the store is left alone for one to two seconds', () => {
+test('ServerIsBusy: the client backs off for one to two seconds', () => {
   const { pauseUs } = readThrough(refuse({ kind: 'ServerIsBusy', reason: 'scheduler' }));
   expect(pauseUs).toBeGreaterThanOrEqual(SECOND);
   expect(pauseUs).toBeLessThan(2.01 * SECOND);
@@ -72,7 +72,7 @@ test('a broken connection: sent again after 50 to 100 ms', () => {
   expect(pauseUs).toBeLessThan(110_000);
 });
 
-test('EpochNotMatch: the regions of the answer are used at once, without asking PD', () => {
+test('EpochNotMatch: the regions in the response are used at once, without a request to PD', () => {
   const cluster = new KvCluster();
   cluster.run(write(cluster, 'a', 'd', 'z'));
   cluster.pass(SECOND);
@@ -86,7 +86,7 @@ test('EpochNotMatch: the regions of the answer are used at once, without asking 
   expect(tap.received).toHaveLength(3);
 });
 
-test('EpochNotMatch of a store that lags behind: only a pause', () => {
+test('EpochNotMatch from a lagging store: the client only backs off', () => {
   const stale = { id: 1, startKey: '', endKey: '', epoch: { confVer: 1, version: 1 }, peers: [] };
   const error: RegionError = { kind: 'EpochNotMatch', currentRegions: [stale] };
   const { stores, pauseUs } = readThrough(refuse(error), 3);
@@ -94,7 +94,7 @@ test('EpochNotMatch of a store that lags behind: only a pause', () => {
   expect(pauseUs).toBeGreaterThanOrEqual(2000);
 });
 
-test('keys of several regions are written side by side', () => {
+test('keys of several regions are written in parallel', () => {
   const cluster = new KvCluster();
   cluster.run(write(cluster, 'a', 'z'));
   cluster.pass(SECOND);
@@ -106,7 +106,7 @@ test('keys of several regions are written side by side', () => {
   expect(Math.abs((two?.atUs ?? 0) - (one?.atUs ?? 0))).toBeLessThan(300);
 });
 
-test('a prewrite that meets a split is cut anew and commits', () => {
+test('a prewrite that hits a split is regrouped and commits', () => {
   const cluster = new KvCluster();
   cluster.run(write(cluster, 'a', 'z'));
   cluster.split('c');

@@ -8,7 +8,7 @@ import type { ReplicaRead, Transaction } from '../transaction.ts';
 
 const SECOND = 1_000_000;
 
-/** Two stores that keep everything; `a` is led by the first, `z` by the second. */
+/** Two stores that replicate everything; the first leads `a`, the second `z`. */
 function replicated(bugs: Bugs = NO_BUGS): { cluster: KvCluster; tap: KvTap } {
   const cluster = new KvCluster('1', bugs, true);
   cluster.pass(20 * SECOND);
@@ -43,11 +43,11 @@ function* rows(txn: Transaction): Wait<unknown[]> {
 }
 
 /** Which stores got a kind of request. */
-function asked(tap: KvTap, kind: string): number[] {
+function receivers(tap: KvTap, kind: string): number[] {
   return tap.received.filter(({ body }) => body.kind === kind).map(({ store }) => store);
 }
 
-test('a follower answers with all earlier commits, in every kind of read', () => {
+test('a follower read sees all earlier commits, for every kind of read', () => {
   const { cluster, tap } = replicated();
   cluster.run(write(cluster, 1, 'a', 'b', 'z'));
   cluster.pass(SECOND);
@@ -56,10 +56,10 @@ test('a follower answers with all earlier commits, in every kind of read', () =>
   const other = cluster.storeOf('z');
   expect(leader).not.toBe(other);
   expect(cluster.run(txn.get(keyOf('a'), txn.startTs))).toEqual([1]);
-  expect([asked(tap, 'get'), asked(tap, 'read-index')]).toEqual([[other], [leader]]);
+  expect([receivers(tap, 'get'), receivers(tap, 'read-index')]).toEqual([[other], [leader]]);
   const both = ['a', 'z'].map(keyOf);
   expect(cluster.run(txn.batchGet(both, txn.startTs))).toEqual([[1], [1]]);
-  expect(asked(tap, 'batch-get').sort()).toEqual([leader, other].sort());
+  expect(receivers(tap, 'batch-get').sort()).toEqual([leader, other].sort());
   expect(cluster.run(rows(txn))).toEqual([
     ['a', 1],
     ['b', 1],
@@ -74,18 +74,18 @@ test('leader and follower take turns', () => {
   const txn = snapshot(cluster, 'leader-and-follower');
   for (let i = 0; i < 4; i++) cluster.run(txn.get(keyOf('a'), txn.startTs));
   const [one, two] = [cluster.storeOf('a'), cluster.storeOf('z')];
-  expect(asked(tap, 'get').filter((store) => store === one)).toHaveLength(2);
-  expect(asked(tap, 'get').filter((store) => store === two)).toHaveLength(2);
+  expect(receivers(tap, 'get').filter((store) => store === one)).toHaveLength(2);
+  expect(receivers(tap, 'get').filter((store) => store === two)).toHaveLength(2);
 });
 
-test('reads of the present are the leader\u2019s', () => {
+test('current reads go to the leader', () => {
   const { cluster, tap } = replicated();
   const txn = snapshot(cluster, 'follower');
   cluster.run(txn.get(keyOf('a'), cluster.run(cluster.storage.currentTs())));
-  expect(asked(tap, 'get')).toEqual([cluster.storeOf('a')]);
+  expect(receivers(tap, 'get')).toEqual([cluster.storeOf('a')]);
 });
 
-test('without a follower that answers, the leader does', () => {
+test('the leader serves the read if no follower responds', () => {
   const { cluster, tap } = replicated();
   cluster.run(write(cluster, 1, 'a'));
   cluster.pass(SECOND);
@@ -95,7 +95,7 @@ test('without a follower that answers, the leader does', () => {
   expect(cluster.run(txn.get(keyOf('a'), txn.startTs))).toEqual([1]);
 });
 
-/** A snapshot read from a follower while an async commit calculates its timestamp elsewhere. */
+/** Reads a snapshot from a follower while an async commit is calculating its timestamp. */
 function snapshotUnderCommit(bugs: Bugs): unknown[] {
   const { cluster, tap } = replicated(bugs);
   const writer = cluster.run(cluster.storage.begin(false));
@@ -114,7 +114,7 @@ test('a commit timestamp is calculated above the timestamps of reads from a foll
   expect(snapshotUnderCommit(NO_BUGS)).toEqual([undefined, undefined]);
 });
 
-test('read.followerTellsNobody lets a replica read below commits to come', () => {
+test('read.followerTellsNobody lets a later commit land below a follower read', () => {
   const bugs: Bugs = new Set(['read.followerTellsNobody']);
   expect(() => snapshotUnderCommit(bugs)).toThrow(
     / above the leader's max_ts \d+; a later commit could land below that read$/,

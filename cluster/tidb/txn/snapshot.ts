@@ -7,18 +7,18 @@ import { type Backoffer, BUDGET_MS } from './backoff.ts';
 import type { TxnClient } from './client.ts';
 import type { CachedRegion } from './region-cache.ts';
 
-export interface ReadTerms {
+export interface ReadSettings {
   readonly replica: ReplicaRead;
   /** `tidb_backoff_weight`. */
   readonly weight: number;
 }
 
-/** The value of a key at a timestamp, other transactions' locks resolved on the way. */
+/** Reads a key at a timestamp, resolving any lock in the way. */
 export function* snapshotGet(
   client: TxnClient,
   key: Key,
   readTs: number,
-  { replica, weight }: ReadTerms,
+  { replica, weight }: ReadSettings,
 ): Wait<readonly Stored[] | undefined> {
   const backoff = client.backoff(BUDGET_MS.read, weight);
   let bypass: readonly number[] = [];
@@ -42,25 +42,25 @@ export function* snapshotBatchGet(
   client: TxnClient,
   keys: readonly Key[],
   readTs: number,
-  terms: ReadTerms,
+  settings: ReadSettings,
   columns?: readonly number[],
 ): Wait<readonly (readonly Stored[] | undefined)[]> {
   if (client.bugs.has('txn.keysReadApart') && readTs % 2 === 0) {
-    return yield* getApart(client, keys, terms);
+    return yield* getApart(client, keys, settings);
   }
   const values = new KeyMap<readonly Stored[] | undefined>();
-  const backoff = client.backoff(BUDGET_MS.read, terms.weight);
-  const batch: BatchGet = { client, readTs, terms, columns, backoff, values, bypass: [] };
+  const backoff = client.backoff(BUDGET_MS.read, settings.weight);
+  const batch: BatchGet = { client, readTs, settings, columns, backoff, values, bypass: [] };
   yield* client.sender.onRegions(keys, (region, some) => getInRegion(batch, region, some));
   client.checkVisible(readTs);
   return keys.map((key) => values.get(key));
 }
 
-/** State that the requests of one read share. */
+/** State that the requests of one batch get share. */
 interface BatchGet {
   readonly client: TxnClient;
   readonly readTs: number;
-  readonly terms: ReadTerms;
+  readonly settings: ReadSettings;
   readonly columns: readonly number[] | undefined;
   readonly backoff: Backoffer;
   readonly values: KeyMap<readonly Stored[] | undefined>;
@@ -68,10 +68,10 @@ interface BatchGet {
 }
 
 function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[]): Wait<boolean> {
-  const { client, readTs, terms, columns, backoff, values } = batch;
+  const { client, readTs, settings, columns, backoff, values } = batch;
   for (;;) {
     const body = { kind: 'batch-get' as const, keys, columns, readTs, bypass: batch.bypass };
-    const reply = yield* client.sender.read(region, body, backoff, terms.replica);
+    const reply = yield* client.sender.read(region, body, backoff, settings.replica);
     if (reply === undefined) return false;
     if (reply.locked.length === 0) {
       for (let i = 0; i < keys.length; i++) values.set(keys[i] as Key, reply.values[i]);
@@ -83,11 +83,11 @@ function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[
   }
 }
 
-/** A seeded defect. */
-function* getApart(client: TxnClient, keys: readonly Key[], terms: ReadTerms) {
+/** A seeded defect: reads each key at a different time. */
+function* getApart(client: TxnClient, keys: readonly Key[], settings: ReadSettings) {
   const values: (readonly Stored[] | undefined)[] = [];
   for (const key of keys) {
-    values.push(yield* snapshotGet(client, key, MAX_TS, terms));
+    values.push(yield* snapshotGet(client, key, MAX_TS, settings));
     yield* sleep(client.process, 5000);
   }
   return values;

@@ -57,7 +57,7 @@ test('the statement returns when the primary is committed; secondaries follow', 
   expect(lockOn(cluster, 'z')).toBeUndefined();
 });
 
-test('trouble with the secondaries does not reach the client', () => {
+test('a failure to commit the secondaries does not reach the client', () => {
   const { cluster, error } = commitUnder((body) =>
     body.kind === 'commit' && body.keys[0]?.values[0] === 'z' ? { kind: 'break' } : undefined,
   );
@@ -76,7 +76,7 @@ test('a failure before the commit point rolls everything back in the background'
   expect(cluster.run(read(cluster, 'a'))).toBeUndefined();
 });
 
-test('PD away at the commit point is a definite failure', () => {
+test('a PD outage at the commit point is a definite failure', () => {
   const cluster = new KvCluster();
   const tap = new KvTap(cluster);
   tap.rule = ({ kind }) => {
@@ -89,7 +89,7 @@ test('PD away at the commit point is a definite failure', () => {
   expect([lockOn(cluster, 'a'), lockOn(cluster, 'z')]).toEqual([undefined, undefined]);
 });
 
-test('a lost answer to the primary is settled by the next answer', () => {
+test("a lost response to the primary's commit is resolved by a retry", () => {
   const { cluster, tap, error } = commitUnder(first(1, 'commit', { kind: 'lose-answer' }));
   expect(error).toBeUndefined();
   expect(tap.of('commit').filter(({ keys }) => keys[0]?.values[0] === 'a')).toHaveLength(2);
@@ -115,7 +115,7 @@ test('a commit that was rolled back meanwhile is a definite failure after all', 
   expect(writing.error).toMatchObject({ code: 8022 });
 });
 
-test('a region error does not settle a lost answer', () => {
+test('a region error after a lost response leaves the result undetermined', () => {
   let commits = 0;
   const rule: Rule = ({ kind }) => {
     if (kind !== 'commit') return undefined;
@@ -127,7 +127,7 @@ test('a region error does not settle a lost answer', () => {
   expect(cluster.run(read(cluster, 'a'))).toBe(1);
 });
 
-test('region errors alone are no reason to call a result undetermined', () => {
+test('region errors alone do not make a result undetermined', () => {
   const refuse = { kind: 'refuse', error: { kind: 'RegionNotFound' } } as const;
   const { cluster, error } = commitUnder(first(1000, 'commit', refuse));
   expect(error).toMatchObject({ code: 9005 });
@@ -137,8 +137,8 @@ test('region errors alone are no reason to call a result undetermined', () => {
 
 test.each([
   ['broken before it was done', 'break', undefined],
-  ['answer lost', 'lose-answer', 1],
-] as const)('no answer at all (%s): the connection is closed', (_how, kind, truth) => {
+  ['response lost', 'lose-answer', 1],
+] as const)('no response at all (%s): the connection is closed', (_how, kind, truth) => {
   const { cluster, error } = commitUnder(first(1000, 'commit', { kind }));
   expect(error).toBeInstanceOf(ConnectionLost);
   expect(cluster.log).toContain('ERROR result undetermined, close this connection');
@@ -146,7 +146,7 @@ test.each([
   expect(cluster.run(read(cluster, 'a'))).toBe(truth);
 });
 
-test('the two defects claim to know: each lies in one of the two cases', () => {
+test('each of the two defects reports the wrong outcome in one of the two cases', () => {
   const lost = first(1000, 'commit', { kind: 'lose-answer' });
   const asFail = commitUnder(lost, new Set(['client.undeterminedAsFail'] as const));
   expect(asFail.error).toMatchObject({ code: 8022 });
@@ -158,7 +158,7 @@ test('the two defects claim to know: each lies in one of the two cases', () => {
   expect(asSuccess.cluster.run(read(asSuccess.cluster, 'a'))).toBeUndefined();
 });
 
-test('a commit pushed back by a reader takes a new timestamp', () => {
+test('a commit whose min_commit_ts a reader has pushed takes a new timestamp', () => {
   const cluster = new KvCluster();
   const tap = new KvTap(cluster);
   tap.rule = first(1, 'commit', { kind: 'break' });
@@ -174,14 +174,14 @@ test('a commit pushed back by a reader takes a new timestamp', () => {
   expect(cluster.run(read(cluster, 'a'))).toBe(1);
 });
 
-test('a prewrite whose answer was lost is marked as a retry when it is sent again', () => {
+test('a prewrite whose response was lost is resent with the retry flag', () => {
   const { tap, error } = commitUnder(first(2, 'prewrite', { kind: 'lose-answer' }));
   expect(error).toBeUndefined();
   expect(tap.of('prewrite').map(({ isRetry }) => isRetry)).toEqual([false, false, true, true]);
 });
 
 test.each([20, 200, 400, 600, 800, 1000, 1200, 1600, 2000])(
-  'a store that dies %i µs into a commit: the truth is what the client was told',
+  'a store that dies %i µs into a commit: the reported outcome is the true one',
   (killUs) => {
     const cluster = new KvCluster();
     cluster.run(write(cluster, 'b', 'y'));

@@ -30,8 +30,14 @@ function* lock(
   options: Partial<LockOptions> = {},
 ): Wait<unknown> {
   const forUpdateTs = yield* cluster.storage.currentTs();
-  const wish = { forUpdateTs, waitUs: 50 * SECOND, returnValues: true, retry: false, ...options };
-  return yield* txn.lockKeys(names.map(keyOf), wish);
+  const lockOptions = {
+    forUpdateTs,
+    waitUs: 50 * SECOND,
+    returnValues: true,
+    retry: false,
+    ...options,
+  };
+  return yield* txn.lockKeys(names.map(keyOf), lockOptions);
 }
 
 test('rows committed over two regions are read back', () => {
@@ -49,7 +55,7 @@ test('a snapshot does not see commits after it began', () => {
   expect(cluster.run(read(cluster, 'a'))).toBe(2);
 });
 
-test('the second of two optimistic writers of a key is refused with 9007', () => {
+test('the second of two optimistic writers of a key fails with 9007', () => {
   const cluster = new KvCluster();
   const txn = cluster.run(cluster.storage.begin(false));
   cluster.run(write(cluster, { a: 2 }));
@@ -58,7 +64,7 @@ test('the second of two optimistic writers of a key is refused with 9007', () =>
   expect(cluster.run(read(cluster, 'a'))).toBe(2);
 });
 
-test('a pessimistic lock makes another transaction wait, and tells it to look again', () => {
+test('a pessimistic lock makes another transaction wait, then retry', () => {
   const cluster = new KvCluster();
   cluster.run(write(cluster, { a: 1 }));
   const first = cluster.run(cluster.storage.begin(true));
@@ -73,7 +79,7 @@ test('a pessimistic lock makes another transaction wait, and tells it to look ag
   expect(cluster.run(lock(cluster, second, ['a']))).toEqual([[1]]);
 });
 
-test('NOWAIT is refused at once, and patience ends with 1205', () => {
+test('NOWAIT fails at once, and a lock wait times out with 1205', () => {
   const cluster = new KvCluster();
   const first = cluster.run(cluster.storage.begin(true));
   cluster.run(lock(cluster, first, ['a']));
@@ -84,7 +90,7 @@ test('NOWAIT is refused at once, and patience ends with 1205', () => {
   expect(() => cluster.run(patient)).toThrow(expect.objectContaining({ code: 1205 }));
 });
 
-test('two transactions that wait for each other: one of them is told 1213', () => {
+test('of two transactions that wait for each other, one fails with 1213', () => {
   const cluster = new KvCluster();
   const first = cluster.run(cluster.storage.begin(true));
   const second = cluster.run(cluster.storage.begin(true));
@@ -97,7 +103,7 @@ test('two transactions that wait for each other: one of them is told 1213', () =
   expect(errors).toEqual([expect.objectContaining({ code: 1213 })]);
 });
 
-test('an insert of a key that exists is refused with 1062', () => {
+test('inserting an existing key fails with 1062', () => {
   const cluster = new KvCluster();
   cluster.run(write(cluster, { a: 1 }));
   const pessimistic = cluster.run(cluster.storage.begin(true));
@@ -129,12 +135,12 @@ test('the secondaries of a transaction whose client died are committed by a read
   expect(cluster.run(read(cluster, 'z'))).toBe(2);
 });
 
-/** Commits on store a, and kills that store while the commit of the primary is under way. */
+/** Kills the store of key `a` while the commit of the primary is in flight. */
 function undetermined(bugs: Bugs, restartUs: number): { cluster: KvCluster; error: unknown } {
   const cluster = new KvCluster('1', bugs);
   const store = cluster.storeOf('a');
   const done = cluster.start(write(cluster, { a: 1 }));
-  const { engine } = { engine: cluster.engines.get(store) };
+  const engine = cluster.engines.get(store);
   while (engine?.lock(keyOf('a')) === undefined) cluster.pass(10);
   while (engine.lock(keyOf('a')) !== undefined) cluster.pass(10);
   cluster.killStore(store);
@@ -144,27 +150,27 @@ function undetermined(bugs: Bugs, restartUs: number): { cluster: KvCluster; erro
   return { cluster, error: done.error };
 }
 
-test('a lost answer to the commit is settled by asking again', () => {
+test('a lost commit response is resolved by a retry', () => {
   const { cluster, error } = undetermined(new Set(), 5 * SECOND);
   expect(error).toBeUndefined();
   expect(cluster.run(read(cluster, 'a'))).toBe(1);
 });
 
-test('an answer that never comes leaves the result undetermined: the connection is lost', () => {
+test('without any response the result is undetermined, and the connection is closed', () => {
   const { cluster, error } = undetermined(new Set(), 200 * SECOND);
   expect(error).toBeInstanceOf(ConnectionLost);
   expect(cluster.log).toContain('ERROR result undetermined, close this connection');
   expect(cluster.run(read(cluster, 'a'))).toBe(1);
 });
 
-test('the two defects name an outcome where it is unknown', () => {
+test('the two defects report an outcome that is unknown', () => {
   const asFail = undetermined(new Set(['client.undeterminedAsFail'] as const), 200 * SECOND);
   expect(asFail.error).toBeInstanceOf(SqlError);
   const asSuccess = undetermined(new Set(['client.undeterminedAsSuccess'] as const), 200 * SECOND);
   expect(asSuccess.error).toBeUndefined();
 });
 
-test('a region that stays away longer than the budget is reported as unavailable', () => {
+test('a region that is down for longer than the backoff budget fails the read', () => {
   const cluster = new KvCluster();
   cluster.killStore(cluster.storeOf('a'));
   const reading = read(cluster, 'a');
@@ -192,11 +198,11 @@ test('a scan follows a region that was split under it', () => {
   expect(cluster.run(all(true))).toEqual([...names].reverse());
 });
 
-test('timestamps asked for together are fetched together, and all differ', () => {
+test('concurrent timestamp requests are batched, and all timestamps differ', () => {
   const cluster = new KvCluster();
   const before = cluster.world.scheduler.trace.events;
-  const asked = Array.from({ length: 100 }, () => cluster.start(cluster.storage.currentTs()));
+  const requests = Array.from({ length: 100 }, () => cluster.start(cluster.storage.currentTs()));
   cluster.pass(1000);
-  expect(new Set(asked.map(({ value }) => value)).size).toBe(100);
+  expect(new Set(requests.map(({ value }) => value)).size).toBe(100);
   expect(cluster.world.scheduler.trace.events - before).toBeLessThan(10);
 });

@@ -6,7 +6,7 @@ import { SqlError, unsupported } from '../../../shared/errors.ts';
 import type { ProfileName } from '../../../shared/profiles.ts';
 import { BYTES, Coercibility, type SqlType, TEXT, typeOf } from '../../schema/catalog-type.ts';
 import { checkDigits } from '../../schema/check-column.ts';
-import { checkCharset, wrongCharset } from '../../schema/text-order.ts';
+import { checkCharset, wrongCharset } from '../../schema/resolve-collation.ts';
 import type { Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, Evaluate, SessionView } from '../context.ts';
 import { cast, dateInError } from './coerce.ts';

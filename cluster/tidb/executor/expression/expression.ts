@@ -17,7 +17,7 @@ import {
   type SqlType,
   UNSIGNED_BIGINT,
 } from '../../schema/catalog-type.ts';
-import { checkCharset } from '../../schema/text-order.ts';
+import { checkCharset } from '../../schema/resolve-collation.ts';
 import type {
   Binary,
   ColumnReference,

@@ -1,9 +1,9 @@
 import { logarithm2 } from '../../../executor/expression/functions/exponential.ts';
 import { type ColumnCondition, type Limit, RangeBuilder } from '../../../executor/read/ranges.ts';
 import {
+  hasIntHandle,
   type IndexInfo,
   indexNamed,
-  isNumbered,
   type TableInfo,
   typeAt,
   typesAt,
@@ -253,7 +253,7 @@ const SHORT_STRING = 9;
 
 function costOfModel1({ table, wanted }: AccessRequest, read: Read, analyzed: boolean): number {
   const { index, covers, rows } = read;
-  const key = table.clustered && isNumbered(table) ? table.handle : [];
+  const key = table.clustered && hasIntHandle(table) ? table.handle : [];
   const held = index
     ? [...index.columns, ...table.handle.filter((at) => !covers || wanted.includes(at))]
     : [...table.columns.keys()].filter((at) => !key.includes(at));

@@ -9,7 +9,7 @@ import type { Plannable, Planned } from '../sql/planner/index.ts';
 
 const PLANNABLE: readonly string[] = ['select', 'set-operation', 'insert', 'update', 'delete'];
 
-/** Whether the planner makes a plan of a statement. */
+/** Whether a statement goes through the planner. */
 export function isPlannable(statement: Statement): statement is Plannable {
   return PLANNABLE.includes(statement.kind);
 }
@@ -22,8 +22,8 @@ function notPrepared(): SqlError {
   return new SqlError(8111, 'Prepared statement not found');
 }
 
-/** PREPARE, EXECUTE and DEALLOCATE as statements: the texts of one session by name. */
-export class PreparedTexts {
+/** The SQL statements PREPARE, EXECUTE and DEALLOCATE: one session's prepared SQL by name. */
+export class PreparedStatements {
   private readonly texts = new Map<string, string | SqlError>();
 
   constructor(
@@ -32,8 +32,8 @@ export class PreparedTexts {
   ) {}
 
   /**
-   * Parses and plans a text without running it, as COM_STMT_PREPARE does. Throws the errors of
-   * parsing and planning, and 8115 for several statements.
+   * Parses and plans SQL without running it, as COM_STMT_PREPARE does. Throws parse and plan
+   * errors, and 8115 for multiple statements.
    */
   *describe(sql: string): Wait<PreparedText> {
     const { statements, parameterCount } = this.node.statements.lookup(sql);
@@ -52,8 +52,8 @@ export class PreparedTexts {
   }
 
   /**
-   * PREPARE. Throws the errors of parsing and planning the text; that of one that is not simulated
-   * is kept, so that EXECUTE does not run an older text.
+   * PREPARE. Throws parse and plan errors. A not-simulated error is stored under the name, so that
+   * EXECUTE does not run an earlier statement.
    */
   prepare(statement: Prepare): void {
     const name = statement.name.toLowerCase();
@@ -83,7 +83,7 @@ export class PreparedTexts {
     return text;
   }
 
-  /** The text and the values of EXECUTE. Throws 8111. */
+  /** The SQL and the parameter values for EXECUTE. Throws 8111. */
   bind({ name, using }: Execute): { readonly text: string; readonly params: readonly Parameter[] } {
     const text = this.texts.get(name.toLowerCase());
     if (text === undefined) throw notPrepared();

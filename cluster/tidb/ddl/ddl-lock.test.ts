@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
 
-test('two programs that create a table and alter it at the same time both get on', async () => {
+test('two clients can create and alter the same table concurrently', async () => {
   const cluster = new SimulatedSql();
   const sessions = [await cluster.connect(), await cluster.connect()];
   const both = async (texts: readonly string[]): Promise<void> => {
-    const asked = sessions.map((session, i) => session.execute(texts[i] as string));
-    for (const one of asked) await cluster.settle(one, 60_000_000);
+    const pending = sessions.map((session, i) => session.execute(texts[i] as string));
+    for (const one of pending) await cluster.settle(one, 60_000_000);
   };
   const create = 'CREATE TABLE IF NOT EXISTS t (id INT PRIMARY KEY)';
   await both([`${create}; INSERT INTO t VALUES (1)`, `${create}; INSERT INTO t VALUES (2)`]);

@@ -1,4 +1,4 @@
-/** Character sets and collations as definitions and statements name them. */
+/** Resolves the character sets and collations named in definitions and statements. */
 
 import { charsetName, charsetOf, collationOf } from '../../shared/charsets.ts';
 import { sortKey } from '../../shared/collations/sort-key.ts';
@@ -7,22 +7,22 @@ import type { Profile, ProfileName } from '../../shared/profiles.ts';
 import type { ColumnDefinition, DefinitionOption } from '../sql/ast/ast.ts';
 import type { SqlType } from './catalog-type.ts';
 
-/** Character set and collation, as a table or a column names them. */
-interface TextOrder {
+/** The character set and collation clauses of a table or a column. */
+interface CollationClauses {
   readonly charset: string | undefined;
   readonly collation: string | undefined;
-  /** BINARY: the collation of the character set is meant that goes by codes. */
+  /** The BINARY attribute: use the character set's binary collation. */
   readonly byCode?: true;
 }
 
-/** Collation of all texts that nothing else is said of. */
-export const STANDARD_ORDER = 'utf8mb4_bin';
+/** The default collation. */
+export const DEFAULT_COLLATION = 'utf8mb4_bin';
 
 /** Throws 1115, and 1235 for character sets other than UTF-8. */
 export function checkCharset(name: string): void {
   const charset = charsetOf(name);
   if (charset.name === 'binary') {
-    throw notSimulated('texts of the character set binary: declare VARBINARY');
+    throw notSimulated('strings of the character set binary: declare VARBINARY');
   }
   if (!charset.name.startsWith('utf8')) throw notSimulated(`the character set ${charset.name}`);
 }
@@ -32,15 +32,15 @@ export function wrongCharset(collation: string, charset: string): SqlError {
   return new SqlError(1253, text);
 }
 
-/** The collation that a definition asks for, or else `standard`. Throws 1115, 1235, 1253, 1273. */
-export function orderOfTexts(
-  { charset, collation, byCode }: TextOrder,
-  standard: string,
+/** The collation that a definition specifies, or else `fallback`. Throws 1115, 1235, 1253, 1273. */
+export function resolveCollation(
+  { charset, collation, byCode }: CollationClauses,
+  fallback: string,
   version: ProfileName,
 ): string {
   if (charset !== undefined) checkCharset(charset);
   if (collation === undefined) {
-    const usual = charset === undefined ? standard : charsetOf(charset).collation;
+    const usual = charset === undefined ? fallback : charsetOf(charset).collation;
     return byCode === true ? charsetOf(charsetName(usual)).collation : usual;
   }
   const { name, charset: own } = collationOf(collation, version);
@@ -52,19 +52,19 @@ export function orderOfTexts(
 }
 
 /** CHARSET and COLLATE of a table or a database. */
-export function textOptions(options: readonly DefinitionOption[]): TextOrder {
+export function collationClauses(options: readonly DefinitionOption[]): CollationClauses {
   const given = (name: string): string | undefined =>
     options.findLast((option) => option.name === name)?.value;
   return { charset: given('CHARSET'), collation: given('COLLATE') };
 }
 
-/** The type with the collation of its texts. Throws 1115, 1235, 1253, 1273, 1291. */
-export function inOrder(
+/** Gives a column's type its collation. Throws 1115, 1235, 1253, 1273, 1291. */
+export function withCollation(
   type: SqlType,
   { name, type: given }: ColumnDefinition,
-  { collation: standard, profile }: { readonly collation: string; readonly profile: Profile },
+  { collation: fallback, profile }: { readonly collation: string; readonly profile: Profile },
 ): SqlType {
-  const collation = orderOfTexts(given, standard, profile.name);
+  const collation = resolveCollation(given, fallback, profile.name);
   const keys = type.members?.map((member) => sortKey(member, collation)) ?? [];
   const twice = keys.findIndex((key, i) => keys.indexOf(key) < i);
   if (twice >= 0) {
@@ -72,5 +72,5 @@ export function inOrder(
     throw new SqlError(1291, text);
   }
   const isText = type.kind === 'string' && type.bytes !== true;
-  return isText && collation !== STANDARD_ORDER ? { ...type, collation } : type;
+  return isText && collation !== DEFAULT_COLLATION ? { ...type, collation } : type;
 }

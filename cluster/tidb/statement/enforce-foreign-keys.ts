@@ -10,38 +10,38 @@ import { fromStored, toDatum } from '../executor/expression/value.ts';
 import { type LinkedRow, undoChange } from '../executor/write/write-row.ts';
 import { type ColumnInfo, columnNamed, columnsAt } from '../schema/catalog.ts';
 import type { Row } from '../schema/catalog-keys.ts';
-import { brokenReference, type Reference } from '../schema/foreign-keys.ts';
+import { foreignKeyViolation, type Reference } from '../schema/foreign-keys.ts';
 
-/** Runs a statement as part of the one whose changes are looked at; how many rows it gave. */
-export type RunPart = (sql: string, params: readonly Parameter[]) => Wait<number>;
+/** Runs a nested statement for the one being checked; returns its row count. */
+export type RunNested = (sql: string, params: readonly Parameter[]) => Wait<number>;
 
 /** Values of the columns of a foreign key, ready to be parameters. */
 type KeyValues = readonly Parameter[];
 
-/** Keys that one statement looks for, or changes. Source: `maxHandleFKValueInOneCascade`. */
-const MOST_KEYS = 1024;
+/** Maximum keys per check or cascade statement. Source: `maxHandleFKValueInOneCascade`. */
+const MAX_KEYS = 1024;
 
-/** A condition for the change of a row: its new parent is there, or no child has the old one. */
+/** A condition for a row change: its new parent exists, or no child references its old key. */
 interface Condition {
   readonly code: 1451 | 1452;
   readonly reference: Reference;
   readonly values: KeyValues;
-  /** Equal for conditions of one kind and one foreign key. */
+  /** Equal for conditions with the same code and foreign key. */
   readonly kind: string;
-  /** Equal for conditions that ask the same. */
+  /** Equal for identical conditions. */
   readonly text: string;
 }
 
 /**
- * Looks at the foreign keys of all rows that a statement has changed: first whether each may have
- * changed, then what becomes of those that refer to it. Source: TiDB `executor/foreign_key.go`.
+ * Enforces the foreign keys of all rows that a statement has changed: checks each change, then
+ * cascades to the rows that reference it. Source: TiDB `executor/foreign_key.go`.
  */
-export function* keepReferences(ctx: StatementContext, run: RunPart): Wait<void> {
-  const asked = ctx.linkedRows.map((row) => ({ row, conditions: conditionsOf(ctx, row) }));
-  const all = asked.flatMap(({ conditions }) => conditions);
-  const met = yield* metTogether(all, run);
+export function* enforceForeignKeys(ctx: StatementContext, run: RunNested): Wait<void> {
+  const checks = ctx.linkedRows.map((row) => ({ row, conditions: conditionsOf(ctx, row) }));
+  const all = checks.flatMap(({ conditions }) => conditions);
+  const met = yield* checkInBatches(all, run);
   const kept: LinkedRow[] = [];
-  for (const { row, conditions } of asked) {
+  for (const { row, conditions } of checks) {
     const open = conditions.filter(({ text }) => !met.has(text));
     const broken = yield* firstBroken(open, run);
     if (broken === undefined) {
@@ -58,7 +58,7 @@ export function* keepReferences(ctx: StatementContext, run: RunPart): Wait<void>
 function conditionsOf(ctx: StatementContext, row: LinkedRow): Condition[] {
   const { links, before, after } = row;
   const conditions: Condition[] = [];
-  const ask = (code: 1451 | 1452, reference: Reference, values: KeyValues): void => {
+  const addCondition = (code: 1451 | 1452, reference: Reference, values: KeyValues): void => {
     const { child, key } = reference;
     const kind = `${code} ${named(child)} ${key.name}`;
     const text = `${kind} ${values.map(textOf).join('\0')}`;
@@ -68,17 +68,18 @@ function conditionsOf(ctx: StatementContext, row: LinkedRow): Condition[] {
     const columns = columnsAt(reference.child, reference.key.columns);
     if (after === undefined || isSame(before, after, columns)) continue;
     const values = valuesAt(ctx, after, columns);
-    if (!values.includes(null)) ask(1452, reference, values);
+    if (!values.includes(null)) addCondition(1452, reference, values);
   }
   for (const reference of links.to) {
-    const lost = lostBy(ctx, row, reference);
-    if (lost !== undefined && !isPassedOn(actionOf(row, reference))) ask(1451, reference, lost);
+    const lost = removedKey(ctx, row, reference);
+    if (lost !== undefined && !cascades(actionOf(row, reference)))
+      addCondition(1451, reference, lost);
   }
   return conditions;
 }
 
-/** Texts of the conditions that are met, found out for many rows at once. */
-function* metTogether(conditions: readonly Condition[], run: RunPart): Wait<Set<string>> {
+/** Checks conditions in batches; returns the `text` of those in batches that pass. */
+function* checkInBatches(conditions: readonly Condition[], run: RunNested): Wait<Set<string>> {
   const groups = new Map<string, Map<string, Condition>>();
   for (const each of conditions) cached(groups, each.kind, () => new Map()).set(each.text, each);
   const met = new Set<string>();
@@ -90,46 +91,49 @@ function* metTogether(conditions: readonly Condition[], run: RunPart): Wait<Set<
   return met;
 }
 
-function* firstBroken(conditions: readonly Condition[], run: RunPart): Wait<SqlError | undefined> {
+function* firstBroken(
+  conditions: readonly Condition[],
+  run: RunNested,
+): Wait<SqlError | undefined> {
   for (const condition of conditions) {
     if (!(yield* areMet([condition], run))) {
-      return brokenReference(condition.code, condition.reference);
+      return foreignKeyViolation(condition.code, condition.reference);
     }
   }
   return undefined;
 }
 
-/** Whether all these conditions of one foreign key are met. Parents that are there get locked. */
-function* areMet(conditions: readonly Condition[], run: RunPart): Wait<boolean> {
+/** Whether all these conditions of one foreign key hold. Existing parent rows are locked. */
+function* areMet(conditions: readonly Condition[], run: RunNested): Wait<boolean> {
   const [{ code, reference }] = conditions as [Condition];
   const keys = conditions.map(({ values }) => values);
   if (code === 1451) {
-    const where = among(ownNames(reference), keys.length);
+    const where = inCondition(ownNames(reference), keys.length);
     const sql = `SELECT 1 FROM ${named(reference.child)} WHERE ${where} LIMIT 1`;
     return (yield* run(sql, keys.flat())) === 0;
   }
   const { referenced } = reference.key;
   const columns = referenced.map(quoted).join(', ');
-  const where = among(referenced, keys.length);
+  const where = inCondition(referenced, keys.length);
   const sql = `SELECT DISTINCT ${columns} FROM ${named(reference.parent)} WHERE ${where} FOR UPDATE`;
   return (yield* run(sql, keys.flat())) === keys.length;
 }
 
-/** Changes or removes the rows that refer to what these rows were. */
-function* cascade(ctx: StatementContext, rows: readonly LinkedRow[], run: RunPart): Wait<void> {
-  /** Keys whose rows all change in the same way, by the beginning of that statement. */
+/** Updates or deletes the rows that reference these rows' old keys. */
+function* cascade(ctx: StatementContext, rows: readonly LinkedRow[], run: RunNested): Wait<void> {
+  /** Keys grouped by the statement prefix that applies to them. */
   const alike = new Map<string, { readonly names: string[]; readonly keys: KeyValues[] }>();
   for (const row of rows) {
     for (const reference of row.links.to) {
-      const lost = lostBy(ctx, row, reference);
+      const lost = removedKey(ctx, row, reference);
       const action = actionOf(row, reference);
-      if (lost === undefined || !isPassedOn(action)) continue;
+      if (lost === undefined || !cascades(action)) continue;
       const names = ownNames(reference);
       const table = named(reference.child);
       if (action === 'CASCADE' && row.after !== undefined) {
         const next = valuesAt(ctx, row.after, referencedBy(reference));
         const changes = names.map((name) => `${quoted(name)} = ?`).join(', ');
-        const sql = `UPDATE ${table} SET ${changes} WHERE ${among(names, 1)}`;
+        const sql = `UPDATE ${table} SET ${changes} WHERE ${inCondition(names, 1)}`;
         yield* run(sql, [...next, ...lost]);
         continue;
       }
@@ -140,19 +144,19 @@ function* cascade(ctx: StatementContext, rows: readonly LinkedRow[], run: RunPar
   }
   for (const [head, { names, keys }] of alike) {
     for (const batch of batchesOf(keys)) {
-      yield* run(`${head} WHERE ${among(names, batch.length)}`, batch.flat());
+      yield* run(`${head} WHERE ${inCondition(names, batch.length)}`, batch.flat());
     }
   }
 }
 
 function batchesOf<T>(all: readonly T[]): T[][] {
   const batches: T[][] = [];
-  for (let at = 0; at < all.length; at += MOST_KEYS) batches.push(all.slice(at, at + MOST_KEYS));
+  for (let at = 0; at < all.length; at += MAX_KEYS) batches.push(all.slice(at, at + MAX_KEYS));
   return batches;
 }
 
-/** The key that others may know a row by, if it has it no longer. */
-function lostBy(ctx: StatementContext, row: LinkedRow, by: Reference): KeyValues | undefined {
+/** A row's old referenced key, if the change removed it. */
+function removedKey(ctx: StatementContext, row: LinkedRow, by: Reference): KeyValues | undefined {
   const columns = referencedBy(by);
   if (row.before === undefined || isSame(row.after, row.before, columns)) return undefined;
   const values = valuesAt(ctx, row.before, columns);
@@ -163,7 +167,7 @@ function actionOf({ after }: LinkedRow, { key }: Reference): string | undefined 
   return after === undefined ? key.onDelete : key.onUpdate;
 }
 
-function isPassedOn(action: string | undefined): boolean {
+function cascades(action: string | undefined): boolean {
   return action === 'CASCADE' || action === 'SET NULL';
 }
 
@@ -179,7 +183,7 @@ function isSame(a: Row | undefined, b: Row, columns: readonly ColumnInfo[]): boo
   return a !== undefined && columns.every(({ offset }) => a[offset] === b[offset]);
 }
 
-/** Values at some columns of a row; with a NULL among them they refer to nothing. */
+/** A row's values in some columns. A key with a NULL references nothing. */
 function valuesAt(ctx: StatementContext, row: Row, columns: readonly ColumnInfo[]): KeyValues {
   return columns.map(({ offset, type }) => {
     const value = toSessionZone(
@@ -201,8 +205,8 @@ function named({ database, name }: { readonly database: string; readonly name: s
   return `${quoted(database)}.${quoted(name)}`;
 }
 
-/** A condition with marks for the values of the keys. */
-function among(names: readonly string[], keys: number): string {
+/** An IN condition with a `?` for each value of `keys` keys. */
+function inCondition(names: readonly string[], keys: number): string {
   const tuple = (parts: string[]) => (parts.length === 1 ? parts[0] : `(${parts.join(', ')})`);
   const marks = new Array(keys).fill(tuple(names.map(() => '?')));
   return `${tuple(names.map(quoted))} IN (${marks.join(', ')})`;

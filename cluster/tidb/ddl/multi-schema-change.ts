@@ -5,29 +5,30 @@ import { isIndexed } from '../schema/foreign-keys.ts';
 import type { TableChange } from '../sql/index.ts';
 
 /**
- * What a change of ALTER TABLE has to do with a name, in the order in which names are compared.
- * Others may share a `neighbour`, which a column is put behind, and what an index has `read`.
+ * The roles that a name can have in an ALTER TABLE change, in the order in which they are checked.
+ * Several changes may share a `neighbour` (the column after AFTER) or a column that an index
+ * `read`s.
  */
 const ROLES = ['added', 'dropped', 'neighbour', 'changed', 'read'] as const;
-type Concerned = { readonly [Role in (typeof ROLES)[number]]?: readonly string[] };
+type Affected = { readonly [Role in (typeof ROLES)[number]]?: readonly string[] };
 
 /**
- * Throws 8200 where two changes have to do with the same column or index, 1090 where no column is
- * left, 1553 for an index that a new foreign key needs.
+ * Throws 8200 if two changes affect the same column or index, 1090 if no column would remain, and
+ * 1553 for dropping an index that a new foreign key needs.
  */
 export function checkTogether(table: TableInfo, changes: readonly TableChange[]): void {
-  const columns = changes.map(columnsConcerned);
-  const indexes = changes.map((change) => indexesConcerned(table, change));
-  checkApart('column', columns);
+  const columns = changes.map(affectedColumns);
+  const indexes = changes.map((change) => affectedIndexes(table, change));
+  checkDisjoint('column', columns);
   const count = (role: 'added' | 'dropped'): number =>
-    columns.reduce((sum, concerned) => sum + (concerned[role]?.length ?? 0), 0);
+    columns.reduce((sum, affected) => sum + (affected[role]?.length ?? 0), 0);
   if (visibleColumns(table).length + count('added') <= count('dropped')) {
     throw new SqlError(
       1090,
       "You can't delete all columns with ALTER TABLE; use DROP TABLE instead",
     );
   }
-  checkApart('index', indexes);
+  checkDisjoint('index', indexes);
   const lost = new Set(indexes.flatMap(({ dropped = [] }) => dropped.map(lowerOf)));
   checkKeysKept(table, changes, lost);
 }
@@ -36,17 +37,17 @@ function lowerOf(name: string): string {
   return name.toLowerCase();
 }
 
-function checkApart(kind: 'column' | 'index', all: readonly Concerned[]): void {
+function checkDisjoint(kind: 'column' | 'index', all: readonly Affected[]): void {
   const seen = new Set<string>();
   for (const role of ROLES) {
-    for (const name of all.flatMap((concerned) => concerned[role] ?? []).map(lowerOf)) {
+    for (const name of all.flatMap((affected) => affected[role] ?? []).map(lowerOf)) {
       if (seen.has(name)) throw new SqlError(8200, `Unsupported operate same ${kind} '${name}'`);
       if (role !== 'neighbour' && role !== 'read') seen.add(name);
     }
   }
 }
 
-function columnsConcerned(change: TableChange): Concerned {
+function affectedColumns(change: TableChange): Affected {
   switch (change.change) {
     case 'add-column':
     case 'modify-column': {
@@ -70,7 +71,7 @@ function columnsConcerned(change: TableChange): Concerned {
   }
 }
 
-function indexesConcerned(table: TableInfo, change: TableChange): Concerned {
+function affectedIndexes(table: TableInfo, change: TableChange): Affected {
   switch (change.change) {
     case 'add-index':
       return { added: [(withIndex(table, change.index).indexes.at(-1) as IndexInfo).name] };
@@ -85,7 +86,7 @@ function indexesConcerned(table: TableInfo, change: TableChange): Concerned {
   }
 }
 
-/** An index that is dropped does not serve a foreign key that is added. */
+/** A new foreign key cannot rely on an index that the same statement drops. */
 function checkKeysKept(
   table: TableInfo,
   changes: readonly TableChange[],

@@ -1,12 +1,12 @@
 /**
- * Tables that TiDB would have here and Wavetank has not: a statement that names one is refused,
- * with the reason, instead of told that there is no such table.
+ * Tables that would exist in TiDB but not in Wavetank. A statement that uses one fails with error
+ * 1235 and the reason, instead of "table doesn't exist".
  */
 import { notSimulated, refusedClause, type SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 
-/** Tables of the system that all three versions have, or the later ones. */
-const OF_THE_SYSTEM: Readonly<Record<string, ReadonlySet<string>>> = {
+/** System tables of any simulated version that are not simulated. */
+const SYSTEM_TABLES: Readonly<Record<string, ReadonlySet<string>>> = {
   information_schema: namesIn(`
     analyze_status attributes check_constraints client_errors_summary_by_host
     client_errors_summary_by_user client_errors_summary_global cluster_hardware
@@ -35,11 +35,11 @@ const OF_THE_SYSTEM: Readonly<Record<string, ReadonlySet<string>>> = {
 const CREATE =
   /^\s*create\s+(?:or\s+replace\s+)?(?:\w+\s*=\s*\S+\s+|sql\s+security\s+\w+\s+)*(?:(?:global\s+)?temporary\s+table|table|view|sequence)\s+(?:if\s+not\s+exists\s+)?(`[^`]+`|[\w$]+)(?:\s*\.\s*(`[^`]+`|[\w$]+))?/i;
 
-/** Objects that a refused CREATE was to make, by name. */
-export class LeftOut {
+/** The objects whose CREATE was rejected as not simulated, by name. */
+export class UnsupportedTables {
   private readonly reasons = new Map<string, string>();
 
-  /** Keeps the name of the object that a CREATE was to make, if it was refused as not simulated. */
+  /** Records the object of a CREATE statement that failed as not simulated. */
   remember(text: string, database: string, error: SqlError): void {
     const clause = refusedClause(error);
     const [, first, second] = CREATE.exec(text) ?? [];
@@ -48,7 +48,7 @@ export class LeftOut {
     this.reasons.set(keyOf(bare(owner), bare(name)), clause);
   }
 
-  /** It is there after all, or wanted no more; false if it never was. */
+  /** Removes a name after a successful CREATE or a DROP; returns false if it was not recorded. */
   forget(database: string, name: string): boolean {
     return this.reasons.delete(keyOf(database, name));
   }
@@ -60,10 +60,10 @@ export class LeftOut {
   }
 
   /**
-   * The refusal of a table that TiDB would have; undefined for one that it would not have either.
+   * The 1235 error for a table that TiDB would have; undefined if TiDB would not have it either.
    */
-  refusal(database: string, name: string): SqlError | undefined {
-    if (OF_THE_SYSTEM[database.toLowerCase()]?.has(name.toLowerCase()) === true) {
+  errorFor(database: string, name: string): SqlError | undefined {
+    if (SYSTEM_TABLES[database.toLowerCase()]?.has(name.toLowerCase()) === true) {
       return notSimulated(`the table ${database}.${name}`);
     }
     const reason = this.reasons.get(keyOf(database, name));
