@@ -7,7 +7,7 @@ import { Call } from '../cluster/sim/rpc.ts';
 import type { KvRequest, KvRequestBody, RegionError } from '../cluster/tikv/request.ts';
 import type { KvCluster } from './kv-cluster.ts';
 
-/** What happens to an intercepted request. */
+/** The treatment of an intercepted request. */
 export type Reaction =
   /** A region error; nothing is executed. */
   | { readonly kind: 'refuse'; readonly error: RegionError }

@@ -12,7 +12,7 @@ const INITIAL_INDEX = 5;
 const VOTE_LEASE_US = 8_000_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** What later steps of a peer are checked against. */
+/** A peer's history, against which its later steps are checked. */
 class PeerRecord {
   /** Last entry on its disk. */
   lastOnDisk = INITIAL_INDEX;

@@ -32,13 +32,13 @@ export async function tryFault(
     const text = servers.lostControl?.() ?? armed.trouble?.() ?? '';
     return text === '' ? '' : `: ${text}`;
   };
-  await until(() => armed.inForce() || isAbandoned(), EFFECT_LIMIT_MS);
-  let tookEffect = armed.inForce();
+  await until(() => armed.isActive() || isAbandoned(), EFFECT_LIMIT_MS);
+  let tookEffect = armed.isActive();
   const whyNoEffect = reason();
   const healingMs = performance.now();
   let healedMs = Number.NEGATIVE_INFINITY;
   await until(() => {
-    tookEffect ||= armed.inForce();
+    tookEffect ||= armed.isActive();
     if (armed.isOver() || armed.isHopeless?.() === true || isAbandoned()) return true;
     if (performance.now() < healedMs + RETRY_MS) return false;
     healedMs = performance.now();

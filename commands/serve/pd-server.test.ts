@@ -96,7 +96,7 @@ describe('faults through that API', () => {
   test('a scheduler runs until its fault is healed', async () => {
     const fault = armed('scheduler');
     fault.inject();
-    await expect.poll(() => fault.inForce(), POLLING).toBe(true);
+    await expect.poll(() => fault.isActive(), POLLING).toBe(true);
     expect(await api.schedulers()).toContain('shuffle-leader-scheduler');
     fault.heal();
     await expect.poll(() => fault.isOver(), POLLING).toBe(true);
@@ -108,7 +108,7 @@ describe('faults through that API', () => {
     const before = await leader();
     const fault = armed('region_operation');
     fault.inject();
-    await expect.poll(() => fault.inForce(), POLLING).toBe(true);
+    await expect.poll(() => fault.isActive(), POLLING).toBe(true);
     expect(fault.effect?.()).toMatch(/^transfer-leader of region \d+$/);
     await expect.poll(leader, POLLING).not.toBe(before);
   });
@@ -116,9 +116,9 @@ describe('faults through that API', () => {
   test.each(REGION_OPERATIONS)('%s takes effect only if PD accepts it', async (operation) => {
     const fault = armed('region_operation', { operation, pick: 1 });
     fault.inject();
-    await expect.poll(() => fault.inForce() || fault.trouble?.(), POLLING).toBeTruthy();
+    await expect.poll(() => fault.isActive() || fault.trouble?.(), POLLING).toBeTruthy();
     fault.heal();
-    const expected = fault.inForce()
+    const expected = fault.isActive()
       ? /^$/
       : /^PD responded with 500|^no store or region is eligible/;
     expect(fault.trouble?.()).toMatch(expected);

@@ -2,7 +2,13 @@ import type { NodeKind } from '../../cluster/shared/node-kind.ts';
 import type { NodeInfo, RegionOperationProgress } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../fault.ts';
 import { isRegionOperation } from '../fault-kinds.ts';
-import { type FaultHandler, type FaultHost, onNode, wholeOf, wordOf } from './handler.ts';
+import {
+  type FaultHandler,
+  type FaultHost,
+  integerParameter,
+  onNode,
+  stringParameter,
+} from './handler.ts';
 
 /**
  * Faults that make a process unavailable. They share one state: two of them on the same node are
@@ -17,7 +23,7 @@ export function processFault(act: 'kill' | 'powerCut' | 'pause'): FaultHandler {
       host.resume(id);
       host.restart(id);
     },
-    inForce: () => !host.isAlive(id) || (act === 'pause' && host.isPaused(id)),
+    isActive: () => !host.isAlive(id) || (act === 'pause' && host.isPaused(id)),
     isOver: () => host.isAlive(id) && !host.isPaused(id),
   }));
 }
@@ -28,7 +34,7 @@ const KINDS: readonly NodeKind[] = ['tidb', 'tikv', 'pd'];
 export const scaleOut: FaultHandler = (host, planned) => {
   const kind = KINDS.find((known) => known === planned.target);
   if (kind === undefined) throw new Error(`no component "${planned.target}"`);
-  const count = wholeOf(planned, 'count');
+  const count = integerParameter(planned, 'count');
   const added: number[] = [];
   const members = (): NodeInfo[] => host.nodes().filter(({ id }) => added.includes(id));
   const names = (): string[] => members().map(({ name }) => name);
@@ -45,7 +51,7 @@ export const scaleOut: FaultHandler = (host, planned) => {
     heal() {
       for (const { id } of members()) host.scaling.removeNode(id);
     },
-    inForce: () => added.length === count && members().length === count,
+    isActive: () => added.length === count && members().length === count,
     isOver: () => members().length === 0,
     effect: () => `added ${names().join(', ')}`,
   };
@@ -53,7 +59,7 @@ export const scaleOut: FaultHandler = (host, planned) => {
 
 /** Adds a scheduler to PD; the heal removes it. */
 export const scheduler: FaultHandler = (host, planned) => {
-  const name = wordOf(planned, 'scheduler');
+  const name = stringParameter(planned, 'scheduler');
   const { pdControl } = host;
   const runs = (): boolean | undefined => pdControl.schedulers()?.includes(name);
   return {
@@ -61,7 +67,7 @@ export const scheduler: FaultHandler = (host, planned) => {
     state: `scheduler ${name}`,
     inject: () => pdControl.addScheduler(name),
     heal: () => void pdControl.removeScheduler(name),
-    inForce: () => runs() === true,
+    isActive: () => runs() === true,
     isOver: () => runs() === false,
   };
 };
@@ -83,20 +89,20 @@ function keyOf({ pdControl }: FaultHost, { parameters }: PlannedFault): string {
  * to heal; the record reports its last status.
  */
 export const regionOperation: FaultHandler = (host, planned) => {
-  const operation = wordOf(planned, 'operation');
+  const operation = stringParameter(planned, 'operation');
   if (!isRegionOperation(operation)) throw new Error(`no operation "${operation}" on a region`);
   let progress: RegionOperationProgress | undefined;
   return {
     hit: host.nodes().find(({ id }) => id === host.pdLeader())?.name ?? planned.target,
     inject() {
       const key = keyOf(host, planned);
-      const result = host.pdControl.operate(operation, key, wholeOf(planned, 'pick'));
+      const result = host.pdControl.operate(operation, key, integerParameter(planned, 'pick'));
       if (typeof result === 'string') return result;
       progress = result;
       return undefined;
     },
     heal: () => {},
-    inForce: () => progress !== undefined,
+    isActive: () => progress !== undefined,
     isOver: () => true,
     effect: () => (progress === undefined ? '' : `${progress.description}: ${progress.status()}`),
   };

@@ -22,7 +22,7 @@ export interface ArmedFault {
   /** Heals the fault. Retried for a while until `isOver` returns true. */
   heal(): void;
   /** Whether the cluster is in the faulty state now. Must query the cluster, not a flag. */
-  inForce(): boolean;
+  isActive(): boolean;
   /** Whether the faulty state is completely gone. Must also query the cluster. */
   isOver(): boolean;
   /** Whether further attempts to heal are pointless. */
@@ -44,14 +44,14 @@ export type FaultHandler = (
 ) => ArmedFault | NotNow;
 
 /** Throws if the parameter is missing or not a number. */
-export function wholeOf({ fault, parameters }: PlannedFault, name: string): number {
+export function integerParameter({ fault, parameters }: PlannedFault, name: string): number {
   const value = parameters[name];
   if (typeof value !== 'number') throw new Error(`${fault} needs the parameter ${name}`);
   return value;
 }
 
 /** Throws if the parameter is missing or not a string. */
-export function wordOf({ fault, parameters }: PlannedFault, name: string): string {
+export function stringParameter({ fault, parameters }: PlannedFault, name: string): string {
   const value = parameters[name];
   if (typeof value !== 'string') throw new Error(`${fault} needs the parameter ${name}`);
   return value;

@@ -1,9 +1,15 @@
-import type { DiskFault } from '../../cluster/sim/disk.ts';
 import type { Faulty } from '../../cluster/sim/faulty.ts';
 import type { LinkFault } from '../../cluster/sim/link-fault.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../fault.ts';
-import { type FaultHandler, type FaultHost, nodesFor, onNode, wholeOf, wordOf } from './handler.ts';
+import {
+  type FaultHandler,
+  type FaultHost,
+  integerParameter,
+  nodesFor,
+  onNode,
+  stringParameter,
+} from './handler.ts';
 
 /** Describes the effect of a fault, given its number of hits. */
 type Effect = (hits: number) => string;
@@ -18,7 +24,7 @@ function imposed<F>(fault: F, label: string, parts: Faulty<F>[], effect: Effect)
     heal() {
       for (const part of parts) if (active(part) !== undefined) part.lift(label);
     },
-    inForce: () => parts.length > 0 && parts.every((part) => active(part) !== undefined),
+    isActive: () => parts.length > 0 && parts.every((part) => active(part) !== undefined),
     isOver: () => parts.every((part) => active(part) === undefined),
     effect: () => effect(parts.reduce((sum, part) => sum + (active(part)?.hits ?? 0), 0)),
   };
@@ -47,7 +53,7 @@ export const partition: FaultHandler = (host, planned, label) => {
 
 /** Partitions the cluster in two, except for the target, which both sides can reach. */
 export const bridge: FaultHandler = onNode((middle, host, planned, label) => {
-  const side = nodesFor(host, planned, wordOf(planned, 'side'));
+  const side = nodesFor(host, planned, stringParameter(planned, 'side'));
   if (typeof side === 'string') return side;
   const isThere = (node: NodeInfo): boolean => side.some(({ id }) => id === node.id);
   const nodes = host.nodes().filter(({ id }) => id !== middle.id);
@@ -69,16 +75,16 @@ export const clog: FaultHandler = onNode(({ id, name }, host, _, label) => {
 export function packetFault(kind: 'loss' | 'corrupt' | 'duplicate' | 'reorder' | 'reset') {
   return outgoing((planned) => ({
     kind,
-    percent: wholeOf(planned, 'percent'),
-    correlation: wholeOf(planned, 'correlation'),
+    percent: integerParameter(planned, 'percent'),
+    correlation: integerParameter(planned, 'correlation'),
   }));
 }
 
 export const delay: FaultHandler = outgoing((planned) => ({
   kind: 'delay',
-  latencyUs: wholeOf(planned, 'latencyUs'),
-  jitterUs: wholeOf(planned, 'jitterUs'),
-  correlation: wholeOf(planned, 'correlation'),
+  latencyUs: integerParameter(planned, 'latencyUs'),
+  jitterUs: integerParameter(planned, 'jitterUs'),
+  correlation: integerParameter(planned, 'correlation'),
 }));
 
 /** netem on a node's interface: affects all that it sends, including to the client machine. */
@@ -115,8 +121,8 @@ const EFFECTS: Readonly<Record<LinkFault['kind'], readonly [verb: string, noun: 
 /** Skews a wall clock by a constant offset, or strobes it. */
 export const onClock: FaultHandler = onNode(({ id, name }, host, planned, label) => {
   const clock = host.world.clocks.of(id);
-  const offsetUs = wholeOf(planned, 'offsetUs');
-  const strobeUs = planned.fault === 'strobe' ? wholeOf(planned, 'periodUs') : 0;
+  const offsetUs = integerParameter(planned, 'offsetUs');
+  const strobeUs = planned.fault === 'strobe' ? integerParameter(planned, 'periodUs') : 0;
   const effect = (): string => {
     const off = `${Math.abs(clock.skewUs) / 1000} ms ${clock.skewUs > 0 ? 'ahead' : 'behind'}`;
     return `the clock was ${clock.skewUs === 0 ? 'correct' : off} when it ended`;
@@ -124,12 +130,27 @@ export const onClock: FaultHandler = onNode(({ id, name }, host, planned, label)
   return { hit: name, ...imposed({ offsetUs, strobeUs }, label, [clock], effect) };
 });
 
-export function onDisk(verb: string, faultOf: (planned: PlannedFault) => DiskFault): FaultHandler {
+/** A part of a node's machine that faults can be imposed on. */
+export interface Hardware<F> {
+  /** For messages: `disk`. */
+  readonly name: string;
+  /** The unit in which the hits of its faults are counted: `sync`. */
+  readonly unit: string;
+  /** Undefined if the node has none. */
+  of(host: FaultHost, node: number): Faulty<F> | undefined;
+}
+
+/** A fault of one node's hardware. Its effect is reported as `<verb> <hits> <unit>s`. */
+export function onHardware<F>(
+  hardware: Hardware<F>,
+  verb: string,
+  faultOf: (planned: PlannedFault) => F,
+): FaultHandler {
   return onNode(({ id, name }, host, planned, label) => {
-    const disk = host.disk(id);
-    if (disk === undefined) return `${name} has no disk`;
-    const effect = (hits: number) => `${verb} ${counted(hits, 'sync')}`;
-    return { hit: name, ...imposed(faultOf(planned), label, [disk], effect) };
+    const part = hardware.of(host, id);
+    if (part === undefined) return `${name} has no ${hardware.name}`;
+    const effect = (hits: number) => `${verb} ${counted(hits, hardware.unit)}`;
+    return { hit: name, ...imposed(faultOf(planned), label, [part], effect) };
   });
 }
 

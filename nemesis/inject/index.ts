@@ -5,6 +5,7 @@
  */
 
 import type { TriggerEvent } from '../../cluster/shared/trigger-event.ts';
+import type { DiskFault } from '../../cluster/sim/disk.ts';
 import type { PlannedFault } from '../fault.ts';
 import type { FaultName } from '../fault-kinds.ts';
 import { processFault, regionOperation, scaleOut, scheduler } from './cluster-faults.ts';
@@ -12,12 +13,23 @@ import {
   type ArmedFault,
   type FaultHandler,
   type FaultHost,
+  integerParameter,
   type NotNow,
-  wholeOf,
 } from './handler.ts';
-import { bridge, clog, delay, onClock, onDisk, packetFault, partition } from './imposed-faults.ts';
+import {
+  bridge,
+  clog,
+  delay,
+  type Hardware,
+  onClock,
+  onHardware,
+  packetFault,
+  partition,
+} from './imposed-faults.ts';
 
 export type { ArmedFault, FaultHost, NotNow } from './handler.ts';
+
+const DISK: Hardware<DiskFault> = { name: 'disk', unit: 'sync', of: (host, id) => host.disk(id) };
 
 const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   kill: processFault('kill'),
@@ -34,11 +46,11 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   delay,
   skew: onClock,
   strobe: onClock,
-  slow_disk: onDisk('slowed', (planned) => ({
-    kind: 'slow',
-    factor: wholeOf(planned, 'factor'),
+  slow_disk: onHardware(DISK, 'slowed', (planned) => ({
+    kind: 'slow' as const,
+    factor: integerParameter(planned, 'factor'),
   })),
-  stall_disk: onDisk('stalled', () => ({ kind: 'stall' })),
+  stall_disk: onHardware(DISK, 'stalled', () => ({ kind: 'stall' })),
   scheduler,
   region_operation: regionOperation,
   scale_out: scaleOut,

@@ -26,14 +26,14 @@ function stores(): BareHost {
 }
 
 /** The injector's records of a plan, long after its end. */
-function carriedOut(host: BareHost, ...faults: readonly PlannedFault[]): FaultRecord[] {
+function executed(host: BareHost, ...faults: readonly PlannedFault[]): FaultRecord[] {
   const injector = new Injector(simulatedSite(host), { faults }, 0);
   host.advanceTo(10_000 * SECOND_US);
   return injector.records();
 }
 
 describe('an injector', () => {
-  test('injects and heals at the times of the plan and looks at the node after both', () => {
+  test('injects and heals at the times of the plan and verifies the node after both', () => {
     const host = stores();
     const plan = { faults: [kill(10, 20, 'tikv-1'), kill(20, 30, 'tikv-2')] };
     const injector = new Injector(simulatedSite(host), plan, 1000);
@@ -46,27 +46,27 @@ describe('an injector', () => {
       healed: true,
       crowdedOut: false,
     };
-    const told = { effect: '', note: '' };
+    const logged = { effect: '', note: '' };
     expect(injector.records()).toEqual([
-      { ...seen, ...told, target: 'tikv-1', hit: 'tikv-1', atUs: 1010, untilUs: 1020 },
-      { ...seen, ...told, target: 'tikv-2', hit: 'tikv-2', atUs: 1020, untilUs: 1030 },
+      { ...seen, ...logged, target: 'tikv-1', hit: 'tikv-1', atUs: 1010, untilUs: 1020 },
+      { ...seen, ...logged, target: 'tikv-2', hit: 'tikv-2', atUs: 1020, untilUs: 1030 },
     ]);
   });
 
-  test('tells people when a fault begins and when it is over', () => {
+  test('logs when a fault begins and when it is over', () => {
     const host = stores();
-    const told: string[] = [];
+    const logged: string[] = [];
     const plan = { faults: [kill(10, 20, 'tikv-1')] };
-    new Injector(simulatedSite(host), plan, 0, (event) => told.push(`${host.nowUs()} ${event}`));
+    new Injector(simulatedSite(host), plan, 0, (event) => logged.push(`${host.nowUs()} ${event}`));
     host.advanceTo(2000);
-    expect(told).toEqual(['10 kill of tikv-1 begins', '20 kill of tikv-1 is over']);
+    expect(logged).toEqual(['10 kill of tikv-1 begins', '20 kill of tikv-1 is over']);
   });
 
-  test('does not believe a kill that leaves the node alive', () => {
+  test('detects a kill that leaves the node alive', () => {
     const host = stores();
     host.deaf = true;
-    expect(carriedOut(host, kill(10, 20, 'tikv-0'))).toMatchObject([
-      { tookEffect: false, note: 'tikv-0 was not seen to be affected' },
+    expect(executed(host, kill(10, 20, 'tikv-0'))).toMatchObject([
+      { tookEffect: false, note: 'tikv-0 showed no effect' },
     ]);
   });
 
@@ -82,7 +82,7 @@ describe('an injector', () => {
     expect(injector.records()).toMatchObject([{ tookEffect: false, crowdedOut }]);
   });
 
-  test('does not believe a restart that leaves the node dead, though it asks again', () => {
+  test('detects a restart that leaves the node dead, despite retries', () => {
     const host = stores();
     const injector = new Injector(simulatedSite(host), { faults: [kill(10, 20, 'tikv-0')] }, 0);
     host.advanceTo(15);
@@ -118,15 +118,15 @@ describe('an injector', () => {
     expect(injector.records()).toMatchObject([{ healed: true, untilUs, note: '' }]);
   });
 
-  test('says so when the node was down before', () => {
+  test('reports that the node was already down', () => {
     const host = stores();
     host.kill(1);
-    expect(carriedOut(host, kill(10, 20, 'tikv-0'))).toMatchObject([
-      { tookEffect: false, healed: true, note: 'tikv-0 was under it already' },
+    expect(executed(host, kill(10, 20, 'tikv-0'))).toMatchObject([
+      { tookEffect: false, healed: true, note: 'tikv-0 was already in that state' },
     ]);
   });
 
-  test('heals running faults and calls off those that have not begun, when all is healed', () => {
+  test('heals running faults and cancels those that have not begun, when all is healed', () => {
     const host = stores();
     const plan = { faults: [kill(10, 100, 'tikv-0'), kill(100, 200, 'tikv-1')] };
     const injector = new Injector(simulatedSite(host), plan, 0);
@@ -140,10 +140,10 @@ describe('an injector', () => {
   });
 });
 
-describe('faults that meet on one process', () => {
+describe('overlapping faults on one process', () => {
   test('are over when the last of them ends', () => {
     const host = stores();
-    const records = carriedOut(host, kill(10, 100, 'tikv-0'), kill(50, 200, 'tikv-0'));
+    const records = executed(host, kill(10, 100, 'tikv-0'), kill(50, 200, 'tikv-0'));
     expect(host.calls).toEqual(['10 kill 1', '200 restart 1']);
     expect(records).toMatchObject([
       { atUs: 10, untilUs: 200, tookEffect: true, healed: true, note: '' },
@@ -151,7 +151,7 @@ describe('faults that meet on one process', () => {
     ]);
   });
 
-  test('strike one after the other: the second waits until the first is healed', () => {
+  test('may follow each other: the second waits until the first is healed', () => {
     const host = stores();
     const faults = [kill(10, 20, 'tikv-0'), kill(20, 60 * SECOND_US, 'tikv-0')];
     const injector = new Injector(simulatedSite(host), { faults }, 0);
@@ -167,9 +167,9 @@ describe('faults that meet on one process', () => {
     expect(host.isAlive(1)).toBe(true);
   });
 
-  test('may be a kill within a pause: the node stays away until the pause is over', () => {
+  test('may be a kill within a pause: the node stays down until the pause is over', () => {
     const host = stores();
-    const records = carriedOut(host, planned('pause', 'tikv-0', 10, 200), kill(50, 100, 'tikv-0'));
+    const records = executed(host, planned('pause', 'tikv-0', 10, 200), kill(50, 100, 'tikv-0'));
     expect(host.calls).toEqual(['50 kill 1', '200 restart 1']);
     expect(records).toMatchObject([
       { fault: 'pause', tookEffect: true, healed: true },
@@ -177,10 +177,10 @@ describe('faults that meet on one process', () => {
     ]);
   });
 
-  test('may be a pause of a node that is down: nothing is left of it to pause', () => {
+  test('may be a pause of a node that is down, which has no further effect', () => {
     const host = stores();
     const pause = planned('pause', 'tikv-0', 50, 200);
-    expect(carriedOut(host, kill(10, 100, 'tikv-0'), pause)).toMatchObject([
+    expect(executed(host, kill(10, 100, 'tikv-0'), pause)).toMatchObject([
       { untilUs: 200, tookEffect: true, healed: true },
       { fault: 'pause', tookEffect: true, healed: true },
     ]);
@@ -203,46 +203,46 @@ describe('faults that meet on one process', () => {
 describe('a role', () => {
   const members = (): BareHost => new BareHost(['pd-0', 'pd-1', 'pd-2']);
 
-  test('is filled in when the fault begins, and the record says by whom', () => {
+  test('is resolved when the fault begins, and the record names the node', () => {
     const host = members();
     host.leader = 1;
     host.at(5, () => {
       host.leader = 3;
     });
-    expect(carriedOut(host, kill(10, 20, 'pd-leader'))).toMatchObject([
+    expect(executed(host, kill(10, 20, 'pd-leader'))).toMatchObject([
       { target: 'pd-leader', hit: 'pd-2', tookEffect: true, healed: true },
     ]);
   });
 
-  test('of a follower is picked round and round', () => {
+  test('of a follower is picked modulo the number of followers', () => {
     const picked = [0, 1, 2, 7].map((pick) => {
       const host = members();
       host.leader = 2;
-      return carriedOut(host, planned('kill', 'pd-follower', 10, 20, { pick }))[0]?.hit;
+      return executed(host, planned('kill', 'pd-follower', 10, 20, { pick }))[0]?.hit;
     });
     expect(picked).toEqual(['pd-0', 'pd-2', 'pd-0', 'pd-2']);
   });
 
-  test('that no node fills yet is looked for again until the fault is over', () => {
+  test('that no node has yet is retried until the fault is over', () => {
     const host = members();
     host.at(2 * SECOND_US + 1, () => {
       host.leader = 2;
     });
-    expect(carriedOut(host, kill(10, 20 * SECOND_US, 'pd-leader'))).toMatchObject([
+    expect(executed(host, kill(10, 20 * SECOND_US, 'pd-leader'))).toMatchObject([
       { hit: 'pd-1', atUs: 2 * SECOND_US + 10, tookEffect: true, note: '' },
     ]);
-    expect(carriedOut(members(), kill(10, 20, 'pd-leader'))).toMatchObject([
+    expect(executed(members(), kill(10, 20, 'pd-leader'))).toMatchObject([
       { hit: 'pd-leader', tookEffect: false, healed: true, note: 'PD has no leader' },
     ]);
   });
 
-  test('that no node fills because of other faults counts as crowded out', () => {
+  test('that no node has because of other faults counts as crowded out', () => {
     const [cause, victim] = [kill(10, 40, 'pd-0'), kill(20, 30, 'pd-leader')];
-    expect(carriedOut(members(), cause, victim)).toMatchObject([
+    expect(executed(members(), cause, victim)).toMatchObject([
       { tookEffect: true, crowdedOut: false },
       { tookEffect: false, crowdedOut: true, healed: true },
     ]);
-    expect(carriedOut(members(), victim)).toMatchObject([{ tookEffect: false, crowdedOut: false }]);
+    expect(executed(members(), victim)).toMatchObject([{ tookEffect: false, crowdedOut: false }]);
   });
 });
 
@@ -259,7 +259,7 @@ describe('a fault that waits for an event', () => {
       host.at(us, () => host.happens('split', node));
       host.at(us, () => host.happens('merge', node));
     }
-    expect(carriedOut(host, { ...kill(5, 25, 'there'), after })).toMatchObject([
+    expect(executed(host, { ...kill(5, 25, 'there'), after })).toMatchObject([
       { target: 'there', hit: 'tikv-1', after, atUs: 205, untilUs: 225, tookEffect: true },
     ]);
   });
@@ -267,7 +267,7 @@ describe('a fault that waits for an event', () => {
   test('leaves no record if there is no such event', () => {
     const host = stores();
     host.at(100, () => host.happens('split', 1));
-    expect(carriedOut(host, { ...kill(5, 25, 'tikv-0'), after })).toEqual([]);
+    expect(executed(host, { ...kill(5, 25, 'tikv-0'), after })).toEqual([]);
   });
 });
 
@@ -280,13 +280,13 @@ describe('PD', () => {
     const seen: (readonly string[])[] = [];
     for (const us of [5, 15, 25]) host.at(us, () => seen.push(host.pdControl.schedulers() ?? []));
     const fault = planned('scheduler', 'pd', 10, 20, SHUFFLE);
-    expect(carriedOut(host, fault)).toMatchObject([
+    expect(executed(host, fault)).toMatchObject([
       { hit: 'shuffle-leader-scheduler', tookEffect: true, healed: true },
     ]);
     expect(seen).toEqual([[], ['shuffle-leader-scheduler'], []]);
   });
 
-  test('that refuses is asked again, to begin and to end', () => {
+  test('that refuses is retried, for the injection and for the heal', () => {
     const host = new BareHost(['pd-0']);
     host.refusal = 'PD has no leader';
     const times = [3, 9, 12];
@@ -296,7 +296,7 @@ describe('PD', () => {
       });
     });
     const fault = planned('scheduler', 'pd', SECOND_US, 10 * SECOND_US, SHUFFLE);
-    expect(carriedOut(host, fault)).toMatchObject([
+    expect(executed(host, fault)).toMatchObject([
       { atUs: 3 * SECOND_US, untilUs: 12 * SECOND_US, tookEffect: true, healed: true, note: '' },
     ]);
   });
@@ -306,7 +306,7 @@ describe('PD', () => {
     host.leader = 1;
     const parameters = { operation: 'split', pick: 1 };
     const fault = planned('region_operation', 'pd', 10, 20, parameters);
-    expect(carriedOut(host, fault)).toMatchObject([
+    expect(executed(host, fault)).toMatchObject([
       { tookEffect: true, healed: true, effect: 'split of 0: finished' },
     ]);
   });

@@ -5,24 +5,24 @@ import { SECOND_US } from '../round.ts';
 import { THERE } from '../trigger-events.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
 
-/** Time between two attempts to inject or heal a fault, … */
-const AGAIN_US = SECOND_US;
-/** … and the time for which healing is tried: a store that leaves has to be emptied first. */
-const HEAL_PATIENCE_US = 600 * SECOND_US;
+/** Interval between attempts to inject or heal a fault. */
+const RETRY_US = SECOND_US;
+/** Timeout of a heal. It is long because a store that leaves must be drained first. */
+const HEAL_TIMEOUT_US = 600 * SECOND_US;
 
-/** Time between two looks at an effect that takes a moment to show. */
-const LOOK_US = SECOND_US / 20;
+/** Polling interval for an effect that takes a moment to show. */
+const POLL_US = SECOND_US / 20;
 
 /** Time that a cluster may take to recover from a fault. */
 const RECOVERY_US = 60 * SECOND_US;
 
-interface Course {
+interface FaultState {
   readonly planned: PlannedFault;
-  /** As the plan has it, but for the node of the event that it waited for. */
+  /** The planned target, with `there` replaced by the node of the awaited event. */
   target: string;
   /**
-   * `trying`: its time has come, but the cluster would not have it yet. `ending`: its time is over,
-   * but it is not gone, or another fault keeps the same state up.
+   * `trying`: it is due, but the injection has been refused so far. `ending`: its time is over, but
+   * it is not healed yet, or another fault maintains the same state.
    */
   stage: 'waiting' | 'trying' | 'running' | 'ending' | 'over';
   armed: ArmedFault | undefined;
@@ -36,43 +36,42 @@ interface Course {
 }
 
 /**
- * Carries a plan out, and does not take the cluster's word for it: after each injection the cluster
- * is looked at again, and after each heal too. A fault that did not happen is a run that tested
- * less than it says, and one that was not healed would be blamed on the database, so every fault
- * leaves a record.
+ * Executes a plan, and verifies the state of the cluster after each injection and each heal. A
+ * fault without effect means that the run tested less than it claims, and an unhealed one would be
+ * blamed on the database, so every fault leaves a record.
  */
 export class Injector {
-  private readonly courses: readonly Course[];
+  private readonly faults: readonly FaultState[];
   /** Those that are running or ending, in the order in which they began. */
-  private readonly active = new Set<Course>();
+  private readonly active = new Set<FaultState>();
   private begunCount = 0;
-  /** When a fault that took effect was last over. */
-  private peaceSinceUs = Number.NEGATIVE_INFINITY;
+  /** When the last fault that took effect ended. */
+  private lastEndedUs = Number.NEGATIVE_INFINITY;
 
   /**
-   * Books every fault of the plan, whose times count from `startUs`.
+   * Schedules every fault of the plan, whose times count from `startUs`.
    *
-   * @param tell hears when a fault begins and when it is over, for people
+   * @param log receives a line when a fault begins and when it ends
    */
   constructor(
     private readonly site: FaultSite,
     plan: Plan,
     startUs: number,
-    private readonly tell: (event: string) => void = () => {},
+    private readonly log: (event: string) => void = () => {},
   ) {
-    this.courses = plan.faults.map(newCourse);
-    for (const course of this.courses) {
-      if (course.planned.after === undefined) this.book(course, startUs);
+    this.faults = plan.faults.map(initialState);
+    for (const fault of this.faults) {
+      if (fault.planned.after === undefined) this.schedule(fault, startUs);
     }
-    this.lieInWait();
+    this.watchEvents();
   }
 
   /** Describes the first fault that could not be healed, once there is one. */
   get healFailure(): string | undefined {
-    const course = this.courses.find(
+    const fault = this.faults.find(
       ({ stage, armed, healed }) => stage === 'over' && armed && !healed,
     );
-    return course && `${course.planned.fault} could not be healed (${course.note})`;
+    return fault && `${fault.planned.fault} could not be healed (${fault.note})`;
   }
 
   get running(): number {
@@ -83,179 +82,181 @@ export class Injector {
     return this.begunCount;
   }
 
-  /** Ends every fault that runs now, and calls off those that have not begun. */
+  /** Ends every active fault, and cancels those that have not begun. */
   healAll(): void {
-    const begun = this.courses.filter(({ stage }) => stage !== 'waiting');
-    for (const course of this.courses) if (course.stage === 'waiting') course.stage = 'over';
-    for (const course of begun) this.end(course);
+    const begun = this.faults.filter(({ stage }) => stage !== 'waiting');
+    for (const fault of this.faults) if (fault.stage === 'waiting') fault.stage = 'over';
+    for (const fault of begun) this.end(fault);
   }
 
   /** The record of every fault that began, in order of the plan. */
   records(): FaultRecord[] {
-    return this.courses.filter((course) => course.atUs >= 0).map(recordOf);
+    return this.faults.filter((fault) => fault.atUs >= 0).map(recordOf);
   }
 
-  private book(course: Course, fromUs: number): void {
-    this.site.at(fromUs + course.planned.atUs, () => this.begin(course));
-    this.site.at(fromUs + course.planned.untilUs, () => this.end(course));
+  private schedule(fault: FaultState, fromUs: number): void {
+    this.site.at(fromUs + fault.planned.atUs, () => this.begin(fault));
+    this.site.at(fromUs + fault.planned.untilUs, () => this.end(fault));
   }
 
-  /** Books the faults that wait for an event when it happens. */
-  private lieInWait(): void {
-    const waiting = this.courses.filter(({ planned }) => planned.after !== undefined);
+  /** Schedules the faults that wait for an event once it happens. */
+  private watchEvents(): void {
+    const waiting = this.faults.filter(({ planned }) => planned.after !== undefined);
     if (waiting.length === 0) return;
     const seen = new Map<string, number>();
     this.site.watch?.((event, node) => {
       const nth = (seen.get(event) ?? 0) + 1;
       seen.set(event, nth);
-      for (const course of waiting) {
-        const { after } = course.planned;
+      for (const fault of waiting) {
+        const { after } = fault.planned;
         if (after?.event !== event || after.nth !== nth) continue;
-        if (course.target === THERE) course.target = node;
-        this.book(course, this.site.nowUs());
+        if (fault.target === THERE) fault.target = node;
+        this.schedule(fault, this.site.nowUs());
       }
     });
   }
 
-  private begin(course: Course): void {
-    if (course.stage !== 'waiting') return;
-    course.stage = 'trying';
+  private begin(fault: FaultState): void {
+    if (fault.stage !== 'waiting') return;
+    fault.stage = 'trying';
     this.begunCount++;
-    course.atUs = this.site.nowUs();
-    this.tryToInject(course);
+    fault.atUs = this.site.nowUs();
+    this.tryToInject(fault);
   }
 
-  private tryToInject(course: Course): void {
-    if (course.stage !== 'trying') return;
-    const refusal = this.inject(course);
+  private tryToInject(fault: FaultState): void {
+    if (fault.stage !== 'trying') return;
+    const refusal = this.inject(fault);
     if (refusal === undefined) {
-      course.stage = 'running';
-      this.active.add(course);
-      this.tellDisturbed(course);
-      this.tell(`${course.planned.fault} of ${course.armed?.hit} begins`);
+      fault.stage = 'running';
+      this.active.add(fault);
+      this.reportDisturbed(fault);
+      this.log(`${fault.planned.fault} of ${fault.armed?.hit} begins`);
       return;
     }
-    course.note = refusal;
-    course.crowdedOut = this.isTroubled();
-    this.site.at(this.site.nowUs() + AGAIN_US, () => this.tryToInject(course));
+    fault.note = refusal;
+    fault.crowdedOut = this.hasRecentFault();
+    this.site.at(this.site.nowUs() + RETRY_US, () => this.tryToInject(fault));
   }
 
-  /** Whether the cluster is under a fault, or has been of late. */
-  private isTroubled(): boolean {
-    return this.active.size > 0 || this.peaceSinceUs >= this.site.nowUs() - RECOVERY_US;
+  /** Whether a fault is active, or ended recently. */
+  private hasRecentFault(): boolean {
+    return this.active.size > 0 || this.lastEndedUs >= this.site.nowUs() - RECOVERY_US;
   }
 
-  /** Injects a fault and looks whether it is in force; answers why it cannot be done now. */
-  private inject(course: Course): string | undefined {
-    const planned = { ...course.planned, target: course.target };
-    const { fault, target, nemesis, after, atUs } = planned;
+  /** Injects a fault and verifies its effect, or returns why that is not possible now. */
+  private inject(fault: FaultState): string | undefined {
+    const planned = { ...fault.planned, target: fault.target };
+    const { target, nemesis, after, atUs } = planned;
     const event = after === undefined ? '' : `${after.event} ${after.nth} + `;
-    const armed = this.site.arm(planned, `${nemesis}/${fault}/${target}@${event}${atUs}`);
+    const armed = this.site.arm(planned, `${nemesis}/${planned.fault}/${target}@${event}${atUs}`);
     if (typeof armed === 'string') return armed;
-    // Its heal is under way, and would undo this fault too.
-    if (this.sharing(armed, 'ending').length > 0 && !this.isKeptUp(armed)) {
-      return 'the fault before it is not over yet';
+    // The heal of that fault is in progress, and would also undo this one.
+    if (this.sharing(armed, 'ending').length > 0 && !this.isMaintainedByOther(armed)) {
+      return 'the previous fault has not been healed yet';
     }
-    const already = armed.inForce();
-    if (already && !this.isKeptUp(armed, course)) {
-      course.note = `${armed.hit} was under it already`;
+    const already = armed.isActive();
+    if (already && !this.isMaintainedByOther(armed, fault)) {
+      fault.note = `${armed.hit} was already in that state`;
     } else {
       const refusal = already ? undefined : armed.inject();
       if (refusal !== undefined) return refusal;
-      this.look(course, armed, this.site.nowUs() + this.site.settleUs);
+      this.verify(fault, armed, this.site.nowUs() + this.site.settleUs);
     }
-    course.armed = armed;
-    course.crowdedOut = already && !course.tookEffect && this.isTroubled();
-    course.atUs = this.site.nowUs();
+    fault.armed = armed;
+    fault.crowdedOut = already && !fault.tookEffect && this.hasRecentFault();
+    fault.atUs = this.site.nowUs();
     return undefined;
   }
 
-  /** Looks whether a fault is in force; again until `settledUs`, for some take a moment. */
-  private look(course: Course, armed: ArmedFault, settledUs: number): void {
-    course.tookEffect = armed.inForce();
-    course.note = course.tookEffect ? '' : `${armed.hit} was not seen to be affected${told(armed)}`;
+  /** Verifies that a fault is active, polling until `settledUs` because some take a moment. */
+  private verify(fault: FaultState, armed: ArmedFault, settledUs: number): void {
+    fault.tookEffect = armed.isActive();
+    fault.note = fault.tookEffect ? '' : `${armed.hit} showed no effect${troubleSuffix(armed)}`;
     const nowUs = this.site.nowUs();
-    if (course.tookEffect || nowUs >= settledUs) return;
-    this.site.at(nowUs + LOOK_US, () => {
-      if (course.stage !== 'over') this.look(course, armed, settledUs);
+    if (fault.tookEffect || nowUs >= settledUs) return;
+    this.site.at(nowUs + POLL_US, () => {
+      if (fault.stage !== 'over') this.verify(fault, armed, settledUs);
     });
   }
 
-  private end(course: Course): void {
-    if (course.stage === 'trying') {
-      course.stage = 'over';
-      course.untilUs = this.site.nowUs();
-      course.healed = true;
-    } else if (course.stage === 'running') {
-      course.stage = 'ending';
-      course.effect = course.armed?.effect?.() ?? '';
-      this.heal(course, this.site.nowUs() + HEAL_PATIENCE_US);
+  private end(fault: FaultState): void {
+    if (fault.stage === 'trying') {
+      fault.stage = 'over';
+      fault.untilUs = this.site.nowUs();
+      fault.healed = true;
+    } else if (fault.stage === 'running') {
+      fault.stage = 'ending';
+      fault.effect = fault.armed?.effect?.() ?? '';
+      this.heal(fault, this.site.nowUs() + HEAL_TIMEOUT_US);
     }
   }
 
-  /** Heals a fault, and with it those that ended before it and were only kept up by it. */
-  private heal(course: Course, patientUntilUs: number): void {
-    const { armed } = course;
-    if (course.stage !== 'ending' || armed === undefined || this.isKeptUp(armed)) return;
+  /** Heals a fault, together with those that ended earlier and share its state. */
+  private heal(fault: FaultState, timeoutAtUs: number): void {
+    const { armed } = fault;
+    if (fault.stage !== 'ending' || armed === undefined || this.isMaintainedByOther(armed)) return;
     // On real servers the effect may have appeared since the last poll.
-    if (!course.tookEffect && this.site.settleUs > 0) this.look(course, armed, 0);
+    if (!fault.tookEffect && this.site.settleUs > 0) this.verify(fault, armed, 0);
     if (!armed.isOver()) armed.heal();
     const nowUs = this.site.nowUs();
     if (armed.isOver()) {
       for (const other of this.sharing(armed, 'ending')) this.close(other, true);
-      this.close(course, true);
+      this.close(fault, true);
       return;
     }
     // A running fault can block the heal (a scale-in needs PD), so it restarts the timeout.
     const isBlocked = [...this.active].some(({ stage }) => stage === 'running');
-    const deadlineUs = isBlocked ? nowUs + HEAL_PATIENCE_US : patientUntilUs;
-    if (nowUs >= deadlineUs || armed.isHopeless?.()) this.close(course, false);
-    else this.site.at(nowUs + AGAIN_US, () => this.heal(course, deadlineUs));
+    const deadlineUs = isBlocked ? nowUs + HEAL_TIMEOUT_US : timeoutAtUs;
+    if (nowUs >= deadlineUs || armed.isHopeless?.()) this.close(fault, false);
+    else this.site.at(nowUs + RETRY_US, () => this.heal(fault, deadlineUs));
   }
 
-  private close(course: Course, healed: boolean): void {
-    if (course.stage === 'over') return;
-    course.stage = 'over';
-    this.active.delete(course);
-    this.tellDisturbed(course);
-    course.untilUs = this.site.nowUs();
-    if (course.tookEffect) this.peaceSinceUs = course.untilUs;
-    // One that could begin only when its time was nearly over: nobody has looked a second time.
-    const wasBrief = course.untilUs - course.atUs < Math.min(LOOK_US, this.site.settleUs);
-    if (!course.tookEffect && wasBrief) course.crowdedOut = true;
-    course.healed = healed;
-    if (!healed) course.note = `${course.armed?.hit} did not recover${told(course.armed)}`;
-    this.tell(`${course.planned.fault} of ${course.armed?.hit} ${healed ? 'is over' : 'stays'}`);
+  private close(fault: FaultState, healed: boolean): void {
+    if (fault.stage === 'over') return;
+    fault.stage = 'over';
+    this.active.delete(fault);
+    this.reportDisturbed(fault);
+    fault.untilUs = this.site.nowUs();
+    if (fault.tookEffect) this.lastEndedUs = fault.untilUs;
+    // It was injected so late that it ended before its effect could be polled again.
+    const wasBrief = fault.untilUs - fault.atUs < Math.min(POLL_US, this.site.settleUs);
+    if (!fault.tookEffect && wasBrief) fault.crowdedOut = true;
+    fault.healed = healed;
+    if (!healed) fault.note = `${fault.armed?.hit} did not recover${troubleSuffix(fault.armed)}`;
+    this.log(
+      `${fault.planned.fault} of ${fault.armed?.hit} ${healed ? 'is over' : 'was not healed'}`,
+    );
   }
 
-  private tellDisturbed(changed: Course): void {
+  private reportDisturbed(changed: FaultState): void {
     if (isMild(changed)) return;
-    this.site.disturbed?.([...this.active].some((course) => !isMild(course)));
+    this.site.disturbed?.([...this.active].some((fault) => !isMild(fault)));
   }
 
-  /** Whether another fault that runs now brings about the same state. */
-  private isKeptUp(armed: ArmedFault, self?: Course): boolean {
-    return this.sharing(armed, 'running').some((course) => course !== self);
+  /** Whether another running fault causes the same state. */
+  private isMaintainedByOther(armed: ArmedFault, self?: FaultState): boolean {
+    return this.sharing(armed, 'running').some((fault) => fault !== self);
   }
 
-  private sharing({ state }: ArmedFault, stage: Course['stage']): Course[] {
+  private sharing({ state }: ArmedFault, stage: FaultState['stage']): FaultState[] {
     if (state === undefined) return [];
     return [...this.active].filter(
-      (course) => course.stage === stage && course.armed?.state === state,
+      (fault) => fault.stage === stage && fault.armed?.state === state,
     );
   }
 }
 
-function isMild({ planned: { fault } }: Course): boolean {
+function isMild({ planned: { fault } }: FaultState): boolean {
   return FAULT_KINDS[fault].impact === 'mild';
 }
 
-function told(armed: ArmedFault | undefined): string {
+function troubleSuffix(armed: ArmedFault | undefined): string {
   const trouble = armed?.trouble?.() ?? '';
   return trouble === '' ? '' : ` (${trouble})`;
 }
 
-function newCourse(planned: PlannedFault): Course {
+function initialState(planned: PlannedFault): FaultState {
   return {
     planned,
     target: planned.target,
@@ -271,12 +272,12 @@ function newCourse(planned: PlannedFault): Course {
   };
 }
 
-function recordOf(course: Course): FaultRecord {
-  const { nemesis, fault, target, after } = course.planned;
-  const { atUs, tookEffect, crowdedOut, healed, effect, note } = course;
-  const hit = course.armed?.hit ?? course.target;
+function recordOf(fault: FaultState): FaultRecord {
+  const { nemesis, fault: kind, target, after } = fault.planned;
+  const { atUs, tookEffect, crowdedOut, healed, effect, note } = fault;
+  const hit = fault.armed?.hit ?? fault.target;
   // A fault that still runs (an interrupted run) has no end yet.
-  const untilUs = course.untilUs < 0 ? atUs : course.untilUs;
+  const untilUs = fault.untilUs < 0 ? atUs : fault.untilUs;
   const seen = { tookEffect, crowdedOut, healed, effect, note };
-  return { nemesis, fault, target, ...(after && { after }), hit, atUs, untilUs, ...seen };
+  return { nemesis, fault: kind, target, ...(after && { after }), hit, atUs, untilUs, ...seen };
 }

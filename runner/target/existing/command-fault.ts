@@ -85,11 +85,11 @@ export class CommandFault implements ArmedFault {
 
   heal(): void {
     if (this.isUndone || this.pending !== undefined || this.hasUndoFailed) return;
-    if (!this.inForce() && performance.now() < this.injectedMs + OBSERVATION_MS) return;
+    if (!this.isActive() && performance.now() < this.injectedMs + OBSERVATION_MS) return;
     this.inBackground(() => this.undo());
   }
 
-  inForce(): boolean {
+  isActive(): boolean {
     this.wasObserved ||= this.stopsServer ? this.isOutageObserved() : this.stage === 'injected';
     return this.wasObserved;
   }
@@ -97,7 +97,7 @@ export class CommandFault implements ArmedFault {
   isOver(): boolean {
     const { probe, undo } = this.options;
     if (!this.isUndone || !probe.isHealthySince(this.undoneMs)) return false;
-    const hasEnded = undo !== undefined || this.error !== '' || this.inForce();
+    const hasEnded = undo !== undefined || this.error !== '' || this.isActive();
     this.hasRecovered ||= hasEnded || performance.now() > this.startedMs + UNOBSERVED_MS;
     return this.hasRecovered;
   }
@@ -113,7 +113,7 @@ export class CommandFault implements ArmedFault {
   }
 
   effect(): string {
-    return this.stopsServer || !this.inForce()
+    return this.stopsServer || !this.isActive()
       ? ''
       : 'known only from the exit code of its command';
   }

@@ -112,7 +112,7 @@ async function killUntil(cluster: string, isLongEnough: () => boolean | Promise<
   );
   const kill = servers.arm(short('kill', 'tikv-1')) as ArmedFault;
   kill.inject();
-  await expect.poll(async () => kill.inForce() && (await isLongEnough()), POLLING).toBe(true);
+  await expect.poll(async () => kill.isActive() && (await isLongEnough()), POLLING).toBe(true);
   kill.heal();
   await expect.poll(() => kill.isOver(), POLLING).toBe(true);
   await servers.stop();

@@ -42,7 +42,7 @@ export class ChaosMeshFault implements PodFault {
 
   heal(): void {
     const nowMs = performance.now();
-    if (!this.inForce() && nowMs < this.startedMs + INJECTION_LIMIT_MS) return;
+    if (!this.isActive() && nowMs < this.startedMs + INJECTION_LIMIT_MS) return;
     this.endedMs = Math.min(this.endedMs, nowMs);
     // The injector calls this again until the fault is over.
     this.restore().catch(() => undefined);
@@ -52,7 +52,7 @@ export class ChaosMeshFault implements PodFault {
     await this.object?.delete();
   }
 
-  inForce(): boolean {
+  isActive(): boolean {
     return this.object?.wasInjected === true;
   }
 
@@ -69,7 +69,7 @@ export class ChaosMeshFault implements PodFault {
   }
 
   effect(): string {
-    return this.inForce() ? 'as reported by Chaos Mesh' : '';
+    return this.isActive() ? 'as reported by Chaos Mesh' : '';
   }
 }
 
@@ -132,7 +132,7 @@ export class PodKill implements PodFault {
     await this.skipBackOff();
   }
 
-  inForce(): boolean {
+  isActive(): boolean {
     return this.hasKilled;
   }
 

@@ -37,7 +37,7 @@ test.each([
   ['move-neighbour-in', { name: 'transfer-peer', region_id: 8, from_store_id: 2, to_store_id: 1 }],
   ['move-region', { name: 'transfer-peer', region_id: 2, from_store_id: 1, to_store_id: 4 }],
 ])('%s ignores the missing left sibling and the TiFlash store', async (operation, operator) => {
-  expect((await injectAndHeal({ operation, pick: 0 })).inForce()).toBe(true);
+  expect((await injectAndHeal({ operation, pick: 0 })).isActive()).toBe(true);
   expect(pd.operators).toEqual([operator]);
 });
 
@@ -47,10 +47,10 @@ test.each([
 ])('$operation takes no effect if PD refuses it or is unreachable', async (parameters) => {
   pd.hasLeader = false;
   const refused = await injectAndHeal(parameters);
-  expect([refused.inForce(), refused.trouble?.()]).toEqual([false, expect.stringMatching(/500/)]);
+  expect([refused.isActive(), refused.trouble?.()]).toEqual([false, expect.stringMatching(/500/)]);
   pd.stop();
   const unheard = await injectAndHeal(parameters);
-  expect(unheard.inForce()).toBe(false);
+  expect(unheard.isActive()).toBe(false);
   expect(unheard.trouble?.()).toContain(`cannot reach PD at ${pd.address}`);
 });
 
@@ -60,19 +60,19 @@ test('a region operation is repeated until PD has a leader again', async () => {
   fault.inject();
   await expect.poll(() => fault.trouble?.(), POLLING).not.toBe('');
   pd.hasLeader = true;
-  await expect.poll(() => fault.inForce(), POLLING).toBe(true);
+  await expect.poll(() => fault.isActive(), POLLING).toBe(true);
 });
 
 test('a scheduler is observed and removed, however short its fault is', async () => {
   const before = [...pd.schedulers];
-  expect((await injectAndHeal({ scheduler: 'shuffle-leader-scheduler' })).inForce()).toBe(true);
+  expect((await injectAndHeal({ scheduler: 'shuffle-leader-scheduler' })).isActive()).toBe(true);
   expect([...pd.schedulers]).toEqual(before);
 });
 
 test('a scheduler that PD already ran takes no effect, and is never removed', async () => {
   const fault = await injectAndHeal({ scheduler: 'balance-leader-scheduler' });
   await api.restore();
-  expect([fault.inForce(), fault.trouble?.()]).toEqual([
+  expect([fault.isActive(), fault.trouble?.()]).toEqual([
     false,
     'PD already ran balance-leader-scheduler',
   ]);

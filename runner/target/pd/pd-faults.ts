@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import { wholeOf, wordOf } from '../../../nemesis/inject/handler.ts';
+import { integerParameter, stringParameter } from '../../../nemesis/inject/handler.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
 import { cannotInject, type Diagnosis, ok, subjectOf, warning } from '../diagnosis.ts';
@@ -88,7 +88,7 @@ class RetriedRequest {
 
 /** Adds a scheduler to PD, and removes it again. */
 function scheduler(pd: PdApi, planned: PlannedFault): ArmedFault {
-  const name = wordOf(planned, 'scheduler');
+  const name = stringParameter(planned, 'scheduler');
   const addition = new RetriedRequest(() => pd.addScheduler(name));
   const removal = new RetriedRequest(() => pd.removeScheduler(name));
   return {
@@ -100,7 +100,7 @@ function scheduler(pd: PdApi, planned: PlannedFault): ArmedFault {
       // The injector calls this again until the fault is over.
       if (!addition.isPending) void removal.attempt();
     },
-    inForce: () => addition.hasSucceeded,
+    isActive: () => addition.hasSucceeded,
     isOver: () => removal.hasSucceeded,
     trouble: () => removal.error || addition.error,
   };
@@ -111,12 +111,12 @@ const KEY = '0';
 
 /** Has PD start one operator on the first region. It takes effect only if PD accepts it. */
 function regionOperation(pd: PdApi, planned: PlannedFault): ArmedFault {
-  const operation = wordOf(planned, 'operation');
+  const operation = stringParameter(planned, 'operation');
   let effect = '';
   let hasEnded = false;
   const request = new RetriedRequest(async () => {
     if ('region' in planned.parameters) throw new Error('only the first region is supported');
-    const operator = await operatorFor(pd, operation, wholeOf(planned, 'pick'));
+    const operator = await operatorFor(pd, operation, integerParameter(planned, 'pick'));
     if (!operator) throw new Error(`no store or region is eligible for ${operation}`);
     await pd.addOperator(operator);
     effect = `${operator.name} of region ${operator.region_id ?? operator.source_region_id}`;
@@ -128,7 +128,7 @@ function regionOperation(pd: PdApi, planned: PlannedFault): ArmedFault {
       request.cancel();
       hasEnded = !request.isPending;
     },
-    inForce: () => request.hasSucceeded,
+    isActive: () => request.hasSucceeded,
     isOver: () => hasEnded,
     trouble: () => request.error,
     effect: () => effect,

@@ -21,7 +21,7 @@ export const PROCESS_FAULTS: Readonly<Record<SupportedBy<'process'>, ProcessFaul
     state: `process of ${server.name}`,
     inject: () => void server.kill(),
     heal: restart,
-    inForce: () => server.pid === undefined,
+    isActive: () => server.pid === undefined,
     isOver: () => server.pid !== undefined && server.probe.isHealthy,
     isHopeless: () => server.failedStarts >= MAX_FAILED_STARTS,
   }),
@@ -29,20 +29,20 @@ export const PROCESS_FAULTS: Readonly<Record<SupportedBy<'process'>, ProcessFaul
     state: `process of ${server.name}`,
     inject: () => void server.signal('SIGSTOP'),
     heal: () => server.signal('SIGCONT'),
-    inForce: () => processState(server.pid) === 'T',
+    isActive: () => processState(server.pid) === 'T',
     isOver: () => processState(server.pid) !== 'T' && server.probe.isHealthy,
   }),
   partition: (server) => ({
     inject: () => void server.changeMembership('cut-off'),
     heal: () => void server.changeMembership('rejoin'),
-    inForce: () => !server.probe.isHealthy,
+    isActive: () => !server.probe.isHealthy,
     isOver: () => server.membership !== 'cut-off' && server.probe.isHealthy,
   }),
   clog: ({ link, probe, name }) => ({
     state: `clients of ${name}`,
     inject: () => void link.hold(),
     heal: () => link.release(),
-    inForce: () => !probe.isHealthy || (link.isHeld && probe.isOverdue),
+    isActive: () => !probe.isHealthy || (link.isHeld && probe.isOverdue),
     isOver: () => !link.isHeld && probe.isHealthy,
   }),
   delay: ({ link, probe, name }, _, { parameters }) => {
@@ -57,7 +57,7 @@ export const PROCESS_FAULTS: Readonly<Record<SupportedBy<'process'>, ProcessFaul
       heal: () => {
         link.delay = NO_DELAY;
       },
-      inForce: () =>
+      isActive: () =>
         link.delay !== NO_DELAY && (!probe.isHealthy || probe.latencyMs >= latencyMs - jitterMs),
       isOver: () => link.delay === NO_DELAY && probe.isHealthy,
     };
