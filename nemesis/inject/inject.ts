@@ -71,7 +71,7 @@ export class Injector {
     const fault = this.faults.find(
       ({ stage, armed, healed }) => stage === 'over' && armed && !healed,
     );
-    return fault && `${fault.planned.fault} could not be healed (${fault.note})`;
+    return fault && `${fault.planned.fault} could not be healed: ${fault.note}`;
   }
 
   get running(): number {

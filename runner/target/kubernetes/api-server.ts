@@ -1,9 +1,8 @@
 import { once, setMaxListeners } from 'node:events';
-import { get as httpGet } from 'node:http';
+import { get as httpGet, type IncomingMessage } from 'node:http';
 import { get as httpsGet, type RequestOptions } from 'node:https';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { createInterface } from 'node:readline';
-import { PassThrough } from 'node:stream';
+import { PassThrough, type Readable } from 'node:stream';
 import {
   ApiException,
   type KubeConfig,
@@ -17,6 +16,8 @@ import { UsageError } from '../../settings/usage-error.ts';
 import { withTimeout } from '../timeout.ts';
 import { LOGIN_LIMIT_MS, loadKubeconfig, REQUEST_LIMIT_MS } from './kubeconfig.ts';
 
+const OK = 200;
+const BAD_REQUEST = 400;
 const NOT_FOUND = 404;
 
 /** A Kubernetes object with a name. */
@@ -89,25 +90,27 @@ export class ApiServer {
     return status?.allowed === true;
   }
 
-  /** Streams the log of a container until it or the connection ends. */
-  async followLog(pod: string, filter: Record<string, string>, sink: (line: string) => void) {
+  /** Opens the log of a container as a stream; undefined while there is no such container. */
+  async openLog(pod: string, filter: Record<string, string>): Promise<Readable | undefined> {
     const options: RequestOptions = {};
     await this.send(() => this.config.applyToHTTPSOptions(options));
     const server = this.config.getCurrentCluster()?.server ?? '';
     const query = new URLSearchParams({ ...filter, follow: 'true', timestamps: 'true' });
     const url = `${server}/api/v1/namespaces/${this.namespace}/pods/${pod}/log?${query}`;
-    const get = url.startsWith('https:') ? httpsGet : httpGet;
-    await new Promise<void>((resolve) => {
-      const request = get(url, options, (response) => {
-        clearTimeout(timer);
-        response.on('error', () => undefined);
-        createInterface({ input: response })
-          .on('line', sink)
-          .on('error', () => undefined);
-      });
-      const timer = setTimeout(() => request.destroy(), REQUEST_LIMIT_MS).unref();
-      request.on('error', () => undefined).on('close', resolve);
-    });
+    const request = (url.startsWith('https:') ? httpsGet : httpGet)(url, options);
+    request.on('error', () => undefined);
+    try {
+      const [response] = (await this.send(() => once(request, 'response'))) as [IncomingMessage];
+      const { statusCode } = response.on('error', () => undefined);
+      if (statusCode === OK) return response;
+      if (statusCode !== BAD_REQUEST && statusCode !== NOT_FOUND)
+        throw new Error(`HTTP ${statusCode}`);
+    } catch (error) {
+      request.destroy();
+      throw error;
+    }
+    request.destroy();
+    return undefined;
   }
 
   /** Opens a local port that leads to a port of a pod, as `kubectl port-forward` does. */
