@@ -50,7 +50,7 @@ export class ScriptedBackend implements Backend {
   /** Responds to the last request. */
   answer(reply: Reply): void {
     const { waiting } = this;
-    if (waiting === undefined) throw new Error('nothing was asked');
+    if (waiting === undefined) throw new Error('no request is pending');
     this.waiting = undefined;
     waiting(reply);
   }
@@ -74,11 +74,11 @@ export interface LoginAs {
   readonly collation?: number;
 }
 
-/** A client that speaks in bytes, to a connection with a scripted session behind it. */
+/** A client that exchanges raw packets with a connection to a scripted session. */
 export class RawClient {
   readonly backend = new ScriptedBackend();
   readonly server: WireConnection;
-  /** The peer's answer to each send: whether it can take more. */
+  /** The result of each send: whether the peer can accept more. */
   room = true;
   /** Bytes of each send. */
   readonly sends: number[] = [];
@@ -109,7 +109,7 @@ export class RawClient {
     this.server.open();
   }
 
-  /** Payloads that have come since the last look. */
+  /** Payloads received since the last call. */
   received(): Uint8Array[] {
     const payloads: Uint8Array[] = [];
     for (;;) {
@@ -121,7 +121,7 @@ export class RawClient {
     }
   }
 
-  /** Answers the greeting. */
+  /** Responds to the greeting. */
   login(as: LoginAs): Uint8Array[] {
     this.received();
     const {

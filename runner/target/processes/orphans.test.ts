@@ -24,9 +24,9 @@ test('the guard kills the servers and removes their folder when its pipe closes'
 });
 
 test('servers whose run is gone are killed at the next start, and no others', async () => {
-  const harness = spawn('true');
-  await once(harness, 'exit');
-  const orphaned = mkdtempSync(join(tmpdir(), `wavetank-servers-${harness.pid}-`));
+  const owner = spawn('true');
+  await once(owner, 'exit');
+  const orphaned = mkdtempSync(join(tmpdir(), `wavetank-servers-${owner.pid}-`));
   const root = createWorkFolder();
   const [orphan, ours, stranger] = [worker(orphaned), worker(root), worker(tmpdir())];
   const ended = once(orphan, 'exit');
