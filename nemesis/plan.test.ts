@@ -61,7 +61,7 @@ describe('a plan', () => {
     expect(() => makePlan(request('1', 100, [fixed('still', 0)]))).toThrow(/takes no time/);
   });
 
-  test('restarts a single server within seconds, because nothing is tested while it is down', () => {
+  test('restarts a single server within seconds, as nothing is tested while it is down', () => {
     const alone = { nodes: [{ name: 'mariadb-0', kind: 'server' }] } as const;
     const { faults } = makePlan({
       ...request('1', 600, [nemesisOf('random_kill')]),

@@ -42,7 +42,7 @@ function checked(operator: Operator, confVer = 1): () => void {
   return () => rulesAt(0).scheduled([operator], cluster);
 }
 
-test('an operator ends with the other operator of its merge, and when its region has changed', () => {
+test('an operator ends with its merge twin, and when its region has changed', () => {
   const ended = merge(OperatorKind.merge);
   expect(checked(merge(OperatorKind.merge, ended))).not.toThrow();
   expect(checked(merge(OperatorKind.merge), 2)).toThrow(

@@ -86,7 +86,7 @@ test('a peer hibernates once per hibernate message, unless it has restarted sinc
   expect(hibernate(2)).not.toThrow();
 });
 
-test('a heartbeat from the leader blocks votes, but a late response from the same node does not', () => {
+test('a heartbeat of the leader blocks votes, but its late response does not', () => {
   const voter = peer({ term: 7, vote: 3, log: { isUpToDate: () => true } });
   const voteAfter = (kind: MessageKind) => () => {
     const rules = rulesAt({ us: 0 });

@@ -228,7 +228,7 @@ export interface CopError {
  */
 export interface CopReply {
   readonly kind: 'cop';
-  /** Read-only. Those that the store will return again have `shared` set (`reading/bulk-scan.ts`). */
+  /** Read-only. Those that the store returns again have `shared` set (`reading/bulk-scan.ts`). */
   readonly columns: readonly Column[];
   readonly rows: number;
   readonly locked?: Lock | undefined;

@@ -113,7 +113,7 @@ class Pair {
   }
 }
 
-test('replicas that share rows hold what each would hold alone, even when they lag or diverge', () => {
+test('replicas that share rows hold what each would hold alone, even if they diverge', () => {
   const law = fc.property(log, happenings, (entries, steps) => {
     const dictionary = new Dictionary();
     const pairs = Array.from({ length: REPLICAS }, () => new Pair(dictionary));
