@@ -79,7 +79,7 @@ export class BulkImport implements Importer {
   }
 
   /** The hidden handle of rows without a clustered key. */
-  private rowIds({ countsAs: id }: TableInfo, rows: number): Column {
+  private rowIds({ autoIdKey: id }: TableInfo, rows: number): Column {
     const before = Number(this.context.schema.ids.take(id, rows));
     const ids = newColumn('int', this.context.dictionary, rows);
     for (let row = 0; row < rows; row++) ids.set(row, before + 1 + row);

@@ -44,7 +44,7 @@
  * |---|---|
  * | `session/`, `settings/` | connections and their transactions; variables and configuration |
  * | `sql/` | parser, syntax tree, planner |
- * | `executor/` | operators: `read`, `join`, `aggregate`, `sort`, `window`, `write`; `expression` |
+ * | `executor/` | operators and expressions; start at `executor/plan.ts` |
  * | `statement/`, `ddl/`, `show/` | statement execution, including statements without a plan |
  * | `schema/`, `information-schema/` | the catalog and the system tables |
  * | `copr/`, `txn/` | coprocessor client; two-phase commit, locks, region cache |

@@ -7,7 +7,7 @@
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { changeArbitrary } from '../../testing/sql/sql-change.ts';
-import { type Answer, SqlOracle, verdictOn } from '../../testing/sql/sql-oracle.ts';
+import { type Result, SqlOracle, verdictOn } from '../../testing/sql/sql-oracle.ts';
 import { queryArbitrary } from '../../testing/sql/sql-query.ts';
 import { TABLES, tablesArbitrary } from '../../testing/sql/sql-tables.ts';
 
@@ -32,7 +32,7 @@ afterAll(async () => {
 
 /** Our result, whether MariaDB agreed, and whether there were any rows. */
 interface Comparison {
-  readonly ours: Answer;
+  readonly ours: Result;
   readonly same: boolean;
   readonly rows: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * Expressions as text: as few parentheses as the precedence table needs, or one pair around every
- * operator, which lets a test compare how two parsers group.
+ * Restores expressions to SQL text, either with the minimum of parentheses that precedence
+ * requires, or with a pair around every operator, so that a test can compare how two parsers group.
  */
 
 import type { Bytes } from '../../cluster/shared/datum.ts';
@@ -20,7 +20,7 @@ import { countsAs, Identifier, typeOfWord } from '../../cluster/tidb/sql/parser/
 import { Level, levelOfOperator } from '../../cluster/tidb/sql/parser/precedence.ts';
 import type { Restorer } from './restore-query.ts';
 
-/** A name, in backticks where a bare word would be read differently. */
+/** An identifier, in backticks where necessary. */
 export function restoreName(name: string): string {
   const bare = /^[A-Za-z_$][\w$]*$/.test(name) && countsAs(typeOfWord(name, true), Identifier);
   return bare ? name : quoted(name);
@@ -51,7 +51,7 @@ export function restoreLiteral(type: string, value: LiteralValue): string {
   if (value.kind === 'real') return restoreReal(value.value);
   const digits = String(value.unscaled).padStart(value.scale + 1, '0');
   const whole = digits.length - value.scale;
-  // The dot stays without a fraction too: `5.` is a decimal, `5` an integer.
+  // Keep the point even without a fraction: `5.` is a decimal, `5` an integer.
   return `${digits.slice(0, whole)}.${digits.slice(whole)}`;
 }
 
@@ -81,9 +81,9 @@ export function restoreType(type: DataType): string {
 }
 
 /**
- * An expression that must bind at least as tightly as `min`; looser ones get parentheses.
+ * Restores an expression, in parentheses if it binds less tightly than `min`.
  *
- * @param restorer options, and how to print a query inside
+ * @param restorer options, and how to print a subquery
  */
 export function restoreExpression(
   restorer: Restorer,
@@ -96,7 +96,7 @@ export function restoreExpression(
   return wrap ? `(${text})` : text;
 }
 
-/** How tightly the outermost operator of a node binds. */
+/** The precedence of a node's outermost operator. */
 function levelOf(node: Expression): number {
   switch (node.kind) {
     case 'binary':
@@ -162,7 +162,7 @@ function textOf(restorer: Restorer, node: Expression): string {
   }
 }
 
-/** `-` before something that starts with `-` would open a comment. */
+/** Adds a space before a sign, since `--` would start a comment. */
 function unglued(text: string): string {
   return /^[-+]/.test(text) ? ` ${text}` : text;
 }
@@ -217,7 +217,7 @@ function textOfPrimary(restorer: Restorer, node: Exclude<Expression, { kind: Ope
   }
 }
 
-/** `@name`, quoted where it holds more than a word. */
+/** `@name`, quoted unless the name is a plain word. */
 export function restoreVariable(name: string): string {
   return /^[\w$.]+$/.test(name) ? `@${name}` : `@${quoted(name)}`;
 }
@@ -313,7 +313,7 @@ function restoreCall(restorer: Restorer, name: string, args: readonly Expression
   return `${name}(${restoreList(restorer, args)})`;
 }
 
-/** The word and the items, or nothing without items. */
+/** The keyword followed by the items; empty if there are no items. */
 export function restoreOrderItems(
   restorer: Restorer,
   word: string,

@@ -1,4 +1,4 @@
-/** Queries and the clauses they share with UPDATE and DELETE, as text. */
+/** Restores queries, and the clauses they share with UPDATE and DELETE, to SQL text. */
 import type {
   Expression,
   Limit,
@@ -18,7 +18,7 @@ import {
   restoreWindow,
 } from './restore-expression.ts';
 
-/** How to print; expressions and queries contain each other, so both travel together. */
+/** Print options, plus the query printer, since expressions and queries are mutually recursive. */
 export interface Restorer {
   /** One pair of parentheses around every operator. */
   readonly parenthesise: boolean;
@@ -31,7 +31,7 @@ export function createRestorer(parenthesise: boolean): Restorer {
   return restorer;
 }
 
-/** SELECT and set operations; the operands of the latter in parentheses. */
+/** SELECT, or a set operation with its operands in parentheses. */
 export function restoreQuery(restorer: Restorer, query: Query): string {
   const body =
     query.kind === 'select'
@@ -81,12 +81,12 @@ function waitOf(wait: LockClause['wait']): string {
   return wait === 'nowait' ? ' NOWAIT' : ' SKIP LOCKED';
 }
 
-/** The hint comment with a blank in front, or nothing. */
+/** The hint comment with a leading space, or nothing. */
 export function restoreHints(hints: readonly string[]): string {
   return hints.length === 0 ? '' : ` /*+ ${hints.join(' ')} */`;
 }
 
-/** ` WHERE …` under that word, or nothing. */
+/** A keyword and its condition, such as ` WHERE …`, or nothing. */
 export function restoreClause(
   restorer: Restorer,
   word: string,

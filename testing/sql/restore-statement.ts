@@ -1,6 +1,4 @@
-/**
- * Statements back to text, for tests: a restored text must parse to the same tree again.
- */
+/** Restores statements to SQL text, for tests: the text must parse to the same tree. */
 import type {
   Assignment,
   Delete,

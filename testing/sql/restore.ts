@@ -1,9 +1,9 @@
-/** Expressions back to text ("restore" is TiDB's word): names of columns, and errors. */
+/** Converts expressions back to SQL text ("restore" is TiDB's term). */
 import type { Expression } from '../../cluster/tidb/sql/ast/ast.ts';
 import { restoreExpression as restoreExpressionWith } from './restore-expression.ts';
 import { createRestorer } from './restore-query.ts';
 
-/** How to print. */
+/** Print options. */
 export interface RestoreOptions {
   /** One pair of parentheses around every operator; off by default. */
   readonly parenthesise?: boolean;

@@ -4,10 +4,10 @@ import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { type Command, type CommandRunner, ExpectedError } from '../golden-command.ts';
 import { datumText, SimulatedSql } from './simulated-sql.ts';
 
-/** Time after which a statement without an answer waits for another session; virtual µs. */
-const PATIENCE_US = 2_000_000;
+/** A statement that has not returned after this long is considered blocked; virtual µs. */
+const BLOCKED_AFTER_US = 2_000_000;
 
-/** Plays `c1: > SELECT …` on a simulated cluster: one session a prefix, rows as output. */
+/** Runs script lines such as `c1: > SELECT …` on a simulated cluster, with a session per prefix. */
 export class SessionWorld implements CommandRunner {
   private readonly cluster: SimulatedSql;
   private readonly sessions = new Map<string, Session>();
@@ -18,20 +18,20 @@ export class SessionWorld implements CommandRunner {
   }
 
   async run({ prefix = '', name, raw }: Command): Promise<readonly string[]> {
-    if (name === 'resume') return this.answer(prefix, this.waiting.get(prefix));
+    if (name === 'resume') return this.output(prefix, this.waiting.get(prefix));
     const session = this.sessions.get(prefix) ?? (await this.cluster.connect());
     this.sessions.set(prefix, session);
-    return this.answer(prefix, session.execute(raw));
+    return this.output(prefix, session.execute(raw));
   }
 
-  private async answer(
+  private async output(
     prefix: string,
     statement: Promise<QueryResult> | undefined,
   ): Promise<readonly string[]> {
     if (statement === undefined) throw new Error(`session ${prefix} is not waiting`);
     this.waiting.delete(prefix);
     try {
-      const result = await this.cluster.settle(statement, PATIENCE_US);
+      const result = await this.cluster.settle(statement, BLOCKED_AFTER_US);
       if (result !== undefined) return shown(result);
       this.waiting.set(prefix, statement);
       return ['waiting'];

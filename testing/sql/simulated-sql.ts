@@ -7,16 +7,16 @@ import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { datumText as wireText } from '../../cluster/wire/rows.ts';
 
-/** Step of time while an answer is awaited; virtual µs. */
+/** Time step while waiting for a result; virtual µs. */
 const STEP_US = 1000;
-/** Time until PD has a leader and has heard of all stores; virtual µs. */
+/** Time for PD to elect a leader and get a heartbeat from every store; virtual µs. */
 const UP_US = 30_000_000;
 
-/** A small simulated cluster for tests that talk SQL; virtual time passes only while they wait. */
+/** A small simulated cluster for SQL tests. Virtual time advances only while a test waits. */
 export class SimulatedSql {
   private readonly cluster: SimulatedCluster;
 
-  /** @param scaleDenominator memory is smaller by this factor */
+  /** @param scaleDenominator memory sizes are divided by this factor */
   constructor(profile: ProfileName = 'v8.5.0', scaleDenominator = 1) {
     this.cluster = createCluster({
       seed: '1',
@@ -30,7 +30,7 @@ export class SimulatedSql {
     });
   }
 
-  /** Use of memory by SQL so far. */
+  /** SQL memory usage so far. */
   get memory(): MemoryUsage {
     return this.cluster.memory();
   }
@@ -49,12 +49,12 @@ export class SimulatedSql {
     return this.cluster.nowUs();
   }
 
-  /** Ends PD for good: nothing gets a timestamp any more. */
+  /** Kills PD permanently, so that no more timestamps are issued. */
   killPd(): void {
     for (const { id, kind } of this.cluster.nodes()) if (kind === 'pd') this.cluster.kill(id);
   }
 
-  /** A connection to a cluster that has come up. Throws if none can be had. */
+  /** Waits for the cluster to come up, then connects. Throws if that fails. */
   async connect(): Promise<Session> {
     if (this.cluster.nowUs() < UP_US) await this.cluster.advanceTo(UP_US);
     const session = await this.settle(this.cluster.source.connect(), 60_000_000);
@@ -62,21 +62,23 @@ export class SimulatedSql {
     return session;
   }
 
-  /** Runs a text to its end, however long that takes. */
+  /** Executes SQL and waits for the result, for up to ten virtual minutes. */
   async execute(session: Session, sql: string): Promise<QueryResult> {
     const result = await this.settle(session.execute(sql), 600_000_000);
-    if (result === undefined) throw new Error(`no answer to ${sql}`);
+    if (result === undefined) throw new Error(`no result for ${sql}`);
     return result;
   }
 
-  /** Lets time pass until a promise is settled; undefined if it is not within `patienceUs`. */
-  async settle<T>(promise: Promise<T>, patienceUs: number): Promise<T | undefined> {
+  /**
+   * Advances time until a promise settles; returns undefined if it takes longer than `timeoutUs`.
+   */
+  async settle<T>(promise: Promise<T>, timeoutUs: number): Promise<T | undefined> {
     const state: { value?: T; error?: unknown; done: boolean } = { done: false };
     promise.then(
       (value) => Object.assign(state, { value, done: true }),
       (error: unknown) => Object.assign(state, { error, done: true }),
     );
-    const until = this.cluster.nowUs() + patienceUs;
+    const until = this.cluster.nowUs() + timeoutUs;
     while (!state.done && this.cluster.nowUs() < until) {
       await this.cluster.advanceTo(this.cluster.nowUs() + STEP_US);
     }
@@ -85,7 +87,7 @@ export class SimulatedSql {
   }
 }
 
-/** A value as the text protocol spells it; NULL by that name. */
+/** A value in the format of the text protocol, with NULL as `NULL`. */
 export function datumText(value: Datum): string {
   return value === null ? 'NULL' : wireText(value);
 }

@@ -5,17 +5,17 @@ import type { Chunk } from '../../cluster/tidb/chunk.ts';
 import { BIGINT, DOUBLE, decimalType, TEXT } from '../../cluster/tidb/schema/catalog-type.ts';
 import { chunkOf, Source } from './operator-world.ts';
 
-/** Columns of the rows that spilling is tried with: a key of each kind, then values. */
+/** Column types of the rows in spill tests: an integer and a string key, then values. */
 export const ROW_TYPES = [BIGINT, TEXT, decimalType(10, 2), decimalType(40, 3), DOUBLE] as const;
 
 /** Rows and settings for one run of an operator. */
 export interface SpillTrial {
   readonly seed: number;
   readonly rows: number;
-  /** Different keys there are, at most. */
+  /** Maximum number of distinct keys. */
   readonly keys: number;
   readonly chunkRows: number;
-  /** Quota in hundredths of the memory that the operator holds without one. */
+  /** Quota as a percentage of the memory that the operator uses without a quota. */
   readonly quotaPart: number;
   readonly concurrency: number;
   readonly profile: ProfileName;
@@ -32,12 +32,12 @@ export const SPILL_TRIALS: fc.Arbitrary<SpillTrial> = fc.record({
   profile: fc.constantFrom<ProfileName>('v5.5.0-nightly', 'v6.5.0', 'v8.5.0'),
 });
 
-/** A column that is NULL now and then. */
+/** Replaces an occasional value with NULL. */
 function orNull(value: Stored, draw: number): Stored {
   return draw % 13 === 0 ? null : value;
 }
 
-/** The rows of a trial: made from its seed, so that a failing trial is small to print. */
+/** Generates a trial's rows from its seed, so that a failing trial is short to print. */
 export function rowsOf({ seed, rows, keys }: SpillTrial, prefix = ''): Stored[][] {
   let state = seed;
   const draw = (below: number): number => {

@@ -1,6 +1,7 @@
 /**
- * Generated syntax trees and texts of SQL, for property tests of parser and statement cache. Every
- * tree is one the parser could have made: literals are not negative, a row has two members.
+ * Generators of SQL syntax trees and text, for property tests of the parser and the statement
+ * cache. Every tree is one that the parser could produce: literals are not negative, and a row has
+ * at least two members.
  */
 import * as fc from 'fast-check';
 import type {
@@ -68,8 +69,27 @@ const columnArbitrary: fc.Arbitrary<ColumnReference> = fc
   .map(([table, column]) => ({ kind: 'column', schema: undefined, table, name: column }));
 
 const infix = fc.constantFrom<Binary['operator'][]>(
-  ...(['OR', 'XOR', 'AND', '=', '<=>', '!=', '<', '<=', '>', '>=', '|', '&', '<<', '>>'] as const),
-  ...(['+', '-', '*', '/', 'DIV', 'MOD', '^'] as const),
+  'OR',
+  'XOR',
+  'AND',
+  '=',
+  '<=>',
+  '!=',
+  '<',
+  '<=',
+  '>',
+  '>=',
+  '|',
+  '&',
+  '<<',
+  '>>',
+  '+',
+  '-',
+  '*',
+  '/',
+  'DIV',
+  'MOD',
+  '^',
 );
 
 interface Trees {
@@ -80,7 +100,7 @@ interface Trees {
 
 type Tie = fc.LetrecTypedTie<Trees>;
 
-/** A constant of its own literal type. */
+/** `fc.constant`, but keeps the literal type. */
 function always<const Value>(value: Value): fc.Arbitrary<Value> {
   return fc.constant(value);
 }
@@ -300,7 +320,7 @@ const operators = [
   'OR', '||', 'XOR', 'AND', '&&', '=', '<=>', '<>', '!=', '<', '<=', '>', '>=', '|', '&',
   '<<', '>>', '+', '-', '*', '/', 'DIV', 'MOD', '%', '^',
 ];
-/** Number of `operators`, from the first, that bind no tighter than a comparison. */
+/** The first this many `operators` bind no tighter than a comparison. */
 const LOOSE = 13;
 const operandText = fc
   .tuple(
@@ -310,7 +330,7 @@ const operandText = fc
   .map(([prefix, value]) => prefix + value);
 
 /**
- * Constant expressions as text without parentheses, so that only precedence decides how they group.
+ * Constant expressions without parentheses, so that precedence alone decides how they group.
  * Nothing tighter than a comparison follows IN and BETWEEN, because they do not chain.
  */
 export const flatExpressionArbitrary: fc.Arbitrary<string> = fc
@@ -329,7 +349,7 @@ export const flatExpressionArbitrary: fc.Arbitrary<string> = fc
     return `${not}${first}${chain(middle)}${postfix}${chain(rest)}`;
   });
 
-/** The expression `text` with parentheses around every operator, as our parser groups it. */
+/** Parses an expression and prints it fully parenthesised, to show how our parser groups it. */
 export function expressionTextOf(text: string): string {
   const statement = parseOne(`SELECT ${text}`);
   const [item] = statement.kind === 'select' ? statement.items : [];
@@ -337,7 +357,9 @@ export function expressionTextOf(text: string): string {
   return restoreExpression(item.expression, { parenthesise: true });
 }
 
-/** A copy of a tree without ordinals and the text of items, which a text does not determine. */
+/**
+ * Copies a tree without literal ordinals and select item text, which restoring does not preserve.
+ */
 export function stripped<Node>(tree: Node): Node {
   if (Array.isArray(tree)) return tree.map(stripped) as Node;
   if (tree === null || typeof tree !== 'object') return tree;

@@ -1,10 +1,12 @@
-/** INSERT, REPLACE, UPDATE and DELETE on the tables of `sql-tables.ts`, by chance. */
+/**
+ * Generates random INSERT, REPLACE, UPDATE and DELETE statements on the tables of `sql-tables.ts`.
+ */
 import * as fc from 'fast-check';
 import { type Expressions, expressionsOver, searchable } from './sql-expression.ts';
 import {
-  besides,
   type Columns,
   columnsOf,
+  combined,
   rowArbitrary,
   TABLES,
   type TableName,
@@ -13,12 +15,14 @@ import {
 type Texts = fc.Arbitrary<string>;
 
 const COLUMNS = 'id, a, b, s, d';
-/** Behind `ORDER BY id`, which need not be a key: rows that tie in all of it are the same. */
-const NEXT = 'a, b, s, d';
+/** Tie-breakers for `ORDER BY id`, which need not be unique: rows that still tie are identical. */
+const TIE_BREAKERS = 'a, b, s, d';
 const table = fc.constantFrom(...TABLES);
 const id = fc.integer({ min: -2, max: 9 }).map(String);
 
-/** One assignment: several see the row as it was in TiDB, and each other in MariaDB. */
+/**
+ * A single assignment: with several, TiDB reads the old row, and MariaDB the earlier assignments.
+ */
 function assignment(alias: string, over: Expressions): Texts {
   const set = (name: string, value: Texts) => value.map((text) => `${alias}.${name} = ${text}`);
   return fc.oneof(
@@ -35,7 +39,7 @@ function rowsFor(name: TableName): Texts {
   return fc.array(row, { minLength: 1, maxLength: 3 }).map((rows) => rows.join(', '));
 }
 
-/** The clause behind VALUES for rows that exist already. */
+/** An optional ON DUPLICATE KEY UPDATE clause. */
 function onDuplicate(): Texts {
   const sets = fc.constantFrom('a = a + 1', 'b = VALUES(b)', 's = CONCAT(s, 1)', 'id = id + 20');
   return fc.oneof(
@@ -69,18 +73,18 @@ function conditionOver(alias: string): Texts {
 }
 
 function updates(): Texts {
-  // Which rows IGNORE leaves out depends on their order.
+  // Which rows IGNORE skips depends on their order.
   const ignore = fc.constantFrom('', '', 'IGNORE ');
   const limit = fc
     .constantFrom(['', ''], ['', ' LIMIT 2'], [' DESC', ''])
-    .map(([way, some]) => ` ORDER BY x.id${way}, ${NEXT.replaceAll(/\w/g, 'x.$&')}${some}`);
+    .map(([way, some]) => ` ORDER BY x.id${way}, ${TIE_BREAKERS.replaceAll(/\w/g, 'x.$&')}${some}`);
   const over = expressionsOver(columnsOf('x'), 1);
   const one = fc
     .tuple(ignore, table, assignment('x', over), conditionOver('x'), limit)
     .map(([how, name, set, on, some]) => `UPDATE ${how}${name} x SET ${set} WHERE ${on}${some}`);
-  // Servers may change a row by any of several partners: all have the same id.
+  // A server may update a row from any of its matches, so use only `id`, on which they all agree.
   const partner: Columns = { int: ['y.id'], decimal: [], text: [] };
-  const both = expressionsOver(besides(columnsOf('x'), partner), 1);
+  const both = expressionsOver(combined(columnsOf('x'), partner), 1);
   const two = fc
     .tuple(table, table, assignment('x', both), conditionOver('y'))
     .map(
@@ -93,7 +97,9 @@ function updates(): Texts {
 function deletes(): Texts {
   const limit = fc
     .constantFrom('', '', ' LIMIT 1', ' DESC LIMIT 2')
-    .map((some) => (some === '' ? '' : ` ORDER BY id${some.replace(/( DESC)?/, `$1, ${NEXT}`)}`));
+    .map((some) =>
+      some === '' ? '' : ` ORDER BY id${some.replace(/( DESC)?/, `$1, ${TIE_BREAKERS}`)}`,
+    );
   const one = fc
     .tuple(table, fc.oneof(conditionOver(''), fc.constant('a > 1')), limit)
     .map(
@@ -109,7 +115,7 @@ function deletes(): Texts {
   return fc.oneof({ weight: 2, arbitrary: one }, { weight: 1, arbitrary: two });
 }
 
-/** Any change of rows. */
+/** Any DML statement. */
 export const changeArbitrary: Texts = fc.oneof(
   { weight: 3, arbitrary: inserts() },
   { weight: 3, arbitrary: updates() },

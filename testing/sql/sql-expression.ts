@@ -1,8 +1,8 @@
-/** Expressions as text, typed as far as it takes for them to mean something, by chance. */
+/** Generates random SQL expressions, typed just enough to be meaningful. */
 import * as fc from 'fast-check';
 import { type Columns, textLiterals } from './sql-tables.ts';
 
-/** Expressions over some columns, by kind. */
+/** Generators of expressions over some columns, by type; `truth` generates conditions. */
 export interface Expressions {
   readonly int: fc.Arbitrary<string>;
   readonly decimal: fc.Arbitrary<string>;
@@ -12,7 +12,7 @@ export interface Expressions {
 
 type Texts = fc.Arbitrary<string>;
 
-/** A text with `$` in place of each part. */
+/** Fills each `$` of a template with a generated part. */
 function form(template: string, ...parts: readonly Texts[]): Texts {
   return fc.tuple(...parts).map((values) => {
     let next = 0;
@@ -47,7 +47,7 @@ const COMPARISONS = ['=', '<', '<=', '>', '>=', '<>', '<=>'];
 const compared = (left: Texts, right: Texts): Texts =>
   form('($ $ $)', left, fc.constantFrom(...COMPARISONS), right);
 
-/** CASE and its relatives, over any kind of value. */
+/** CASE, IF, COALESCE and NULLIF over values of any type. */
 function choices(value: Texts, truth: Texts): Texts[] {
   return [
     form('CASE WHEN $ THEN $ ELSE $ END', truth, value, value),
@@ -156,10 +156,10 @@ function truthsOver({ int, decimal, text, truth }: Expressions): Texts {
   );
 }
 
-/** The bounds of NOT BETWEEN are never bare columns: see the oracle. */
-function between(values: Texts, not: Texts, veiled: (bound: string) => string): Texts {
+/** The bounds of NOT BETWEEN are never bare columns; `sql-oracle.ts` explains why. */
+function between(values: Texts, not: Texts, wrapped: (bound: string) => string): Texts {
   return fc.tuple(values, not, values, values).map(([value, negated, low, high]) => {
-    const [from, to] = negated === '' ? [low, high] : [veiled(low), veiled(high)];
+    const [from, to] = negated === '' ? [low, high] : [wrapped(low), wrapped(high)];
     return `(${value}${negated} BETWEEN ${from} AND ${to})`;
   });
 }
@@ -169,7 +169,7 @@ function either(simple: Texts, compound: Texts): Texts {
   return fc.oneof({ weight: 2, arbitrary: simple }, { weight: 3, arbitrary: compound });
 }
 
-/** Expressions of at most `depth` levels. `extra` adds truths of its own, such as subqueries. */
+/** Expressions of at most `depth` levels. `extra` adds more conditions, such as subqueries. */
 export function expressionsOver(columns: Columns, depth: number, extra?: Texts): Expressions {
   const simple = leaves(columns);
   let current = extra === undefined ? simple : { ...simple, truth: fc.oneof(simple.truth, extra) };
@@ -185,7 +185,7 @@ export function expressionsOver(columns: Columns, depth: number, extra?: Texts):
   return current;
 }
 
-/** Conditions that a key can be searched by: a column beside constants. */
+/** Conditions that can use an index: a column compared with constants. */
 export function searchable({ int, decimal, text }: Columns): Texts {
   const whole = fc.oneof(
     fc.integer({ min: -4, max: 6 }).map(String),
@@ -215,7 +215,7 @@ export function searchable({ int, decimal, text }: Columns): Texts {
   );
 }
 
-/** An expression of any kind. */
+/** An expression of any type. */
 export function anyOf({ int, decimal, text, truth }: Expressions): Texts {
   return fc.oneof(
     { weight: 3, arbitrary: int },

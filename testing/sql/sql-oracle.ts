@@ -1,21 +1,24 @@
 /**
- * The same statements run by the simulated cluster and by MariaDB, and their answers compared: rows
- * as text, the number of rows changed, or the error's code. Queries are run twice here, the second
- * time in a session that may hold next to nothing, so that every operator that can spill does.
+ * Differential testing: runs the same statements on the simulated cluster and on MariaDB, and
+ * compares the results (rows as strings, affected rows, or the error code). Queries run twice on
+ * the cluster, the second time with a tiny quota, so that every operator that can spill does.
  *
- * Left out, because TiDB, like us, differs from MariaDB: REPLACE(text, from, NULL), which MariaDB
- * lets pass when `from` is not found; a quotient beneath UNION or AVG or in a derived table, which
- * MariaDB keeps with more digits than its type has; duplicate keys in optimistic transactions,
- * which are met at COMMIT.
+ * Not generated, because TiDB (and so Wavetank) differs from MariaDB:
+ * - REPLACE(string, from, NULL), which MariaDB returns unchanged when `from` is not found.
+ * - A quotient under UNION or AVG or in a derived table, for which MariaDB keeps more digits than
+ *   its type has.
+ * - Duplicate keys in optimistic transactions, which are detected at COMMIT.
  *
- * Left out, because MariaDB is wrong: DISTINCT with an OFFSET, which it miscounts; a
- * negative value that IN looks up in an unsigned index, where it forgets the NULLs; a fraction that
- * an indexed whole number is to equal (`0.255 = a`), which it rounds first; several windows side by
- * side, whose orders it confuses, and functions of bits over frames that lose rows; NOT BETWEEN
- * with an indexed column as a bound, where it loses the rows whose other bound decides.
+ * Not generated, because MariaDB is wrong:
+ * - DISTINCT with an OFFSET, which it miscounts.
+ * - IN with a negative value and an unsigned index, where it misses the NULLs.
+ * - An indexed integer compared with a fraction (`0.255 = a`), which it rounds first.
+ * - Several windows in one query, whose orders it confuses, and bit functions over sliding frames.
+ * - NOT BETWEEN with an indexed column as a bound, where it loses rows that the other bound
+ *   selects.
  *
- * Left out, because we are wrong: the order of characters beyond the basic plane, which
- * sort by UTF-16 code unit here, before U+E000 to U+FFFF.
+ * Not generated, because Wavetank is wrong: the order of characters outside the Basic Multilingual
+ * Plane. They sort by UTF-16 code unit here, before U+E000 to U+FFFF.
  */
 import type { Connection, ResultSetHeader } from 'mysql2/promise';
 import { SqlError } from '../../cluster/shared/errors.ts';
@@ -23,13 +26,13 @@ import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { type MariaDb, startMariaDb } from '../servers/mariadb.ts';
 import { datumText, SimulatedSql } from './simulated-sql.ts';
 
-/** The answer to a statement. */
-export type Answer =
+/** The result of a statement. */
+export type Result =
   | { readonly kind: 'rows'; readonly rows: readonly (readonly string[])[] }
   | { readonly kind: 'ok'; readonly affectedRows: number }
   | { readonly kind: 'error'; readonly code: number; readonly message: string };
 
-/** TiDB's default, as far as MariaDB knows it. */
+/** TiDB's default `sql_mode`, without the modes that MariaDB lacks. */
 const SQL_MODE =
   'ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,' +
   'ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION';
@@ -37,19 +40,19 @@ const SQL_MODE =
 /** MariaDB loses rows where it looks up values in a materialized subquery of a narrower type. */
 const OPTIMIZER_SWITCH = 'materialization=off,semijoin=off';
 
-/** A quota that every operator exceeds, without ending the statement. */
-const POVERTY = [
+/** A quota that every operator exceeds, without cancelling the statement. */
+const TINY_QUOTA = [
   "SET GLOBAL tidb_mem_oom_action = 'LOG'",
   'SET tidb_mem_quota_query = 1000',
   'SET tidb_executor_concurrency = 1',
 ];
 
-/** A cluster and a MariaDB, side by side. */
+/** A simulated cluster and a MariaDB server to compare it with. */
 export class SqlOracle {
   private readonly server: MariaDb;
   private readonly cluster = new SimulatedSql();
   private session: Session | undefined = undefined;
-  private poor: Session | undefined = undefined;
+  private spillingSession: Session | undefined = undefined;
 
   private constructor(server: MariaDb) {
     this.server = server;
@@ -66,24 +69,24 @@ export class SqlOracle {
     await connection.query('CREATE DATABASE oracle COLLATE utf8mb4_bin');
     await connection.query('USE oracle');
     oracle.session = await oracle.cluster.connect();
-    oracle.poor = await oracle.cluster.connect();
-    for (const sql of POVERTY) await oracle.cluster.execute(oracle.poor, sql);
+    oracle.spillingSession = await oracle.cluster.connect();
+    for (const sql of TINY_QUOTA) await oracle.cluster.execute(oracle.spillingSession, sql);
     return oracle;
   }
 
-  /** Ends MariaDB. */
+  /** Stops MariaDB. */
   async stop(): Promise<void> {
     await this.server.stop();
   }
 
-  /** The cluster's answer. */
-  ours(sql: string): Promise<Answer> {
+  /** The cluster's result. */
+  ours(sql: string): Promise<Result> {
     return this.answer(this.session, sql);
   }
 
-  /** The cluster's answer with next to no memory. */
-  oursOnDisk(sql: string): Promise<Answer> {
-    return this.answer(this.poor, sql);
+  /** The cluster's result with a tiny memory quota. */
+  oursOnDisk(sql: string): Promise<Result> {
+    return this.answer(this.spillingSession, sql);
   }
 
   /** Number of spills so far. */
@@ -92,28 +95,28 @@ export class SqlOracle {
     return spill + agg;
   }
 
-  private async answer(session: Session | undefined, sql: string): Promise<Answer> {
+  private async answer(session: Session | undefined, sql: string): Promise<Result> {
     try {
       if (session === undefined) throw new Error('not started');
-      return answerOf(await this.cluster.execute(session, sql));
+      return resultOf(await this.cluster.execute(session, sql));
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       return { kind: 'error', code: error.code, message: error.message };
     }
   }
 
-  /** MariaDB's answer. */
-  async theirs(sql: string): Promise<Answer> {
+  /** MariaDB's result. */
+  async theirs(sql: string): Promise<Result> {
     return queryMariaDb(this.server.connection, sql);
   }
 }
 
-function answerOf({ columns, rows, affectedRows }: QueryResult): Answer {
+function resultOf({ columns, rows, affectedRows }: QueryResult): Result {
   if (columns.length === 0) return { kind: 'ok', affectedRows };
   return { kind: 'rows', rows: rows.map((row) => row.map(datumText)) };
 }
 
-async function queryMariaDb(connection: Connection, sql: string): Promise<Answer> {
+async function queryMariaDb(connection: Connection, sql: string): Promise<Result> {
   try {
     const [result] = await connection.query({
       sql,
@@ -131,44 +134,44 @@ async function queryMariaDb(connection: Connection, sql: string): Promise<Answer
   }
 }
 
-/** Comparison of two answers; `excused` says that they may differ (see `excuse`). */
+/** Outcome of a comparison; `excused` means a known, allowed difference (see `excuse`). */
 export type Verdict = 'same' | 'excused' | 'different';
 
-/** Compares two answers; rows in order only if the statement decides the order. */
-export function verdictOn(ours: Answer, theirs: Answer, ordered: boolean): Verdict {
-  const same = spelled(ours, ordered) === spelled(theirs, ordered);
+/** Compares two results. Row order counts only if the statement determines it. */
+export function verdictOn(ours: Result, theirs: Result, ordered: boolean): Verdict {
+  const same = canonical(ours, ordered) === canonical(theirs, ordered);
   return same ? 'same' : excuse(ours, theirs) === undefined ? 'different' : 'excused';
 }
 
 const OVERFLOW = 1690;
-const NO_NUMBER = 1292;
+const NOT_A_NUMBER = 1292;
 const NOT_GROUPED = 1055;
 
 /**
- * Why two answers may differ; undefined if they may not:
+ * Returns the reason why two results may differ, or undefined if they must not:
  *
- * - An overflow, or a text that a statement of changes takes for a number, lies in a row or in half
- *   of a condition that the other server never looks at. TiDB, like us, runs uncorrelated
- *   subqueries first and prunes unread columns; MariaDB folds constants, merges derived tables and
+ * - An overflow, or a string that a DML statement cannot convert to a number, occurs in a row or an
+ *   operand that the other server never evaluates. TiDB, like Wavetank, runs uncorrelated
+ *   subqueries first and prunes unused columns; MariaDB folds constants, merges derived tables and
  *   stops early.
- * - GROUP BY NULLIF(a, b), LEAST(a, b), …: MariaDB does not know such an expression again in the
- *   select list and says that its columns are not grouped.
- * - TiDB converts all rows of an INSERT before it writes the first, so that it meets a value out of
- *   range before a duplicate key; MariaDB goes row by row.
- * - IFNULL, COALESCE, IF and CASE that choose between a whole number and a decimal: TiDB returns
- *   the number as it is, `2`, MariaDB as a decimal, `2.0000`.
+ * - GROUP BY NULLIF(a, b), LEAST(a, b), …: MariaDB does not recognize the same expression in the
+ *   select list, and reports its columns as not grouped.
+ * - TiDB converts all rows of an INSERT before it writes the first, so it finds an out-of-range
+ *   value before a duplicate key; MariaDB goes row by row.
+ * - IFNULL, COALESCE, IF and CASE that choose between an integer and a decimal: TiDB returns the
+ *   integer unchanged, `2`, and MariaDB a decimal, `2.0000`.
  */
-function excuse(ours: Answer, theirs: Answer): string | undefined {
+function excuse(ours: Result, theirs: Result): string | undefined {
   const codes = [ours, theirs].map((answer) => (answer.kind === 'error' ? answer.code : undefined));
-  if (codes.includes(OVERFLOW) || codes.includes(NO_NUMBER)) return 'order of evaluation';
-  if (codes[1] === NOT_GROUPED) return 'an expression not known again';
+  if (codes.includes(OVERFLOW) || codes.includes(NOT_A_NUMBER)) return 'order of evaluation';
+  if (codes[1] === NOT_GROUPED) return 'unrecognized GROUP BY expression';
   if (!codes.includes(undefined)) return 'which of several errors';
-  const unscaled = [ours, theirs].map((answer) => spelled(answer, false, withoutScale));
-  return unscaled[0] === unscaled[1] ? 'decimals of a chosen number' : undefined;
+  const unscaled = [ours, theirs].map((answer) => canonical(answer, false, withoutScale));
+  return unscaled[0] === unscaled[1] ? 'scale of a conditional result' : undefined;
 }
 
-/** The answer as text that both servers must agree on. */
-function spelled(answer: Answer, ordered: boolean, cell = plainCell): string {
+/** The canonical form of a result, on which both servers must agree. */
+function canonical(answer: Result, ordered: boolean, cell = plainCell): string {
   if (answer.kind === 'error') return `error ${answer.code}`;
   if (answer.kind === 'ok') return `affected ${answer.affectedRows}`;
   const rows = answer.rows.map((row) => row.map(cell).join(' | '));
@@ -177,8 +180,8 @@ function spelled(answer: Answer, ordered: boolean, cell = plainCell): string {
 }
 
 /**
- * Texts equal under PAD SPACE may stand for each other; MariaDB knows a minus zero, and spells out
- * a large double whose number of decimals it knows.
+ * Normalizes a value: strings that are equal under PAD SPACE are interchangeable, and MariaDB has a
+ * negative zero and prints a large DOUBLE with a fixed scale without an exponent.
  */
 function plainCell(text: string): string {
   const bare = text.replace(/ +$/, '');

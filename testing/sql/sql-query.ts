@@ -1,12 +1,12 @@
-/** Queries over the tables of `sql-tables.ts`, by chance. */
+/** Generates random queries over the tables of `sql-tables.ts`. */
 import * as fc from 'fast-check';
 import { anyOf, type Expressions, expressionsOver, searchable } from './sql-expression.ts';
-import { besides, type Columns, columnsOf, TABLES } from './sql-tables.ts';
+import { type Columns, columnsOf, combined, TABLES } from './sql-tables.ts';
 import { windowCall } from './sql-window.ts';
 
 type Texts = fc.Arbitrary<string>;
 
-/** A query and whether its ORDER BY leaves no choice. */
+/** A query, and whether its ORDER BY fully determines the row order. */
 export interface GeneratedQuery {
   readonly sql: string;
   readonly ordered: boolean;
@@ -15,28 +15,28 @@ export interface GeneratedQuery {
 interface Source {
   readonly from: string;
   readonly columns: Columns;
-  /** Columns that tell its rows apart, if any do. */
+  /** Columns that together identify a row, if there are any. */
   readonly unique?: readonly string[];
 }
 
 const table = fc.constantFrom(...TABLES);
 const comparison = fc.constantFrom('=', '<>', '<', '>=', '<=>');
 
-/** `alias.column` of a kind, at random. */
+/** One of the columns, at random. */
 function pick(columns: readonly string[]): Texts {
   return fc.constantFrom(...columns);
 }
 
-/** Subqueries that say true, false or unknown about a row of `outer`, which they may look at. */
+/** Subquery conditions, which may be correlated with `outer`. */
 function subqueryTruths(outer: Columns): Texts {
   const inner = columnsOf('z');
-  const both = expressionsOver(besides(inner, outer), 1);
+  const both = expressionsOver(combined(inner, outer), 1);
   const own = expressionsOver(inner, 1);
   const where = fc.oneof(both.truth, own.truth);
   const from = fc.tuple(table, where).map(([name, on]) => `FROM ${name} z WHERE ${on}`);
   const not = fc.constantFrom('', 'NOT ');
   const operand = pick([...outer.int, ...outer.int]);
-  // MariaDB looks a negative value up in an unsigned index and forgets the NULLs there.
+  // MariaDB misses the NULLs when it looks up a negative value in an unsigned index.
   const value = fc.oneof(pick(['z.id', 'z.a']), own.int);
   const summary = fc.constantFrom('MAX(z.a)', 'MIN(z.b)', 'COUNT(*)', 'SUM(z.a)', 'AVG(z.d)');
   return fc.oneof(
@@ -56,7 +56,7 @@ function subqueryTruths(outer: Columns): Texts {
   );
 }
 
-/** Expressions over a source, subqueries among the truths. */
+/** Expressions over a source, with subqueries among the conditions. */
 function expressionsOf(columns: Columns, depth: number): Expressions {
   return expressionsOver(columns, depth, subqueryTruths(columns));
 }
@@ -66,7 +66,7 @@ function sources(): fc.Arbitrary<Source> {
   const x = columnsOf('x');
   const y = columnsOf('y');
   const w = columnsOf('w');
-  const pair = besides(x, y);
+  const pair = combined(x, y);
   const on = fc.oneof(joinCondition(x, y), expressionsOver(pair, 1).truth);
   const kind = fc.constantFrom('JOIN', 'LEFT JOIN', 'RIGHT JOIN');
   const one = table.map((name) => ({ from: `${name} x`, columns: x, unique: ['x.id'] }));
@@ -83,7 +83,7 @@ function sources(): fc.Arbitrary<Source> {
     .tuple(two, kind, table, fc.oneof(joinCondition(x, w), joinCondition(y, w)))
     .map(([{ from }, join, c, how]) => ({
       from: `${from} ${join} ${c} w ON ${how}`,
-      columns: besides(pair, w),
+      columns: combined(pair, w),
     }));
   const several = {
     weight: 1,
@@ -92,7 +92,7 @@ function sources(): fc.Arbitrary<Source> {
   return fc.oneof({ weight: 2, arbitrary: one }, { weight: 2, arbitrary: two }, several);
 }
 
-/** An equality and perhaps more: the condition of a hash join. */
+/** A hash join's condition: an equality, sometimes with an additional predicate. */
 function joinCondition(left: Columns, right: Columns): Texts {
   const kinds = fc.constantFrom('int', 'decimal', 'text', 'int', 'text') as fc.Arbitrary<
     keyof Columns
@@ -100,7 +100,7 @@ function joinCondition(left: Columns, right: Columns): Texts {
   const equal = kinds.chain((kind) =>
     fc.tuple(pick(left[kind]), pick(right[kind])).map(([a, b]) => `${a} = ${b}`),
   );
-  const more = expressionsOver(besides(left, right), 1).truth;
+  const more = expressionsOver(combined(left, right), 1).truth;
   return fc.oneof(
     { weight: 3, arbitrary: equal },
     { weight: 1, arbitrary: fc.tuple(equal, more).map(([a, b]) => `${a} AND ${b}`) },
@@ -114,7 +114,15 @@ function derivedText(): Texts {
   const where = fc.oneof(fc.constant('TRUE'), inner.truth);
   const distinct = fc.constantFrom('', 'DISTINCT ');
   const plain = fc
-    .tuple(distinct, inner.int, inner.int, inner.decimal.filter(isWhole), inner.text, table, where)
+    .tuple(
+      distinct,
+      inner.int,
+      inner.int,
+      inner.decimal.filter(hasNoQuotient),
+      inner.text,
+      table,
+      where,
+    )
     .map(
       ([once, k, n, e, t, name, on]) =>
         `(SELECT ${once}${k} AS k, ${n} AS n, ${e} AS e, ${t} AS t FROM ${name} v WHERE ${on}) q`,
@@ -145,13 +153,13 @@ function joinedDerived(): fc.Arbitrary<Source> {
     )
     .map(([name, join, query, on]) => ({
       from: `${name} x ${join} ${query} ON ${on}`,
-      columns: besides(x, DERIVED_COLUMNS),
+      columns: combined(x, DERIVED_COLUMNS),
     }));
 }
 
 /**
- * ORDER BY that names every item, in any order, and perhaps a LIMIT. MariaDB miscounts an offset
- * behind DISTINCT.
+ * ORDER BY over all select items, in any order, with an optional LIMIT. MariaDB miscounts an offset
+ * after DISTINCT.
  */
 function tail(
   width: number,
@@ -181,7 +189,7 @@ function tail(
   );
 }
 
-/** Ways to run a query that only TiDB knows of: to MariaDB they are comments. */
+/** TiDB optimizer hints, which MariaDB reads as comments. */
 const hint = fc
   .constantFrom(
     '',
@@ -219,7 +227,7 @@ function named(items: readonly string[]): string {
   return items.map((item, i) => `${item} AS c${i}`).join(', ');
 }
 
-/** SELECT of expressions, without groups. */
+/** SELECT of expressions, without aggregation. */
 function plainSelect({ from, columns }: Source): fc.Arbitrary<GeneratedQuery> {
   const expressions = expressionsOf(columns, 2);
   const items = fc.array(anyOf(expressions), { minLength: 1, maxLength: 3 });
@@ -239,8 +247,8 @@ function plainSelect({ from, columns }: Source): fc.Arbitrary<GeneratedQuery> {
 }
 
 /**
- * SELECT of a window function beside a column. MariaDB takes several windows for one where they
- * differ in their directions only.
+ * SELECT of a column and one window function. MariaDB confuses windows that differ only in their
+ * sort directions.
  */
 function windowSelect({ from, columns, unique = [] }: Source): fc.Arbitrary<GeneratedQuery> {
   const beside = pick([...columns.int, ...columns.text]);
@@ -263,13 +271,13 @@ function aggregates({ int, decimal, text }: Expressions): Texts {
     of('COUNT(DISTINCT $)', fc.oneof(int, text, decimal)),
     of('SUM($)', fc.oneof(int, decimal)),
     of('SUM(DISTINCT $)', int),
-    of('AVG($)', fc.oneof(int, decimal).filter(isWhole)),
+    of('AVG($)', fc.oneof(int, decimal).filter(hasNoQuotient)),
     of('MIN($)', fc.oneof(int, decimal, text)),
     of('MAX($)', fc.oneof(int, decimal, text)),
   );
 }
 
-/** SELECT with GROUP BY, or aggregates over everything. */
+/** SELECT with aggregates, with or without GROUP BY. */
 function groupedSelect({ from, columns }: Source): fc.Arbitrary<GeneratedQuery> {
   const below = expressionsOver(columns, 1);
   const where = whereOf(expressionsOf(columns, 1).truth, columns);
@@ -303,15 +311,15 @@ const UNION_KINDS: readonly (readonly (keyof Columns)[])[] = [
   ['text', 'decimal', 'int'],
 ];
 
-/** No quotient: it has more digits than its type says, which other servers keep longer. */
-function isWhole(text: string): boolean {
+/** Excludes quotients: servers differ in how long they keep the digits beyond the type's scale. */
+function hasNoQuotient(text: string): boolean {
   return !text.includes(' / ');
 }
 
 function setOperation(): fc.Arbitrary<GeneratedQuery> {
   const term = (kinds: readonly (keyof Columns)[]): Texts => {
     const expressions = expressionsOver(columnsOf('x'), 1);
-    const items = fc.tuple(...kinds.map((kind) => expressions[kind].filter(isWhole)));
+    const items = fc.tuple(...kinds.map((kind) => expressions[kind].filter(hasNoQuotient)));
     return fc
       .tuple(items, table, whereOf(expressions.truth, columnsOf('x')))
       .map(([list, name, where]) => `SELECT ${named(list)} FROM ${name} x${where}`);

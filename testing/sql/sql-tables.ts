@@ -1,12 +1,11 @@
 /**
- * Three tables of every kind of column, filled by chance: small values that meet each other, the
- * ends of each type's range, strings that collations tell apart or do not, and NULLs. The columns
- * are always the same, so that queries can be generated apart from the rows; which of them are keys
- * is drawn.
+ * Three tables with columns of every kind and random rows: small values that often collide, the
+ * limits of each type, strings on which collations differ, and NULLs. The columns are fixed, so
+ * that queries can be generated independently of the rows; the indexes are random.
  */
 import * as fc from 'fast-check';
 
-/** Columns in sight, by kind, as an expression spells them. */
+/** Qualified names of the columns in scope, by type. */
 export interface Columns {
   readonly int: readonly string[];
   readonly decimal: readonly string[];
@@ -20,7 +19,7 @@ export type TableName = (typeof TABLES)[number];
 
 interface Shape {
   readonly columns: string;
-  /** Keys beside the primary one, any of which may be there. */
+  /** Secondary indexes, of which a random subset is created. */
   readonly keys: readonly string[];
   readonly values: readonly fc.Arbitrary<string>[];
 }
@@ -41,7 +40,7 @@ const int = mostly(small, ['2147483647', '-2147483648', '1000000']);
 const bigint = mostly(small, ['9223372036854775807', '-9223372036854775808', '9007199254740993']);
 const unsigned = mostly(natural, ['18446744073709551615', '9223372036854775808']);
 
-/** Texts that a collation, a comparison with numbers or LIKE may stumble over, as literals. */
+/** String literals that are edge cases for collations, numeric conversion or LIKE. */
 // biome-ignore format: a word list is easier to scan in rows
 export const textLiterals = [
   "''", "'a'", "'b'", "'ab'", "'A'", "'a '", "'aB'", "'abc'", "'x%'", "'_'", "'0'", "'1'",
@@ -97,8 +96,8 @@ function restOf(alias: string): Pick<Columns, 'decimal' | 'text'> {
   return { decimal: [`${alias}.d`], text: [`${alias}.s`] };
 }
 
-/** Columns of two sources side by side. */
-export function besides(left: Columns, right: Columns): Columns {
+/** The columns of two sources combined. */
+export function combined(left: Columns, right: Columns): Columns {
   return {
     int: [...left.int, ...right.int],
     decimal: [...left.decimal, ...right.decimal],
@@ -106,12 +105,12 @@ export function besides(left: Columns, right: Columns): Columns {
   };
 }
 
-/** Values of a row behind its id, as VALUES spells them. */
+/** The values of a row after its id, in VALUES syntax. */
 export function rowArbitrary(name: TableName): fc.Arbitrary<string> {
   return fc.tuple(...SHAPES[name].values).map((values) => values.join(', '));
 }
 
-/** The statements that make one table and fill it. */
+/** Statements that create and fill one table. */
 function tableArbitrary(name: TableName): fc.Arbitrary<string[]> {
   const { columns, keys } = SHAPES[name];
   const row = rowArbitrary(name);
@@ -130,7 +129,7 @@ function tableArbitrary(name: TableName): fc.Arbitrary<string[]> {
     });
 }
 
-/** The statements that make all three tables. */
+/** Statements that create and fill all three tables. */
 export const tablesArbitrary: fc.Arbitrary<string[]> = fc
   .tuple(...TABLES.map(tableArbitrary))
   .map((tables) => tables.flat());

@@ -1,4 +1,4 @@
-/** Window functions as text, by chance. */
+/** Generates random window function calls. */
 import * as fc from 'fast-check';
 import { expressionsOver } from './sql-expression.ts';
 import type { Columns } from './sql-tables.ts';
@@ -6,23 +6,23 @@ import type { Columns } from './sql-tables.ts';
 type Texts = fc.Arbitrary<string>;
 
 /**
- * Rows that are equal in all keys come in any order, and no two servers need agree: functions that
- * depend on it are called only over rows that `unique` columns tell apart.
+ * Servers may order peer rows differently, so functions that depend on that order are generated
+ * only if `unique` columns can break the ties.
  */
 export interface WindowRows {
   readonly columns: Columns;
-  /** Columns that no two rows share; empty where there are none. */
+  /** Columns that together identify a row; empty if there are none. */
   readonly unique: readonly string[];
 }
 
-const way = fc.constantFrom('', ' DESC');
+const direction = fc.constantFrom('', ' DESC');
 
 function keysOf({ int, decimal, text }: Columns): Texts {
   return fc.constantFrom(...int, ...decimal, ...text);
 }
 
 function partitionOf(columns: Columns): Texts {
-  // A bare number would be a position.
+  // A bare number would be read as a position.
   const computed = expressionsOver(columns, 1).int.filter((text) => text.includes('.'));
   const some = fc.oneof(keysOf(columns), computed);
   return fc.oneof(
@@ -31,28 +31,28 @@ function partitionOf(columns: Columns): Texts {
   );
 }
 
-/** Keys of ORDER BY, none of them twice: MariaDB stumbles over that. */
-function orderKeys(columns: Columns, besides: readonly string[]): fc.Arbitrary<string[]> {
-  const key = keysOf(columns).filter((name) => !besides.includes(name));
+/** Distinct ORDER BY keys: MariaDB mishandles a repeated key. */
+function orderKeys(columns: Columns, excluded: readonly string[]): fc.Arbitrary<string[]> {
+  const key = keysOf(columns).filter((name) => !excluded.includes(name));
   return fc
     .uniqueArray(key, { minLength: 1, maxLength: 2 })
-    .chain((names) => fc.tuple(...names.map((name) => way.map((how) => name + how))));
+    .chain((names) => fc.tuple(...names.map((name) => direction.map((how) => name + how))));
 }
 
-/** ORDER BY that may leave rows side by side. */
+/** An ORDER BY that may have ties. */
 function looseOrder(columns: Columns): Texts {
   return orderKeys(columns, []).map((keys) => `ORDER BY ${keys.join(', ')}`);
 }
 
-/** ORDER BY that tells all rows apart. */
+/** An ORDER BY without ties. */
 function strictOrder({ columns, unique }: WindowRows): Texts {
   const first = fc.oneof(fc.constant([]), orderKeys(columns, unique));
   return fc
-    .tuple(first, way)
+    .tuple(first, direction)
     .map(([keys, how]) => `ORDER BY ${[...keys, ...unique.map((key) => key + how)].join(', ')}`);
 }
 
-/** ROWS between bounds of which the first is not behind the second. */
+/** A ROWS frame whose start is not after its end. */
 const rowsFrame: Texts = fc
   .tuple(fc.integer({ min: -4, max: 4 }), fc.nat(4), fc.nat(7))
   .map(([start, width, open]) => {
@@ -93,7 +93,7 @@ function aggregateCall(columns: Columns): Texts {
   );
 }
 
-/** Beyond 63 bits MariaDB answers with all 64 set, and it loses track where rows leave a frame. */
+/** Masks the argument: above 63 bits MariaDB sets all 64. It also mishandles sliding frames. */
 function bitsCall(columns: Columns): Texts {
   const { int } = expressionsOver(columns, 1);
   return fc
@@ -101,7 +101,7 @@ function bitsCall(columns: Columns): Texts {
     .map(([name, value]) => `${name}(${value} & 4095)`);
 }
 
-/** Functions with equal results for equal rows. */
+/** Functions that give peer rows the same result. */
 function looseCall({ columns, unique }: WindowRows): Texts {
   const partition = partitionOf(columns);
   const order = looseOrder(columns);
@@ -120,14 +120,20 @@ function looseCall({ columns, unique }: WindowRows): Texts {
   const all = fc.oneof(aggregateCall(columns), bitsCall(columns));
   const whole = fc.tuple(all, partition).map(([call, by]) => over(call, by));
   const near = fc
-    .tuple(aggregateCall(columns), partition, fc.constantFrom(...unique, 'x.d'), way, valueFrame)
+    .tuple(
+      aggregateCall(columns),
+      partition,
+      fc.constantFrom(...unique, 'x.d'),
+      direction,
+      valueFrame,
+    )
     .map(([call, by, key, how, frame]) => over(call, `${by}ORDER BY ${key}${how} ${frame}`));
   return unique.length === 0
     ? fc.oneof(ranked, summed, whole)
     : fc.oneof(ranked, summed, whole, near);
 }
 
-/** Functions that depend on the order of all rows. */
+/** Functions that need a total order of the rows. */
 function strictCall(rows: WindowRows): Texts {
   const { columns } = rows;
   const { int, decimal, text } = expressionsOver(columns, 1);
@@ -155,7 +161,7 @@ function strictCall(rows: WindowRows): Texts {
   );
 }
 
-/** A window function's call. */
+/** Any window function call. */
 export function windowCall(rows: WindowRows): Texts {
   return rows.unique.length === 0 ? looseCall(rows) : fc.oneof(looseCall(rows), strictCall(rows));
 }

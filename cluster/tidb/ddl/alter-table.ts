@@ -179,7 +179,7 @@ function* setOptions({ session, name }: Altering, all: readonly DefinitionOption
         const reason = 'the underlying implementation is different';
         throw new SqlError(1105, `Can't Alter AUTO_ID_CACHE between 1 and non-1, ${reason}`);
       }
-      yield* resetCounter(session, { ...table, idCache }, schema.ids.of(table.countsAs).last);
+      yield* resetCounter(session, { ...table, idCache }, schema.ids.of(table.autoIdKey).last);
     } else {
       // The character set follows from the collation.
       const collation = resolveCollation(
@@ -195,7 +195,7 @@ function* setOptions({ session, name }: Altering, all: readonly DefinitionOption
 /** Rebases AUTO_INCREMENT to `wanted`, or to the first id that no node has reserved. */
 function* rebase(session: StatementSession, table: TableInfo, wanted: bigint): Wait<void> {
   const { schema } = session;
-  const next = BigInt(schema.ids.of(table.countsAs).last) + 1n;
+  const next = BigInt(schema.ids.of(table.autoIdKey).last) + 1n;
   if (wanted < next) {
     const instead = `without FORCE option, using ${next} instead`;
     const message = `Can't reset AUTO_INCREMENT to ${wanted} ${instead}`;
@@ -207,9 +207,9 @@ function* rebase(session: StatementSession, table: TableInfo, wanted: bigint): W
 /** Switches to a new id counter, which discards the ranges that nodes have cached. */
 function* resetCounter({ node }: StatementSession, table: TableInfo, last: Id): Wait<void> {
   const { shared, storage, process } = node.parts;
-  const countsAs = yield* storage.allocateIds(1);
-  shared.schema.ids.begin(countsAs, last, process.world.nowUs, table.idCache);
-  shared.schema.put({ ...table, countsAs });
+  const autoIdKey = yield* storage.allocateIds(1);
+  shared.schema.ids.begin(autoIdKey, last, process.world.nowUs, table.idCache);
+  shared.schema.put({ ...table, autoIdKey });
 }
 
 function withRenamedColumn(table: TableInfo, from: string, to: string): TableInfo {

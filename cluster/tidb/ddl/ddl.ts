@@ -106,7 +106,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   const { process } = session.node.parts;
   const like = statement.like && existing(session, statement.like);
   const table = like
-    ? withKeySpaces({ ...like, id, countsAs: id, database, name, foreignKeys: [] })
+    ? withKeySpaces({ ...like, id, autoIdKey: id, database, name, foreignKeys: [] })
     : withOldMessage(session, 'duplicate key name', () =>
         buildTable(id, statement, contextOf(session, database)),
       );
@@ -144,7 +144,7 @@ function* truncate(session: StatementSession, name: TableName): Wait<void> {
   const id = yield* session.node.parts.storage.allocateIds(1);
   const { process, shared } = session.node.parts;
   shared.schema.retire(table);
-  const fresh = withKeySpaces({ ...table, id, countsAs: id });
+  const fresh = withKeySpaces({ ...table, id, autoIdKey: id });
   yield* splitTableRegions(session, fresh);
   shared.schema.ids.begin(id, 0, process.world.nowUs, table.idCache);
   shared.schema.put(fresh);

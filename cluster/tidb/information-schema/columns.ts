@@ -9,10 +9,10 @@ import type { DescribedColumn } from '../sql/planner/system-table.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
 import { columnsOfTable, shownType } from './described-table.ts';
 
-/** Privileges of the one user on any column. */
+/** Column privileges of the only user. */
 export const PRIVILEGES = 'select,insert,update,references';
 
-/** The columns of the tables that people have made. */
+/** The columns of user tables. */
 export const COLUMNS: SchemaTable = {
   name: 'COLUMNS',
   columns: defined(`
@@ -38,12 +38,12 @@ export function columnRows(
 }
 
 function rowOf(column: DescribedColumn, position: number, version: ProfileName): Value[] {
-  const { name, type, nullable, key, standard, extra, comment } = column;
+  const { name, type, nullable, key, defaultValue, extra, comment } = column;
   const collation = collationOfType(type);
   return [
     name,
     position,
-    standard,
+    defaultValue,
     nullable ? 'YES' : 'NO',
     type.name.toLowerCase(),
     ...sizesOf(type),
@@ -58,12 +58,12 @@ function rowOf(column: DescribedColumn, position: number, version: ProfileName):
   ];
 }
 
-/** The collation of text; NULL for bytes and for all other types. */
+/** The collation of a character string type; NULL for binary strings and all other types. */
 export function collationOfType({ kind, name, collation }: SqlType): string | null {
   return kind === 'string' && !/BINARY|BLOB/.test(name) ? (collation ?? DEFAULT_COLLATION) : null;
 }
 
-/** Characters, bytes, digits, digits behind the point, digits of the second. */
+/** Maximum length, octet length, numeric precision, numeric scale and DATETIME precision. */
 function sizesOf(type: SqlType): Value[] {
   const { kind, length, scale } = type;
   if (kind === 'date') return [null, null, null, null, null];

@@ -6,13 +6,13 @@ import type { TableInfo } from '../schema/catalog.ts';
 import { Coercibility, type SqlType, typeOf } from '../schema/catalog-type.ts';
 import type { DescribedColumn } from '../sql/planner/system-table.ts';
 
-/** A table of INFORMATION_SCHEMA, as one node answers for it. */
+/** An INFORMATION_SCHEMA table, whose rows are computed by the node that is queried. */
 export interface SchemaTable {
   readonly name: string;
   readonly columns: readonly DescribedColumn[];
-  /** Whether a version has it; all do unless this is given. */
+  /** Whether the table exists in a version; by default it exists in all. */
   readonly isIn?: (profile: Profile) => boolean;
-  /** Columns that came with a later version. */
+  /** Columns by the version that added them. */
   readonly since?: Partial<Record<ProfileName, readonly string[]>>;
   rows(node: TidbNode): readonly (readonly Value[])[];
 }
@@ -20,18 +20,20 @@ export interface SchemaTable {
 const COLUMN =
   /^(\S+) (\w+)(?:\(([^)]+)\))?( unsigned)?( (?:not )?null)?(?: default '([^']*)')?( primary key)?$/;
 
-/** Names of databases and tables: they compare as the texts do that they are held against. */
-const OF_OBJECTS = /^(?:TABLE_SCHEMA|TABLE_NAME|SCHEMA_NAME)$/;
+/** Database and table names take the collation of the string they are compared with. */
+const OBJECT_NAME_COLUMN = /^(?:TABLE_SCHEMA|TABLE_NAME|SCHEMA_NAME)$/;
 
-/** Columns as CREATE TABLE defines them, such as `ID bigint(21) unsigned not null default '0'`. */
+/**
+ * Parses column definitions in CREATE TABLE syntax: `ID bigint(21) unsigned not null default '0'`.
+ */
 export function defined(text: string): DescribedColumn[] {
   return text.trim().split(/,\s+/).map(columnOf);
 }
 
 function columnOf(definition: string): DescribedColumn {
   const parts = COLUMN.exec(definition);
-  if (parts === null) throw new Error(`no definition of a column: ${definition}`);
-  const [, name = '', kind = '', length, unsigned, required, standard = null, key] = parts;
+  if (parts === null) throw new Error(`invalid column definition: ${definition}`);
+  const [, name = '', kind = '', length, unsigned, required, defaultValue = null, key] = parts;
   const members = [...(length ?? '').matchAll(/'([^']*)'/g)].map(([, member = '']) => member);
   const plain = typeOf({
     name: kind.toUpperCase(),
@@ -43,25 +45,25 @@ function columnOf(definition: string): DescribedColumn {
     collation: undefined,
     members,
   });
-  const type: SqlType = OF_OBJECTS.test(name)
+  const type: SqlType = OBJECT_NAME_COLUMN.test(name)
     ? { ...plain, coercibility: Coercibility.null }
     : plain;
   const nullable = required !== ' not null';
-  return { name, type, nullable, key: key ? 'PRI' : '', standard, extra: '', comment: '' };
+  return { name, type, nullable, key: key ? 'PRI' : '', defaultValue, extra: '', comment: '' };
 }
 
-/** The catalog that every database is in. */
+/** The catalog of every database. */
 export const CATALOG = 'def';
 
-/** A moment of the wall clock as a DATETIME, which has seconds. */
+/** Converts a wall-clock time to a DATETIME, truncated to seconds. */
 export function dateOf(wallUs: number | undefined): Value {
   if (wallUs === undefined) return null;
   return VIRTUAL_EPOCH_US + Math.floor(wallUs / 1_000_000) * 1_000_000;
 }
 
 /**
- * A row of values by column. A value that is not given has not been measured: as in TiDB it is 0,
- * or an empty text.
+ * Builds a row from values by column name. As in TiDB, a value that was not measured is 0 or the
+ * empty string.
  */
 export function namedRow(
   columns: readonly DescribedColumn[],
@@ -70,7 +72,7 @@ export function namedRow(
   return columns.map(({ name, type }) => values[name] ?? (type.kind === 'string' ? '' : 0));
 }
 
-/** The rows of a table that has one, or several, for each table that people have made. */
+/** Builds `rows` for a system table that has one or more rows per user table. */
 export function forTables(
   rowsOf: (table: TableInfo, node: TidbNode) => Value[][],
 ): SchemaTable['rows'] {

@@ -17,7 +17,7 @@ export interface DescribedKey {
   readonly unique: boolean;
   readonly clustered: boolean;
   readonly columns: readonly ColumnInfo[];
-  /** How many characters of each column are named, if not all. */
+  /** Prefix length of each column, in characters; undefined if the whole column is indexed. */
   readonly prefixes: readonly (number | undefined)[];
   readonly comment: string;
 }
@@ -29,7 +29,7 @@ export function columnsOfTable(table: TableInfo, zone: Zone): DescribedColumn[] 
     nullable: column.nullable,
     comment: column.comment,
     key: keyMark(table, column.offset),
-    standard: defaultText(column, zone),
+    defaultValue: defaultText(column, zone),
     extra: extraOf(column),
   }));
 }
@@ -51,7 +51,7 @@ export function keysOf(table: TableInfo): DescribedKey[] {
   return keys.toSpliced(at, 0, primary);
 }
 
-/** A type as SHOW spells it. Integers have no display width from v8.5 on. */
+/** A type as SHOW prints it. Integers have no display width from v8.5 on. */
 export function shownType(type: SqlType, version: ProfileName): string {
   const text = typeText(type);
   const narrow = type.name === 'TINYINT' && type.length === 1;
@@ -59,12 +59,12 @@ export function shownType(type: SqlType, version: ProfileName): string {
   return bare ? text.replace(/\(\d+\)/, '') : text;
 }
 
-/** Spelling of CURRENT_TIMESTAMP for a type. */
+/** CURRENT_TIMESTAMP with the fractional precision of a type. */
 export function nowText({ scale }: SqlType): string {
   return scale === 0 ? 'CURRENT_TIMESTAMP' : `CURRENT_TIMESTAMP(${scale})`;
 }
 
-/** Default of a column, as text; a moment as the session's clocks show it. */
+/** The default of a column as a string; a TIMESTAMP is converted to the session's time zone. */
 export function defaultText({ defaultValue, type }: ColumnInfo, zone: Zone): string | null {
   if (defaultValue.kind === 'now') return nowText(type);
   if (defaultValue.kind === 'none') return null;

@@ -1,6 +1,6 @@
 import { defined, type SchemaTable } from './definition.ts';
 
-/** Tables about features that do not exist here: clients ask for them and find no row. */
+/** Tables of features that are not simulated. Clients query them, so they exist but are empty. */
 export const EMPTY_TABLES: readonly SchemaTable[] = Object.entries({
   VIEWS: `
     TABLE_CATALOG varchar(512) not null, TABLE_SCHEMA varchar(64) not null,

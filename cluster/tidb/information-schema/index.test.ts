@@ -34,7 +34,7 @@ const KILL: KillRecord = {
   digest: '146b3d81',
 };
 
-/** A node of a cluster of two, the other of which is down or not. */
+/** One node of a two-node cluster; the other node is up or down. */
 function node(otherIsUp: boolean): TidbNode {
   const instances = new Map<number, unknown>();
   for (const [id, alive] of [true, otherIsUp].entries()) {
@@ -52,7 +52,7 @@ function row(of: TidbNode, name: string): Record<string, Value | undefined> {
   return Object.fromEntries(table?.columns.map(({ name }, at) => [name, first[at]]) ?? []);
 }
 
-test('a node tells of its memory in bytes, and when it last did something about it', () => {
+test("MEMORY_USAGE reports bytes, and the time of the limit's last actions", () => {
   expect(row(node(true), 'memory_usage')).toEqual({
     MEMORY_TOTAL: 33_674_170_368,
     MEMORY_LIMIT: 10_737_418_240,
@@ -68,7 +68,7 @@ test('a node tells of its memory in bytes, and when it last did something about 
   });
 });
 
-test('a session that was ended for the limit is in the history, to the second', () => {
+test('a session killed by the server limit is in the history, with its time in seconds', () => {
   expect(row(node(true), 'CLUSTER_MEMORY_USAGE_OPS_HISTORY')).toEqual({
     INSTANCE: 'tidb-0:10080',
     TIME: Date.UTC(2022, 1, 22, 21) * 1000,
@@ -86,7 +86,7 @@ test('a session that was ended for the limit is in the history, to the second', 
   });
 });
 
-test('the table of a cluster has the rows of the nodes that are up', () => {
+test('a CLUSTER_ table has the rows of the nodes that are up', () => {
   const names = (of: TidbNode) =>
     systemTable(of, 'INFORMATION_SCHEMA', 'CLUSTER_MEMORY_USAGE')
       ?.rows()

@@ -1,9 +1,9 @@
 /**
  * # INFORMATION_SCHEMA
  *
- * Tables of a node have a `CLUSTER_` form, which asks every TiDB node that is up and says whose row
- * it is. TiDB asks the others by gRPC; here their figures are looked up, which
- * takes no time and cannot fail. Source: TiDB `infoschema/tables.go`,
+ * Per-node tables also have a `CLUSTER_` form, which collects the rows of every TiDB node that is
+ * up and adds an INSTANCE column. TiDB queries the other nodes by gRPC; here their state is read
+ * directly, which takes no time and cannot fail. Source: TiDB `infoschema/tables.go`,
  * `executor/infoschema_reader.go`.
  */
 import { PROFILE_NAMES } from '../../shared/profiles.ts';
@@ -28,7 +28,7 @@ import { PARTITIONS, TABLES, tableRow } from './tables.ts';
 import { DATA_LOCK_WAITS, DEADLOCKS, TIDB_TRX } from './transactions.ts';
 import { VARIABLES_INFO } from './variables-info.ts';
 
-/** The port that names a node in `INSTANCE`. */
+/** The port in `INSTANCE`. */
 const STATUS_PORT = 10_080;
 
 const NODE_TABLES: readonly SchemaTable[] = [
@@ -59,12 +59,12 @@ const SCHEMA_TABLES: readonly SchemaTable[] = [
   DATA_LOCK_WAITS,
   ...EMPTY_TABLES,
   ...NODE_TABLES,
-  ...NODE_TABLES.map(ofCluster),
+  ...NODE_TABLES.map(clusterTable),
 ];
 
 const INFORMATION_SCHEMA = 'INFORMATION_SCHEMA';
 
-/** The names of all tables of a database that is the system's; sorted. */
+/** The sorted table names of a system database; empty for any other database. */
 export function systemTableNames(node: TidbNode, database: string): string[] {
   const names = tablesIn(node, database).map(({ name }) => name);
   return names.sort((a, b) => (a < b ? -1 : 1));
@@ -75,7 +75,7 @@ function tablesIn({ parts }: TidbNode, database: string): SchemaTable[] {
   return SCHEMA_TABLES.filter(({ isIn }) => isIn?.(parts.profile) ?? true);
 }
 
-function ofCluster(table: SchemaTable): SchemaTable {
+function clusterTable(table: SchemaTable): SchemaTable {
   const rowsOf = (node: TidbNode): Value[][] => {
     const { alive, name } = node.parts.process;
     return alive ? table.rows(node).map((row) => [`${name}:${STATUS_PORT}`, ...row]) : [];
@@ -88,7 +88,7 @@ function ofCluster(table: SchemaTable): SchemaTable {
   };
 }
 
-/** The table of that name, as one node answers for it; undefined if there is none. */
+/** The named system table as seen from one node; undefined if it does not exist. */
 export function systemTable(
   node: TidbNode,
   database: string,
@@ -100,12 +100,12 @@ export function systemTable(
   const missing = later.flatMap((version) => table.since?.[version] ?? []);
   const isThere = table.columns.map((column) => !missing.includes(column.name));
   const kept = <T>(cells: readonly T[]): T[] => cells.filter((_, at) => isThere[at]);
-  const rows = () => [...ownRows(node, table.name), ...table.rows(node)].map(kept);
+  const rows = () => [...systemTableRows(node, table.name), ...table.rows(node)].map(kept);
   return { name: table.name, columns: kept(table.columns), rows };
 }
 
-/** Rows of TABLES and COLUMNS for the tables here. */
-function ownRows(node: TidbNode, of: string): Value[][] {
+/** The rows of TABLES and COLUMNS that describe the system tables themselves. */
+function systemTableRows(node: TidbNode, of: string): Value[][] {
   if (of !== 'TABLES' && of !== 'COLUMNS') return [];
   return systemTableNames(node, INFORMATION_SCHEMA).flatMap((name) => {
     if (of === 'TABLES') return [tableRow(node, name)];

@@ -39,7 +39,7 @@ export const STATISTICS: SchemaTable = {
   ),
 };
 
-/** The columns that a primary, a unique or a foreign key constrains. */
+/** The columns of primary, unique and foreign keys. */
 export const KEY_COLUMN_USAGE: SchemaTable = {
   name: 'KEY_COLUMN_USAGE',
   columns: defined(`
@@ -80,7 +80,7 @@ export const KEY_COLUMN_USAGE: SchemaTable = {
   }),
 };
 
-/** Where foreign keys lead, and what they do when a row there changes. */
+/** The table that each foreign key references, and its ON UPDATE and ON DELETE actions. */
 export const REFERENTIAL_CONSTRAINTS: SchemaTable = {
   name: 'REFERENTIAL_CONSTRAINTS',
   columns: defined(`
@@ -108,7 +108,7 @@ export const REFERENTIAL_CONSTRAINTS: SchemaTable = {
   ),
 };
 
-/** The primary, the unique and the foreign keys. */
+/** Primary, unique and foreign keys. */
 export const TABLE_CONSTRAINTS: SchemaTable = {
   name: 'TABLE_CONSTRAINTS',
   columns: defined(`

@@ -1,6 +1,6 @@
 import { dateOf, defined, type SchemaTable } from './definition.ts';
 
-/** The sessions that a node has ended for its limit. */
+/** The sessions that a node has killed to enforce `tidb_server_memory_limit`. */
 export const MEMORY_USAGE_OPS_HISTORY: SchemaTable = {
   name: 'MEMORY_USAGE_OPS_HISTORY',
   isIn: ({ memory }) => memory.serverLimit !== 'none',
@@ -28,7 +28,7 @@ export const MEMORY_USAGE_OPS_HISTORY: SchemaTable = {
   },
 };
 
-/** Memory that a node uses, and the actions of its limit. */
+/** A node's memory usage, and the actions taken by its server memory limit. */
 export const MEMORY_USAGE: SchemaTable = {
   name: 'MEMORY_USAGE',
   isIn: ({ memory }) => memory.serverLimit !== 'none',

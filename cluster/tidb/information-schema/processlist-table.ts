@@ -4,7 +4,7 @@ import type { SessionActivity } from '../session/session-activity.ts';
 import { sqlDigest } from '../statement/sql-digest.ts';
 import { defined, type SchemaTable } from './definition.ts';
 
-/** Present activity of a node's sessions. */
+/** Current activity of a node's sessions. */
 export const PROCESSLIST: SchemaTable = {
   name: 'PROCESSLIST',
   columns: defined(`
@@ -49,7 +49,7 @@ function stateOf({ autocommits, inTransaction }: SessionActivity): string {
   return autocommits ? 'in transaction; autocommit' : 'in transaction';
 }
 
-/** `02-22 20:00:01.250(327680)`: when the open transaction began, and its timestamp. */
+/** `02-22 20:00:01.250(327680)`: the start time and start ts of the open transaction. */
 function txnStartOf({ inTransaction, memory }: SessionActivity): string {
   const ts = memory.last?.txnStartTs ?? 0;
   if (!inTransaction || ts === 0) return '';

@@ -6,7 +6,7 @@ import { CATALOG, defined, type SchemaTable } from './definition.ts';
 
 const PORT = 4000;
 
-/** Settings of the TiDB nodes' configuration files, as far as they are simulated. */
+/** The simulated items of the TiDB nodes' configuration files. */
 export const CLUSTER_CONFIG: SchemaTable = {
   name: 'CLUSTER_CONFIG',
   columns: defined('TYPE varchar(64), INSTANCE varchar(64), KEY varchar(256), VALUE varchar(128)'),

@@ -35,7 +35,7 @@ const COLUMNS = defined(`
     Query longtext
   `);
 
-/** Statements that took as long as `tidb_slow_log_threshold`, or longer. */
+/** Statements that took at least `tidb_slow_log_threshold`. */
 export const SLOW_QUERY: SchemaTable = {
   name: 'SLOW_QUERY',
   columns: COLUMNS,

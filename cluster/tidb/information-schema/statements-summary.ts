@@ -11,7 +11,7 @@ const BIG = 'bigint(20) unsigned not null';
 const INT = 'int(11) unsigned not null';
 const REAL = 'double unsigned not null';
 
-/** The two columns of each of some figures. */
+/** Defines an AVG_ and a MAX_ column for each name in a list. */
 function avgAndMax(figures: string, avg = BIG, max = BIG): string {
   return figures.replace(/\w+/g, (name) => `AVG_${name} ${avg}, MAX_${name} ${max}`);
 }
@@ -54,7 +54,7 @@ const COLUMNS = defined(`
 
 const NS_PER_US = 1000;
 
-/** Statements of the last half hour, those that differ only in their values as one. */
+/** Statements of the current half-hour window, grouped by digest. */
 export const STATEMENTS_SUMMARY: SchemaTable = {
   name: 'STATEMENTS_SUMMARY',
   columns: COLUMNS,
@@ -80,7 +80,7 @@ export const STATEMENTS_SUMMARY: SchemaTable = {
   rows: (node) => node.history.windows.slice(-1).flatMap((window) => rowsOf(window, node)),
 };
 
-/** The same of each half hour of the last twelve hours. */
+/** The same for every half-hour window of the last twelve hours. */
 export const STATEMENTS_SUMMARY_HISTORY: SchemaTable = {
   ...STATEMENTS_SUMMARY,
   name: 'STATEMENTS_SUMMARY_HISTORY',
@@ -128,7 +128,7 @@ function rowsOf({ fromUs, untilUs, summaries }: SummaryWindow, { parts }: TidbNo
   });
 }
 
-/** `create-table` is CreateTable. Source: TiDB `ast.GetStmtLabel`. */
+/** Converts `create-table` to CreateTable. Source: TiDB `ast.GetStmtLabel`. */
 function labelOf({ kind }: Statement): string {
   if (kind === 'set-operation') return 'Select';
   if (kind === 'set-variables' || kind === 'set-names' || kind === 'set-transaction') return 'Set';

@@ -4,7 +4,7 @@ import { hasIntHandle, type TableInfo } from '../schema/catalog.ts';
 import { DEFAULT_COLLATION } from '../schema/resolve-collation.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
 
-/** The tables that people have made. */
+/** User tables. */
 export const TABLES: SchemaTable = {
   name: 'TABLES',
   columns: defined(`
@@ -21,7 +21,7 @@ export const TABLES: SchemaTable = {
   rows: forTables((table, node) => [tableRow(node, table.name, table)]),
 };
 
-/** Where tables would have their partitions: each is told of as one without a name. */
+/** Partitioning is not simulated: each table is listed as a single unnamed partition. */
 export const PARTITIONS: SchemaTable = {
   name: 'PARTITIONS',
   columns: defined(`
@@ -44,16 +44,16 @@ export const PARTITIONS: SchemaTable = {
   }),
 };
 
-/** @param table absent for one of the system */
+/** @param table absent for a system table */
 export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableInfo): Value[] {
   const { database = 'INFORMATION_SCHEMA', collation = DEFAULT_COLLATION } = table ?? {};
   const { id = null, comment = '', clustered = false } = table ?? {};
   const kind = table ? 'BASE TABLE' : 'SYSTEM VIEW';
   const rows = (table && parts.shared.statistics.get(table.id)?.rows) ?? 0;
-  const nextId = table?.autoColumn === undefined ? null : Number(ids.last(table.countsAs)) + 1;
+  const nextId = table?.autoColumn === undefined ? null : Number(ids.last(table.autoIdKey)) + 1;
   const handle = table?.clustered && hasIntHandle(table) ? '(PK_IS_HANDLE)' : '';
   const sharding = table ? `NOT_SHARDED${handle}` : null;
-  // How long rows are is not counted: the sizes are unknown once there are any.
+  // Row sizes are not measured, so the sizes of a non-empty table are NULL.
   const size = rows === 0 ? 0 : null;
   return [
     CATALOG,

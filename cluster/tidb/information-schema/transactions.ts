@@ -1,6 +1,6 @@
 /**
- * What people open when clients wait: the open transactions, who waits for whose lock, and the last
- * deadlocks. Source: TiDB `session/txninfo`, `util/deadlockhistory`, `util/keydecoder`.
+ * Tables for diagnosing lock contention: open transactions, lock waits and recent deadlocks.
+ * Source: TiDB `session/txninfo`, `util/deadlockhistory`, `util/keydecoder`.
  */
 
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
@@ -14,7 +14,7 @@ import type { SessionActivity } from '../session/session-activity.ts';
 import { normalizedSql, sqlDigest } from '../statement/sql-digest.ts';
 import { defined, type SchemaTable } from './definition.ts';
 
-/** Transactions of a node's sessions, also those of a single change of rows. */
+/** Open transactions of a node's sessions, including autocommit DML. */
 export const TIDB_TRX: SchemaTable = {
   name: 'TIDB_TRX',
   columns: defined(`
@@ -56,7 +56,7 @@ export const TIDB_TRX: SchemaTable = {
   },
 };
 
-/** A query is idle as soon as its first rows can be read. */
+/** A transaction counts as idle as soon as the first rows of its query can be read. */
 function stateOf({ txn: { current }, running, isReading }: SessionActivity): string {
   if (current?.lockingSinceUs !== undefined) return 'LockWaiting';
   if (current?.isCommitting === true) return 'Committing';
@@ -67,7 +67,7 @@ function tablesOf(changes: readonly { readonly key: Key }[]): string {
   return [...new Set(changes.map(({ key }) => key.space.tableId))].join(',');
 }
 
-/** Requests that wait for a lock in any store. */
+/** Requests that are waiting for a lock on any store. */
 export const DATA_LOCK_WAITS: SchemaTable = {
   name: 'DATA_LOCK_WAITS',
   columns: defined(`
@@ -89,7 +89,7 @@ export const DATA_LOCK_WAITS: SchemaTable = {
   },
 };
 
-/** The last deadlocks that statements of a node have ended in, wait by wait. */
+/** Recent deadlocks of a node's statements, with one row per wait in the cycle. */
 export const DEADLOCKS: SchemaTable = {
   name: 'DEADLOCKS',
   columns: defined(`
@@ -114,13 +114,13 @@ export const DEADLOCKS: SchemaTable = {
   },
 };
 
-/** Digest of a statement, and the text that it is of. */
+/** The digest and normalized text of a statement. */
 function statementOf({ parts }: TidbNode, sql: string | undefined): [Value, Value] {
   const { name } = parts.profile;
   return sql === undefined ? [null, null] : [sqlDigest(sql, name), normalizedSql(sql, name)];
 }
 
-/** Which row or entry of an index a key is. */
+/** KEY_INFO: the row or index entry that a key identifies, as JSON. */
 function keyInfo({ parts }: TidbNode, key: Key): string {
   const { tableId, indexId } = key.space;
   const table = parts.shared.schema.allTables().find(({ id }) => id === tableId);
@@ -138,7 +138,7 @@ function keyInfo({ parts }: TidbNode, key: Key): string {
   return JSON.stringify({ ...place, ...handle });
 }
 
-/** A key as stores have it, in hexadecimal digits. */
+/** A key in TiKV's encoding, in hexadecimal. */
 function rawKey({ space, values }: Key): string {
   const { tableId, indexId, keyKinds, told } = space;
   const table = `74${int64(tableId)}5F`;
@@ -148,7 +148,7 @@ function rawKey({ space, values }: Key): string {
   return table + head + values.slice(0, told?.types.length).map(rawValue).join('');
 }
 
-/** As TiDB writes it in order; dates and decimals as the integers that they are here. */
+/** TiDB's memcomparable encoding, except that dates and decimals are encoded as integers. */
 function rawValue(value: Stored): string {
   if (value === null) return '00';
   if (typeof value !== 'string') return `03${int64(value)}`;

@@ -12,14 +12,14 @@ const SCOPES: Readonly<Record<Scope, string>> = {
   process: 'SESSION',
 };
 
-/** TiDB heeds these only later than v6.5. */
-const IDLE_IN_V6_5: ReadonlySet<string> = new Set([
+/** These are no-ops in v6.5, and take effect only in later versions. */
+const NOOP_IN_V6_5: ReadonlySet<string> = new Set([
   'default_password_lifetime',
   'div_precision_increment',
 ]);
 
-/** Values of variables before the server's configuration has set them. */
-const FIRST_VALUES: Readonly<Record<string, string>> = {
+/** DEFAULT_VALUE of variables that the server's configuration overrides at startup. */
+const BUILT_IN_DEFAULTS: Readonly<Record<string, string>> = {
   last_sql_use_alloc: 'OFF',
   tidb_stmt_summary_enable_persistent: '',
   tidb_stmt_summary_file_max_backups: '',
@@ -28,9 +28,9 @@ const FIRST_VALUES: Readonly<Record<string, string>> = {
   tidb_stmt_summary_filename: '',
 };
 
-/** In v6.5 also their values before a new cluster sets them. */
-const FIRST_IN_V6_5: Readonly<Record<string, string>> = {
-  ...FIRST_VALUES,
+/** v6.5 also shows the compiled-in default of variables that bootstrapping overrides. */
+const BUILT_IN_DEFAULTS_V6_5: Readonly<Record<string, string>> = {
+  ...BUILT_IN_DEFAULTS,
   tidb_enable_mutation_checker: 'OFF',
   tidb_row_format_version: '1',
   tidb_txn_assertion_level: 'OFF',
@@ -50,12 +50,12 @@ export const VARIABLES_INFO: SchemaTable = {
   rows: ({ parts }) => {
     const { globals } = parts.shared;
     const older = !parts.profile.shown.newColumns;
-    const first = older ? FIRST_IN_V6_5 : FIRST_VALUES;
+    const first = older ? BUILT_IN_DEFAULTS_V6_5 : BUILT_IN_DEFAULTS;
     return [...globals.variables.values()].map(({ name, scope, value, domain, effect }) => {
       const [low, high] = domain.bounds ?? [];
       const members = name === 'tx_isolation_one_shot' ? undefined : domain.members;
       const idle = effect === 'ignored' || name === 'lower_case_table_names';
-      const noop = idle || (older && IDLE_IN_V6_5.has(name));
+      const noop = idle || (older && NOOP_IN_V6_5.has(name));
       return [
         name,
         SCOPES[scope],

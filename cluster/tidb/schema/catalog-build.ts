@@ -93,7 +93,7 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
     primaryBefore: primary === undefined || numbered ? 1 : keys.indexOf(primary) + 1,
     comment,
     collation,
-    countsAs: id,
+    autoIdKey: id,
     idCache: idCacheOf(statement.options),
     autoColumn: auto[0]?.offset,
     ...layout(shape),

@@ -113,7 +113,7 @@ export interface TableInfo {
   /** Default collation of its string columns. */
   readonly collation: string;
   /** The id of its auto id counter. A rewritten table keeps the original's. */
-  readonly countsAs: number;
+  readonly autoIdKey: number;
   /** AUTO_ID_CACHE, or 0. */
   readonly idCache: number;
   readonly autoColumn: number | undefined;

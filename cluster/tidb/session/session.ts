@@ -15,7 +15,7 @@ import type { TidbNode } from '../node.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
-import { knownByName } from '../settings/checks.ts';
+import { checkNoopFeature } from '../settings/checks.ts';
 import type { VariableValue } from '../settings/global-variables.ts';
 import { setHinted } from '../settings/hinted-variables.ts';
 import { SessionVariables } from '../settings/session-variables.ts';
@@ -333,7 +333,10 @@ export class SqlSession implements StatementSession {
   private *begin({ mode, asOf, readOnly }: Begin, bound: BoundStatement): Wait<undefined> {
     // READ ONLY has an effect only with AS OF TIMESTAMP.
     if (readOnly && asOf === undefined) {
-      const warning = knownByName('READ ONLY', this.variables.text('tidb_enable_noop_functions'));
+      const warning = checkNoopFeature(
+        'READ ONLY',
+        this.variables.text('tidb_enable_noop_functions'),
+      );
       if (warning !== undefined) this.warnings.push(warning);
     }
     if (this.inTransaction) yield* this.txn.commit();

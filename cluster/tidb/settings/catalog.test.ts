@@ -7,7 +7,7 @@ import { GlobalVariables } from './global-variables.ts';
 
 const TIDB = new URL('../', import.meta.url);
 
-test.each(PROFILE_NAMES)('every variable of %s says what becomes of a SET', (version) => {
+test.each(PROFILE_NAMES)('every variable of %s declares the effect of SET', (version) => {
   const wrong: string[] = [];
   for (const { name, effect, readBy, scope } of catalogOf(version).values()) {
     const file = new URL(readBy ?? '', TIDB);
@@ -22,9 +22,9 @@ test.each(PROFILE_NAMES)('every variable of %s says what becomes of a SET', (ver
   expect(wrong).toEqual([]);
 });
 
-test.each(PROFILE_NAMES)('the value that a variable of %s has can be given to it', (version) => {
+test.each(PROFILE_NAMES)('every variable of %s accepts its own default', (version) => {
   const globals = new GlobalVariables(PROFILES[version], costsAtScale(1));
-  const place = {
+  const context = {
     global: true,
     tidbVersion: 'v8.5.0' as const,
     get: (name: string) => globals.get(name),
@@ -32,13 +32,13 @@ test.each(PROFILE_NAMES)('the value that a variable of %s has can be given to it
   const wrong: string[] = [];
   for (const { name, domain, value, readOnly } of globals.variables.values()) {
     if (readOnly || value === '') continue;
-    const { text } = domain.check(name, value, place);
+    const { text } = domain.check(name, value, context);
     if (text !== value) wrong.push(`${name}: ${value} becomes ${text}`);
   }
   expect(wrong).toEqual([]);
 });
 
-test('a setting that is not simulated is refused by name, unless it is the present one', () => {
+test('setting a variable that is not simulated fails, unless the value is unchanged', () => {
   const globals = new GlobalVariables(PROFILES['v8.5.0'], costsAtScale(1));
   expect(globals.set('tidb_opt_agg_push_down', 'off')).toBeUndefined();
   expect(() => globals.set('tidb_opt_agg_push_down', '1')).toThrow(

@@ -1,20 +1,20 @@
 /**
- * The catalog of system variables: all that each of the three versions has.
+ * The catalog of all system variables in the three versions.
  *
- * It gives the effect of a SET for every variable, so that none is accepted and then forgotten:
+ * Every variable declares the effect of SET, so that no setting is silently dropped:
  *
  * | file | SET … |
  * |---|---|
- * | `catalog/simulated.ts` | has its effect here; the last column names the file that has it |
- * | `catalog/without-subject.ts` | is accepted: its subject does not exist here |
- * | `catalog/constant.ts` | is refused by name, unless the value is the one it has |
- * | `catalog/ignored.ts` | is accepted, and TiDB does nothing with it |
- * | `catalog/ignored-read-only.ts` | likewise, or is refused for a variable that is read-only |
+ * | `catalog/simulated.ts` | takes effect; the last column names the file that reads the value |
+ * | `catalog/inapplicable.ts` | is accepted: the feature it controls does not exist here |
+ * | `catalog/constant.ts` | fails with error 1235, unless the value is unchanged |
+ * | `catalog/ignored.ts` | is accepted, and is a no-op in TiDB too |
+ * | `catalog/ignored-read-only.ts` | likewise, or fails because the variable is read-only |
  *
- * A line is `name (versions) | scope | domain | value`; without versions it is for all of them. A
- * member in brackets is TiDB's, and refused here. To simulate one more variable, move its line to
- * `simulated.ts`. Source: TiDB `sessionctx/variable/sysvar.go` and `noop.go`, and the answers of
- * servers of the three versions to SHOW VARIABLES.
+ * Each line is `name (versions) | scope | domain | value`; a line without versions applies to all.
+ * An enum member in brackets is valid in TiDB but not simulated. To simulate another variable, move
+ * its line to `simulated.ts`. Source: TiDB `sessionctx/variable/sysvar.go` and `noop.go`, and SHOW
+ * VARIABLES on real servers of the three versions.
  */
 
 import { cached } from '../../shared/cached.ts';
@@ -22,16 +22,16 @@ import { PROFILE_NAMES, type ProfileName } from '../../shared/profiles.ts';
 import { CONSTANT } from './catalog/constant.ts';
 import { IGNORED } from './catalog/ignored.ts';
 import { IGNORED_READ_ONLY } from './catalog/ignored-read-only.ts';
+import { INAPPLICABLE } from './catalog/inapplicable.ts';
 import { SIMULATED } from './catalog/simulated.ts';
-import { WITHOUT_SUBJECT } from './catalog/without-subject.ts';
 import { type Domain, parseDomain } from './domain.ts';
 
 /** Effect of SET on a variable; see above. */
-export type Effect = 'simulated' | 'without-subject' | 'constant' | 'ignored';
+export type Effect = 'simulated' | 'inapplicable' | 'constant' | 'ignored';
 
 /**
- * Whose value it is. A server's own is changed by SET with and without GLOBAL (`instance`), in v5.5
- * only without (`process`).
+ * Scope of a variable. A per-server variable is `instance`, set with or without GLOBAL, or in v5.5
+ * `process`, set only without.
  */
 export type Scope = 'none' | 'global' | 'session' | 'both' | 'instance' | 'process';
 
@@ -44,13 +44,13 @@ export interface Variable {
   /** Value in a new cluster, and after SET GLOBAL … = DEFAULT. */
   readonly value: string;
   readonly effect: Effect;
-  /** The file below `cluster/tidb` that reads it, where the effect is simulated. */
+  /** For a simulated variable, the file that reads it, relative to `cluster/tidb`. */
   readonly readBy: string | undefined;
 }
 
 const TABLES: readonly (readonly [Effect, string])[] = [
   ['simulated', SIMULATED],
-  ['without-subject', WITHOUT_SUBJECT],
+  ['inapplicable', INAPPLICABLE],
   ['constant', CONSTANT],
   ['ignored', IGNORED],
   ['ignored', IGNORED_READ_ONLY],
@@ -58,7 +58,7 @@ const TABLES: readonly (readonly [Effect, string])[] = [
 
 const catalogs = new Map<ProfileName, ReadonlyMap<string, Variable>>();
 
-/** The variables of a version, by name and in order of it. */
+/** The variables of a version, sorted by name. */
 export function catalogOf(version: ProfileName): ReadonlyMap<string, Variable> {
   return cached(catalogs, version, () => {
     const all = TABLES.flatMap(([effect, table]) => variablesIn(table, effect, version));
@@ -71,12 +71,12 @@ const LINE = /^([^#\s]+) (\(\S+)? *\| (.+?) +\| (.+?) +\|(.*?)(?: \| (.*))?$/gm;
 
 function variablesIn(table: string, effect: Effect, version: ProfileName): Variable[] {
   const found: Variable[] = [];
-  const meant = new Map<string, boolean>();
+  const inRange = new Map<string, boolean>();
   const domains = new Map<string, Domain>();
   for (const cells of table.matchAll(LINE)) {
-    // By index: every start reads a thousand lines, with code that is not compiled yet.
+    // Destructured by index, not by iterator: every startup parses a thousand lines in cold code.
     const { 1: name = '', 2: versions = '', 3: scope = '', 4: domain = '', 5: value = '' } = cells;
-    if (!cached(meant, versions, () => isOf(version, versions))) continue;
+    if (!cached(inRange, versions, () => inVersionRange(version, versions))) continue;
     found.push({
       name,
       scope: scope.replace(' read-only', '') as Scope,
@@ -90,8 +90,8 @@ function variablesIn(table: string, effect: Effect, version: ProfileName): Varia
   return found;
 }
 
-/** Whether `(6.5-8.5)` or `(5.5)` means a version. */
-function isOf(version: ProfileName, versions: string): boolean {
+/** Whether a range such as `(6.5-8.5)` or `(5.5)` includes a version. */
+function inVersionRange(version: ProfileName, versions: string): boolean {
   if (versions === '') return true;
   const [first = '', last = first] = versions.slice(1, -1).split('-');
   const at = (of: string): number => PROFILE_NAMES.findIndex((name) => name.startsWith(`v${of}`));

@@ -3,30 +3,30 @@ import type { ProfileName } from '../../shared/profiles.ts';
 import type { Warning } from '../../shared/session.ts';
 import { formatDuration, parseDuration } from './go-duration.ts';
 
-/** Where a variable is set. */
-export interface Place {
+/** The scope in which a variable is being set: the globals or one session. */
+export interface SetContext {
   readonly global: boolean;
   readonly tidbVersion: ProfileName;
-  /** The value of another variable there. */
+  /** The value of another variable in the same scope. */
   get(name: string): string;
 }
 
-/** A value that a variable takes on. */
+/** A validated value. */
 export interface Checked {
   readonly text: string;
-  /** The value was changed, or is accepted with a reservation. */
+  /** Set if the value was adjusted, or is accepted with a caveat. */
   readonly warning?: Warning;
 }
 
-/** Checks a value and returns the one to keep. Throws if there is none. */
-export type Check = (name: string, value: string, place: Place) => Checked;
+/** Validates a value and returns the one to store. Throws if it is invalid. */
+export type Check = (name: string, value: string, context: SetContext) => Checked;
 
-/** A value that was moved to a bound, with the warning. */
+/** A value that was clamped to a bound, with warning 1292. */
 export function clamped(name: string, value: string, text: string): Checked {
   return { text, warning: { level: 'Warning', code: 1292, message: truncated(name, value) } };
 }
 
-/** The text of 1292. */
+/** The message of error 1292. */
 export function truncated(name: string, value: string): string {
   return `Truncated incorrect ${name} value: '${value}'`;
 }
@@ -40,17 +40,17 @@ export function wrongValue(name: string, value: string): SqlError {
 }
 
 /**
- * A feature that TiDB has by name alone: an error, a warning or nothing, as
- * `tidb_enable_noop_functions` says.
+ * Handles the use of a no-op feature: an error, a warning or nothing, depending on
+ * `tidb_enable_noop_functions`.
  */
-export function knownByName(feature: string, allowed: string): Warning | undefined {
+export function checkNoopFeature(feature: string, allowed: string): Warning | undefined {
   const error = withoutEffect(feature);
   if (allowed === 'OFF') throw error;
   if (allowed === 'ON') return undefined;
   return { level: 'Warning', code: error.code, message: error.message };
 }
 
-/** Warning for a variable, or a value of it, that has a successor or `nothing` instead. */
+/** Deprecation warning for a variable or value; `replacement` is its successor or `nothing`. */
 export function deprecated(name: string, replacement: string): Warning {
   const fate = 'is deprecated and will be removed in a future release.';
   if (replacement === 'nothing') {
@@ -60,7 +60,7 @@ export function deprecated(name: string, replacement: string): Warning {
   return { level: 'Warning', code: 1287, message };
 }
 
-/** ON, OFF, 1 or 0; some take any negative number for ON. */
+/** Accepts ON, OFF, 1 or 0; some variables also read any negative number as ON. */
 export function onOrOff(negativeIsOn: boolean): Check {
   return (name, value) => {
     const upper = value.toUpperCase();
@@ -74,7 +74,7 @@ export function onOrOff(negativeIsOn: boolean): Check {
 
 const LARGEST = { int: 2n ** 63n - 1n, uint: 2n ** 64n - 1n } as const;
 
-/** Whole numbers; one outside the range is moved to the bound. */
+/** Accepts integers, and clamps them to the range. */
 export function integerWithin(kind: 'int' | 'uint', low: bigint, high: bigint): Check {
   return (name, value) => {
     if (!/^[+-]?\d+$/.test(value)) throw wrongType(name);
@@ -85,7 +85,7 @@ export function integerWithin(kind: 'int' | 'uint', low: bigint, high: bigint): 
   };
 }
 
-/** Numbers; one outside the range is moved to the bound. */
+/** Accepts numbers, and clamps them to the range. */
 export function floatWithin(low: string, high: string): Check {
   return (name, value) => {
     const number = Number(value);
@@ -95,7 +95,7 @@ export function floatWithin(low: string, high: string): Check {
   };
 }
 
-/** Durations as Go writes them. */
+/** Accepts durations in Go's syntax. */
 export function durationFrom(lowMs: number): Check {
   return (name, value) => {
     const ms = parseDuration(value);
@@ -104,13 +104,13 @@ export function durationFrom(lowMs: number): Check {
   };
 }
 
-/** `15:04`, or `15:04 +0000`, which is how it is kept. */
+/** Accepts `15:04` or `15:04 +0000`, and stores the latter form. */
 export function timeOfDay(name: string, value: string): Checked {
   if (!/^([01]?\d|2[0-3]):[0-5]\d( [+-]\d{4})?$/.test(value)) throw wrongValue(name, value);
   return { text: value.includes(' ') ? value : `${value.padStart(5, '0')} +0000` };
 }
 
-/** The name of a member, or its number. Those in brackets are refused. */
+/** Accepts a member's name or index. Members in brackets are not simulated. */
 export function oneOf(members: readonly string[]): Check {
   const names = members.map((member) => member.replace(/[[\]]/g, ''));
   return (name, value) => {

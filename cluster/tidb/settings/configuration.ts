@@ -3,7 +3,7 @@ import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/profiles.ts';
 import type { SetConfig } from '../sql/index.ts';
 
-/** Settings that TiDB reads from its configuration file at start, as far as they are simulated. */
+/** The simulated settings that TiDB reads from its configuration file at startup. */
 export interface Configuration {
   /** `mem-quota-query`, bytes. */
   readonly memQuotaQuery: number;
@@ -11,15 +11,15 @@ export interface Configuration {
   readonly oomUseTmpStorage: boolean;
   /** `performance.memory-usage-alarm-ratio`. */
   readonly memoryUsageAlarmRatio: number;
-  /** `performance.server-memory-quota`, bytes; 0 is none. */
+  /** `performance.server-memory-quota`, bytes; 0 means no limit. */
   readonly serverMemoryQuota: number;
-  /** Folder for the records of v5.5's alarm; spilled rows go to a simulated disk. */
+  /** Directory for v5.5's memory alarm records; spilled rows go to a simulated disk. */
   readonly tmpStoragePath: string;
-  /** Bytes that the statements of a node may have on disk; -1 is no limit. */
+  /** Maximum bytes that a node's statements may spill to disk; -1 means no limit. */
   readonly tmpStorageQuota: number;
 }
 
-/** An item of the file: its name, and the system variable that took its place in v6.1. */
+/** Each item's name in the file, and the system variable that replaced it in v6.1. */
 const ITEMS: Readonly<Record<keyof Configuration, readonly [name: string, variable?: string]>> = {
   memQuotaQuery: ['mem-quota-query', 'tidb_mem_quota_query'],
   oomAction: ['oom-action', 'tidb_mem_oom_action'],
@@ -32,13 +32,13 @@ const ITEMS: Readonly<Record<keyof Configuration, readonly [name: string, variab
 
 type Named = [name: string, value: string];
 
-/** `0.0.0.0:4000/0.0.0.0:10080` in base 64: the addresses that a node listens at. */
+/** The Base64 part is `0.0.0.0:4000/0.0.0.0:10080`, the node's listen addresses. */
 const DEFAULT_PATH = '/tmp/1000_tidb/MC4wLjAuMDo0MDAwLzAuMC4wLjA6MTAwODA=/tmp-storage';
 
 /**
- * The items that are set, and defaults for the others.
+ * Fills in defaults for the items that are not set.
  *
- * @param folder the node's own; undefined if it has none
+ * @param folder the node's directory, if it has one
  */
 export function configurationOf(
   costs: Costs,
@@ -58,8 +58,9 @@ export function configurationOf(
 }
 
 /**
- * The system variables that items give their values to. From v6.1 on TiDB does so when a cluster is
- * upgraded, and has the items no more; v5.5 has variables for two of them.
+ * Maps configuration items to the system variables that they initialize. From v6.1 on, TiDB
+ * migrates the items to variables during an upgrade and then ignores them; v5.5 has variables for
+ * two of them.
  */
 export function configuredVariables({ memory }: Profile, set: Partial<Configuration>): Named[] {
   const keys = Object.keys(set) as (keyof Configuration)[];
@@ -72,7 +73,7 @@ export function configuredVariables({ memory }: Profile, set: Partial<Configurat
   });
 }
 
-/** Why SET CONFIG does nothing: TiDB refuses it for its own nodes, the others' is not simulated. */
+/** The error for SET CONFIG: TiDB rejects it for TiDB nodes; for others it is not simulated. */
 export function configRefusal({ target, name }: SetConfig): SqlError {
   const ownNode = /^tidb(-\d+:\d+)?$/i.test(target);
   if (!ownNode) return notSimulated(`SET CONFIG ${target} ${name}`);
@@ -80,7 +81,7 @@ export function configRefusal({ target, name }: SetConfig): SqlError {
   return new SqlError(1105, why);
 }
 
-/** The items that a version has, by name. */
+/** The configuration items of a version, by name. */
 export function configurationItems({ memory }: Profile, configuration: Configuration): Named[] {
   return Object.entries(ITEMS)
     .filter(([, [, variable]]) => memory.serverLimit === 'none' || variable === undefined)

@@ -3,12 +3,12 @@ import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/session.ts';
 import {
   type Check,
+  checkNoopFeature,
   clamped,
   deprecated,
   durationFrom,
   floatWithin,
   integerWithin,
-  knownByName,
   oneOf,
   onOrOff,
   timeOfDay,
@@ -22,28 +22,28 @@ import { zoneOf } from './time-zone.ts';
 export interface Domain {
   readonly kind: 'text' | 'bool' | 'int' | 'uint' | 'float' | 'enum' | 'duration' | 'time';
   readonly check: Check;
-  /** Of numbers, as INFORMATION_SCHEMA shows them. */
+  /** The range of a numeric variable, as INFORMATION_SCHEMA shows it. */
   readonly bounds?: readonly [low: string, high: string];
   readonly members?: readonly string[];
 }
 
-/** A domain as the catalog spells it, such as `uint 1..256 or -1 instead tidb_another`. */
+/** Parses a domain in the catalog's syntax, such as `uint 1..256 or -1 instead tidb_another`. */
 export function parseDomain(text: string): Domain {
   const [whole = '', replacement] = text.split(' instead ');
-  const [spelled = '', alternative] = whole.split(' or ');
-  const domain = plainDomain(spelled, alternative === 'negative');
+  const [spec = '', alternative] = whole.split(' or ');
+  const domain = plainDomain(spec, alternative === 'negative');
   const own = alternative === 'empty' ? '' : alternative === 'negative' ? undefined : alternative;
   if (own === undefined && replacement === undefined) return domain;
-  const check: Check = (name, given, place) => {
-    const checked = given === own ? { text: given } : domain.check(name, given, place);
+  const check: Check = (name, given, context) => {
+    const checked = given === own ? { text: given } : domain.check(name, given, context);
     if (replacement === undefined) return checked;
     return { warning: deprecated(name, replacement), ...checked };
   };
   return { ...domain, check };
 }
 
-function plainDomain(spelled: string, negativeIsOn: boolean): Domain {
-  const [kind = '', range = ''] = spelled.split(/ (.*)/);
+function plainDomain(spec: string, negativeIsOn: boolean): Domain {
+  const [kind = '', range = ''] = spec.split(/ (.*)/);
   const [low = '', high = ''] = range.split('..');
   switch (kind) {
     case 'bool':
@@ -64,7 +64,7 @@ function plainDomain(spelled: string, negativeIsOn: boolean): Domain {
     case 'text':
       return { kind, check: (_, value) => ({ text: value }) };
     default:
-      if (!(kind in NAMED)) throw new Error(`no domain is called ${kind}`);
+      if (!(kind in NAMED)) throw new Error(`unknown domain: ${kind}`);
       return NAMED[kind] as Domain;
   }
 }
@@ -80,56 +80,58 @@ const collation: Check = (_, value, { tidbVersion }) => {
 
 const LEVELS = ['READ-UNCOMMITTED', 'READ-COMMITTED', 'REPEATABLE-READ', 'SERIALIZABLE'];
 
-/** TiDB has no more than two of the levels; it can be told to keep quiet about that. */
-const isolation: Check = (name, value, place) => {
+/**
+ * TiDB supports only two levels; `tidb_skip_isolation_level_check` turns the error into a warning.
+ */
+const isolation: Check = (name, value, context) => {
   const text = LEVELS[Number(value)] ?? value.toUpperCase();
   if (!LEVELS.includes(text)) throw wrongValue(name, value);
   if (text === 'READ-COMMITTED' || text === 'REPEATABLE-READ') return { text };
   const message =
     `The isolation level '${text}' is not supported. ` +
     'Set tidb_skip_isolation_level_check=1 to skip this error';
-  if (place.get('tidb_skip_isolation_level_check') !== 'ON') throw new SqlError(8048, message);
+  if (context.get('tidb_skip_isolation_level_check') !== 'ON') throw new SqlError(8048, message);
   return { text, warning: { level: 'Warning', code: 8048, message } };
 };
 
-/** Switch without an effect in TiDB: ON needs `tidb_enable_noop_functions`. */
-function onlyKnown(feature: string): Check {
-  return (name, value, place) => {
+/** A switch that is a no-op in TiDB: ON requires `tidb_enable_noop_functions`. */
+function noopSwitch(feature: string): Check {
+  return (name, value, context) => {
     const upper = value.toUpperCase();
     const text = upper === '1' ? 'ON' : upper === '0' ? 'OFF' : upper;
     if (text === 'OFF') return { text };
     if (text !== 'ON') throw wrongValue(name, value);
-    const warning = knownByName(feature, place.get('tidb_enable_noop_functions'));
+    const warning = checkNoopFeature(feature, context.get('tidb_enable_noop_functions'));
     return warning === undefined ? { text } : { text, warning };
   };
 }
 
-/** Engines to read from. TiKV must be among them: there is no other that has the rows. */
+/** Engines to read from. TiKV must be among them, since no other engine is simulated. */
 const engines: Check = (name, value) => {
-  const asked = value.split(',').map((engine) => engine.trim().toLowerCase());
-  const unknown = asked.find((engine) => !['tikv', 'tiflash', 'tidb'].includes(engine));
+  const requested = value.split(',').map((engine) => engine.trim().toLowerCase());
+  const unknown = requested.find((engine) => !['tikv', 'tiflash', 'tidb'].includes(engine));
   if (unknown !== undefined) throw wrongValue(name, value);
-  if (!asked.includes('tikv')) throw notSimulated(`${name} without tikv`);
-  return { text: asked.join() };
+  if (!requested.includes('tikv')) throw notSimulated(`${name} without tikv`);
+  return { text: requested.join() };
 };
 
 const PACKET_UNIT = 1024;
 const PACKET_SIZE = integerWithin('uint', 1024n, 1_073_741_824n);
 
-/** Whole KiB; the session's own was settled when it began. */
-const packet: Check = (name, value, place) => {
-  if (!place.global) {
+/** A multiple of 1 KiB; the session's value is fixed when it connects. */
+const packet: Check = (name, value, context) => {
+  if (!context.global) {
     throw new SqlError(
       1621,
       `SESSION variable '${name}' is read-only. Use SET GLOBAL to assign the value`,
     );
   }
-  const checked = PACKET_SIZE(name, value, place);
+  const checked = PACKET_SIZE(name, value, context);
   const rest = Number(checked.text) % PACKET_UNIT;
   return rest === 0 ? checked : clamped(name, value, String(Number(checked.text) - rest));
 };
 
-/** Seconds ago, as a number that is not positive: v5.5 looks at nothing but its sign. */
+/** Staleness in seconds, as a non-positive number; v5.5 validates only the sign. */
 const past: Check = (name, value) => {
   if (Number(value) <= 0) return { text: value };
   throw new SqlError(1105, `${name}'s value should be less than 0`);
@@ -137,10 +139,10 @@ const past: Check = (name, value) => {
 
 const SWITCH = oneOf(['OFF', 'ON', 'AUTO']);
 
-/** A switch that stays on, whatever it is set to, with a warning for OFF. */
+/** A switch that is always ON; setting it to OFF gives a warning. */
 function staysOn(warning: (name: string) => Warning): Check {
-  return (name, value, place) => {
-    const { text } = SWITCH(name, value, place);
+  return (name, value, context) => {
+    const { text } = SWITCH(name, value, context);
     return text === 'OFF' ? { text: 'ON', warning: warning(name) } : { text: 'ON' };
   };
 }
@@ -152,31 +154,31 @@ const alwaysOn = staysOn((name) => {
 
 const CLUSTERING = oneOf(['OFF', 'ON', 'INT_ONLY']);
 
-const clustering: Check = (name, value, place) => {
-  const { text } = CLUSTERING(name, value, place);
+const clustering: Check = (name, value, context) => {
+  const { text } = CLUSTERING(name, value, context);
   return text === 'INT_ONLY' ? { text, warning: deprecated(text, "'ON' or 'OFF'") } : { text };
 };
 
-/** Domains that have a rule of their own. */
+/** Domains with a custom check. */
 const NAMED: Readonly<Record<string, Domain>> = {
   'always-on': { kind: 'bool', check: alwaysOn },
-  'auto-is-null': { kind: 'bool', check: onlyKnown('sql_auto_is_null') },
+  'auto-is-null': { kind: 'bool', check: noopSwitch('sql_auto_is_null') },
   charset: { kind: 'text', check: charset },
   clustering: { kind: 'enum', check: clustering, members: ['OFF', 'ON', 'INT_ONLY'] },
   collation: { kind: 'text', check: collation },
   engines: { kind: 'text', check: engines },
-  // Go's GC percentage: any is taken, and any is said to be too much.
+  // GOGC percentage: every value is accepted, always with a truncation warning.
   'go-gc': {
     kind: 'int',
     check: (name, value) => clamped(name, value, value),
     bounds: ['10', '0'],
   },
   isolation: { kind: 'enum', check: isolation, members: LEVELS },
-  offline: { kind: 'bool', check: onlyKnown('OFFLINE MODE') },
+  offline: { kind: 'bool', check: noopSwitch('OFFLINE MODE') },
   'on-instead': { kind: 'bool', check: staysOn(() => deprecated('OFF', 'ON')) },
   packet: { kind: 'uint', check: packet, bounds: ['1024', '1073741824'] },
   past: { kind: 'text', check: past },
-  'read-only': { kind: 'bool', check: onlyKnown('READ ONLY') },
+  'read-only': { kind: 'bool', check: noopSwitch('READ ONLY') },
   'sql-mode': { kind: 'text', check: checkSqlMode },
   'time-zone': { kind: 'text', check: (_, value) => ({ text: zoneOf(value).name }) },
 };

@@ -4,11 +4,11 @@ import { PROFILES, type Profile, type ProfileName, serverVersion } from '../../s
 import type { Warning } from '../../shared/session.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { catalogOf, type Variable } from './catalog.ts';
-import type { Checked, Place } from './checks.ts';
+import type { Checked, SetContext } from './checks.ts';
 import { memoryVariables } from './memory-variables.ts';
 import type { StatementSettings } from './statement-settings.ts';
 
-/** Those that v5.5 leaves out of SHOW VARIABLES, though it knows them. */
+/** Variables that exist in v5.5 but are hidden from SHOW VARIABLES. */
 const HIDDEN: ReadonlySet<string> = new Set([
   'tidb_enable_change_multi_schema',
   'tidb_enable_extended_stats',
@@ -25,15 +25,15 @@ const HIDDEN: ReadonlySet<string> = new Set([
   'txn_scope',
 ]);
 
-/** The variables of a cluster and their global values; sessions copy those when they begin. */
-export class GlobalVariables implements Place {
+/** A cluster's variables and their global values, which each new session copies. */
+export class GlobalVariables implements SetContext {
   readonly global = true;
   readonly variables: ReadonlyMap<string, Variable>;
-  /** Grows with every change. */
+  /** Incremented on every change. */
   version = 0;
   private readonly values = new Map<string, string>();
-  /** Values of sessions that begin now; undefined after a change. */
-  private fresh: OwnValues | undefined = undefined;
+  /** Cached initial values for new sessions; a change resets it to undefined. */
+  private fresh: SessionValues | undefined = undefined;
 
   readonly tidbVersion: ProfileName;
 
@@ -48,23 +48,23 @@ export class GlobalVariables implements Place {
     for (const [name, { value }] of variables) this.values.set(name, value);
   }
 
-  /** Whether SHOW VARIABLES leaves it out. */
+  /** Whether a variable is hidden from SHOW VARIABLES. */
   hides(name: string): boolean {
     return PROFILES[this.tidbVersion].shown.hidesVariables && HIDDEN.has(name);
   }
 
-  forSession(): OwnValues {
+  forSession(): SessionValues {
     if (this.fresh === undefined) {
       const texts = new Map<string, string>();
       for (const [name, { scope }] of this.variables) {
         if (scope === 'both' || scope === 'session') texts.set(name, this.get(name));
       }
-      this.fresh = ownValues(texts);
+      this.fresh = sessionValues(texts);
     }
     return this.fresh;
   }
 
-  /** The variable of that name. Throws 1193, and 8136 for one that older versions had. */
+  /** Looks up a variable. Throws 1193 if it is unknown, or 8136 if it has been removed. */
   find(name: string): Variable {
     const found = this.variables.get(name);
     if (found !== undefined) return found;
@@ -77,7 +77,7 @@ export class GlobalVariables implements Place {
     return this.values.get(name) ?? '';
   }
 
-  /** Sets a global; returns the warning, if any. Throws the error of a wrong value. */
+  /** Sets a global and returns the warning, if any. Throws if the value is invalid. */
   set(name: string, value: string): Warning | undefined {
     const { scope } = writable(this.find(name));
     if (scope === 'session' || scope === 'process') {
@@ -89,9 +89,9 @@ export class GlobalVariables implements Place {
     return this.put(name, value);
   }
 
-  /** Sets it, regardless of its scope. */
+  /** Sets a variable regardless of its scope. */
   put(name: string, value: string): Warning | undefined {
-    const { text, warning } = accepted(this.find(name), value, this);
+    const { text, warning } = validate(this.find(name), value, this);
     for (const each of namesOf(name)) this.values.set(each, text);
     this.version++;
     this.fresh = undefined;
@@ -105,17 +105,17 @@ export function writable(variable: Variable): Variable {
   throw new SqlError(1238, `Variable '${variable.name}' is a read only variable`);
 }
 
-/** The text a variable takes on. Throws where TiDB does, and for effects that are not simulated. */
-export function accepted(variable: Variable, value: string, place: Place): Checked {
+/** Validates a new value. Throws where TiDB does, and if its effect is not simulated. */
+export function validate(variable: Variable, value: string, context: SetContext): Checked {
   const { name, domain, effect } = variable;
-  const checked = domain.check(name, value, place);
-  if (effect === 'constant' && checked.text.toLowerCase() !== place.get(name).toLowerCase()) {
+  const checked = domain.check(name, value, context);
+  if (effect === 'constant' && checked.text.toLowerCase() !== context.get(name).toLowerCase()) {
     throw notSimulated(`${name} = ${checked.text === '' ? "''" : checked.text}`);
   }
   return checked;
 }
 
-/** Variables by which a server describes itself. */
+/** `version` and `version_comment`. */
 function serverVariables({ name, mysqlVersion }: Profile) {
   const compatible = mysqlVersion.slice(0, 3);
   const comment = `TiDB Server ${name}, simulated by Wavetank, MySQL ${compatible} compatible`;
@@ -131,34 +131,34 @@ export interface VariableValue {
   readonly type: SqlType;
 }
 
-/** Variables that a session has set, shared by all with the same ones: most never set any. */
-export interface OwnValues {
+/** A session's variable values. Shared copy-on-write, since most sessions never set any. */
+export interface SessionValues {
   readonly texts: ReadonlyMap<string, string>;
-  /** Values that have been read already, for `knownVersion` of the globals. */
-  readonly known: Map<string, VariableValue>;
-  knownVersion: number;
-  /** Made when the first statement asks. */
+  /** Cache of typed values, valid for version `cacheVersion` of the globals. */
+  readonly cache: Map<string, VariableValue>;
+  cacheVersion: number;
+  /** Computed lazily, for the first statement. */
   settings: StatementSettings | undefined;
 }
 
-/** Values of which none has been read yet. */
-export function ownValues(texts: ReadonlyMap<string, string>): OwnValues {
-  return { texts, known: new Map(), knownVersion: 0, settings: undefined };
+/** Session values with empty caches. */
+export function sessionValues(texts: ReadonlyMap<string, string>): SessionValues {
+  return { texts, cache: new Map(), cacheVersion: 0, settings: undefined };
 }
 
-/** Variables of two names have one value. */
-const PAIRS: readonly (readonly [string, string])[] = [
+/** Aliases: the two names share one value. */
+const ALIASES: readonly (readonly [string, string])[] = [
   ['transaction_isolation', 'tx_isolation'],
   ['transaction_read_only', 'tx_read_only'],
   ['tidb_prepared_plan_cache_size', 'tidb_session_plan_cache_size'],
 ];
 
-/** All names that a variable is set by. */
+/** A variable's name and its alias, if any. */
 export function namesOf(name: string): readonly string[] {
-  return PAIRS.find((pair) => pair.includes(name)) ?? [name];
+  return ALIASES.find((pair) => pair.includes(name)) ?? [name];
 }
 
-const LONG_GONE: ReadonlyMap<string, string> = new Map([
+const REMOVED_BEFORE_V5_5: ReadonlyMap<string, string> = new Map([
   ['placement_checks', 'placement_checks is removed and use tidb_placement_mode instead'],
   ['tidb_enable_alter_placement', 'alter placement is now always enabled'],
   ['tidb_enable_global_temporary_table', 'temporary table support is now always enabled'],
@@ -167,7 +167,7 @@ const LONG_GONE: ReadonlyMap<string, string> = new Map([
 
 const QUOTAS = ['hashjoin', 'mergejoin', 'sort', 'topn', 'indexlookupreader', 'indexlookupjoin'];
 
-const GONE_IN_V6: ReadonlyMap<string, string> = new Map([
+const REMOVED_IN_V6: ReadonlyMap<string, string> = new Map([
   ...QUOTAS.map((of) => [`tidb_mem_quota_${of}`, 'use tidb_mem_quota_query instead'] as const),
   [
     'tidb_enable_change_multi_schema',
@@ -178,11 +178,12 @@ const GONE_IN_V6: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Why a version has a variable no more that older ones had: SET passes it over without a word, and
+ * The reason a variable was removed, or undefined. SET silently ignores a removed variable, and
  * reading it is error 8136. Source: TiDB `sessionctx/variable/removed.go`.
  */
 export function whyRemoved(name: string, version: ProfileName): string | undefined {
   return (
-    LONG_GONE.get(name) ?? (PROFILES[version].sql.removedInV6 ? GONE_IN_V6.get(name) : undefined)
+    REMOVED_BEFORE_V5_5.get(name) ??
+    (PROFILES[version].sql.removedInV6 ? REMOVED_IN_V6.get(name) : undefined)
   );
 }

@@ -7,10 +7,10 @@ test.each([
   ['500ms', 500, '0s'],
   ['90s', 90_000, '1m30s'],
   ['720h', 2_592_000_000, '720h0m0s'],
-])('%s is %i ms and written %s', (text, ms, normal) => {
+])('%s is %i ms and is formatted as %s', (text, ms, normal) => {
   expect([parseDuration(text), formatDuration(ms)]).toEqual([ms, normal]);
 });
 
-test.each(['', '10', 'm', '10m ', '-1h', '1d'])('%j is no duration', (text) => {
+test.each(['', '10', 'm', '10m ', '-1h', '1d'])('%j is not a duration', (text) => {
   expect(parseDuration(text)).toBeUndefined();
 });

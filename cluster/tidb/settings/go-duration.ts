@@ -5,7 +5,7 @@ const UNITS_MS: ReadonlyMap<string, number> = new Map([
   ['ms', 1],
 ]);
 
-/** Milliseconds of a duration as Go writes it, such as `10m0s` or `500ms`; else undefined. */
+/** Parses a Go duration such as `10m0s` or `500ms` into milliseconds; undefined if invalid. */
 export function parseDuration(text: string): number | undefined {
   if (!/^(?:\d+(?:ms|h|m|s))+$/.test(text)) return undefined;
   let ms = 0;
@@ -15,7 +15,7 @@ export function parseDuration(text: string): number | undefined {
   return ms;
 }
 
-/** A duration of whole seconds as Go writes it. */
+/** Formats a duration as Go does, truncated to seconds. */
 export function formatDuration(ms: number): string {
   const seconds = Math.floor(ms / 1000);
   const hours = Math.floor(seconds / 3600);

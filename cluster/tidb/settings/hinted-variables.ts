@@ -8,7 +8,7 @@ import { globalOnly } from './session-variables.ts';
 
 const SET_VAR = /^(SET_VAR)\s*\(\s*(\w+)\s*=\s*(?:'([^']*)'|"([^"]*)"|([^\s'"]+))\s*\)$/i;
 
-/** Variables that the hint is made for; older versions heed it for no others. */
+/** Variables that SET_VAR supports in every version; before v8.5 it supports no others. */
 const HINTABLE: ReadonlySet<string> = namesIn(`
   bulk_insert_buffer_size default_tmp_storage_engine div_precision_increment end_markers_in_json
   eq_range_index_dive_limit group_concat_max_len join_buffer_size max_error_count
@@ -19,7 +19,7 @@ const HINTABLE: ReadonlySet<string> = namesIn(`
   sql_safe_updates tidb_opt_prefer_range_scan time_zone tmp_table_size unique_checks
   updatable_views_with_limit windowing_use_high_precision`);
 
-/** Those of v8.5 that can be set here, but for `tidb_opt_…`. */
+/** Settable variables that SET_VAR also supports in v8.5, besides `tidb_opt_…`. */
 const HINTABLE_SINCE: ReadonlySet<string> = namesIn(`
   cte_max_recursion_depth tidb_allow_batch_cop tidb_allow_fallback_to_tikv tidb_allow_mpp
   tidb_broadcast_join_threshold_count tidb_broadcast_join_threshold_size tidb_cost_model_version
@@ -34,9 +34,9 @@ const HINTABLE_SINCE: ReadonlySet<string> = namesIn(`
   tiflash_fine_grained_shuffle_stream_count`);
 
 /**
- * Sets variables by the hints `SET_VAR(name = value)` of a statement; returns a function that
- * undoes it. A hint that TiDB does not follow earns a warning. Throws 1235 for a value that is not
- * simulated, and for a hint that cannot be read.
+ * Applies a statement's `SET_VAR(name = value)` hints, and returns a function that undoes them. A
+ * hint that TiDB ignores gives a warning. Throws 1235 for a value that is not simulated, and for a
+ * hint that cannot be parsed.
  */
 export function setHinted(session: StatementSession, statement: Statement) {
   const hints = hintsOf(statement);
@@ -54,26 +54,26 @@ export function setHinted(session: StatementSession, statement: Statement) {
 }
 
 function setOne(session: StatementSession, hint: string, done: Set<string>): void {
-  const [, word, spelled, quoted, other, bare] = SET_VAR.exec(hint) ?? [];
-  if (spelled === undefined) throw notSimulated(hint);
+  const [, word, rawName, quoted, other, bare] = SET_VAR.exec(hint) ?? [];
+  if (rawName === undefined) throw notSimulated(hint);
   const warn = (code: number, message: string): void => {
     session.warnings.push({ level: 'Warning', code, message });
   };
-  const name = spelled.toLowerCase();
+  const name = rawName.toLowerCase();
   const value = quoted ?? other ?? bare ?? '';
   const variable = session.node.parts.shared.globals.variables.get(name);
   if (variable === undefined) {
-    warn(3128, `Unresolved name '${spelled}' for ${word} hint`);
+    warn(3128, `Unresolved name '${rawName}' for ${word} hint`);
     return;
   }
   if (!isHintable(variable, session.profile)) {
     const newest = session.profile.sql.hintsSetAll;
     const fate = newest ? 'might not be affected by' : 'cannot be set using';
-    warn(3637, `Variable '${spelled}' ${fate} SET_VAR hint.`);
+    warn(3637, `Variable '${rawName}' ${fate} SET_VAR hint.`);
     if (!newest) return;
   }
   if (done.has(name)) {
-    warn(3126, `Hint ${word}(${spelled}=${value}) is ignored as conflicting/duplicated.`);
+    warn(3126, `Hint ${word}(${rawName}=${value}) is ignored as conflicting/duplicated.`);
     return;
   }
   done.add(name);

@@ -6,34 +6,34 @@ import type { Variable } from './catalog.ts';
 import { type Check, clamped, truncated, wrongValue } from './checks.ts';
 import { type Domain, parseDomain } from './domain.ts';
 
-/** Fields in which a variable differs from the catalog. */
-type Change = Partial<Pick<Variable, 'value' | 'domain'>>;
+/** Overrides of a variable's catalog entry. */
+type Override = Partial<Pick<Variable, 'value' | 'domain'>>;
 
-/** Positive amounts of memory are at least this. */
-const LEAST_MEMORY = 128;
+/** A positive memory size is raised to at least this many bytes. */
+const MIN_MEMORY = 128;
 
 const ANY_AMOUNT = parseDomain('int -1..9223372036854775807');
-const PART = parseDomain('float 0..1');
-/** The trigger of the same tuner decides which values are allowed. */
+const FRACTION = parseDomain('float 0..1');
+/** The effective range depends on the GC trigger; see `checkTuner`. */
 const TUNER = parseDomain('float 0..18446744073709551615');
 
 const QUOTA: Domain = {
   ...ANY_AMOUNT,
-  check(name, value, place) {
-    const checked = ANY_AMOUNT.check(name, value, place);
-    return isTooLittle(Number(checked.text)) ? clamped(name, value, `${LEAST_MEMORY}`) : checked;
+  check(name, value, context) {
+    const checked = ANY_AMOUNT.check(name, value, context);
+    return isBelowMinimum(Number(checked.text)) ? clamped(name, value, `${MIN_MEMORY}`) : checked;
   },
 };
 
-function isTooLittle(bytes: number): boolean {
-  return bytes > 0 && bytes < LEAST_MEMORY;
+function isBelowMinimum(bytes: number): boolean {
+  return bytes > 0 && bytes < MIN_MEMORY;
 }
 
 /**
- * Differences of memory control's variables from the catalog: sizes shrink with the scale, and some
- * values are checked by rules of their own.
+ * Catalog overrides for the memory variables: default sizes shrink with the scale, and some
+ * variables have custom checks.
  */
-export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<string, Change> {
+export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<string, Override> {
   const quota = { value: String(costs.memQuotaBytes) };
   if (profile.memory.serverLimit === 'none') return new Map([['tidb_mem_quota_query', quota]]);
   const checkLimit: Check = (name, value) => {
@@ -41,7 +41,7 @@ export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<str
     if (limit === undefined) throw new SqlError(1292, truncated(name, value));
     return limit.raised ? clamped(name, value, limit.text) : { text: limit.text };
   };
-  return new Map<string, Change>([
+  return new Map<string, Override>([
     ['tidb_mem_quota_query', { ...quota, domain: QUOTA }],
     ['tidb_server_memory_limit', { domain: { kind: 'text', check: checkLimit } }],
     [GC_TRIGGER, { domain: { kind: 'text', check: checkTrigger } }],
@@ -53,52 +53,53 @@ export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<str
   ]);
 }
 
-/** Bytes, or a number with a unit. The error for any other text is worded as in Go. */
+/** Accepts bytes, or a number with a unit. Anything else fails with Go's parse error. */
 const checkSize: Check = (name, value) => {
   const bytes = parseByteSize(value, true);
   if (bytes === undefined) {
     throw new SqlError(1105, `strconv.ParseUint: parsing "${value}": invalid syntax`);
   }
-  return isTooLittle(bytes) ? clamped(name, value, `${LEAST_MEMORY}`) : { text: String(bytes) };
+  return isBelowMinimum(bytes) ? clamped(name, value, `${MIN_MEMORY}`) : { text: String(bytes) };
 };
 
 /**
- * Garbage is collected early at one part of the limit, the trigger, and more often from another on,
- * which must lie below.
+ * Two fractions of the server limit: GC is forced at the trigger, and runs more often from the
+ * tuner threshold on, which must be lower.
  */
 const GC_TRIGGER = 'tidb_server_memory_limit_gc_trigger';
 const GC_TUNER = 'tidb_gogc_tuner_threshold';
 const TRIGGER_RANGE = [0.51, 1] as const;
-const LEAST_GAP = 0.05;
+const MIN_GAP = 0.05;
 
 /** `0.8` or `80%`. */
-const checkTrigger: Check = (name, value, place) => {
+const checkTrigger: Check = (name, value, context) => {
   const percent = /^([1-9]\d?)%$/.exec(value)?.[1];
   const part = percent === undefined ? Number(value) : Number(percent) / 100;
   if (value.trim() === '' || Number.isNaN(part)) {
     throw new SqlError(1105, `strconv.ParseFloat: parsing "${value}": invalid syntax`);
   }
   if (part < TRIGGER_RANGE[0] || part > TRIGGER_RANGE[1]) throw wrongValue(name, value);
-  if (part < Number(place.get(GC_TUNER)) + LEAST_GAP) {
-    throw new SqlError(1105, `${GC_TRIGGER} should be greater than ${GC_TUNER} + ${LEAST_GAP}`);
+  if (part < Number(context.get(GC_TUNER)) + MIN_GAP) {
+    throw new SqlError(1105, `${GC_TRIGGER} should be greater than ${GC_TUNER} + ${MIN_GAP}`);
   }
   return { text: String(part) };
 };
 
-const checkTuner: Check = (name, value, place) => {
-  const checked = PART.check(name, value, place);
-  if (Number(place.get(GC_TRIGGER)) < Number(checked.text) + LEAST_GAP) {
-    throw new SqlError(1105, `${GC_TUNER} should be less than ${GC_TRIGGER} - ${LEAST_GAP}`);
+const checkTuner: Check = (name, value, context) => {
+  const checked = FRACTION.check(name, value, context);
+  if (Number(context.get(GC_TRIGGER)) < Number(checked.text) + MIN_GAP) {
+    throw new SqlError(1105, `${GC_TUNER} should be less than ${GC_TRIGGER} - ${MIN_GAP}`);
   }
   return checked;
 };
 
 /**
- * `tidb_server_memory_limit` as it may be written: `80%` of the machine's memory, bytes, or a
- * number with a unit; undefined for anything else. 0 is no limit; one that is too small is raised,
- * and read back as `text`. Source: TiDB `sessionctx/variable/varsutil.go`, `parseMemoryLimit`.
+ * Parses `tidb_server_memory_limit`: a percentage of the machine's memory (`80%`), bytes, or a
+ * number with a unit; undefined for anything else. 0 means no limit. A limit below the minimum is
+ * raised; `text` is the value to store. Source: TiDB `sessionctx/variable/varsutil.go`,
+ * `parseMemoryLimit`.
  *
- * @param binaryUnits `KiB` to `TiB` are understood too (v8)
+ * @param binaryUnits also accept `KiB` to `TiB` (v8)
  */
 export function parseMemoryLimit(text: string, costs: Costs, binaryUnits: boolean) {
   const { memoryBytes, leastServerLimitBytes: least } = costs;
@@ -108,7 +109,7 @@ export function parseMemoryLimit(text: string, costs: Costs, binaryUnits: boolea
   return { bytes: least, text: formatByteSize(least), raised: true };
 }
 
-/** Bytes of `1024`, `200MB` or, with binary units, `200MiB`; undefined for anything else. */
+/** Parses `1024`, `200MB` or, with binary units, `200MiB` into bytes; undefined if invalid. */
 function parseByteSize(text: string, binaryUnits: boolean): number | undefined {
   const match = /^(\d+)([KMGT](i?)B)?$/.exec(text);
   if (match === null || (match[3] === 'i' && !binaryUnits)) return undefined;

@@ -19,7 +19,7 @@ import { whyRemoved } from './global-variables.ts';
 
 type SystemSetting = Extract<VariableSetting, { readonly target: 'system' }>;
 
-/** SET in all its forms. Throws for a wrong value, and for one that is not simulated. */
+/** Executes any form of SET. Throws if a value is invalid or not simulated. */
 export function* applySettings(
   session: StatementSession,
   statement: SetVariables | SetNames | SetTransaction,
@@ -49,32 +49,32 @@ function* setSystem(
     const text = textOf(yield* settingValue(session, value, bound));
     assignVariable(session, name, text, scope);
   } else if (scope === 'global') assignVariable(session, name, globals.find(name).value, scope);
-  else assignVariable(session, name, session.variables.standard(name), scope);
+  else assignVariable(session, name, session.variables.defaultValue(name), scope);
   if (session.autocommits && !committed) yield* session.txn.commit();
 }
 
 /**
- * SET NAMES: character sets of the client's texts and of its answers; SET CHARACTER SET leaves
- * the connection that of the database. Throws 1115, 1253, 1273.
+ * SET NAMES sets the client, result and connection character sets; SET CHARACTER SET gives the
+ * connection the database's instead. Throws 1115, 1253, 1273.
  */
 function setNames(
   session: StatementSession,
   { names, charset = 'utf8mb4', collation }: SetNames,
 ): void {
-  const { name, collation: standard } = charsetOf(charset);
+  const { name, collation: defaultCollation } = charsetOf(charset);
   const { globals } = session.node.parts.shared;
   const found = collation === undefined ? undefined : collationOf(collation, globals.tidbVersion);
-  const chosen = found?.name ?? standard;
+  const chosen = found?.name ?? defaultCollation;
   if (found !== undefined && found.charset !== name) throw wrongCharset(chosen, name);
-  const own = names ? name : globals.get('character_set_database');
-  const order = names ? chosen : globals.get('collation_database');
+  const connectionCharset = names ? name : globals.get('character_set_database');
+  const connectionCollation = names ? chosen : globals.get('collation_database');
   assignVariable(session, 'character_set_client', name);
   assignVariable(session, 'character_set_results', name);
-  assignVariable(session, 'character_set_connection', own);
-  assignVariable(session, 'collation_connection', order);
+  assignVariable(session, 'character_set_connection', connectionCharset);
+  assignVariable(session, 'collation_connection', connectionCollation);
 }
 
-/** SET TRANSACTION; without a scope it is for the next transaction alone. */
+/** SET TRANSACTION; without a scope it applies only to the next transaction. */
 function setTransaction(session: StatementSession, setting: SetTransaction): void {
   const { scope, isolation, readOnly } = setting;
   if (readOnly !== undefined) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
 
-test("a global that another session sets holds from a session's next statement on", async () => {
+test('a global set by another session applies from the next statement on', async () => {
   const sql = new SimulatedSql();
   const [own, other] = [await sql.connect(), await sql.connect()];
   await sql.execute(own, 'CREATE TABLE t (v INT); INSERT INTO t VALUES (1)');

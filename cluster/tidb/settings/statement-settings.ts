@@ -1,12 +1,12 @@
 import { sqlModesOf } from './sql-mode.ts';
 import { zoneOf } from './time-zone.ts';
 
-/** Settings that every statement needs, read once from the texts of its session's variables. */
+/** Settings that every statement needs, parsed once from the session's variables. */
 export type StatementSettings = Readonly<ReturnType<typeof statementSettings>>;
 
 const NO_LIMIT = '18446744073709551615';
 
-/** The settings that some texts of variables make. */
+/** Parses the settings; `text` returns a variable's value. */
 export function statementSettings(text: (name: string) => string) {
   const isOn = (name: string): boolean => text(name) === 'ON';
   const limit = text('sql_select_limit');
@@ -14,9 +14,9 @@ export function statementSettings(text: (name: string) => string) {
   const collation = text('collation_connection');
   return {
     zone: zoneOf(text('time_zone')),
-    /** Rows that a SELECT without LIMIT gives at most; undefined: all. */
+    /** Maximum rows of a SELECT without LIMIT; undefined means no limit. */
     selectLimit: limit === NO_LIMIT ? undefined : BigInt(limit),
-    /** Fixed value of NOW(), µs since 1970 in UTC; undefined: the present time. */
+    /** Fixed value of NOW(), in µs since the Unix epoch; undefined means the current time. */
     timestampUs: seconds > 0 ? Math.round(seconds * 1_000_000) : undefined,
     modes: sqlModesOf(text('sql_mode')),
     collation: collation === 'utf8mb4_bin' ? undefined : collation,
@@ -24,7 +24,7 @@ export function statementSettings(text: (name: string) => string) {
     lockWaitUs: Number(text('innodb_lock_wait_timeout')) * 1_000_000,
     slowUs: Number(text('tidb_slow_log_threshold')) * 1000,
     quota: Number(text('tidb_mem_quota_query')),
-    /** These two are empty where the version has no such variable. */
+    /** These two are empty in versions that lack the variable. */
     oomAction: text('tidb_mem_oom_action'),
     tmpStorage: text('tidb_enable_tmp_storage_on_oom'),
     scans: {

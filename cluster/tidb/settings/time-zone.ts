@@ -1,23 +1,23 @@
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 
 export interface Zone {
-  /** As `time_zone` is read back. */
+  /** The value of `@@time_zone`. */
   readonly name: string;
   readonly isUtc: boolean;
-  /** µs by which its clocks are ahead of UTC. */
+  /** Offset from UTC, µs. */
   readonly aheadUs: number;
 }
 
 const MINUTE_US = 60_000_000;
-/** Offsets reach from -12:59 to +14:00. */
+/** Offsets range from -12:59 to +14:00. */
 const WEST_MINUTES = 12 * 60 + 59;
 const EAST_MINUTES = 14 * 60;
 
-/** The zone that `time_zone` names. Throws 1298, and 1235 for those of a region. */
+/** Parses a `time_zone` value. Throws 1298 if it is invalid, and 1235 for a named zone. */
 export function zoneOf(name: string): Zone {
   if (/^system$/i.test(name)) return fixed('SYSTEM', 0);
   if (/^utc$/i.test(name)) return fixed(name, 0);
-  // Zones of a region have rules for the summer.
+  // Named zones have daylight saving rules, which are not simulated.
   if (REGION.test(name)) throw notSimulated(`the time zone ${name}; an offset works: +01:00`);
   const [, sign, hours, rest] = /^([+-])(\d{1,2}):([0-5]?\d)$/.exec(name) ?? [];
   const minutes = Number(hours) * 60 + Number(rest);
@@ -37,7 +37,7 @@ export function toLocal(utcUs: number, zone: Zone): number {
   return utcUs + zone.aheadUs;
 }
 
-/** The moment of UTC at which a zone's clocks show this. */
+/** Converts a local time to UTC. */
 export function toUtc(localUs: number, zone: Zone): number {
   return localUs - zone.aheadUs;
 }

@@ -9,7 +9,7 @@ function variables(profile: ProfileName, scale = 1) {
   return { globals, session: new SessionVariables(globals, () => undefined) };
 }
 
-/** Result of setting a global: its text, and the code of the warning or error. */
+/** Sets a global; returns its new value and the code of the warning or error. */
 function set(profile: ProfileName, name: string, value: string, scale = 1): unknown[] {
   const { globals } = variables(profile, scale);
   try {
@@ -40,7 +40,7 @@ test.each(['0%', '100%', '1gb', '1 GB', '1GiB', '-1', '1.5GB', '', 'junk'])(
   },
 );
 
-test('v8 knows binary units', () => {
+test('v8 accepts binary units', () => {
   expect(set('v8.5.0', 'tidb_server_memory_limit', '1GiB')).toEqual(['1GiB', undefined]);
   const name = 'tidb_server_memory_limit_sess_min_size';
   expect(set('v6.5.0', name, '200MB')).toEqual(['209715200', undefined]);
@@ -67,20 +67,20 @@ test.each([
 });
 
 test.each(['32GB', '9223372036854775808', '1.5', ''])(
-  'tidb_mem_quota_query = %j is no number',
+  'tidb_mem_quota_query = %j is not an integer',
   (value) => {
     expect(set('v8.5.0', 'tidb_mem_quota_query', value)).toEqual([1232]);
   },
 );
 
-test('in v5.5 the quota belongs to the session and is not raised', () => {
+test('in v5.5 the quota is a session variable and has no minimum', () => {
   const { session } = variables('v5.5.0-nightly');
   expect(set('v5.5.0-nightly', 'tidb_mem_quota_query', '1')).toEqual([1228]);
   expect(session.set('tidb_mem_quota_query', '1')).toBeUndefined();
   expect(session.text('tidb_mem_quota_query')).toBe('1');
 });
 
-test('in v5.5 some variables of a session are the whole server’s', () => {
+test('in v5.5 some session variables apply to the whole server', () => {
   const { globals, session } = variables('v5.5.0-nightly');
   session.set('tidb_memory_usage_alarm_ratio', '0.5');
   expect(new SessionVariables(globals, () => undefined).text('tidb_memory_usage_alarm_ratio')).toBe(

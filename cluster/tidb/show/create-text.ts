@@ -14,10 +14,10 @@ import { constraintText } from '../schema/foreign-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { Zone } from '../settings/time-zone.ts';
 
-/** The statement that makes a table, as SHOW CREATE TABLE spells it. Source: TiDB `show.go`. */
+/** The output of SHOW CREATE TABLE. Source: TiDB `show.go`. */
 export function createTableText(table: TableInfo, session: StatementSession): string {
   const columns = visibleColumns(table).map((column) => columnText(column, table, session));
-  // A mark comes with the name of the database.
+  // The version that marks foreign keys as invalid also qualifies the referenced table.
   const qualified = session.profile.sql.marksForeignKeys;
   const foreign = table.foreignKeys
     .map((key) => constraintText(table, key, { separator: ',', qualified }))
@@ -26,7 +26,7 @@ export function createTableText(table: TableInfo, session: StatementSession): st
   const head = `CREATE TABLE ${quoted(table.name)} (\n`;
   const { collation } = table;
   const tail = `) ENGINE=InnoDB DEFAULT CHARSET=${charsetName(collation)} COLLATE=${collation}`;
-  const { last } = session.schema.ids.of(table.countsAs);
+  const { last } = session.schema.ids.of(table.autoIdKey);
   const counted = table.autoColumn !== undefined && last > 0;
   const next = counted ? ` AUTO_INCREMENT=${BigInt(last) + 1n}` : '';
   const { idCache, comment } = table;
@@ -46,7 +46,7 @@ function commentText(comment: string, between = '='): string {
   return comment === '' ? '' : ` COMMENT${between}'${escaped(comment)}'`;
 }
 
-/** A text between quotes. */
+/** Escapes a string for use in single quotes. */
 function escaped(text: string): string {
   const plain = text.replaceAll("'", "''").replaceAll('\0', '\\0');
   return plain.replaceAll('\n', '\\n').replaceAll('\r', '\\r');
@@ -54,7 +54,7 @@ function escaped(text: string): string {
 
 function columnText(column: ColumnInfo, table: TableInfo, session: StatementSession): string {
   const parts = [quoted(column.name), shownType(column.type, session.version)];
-  parts.push(...orderText(column.type, table));
+  parts.push(...collationClauses(column.type, table));
   if (!column.nullable) parts.push('NOT NULL');
   const value = defaultClause(column, session.settings.zone);
   if (column.nullable && column.type.name === 'TIMESTAMP' && value === 'NULL') parts.push('NULL');
@@ -64,13 +64,13 @@ function columnText(column: ColumnInfo, table: TableInfo, session: StatementSess
   return parts.join(' ') + commentText(column.comment, ' ');
 }
 
-/** How a column's texts compare, unless both its table and its character set say the same. */
-function orderText(type: SqlType, { collation: standard }: TableInfo): string[] {
+/** A column's CHARACTER SET and COLLATE clauses, omitted where they match the defaults. */
+function collationClauses(type: SqlType, { collation: tableCollation }: TableInfo): string[] {
   const collation = collationOfType(type);
   if (collation === null) return [];
   const charset = charsetName(collation);
-  const parts = charset === charsetName(standard) ? [] : [`CHARACTER SET ${charset}`];
-  const isImplied = collation === standard && collation === charsetOf(charset).collation;
+  const parts = charset === charsetName(tableCollation) ? [] : [`CHARACTER SET ${charset}`];
+  const isImplied = collation === tableCollation && collation === charsetOf(charset).collation;
   return isImplied ? parts : [...parts, `COLLATE ${collation}`];
 }
 

@@ -1,4 +1,4 @@
-/** SHOW and DESC: each subject is a table made up for the moment, which LIKE and WHERE filter. */
+/** SHOW and DESC. Each subject produces a temporary table, which LIKE and WHERE then filter. */
 
 import { notSimulated } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
@@ -8,7 +8,7 @@ import type { BoundStatement, StatementSession } from '../session/statement-sess
 import { selectNode } from '../sql/ast/nodes.ts';
 import type { Select, Show, ShowSubject } from '../sql/index.ts';
 import { statsMeta } from '../statement/analyze-table.ts';
-import { answerOf, type Listing, listing, selected, whereLike } from './listing.ts';
+import { type Listing, listing, resultOf, selected, whereLike } from './listing.ts';
 import {
   columns,
   createDatabase,
@@ -112,7 +112,7 @@ export function* showRows(
   }
   const all = lister(session, show);
   if (show.where !== undefined) return yield* session.select(queryOf(show), bound, all);
-  return answerOf(show.like === undefined ? all : whereLike(all, show.like));
+  return resultOf(show.like === undefined ? all : whereLike(all, show.like));
 }
 
 function queryOf({ where }: Show): Select {
@@ -132,7 +132,7 @@ function from(table: string, list: string): Lister {
   return (session) => selected(session, table, list);
 }
 
-/** Without FULL, SHOW PROCESSLIST shows so much of a text, in this column. */
+/** SHOW PROCESSLIST without FULL truncates the Info column (at index `INFO_AT`) to this length. */
 const INFO_LENGTH = 100;
 const INFO_AT = 7;
 
@@ -162,7 +162,7 @@ function processlist(session: StatementSession, { full }: Show): Listing {
   return { name, columns, rows: () => (full ? rows() : rows().map(shortened)) };
 }
 
-/** SHOW STATUS of a server without TLS and without compression. */
+/** SHOW STATUS of a server without TLS or compression. */
 function status({ node }: StatementSession): Listing {
   const { process, shared } = node.parts;
   const uptime = Math.floor((process.world.nowUs - node.startedUs) / 1_000_000);

@@ -6,12 +6,12 @@ import { BIGINT, type SqlType, TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
 
-/** Rows of a SHOW, before LIKE and WHERE: a table without a name. */
+/** Rows of a SHOW before LIKE and WHERE are applied, as an unnamed table. */
 export type Listing = SystemTable;
 
 const VARCHAR: SqlType = { ...TEXT, length: 256 };
 
-/** A listing of texts, and of integers where a column is called `#name`. */
+/** Builds a listing. Columns are strings, except that a name starting with `#` marks an integer. */
 export function listing(columns: readonly string[], rows: readonly (readonly Value[])[]): Listing {
   const typed = columns.map((name) =>
     name.startsWith('#') ? { name: name.slice(1), type: BIGINT } : { name, type: VARCHAR },
@@ -20,9 +20,9 @@ export function listing(columns: readonly string[], rows: readonly (readonly Val
 }
 
 /**
- * Columns of a table of INFORMATION_SCHEMA, as far as the version has them.
+ * Selects columns of an INFORMATION_SCHEMA table, skipping those that the version lacks.
  *
- * @param list as behind SELECT: `Engine, TABLE_ROWS AS Rows`
+ * @param list a select list: `Engine, TABLE_ROWS AS Rows`
  */
 export function selected(
   { node }: StatementSession,
@@ -40,14 +40,14 @@ export function selected(
   return { name: '', columns, rows: () => all.rows().filter(where).map(pick) };
 }
 
-/** The rows whose first column is like a pattern, in upper or lower case. */
+/** The rows whose first column matches a LIKE pattern, ignoring case. */
 export function whereLike({ name, columns, rows }: Listing, like: string): Listing {
   const pattern = likePattern(like);
   return { name, columns, rows: () => rows().filter(([first]) => pattern.test(String(first))) };
 }
 
-/** The answer that a client gets. */
-export function answerOf({ columns, rows }: Listing): QueryResult {
+/** Converts a listing to a query result. */
+export function resultOf({ columns, rows }: Listing): QueryResult {
   return {
     columns: columns.map(({ name }) => name),
     types: columns.map(({ type }) => type),
@@ -58,7 +58,7 @@ export function answerOf({ columns, rows }: Listing): QueryResult {
   };
 }
 
-/** `%` is any text, `_` any character, and a backslash takes the meaning from both. */
+/** `%` matches any string, `_` any character, and a backslash escapes both. */
 function likePattern(like: string): Regexp {
   const source = like.replace(/\\(.)|[\s\S]/gu, (character, quoted: string | undefined) => {
     if (quoted === undefined && character === '%') return '.*';

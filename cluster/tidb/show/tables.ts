@@ -14,14 +14,14 @@ import { type Listing, listing, selected } from './listing.ts';
 export function databases({ node }: StatementSession, { like }: Show): Listing {
   const { schema } = node.parts.shared;
   const names = schema.databaseNames().map((name) => [name]);
-  return listing([headed('Database', like, node.parts.profile)], names);
+  return listing([columnHeader('Database', like, node.parts.profile)], names);
 }
 
 /** SHOW [FULL] TABLES. Throws 1046, 1049. */
 export function tables(session: StatementSession, show: Show): Listing {
   const { node } = session;
   const database = databaseOf(session, { schema: show.database, name: '' });
-  const head = headed(`Tables_in_${database}`, show.like, node.parts.profile);
+  const head = columnHeader(`Tables_in_${database}`, show.like, node.parts.profile);
   const own = node.parts.shared.schema.tablesOf(database);
   const rows: Value[][] = own.map(({ name }) => [name, 'BASE TABLE']);
   for (const name of systemTableNames(node, database)) rows.push([name, 'SYSTEM VIEW']);
@@ -29,7 +29,7 @@ export function tables(session: StatementSession, show: Show): Listing {
   return show.full ? listing([head, 'Table_type'], rows) : listing([head], names);
 }
 
-function headed(name: string, like: string | undefined, { shown }: Profile): string {
+function columnHeader(name: string, like: string | undefined, { shown }: Profile): string {
   return like === undefined || !shown.patternInHead ? name : `${name} (${like})`;
 }
 
@@ -50,10 +50,10 @@ export function columns(session: StatementSession, show: Show): Listing {
   const described =
     systemTable(session.node, schema, table)?.columns ??
     columnsOfTable(tableOf(session, show), session.settings.zone);
-  const rows = described.map(({ name, type, nullable, key, standard, extra, comment }) => {
+  const rows = described.map(({ name, type, nullable, key, defaultValue, extra, comment }) => {
     const [shown, collation] = [shownType(type, version), show.full ? [collationOfType(type)] : []];
     const rest = show.full ? [PRIVILEGES, comment] : [];
-    return [name, shown, ...collation, nullable ? 'YES' : 'NO', key, standard, extra, ...rest];
+    return [name, shown, ...collation, nullable ? 'YES' : 'NO', key, defaultValue, extra, ...rest];
   });
   const [collation, rest] = show.full ? [['Collation'], ['Privileges', 'Comment']] : [[], []];
   return listing(['Field', 'Type', ...collation, 'Null', 'Key', 'Default', 'Extra', ...rest], rows);
@@ -127,7 +127,7 @@ export function createDatabase({ schema }: StatementSession, show: Show): Listin
 function tableOf(session: StatementSession, { subject, table, database }: Show): TableInfo {
   const name = { schema: table?.schema ?? database, name: table?.name ?? '' };
   if (systemTable(session.node, name.schema ?? session.database, name.name) !== undefined) {
-    throw notSimulated(`SHOW ${subject.replace('-', ' ').toUpperCase()} of a table of the system`);
+    throw notSimulated(`SHOW ${subject.replace('-', ' ').toUpperCase()} of a system table`);
   }
   return existing(session, name);
 }

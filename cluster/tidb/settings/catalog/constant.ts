@@ -1,6 +1,4 @@
-/**
- * Variables that TiDB heeds and Wavetank does not: they can be read, and are refused another value.
- */
+/** Variables that affect TiDB but are not simulated: readable, but changing them is an error. */
 export const CONSTANT = `
 allow_auto_random_explicit_insert            | both               | bool                       | OFF
 authentication_ldap_sasl_bind_root_pwd (8.5) | global             | text                       |

@@ -1,6 +1,4 @@
-/**
- * Read-only variables that TiDB has only for programs of MySQL.
- */
+/** Read-only variables that TiDB has only for MySQL compatibility. */
 export const IGNORED_READ_ONLY = `
 back_log                                     | none | text | 80
 basedir                                      | none | text | /usr/local/mysql

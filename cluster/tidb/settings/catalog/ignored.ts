@@ -1,6 +1,4 @@
-/**
- * Variables that TiDB itself keeps for programs of MySQL, and does nothing with.
- */
+/** Variables that TiDB accepts for MySQL compatibility and ignores. */
 export const IGNORED = `
 automatic_sp_privileges                    | global         | text                       | 1
 avoid_temporal_upgrade                     | global         | bool                       | OFF

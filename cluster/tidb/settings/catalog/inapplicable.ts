@@ -1,8 +1,6 @@
-/**
- * Variables that TiDB heeds, and whose subject does not exist here: no answer depends on them.
- */
-export const WITHOUT_SUBJECT = `
-# Statistics are numbers of rows, kept whole and at once.
+/** Variables that control TiDB features that do not exist here, so no result depends on them. */
+export const INAPPLICABLE = `
+# Statistics are simple counts, which are complete and always loaded.
 tidb_analyze_distsql_scan_concurrency (8.5)  | both     | uint 0..2147483647         | 4
 tidb_analyze_partition_concurrency (6.5)     | both     | text                       | 1
 tidb_analyze_partition_concurrency (8.5)     | both     | int 1..128                 | 2
@@ -68,7 +66,7 @@ tiflash_mem_quota_query_per_node (8.5)       | both    | int -1..922337203685477
 tiflash_query_spill_ratio (8.5)              | both    | float 0..1                 | 0.7
 tiflash_replica_read (8.5)                   | both    | enum all_replicas,closest_adaptive,closest_replicas | all_replicas
 
-# A plan cache saves time on a real machine, and changes no answer.
+# The plan cache saves real CPU time and does not change results.
 tidb_enable_general_plan_cache (6.5)         | both   | bool                       | OFF
 tidb_enable_instance_plan_cache (8.5)        | global | bool                       | OFF
 tidb_enable_non_prepared_plan_cache (8.5)    | both   | bool                       | OFF
@@ -118,7 +116,7 @@ tidb_ttl_running_tasks (8.5)                 | global | int 1..256 or -1        
 tidb_ttl_scan_batch_size (6.5-8.5)           | global | int 1..10240               | 500
 tidb_ttl_scan_worker_count (6.5-8.5)         | global | uint 1..256                | 4
 
-# There is one account, whose password was given at the start.
+# There is one account, whose password is set at startup.
 authentication_ldap_sasl_auth_method_name (8.5) | global           | enum SCRAM-SHA-1,SCRAM-SHA-256,GSSAPI | SCRAM-SHA-1
 authentication_ldap_sasl_bind_base_dn (8.5)  | global           | text                       |
 authentication_ldap_sasl_bind_root_dn (8.5)  | global           | text                       |
@@ -159,7 +157,7 @@ validate_password.number_count (6.5-8.5)     | global           | int 0..2147483
 validate_password.policy (6.5-8.5)           | global           | enum LOW,MEDIUM,STRONG     | MEDIUM
 validate_password.special_char_count (6.5-8.5) | global           | int 0..2147483647          | 1
 
-# Nothing is sent to, or shown by, monitoring.
+# There is no monitoring or telemetry.
 tidb_enable_historical_stats                 | global            | bool                       | OFF
 tidb_enable_historical_stats_for_capture (8.5) | global            | bool                       | OFF
 tidb_enable_plan_replayer_capture (6.5)      | both              | bool                       | OFF
@@ -180,7 +178,7 @@ tidb_simplified_metrics (6.5-8.5)            | global            | bool         
 tidb_top_sql_max_meta_count                  | global            | int 1..10000               | 5000
 tidb_top_sql_max_time_series_count           | global            | int 1..5000                | 100
 
-# A schema change takes effect at once, on all nodes.
+# A schema change takes effect immediately on all nodes.
 ddl_slow_threshold (5.5)                 | session  | text                       | 300
 ddl_slow_threshold (6.5-8.5)             | instance | int 0..2147483647          | 300
 tidb_cloud_storage_uri (8.5)             | global   | text                       |
@@ -206,7 +204,7 @@ tidb_schema_version_cache_limit (8.5)    | global   | int 2..255 or empty       
 tidb_wait_split_region_finish            | session  | bool                       | ON
 tidb_wait_split_region_timeout           | session  | uint 1..2147483647         | 300
 
-# Rows have no bytes whose format, checksum or agreement with an index could be checked.
+# Rows are not encoded, so there is no row format, checksum or index assertion to check.
 tidb_enable_mutation_checker (5.5)     | both     | bool                 | OFF
 tidb_enable_mutation_checker (6.5-8.5) | both     | bool                 | ON
 tidb_enable_row_level_checksum (8.5)   | global   | bool                 | OFF
@@ -215,7 +213,7 @@ tidb_row_format_version (6.5-8.5)      | both     | uint 1..2            | 2
 tidb_txn_assertion_level (5.5)         | both     | enum OFF,FAST,STRICT | OFF
 tidb_txn_assertion_level (6.5-8.5)     | both     | enum OFF,FAST,STRICT | FAST
 
-# They spend the time of a real processor in another way.
+# These only change how real CPU time is spent.
 tidb_auto_build_stats_concurrency (6.5-8.5)  | global   | int 1..256        | 1
 tidb_build_sampling_stats_concurrency (8.5)  | both     | int 1..256        | 2
 tidb_build_stats_concurrency (5.5)           | both     | text              | 4
@@ -256,7 +254,7 @@ tidb_mem_quota_binding_cache (6.5-8.5) | global | uint 0..2147483647         | 6
 tidb_opt_enable_fuzzy_binding (8.5)    | both   | bool                       | OFF
 tidb_use_plan_baselines                | both   | bool                       | ON
 
-# TiDB accepts them for old programs, and keeps to what it does anyway.
+# TiDB accepts these for backward compatibility and ignores their values.
 tidb_enable_cascades_planner                | both    | bool        | OFF
 tidb_enable_change_multi_schema (5.5)       | global  | bool        | OFF
 tidb_enable_column_tracking (5.5-6.5)       | global  | bool        | OFF
