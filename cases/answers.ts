@@ -5,13 +5,13 @@ import type { Session } from '../cluster/shared/session.ts';
 /** Code that MySQL clients report when the connection breaks during a statement. */
 const CR_SERVER_LOST = 2013;
 
-/** Errors of a statement that is wrong or unknown there: sent again, it gets them again. */
-const WRONG_STATEMENT: ReadonlySet<number> = new Set([1064, 1235, 1305]);
+/** Syntax errors, unsupported SQL and unknown functions: a retry would fail in the same way. */
+const INVALID_STATEMENT: ReadonlySet<number> = new Set([1064, 1235, 1305]);
 
-/** The server answered, but without the row or the integer that the statement must return. */
+/** The server responded, but without the row or the integer that the statement must return. */
 export class UnexpectedAnswer extends Error {}
 
-/** A database's failure in a history: code, then message. Throws errors of the harness again. */
+/** Formats a database error for the history: code, then message. Rethrows any other error. */
 export function failureText(error: unknown): string {
   if (error instanceof SqlError) return `${error.code} ${error.message}`;
   if (error instanceof ConnectionLost) return `${CR_SERVER_LOST} ${error.message}`;
@@ -19,10 +19,10 @@ export function failureText(error: unknown): string {
   throw error;
 }
 
-/** Throws for a statement with a mistake, which ends the run: it is a defect of the case. */
-export function demandNoMistake(error: unknown): void {
-  if (!(error instanceof SqlError && WRONG_STATEMENT.has(error.code))) return;
-  throw new Error(`the case sent a wrong statement: ${failureText(error)}`);
+/** Throws if the statement itself is invalid. That is a defect of the case, and ends the run. */
+export function throwIfInvalidStatement(error: unknown): void {
+  if (!(error instanceof SqlError && INVALID_STATEMENT.has(error.code))) return;
+  throw new Error(`the case sent an invalid statement: ${failureText(error)}`);
 }
 
 export interface TransactionEnd {
@@ -35,18 +35,18 @@ export interface TransactionEnd {
 
 export const COMMITTED: TransactionEnd = { outcome: 'ok', error: '', sessionUsable: true };
 
-/** Ends a transaction that failed. Rejects if the error is not the database's. */
+/** Rolls back a failed transaction. Rejects if the error is not a database error. */
 export async function giveUp(
   session: Session,
   thrown: unknown,
   outcome: 'fail' | 'info',
 ): Promise<TransactionEnd> {
   const error = failureText(thrown);
-  const answered = outcome === 'fail' && !(thrown instanceof ConnectionLost);
-  return { outcome, error, sessionUsable: answered && (await rollBack(session)) };
+  const isConnected = outcome === 'fail' && !(thrown instanceof ConnectionLost);
+  return { outcome, error, sessionUsable: isConnected && (await rollBack(session)) };
 }
 
-/** Sends ROLLBACK; whether the session answered it. */
+/** Sends ROLLBACK, and returns whether it succeeded. */
 export async function rollBack(session: Session): Promise<boolean> {
   try {
     await session.execute('ROLLBACK');
@@ -58,9 +58,9 @@ export async function rollBack(session: Session): Promise<boolean> {
 }
 
 /**
- * An integer out of a result, whether it came as an integer, as the DECIMAL that SUM gives, or as
- * text (drivers do that with both). Throws {@link UnexpectedAnswer} for NULL, fractions and
- * anything else.
+ * Reads an integer from a result, whether it arrived as an integer, as a DECIMAL (from SUM) or as a
+ * string (from some drivers). Throws {@link UnexpectedAnswer} for NULL, fractions and anything
+ * else.
  */
 export function integerOf(datum: Datum | undefined): number | bigint {
   if (typeof datum === 'number' || typeof datum === 'bigint') return datum;
@@ -69,15 +69,15 @@ export function integerOf(datum: Datum | undefined): number | bigint {
     const unit = 10n ** BigInt(datum.scale);
     if (datum.unscaled % unit === 0n) return toInt(datum.unscaled / unit);
   }
-  throw new UnexpectedAnswer(`an integer was expected, not ${String(datum)}`);
+  throw new UnexpectedAnswer(`expected an integer, got ${String(datum)}`);
 }
 
-/** Same, of one that stays far below 2^53. */
+/** Like `integerOf`, for values far below 2^53. */
 export function numberOf(datum: Datum | undefined): number {
   return Number(integerOf(datum));
 }
 
-/** Same, with NULL as null. */
+/** Like `integerOf`, but returns null for NULL. */
 export function integerOrNull(datum: Datum | undefined): number | bigint | null {
   return datum === null ? null : integerOf(datum);
 }

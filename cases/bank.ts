@@ -3,43 +3,43 @@ import type { CaseRandom, Operation } from './case-definition.ts';
 import { newTable, type TransactionOptions, type Workload } from './transactions/workload.ts';
 
 const FIRST_BALANCE = 100;
-/** Amounts are from 1 to this. */
+/** Amounts range from 1 to this. */
 const LARGEST_AMOUNT = 5;
 
 export interface BankOptions extends TransactionOptions {
-  /** Accounts 0 to this, exclusive. */
+  /** Number of accounts; ids start at 0. */
   readonly accounts: number;
 }
 
-/** How a bank keeps its accounts. */
-interface Books {
+/** The schema and queries of one variant of the bank. */
+interface BankSchema {
   readonly name: string;
   readonly summary: string;
-  /** Columns and indexes of the table beside `id` and `balance`; begins with a comma if any. */
-  readonly more?: string;
-  /** Further tables: statements that drop and make them, with a row for each account. */
+  /** Columns and indexes in addition to `id` and `balance`, with a leading comma. */
+  readonly extraDefinitions?: string;
+  /** Statements that recreate additional tables, with one row per account. */
   tables?(accounts: number): readonly string[];
-  /** Every way to read id and balance of all accounts. */
-  readonly readings: readonly string[];
-  /** The statement that notes a transfer in the further tables. */
-  note?(from: number, to: number, amount: number): string;
+  /** Alternative queries that each return the id and balance of all accounts. */
+  readonly readQueries: readonly string[];
+  /** The statement that records a transfer in the additional tables. */
+  logTransfer?(from: number, to: number, amount: number): string;
 }
 
 /**
- * Jepsen's bank: a transfer reads two balances and writes the new ones; the sum over all accounts,
- * read in one statement, never changes. A lost update makes money.
+ * Jepsen's bank: a transfer reads two balances and writes the new ones. The total of all accounts,
+ * read in one statement, must never change. A lost update creates or destroys money.
  */
 export const BANK = bankWith({
   name: 'bank',
-  summary: 'transfers that read and write two balances; the sum over all must never change',
-  readings: ['SELECT id, balance FROM bank'],
+  summary: 'transfers that read and write two balances; the total must never change',
+  readQueries: ['SELECT id, balance FROM bank'],
 });
 
-/** A bank that also notes each transfer in a second table, whose sums are the balances. */
+/** A bank that also records each transfer in a second table, whose sums must equal the balances. */
 export const BANK2 = bankWith({
   name: 'bank2',
-  summary: 'a bank with a second table of all transfers, whose sums must be the balances',
-  readings: [
+  summary: 'a bank with a second table of all transfers, whose sums must equal the balances',
+  readQueries: [
     'SELECT id, balance FROM bank2',
     'SELECT account, SUM(amount) FROM bank2_transfers GROUP BY account',
   ],
@@ -47,40 +47,40 @@ export const BANK2 = bankWith({
     ...newTable('bank2_transfers', 'account INT NOT NULL, amount BIGINT NOT NULL'),
     `INSERT INTO bank2_transfers VALUES ${firstRows(accounts)}`,
   ],
-  note: (from, to, amount) =>
+  logTransfer: (from, to, amount) =>
     `INSERT INTO bank2_transfers VALUES (${from}, ${-amount}), (${to}, ${amount})`,
 });
 
-/** A bank with an index on its balances, read by the table and by the index alone. */
+/** A bank with an index on the balance. Reads use either the table or the covering index. */
 export const PBANK = bankWith({
   name: 'pbank',
-  summary: 'a bank whose sum by the index must be the sum by the table',
-  more: ', KEY by_balance (balance)',
-  readings: [
+  summary: 'a bank whose total must be the same through the index and through the table',
+  extraDefinitions: ', KEY by_balance (balance)',
+  readQueries: [
     'SELECT id, balance FROM pbank IGNORE INDEX (by_balance)',
     'SELECT id, balance FROM pbank FORCE INDEX (by_balance)',
   ],
 });
 
-function bankWith(books: Books): Workload<BankOptions> {
-  const { name, summary, more = '', readings } = books;
-  const reads = readings.map(reading);
+function bankWith(schema: BankSchema): Workload<BankOptions> {
+  const { name, summary, extraDefinitions = '', readQueries } = schema;
+  const reads = readQueries.map(readOperation);
   return {
     name,
     summary,
-    judgedAs: 'bank',
+    checkedAs: 'bank',
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [
-      ...newTable(name, `id INT PRIMARY KEY, balance BIGINT NOT NULL${more}`),
+      ...newTable(name, `id INT PRIMARY KEY, balance BIGINT NOT NULL${extraDefinitions}`),
       `INSERT INTO ${name} VALUES ${firstRows(accounts)}`,
-      ...(books.tables?.(accounts) ?? []),
+      ...(schema.tables?.(accounts) ?? []),
     ],
     start: (options) => ({
       client: (random) => () =>
         random.nextInt(2) === 0
           ? (reads[random.nextInt(reads.length)] as Operation)
-          : transfer(books, options, random),
+          : transfer(schema, options, random),
       finalReads: reads.map((read) => () => read),
     }),
   };
@@ -90,7 +90,7 @@ function firstRows(accounts: number): string {
   return Array.from({ length: accounts }, (_, id) => `(${id}, ${FIRST_BALANCE})`).join(', ');
 }
 
-function reading(sql: string): Operation {
+function readOperation(sql: string): Operation {
   return {
     f: 'read',
     value: null,
@@ -101,8 +101,8 @@ function reading(sql: string): Operation {
   };
 }
 
-function transfer(books: Books, options: BankOptions, random: CaseRandom): Operation {
-  const { name } = books;
+function transfer(schema: BankSchema, options: BankOptions, random: CaseRandom): Operation {
+  const { name } = schema;
   const { accounts, readLock } = options;
   const from = random.nextInt(accounts);
   const to = (from + 1 + random.nextInt(accounts - 1)) % accounts;
@@ -119,10 +119,11 @@ function transfer(books: Books, options: BankOptions, random: CaseRandom): Opera
       };
       const left = (await balanceOf(from)) - amount;
       const right = (await balanceOf(to)) + amount;
-      if (left < 0) throw new UnexpectedAnswer(`account ${from} has too little`);
+      if (left < 0) throw new UnexpectedAnswer(`account ${from} has insufficient funds`);
       await session.execute(`UPDATE ${name} SET balance = ${left} WHERE id = ${from}`);
       await session.execute(`UPDATE ${name} SET balance = ${right} WHERE id = ${to}`);
-      if (books.note !== undefined) await session.execute(books.note(from, to, amount));
+      if (schema.logTransfer !== undefined)
+        await session.execute(schema.logTransfer(from, to, amount));
       return value;
     },
   };

@@ -1,22 +1,22 @@
 import type { Rule } from '../checker/rule.ts';
 import type { Session } from '../cluster/shared/session.ts';
 
-/** A case as its author writes it: tables, clients and rules. */
+/** A user-defined case: tables, clients and rules. */
 export interface CaseDefinition {
-  /** Lower case with dashes. Its checks are called `<name>.<rule>`. */
+  /** Lower case with dashes. Its checks are named `<name>.<rule>`. */
   readonly name: string;
-  /** One line about the workload and its rule. */
+  /** One line that describes the workload and its rule. */
   readonly summary: string;
-  /** Statements that drop old tables, create new ones and insert their first rows. */
+  /** Statements that drop old tables, create new ones and insert their initial rows. */
   readonly tables: readonly string[];
-  /** Clients that work at the same time; default 20, and `--concurrency` overrides it. */
+  /** Number of concurrent clients; default 20. `--concurrency` overrides it. */
   readonly concurrency?: number;
   /**
-   * Called once for each client. The function that it returns makes the next operation of that
-   * client. Draw every choice from `random`: then the same seed gives the same run.
+   * Called once per client; returns a function that generates that client's next operation. Take
+   * all randomness from `random`, so that the same seed gives the same run.
    */
   client(random: CaseRandom, client: number): () => Operation;
-  /** Done once, after all faults are healed and all clients have ended. */
+  /** Run once, after all faults are healed and all clients have finished. */
   readonly finalReads?: readonly Operation[];
   /** Rules that must hold, by name. A rule returns its violation, or undefined. */
   readonly rules: Readonly<Record<string, Rule>>;
@@ -24,18 +24,18 @@ export interface CaseDefinition {
 
 const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 
-/** Why a value is no definition of a case; empty if it is one. */
+/** Why a value is not a valid case definition; empty if it is one. */
 export function problemOfCase(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return 'it is no object';
+  if (typeof value !== 'object' || value === null) return 'the definition must be an object';
   const members: Partial<Record<keyof CaseDefinition, unknown>> = value;
   const { name, summary, tables, concurrency = 1, client, finalReads = [], rules } = members;
   if (typeof name !== 'string' || !NAME.test(name)) {
     return '"name" must be lower case with dashes, such as my-case';
   }
-  if (typeof summary !== 'string') return '"summary" must be a text';
+  if (typeof summary !== 'string') return '"summary" must be a string';
   if (!Array.isArray(tables)) return '"tables" must be a list of statements';
   if (!Number.isInteger(concurrency) || Number(concurrency) < 1) {
-    return '"concurrency" must be a whole number, at least 1';
+    return '"concurrency" must be an integer of at least 1';
   }
   if (typeof client !== 'function') return '"client" must be a function';
   if (!Array.isArray(finalReads)) return '"finalReads" must be a list of operations';
@@ -50,15 +50,17 @@ export function problemOfCase(value: unknown): string {
 export interface Operation {
   /** Name of the operation in the history: `transfer`, `read`. */
   readonly f: string;
-  /** The request; recorded as the value if no answer comes. */
+  /** The request; recorded as the operation's value if it does not succeed. */
   readonly value: unknown;
-  /** Sends the statements between BEGIN and COMMIT; gives the value with its answers. */
+  /** Runs the statements between BEGIN and COMMIT, and returns the value to record. */
   perform(session: Session): Promise<unknown>;
 }
 
 export type NextOperation = () => Operation;
 
-/** A stream of draws: one for each label, so that no client's draws shift another's. */
+/**
+ * A seeded random stream. Each client has its own, so clients do not affect each other's values.
+ */
 export interface CaseRandom {
   /** A uniform integer in `[0, bound)`. */
   nextInt(bound: number): number;

@@ -3,31 +3,31 @@ import type { HistorySink } from '../checker/history.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
 import type { CaseRandom } from './case-definition.ts';
 
-/** All that a case may touch: sessions, time, randomness, and the history it leaves behind. */
+/** Everything that a case may use: sessions, time, randomness and the history. */
 export interface CaseContext {
   readonly source: SessionSource;
-  /** Where every operation goes that the case completes. */
+  /** Receives every operation that the case completes. */
   readonly history: HistorySink;
   /** Resolves after `us` µs of virtual time. */
   sleepUs(us: number): Promise<void>;
   /** Virtual time in µs. */
   nowUs(): number;
-  /** Whether time passes in the simulated cluster only, not on a clock. */
+  /** Whether time is simulated rather than wall-clock time. */
   readonly isVirtual: boolean;
-  /** The stream of `label`; asked for once per label. */
+  /** The random stream with this label. Request each label only once. */
   rng(label: string): CaseRandom;
-  /** Whether the run is to end early: clients then begin nothing new. */
+  /** Whether the run is ending early; clients must then start no new operation. */
   stopping(): boolean;
   /** Prints a line for the person watching the run. */
   log(text: string): void;
 }
 
 /**
- * One workload with its judge. The runner calls the methods in this order, each once:
+ * One workload with its checker. The runner calls the methods in this order, each once:
  *
- *     setup ─▶ run (faults) ─▶ [runner heals all] ─▶ finish (liveness, final reads) ─▶ judge
+ *     setup ─▶ run (faults) ─▶ [runner heals all] ─▶ finish (liveness, final reads) ─▶ check
  *
- * Methods reject only when the harness itself cannot go on: an error of the database is an
+ * Methods reject only when the harness itself cannot continue: a database error is an
  * operation in the history, not an exception.
  */
 export interface Case {
@@ -35,19 +35,19 @@ export interface Case {
   readonly name: string;
   /** Every option with its value, in the order of the help text. */
   readonly settings: readonly (readonly [name: string, value: string])[];
-  /** Schema and first rows. No faults yet. Rejects when the database cannot be prepared. */
+  /** Creates the schema and the initial rows, without faults. Rejects if that fails. */
   setup(ctx: CaseContext): Promise<void>;
   /**
-   * The safety phase. Starts every client and resolves at `untilUs`, or earlier if every client has
-   * noticed that `ctx.stopping()`. Operations in flight stay so: `finish` collects them.
+   * The safety phase. Starts every client and resolves at `untilUs`, or once all clients have
+   * stopped because of `ctx.stopping()`. Operations still in flight are collected by `finish`.
    */
   run(ctx: CaseContext, untilUs: number): Promise<void>;
   /**
-   * The liveness phase, once all faults are healed: every client must succeed again within a
-   * bound of virtual time. Then the final reads. Resolves in bounded virtual time even if nothing
-   * works.
+   * The liveness phase, after all faults are healed: every client must succeed again within a time
+   * bound, and then the final reads are made. Resolves in bounded virtual time even if the database
+   * is unavailable.
    */
   finish(ctx: CaseContext): Promise<void>;
-  /** A fresh judge for histories of this case with these options; needs no run. */
+  /** Creates a checker for histories of this case and its options. Works without a run. */
   checker(): HistoryChecker;
 }

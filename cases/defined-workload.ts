@@ -8,21 +8,21 @@ export function workloadOf(definition: CaseDefinition): Workload {
   return {
     name,
     summary,
-    judgedAs: () => new RuleChecker(name, rules),
+    checkedAs: () => new RuleChecker(name, rules),
     defaults: concurrency === undefined ? {} : { concurrency },
     tables: () => tables,
     start: () => ({
       client(random, client) {
         const next = definition.client(random, client);
         if (typeof next === 'function') return () => recordable(next());
-        throw new Error('"client" must return a function that makes operations');
+        throw new Error('"client" must return a function that generates operations');
       },
       finalReads: finalReads.map((read) => () => recordable(read)),
     }),
   };
 }
 
-/** The operation with values that a history can hold. */
+/** Wraps an operation so that its values can be stored as JSON. */
 function recordable(operation: Operation): Operation {
   const { f, value, perform } = operation;
   if (typeof f !== 'string' || typeof perform !== 'function') {
@@ -35,7 +35,7 @@ function recordable(operation: Operation): Operation {
   };
 }
 
-/** JSON has no integers beyond 2^53: they become text, at any depth. */
+/** Converts bigints at any depth; those beyond 2^53 become strings. */
 function inJson(value: unknown): unknown {
   if (typeof value === 'bigint') {
     const int = toInt(value);

@@ -1,12 +1,12 @@
 /**
  * Cases: workloads that run against a cluster, and the rules that must hold afterwards.
  *
- * A case is a few ordinary async functions that hold SQL sessions. It cannot see what is behind a
- * session (a simulated cluster, a DSN, processes on this machine), has no clock and no randomness
- * but those handed to it, and reports nothing directly: it leaves a history of operations, and
- * its judge reads that history, now or years later. See `case.ts` for the phases of a run.
+ * A case is a few ordinary async functions that use SQL sessions. It cannot see what is behind a
+ * session (the simulated cluster or real servers), and uses only the clock and the random streams
+ * that it is given. It reports nothing directly: it records a history of operations, which its
+ * checker reads during the run or later. See `case.ts` for the phases of a run.
  *
- * A new case is a file here and a line in {@link CASES}.
+ * To add a case, add a file here and a line in {@link CASES}.
  */
 
 import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
@@ -49,10 +49,10 @@ export {
   READ_LOCKS,
 } from './transactions/workload.ts';
 
-/** Options of all cases that `wavetank check` has a judge for. */
+/** Options of all cases that `wavetank check` has a checker for. */
 export interface WorkloadSettings extends BankOptions, AccessOptions {}
 
-/** Input for making a case: the ledger's preset and scale, and the options set by hand. */
+/** Input for creating a case: the preset, the scale, and the options that were set explicitly. */
 export interface CaseRequest {
   readonly preset: LedgerPreset;
   /** N of the scale 1/N. */
@@ -63,7 +63,7 @@ export interface CaseRequest {
 export interface CaseKind {
   readonly summary: string;
   readonly takes: readonly string[];
-  /** Those that have a value when they are left out. */
+  /** Default values of the options in `takes`. */
   defaults(request: Pick<CaseRequest, 'preset' | 'scaleDenominator'>): {
     readonly concurrency: number;
   };
@@ -73,7 +73,7 @@ export interface CaseKind {
 /** Every case by its name on the command line. */
 export const CASES = {
   ledger: {
-    summary: 'postings between accounts; the last balances must always sum to 0',
+    summary: 'transfers between accounts; the latest balances must always sum to 0',
     takes: Object.keys(LEDGER_DEFAULTS),
     defaults: ({ preset, scaleDenominator }) => LEDGER_PRESETS[preset](scaleDenominator),
     make: (request) => new LedgerCase(ledgerOptions(request)),
@@ -93,9 +93,13 @@ export function kindNamed(name: string): CaseKind | undefined {
   return Object.entries(CASES).find(([known]) => known === name)?.[1];
 }
 
-/** Options that a case takes which is defined outside of this folder. */
+/** The options that a user-defined case accepts. */
 export const OPTIONS_OF_DEFINED: readonly (keyof TransactionOptions)[] = [
-  ...(['concurrency', 'isolation', 'txnMode', 'transfersPerSecond', 'thinkUs'] as const),
+  'concurrency',
+  'isolation',
+  'txnMode',
+  'transfersPerSecond',
+  'thinkUs',
 ];
 
 export function kindOfDefinition(definition: CaseDefinition): CaseKind {
@@ -104,19 +108,19 @@ export function kindOfDefinition(definition: CaseDefinition): CaseKind {
 
 export type CaseName = keyof typeof CASES;
 
-/** Options of the ledger: its preset at the run's scale, overridden by those set by hand. */
+/** Options of the ledger: its preset at the run's scale, overridden by explicit settings. */
 export function ledgerOptions(request: CaseRequest): LedgerOptions {
   return { ...LEDGER_PRESETS[request.preset](request.scaleDenominator), ...request.caseOverrides };
 }
 
-/** Hours of transactions without a pause would take hours. */
-const CALM = { transfersPerSecond: 30 } as const;
+/** Limits the rate, because simulating hours of unpaced transactions would take hours. */
+const PACED = { transfersPerSecond: 30 } as const;
 
 function kindOf<Options extends TransactionOptions>(workload: Workload<Options>): CaseKind {
   const { summary } = workload;
   const hot = { ...TRANSACTION_DEFAULTS, ...workload.defaults } as Options;
   const defaults = ({ preset }: Pick<CaseRequest, 'preset'>): Options =>
-    preset === 'hot' ? hot : { ...hot, ...CALM };
+    preset === 'hot' ? hot : { ...hot, ...PACED };
   return {
     summary,
     takes: Object.keys(hot),

@@ -6,12 +6,12 @@ const GROUP = 3;
 
 /**
  * Jepsen's long fork: each key is written once, and groups of keys are read in one statement. Two
- * readers must never see two writes in two orders.
+ * readers must never observe two writes in opposite orders.
  */
 export const LONG_FORK: Workload = {
   name: 'long-fork',
-  summary: 'single writes, read in groups; all readers see them in one order',
-  judgedAs: 'long-fork',
+  summary: 'single-key writes, read in groups; all readers must see them in the same order',
+  checkedAs: 'long-fork',
   defaults: {},
   tables: () => newTable('long_fork', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start() {

@@ -5,11 +5,11 @@ import { newTable, type Workload } from './transactions/workload.ts';
 
 const COUNTERS = 8;
 
-/** Jepsen's monotonic: counters that every client only ever sees go up. */
+/** Jepsen's monotonic: no client may ever see a counter decrease. */
 export const MONOTONIC: Workload = {
   name: 'monotonic',
-  summary: 'counters that are incremented and read; none ever goes back',
-  judgedAs: 'monotonic',
+  summary: 'counters that are incremented and read; no counter may decrease',
+  checkedAs: 'monotonic',
   defaults: {},
   tables: () => [
     ...newTable('counters', 'id INT PRIMARY KEY, val BIGINT NOT NULL'),

@@ -10,28 +10,28 @@ import {
 
 export type RegisterOptions = TransactionOptions & KeyOptions;
 
-/** Values are below this, so that a cas finds the expected value now and then. */
+/** Values are below this, so that a compare-and-set sometimes finds the expected value. */
 const VALUES = 5;
 const { read, writeSql } = registersIn('register');
 
 /**
- * Jepsen's register: reads, writes and compare-and-sets of single keys, each of which must seem to
- * take effect at one moment between its begin and its end.
+ * Jepsen's register: reads, writes and compare-and-sets of single keys. Each must appear to take
+ * effect atomically between its invocation and its completion.
  */
 export const REGISTER: Workload<RegisterOptions> = {
   name: 'register',
   summary: 'reads, writes and compare-and-sets of single rows; each row is linearizable',
-  judgedAs: 'cas-register',
+  checkedAs: 'cas-register',
   defaults: { keyCount: 10, maxWritesPerKey: 100 },
   tables: () => newTable('register', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start(options) {
     const pool = new KeyPool(options);
-    return { client: (random) => () => draw(pool, random) };
+    return { client: (random) => () => nextOperation(pool, random) };
   },
 };
 
-function draw(pool: KeyPool, random: CaseRandom): Operation {
-  const key = pool.draw(random);
+function nextOperation(pool: KeyPool, random: CaseRandom): Operation {
+  const key = pool.randomKey(random);
   const kind = random.nextInt(3);
   if (kind === 0) {
     const value = [key, null];
@@ -47,7 +47,7 @@ function draw(pool: KeyPool, random: CaseRandom): Operation {
     value,
     async perform(session) {
       const found = await read(session, key, ' FOR UPDATE');
-      if (found !== expected) throw new UnexpectedAnswer(`held ${found}, not ${expected}`);
+      if (found !== expected) throw new UnexpectedAnswer(`expected ${expected}, found ${found}`);
       await session.execute(writeSql(key, written));
       return value;
     },

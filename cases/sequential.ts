@@ -1,7 +1,7 @@
 import type { Operation } from './case-definition.ts';
 import { newTable, type Workload, writeOperation } from './transactions/workload.ts';
 
-/** Elements of a chain; then its client begins a new one. */
+/** Length of a chain, after which its client starts a new one. */
 const LENGTH = 20;
 
 /**
@@ -10,8 +10,8 @@ const LENGTH = 20;
  */
 export const SEQUENTIAL: Workload = {
   name: 'sequential',
-  summary: 'rows that one client inserts one by one; all others see them in that order',
-  judgedAs: 'sequential',
+  summary: 'each client inserts rows one at a time; all clients must see them in that order',
+  checkedAs: 'sequential',
   defaults: {},
   tables: () => newTable('chains', 'chain BIGINT, element INT, PRIMARY KEY (chain, element)'),
   start({ concurrency }) {

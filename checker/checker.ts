@@ -1,5 +1,5 @@
 /**
- * Checkers decide whether a run kept its contract.
+ * Checkers decide whether a run satisfied its contract.
  *
  * A checker observes the operations of a run one at a time, live or from disk, and stores them in
  * typed columns (tens of bytes per operation). At the end it runs its checks (`check.ts`). Each
@@ -19,12 +19,12 @@ import type { ChainExcerpt } from './ledger/chain-excerpt.ts';
 /** Ordered valid < unknown < invalid: the worst of several wins. */
 export type VerdictKind = 'valid' | 'unknown' | 'invalid';
 
-/** Result of one check: a sentence a person reads first, and the evidence. */
+/** Result of one check: a verdict, a one-sentence cause, and the evidence. */
 export interface CheckResult {
   /** Name of the check, e.g. `ledger.causality-contiguous`. */
   readonly name: string;
   readonly verdict: VerdictKind;
-  /** One sentence: the finding, or why nothing could be said. Empty when valid. */
+  /** One sentence: the finding, or why the check could not decide. Empty when valid. */
   readonly cause: string;
   /** Number of cases that the check examined. A valid check with none was not exercised. */
   readonly examined: number;
@@ -32,19 +32,19 @@ export interface CheckResult {
   readonly unit: string;
   /** Remark on a valid check: which cases it left out, or why it examined none. */
   readonly note?: string;
-  /** Indices of the operations that show it, few. */
+  /** Indices of a few operations that show the violation. */
   readonly ops: readonly number[];
-  /** Virtual time of the first bad thing, if it has one. */
+  /** Virtual time of the first violation, if known. */
   readonly atUs?: number;
-  /** The entries of an account that show it. */
+  /** The entries of an account that show the violation. */
   readonly chain?: ChainExcerpt;
 }
 
-/** Judges a history that is fed to it operation by operation, live or from disk. */
+/** Checks a history one operation at a time, live or from disk. */
 export interface HistoryChecker {
   /** Takes the next operation; keeps the data it needs. */
   observe(op: Op): void;
-  /** Judges the observed operations. May be called once. Never throws. */
+  /** Checks the observed operations. May be called once. Never throws. */
   conclude(): readonly CheckResult[];
 }
 
@@ -64,18 +64,18 @@ export interface Verdict {
 type Finding = Pick<CheckResult, 'name' | 'verdict' | 'cause' | 'atUs'>;
 
 /**
- * One verdict out of many. Of equally bad results the one whose first bad thing happened earliest
- * speaks, then the first listed. No result at all is `unknown`: a run that checked nothing proves
+ * Combines results into one verdict. Among equally bad results, the earliest violation decides, and
+ * then the order of the list. An empty list is `unknown`: a run that checked nothing proves
  * nothing.
  */
 export function compose(results: readonly Finding[]): Verdict {
   if (results.length === 0) return { verdict: 'unknown', cause: 'nothing was checked', check: '' };
-  const deciding = results.reduce((first, next) => (speaksBefore(next, first) ? next : first));
+  const deciding = results.reduce((first, next) => (takesPrecedence(next, first) ? next : first));
   if (deciding.verdict === 'valid') return { verdict: 'valid', cause: '', check: '' };
   return { verdict: deciding.verdict, cause: deciding.cause, check: deciding.name };
 }
 
-function speaksBefore(a: Finding, b: Finding): boolean {
+function takesPrecedence(a: Finding, b: Finding): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
   return (a.atUs ?? Number.POSITIVE_INFINITY) < (b.atUs ?? Number.POSITIVE_INFINITY);
 }

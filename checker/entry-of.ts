@@ -1,4 +1,4 @@
-/** The value that a map has for a key; at first a new one. */
+/** The value of a key in a map; creates and stores it if it is missing. */
 export function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
   const known = map.get(key);
   if (known !== undefined) return known;

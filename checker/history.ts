@@ -1,22 +1,24 @@
 /**
  * The history of a run: the requests to the database and their outcomes, in order of virtual time.
- * It is all a checker sees. Words are Jepsen's: an operation is invoked by a process and completes
- * as `ok`, `fail` (surely not applied) or `info` (the outcome is unknown).
+ * It is all that a checker sees. The terms are Jepsen's: an operation is invoked by a process and
+ * completes as `ok`, `fail` (definitely not applied) or `info` (unknown outcome).
  */
 
 /** One completed operation. */
 export interface Op {
   /** Position in the history, from 0; completions are in order of `completedAtUs`. */
   readonly index: number;
-  /** Client number; a process that met `info` is retired and replaced by a new number. */
+  /** Client number. After an `info` outcome the process is retired and gets a new number. */
   readonly process: number;
   /** Name of the operation: `transfer`, `verify`, `read`, … */
   readonly f: string;
+  /** `ok`: it took effect; `fail`: it did not; `info`: the outcome is unknown. */
   readonly outcome: 'ok' | 'fail' | 'info';
   /** Operation-specific value; plain JSON data. Integers beyond 2^53 are decimal strings. */
   readonly value: unknown;
-  /** Virtual time in µs. */
+  /** When it was invoked; virtual time in µs. */
   readonly invokedAtUs: number;
+  /** When it completed; virtual time in µs. */
   readonly completedAtUs: number;
   /** Error code and text for `fail` and `info`, e.g. `1213 Deadlock found …`. */
   readonly error?: string;
@@ -24,10 +26,10 @@ export interface Op {
   readonly startTs?: number;
 }
 
-/** An operation whose name tells the type of its value; one that failed may have none. */
+/** An operation whose value has a known type. A failed one may have no value. */
 export type OpWith<Value> = Op & { readonly value: Value | null | undefined };
 
-/** Something a history can be recorded into; the runner streams it to disk, tests keep it. */
+/** Receives the operations of a history. The runner streams them to disk; tests keep them. */
 export interface HistorySink {
   record(op: Omit<Op, 'index'>): void;
 }

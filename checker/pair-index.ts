@@ -1,6 +1,6 @@
 import { resized } from './growing.ts';
 
-/** Lows that differ in these bits only are neighbours. */
+/** Pairs whose low halves differ only in these bits get adjacent slots. */
 const BLOCK_BITS = 4;
 
 /**
@@ -26,7 +26,7 @@ export class PairIndex {
     this.lows = new Int32Array(size / 2);
   }
 
-  /** The number of a pair, given on first sight. */
+  /** The number of a pair; assigns the next one to a new pair. */
   numberOf(high: number, low: number): number {
     const slot = this.slotOf(high, low);
     const found = this.slots[slot] as number;
@@ -58,8 +58,8 @@ export class PairIndex {
   }
 
   /**
-   * The slot that holds the pair, or the empty one where it would go. Lows that follow each other,
-   * such as the values of one key, lie side by side, where the processor has them at hand.
+   * The slot that holds the pair, or the empty one where it would go. Consecutive low halves, such
+   * as the values of one key, get adjacent slots for cache locality.
    */
   private slotOf(high: number, low: number): number {
     let hash = Math.imul(high ^ Math.imul(low >> BLOCK_BITS, 0x9e3779b1), 0x85ebca6b);

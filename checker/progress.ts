@@ -4,9 +4,9 @@ import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
 import { formatVirtualTime } from './virtual-time.ts';
 
 /**
- * Once all faults were healed every client succeeded again in time. A worker that did not makes
- * the run invalid. A verifier that did not makes it unknown: its query may be denied by a memory
- * quota, as designed, on a cluster that is otherwise well.
+ * After all faults were healed, every client succeeded again in time. A stuck worker makes the run
+ * invalid. A stuck verifier makes it only unknown, because a memory quota may correctly cancel its
+ * query on a healthy cluster.
  */
 function checkProgress(findings: Findings, { progress }: { progress: readonly Op[] }): number {
   if (progress.length === 0) findings.inconclusive('the run ended before the liveness phase');

@@ -4,9 +4,9 @@ import type { Op } from './history.ts';
 export interface Breach {
   /** One sentence for the report. */
   readonly cause: string;
-  /** `index` of the operations that show it, the first one first. */
+  /** `index` of each operation that shows the violation, the earliest first. */
   readonly ops?: readonly number[];
 }
 
-/** Reads the whole history, and returns a breach of the rule, or undefined. */
+/** Examines the whole history, and returns a violation of the rule or undefined. */
 export type Rule = (history: readonly Op[]) => Breach | string | undefined;

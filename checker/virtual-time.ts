@@ -1,4 +1,4 @@
-/** Virtual time as a person reads it: `1:54:48.123`, as reports have it. */
+/** Formats virtual time as reports do: `1:54:48.123`. */
 export function formatVirtualTime(us: number): string {
   const ms = Math.floor(us / 1000);
   const two = (value: number): string => String(value).padStart(2, '0');

@@ -1,4 +1,4 @@
-// A case of your own: npx wavetank run examples/tickets.mjs --run-time=1m
+// A user-defined case: npx wavetank run examples/tickets.mjs --run-time=1m
 import { defineCase } from 'wavetank';
 
 export default defineCase({

@@ -2,7 +2,7 @@
  * Wavetank as a library: `import { defineCase, run, simulate } from 'wavetank'`.
  *
  * `defineCase` describes a workload, `defineNemesis` its faults. `simulate` runs them in memory and
- * returns the verdict with the history, which suits a unit test. `run` does the same and keeps a
+ * returns the verdict with the history, which suits a unit test. `run` does the same and saves a
  * folder with a report, as `wavetank run` does.
  *
  * Only the exports of this file are public.
@@ -29,14 +29,16 @@ export { UsageError } from '../runner/settings/usage-error.ts';
 export { type Checked, type Kept, type RunRequest, run, type Simulated, simulate } from './run.ts';
 export type { RunFlags } from './run-flags.ts';
 
-/** A case. Throws a `TypeError` that names the member that is missing or wrong. */
+/** Validates a case definition. Throws a `TypeError` that names the missing or invalid member. */
 export function defineCase(definition: CaseDefinition): CaseDefinition {
   const problem = problemOfCase(definition);
   if (problem !== '') throw new TypeError(`defineCase: ${problem}`);
   return definition;
 }
 
-/** A nemesis. Throws a `TypeError` that names the member that is missing or wrong. */
+/**
+ * Validates a nemesis definition. Throws a `TypeError` that names the missing or invalid member.
+ */
 export function defineNemesis(definition: NemesisDefinition): Nemesis {
   const problem = problemOfNemesis(definition);
   if (problem !== '') throw new TypeError(`defineNemesis: ${problem}`);

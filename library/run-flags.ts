@@ -7,8 +7,8 @@ type CamelCased<Flag extends string> = Flag extends `${infer Head}-${infer Tail}
   : Flag;
 
 /**
- * Settings of `wavetank run`, with the values of their flags. The package declares them one by one,
- * each with its help (`write-types.ts`).
+ * Settings of `wavetank run`, with the same values as their flags. The package's type declarations
+ * list each with its help text (`write-types.ts`).
  */
 export type RunFlags = {
   readonly [Name in keyof Table as CamelCased<

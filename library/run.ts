@@ -17,15 +17,15 @@ import { simulateOnNode } from '../runner/simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import type { RunFlags } from './run-flags.ts';
 
-/** A run to make: its case, nemeses, and the settings that are flags of `wavetank run`. */
+/** What to run: the case, the nemeses, and any setting that is a flag of `wavetank run`. */
 export interface RunRequest extends Omit<RunFlags, 'nemesis'> {
-  /** A definition, the path of a file that has one, or the name of a case; default `ledger`. */
+  /** A definition, the path of a file that exports one, or a built-in name; default `ledger`. */
   readonly case?: CaseDefinition | string;
   /** Definitions, paths or names; default `random_kill`. An empty list means no faults. */
   readonly nemesis?: readonly (Nemesis | string)[] | string;
   /** A file with a fault plan, instead of nemeses. */
   readonly plan?: string;
-  /** An `AbortSignal`, which ends the run early. Its history so far is checked. */
+  /** An `AbortSignal` that ends the run early. The history up to that point is still checked. */
   readonly signal?: { readonly aborted: boolean };
 }
 
@@ -34,12 +34,12 @@ type Verdict = 'valid' | 'unknown' | 'invalid';
 
 /** The result of one check. */
 export interface Checked {
-  /** As in `tickets.drawn-once`. */
+  /** For example `tickets.drawn-once`. */
   readonly name: string;
   readonly verdict: Verdict;
   /** One sentence: what is wrong, or why the check could not decide. Empty when valid. */
   readonly cause: string;
-  /** `index` of the operations that show it. */
+  /** `index` of each operation that shows the violation. */
   readonly ops: readonly number[];
   /** Number of cases that it examined. A valid check with none was not exercised. */
   readonly examined?: number;
@@ -55,15 +55,15 @@ export interface Simulated {
   readonly checks: readonly Checked[];
   /** Every operation of the clients, in order of completion. */
   readonly history: readonly Op[];
-  /** The faults, with times from the start of the phase with faults. */
+  /** The planned faults, with times relative to the start of the safety phase. */
   readonly plan: readonly PlannedFault[];
-  /** The same seed repeats the run. */
+  /** Pass this seed to repeat the run. */
   readonly seed: string;
-  /** Hash of the trace: two runs with equal hashes were the same. */
+  /** Trace hash: two runs with equal hashes were identical. */
   readonly hash: string;
 }
 
-/** The result of a run that left a folder. */
+/** The result of a run that was saved to a folder. */
 export interface Kept extends Omit<Simulated, 'history' | 'plan'> {
   /** Folder with the history, the plan, the logs and `run.json`. */
   readonly folder: string;
@@ -71,10 +71,10 @@ export interface Kept extends Omit<Simulated, 'history' | 'plan'> {
   readonly report: string;
 }
 
-/** Runs a case in memory. Throws a `UsageError` for a wrong setting. */
+/** Runs a case in memory. Throws a `UsageError` for an invalid setting. */
 export async function simulate(request: RunRequest = {}): Promise<Simulated> {
-  const { options: asked, given } = await read(request);
-  const { options, kind } = await loadDefinitions(asked, given);
+  const { options: requested, given } = await read(request);
+  const { options, kind } = await loadDefinitions(requested, given);
   const history: Op[] = [];
   const observer = {
     ...UNWATCHED,
@@ -87,13 +87,13 @@ export async function simulate(request: RunRequest = {}): Promise<Simulated> {
   return { verdict, cause, checks, history, plan: input.plan.faults, seed: options.seed, hash };
 }
 
-/** Runs a case and keeps its folder with a report. Throws a `UsageError` for a wrong setting. */
+/** Runs a case and saves its folder with a report. Throws a `UsageError` for an invalid setting. */
 export async function run(request: RunRequest = {}): Promise<Kept> {
   const stopping = (): boolean => request.signal?.aborted === true;
-  const asked = await read(request);
-  const { summary, checks } = await runAndKeep({ ...asked, stopping, progress: SILENT });
+  const resolved = await read(request);
+  const { summary, checks } = await runAndKeep({ ...resolved, stopping, progress: SILENT });
   for (const warning of summary.warnings ?? []) process.emitWarning(warning, 'WavetankWarning');
-  addToIndex(asked.out, summary.runDir, SILENT.say);
+  addToIndex(resolved.out, summary.runDir, SILENT.say);
   const { cause } = compose(checks);
   const { verdict, seed, hash, runDir: folder, report } = summary;
   return { verdict, cause, checks, seed, hash, folder, report };
@@ -101,15 +101,15 @@ export async function run(request: RunRequest = {}): Promise<Kept> {
 
 const OPTIONS = ['case', 'plan', 'signal', ...SETTING_LIST.map(([, { flag }]) => camelCased(flag))];
 
-/** Settings are read as the command line reads its flags, so both accept and refuse the same. */
+/** Parses settings with the command line's flag parser, so both accept the same values. */
 async function read(request: RunRequest): Promise<Resolved & { readonly given: Given }> {
   const { case: chosen, nemesis, signal: _, ...rest } = request;
   const definition = typeof chosen === 'object' ? chosen : undefined;
   const name = typeof chosen === 'object' ? nameInProgram(chosen.name) : chosen;
   const nemeses = typeof nemesis === 'string' ? nemesis.split(',') : nemesis;
   const named = nemeses?.filter((each) => typeof each === 'string');
-  const odd = Object.keys(rest).find((option) => !OPTIONS.includes(option));
-  if (odd !== undefined) throw unknownName('option', odd, OPTIONS);
+  const unrecognized = Object.keys(rest).find((option) => !OPTIONS.includes(option));
+  if (unrecognized !== undefined) throw unknownName('option', unrecognized, OPTIONS);
   const flags = { ...rest, nemesis: named?.length === 0 ? 'none' : named };
   const texts = Object.entries(flags)
     .filter(([, value]) => value !== undefined)

@@ -1,24 +1,26 @@
 /**
- * The core as one script for a browser. That it can be made proves that nothing in it needs Node;
- * that it leaves the same trace there proves that it is deterministic on another platform too.
+ * Bundles the simulation core for a browser. A successful build proves that the core does not need
+ * Node, and an equal trace hash there proves that it is deterministic across platforms.
  */
 import { isBuiltin } from 'node:module';
 import { build, type Plugin } from 'esbuild';
 import { packageRoot } from './template.ts';
 
-/** Refuses every import of Node's own modules, and names the importing file. */
+/** Rejects imports of Node built-in modules, and names the importing file. */
 const NO_BUILTINS: Plugin = {
   name: 'no-builtins',
   setup({ onResolve }) {
     onResolve({ filter: /.*/ }, ({ path, importer }) =>
-      isBuiltin(path) ? { errors: [{ text: `${path} is Node's; ${importer} imports it` }] } : null,
+      isBuiltin(path)
+        ? { errors: [{ text: `${importer} imports the Node built-in ${path}` }] }
+        : null,
     );
   },
 };
 
 /**
- * Bundles a module and all it imports into one classic script, which leaves the module's exports in
- * the global variable `wavetank`. Rejects if anything in it imports a module of Node's own.
+ * Bundles a module into one classic script that exposes its exports as the global `wavetank`.
+ * Rejects if the module imports a Node built-in, directly or indirectly.
  */
 export async function bundleForBrowser(entry: string, minify = false): Promise<string> {
   return (await buildForBrowser(entry, minify)).script;
@@ -44,6 +46,6 @@ export async function buildForBrowser(
     logLevel: 'silent',
   });
   const script = outputFiles[0]?.text;
-  if (script === undefined) throw new Error(`${entry} gave no script`);
+  if (script === undefined) throw new Error(`bundling ${entry} produced no output`);
   return { script, inputs: Object.keys(metafile.inputs) };
 }

@@ -13,8 +13,8 @@ export function describeCoverage(coverage: Coverage): string {
   if (operations > 0 || transfers === 0) {
     work.push(counted(operations, transfers > 0 ? 'other operation' : 'operation'));
   }
-  const adversity = faults === 0 ? 'without faults' : `under ${counted(faults, 'fault')}`;
-  const parts = [`${work.join(' and ')} ${adversity}`];
+  const conditions = faults === 0 ? 'without faults' : `under ${counted(faults, 'fault')}`;
+  const parts = [`${work.join(' and ')} ${conditions}`];
   if (verifications > 0) parts.push(`money conserved in ${counted(verifications, 'verification')}`);
   if (verifications > 0 || breaches.total > 0) parts.push(describeBreaches(breaches));
   return parts.join('; ');

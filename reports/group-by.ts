@@ -1,10 +1,10 @@
-/** Things by their key, in the order in which they come: `Map.groupBy` is not in Node 20. */
-export function groupBy<T>(things: Iterable<T>, keyOf: (thing: T) => string) {
+/** Groups items by key, in order of first appearance. Node 20 has no `Map.groupBy`. */
+export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string) {
   const groups = new Map<string, [T, ...T[]]>();
-  for (const thing of things) {
-    const key = keyOf(thing);
-    if (groups.has(key)) groups.get(key)?.push(thing);
-    else groups.set(key, [thing]);
+  for (const item of items) {
+    const key = keyOf(item);
+    if (groups.has(key)) groups.get(key)?.push(item);
+    else groups.set(key, [item]);
   }
   return groups;
 }

@@ -7,9 +7,8 @@ import { renderText } from './text/text.ts';
 import { signed } from './wording.ts';
 
 /**
- * A run as one HTML file that needs nothing but a browser: no server, no network, no other file.
- * `template` is the page built by `build-page.ts`; tests hand in their own. Throws if the page was
- * not built.
+ * Renders a run as one self-contained HTML file that needs no server or network. `template` is the
+ * page built by `build-page.ts`; tests pass their own. Throws if the page was not built.
  */
 export function renderHtml(
   report: RunReport,
@@ -25,12 +24,12 @@ export function renderHtml(
   });
 }
 
-/** Rows of a page that still opens at once; a store may hold more runs than a person reads. */
+/** Maximum number of runs on the index page, so that it still opens quickly. */
 const RUNS_SHOWN = 2000;
 
 /**
- * A store as one HTML file, to lie in its folder: every soak and every run with verdict, cause and
- * a link to its report. `template` as for a report.
+ * Renders the index page of a store: every soak and run with its verdict, its cause and a link to
+ * its report. Links are relative to the store's folder.
  */
 export function renderStoreHtml(index: StoreIndex, template = readTemplate('store')): string {
   const { soaks } = index;
@@ -40,7 +39,7 @@ export function renderStoreHtml(index: StoreIndex, template = readTemplate('stor
   return fillPage(template, { title: 'Runs and soaks · Wavetank', plain, data });
 }
 
-/** A run that ended after the page was written: put behind it, it is shown as a part of it. */
+/** HTML to append to an existing index page for a run that finished after it was written. */
 export function renderAddedRun(run: IndexedRun): string {
   const data = JSON.stringify(run).replaceAll('<', '\\u003c');
   const plain = escapeHtml(row(run));

@@ -8,19 +8,19 @@ import type { StoreIndex } from './model/store-index.ts';
 import { operationWords } from './text/operation-words.ts';
 
 /**
- * The data inside the HTML file: the run report, cut to a size a browser opens at once. Series
- * are thinned above {@link ROW_LIMIT} rows and stored as differences; long texts are cut with a
- * word about how much is missing; the stretch around the first violation stays whole.
+ * The data embedded in the HTML file: the run report, reduced so that a browser opens it quickly.
+ * Series are downsampled above {@link ROW_LIMIT} rows and delta-encoded, and long texts are
+ * truncated with a note. The interval around the first violation keeps full resolution.
  */
 export interface PageData {
   readonly report: Omit<RunReport, 'series' | 'keyOperations'>;
   readonly operations: readonly PageSeries[];
   readonly keyOperations: readonly PageOperation[];
-  /** The smallest run with the same failure, if one was looked for. */
+  /** The smallest run with the same failure, if the run was shrunk. */
   readonly shrunk?: ShrunkRun;
 }
 
-/** The result of shrinking a run, in words where a page has no other use for it. */
+/** The result of shrinking a run, with its contributions formatted for a table. */
 export interface ShrunkRun
   extends Pick<ShrinkReport, 'before' | 'after' | 'contributions' | 'noReturn' | 'command'> {
   readonly words: readonly ContributionRow[];
@@ -41,7 +41,7 @@ export interface StorePageData extends StoreIndex {
 /** The data of the page that compares the runs of an issue. */
 export interface ReproductionPageData {
   readonly report: Reproduction;
-  /** One for each column of the report, in its order; null where a run gave no answer. */
+  /** One for each column of the report, in order; null if that run produced no result. */
   readonly pictures: readonly (ReproductionPicture | null)[];
 }
 
@@ -49,33 +49,31 @@ export interface ReproductionPicture extends Backdrop {
   /** End of the run, virtual µs. */
   readonly untilUs: number;
   readonly memory?: MemoryReport;
-  /** Of the run's own report, from where the page lies. */
+  /** Link to the run's own report, relative to the page. */
   readonly link: string;
 }
 
 /** One kind of operation over time; arrays of one length. */
 export interface PageSeries extends Pick<OperationSeries, 'f' | 'p50Us' | 'p99Us' | 'maxUs'> {
   readonly bucketUs: number;
-  /**
-   * Number of the bucket of each row, as differences: the first from 0, each other from the last.
-   */
+  /** Bucket number of each row, delta-encoded. */
   readonly bucketDeltas: readonly number[];
   /** Operations per second of virtual time. */
   readonly ok: readonly number[];
   readonly fail: readonly number[];
   readonly info: readonly number[];
-  /** Buckets before thinning; equal to the number of rows if none was left out. */
+  /** Number of buckets before downsampling. */
   readonly bucketsMeasured: number;
 }
 
-/** An operation a person should look at, in words. */
+/** An operation that a finding refers to, with its value formatted as text. */
 export interface PageOperation extends Omit<Op, 'value'> {
   readonly words: string;
 }
 
-/** Rows of a series outside the kept window. At 1 s a bucket more than two hours stay whole. */
+/** Maximum rows of a series outside the kept window: over two hours of 1 s buckets. */
 export const ROW_LIMIT = 8_000;
-/** Time that is kept whole on each side of the violation's log window. */
+/** Time that keeps full resolution on each side of the violation's log window. */
 const KEEP_AROUND_US = 60_000_000;
 /** Longest log line and operation shown, in characters. */
 const TEXT_LIMIT = 4_000;
@@ -100,7 +98,7 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
   };
 }
 
-/** The buckets of a series again, from their differences. */
+/** Decodes `bucketDeltas`. */
 export function bucketNumbers(deltas: readonly number[]): number[] {
   let bucket = 0;
   return deltas.map((delta) => {
@@ -133,7 +131,7 @@ function thin(series: OperationSeries, bucketUs: number, keep?: TimeWindow): Pag
   };
 }
 
-/** To a thousandth: more digits than a chart has pixels, and far fewer than a double prints. */
+/** Rounded to three decimals, which is enough for a chart and keeps the JSON small. */
 function perSecond(count: number, bucketUs: number): number {
   return Math.round((count * 1e9) / bucketUs) / 1000;
 }

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 
 /**
- * The folder of the package, whether this file runs from source or from `dist`: in both
- * cases it has the nearest package.json.
+ * The root folder of the package: the nearest one with a package.json, whether this file runs from
+ * source or from `dist`.
  */
 export function packageRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
@@ -31,7 +31,7 @@ export function templatePath(page: PageName): string {
   return join(packageRoot(), 'dist', 'reports', PAGES[page].file);
 }
 
-/** Reads a built page; throws with the remedy if it is missing. */
+/** Reads a built page; if it is missing, the error says how to build it. */
 export function readTemplate(page: PageName): string {
   const path = templatePath(page);
   if (!existsSync(path)) throw new Error(`report page not built: ${path} (run: npm run build)`);
@@ -45,9 +45,9 @@ export function simulationPath(): string {
 
 export interface PageContent {
   readonly title: string;
-  /** Text for a reader without scripts. */
+  /** Fallback text for browsers with scripts disabled. */
   readonly plain: string;
-  /** Any JSON value; the page’s own script draws it. */
+  /** Any JSON value; the page's own script renders it. */
   readonly data: unknown;
   /** The simulation, packed; absent: the page cannot run anything. */
   readonly simulation?: string;

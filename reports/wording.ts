@@ -3,34 +3,34 @@ import { groupBy } from './group-by.ts';
 import type { ReportedCheck, RunSummary } from './model/run-report.ts';
 import { span } from './virtual-time.ts';
 
-/** Verdict as a sign that reads without colour. */
+/** Symbols for the verdicts, so that output is readable without colour. */
 export const VERDICT_SIGN: Readonly<Record<VerdictKind, string>> = {
   valid: '✓',
   unknown: '?',
   invalid: '✗',
 };
 
-/** A verdict with its sign, or other words for it: `✓ valid`, `✗ not reproduced`. */
+/** A verdict or another label, with the verdict's symbol: `✓ valid`, `✗ not reproduced`. */
 export function signed(verdict: VerdictKind, words: string = verdict): string {
   return `${VERDICT_SIGN[verdict]} ${words}`;
 }
 
-/** The rule of a headline, in a sentence: a run that is unknown has violated none. */
+/** Introduces the rule of a headline. An `unknown` run has not violated it. */
 export function violatedOrNot(verdict: VerdictKind): string {
   return verdict === 'invalid' ? 'Violated' : 'Not confirmed';
 }
 
-/** Thousands apart, `1,234,567`: the same on each machine. */
+/** A number with thousands separators, independent of the locale: `1,234,567`. */
 export function count(n: number): string {
   return String(n).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
 }
 
-/** Numbers too long to be read, such as ids of 63 bits, by their last digits: `…7808`. */
+/** Abbreviates very long numbers, such as 63-bit ids, to their last digits: `…7808`. */
 export function short(text: string): string {
   return text.replace(/\d{12,}(\d{4})/g, '…$1');
 }
 
-/** Whether a text has each of these words, whatever their letters. */
+/** Whether a text contains all of these words, ignoring case. */
 export function hasWords(text: string, words: string): boolean {
   const lower = text.toLowerCase();
   return words
@@ -68,29 +68,34 @@ export function factor(ratio: number): string {
   return `${ratio < 1 ? Number(ratio.toPrecision(1)) : count(Math.round(ratio))}×`;
 }
 
-/** Number and lengths: `12 times, 10.4 s to 19.7 s, median 14.2 s`; `none`. */
-export function durations(summary: NonNullable<RunSummary['cluster']>['withoutTso']): string {
-  const { shortestUs, medianUs, longestUs } = summary;
-  if (summary.count === 0) return 'none';
-  if (summary.count === 1) return `once, ${span(longestUs)}`;
-  const range = `${span(shortestUs)} to ${span(longestUs)}`;
-  return `${count(summary.count)} times, ${range}, median ${span(medianUs)}`;
+type Durations = NonNullable<RunSummary['cluster']>['withoutTso'];
+
+/** A count and its durations: `12 (10.4 s to 19.7 s, median 14.2 s)`, or `none`. */
+export function durations(summary: Durations): string {
+  return summary.count === 0 ? 'none' : `${count(summary.count)} (${durationRange(summary)})`;
 }
 
-/** Only the ledger verifies while its load goes on. */
+/** `10.4 s to 19.7 s, median 14.2 s`, or the only duration. */
+export function durationRange(summary: Durations): string {
+  const { shortestUs, medianUs, longestUs } = summary;
+  if (summary.count === 1) return span(longestUs);
+  return `${span(shortestUs)} to ${span(longestUs)}, median ${span(medianUs)}`;
+}
+
+/** The row of verification counts; only the ledger has any. */
 export function verificationRows({ verifications }: RunSummary): [string, string][] {
   const { ok, failed } = verifications;
   return ok + failed === 0 ? [] : [['verifications', `${ok} ok, ${failed} failed`]];
 }
 
-/** The finding of one or more checks that did not hold. */
+/** The finding of one or more checks that did not pass. */
 export interface CheckLine extends Pick<CheckResult, 'verdict' | 'cause' | 'atUs'> {
   readonly names: readonly string[];
 }
 
 /**
- * Checks that did not hold, the invalid first. Those that one reason kept from running are one
- * line; where the run ended too early, that is the reason of all.
+ * The checks that did not pass, invalid ones first. Unknown checks with the same cause share a
+ * line; if the run ended early, that is the cause of all of them.
  */
 export function failedLines(checks: readonly ReportedCheck[]): CheckLine[] {
   const lines: CheckLine[] = checks
@@ -98,13 +103,13 @@ export function failedLines(checks: readonly ReportedCheck[]): CheckLine[] {
     .map(({ name, ...check }) => ({ ...check, names: [name] }));
   const unknown = checks.filter(({ verdict }) => verdict === 'unknown');
   const unfinished = unknown.find(({ name }) => name === 'run.complete');
-  for (const [cause, alike] of groupBy(unknown, (check) => (unfinished ?? check).cause)) {
-    lines.push({ verdict: 'unknown', cause, names: alike.map(({ name }) => name) });
+  for (const [cause, sameCause] of groupBy(unknown, (check) => (unfinished ?? check).cause)) {
+    lines.push({ verdict: 'unknown', cause, names: sameCause.map(({ name }) => name) });
   }
   return lines;
 }
 
-/** `ledger.total-zero`; of several: how many, `12 checks could not run`. */
+/** The name of the check, or a count if the line has several: `12 checks could not run`. */
 export function nameOfLine({ names }: CheckLine): string {
   return names.length === 1 ? (names[0] as string) : `${names.length} checks could not run`;
 }
@@ -112,6 +117,6 @@ export function nameOfLine({ names }: CheckLine): string {
 /** `this run has a seeded defect: tso.twoLeaders (…)`; empty if it has none. */
 export function seededDefects({ seededDefects: defects = [] }: RunSummary): string {
   if (defects.length === 0) return '';
-  const told = defects.map(({ name, effect }) => `${name} (${effect})`).join(', ');
-  return `This run has a seeded defect: ${told}`;
+  const described = defects.map(({ name, effect }) => `${name} (${effect})`).join(', ');
+  return `This run has a seeded defect: ${described}`;
 }

@@ -63,7 +63,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   },
   cases: {
     from: CASES,
-    may: [CHECKER, '^cluster/shared/(session|errors|datum)\\.ts$'],
+    may: [CHECKER, '^cluster/shared/(session|errors|datum|time-units)\\.ts$'],
     mayKnow: [],
   },
   nemesis: { from: NEMESIS, may: [], mayKnow: [CLUSTER] },

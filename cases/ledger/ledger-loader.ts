@@ -8,10 +8,10 @@ const BATCH = 100;
 /** How long tipocket waits for SET GLOBAL to reach every node. */
 const SETTLE_US = 5_000_000;
 
-/** Gives `acc1` to `accN` their first rows, and says so in the history. */
+/** Creates the initial rows of `acc1` to `accN`, and records that in the history. */
 export type LoadAccounts = typeof loadAccounts;
 
-/** Sets the transaction mode and makes the empty table. */
+/** Sets the transaction mode and creates the empty table. */
 export async function createTable(client: Client, options: LedgerOptions): Promise<void> {
   const { txnMode, primaryKey } = options;
   const { source } = client.ctx;
@@ -28,7 +28,7 @@ export async function createTable(client: Client, options: LedgerOptions): Promi
   client.close();
 }
 
-/** Gives `acc1` to `accN` their first rows, 100 a statement, with all `clients` at once. */
+/** Inserts the initial rows of `acc1` to `accN` in batches, with all `clients` in parallel. */
 export async function loadAccounts(
   ctx: CaseContext,
   clients: readonly Client[],
@@ -41,7 +41,8 @@ export async function loadAccounts(
       next = value.until;
       const random = ctx.rng(`ledger-load-${value.from}`);
       const invokedAtUs = ctx.nowUs();
-      // The text is drawn once: a retry of a batch that did get in collides instead of doubling it.
+      // Generated once, so that retrying a committed batch hits a duplicate key instead of
+      // inserting it twice.
       const sql = insertAccounts(value.from, value.until, () => random.nextInt63());
       await executeWithRetry(client, sql);
       client.record({ f: LEDGER_F.load, outcome: 'ok', value, invokedAtUs });

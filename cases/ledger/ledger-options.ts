@@ -1,40 +1,40 @@
-import { SECOND_US } from '../pacing.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { formatMemoryMix, type MemoryMix } from './memory-mix.ts';
 
-/** How the table's primary key can be asked for. */
+/** Values of `--primary-key`. */
 export const PRIMARY_KEYS = ['default', 'clustered', 'nonclustered'] as const;
 
 export type PrimaryKey = (typeof PRIMARY_KEYS)[number];
 
-/** Replicas that may answer a verification: `tidb_replica_read`, or any one for a stale read. */
+/** Replicas that may serve a verification: `tidb_replica_read`, or any replica for a stale read. */
 export const VERIFY_FROM = ['leader', 'follower', 'leader-and-follower', 'stale'] as const;
 
 export type VerifyFrom = (typeof VERIFY_FROM)[number];
 
-/** Defaults and meaning are tipocket's where it has the option. */
+/** Options that tipocket also has keep its meaning and default. */
 export interface LedgerOptions {
   /** Accounts `acc1` to `accN`; at least 2. */
   readonly accounts: number;
-  /** Workers that post. */
+  /** Number of clients that run transfers. */
   readonly concurrency: number;
   /** Pause between the end of one verification and the start of the next, in µs. */
   readonly intervalUs: number;
   /** Value of the global `tidb_txn_mode`. */
   readonly txnMode: 'pessimistic' | 'optimistic';
   /**
-   * Key of the stored rows: the primary key (`clustered`) or a hidden row id (`nonclustered`), as
-   * CREATE TABLE says; `default` leaves it to the version.
+   * The row key: the primary key (`clustered`) or a hidden row id (`nonclustered`). `default`
+   * leaves it to the TiDB version.
    */
   readonly primaryKey: PrimaryKey;
-  /** Which replicas verifications read; `stale`: as the ledger was a few seconds ago. */
+  /** Which replicas verifications read; `stale` reads a snapshot from a few seconds ago. */
   readonly verifyFrom: VerifyFrom;
-  /** Arrival rate over all workers; undefined: each posts again as soon as it can. */
+  /** Arrival rate over all workers; undefined: unpaced. */
   readonly transfersPerSecond: number | undefined;
-  /** Paced workers of a simulation that begin their postings together; 1 if not given. */
+  /** Number of paced workers that start their transfers together in a simulation; default 1. */
   readonly together?: number;
-  /** Longest pause of a client before a statement, in µs. */
+  /** Maximum think time before a statement, in µs. */
   readonly thinkUs: number;
-  /** Queries of the three readers that run beside the workers; undefined: there are no readers. */
+  /** Query weights of the three readers that run alongside the workers; undefined: no readers. */
   readonly memoryMix: MemoryMix | undefined;
   /** Whether the quota probe runs. The runner chooses the default by the TiDB version. */
   readonly quotaProbe: 'on' | 'off';
@@ -45,7 +45,7 @@ export interface LedgerOptions {
   readonly connect: 'first' | 'spread';
   /** After the heal every client must succeed within this virtual time, in µs. */
   readonly livenessBoundUs: number;
-  /** A run in which no verification succeeds for longer than this is not called valid; in µs. */
+  /** A run in which no verification succeeds for longer than this is `unknown`; in µs. */
   readonly verificationBoundUs: number;
 }
 
@@ -95,47 +95,46 @@ export function validateLedgerOptions(options: LedgerOptions): void {
   atLeast('verification-bound', options.verificationBoundUs, 1);
   const rate = options.transfersPerSecond;
   if (rate !== undefined && !(rate > 0)) {
-    throw new RangeError(`transfers-per-second must be more than 0, not ${rate}`);
+    throw new RangeError(`transfers-per-second must be greater than 0, got ${rate}`);
   }
 }
 
 function atLeast(name: string, value: number, least: number): void {
   if (Number.isSafeInteger(value) && value >= least) return;
-  throw new RangeError(`${name} must be an integer of at least ${least}, not ${value}`);
+  throw new RangeError(`${name} must be an integer of at least ${least}, got ${value}`);
 }
 
 /**
- * Two ways to run the ledger. `oom` is a scale model of TiDB issue 32624: with everything that
- * makes up memory divided by N, a breach of the quota arises after as long a time as it did
- * there. `hot` has so few accounts that postings meet all the time: it is for concurrency bugs,
- * not for memory.
+ * Two ways to run the ledger. `oom` is a scale model of TiDB issue 32624 (see `docs/memory.md`):
+ * data, memory and quotas are divided by N, so the quota is exceeded after the same time. `hot` has
+ * so few accounts that transfers conflict constantly, and targets concurrency bugs.
  */
 export type LedgerPreset = 'oom' | 'hot';
 
-/** Accounts of the run in issue 32624, estimated from its log. */
-const SEED_ACCOUNTS = 1_200_000;
-/** Postings a second of that run, likewise. */
-const SEED_TRANSFERS_PER_SECOND = 226;
+/** Number of accounts in issue 32624, estimated from its log. */
+const OOM_ACCOUNTS = 1_200_000;
+/** Transfers per second in issue 32624, estimated likewise. */
+const OOM_TRANSFERS_PER_SECOND = 226;
 /**
- * Its 200 workers never paused, so their postings shared syncs, Raft messages and requests for
- * timestamps. Evenly paced, ours would each be alone in the cluster.
+ * In issue 32624, 200 unpaced workers shared fsyncs, Raft messages and TSO requests. Evenly paced
+ * workers would never be batched, so they start in groups of this size.
  */
-const SEED_TOGETHER = 16;
-/** Postings on as few accounts meet all the time. */
+const OOM_TOGETHER = 16;
+/** Few enough accounts for transfers to conflict constantly. */
 const HOT_ACCOUNTS = 100;
 
-/** N of the scale 1/N that a preset runs at unless told otherwise: contention has no scale. */
+/** Default N of the scale 1/N for each preset. Contention does not depend on the scale. */
 export const PRESET_SCALES: Readonly<Record<LedgerPreset, number>> = { oom: 64, hot: 1 };
 
-/** The presets by name, each made for a scale of 1/`denominator`. */
+/** The presets by name, each as a function of the scale 1/`denominator`. */
 export const LEDGER_PRESETS: Readonly<
   Record<LedgerPreset, (denominator: number) => LedgerOptions>
 > = {
   oom: (denominator) => ({
     ...LEDGER_DEFAULTS,
-    accounts: Math.max(2, Math.round(SEED_ACCOUNTS / denominator)),
-    transfersPerSecond: SEED_TRANSFERS_PER_SECOND / denominator,
-    together: Math.ceil(SEED_TOGETHER / denominator),
+    accounts: Math.max(2, Math.round(OOM_ACCOUNTS / denominator)),
+    transfersPerSecond: OOM_TRANSFERS_PER_SECOND / denominator,
+    together: Math.ceil(OOM_TOGETHER / denominator),
   }),
   hot: () => ({ ...LEDGER_DEFAULTS, accounts: HOT_ACCOUNTS }),
 };

@@ -11,10 +11,10 @@ import { insertPosting, type PostingSide, selectLast } from './ledger-sql.ts';
 /** Amounts are below this, as in tipocket. */
 const AMOUNTS = 100;
 
-/** A posting as it is asked for; the causality ids are filled in as far as it gets. */
+/** A requested transfer. The causality ids are filled in as its transaction proceeds. */
 export type Posting = { -readonly [Field in keyof TransferValue]: TransferValue[Field] };
 
-/** One worker of the ledger: posts one posting at a time and records the outcome of each. */
+/** A ledger worker: runs one transfer at a time and records each outcome. */
 export class LedgerWorker extends PacedClient {
   private readonly random: CaseRandom;
   private readonly accounts: number;
@@ -37,7 +37,7 @@ export class LedgerWorker extends PacedClient {
     this.accounts = accounts;
   }
 
-  /** Posts nothing if both accounts are the same, as in tipocket, or if there is no connection. */
+  /** Skips the transfer if both accounts are the same, as in tipocket, or without a connection. */
   async attempt(untilUs: number): Promise<boolean> {
     const { random, accounts, client } = this;
     const group = String(random.nextInt63());
@@ -54,7 +54,7 @@ export class LedgerWorker extends PacedClient {
   }
 }
 
-/** Performs one posting in one transaction. Rejects only if the error is not the database's. */
+/** Runs one transfer in one transaction. Rejects only for errors that are not database errors. */
 export async function performPosting(session: Session, posting: Posting): Promise<TransactionEnd> {
   let commitSent = false;
   try {
@@ -72,7 +72,7 @@ export async function performPosting(session: Session, posting: Posting): Promis
   }
 }
 
-/** The next row to write for an account: causality id last seen plus one, and the balance read. */
+/** Locks an account's latest row, and returns the next causality id and the current balance. */
 async function readLast(session: Session, account: number): Promise<PostingSide> {
   const { rows } = await session.execute(selectLast(account));
   const [row] = rows;

@@ -1,7 +1,7 @@
 /**
- * The ledger's statements as tipocket sends them: values written into the text, several
- * statements in one text, comments between values, arithmetic left to the server. A database that
- * only ever saw tidy prepared statements would not have been asked the same questions.
+ * The ledger's statements as tipocket sends them: with inline values, multi-statement queries,
+ * comments between values and server-side arithmetic. Prepared statements would exercise other code
+ * paths. These texts are part of the trace hash.
  */
 
 import type { Dialect } from '../../cluster/shared/session.ts';
@@ -10,8 +10,8 @@ import type { PrimaryKey, VerifyFrom } from './ledger-options.ts';
 export const DROP_TABLE = 'DROP TABLE IF EXISTS ledger_accounts';
 
 /**
- * The table, then a TRUNCATE, in one text. `posting_group_id` makes a repeated posting collide.
- * MySQL gives a TIMESTAMP a value of its own unless it is told that there may be none.
+ * CREATE TABLE and TRUNCATE in one query. `posting_group_id` makes a repeated transfer a duplicate
+ * key. MySQL auto-initializes a TIMESTAMP column unless it is declared NULL.
  */
 export function createLedger(primaryKey: PrimaryKey, dialect: Dialect = 'tidb'): string {
   const clustering = primaryKey === 'default' ? '' : ` ${primaryKey.toUpperCase()}`;
@@ -36,12 +36,12 @@ TRUNCATE TABLE ledger_accounts;
 `;
 }
 
-/** Makes every session opened from now on use `mode`, or only this one. */
+/** Sets the transaction mode for all new sessions, or only for this one. */
 export function setTxnMode(mode: string, scope: 'global' | 'session' = 'global'): string {
   return `set @@${scope}.tidb_txn_mode = '${mode}';`;
 }
 
-/** A row of accounts `from` to `until` (exclusive), each in a posting group of its own. */
+/** Inserts one row for each account from `from` to `until` (exclusive), each in its own group. */
 export function insertAccounts(
   from: number,
   until: number,
@@ -56,21 +56,23 @@ export function insertAccounts(
   return `INSERT INTO ledger_accounts (${columns}) VALUES ${rows.join(',')}`;
 }
 
-/** The last row of an account, locked. No key covers it: only its own lock excludes others. */
+/** Locks the latest row of an account. No unique key covers `causality_id`; only this lock does. */
 export function selectLast(account: number): string {
   return `SELECT causality_id, balance FROM ledger_accounts
 \t\tWHERE account_id = "acc${account}" ORDER BY causality_id DESC LIMIT 1 FOR UPDATE`;
 }
 
-/** One side of a posting: the account, the causality id to write, and the balance that was read. */
+/**
+ * One side of a transfer: the account, the causality id to write, and the balance that was read.
+ */
 export interface PostingSide {
   readonly account: number;
-  /** Causality ids count rows of an account: they stay far below 2^53. */
+  /** Causality ids count the rows of an account, so they stay far below 2^53. */
   readonly cid: number;
   readonly balance: number | bigint;
 }
 
-/** Both rows of a posting in one INSERT; the new balances are left to the server to compute. */
+/** Inserts both rows of a transfer in one statement; the server computes the new balances. */
 export function insertPosting(
   group: string,
   amount: number,
@@ -102,19 +104,19 @@ VALUES (
 
 export const REPEATABLE_READ = 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ';
 
-/** Keeps the verification off other engines; sent inside its transaction. */
+/** Keeps the verification off TiFlash and other engines; sent inside its transaction. */
 export const READ_FROM_TIKV = "set @@session.tidb_isolation_read_engines='tikv'";
 
-/** How far back a verification of the past reads. */
+/** The staleness of a verification with `--verify-from=stale`. */
 export const STALENESS_SECONDS = 5;
 
-/** Has the reads of a session answered by other replicas than the leader, too. */
+/** Lets replicas other than the leader serve the session's reads. */
 export function readFrom(replicas: VerifyFrom): string {
   if (replicas === 'stale') return `set @@session.tidb_read_staleness=-${STALENESS_SECONDS}`;
   return `set @@session.tidb_replica_read='${replicas}'`;
 }
 
-/** The sum over the last balance of every account. It is 0 as long as no money is made or lost. */
+/** The sum of the latest balances of all accounts. It is 0 as long as money is conserved. */
 export const VERIFY = `
 select sum(balance) total from
   (select account_id, max(causality_id) max_causality_id \
@@ -126,7 +128,7 @@ and last.max_causality_id = ledger_accounts.causality_id`;
 /** Compares every index with the rows it points to. */
 export const ADMIN_CHECK = 'ADMIN CHECK TABLE ledger_accounts';
 
-/** The same in MySQL's words; it answers with rows, of which the bad ones are errors. */
+/** The MySQL equivalent. It reports corruption in its result rows instead of failing. */
 export const CHECK_TABLE = 'CHECK TABLE ledger_accounts EXTENDED';
 
 /** The columns of {@link selectSlice}, in order. */
@@ -140,7 +142,7 @@ export function selectSlice(...accounts: AccountRange): string {
   return `SELECT ${SLICE} FROM ledger_accounts${within('account_id', accounts)}`;
 }
 
-/** {@link VERIFY} for some accounts. They have too many rows to look each up by an index. */
+/** {@link VERIFY} for a range of accounts, which has too many rows for index lookups. */
 export function verifyPart(accounts: AccountRange): string {
   return `
 select sum(balance) total from

@@ -1,38 +1,38 @@
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { integerOrNull } from '../answers.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
-import { SECOND_US } from '../pacing.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY, verifyPart } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';
 import { isCancellation } from './session-quota.ts';
 
-/** After the load, before it is looked back on: PD's time is a little behind. */
+/** Wait after loading before the first stale read; one extra second, because PD's clock lags. */
 const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
-const MOST_PARTS = 16;
+const MAX_PARTS = 16;
 
 /**
- * Asks for the sum over all last balances, again and again, each time in a transaction of its
- * own, of the present or of the past: it is 0 in every snapshot. The first time that it is not, the
- * table is also scanned at the same snapshot and added up here: then it is known whether the data
- * is wrong or the answer. One of the past is a statement without a transaction, and not scanned.
+ * Repeatedly queries the sum of all latest balances, which must be 0 in every snapshot. The first
+ * time it is not, the verifier also scans the same snapshot and computes the sum itself, to
+ * distinguish wrong data from a wrong query result. A stale read has no transaction, so it is not
+ * followed by a scan.
  *
- * A table can outgrow the memory quota. The verifier goes on asking the whole question, since the
- * breach is under test. But before the money goes unchecked for too long, it does as the error
- * advises and narrows the scope: it asks for the sum in parts, all of one snapshot.
+ * The table can outgrow the memory quota. The verifier keeps running the whole query, because
+ * exceeding the quota is what is being tested. But before the total goes unchecked for too long, it
+ * narrows the scope as the error message advises, and sums ranges of accounts in one snapshot.
  */
 export class LedgerVerifier extends CaseClient {
-  /** The longest time that a verification took before the faults began, or after their end. */
-  calmUs = 0;
-  /** The time that a statement of the latest answer took: it grows with the table. */
+  /** The longest duration of a verification before or after the faults. */
+  faultFreeUs = 0;
+  /** Duration per statement of the latest successful verification; it grows with the table. */
   private latestUs = 0;
   private scanned = false;
-  private answeredAtUs = 0;
-  /** Whether the latest verification was cancelled for its memory. */
-  private denied = false;
-  /** Doubled whenever so many were too few. */
+  private succeededAtUs = 0;
+  /** Whether the latest verification was cancelled for exceeding a memory limit. */
+  private wasCancelled = false;
+  /** Number of ranges to split the query into; doubled whenever it is still cancelled. */
   private parts = 1;
 
   constructor(
@@ -43,12 +43,14 @@ export class LedgerVerifier extends CaseClient {
     super(VERIFIER, client);
   }
 
-  /** The time that the next answer may take. */
+  /** The expected duration of the next verification. */
   get expectedUs(): number {
-    return Math.max(this.calmUs, this.latestUs) * this.parts;
+    return Math.max(this.faultFreeUs, this.latestUs) * this.parts;
   }
 
-  /** Verifies the ledger as it was loaded, once that can be looked back on. */
+  /**
+   * Verifies the freshly loaded ledger. A stale read first waits until the load is visible to it.
+   */
   async verifyLoaded(): Promise<boolean> {
     if (this.options.verifyFrom === 'stale') await this.ctx.sleepUs(LOOK_BACK_US);
     return this.attempt(Number.POSITIVE_INFINITY);
@@ -56,39 +58,39 @@ export class LedgerVerifier extends CaseClient {
 
   async attempt(untilUs: number): Promise<boolean> {
     const fromUs = this.ctx.nowUs();
-    const isAnswered = await this.verify(untilUs, this.denied ? this.parts : 1);
+    const succeeded = await this.verify(untilUs, this.wasCancelled ? this.parts : 1);
     const tookUs = this.ctx.nowUs() - fromUs;
-    // After faults, one that fails may have waited for a time-out.
-    if (isAnswered || this.calmUs === 0) this.calmUs = Math.max(this.calmUs, tookUs);
-    return isAnswered;
+    // A verification that fails after the faults may have waited for a timeout, so it is ignored.
+    if (succeeded || this.faultFreeUs === 0) this.faultFreeUs = Math.max(this.faultFreeUs, tookUs);
+    return succeeded;
   }
 
-  /** One verification; whether the database answered it. */
+  /** Runs one verification, and returns whether the query succeeded. */
   private async verify(untilUs: number, parts: number): Promise<boolean> {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
-    const operation = { f: LEDGER_F.verify, unanswered: null };
+    const operation = { f: LEDGER_F.verify, valueOnFailure: null };
     const fromUs = this.ctx.nowUs();
-    const failed = await this.readOnly(session, operation, () => this.ask(session, parts));
+    const failed = await this.readOnly(session, operation, () => this.queryTotal(session, parts));
     if (failed === undefined) {
-      this.answeredAtUs = this.ctx.nowUs();
-      this.latestUs = (this.answeredAtUs - fromUs) / parts;
+      this.succeededAtUs = this.ctx.nowUs();
+      this.latestUs = (this.succeededAtUs - fromUs) / parts;
     }
-    // Statements that read the past share no snapshot.
-    this.denied = this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown);
-    if (this.denied && parts === this.parts) this.parts = Math.min(MOST_PARTS, 2 * parts);
+    // Stale reads do not share a snapshot, so they cannot be split.
+    this.wasCancelled = this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown);
+    if (this.wasCancelled && parts === this.parts) this.parts = Math.min(MAX_PARTS, 2 * parts);
     return failed === undefined;
   }
 
   protected async loop(untilUs: number): Promise<void> {
     const { intervalUs, verificationBoundUs } = this.options;
     while (await this.pause(intervalUs, untilUs)) {
-      const isOverdue = this.ctx.nowUs() - this.answeredAtUs > verificationBoundUs / 3;
-      await this.verify(untilUs, this.denied && isOverdue ? this.parts : 1);
+      const isOverdue = this.ctx.nowUs() - this.succeededAtUs > verificationBoundUs / 3;
+      await this.verify(untilUs, this.wasCancelled && isOverdue ? this.parts : 1);
     }
   }
 
-  private async ask(session: Session, parts: number): Promise<VerifyValue> {
+  private async queryTotal(session: Session, parts: number): Promise<VerifyValue> {
     const { verifyFrom } = this.options;
     if (verifyFrom !== 'leader') await session.execute(readFrom(verifyFrom));
     if (verifyFrom !== 'stale') await beginSnapshot(this.ctx, session);
@@ -103,7 +105,7 @@ export class LedgerVerifier extends CaseClient {
   }
 }
 
-/** The sum of the answers, as SUM has it: NULL if all are. */
+/** Adds up the results like SUM: NULL only if all of them are NULL. */
 async function totalOf(session: Session, queries: readonly string[]): Promise<string | null> {
   let total: bigint | undefined;
   for (const query of queries) {

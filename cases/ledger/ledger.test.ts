@@ -11,7 +11,7 @@ import {
   parseMemoryMix,
 } from '../index.ts';
 import { LedgerCase } from './ledger.ts';
-import { drawKind, READ_QUERIES, WHOLE_TABLE } from './memory-mix.ts';
+import { READ_QUERIES, sampleKind, WHOLE_TABLE } from './memory-mix.ts';
 import { resultDigest } from './result-digest.ts';
 
 const SECOND_US = 1_000_000;
@@ -352,7 +352,7 @@ describe('a mix of readings', () => {
 
   it('gives each kind its share', () => {
     const mix = parseMemoryMix('sort=1,distinct=3') as MemoryMix;
-    const drawn = [0, 1, 2, 3].map((turn) => drawKind(mix, (bound) => turn % bound));
+    const drawn = [0, 1, 2, 3].map((turn) => sampleKind(mix, (bound) => turn % bound));
     expect(drawn).toEqual(['sort', 'distinct', 'distinct', 'distinct']);
   });
 });

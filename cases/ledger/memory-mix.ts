@@ -34,13 +34,13 @@ export type ReadKind = keyof typeof READ_QUERIES;
 
 export const READ_KINDS = Object.keys(READ_QUERIES) as ReadKind[];
 
-/** How often each kind is asked for, in proportion to the others; at least one is more than 0. */
+/** Relative weight of each kind of query; at least one is positive. */
 export type MemoryMix = Readonly<Record<ReadKind, number>>;
 
 const WEIGHT_MAX = 1000;
 const PART = /^([a-z]+)=(\d{1,4})$/;
 
-/** `sort=2,join=1`: kinds that are not named are not asked for. Undefined for any other text. */
+/** Parses `sort=2,join=1`; omitted kinds get weight 0. Returns undefined for invalid input. */
 export function parseMemoryMix(text: string): MemoryMix | undefined {
   const mix: Record<ReadKind, number> = { sort: 0, join: 0, aggregate: 0, distinct: 0 };
   const named = new Set<string>();
@@ -61,13 +61,13 @@ export function formatMemoryMix(mix: MemoryMix): string {
     .join(',');
 }
 
-export function drawKind(mix: MemoryMix, nextInt: (bound: number) => number): ReadKind {
+export function sampleKind(mix: MemoryMix, nextInt: (bound: number) => number): ReadKind {
   let left = nextInt(totalOf(mix));
   for (const kind of READ_KINDS) {
     left -= mix[kind];
     if (left < 0) return kind;
   }
-  throw new RangeError('a mix of nothing');
+  throw new RangeError('all weights of the memory mix are 0');
 }
 
 function totalOf(mix: MemoryMix): number {

@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { OpWith } from '../../checker/history.ts';
 import type { ProbeValue } from '../../checker/ledger/ledger-ops.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { composeCoverage } from '../../runner/report/compose-coverage.ts';
 import { drain } from '../../runner/run/run.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
-import { SECOND_US } from '../pacing.ts';
 
 /** The default ledger, with a smaller table and few verifications. */
 function runLedger(settings: Settings = {}): Promise<RunInMemory> {

@@ -11,11 +11,11 @@
 import { LEDGER_F, type ProbeValue } from '../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { failureText, numberOf, rollBack } from '../answers.ts';
 import { CaseClient } from '../case-client.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
-import { SECOND_US } from '../pacing.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
 import { READ_QUERIES, type ReadKind } from './memory-mix.ts';
 import { resultDigest } from './result-digest.ts';

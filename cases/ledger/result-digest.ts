@@ -1,15 +1,14 @@
 import type { Datum } from '../../cluster/shared/datum.ts';
 import { integerOrNull } from '../answers.ts';
 
-/** Answers of up to this many rows are kept word by word. */
+/** Results of up to this many rows are stored verbatim. */
 const ROWS_SHOWN = 4;
 const FNV_PRIME = 0x0100_0193;
 const FNV_OFFSET = 0x811c_9dc5;
 
 /**
- * An answer in a few words: the rows of a short one, else how many there are and two hashes over
- * them, in order. Two answers of one query that differ have different digests, but for a chance of
- * 1 in 2^64.
+ * A short form of a query result: its rows if there are few, or else the row count and an
+ * order-dependent 64-bit hash.
  */
 export function resultDigest(rows: readonly (readonly Datum[])[]): string {
   if (rows.length <= ROWS_SHOWN) {
@@ -22,7 +21,7 @@ export function resultDigest(rows: readonly (readonly Datum[])[]): string {
     low = mixed ^ (mixed >>> 15);
     high = Math.imul(high ^ low, FNV_PRIME) + 1;
   };
-  // Numbers are hashed by their halves, the same however they came: to make text would be slow.
+  // Integers are hashed as two 32-bit halves whatever their type; formatting them would be slow.
   const whole = new BigInt64Array(1);
   const halves = new Int32Array(whole.buffer);
   for (const row of rows) {
@@ -52,7 +51,7 @@ const END_OF_ROW = 0x0a;
 const NULL = 0x4e;
 const TWO_32 = 4294967296;
 
-/** The same number is the same text, however it came. */
+/** Formats equal numbers identically, whatever their type. */
 function datumText(datum: Datum): string {
   if (typeof datum === 'string') return `'${datum}'`;
   return String(integerOrNull(datum) ?? 'NULL');

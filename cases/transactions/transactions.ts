@@ -10,24 +10,24 @@ import {
 } from './workload.ts';
 
 export interface AccessOptions extends TransactionOptions, KeyOptions {
-  /** Accesses of a transaction are from 1 to this. */
+  /** Maximum number of reads and writes in a transaction. */
   readonly maxTxnLength: number;
 }
 
-/** Their defaults: few keys, so that transactions meet. */
+/** Few keys by default, so that transactions conflict. */
 const ACCESS_DEFAULTS = { keyCount: 5, maxTxnLength: 4, maxWritesPerKey: 32 } as const;
 
-/** One access: word, key and value, as Elle writes it. */
+/** One micro-operation in Elle's notation: function, key and value. */
 type Access = readonly [f: string, key: number, value: unknown];
 
 interface Store {
-  /** Word for its writes in a history. */
+  /** Name of its write operation in a history. */
   readonly writes: string;
   read(session: Session, key: number, lock: string): Promise<unknown>;
   writeSql(key: number, value: number): string;
 }
 
-/** A list is a text of numbers with commas between them, as in Jepsen's tests of SQL databases. */
+/** A list is stored as a comma-separated string, as in Jepsen's tests of SQL databases. */
 const LISTS: Store = {
   writes: 'append',
 
@@ -43,13 +43,13 @@ const LISTS: Store = {
 };
 
 /**
- * Elle's list-append: reading a list shows all earlier appends, so that the order of transactions
- * can be told from outside, and every anomaly by its name.
+ * Elle's list-append: a read returns all earlier appends, so the version order can be inferred from
+ * the history, and each anomaly can be classified.
  */
 export const LIST_APPEND: Workload<AccessOptions> = {
   name: 'list-append',
   summary: 'transactions that read lists and append to them; no cycle that isolation forbids',
-  judgedAs: 'list-append',
+  checkedAs: 'list-append',
   defaults: ACCESS_DEFAULTS,
   tables: () => newTable('lists', 'id BIGINT PRIMARY KEY, val TEXT NOT NULL'),
   start: (options) => accessLoad(options, LISTS),
@@ -68,40 +68,45 @@ export function registersIn(table: string): Store {
   };
 }
 
-/** Elle's rw-register: as list-append, with values that are written over and so tell less. */
+/** Elle's rw-register: like list-append, but overwrites reveal less of the version order. */
 export const RW_REGISTER: Workload<AccessOptions> = {
   name: 'rw-register',
   summary: 'transactions that read and write registers; no cycle that isolation forbids',
-  judgedAs: 'rw-register',
+  checkedAs: 'rw-register',
   defaults: ACCESS_DEFAULTS,
   tables: () => newTable('registers', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start: (options) => accessLoad(options, registersIn('registers')),
 };
 
-/** Transactions of a few reads and writes each, drawn by chance. */
+/** Generates transactions of a few random reads and writes. */
 function accessLoad(options: AccessOptions, store: Store): Load {
   const pool = new KeyPool(options);
   return {
     client: (random) => () =>
-      transaction(store, draw(pool, options, store, random), options.readLock),
+      transaction(store, randomAccesses(pool, options, store, random), options.readLock),
     finalReads: [() => transaction(store, pool.current.map(read), 'none')],
   };
 }
 
 const read = (key: number): Access => ['r', key, null];
 
-function draw(pool: KeyPool, options: AccessOptions, store: Store, random: CaseRandom): Access[] {
+function randomAccesses(
+  pool: KeyPool,
+  options: AccessOptions,
+  store: Store,
+  random: CaseRandom,
+): Access[] {
   const unread = pool.takeUnread();
   if (unread !== undefined) return [read(unread)];
   const length = 1 + random.nextInt(options.maxTxnLength);
   return Array.from({ length }, () => {
-    const key = pool.draw(random);
+    const key = pool.randomKey(random);
     return random.nextInt(2) === 0 ? read(key) : [store.writes, key, pool.valueFor(key)];
   });
 }
 
 function transaction(store: Store, accesses: readonly Access[], readLock: ReadLock): Operation {
-  // A transaction that only reads has its snapshot and needs no locks.
+  // A read-only transaction reads from its snapshot and needs no locks.
   const isReadOnly = accesses.every(([f]) => f !== store.writes);
   const lock = readLock === 'none' || isReadOnly ? '' : ' FOR UPDATE';
   return {
@@ -122,13 +127,14 @@ function transaction(store: Store, accesses: readonly Access[], readLock: ReadLo
 export interface KeyOptions {
   /** Keys in use at the same time. */
   readonly keyCount: number;
-  /** A key that was written so often gives way to a new one. */
+  /** A key is retired after this many writes. */
   readonly maxWritesPerKey: number;
 }
 
 /**
- * The keys of a run, shared by its clients, as in Elle: a few at a time, so that transactions meet,
- * and each for a while only, so that histories stay easy to judge. Every value of a key is new.
+ * The keys of a run, shared by its clients as in Elle. Only a few are active, so that transactions
+ * conflict, and each is retired early, so that histories stay cheap to check. The values written to
+ * a key are unique.
  */
 export class KeyPool {
   private readonly keys: number[] = [];
@@ -140,23 +146,23 @@ export class KeyPool {
     while (this.next < options.keyCount) this.keys.push(this.next++);
   }
 
-  draw(random: CaseRandom): number {
+  randomKey(random: CaseRandom): number {
     return this.keys[random.nextInt(this.keys.length)] as number;
   }
 
   valueFor(key: number): number {
     const value = (this.written.get(key) ?? 0) + 1;
     this.written.set(key, value);
-    const place = this.keys.indexOf(key);
-    if (value >= this.options.maxWritesPerKey && place >= 0) {
-      this.keys[place] = this.next++;
+    const index = this.keys.indexOf(key);
+    if (value >= this.options.maxWritesPerKey && index >= 0) {
+      this.keys[index] = this.next++;
       this.written.delete(key);
       this.unread.push(key);
     }
     return value;
   }
 
-  /** Takes a retired key that was not read since: unread writes prove nothing. */
+  /** Takes a retired key for a last read, because writes that are never read prove nothing. */
   takeUnread(): number | undefined {
     return this.unread.shift();
   }

@@ -10,26 +10,26 @@ export const ISOLATION_LEVELS = [
   'serializable',
 ] as const;
 
-/** How a transaction reads the rows that it may go on to write. */
+/** How a transaction reads the rows that it may later write. */
 export const READ_LOCKS = ['none', 'for-update'] as const;
 
 export type ReadLock = (typeof READ_LOCKS)[number];
 
 /** Options that all cases but the ledger share. */
 export interface TransactionOptions {
-  /** Clients at work at the same time. */
+  /** Number of concurrent clients. */
   readonly concurrency: number;
   readonly isolation: (typeof ISOLATION_LEVELS)[number];
   readonly readLock: ReadLock;
-  /** TiDB's: whether conflicts are met by waiting, or at the end. */
+  /** TiDB's transaction mode: whether conflicts block on locks, or are detected at commit. */
   readonly txnMode: 'pessimistic' | 'optimistic';
-  /** Transactions that all clients begin in a second; undefined: one after the other. */
+  /** Transactions started per second over all clients; undefined: unpaced. */
   readonly transfersPerSecond: number | undefined;
-  /** Longest pause of a client before a statement, in µs. */
+  /** Maximum think time before a statement, in µs. */
   readonly thinkUs: number;
 }
 
-/** Their defaults: with them, a correct TiDB passes. */
+/** A correct TiDB passes with these defaults. */
 export const TRANSACTION_DEFAULTS: TransactionOptions = {
   concurrency: 20,
   isolation: 'repeatable-read',
@@ -41,9 +41,9 @@ export const TRANSACTION_DEFAULTS: TransactionOptions = {
 
 /** Operations that the clients of one run perform. */
 export interface Load {
-  /** Makes the operations of one client, which has a stream of chances of its own. */
+  /** Returns the operation generator of one client, which has its own random stream. */
   client(random: CaseRandom, client: number): NextOperation;
-  /** Reads done once after all clients have ended, to see the final state. */
+  /** Reads of the final state, run once after all clients have finished. */
   readonly finalReads?: readonly NextOperation[];
 }
 
@@ -51,15 +51,15 @@ export interface Load {
 export interface Workload<Options extends TransactionOptions = TransactionOptions> {
   readonly name: string;
   readonly summary: string;
-  /** The workload of `wavetank check` that its histories are judged as, or a judge of its own. */
-  readonly judgedAs: WorkloadName | (() => HistoryChecker);
-  /** Facts about the first rows, for the judge. */
+  /** The `wavetank check` workload that its histories are checked as, or a custom checker. */
+  readonly checkedAs: WorkloadName | (() => HistoryChecker);
+  /** Facts about the initial rows that the checker needs. */
   hints?(options: Options): HistoryHints;
-  /** Of the options that it adds, and of shared ones that it has otherwise. */
+  /** Defaults of its own options, and overrides of the shared defaults. */
   readonly defaults: Omit<Options, keyof TransactionOptions> & Partial<TransactionOptions>;
-  /** Statements that make the tables and their first rows, in a database that may have old ones. */
+  /** Statements that drop old tables, create new ones and insert their initial rows. */
   tables(options: Options): readonly string[];
-  /** Called once a run: its clients share the state inside the load it returns. */
+  /** Called once per run. Its clients share the state inside the returned load. */
   start(options: Options): Load;
 }
 
@@ -67,7 +67,7 @@ export function newTable(name: string, columns: string): string[] {
   return [`DROP TABLE IF EXISTS ${name}`, `CREATE TABLE ${name} (${columns})`];
 }
 
-/** An operation of one statement, whose answer tells nothing. */
+/** An operation of one statement whose result is ignored. */
 export function writeOperation(value: unknown, sql: string): Operation {
   return { f: 'write', value, perform: (session) => session.execute(sql).then(() => value) };
 }

@@ -1,24 +1,24 @@
 import type { LedgerEvidence } from './ledger-evidence.ts';
 
-/** An entry of an account, as the final read found it. Null stands for NULL. */
+/** An entry of an account, as returned by the final read. Null stands for NULL. */
 export interface ChainEntry {
-  /** Its number in the account, from 0: the causality id. */
+  /** Its causality id: its position in the account, from 0. */
   readonly entry: number | null;
   readonly amount: number | null;
   readonly balance: number | null;
-  /** Index of the transfer that asked for it; absent if none did. */
+  /** Index of the transfer that wrote it; absent if there is none. */
   readonly op?: number;
-  /** `wrong` breaks the rule, `missing` is one that should be there. */
+  /** `wrong` violates the rule; `missing` should exist but does not. */
   readonly state: 'sound' | 'wrong' | 'missing';
 }
 
-/** Entries of one account around those that break a rule, for the drawing in a report. */
+/** The entries of one account around a violation, for the table in a report. */
 export interface ChainExcerpt {
   readonly account: string;
   readonly entries: readonly ChainEntry[];
 }
 
-/** Sound entries shown on each side. */
+/** Number of correct entries shown on each side. */
 const NEIGHBOURS = 2;
 
 /** The entries around some rows of one account. */
@@ -27,16 +27,16 @@ export function excerptAround(evidence: LedgerEvidence, rows: readonly number[])
   const account = table.account.at(rows[0] as number);
   const begin = starts[account] as number;
   const end = starts[account + 1] as number;
-  const places = rows.map((row) => order.indexOf(row, begin));
-  const from = Math.max(begin, Math.min(...places) - NEIGHBOURS);
-  const until = Math.min(end, Math.max(...places) + NEIGHBOURS + 1);
+  const positions = rows.map((row) => order.indexOf(row, begin));
+  const from = Math.max(begin, Math.min(...positions) - NEIGHBOURS);
+  const until = Math.min(end, Math.max(...positions) + NEIGHBOURS + 1);
   const entries = [...order.subarray(from, until)].map((row) =>
-    entryOf(evidence, row, rows.includes(row) ? 'wrong' : 'sound'),
+    chainEntryOf(evidence, row, rows.includes(row) ? 'wrong' : 'sound'),
   );
   return { account: table.accountName(account), entries };
 }
 
-/** The end of an account whose entry for a posting is not there. */
+/** The entries around the position where a transfer's entry is missing. */
 export function excerptWithout(evidence: LedgerEvidence, posting: number): ChainExcerpt {
   const { table, order, starts, postings } = evidence;
   const account = postings.a.at(posting);
@@ -51,14 +51,18 @@ export function excerptWithout(evidence: LedgerEvidence, posting: number): Chain
     op: postings.op.at(posting),
     state: 'missing',
   };
-  const sound = (row: number): ChainEntry => entryOf(evidence, row, 'sound');
+  const sound = (row: number): ChainEntry => chainEntryOf(evidence, row, 'sound');
   return {
     account: table.accountName(account),
     entries: [...before.map(sound), missing, ...after.map(sound)],
   };
 }
 
-function entryOf(evidence: LedgerEvidence, row: number, state: ChainEntry['state']): ChainEntry {
+function chainEntryOf(
+  evidence: LedgerEvidence,
+  row: number,
+  state: ChainEntry['state'],
+): ChainEntry {
   const { cid, amount, balance } = evidence.table;
   const [op] = evidence.opsOfRows([row]);
   return {

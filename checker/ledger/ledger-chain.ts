@@ -3,7 +3,9 @@ import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';
 import type { LedgerEvidence } from './ledger-evidence.ts';
 
-/** No account has a causality id twice: two postings would have appended to the same row. */
+/**
+ * No account has a duplicate causality id, which would mean that two transfers read the same row.
+ */
 export function checkCausalityUnique(findings: Findings, evidence: LedgerEvidence): number {
   const { table, order, postings } = evidence;
   for (let i = 1; i < order.length; i++) {
@@ -39,9 +41,9 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
     const end = starts[code + 1] as number;
     if (begin === end) {
       const account = table.accountName(code);
-      const text = `account ${account} has no entry, not even the one that it was made with`;
+      const text = `account ${account} has no entries, not even its initial one`;
       const missing = { entry: 0, amount: 0, balance: 0, state: 'missing' } as const;
-      // Only the last read says that it is not there.
+      // Only the final read shows that it is missing.
       findings.add(evidence.log.endUs, text, [], () => ({ account, entries: [missing] }));
     }
     for (let i = begin; i < end; i++) {
@@ -50,8 +52,8 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
       const cid = table.cid.at(row);
       if (cid === previous + 1 || (cid === previous && i > begin)) continue;
       const text =
-        `account ${table.accountName(code)} has no entry ${shown(previous + 1)}, ` +
-        `but entry ${shown(cid)}, written by ${evidence.authorOf(row)}`;
+        `account ${table.accountName(code)} is missing entry ${shown(previous + 1)}, ` +
+        `but has entry ${shown(cid)}, written by ${evidence.authorOf(row)}`;
       const ops = evidence.opsOfRows([row]);
       findings.add(evidence.timeOfRow(row), text, ops, () => excerptAround(evidence, [row]));
     }
@@ -60,9 +62,9 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
 }
 
 /**
- * Every balance is the one before it plus the row's amount; the first is the amount itself. Where
- * an id occurs twice either row will do as the one before; where it is missing there is nothing
- * to compare: other checks speak of that.
+ * Every balance equals the previous balance plus the row's amount, starting from 0. If the previous
+ * id is duplicated, either row is accepted. If it is missing, the row is skipped, because other
+ * checks report that.
  */
 export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence): number {
   const { table, order } = evidence;

@@ -1,13 +1,13 @@
 /**
- * The ledger case's operations in the history, which its checks read: their values by `f`. All are
+ * The operations that the ledger case records and its checks read, with their values by `f`. All are
  * plain JSON.
  *
  * | f | outcome | value |
  * |---|---|---|
- * | `load` | ok, fail | {@link LoadValue}: a batch of accounts with their first rows |
+ * | `load` | ok, fail | {@link LoadValue}: a batch of accounts with their initial rows |
  * | `transfer` | ok, fail, info | {@link TransferValue}: one posting |
- * | `verify` | ok, fail | {@link VerifyValue}: the sum over all last balances |
- * | `progress` | ok, fail | {@link ProgressValue}: did this client succeed again after the heal |
+ * | `verify` | ok, fail | {@link VerifyValue}: the sum of all latest balances |
+ * | `progress` | ok, fail | {@link ProgressValue}: whether a client succeeded again after the heal |
  * | `admin-check` | ok, fail | none: ADMIN CHECK TABLE |
  * | `read` | ok, fail | {@link ReadValue}: a slice of the whole table, all slices of one snapshot |
  * | `reading` | ok, fail | {@link ReadingValue}: one query twice, under a quota and without one |
@@ -26,7 +26,7 @@ export const LEDGER_F = {
   probe: 'probe',
 } as const;
 
-/** Accounts `from` to `until` (exclusive) were given their first row. */
+/** Accounts `from` to `until` (exclusive) got their initial row. */
 export interface LoadValue {
   readonly from: number;
   readonly until: number;
@@ -39,30 +39,32 @@ export interface TransferValue {
   readonly a: number;
   readonly b: number;
   readonly amount: number;
-  /** Causality ids the client wrote, last seen plus one; null if it never got that far. */
+  /**
+   * Causality ids written: the latest seen plus one; null if the transaction failed before that.
+   */
   readonly cidA: number | null;
   readonly cidB: number | null;
-  /** Number of the TiDB node that it was sent to; absent in older histories. */
+  /** Index of the TiDB node that it was sent to; absent in older histories. */
   readonly server?: number;
 }
 
-/** The answer of a verification; null value in operations that failed. */
+/** The result of a verification. Failed operations have the value null. */
 export interface VerifyValue {
-  /** SUM of the last balances, a decimal string; null if the database answered NULL. */
+  /** SUM of the latest balances as a decimal string; null if the database returned NULL. */
   readonly total: string | null;
   /** The same sum from a plain scan of the same snapshot; made only when `total` is not 0. */
   readonly scanTotal?: string;
-  /** It was asked in so many statements, since a single one was cancelled for its memory. */
+  /** Number of statements that it was split into, after the whole query was cancelled. */
   readonly parts?: number;
 }
 
-/** Whether a client succeeded again once all was healed. */
+/** Whether a client succeeded again after all faults were healed. */
 export interface ProgressValue {
   /** `worker-17` or `verifier`. */
   readonly client: string;
-  /** Operations it tried. */
+  /** Number of operations attempted. */
   readonly attempts: number;
-  /** Virtual time it had, in µs. */
+  /** The time limit, in virtual µs. */
   readonly boundUs: number;
 }
 
@@ -70,11 +72,11 @@ export interface ProgressValue {
 export interface ReadingValue {
   /** Which query: `sort`, `join`, … */
   readonly kind: string;
-  /** Bytes; null for the quota that everybody has. */
+  /** In bytes; null for the default quota. */
   readonly quota: number | null;
-  /** The answer under the quota, shortened; absent if that failed. */
+  /** Digest of the result under the quota; absent if the query failed. */
   readonly answer?: string;
-  /** The answer without a quota. */
+  /** Digest of the result without a quota. */
   readonly unlimited?: string;
 }
 
@@ -92,13 +94,11 @@ export const VERIFIER = 'verifier';
 /** An integer that was read: a decimal string beyond 2^53, null if NULL. */
 export type ReadInteger = number | string | null;
 
-/** A slice of the table as parallel arrays, one entry a row. */
+/** A slice of the table as parallel arrays, with one element per row. */
 export interface ReadValue {
-  /**
-   * Reading that the slice belongs to, from 1: a reading that broke off starts again as the next.
-   */
+  /** The attempt that the slice belongs to, from 1. A failed read restarts as the next attempt. */
   readonly attempt: number;
-  /** Whether it is the last slice of its reading. */
+  /** Whether it is the last slice of its attempt. */
   readonly last: boolean;
   /** Timestamp of the snapshot, where that is known. */
   readonly readTs?: number;
@@ -110,8 +110,8 @@ export interface ReadValue {
   readonly balances: readonly ReadInteger[];
 }
 
-/** How the error begins that stands for a damaged table that MySQL's CHECK TABLE found. */
+/** Prefix of the error that is recorded when MySQL's CHECK TABLE finds corruption. */
 export const CHECK_TABLE_FOUND = 'CHECK TABLE found:';
 
-/** How an error begins by which a server says that an index does not match its rows. */
+/** Matches the errors by which a server reports that an index does not match its rows. */
 export const INDEX_MISMATCH = /^((8003|8133|8134|8138|8139|8140|8141|8223) |CHECK TABLE found:)/;

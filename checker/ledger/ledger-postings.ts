@@ -4,8 +4,8 @@ import { excerptAround, excerptWithout } from './chain-excerpt.ts';
 import type { LedgerEvidence } from './ledger-evidence.ts';
 
 /**
- * Every posting group has exactly two rows, of two accounts, that cancel. Only a loader's row
- * stands alone, with amount 0 and causality id 0.
+ * Every posting group has exactly two rows, in two accounts, whose amounts cancel out. The
+ * exception is an initial row, which is alone and has amount 0 and causality id 0.
  */
 export function checkPostingPairs(findings: Findings, evidence: LedgerEvidence): number {
   const { groups, firstRow, secondRow, rowCount } = evidence;
@@ -28,7 +28,7 @@ function unpaired(author: string, count: number): string {
   return `${author} wrote ${count} entries instead of two`;
 }
 
-/** Every acknowledged posting is visible, with just the rows that were asked for. */
+/** Every acknowledged posting is visible, with exactly the requested rows. */
 export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence): number {
   const { postings } = evidence;
   let acknowledged = 0;
@@ -36,12 +36,13 @@ export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence):
     if (postings.outcome.at(posting) !== OK) continue;
     acknowledged++;
     const group = evidence.groupOfPosting[posting] as number;
-    if (group >= 0 && evidence.rowCount[group] === 2 && asAsked(evidence, posting, group)) continue;
+    if (group >= 0 && evidence.rowCount[group] === 2 && matchesRequest(evidence, posting, group))
+      continue;
     const absent = group < 0;
-    const asked = askedText(evidence, posting);
+    const requested = requestedText(evidence, posting);
     const seen = absent
-      ? `is not in the table: ${asked}`
-      : `is in the table as ${foundText(evidence, group)}, not as ${asked}`;
+      ? `is not in the table: ${requested}`
+      : `is in the table as ${foundText(evidence, group)}, not as ${requested}`;
     const text = `committed transfer ${evidence.nameOf(posting)} ${seen}`;
     const first = evidence.firstRow[group] as number;
     findings.add(postings.completedAtUs.at(posting), text, [postings.op.at(posting)], () =>
@@ -51,7 +52,7 @@ export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence):
   return acknowledged;
 }
 
-/** Every visible posting was asked for, as it is, by one that was not answered with a failure. */
+/** Every visible posting matches a request that was not reported as failed. */
 export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): number {
   const { postings, groups, firstRow, rowCount, postingOfGroup } = evidence;
   for (let group = 0; group < groups.count; group++) {
@@ -59,17 +60,17 @@ export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): nu
     const posting = postingOfGroup[group] as number;
     const failed = posting >= 0 && postings.outcome.at(posting) === FAIL;
     if (posting < 0 && rowCount[group] === 1 && isLoaderRow(evidence, first)) continue;
-    if (posting >= 0 && !failed && asAsked(evidence, posting, group)) continue;
+    if (posting >= 0 && !failed && matchesRequest(evidence, posting, group)) continue;
     const found = foundText(evidence, group);
     const chain = () => excerptAround(evidence, [first]);
     if (posting < 0) {
       const text = `the table has entries that no transfer wrote: ${found}`;
       findings.add(Number.POSITIVE_INFINITY, text, [], chain);
     } else {
-      const [op, asked] = [postings.op.at(posting), askedText(evidence, posting)];
+      const [op, requested] = [postings.op.at(posting), requestedText(evidence, posting)];
       const text = failed
         ? `transfer #${op} was reported as failed, but is in the table: ${found}`
-        : `transfer ${evidence.nameOf(posting)} is in the table as ${found}, not as ${asked}`;
+        : `transfer ${evidence.nameOf(posting)} is in the table as ${found}, not as ${requested}`;
       findings.add(postings.completedAtUs.at(posting), text, [op], chain);
     }
   }
@@ -87,8 +88,8 @@ function cancel(evidence: LedgerEvidence, first: number, second: number): boolea
   return account.at(first) !== account.at(second) && amount.at(first) + amount.at(second) === 0;
 }
 
-/** Whether a group's (first two) rows are among those its posting asked for, not both the same. */
-function asAsked(evidence: LedgerEvidence, posting: number, group: number): boolean {
+/** Whether a group's rows are distinct, and each is one that its posting requested. */
+function matchesRequest(evidence: LedgerEvidence, posting: number, group: number): boolean {
   const first = evidence.firstRow[group] as number;
   const second = evidence.secondRow[group] as number;
   const side = sideOf(evidence, posting, first);
@@ -96,7 +97,7 @@ function asAsked(evidence: LedgerEvidence, posting: number, group: number): bool
   return sideOf(evidence, posting, second) === -side && evidence.rowCount[group] === 2;
 }
 
-/** 1 if the row is the one that a posting gives to, -1 if it takes from it, else 0. */
+/** 1 if the row is the posting's credit, -1 if it is its debit, and 0 otherwise. */
 function sideOf({ postings, table }: LedgerEvidence, posting: number, row: number): number {
   const account = table.account.at(row);
   const side = account === postings.a.at(posting) ? 1 : -1;
@@ -105,7 +106,7 @@ function sideOf({ postings, table }: LedgerEvidence, posting: number, row: numbe
   return table.amount.at(row) === side * postings.amount.at(posting) ? side : 0;
 }
 
-function askedText(evidence: LedgerEvidence, posting: number): string {
+function requestedText(evidence: LedgerEvidence, posting: number): string {
   const { a, b, amount, cidA, cidB } = evidence.postings;
   const sum = amount.at(posting);
   const sideA = entryText(sum, `acc${a.at(posting)}`, cidA.at(posting));

@@ -48,7 +48,7 @@ function difference(actual: string, expected: string): string {
   const found = valuesOf(actual);
   const values = valuesOf(expected);
   const at = found.findIndex((value, i) => value !== values[i]);
-  return `${found[at] ?? 'less'} instead of ${values[at] ?? expected}`;
+  return `${found[at] ?? 'fewer values'} instead of ${values[at] ?? expected}`;
 }
 
 /** `(7, 'a') (8, 'b')` → `7`, `'a'`, `8`, `'b'`. */

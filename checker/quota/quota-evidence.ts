@@ -9,30 +9,32 @@ import type { Findings } from '../check.ts';
 import { entryOf } from '../entry-of.ts';
 
 /**
- * The memory of a run's statements, as the TiDB nodes reported it at the time; plain data here.
- * Times are virtual µs; bytes are those that trackers counted.
+ * The memory usage of a run's statements, as reported by the TiDB nodes. Times are virtual µs;
+ * bytes are those counted by the memory trackers.
  */
 export interface QuotaEvidence {
   /** Version of the TiDB nodes, e.g. `v8.5.0`. */
   readonly version: string;
-  /** Statements that held memory and ended, with any outcome. */
+  /** Number of statements that used memory and ended, with any outcome. */
   readonly measured: number;
   /** In order of time. */
   readonly actions: readonly ActionEvent[];
   readonly panics: readonly PanicEvent[];
-  /** Those that exceeded their quota, were acted for or picked, or that left something. */
+  /**
+   * Statements that exceeded their quota, triggered an action, were killed, or leaked something.
+   */
   readonly statements: readonly StatementEvent[];
   readonly picks: readonly PickEvent[];
   readonly neglects: readonly UnattendedEvent[];
 }
 
-/** Names a statement: a connection runs one at a time. */
+/** Identifies a statement: a connection runs one at a time. */
 type StatementName = Pick<StatementEvent, 'node' | 'connection' | 'beganUs'>;
 
-/** A statement, and the actions on its memory, in order. */
+/** A statement with its quota actions, in order. */
 export interface Episode extends StatementEvent {
   readonly steps: readonly ActionEvent[];
-  /** The first that the statement's own quota asked for. */
+  /** The first cancellation caused by the statement's own quota. */
   readonly cancel: ActionEvent | undefined;
 }
 
@@ -61,7 +63,7 @@ export function isBreach({ quota, maxConsumed, actions, picked }: StatementEvent
   return actions > 0 || picked || (quota > 0 && maxConsumed >= quota);
 }
 
-/** Whether a version such as `v6.5.0` is another one or later. */
+/** Whether a version such as `v6.5.0` is at least `major.minor`. */
 export function atLeast(version: string, [major, minor]: readonly [number, number]): boolean {
   const [own = 0, ownMinor = 0] = (/\d+\.\d+/.exec(version)?.[0] ?? '').split('.').map(Number);
   return own > major || (own === major && ownMinor >= minor);
@@ -73,15 +75,15 @@ export function cancelsWithoutPanic(version: string): boolean {
 }
 
 /**
- * Bytes that may come after the moment in which a statement should stop: answers that stores were
- * asked for, each as large as the largest that came, and one charge that each operator is in.
+ * Bytes that may still be tracked after a statement should have stopped: one response for each
+ * request in flight, at the size of the largest so far, and one allocation per operator.
  */
 export function unstoppable({ inFlight }: StatementEvent): number {
   const { answers, largestAnswer, operators, largestCharge } = inFlight;
   return answers * largestAnswer + operators * largestCharge;
 }
 
-/** A finding about a statement; an empty problem is none. */
+/** Reports a problem with a statement, unless `problem` is empty. */
 export function blame(findings: Findings, who: StatementName, atUs: number, problem: string): void {
   if (problem !== '') findings.add(atUs, `${who.node}, connection ${who.connection}: ${problem}`);
 }

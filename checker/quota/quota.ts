@@ -6,6 +6,7 @@
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Check, type CheckInfo, type Findings, runChecks } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
+import { counted } from '../counted.ts';
 import {
   checkCleanCancel,
   checkNoNeedlessCancel,
@@ -79,52 +80,50 @@ export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
 
 /** Runs all quota checks. Never throws. */
 export function checkQuota(evidence: QuotaEvidence): CheckResult[] {
-  const episodes = evidence.measured === 0 ? 'no statement held any memory' : episodesOf(evidence);
+  const episodes = evidence.measured === 0 ? 'no statement used any memory' : episodesOf(evidence);
   return runChecks(QUOTA_CHECKS, episodes);
 }
 
 /**
- * Of a statement that has ended no file is left, no request that a store is still working on, and
- * no token that would have let its readers ask for more. It charged all that it held, and wrote to
- * disk only while it was asked to. Bytes that are left end the run at once (`memory.baseline`).
+ * A finished statement leaves no temporary file, no request in flight, and no token with which its
+ * readers could send more. It tracked all its memory, and spilled only when an action required it.
+ * Leaked bytes end the run immediately (`memory.baseline`).
  */
 function checkNoLeak(findings: Findings, { statements, measured }: Episodes): number {
   for (const statement of statements) {
     const { left, endedUs, sql } = statement;
     if (Object.values(left).every((amount) => amount === 0)) continue;
-    blame(findings, statement, endedUs, `${toldOf(left)}: ${shortSql(sql)}`);
+    blame(findings, statement, endedUs, `${describeLeaks(left)}: ${shortSql(sql)}`);
   }
   return measured;
 }
 
-function toldOf({ requests, files, tokens, uncharged, unasked }: StatementEvent['left']): string {
-  const behind = [
-    counted(requests, 'request'),
-    counted(files, 'temporary file'),
-    counted(tokens, 'token'),
-  ].filter((part) => part !== '');
-  return [
-    behind.length === 0 ? '' : `left ${behind.join(' and ')} behind`,
-    uncharged === 0 ? '' : `had charged ${amount(uncharged)} too little or too much`,
-    unasked === 0 ? '' : `wrote ${counted(unasked, 'row')} to disk unasked`,
-  ]
-    .filter((part) => part !== '')
-    .join(', ');
-}
-
-/** Empty for none. */
-function counted(n: number, noun: string): string {
-  return n === 0 ? '' : `${n} ${noun}${n === 1 ? '' : 's'}`;
+function describeLeaks({
+  requests,
+  files,
+  tokens,
+  uncharged,
+  unasked,
+}: StatementEvent['left']): string {
+  const leaked: string[] = [];
+  if (requests !== 0) leaked.push(counted(requests, 'request'));
+  if (files !== 0) leaked.push(counted(files, 'temporary file'));
+  if (tokens !== 0) leaked.push(counted(tokens, 'token'));
+  const problems: string[] = [];
+  if (leaked.length > 0) problems.push(`leaked ${leaked.join(' and ')}`);
+  if (uncharged !== 0) problems.push(`its tracked memory was off by ${amount(uncharged)}`);
+  if (unasked !== 0) problems.push(`spilled ${counted(unasked, 'row')} without a spill action`);
+  return problems.join(', ');
 }
 
 /**
- * `tmp-storage-quota` holds for all files of a node together: whose write comes to it is ended by
- * that. Others that are writing at the same moment are ended by their own writes.
+ * `tmp-storage-quota` limits all temporary files of a node together. The statement whose write
+ * reaches it must fail; concurrent writers fail on their own next writes.
  */
 function checkTmpStorage(findings: Findings, { statements }: Episodes): number {
   for (const statement of statements.filter(({ lateWrites }) => lateWrites !== 0)) {
-    const wrote = `wrote to its files ${statement.lateWrites} times more`;
-    const text = `${wrote} after they had come to tmp-storage-quota: ${shortSql(statement.sql)}`;
+    const wrote = `made ${counted(statement.lateWrites, 'more write')} to temporary files`;
+    const text = `${wrote} after reaching tmp-storage-quota: ${shortSql(statement.sql)}`;
     blame(findings, statement, statement.endedUs, text);
   }
   return statements.filter(
@@ -132,17 +131,18 @@ function checkTmpStorage(findings: Findings, { statements }: Episodes): number {
   ).length;
 }
 
-/** Actions after which a statement may go on to grow. */
+/** Actions after which a statement may keep growing. */
 const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
 
 /**
- * A quota is exceeded by no more than the work under way when that was noticed: answers that
- * stores had been asked for, each as large as the largest that came, and one charge of each
- * worker, since readers that slow down do not stop the workers that merge rows already read.
- * Growth beyond means that a worker could have stopped and did not. `oom-action=log` asks none to
- * stop, and a quota below one answer and its charge is exceeded by each step, which bounds
- * nothing. A rate limit keeps the other actions back while it has tokens to destroy, however much
- * is held by then.
+ * A statement exceeds its quota by no more than the work in flight at that time: one response per
+ * outstanding request, at the size of the largest so far, and one allocation per worker (throttling
+ * readers does not stop the workers that merge rows already read). Any further growth means that a
+ * worker could have stopped and did not.
+ *
+ * There is no bound in three cases: `oom-action=log` stops nothing; a quota below one response and
+ * its allocation is exceeded by every step; and a rate limit defers the other actions while it has
+ * tokens to destroy.
  */
 function checkOvershoot(findings: Findings, { statements }: Episodes): number {
   let examined = 0;
@@ -163,48 +163,53 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     examined++;
     if (maxConsumed <= allowed) continue;
     const atUs = steps.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
-    blame(findings, statement, atUs, tell(statement, allowed));
+    blame(findings, statement, atUs, describeOvershoot(statement, allowed));
   }
   const why = 'oom-action=log, a rate limit or a quota below one chunk sets no bound';
   if (unbounded > 0) findings.note = `${counted(unbounded, 'statement')} not checked: ${why}`;
   return examined;
 }
 
-function tell(statement: StatementEvent, allowed: number): string {
+function describeOvershoot(statement: StatementEvent, allowed: number): string {
   const { quota, maxConsumed, inFlight } = statement;
   const { answers, largestAnswer, workers, largestCharge } = inFlight;
   const part = (bytes: number): string => `${Math.floor((bytes / quota) * 100)} %`;
   return (
-    `held ${amount(maxConsumed)}, ${part(maxConsumed)} of its quota of ` +
-    `${amount(quota)}; work already under way allows ${part(allowed)} ` +
-    `(answers awaited: ${answers} of up to ${amount(largestAnswer)}; ` +
-    `workers: ${workers}, each in one charge of up to ${amount(largestCharge)})`
+    `reached ${amount(maxConsumed)}, ${part(maxConsumed)} of its quota of ` +
+    `${amount(quota)}; work in flight accounts for at most ${part(allowed)} ` +
+    `(pending responses: ${answers} of up to ${amount(largestAnswer)}; ` +
+    `workers: ${workers}, each allocating up to ${amount(largestCharge)})`
   );
 }
 
-/** Errors that say which memory limit a statement was cancelled for, from v7.6 on. */
+/** From v7.6, these errors say which memory limit cancelled a statement. */
 const TYPED: ReadonlySet<number> = new Set([8175, 8176]);
 
-/** A full disk is none: it is no matter of memory, and has no type in any version. */
+/** A full disk is not a panic, although its error is untyped in every version. */
 export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
   return !TYPED.has(errorCode) && !NO_SPACE.has(errorText);
 }
 
 /**
- * A quota ends a statement by an error that says so, and the session goes on. Workers of all
- * versions stop by a panic that is recovered and logged. Until v7.5 it carries a bare text, which
- * the recovering code takes for a defect; TiDB's #32624 was reported as just that. From v7.6 on it
- * carries the typed error that the client gets, and is a cancel like any other.
+ * A quota ends a statement with a specific error, and the session stays usable. In all versions,
+ * workers stop through a panic that is recovered and logged. Up to v7.5 it carries a plain string,
+ * which the recovering code treats as a crash; this is TiDB issue 32624. From v7.6 it carries the
+ * typed error that the client receives, and is an ordinary cancellation.
  */
 function checkNoPanic(findings: Findings, { statements, panics }: Episodes): number {
   for (const panic of panics.filter(isSessionPanic)) {
     const { atUs, message } = panic;
-    blame(findings, panic, atUs, `a quota ended a worker by a panic, logged as "${message}"`);
+    blame(findings, panic, atUs, `exceeding the memory quota caused a panic: "${message}"`);
   }
   for (const statement of statements) {
     const { cancel, errorCode, errorText, endedUs } = statement;
     if (cancel === undefined || errorCode !== undefined || errorText === undefined) continue;
-    blame(findings, statement, endedUs, `a quota lost the connection: ${errorText}`);
+    blame(
+      findings,
+      statement,
+      endedUs,
+      `exceeding the memory quota closed the connection: ${errorText}`,
+    );
   }
   return statements.filter(isBreach).length;
 }

@@ -2,7 +2,9 @@ import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Check, Findings } from '../check.ts';
 import type { Op } from '../history.ts';
 
-/** Claims between two comparisons of the open ones; the cluster remembers thrice as many fates. */
+/**
+ * Claims between two passes over the unsettled ones. The cluster keeps three times as many fates.
+ */
 const CLAIMS = 32_768;
 
 interface Outcomes {
@@ -18,18 +20,18 @@ export const OUTCOME_CHECK: Check<Outcomes> = {
   run: (findings, { outcomes, atRest }) => outcomes.report(findings, atRest),
 };
 
-/** The outcome that an operation reported of its transaction. */
+/** The outcome that a client recorded for its transaction. */
 interface Claim extends Pick<Op, 'index' | 'f' | 'outcome' | 'error'> {
   readonly startTs: number;
   readonly atUs: number;
-  /** It was looked at before. */
+  /** Whether an earlier pass has already examined it. */
   isOld: boolean;
 }
 
 /**
- * Compares the outcomes that clients were told with the fates of their transactions in the cluster.
- * Only a simulation knows these; a history does not. So a wrong outcome is found even if the case
- * never reads the rows that would reveal it to a checker.
+ * Compares the outcomes that clients received with the actual fates of their transactions, which
+ * only a simulation knows. This finds a wrong outcome even if the case never reads the rows that
+ * would reveal it.
  */
 export class AcknowledgedOutcomes {
   private claims: Claim[] = [];
@@ -45,7 +47,7 @@ export class AcknowledgedOutcomes {
     if (startTs === undefined) return;
     const claim = { index, f, outcome, error, startTs, atUs, isOld: false };
     if (outcome === 'fail' && this.truth.unanswered().has(startTs)) {
-      this.blame(claim, 'asked to commit and never answered');
+      this.blame(claim, 'left undetermined: its commit request got no response');
       return;
     }
     if (!this.isSettled(claim)) this.claims.push(claim);
@@ -66,11 +68,11 @@ export class AcknowledgedOutcomes {
     const { claim, fate } = this.wrong;
     const { index, f, outcome, error = '', atUs } = claim;
     const why = error.replace(/^\d+ /, '');
-    const told = outcome === 'ok' ? 'committed' : `failed${why && ` (${why})`}`;
+    const reported = outcome === 'ok' ? 'committed' : `failed${why && ` (${why})`}`;
     const { others } = this;
     const more =
       others === 0 ? '' : `; ${others} more ${others === 1 ? 'was' : 'were'} misreported`;
-    const cause = `${f} #${index} was reported as ${told}, but its transaction was ${fate}${more}`;
+    const cause = `${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`;
     findings.add(atUs, cause, [index]);
     return this.compared;
   }

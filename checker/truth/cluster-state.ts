@@ -35,7 +35,7 @@ export const REPLICA_CHECK: Check<Truth> = {
           const { completeTs, store } = other;
           const expected = digestOf(latest, columns, completeTs);
           if (digestOf(other, columns, completeTs) === expected) continue;
-          const cause = `${store} holds other rows of ${name} than ${latest.store}, in region ${id}`;
+          const cause = `${store} and ${latest.store} have different rows of ${name} in region ${id}`;
           findings.add(NO_TIME, cause);
           return compared;
         }
@@ -59,7 +59,10 @@ export const AT_REST_CHECK: Check<Statements> = {
     const found = truth.stranded();
     if (found !== undefined) {
       const { workers, node } = found;
-      findings.add(NO_TIME, `${workers} workers of ${node} still run after all statements ended`);
+      findings.add(
+        NO_TIME,
+        `${workers} workers of ${node} are still running after all statements ended`,
+      );
     }
     return statements;
   },

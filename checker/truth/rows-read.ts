@@ -17,7 +17,7 @@ export const ROWS_CHECK: Check<RowsRead> = {
   run: (findings, rows) => rows.report(findings),
 };
 
-/** Count and sum of rows in any order: other rows with the same digest are a rare chance. */
+/** An order-independent digest of rows: their count and the sum of their hashes. */
 class Digest {
   rows = 0;
   sum = 0;
@@ -32,7 +32,7 @@ class Digest {
   }
 }
 
-/** Rows by account. Most come right behind another of the same account. */
+/** Digests by account. The latest is cached, because consecutive rows usually share an account. */
 class Accounts {
   readonly all = new Map<string, Digest>();
   private latest = new Digest();
@@ -50,14 +50,14 @@ class Accounts {
 }
 
 /**
- * Compares the rows that the ledger's last read returned with those that the stores hold at its
- * timestamp. So an answer is found wrong that no rule of the ledger forbids, and a replica that has
- * lost rows before it comes to lead.
+ * Compares the rows of the ledger's final read with those that the stores hold at its timestamp.
+ * This finds a wrong result that violates no ledger rule, and a follower that has lost rows before
+ * it becomes leader.
  */
 export class RowsRead {
   private accounts = new Accounts();
   private attempt = 0;
-  /** The last slice of a reading that came to its end. */
+  /** The last slice of a completed read. */
   private end: (Pick<Op, 'index' | 'completedAtUs'> & { readonly readTs: number }) | undefined =
     undefined;
 
@@ -103,14 +103,14 @@ export class RowsRead {
       const all = digestOf(latest, readTs, held);
       for (const other of others) {
         const { completeTs } = other;
-        const due = completeTs < readTs ? digestOf(latest, completeTs) : all;
+        const expected = completeTs < readTs ? digestOf(latest, completeTs) : all;
         const digest = digestOf(other, Math.min(completeTs, readTs));
-        if (found !== undefined || digest.equals(due)) continue;
+        if (found !== undefined || digest.equals(expected)) continue;
         const lost = firstLost(latest, other, Math.min(other.completeTs, readTs));
-        const what = lost === undefined ? 'holds other rows' : `has lost ${lost}`;
+        const what = lost === undefined ? 'has different rows' : `has lost ${lost}`;
         found =
           `${other.store} ${what}: ${digest.rows} rows in region ${id}, ` +
-          `${due.rows} on ${latest.store}; it has applied log entry ${other.applied} of ${latest.applied}`;
+          `${expected.rows} on ${latest.store}; it has applied log entry ${other.applied} of ${latest.applied}`;
       }
     }
     return found;
@@ -129,18 +129,14 @@ export class RowsRead {
     const stored = (held.all.get(account) ?? none).rows;
     const difference =
       returned === stored
-        ? `other entries of ${account} than the stores hold`
-        : `${counted(returned)} of ${account}, but the stores hold ${stored}`;
+        ? `entries of ${account} that differ from those in the stores`
+        : `${returned} ${returned === 1 ? 'entry' : 'entries'} of ${account}, but the stores hold ${stored}`;
     const more = wrong.length === 1 ? '' : ` (and ${wrong.length - 1} more accounts differ)`;
-    return `the last read returned ${difference}${more}`;
+    return `the final read returned ${difference}${more}`;
   }
 }
 
-function counted(entries: number): string {
-  return entries === 1 ? '1 entry' : `${entries} entries`;
-}
-
-/** The first row of a replica that another has not. */
+/** The first row of `latest` that `other` lacks. */
 function firstLost(latest: HeldRows, other: HeldRows, readTs: number): string | undefined {
   const [theirs, all] = [other, latest].map((held) => {
     const names = new Set<string>();
@@ -170,7 +166,7 @@ function withRead(hash: number, value: ReadInteger): number {
   return mixed(mixed(hash, low), high);
 }
 
-/** The same of a value in a column, without a BigInt for large ones. */
+/** Like `withRead` for a value in a column, but without creating a BigInt. */
 function withStored(hash: number, column: Column, row: number): number {
   if (column.kind === 'int' && column.bigs !== undefined && column.nulls?.[row] !== 1) {
     const { words } = column;

@@ -15,7 +15,7 @@ const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
   [ANOMALY_COUNTS, ''],
   // The fault that was active on a node.
   [/\b((?:tikv|tidb|pd)-\d+), [a-z ]+ \d[^,]*,/g, '$1'],
-  [/\b(no answer) within .*/, '$1'],
+  [/\b(no answer|no response) within .*/, '$1'],
   [/ on key .* (cannot be linearized)\b.*/, ' $1'],
   [/\b(saw only part|dependency cycle)\b.*/, '$1'],
   [/"[^"]*"/g, '"…"'],

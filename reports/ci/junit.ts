@@ -6,13 +6,13 @@ import { clockMs } from '../virtual-time.ts';
 import { seededDefects } from '../wording.ts';
 
 /**
- * The run as JUnit XML: one test case a check. A verdict that no check accounts for (the run
- * crashed, or was stopped) becomes a case of its own, named `run`.
+ * The run as JUnit XML, with one test case per check. A verdict that no check accounts for (the run
+ * crashed or was stopped) gets an extra test case named `run`.
  */
 export function renderJunit({ checks, rules, summary, replayCommand }: RunReport): string {
   const { verdict, cause, seed, hash, profile, scale, preset, report } = summary;
-  const isTold = checks.some((check) => check.verdict === verdict);
-  const cases = isTold ? checks : [{ name: 'run', verdict, cause, ops: [] }, ...checks];
+  const isExplained = checks.some((check) => check.verdict === verdict);
+  const cases = isExplained ? checks : [{ name: 'run', verdict, cause, ops: [] }, ...checks];
   return renderSuite(
     `wavetank.${summary.case}`,
     cases.map((check) => ({
@@ -65,30 +65,36 @@ export function renderSuite(
   const of = (kind: VerdictKind): number => cases.filter(({ verdict }) => verdict === kind).length;
   const counts = { tests: cases.length, failures: of('invalid'), errors: of('unknown') };
   const skipped = cases.filter((each) => each.skipped !== undefined).length;
-  const lines = properties.map(([each, value]) => `<property ${spelt({ name: each, value })}/>`);
+  const lines = properties.map(
+    ([each, value]) => `<property ${formatAttributes({ name: each, value })}/>`,
+  );
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<testsuites>',
-    `<testsuite ${spelt({ name, ...counts, skipped, ...facts })}>`,
+    `<testsuite ${formatAttributes({ name, ...counts, skipped, ...facts })}>`,
     ...(lines.length === 0 ? [] : ['<properties>', ...lines, '</properties>']),
-    ...cases.map((each) => caseIn(name, each)),
+    ...cases.map((each) => renderCase(name, each)),
     '</testsuite>',
     '</testsuites>',
     '',
   ].join('\n');
 }
 
-function caseIn(classname: string, { name, verdict, time, skipped, ...told }: TestCase): string {
-  const open = `<testcase ${spelt({ classname, name, ...(time === undefined ? {} : { time }) })}`;
-  if (skipped !== undefined) return `${open}><skipped ${spelt({ message: skipped })}/></testcase>`;
+function renderCase(
+  classname: string,
+  { name, verdict, time, skipped, ...failure }: TestCase,
+): string {
+  const open = `<testcase ${formatAttributes({ classname, name, ...(time === undefined ? {} : { time }) })}`;
+  if (skipped !== undefined)
+    return `${open}><skipped ${formatAttributes({ message: skipped })}/></testcase>`;
   if (verdict === 'valid') return `${open}/>`;
   const element = verdict === 'invalid' ? 'failure' : 'error';
-  const { type, message, details } = told;
+  const { type, message, details } = failure;
   const body = escapeXml([message, ...details].filter((line) => line !== '').join('\n'));
-  return `${open}><${element} ${spelt({ type, message })}>${body}</${element}></testcase>`;
+  return `${open}><${element} ${formatAttributes({ type, message })}>${body}</${element}></testcase>`;
 }
 
-function spelt(attributes: Attributes): string {
+function formatAttributes(attributes: Attributes): string {
   const all = Object.entries(attributes);
   return all.map(([name, value]) => `${name}="${escapeXml(String(value))}"`).join(' ');
 }

@@ -1,26 +1,25 @@
 import type { MemoryReport, Phase } from '../model/run-report.ts';
 
 /**
- * Thinning of a time series that keeps its spikes and stalls.
+ * Downsamples a time series without losing its spikes and stalls.
  *
- * Rows are chosen, never averaged: each row shown was measured. A run of neighbouring rows is
- * replaced by its first row and, for each column, the row with its lowest and its highest value, so
- * every spike and every stall survives at any zoom. Rows inside the kept window (around the first
- * violation) all stay. The idea is M4's (Jugel et al., VLDB 2014), applied to several columns that
- * share one time axis.
+ * Rows are selected, never averaged, so every row shown was measured. Each bucket of consecutive
+ * rows is reduced to its first row and the rows with each column's minimum and maximum. All rows
+ * inside the `keep` window (around the first violation) are retained. This is M4 (Jugel et al.,
+ * VLDB 2014), applied to several columns that share one time axis.
  */
 
 /** One column of measurements; null where nothing was measured. */
 export type Column = readonly (number | null)[];
 
-/** Columns over one ascending time axis; all of one length. */
+/** Columns of equal length over one ascending time axis. */
 export interface Series {
   /** Virtual time in µs. */
   readonly atUs: readonly number[];
   readonly columns: readonly Column[];
 }
 
-/** A stretch of virtual time in µs, both ends included. */
+/** A closed interval of virtual time, in µs. */
 export interface TimeWindow {
   readonly fromUs: number;
   readonly toUs: number;
@@ -62,10 +61,10 @@ function chooseExtremes(series: Series, start: number, end: number, chosen: Set<
   }
 }
 
-/** Rows drawn at most. */
+/** Maximum number of rows drawn. */
 const ROW_LIMIT = 4_000;
 
-/** Levels of all nodes over one time axis: 0 where a node did not grow, as only growth is told. */
+/** Memory levels of all nodes on one time axis. Only growth is recorded, so other rows are 0. */
 export function levelRows({ levels, levelUs }: MemoryReport) {
   const times = new Set<number>();
   const byNode = new Map<string, Map<number, number>>();
@@ -85,7 +84,7 @@ export function levelRows({ levels, levelUs }: MemoryReport) {
   };
 }
 
-/** Operations a second, in buckets that begin at `atUs`. */
+/** Operations per second, in buckets that begin at `atUs`. */
 export interface Rates {
   readonly atUs: readonly number[];
   readonly bucketUs: number;
@@ -93,9 +92,9 @@ export interface Rates {
 }
 
 /**
- * The highest rate of the safety phase, which gives a chart its scale: while tables are filled, and
- * once all is healed, more may be completed at once than ever under faults. So buckets that the
- * phase only touches count only if none is all its own, as in a short run.
+ * The peak rate of the safety phase, which sets the scale of a chart: setup and recovery can have
+ * much higher bursts. Buckets that only partly overlap the phase count only if none is fully inside
+ * it, as in a short run.
  */
 export function mostUnderFaults(
   { atUs, bucketUs, rates }: Rates,

@@ -2,11 +2,11 @@ import { clock, clockMs } from '../virtual-time.ts';
 import type { TimeWindow } from './downsample.ts';
 
 /**
- * Layout of the timeline as plain numbers: where a band starts, how wide it is, in which row its
- * label stands. No drawing here, so the maths is tested without a browser.
+ * Computes the layout of the timeline: the position, width and row of each band. Nothing is drawn
+ * here, so the layout can be tested without a browser.
  */
 
-/** A stretch of virtual time with words on it; `untilUs` is Infinity when it never ended. */
+/** A labelled interval of virtual time; `untilUs` is Infinity if it never ended. */
 export interface Span {
   readonly fromUs: number;
   readonly untilUs: number;
@@ -20,7 +20,7 @@ export interface Viewport extends TimeWindow {
 }
 
 /**
- * A span in pixels. `row` counts from 0 at the top; `cut*` say that it goes on outside the view.
+ * A span in pixels. `row` counts from 0 at the top; `cut*` mean that it extends beyond the view.
  */
 export interface Band<S extends Span = Span> {
   readonly x: number;
@@ -28,29 +28,29 @@ export interface Band<S extends Span = Span> {
   readonly row: number;
   readonly cutLeft: boolean;
   readonly cutRight: boolean;
-  /** Start of its label: inside, else right after it; absent if neither has room. */
+  /** Position of the label: inside the band, or else right after it; absent if neither fits. */
   readonly labelX?: number;
   readonly span: S;
 }
 
-/** Narrower bands than this would not be seen. Pixels. */
+/** Minimum width in pixels, so that short faults stay visible. */
 const MIN_BAND_WIDTH = 2;
 
-/** Horizontal place of a moment in pixels from the left edge of the drawing area; unclipped. */
+/** The x coordinate of a time, in pixels from the left edge of the drawing area; not clipped. */
 export function xOf(view: Viewport, us: number): number {
   const length = view.toUs - view.fromUs;
   return length <= 0 ? 0 : ((us - view.fromUs) / length) * view.width;
 }
 
-/** The moment under a horizontal place: the inverse of `xOf`. */
+/** The time at an x coordinate: the inverse of `xOf`. */
 export function usAt(view: Viewport, x: number): number {
   return view.width <= 0 ? view.fromUs : view.fromUs + (x / view.width) * (view.toUs - view.fromUs);
 }
 
 /**
- * Bands of the spans that touch the view, clipped to it, in order of start. Spans that overlap in
- * time stand in different rows; labels never cost a row: one without room (`charWidth` pixels a
- * character) is left out, so a lane stays as low as its faults allow.
+ * Lays out the spans that overlap the view, clipped and ordered by start. Overlapping spans get
+ * separate rows. A label that does not fit (at `charWidth` pixels per character) is omitted rather
+ * than given a row, which keeps lanes compact.
  */
 export function layBands<S extends Span>(
   spans: readonly S[],
@@ -92,8 +92,8 @@ function clip(span: Span, view: Viewport): Pick<Band, 'x' | 'width' | 'cutLeft' 
 }
 
 /**
- * Round steps for an axis of virtual time, in µs: the smallest that leaves at least `minGap` pixels
- * between two marks. Clock steps (15 s, 5 min, 1 h), not decimal ones.
+ * The smallest round tick interval, in µs, that leaves at least `minGap` pixels between ticks.
+ * Intervals are clock units (15 s, 5 min, 1 h), not powers of ten.
  */
 export function tickStepUs(view: Viewport, minGap: number): number {
   const perPixel = (view.toUs - view.fromUs) / Math.max(1, view.width);
@@ -101,7 +101,7 @@ export function tickStepUs(view: Viewport, minGap: number): number {
   return TICK_STEPS_US.find((step) => step >= wanted) ?? (TICK_STEPS_US.at(-1) as number);
 }
 
-/** The moments of the axis marks inside the view: whole multiples of `tickStepUs`. */
+/** The times of the ticks inside the view: multiples of `tickStepUs`. */
 export function ticksUs(view: Viewport, minGap: number): number[] {
   const step = tickStepUs(view, minGap);
   const marks: number[] = [];
@@ -109,7 +109,7 @@ export function ticksUs(view: Viewport, minGap: number): number[] {
   return marks;
 }
 
-/** With milliseconds where the marks are less than a second apart. */
+/** Labels for ticks, with milliseconds if the ticks are less than a second apart. */
 export function tickLabels(marks: readonly number[]): string[] {
   const [first = 0, second = Number.POSITIVE_INFINITY] = marks;
   return marks.map(second - first < 1_000_000 ? clockMs : clock);

@@ -7,11 +7,11 @@ import type { TargetKind } from '../../nemesis/targets.ts';
 import type { Coverage } from './coverage.ts';
 
 /**
- * The run report: one JSON value that every rendering starts from (HTML, JUnit, terminal,
- * `--json`). It is saved before anything is rendered, so a rendering that fails loses nothing.
+ * The run report: one JSON value that all output formats are rendered from (HTML, JUnit, terminal,
+ * `--json`). It is saved first, so a rendering error loses nothing.
  *
- * Times inside it are virtual, integer µs from the start of the run (names end in `Us`); only the
- * summary, which people and scripts read raw, counts in seconds.
+ * Times are virtual, in integer µs from the start of the run (names end in `Us`). Only the summary,
+ * which people and scripts read directly, uses seconds.
  */
 export interface RunReport {
   readonly summary: RunSummary;
@@ -20,34 +20,34 @@ export interface RunReport {
   readonly versions: Versions;
   readonly nodes: readonly ReportedNode[];
   readonly phases: readonly Phase[];
-  /** The schedule as it was decided before the run. */
+  /** The fault plan, as generated before the run. */
   readonly plan: readonly PlannedFault[];
-  /** The faults as they happened: the fault bands of the charts. */
+  /** The faults that were actually injected; drawn as bands in the charts. */
   readonly faults: readonly FaultRecord[];
-  /** When real servers did not answer; absent in a simulated run. */
+  /** Periods in which real servers did not respond; absent in a simulated run. */
   readonly outages?: readonly Outage[];
   readonly series: Series;
-  /** Memory that statements held against their quota; absent if none had one. */
+  /** Memory usage of statements against their quota; absent if none had a quota. */
   readonly memory?: MemoryReport;
   readonly checks: readonly ReportedCheck[];
-  /** The finding to tell a colleague; absent if the run is valid. */
+  /** The main finding; absent if the run is valid. */
   readonly headline?: Headline;
-  /** The rule in one line of each check that did not hold, by its name. */
+  /** The one-line rule of each check that did not pass, by check name. */
   readonly rules: Readonly<Record<string, string>>;
   readonly firstViolation?: Violation;
-  /** The transactions that the headline is about, if the run could be run again up to them. */
+  /** The transactions that the headline is about, if the run could be replayed up to them. */
   readonly retraced?: Retraced;
-  /** Operations a person should look at, in order of completion; few. */
+  /** The few operations that the findings refer to, in order of completion. */
   readonly keyOperations: readonly KeyOperation[];
-  /** Gaps of the checks, one plain sentence each. */
+  /** What the checks do not cover, one sentence each. */
   readonly notChecked: readonly string[];
   readonly replayCommand: string;
   /**
-   * The run's options as its record has them, by which the page runs it again; absent if the run is
-   * valid, took place on real servers, or has a case that is defined elsewhere.
+   * The run's options, which the page uses to repeat it; absent if the run is valid, used real
+   * servers, or has a user-defined case.
    */
   readonly options?: object;
-  /** Shell lines by which to go on from here, the most useful first. */
+  /** Shell commands for further investigation, the most useful first. */
   readonly commands: readonly NextCommand[];
 }
 
@@ -55,17 +55,17 @@ export interface RunReport {
 export type ReportedCheck = Omit<CheckResult, 'examined' | 'unit'> &
   Partial<Pick<CheckResult, 'examined' | 'unit'>>;
 
-/** A stretch in which a real server did not answer when it was asked again and again. */
+/** A period in which a real server did not respond to health probes. */
 export interface Outage {
   readonly node: string;
   readonly fromUs: number;
-  /** When it answered again, or the run was over. */
+  /** When it responded again, or when the run ended. */
   readonly untilUs: number;
-  /** The answer of the network instead, or of the server. */
+  /** The network or server error that the probe received. */
   readonly why: string;
-  /** The longest that clients went without a success meanwhile. */
+  /** The longest time without a successful client operation during the outage. */
   readonly waitedUs: number;
-  /** The fault of the plan that it belongs to; absent: none explains it. */
+  /** The planned fault that caused it; absent if no fault explains it. */
   readonly fault?: string;
 }
 
@@ -73,7 +73,7 @@ export interface Headline {
   readonly sentence: string;
   /** The violated invariant (`raft.one-leader`) or check. */
   readonly violated: string;
-  /** That in one line; empty if it has none. */
+  /** Its rule in one line; empty if it has none. */
   readonly rule: string;
 }
 
@@ -84,37 +84,49 @@ export interface NextCommand {
 
 /** Output of `--json`. Seconds are virtual unless the name says otherwise. */
 export interface RunSummary {
+  /** Name and version of this format. */
   readonly schema: 'wavetank.run/1';
+  /** The worst verdict of all checks. */
   readonly verdict: VerdictKind;
   /** The exit code of the process, see {@link import('../../runner/store/exit-code.ts').EXIT}. */
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. Never empty. */
   readonly cause: string;
+  /** Name of the case. */
   readonly case: string;
-  /** Behaviour profile of the TiDB nodes, e.g. `v8.5.0`. */
+  /** The simulated TiDB version, such as `v8.5.0`, or the product and version of real servers. */
   readonly profile: string;
-  /** `1/64`, `1`. */
+  /** Scale of the run, such as `1/64` or `1`. */
   readonly scale: string;
+  /** Name of the preset: `oom` or `hot`. */
   readonly preset: string;
-  /** Decimal spelling of a 64-bit number: text, because a double would lose digits. */
+  /** The 64-bit seed as a decimal string, because a JSON number would lose digits. */
   readonly seed: string;
-  /** Defects that were switched on for this run: it fails by them, not by a new one. */
+  /** Seeded defects that were enabled, so that a failure is expected; absent if there are none. */
   readonly seededDefects?: readonly SeededDefect[];
-  /** Trace hash at the end of the run: 16 hexadecimal digits; empty outside the simulation. */
+  /** Trace hash at the end of the run: 16 hexadecimal digits; empty on real servers. */
   readonly hash: string;
+  /** Duration of the run in virtual time; wall time on real servers. */
   readonly simulatedSeconds: number;
+  /** Wall time that the run took. */
   readonly wallSeconds: number;
+  /** Number of simulated events; 0 on real servers. */
   readonly events: number;
-  /** Largest resident memory of the harness process that was seen, in bytes. */
+  /** Peak resident memory of the Wavetank process, in bytes. */
   readonly peakMemoryBytes: number;
+  /** Number of workload operations by outcome. */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** Number of ledger verifications that returned a total, and that failed. */
   readonly verifications: { readonly ok: number; readonly failed: number };
+  /** The faults that were injected. */
   readonly faults: readonly SummaryFault[];
-  /** Events inside the simulated cluster; absent where real servers were tested. */
+  /** Counters of events in the simulated cluster; absent on real servers. */
   readonly cluster?: ClusterCounters;
+  /** Tracked memory and quota actions; absent on real servers. */
   readonly memory?: MemorySummary;
   /** How much the run exercised; absent in runs of release 0.2.0 and earlier. */
   readonly coverage?: Coverage;
+  /** The result of each check. */
   readonly checks: readonly SummaryCheck[];
   /** Folder of the run. */
   readonly runDir: string;
@@ -126,7 +138,9 @@ export interface RunSummary {
 
 /** A check in the summary. Runs of release 0.2.0 and earlier have only the first three fields. */
 export interface SummaryCheck {
+  /** Name of the check, such as `ledger.total-zero`. */
   readonly name: string;
+  /** Verdict of this check. */
   readonly verdict: VerdictKind;
   /** The finding, or why the check could not decide; empty if it is valid. */
   readonly cause: string;
@@ -138,8 +152,9 @@ export interface SummaryCheck {
   readonly exercised?: boolean;
 }
 
-/** A rule of the cluster that was broken on purpose. */
+/** A defect that was deliberately enabled in the simulated cluster. */
 export interface SeededDefect {
+  /** Its name, as given to `--bug`. */
   readonly name: string;
   /** The rule that it breaks, in one line. */
   readonly effect: string;
@@ -147,35 +162,41 @@ export interface SeededDefect {
 
 /** A fault in the summary; `at` and `until` in seconds of virtual time. */
 export interface SummaryFault {
+  /** The nemesis that planned it. */
   readonly nemesis: string;
+  /** Kind of fault, such as `kill`. */
   readonly fault: string;
-  /** As the plan has it. */
+  /** The target as written in the plan. */
   readonly target: string;
-  /** The target that it hit; for a role (`pd-leader`) the node that filled it. */
+  /** The node that was affected; for a role such as `pd-leader`, the node that had it. */
   readonly hit: string;
+  /** When it was injected, in seconds from the start of the run. */
   readonly at: number;
+  /** When it ended, in seconds from the start of the run. */
   readonly until: number;
+  /** Whether it was observed to affect its target. */
   readonly tookEffect: boolean;
-  /** Whether other faults of the plan kept it from happening. */
+  /** Whether another fault prevented it. */
   readonly crowdedOut: boolean;
+  /** Whether it was observed to end after it was healed. */
   readonly healed: boolean;
 }
 
 export interface MemoryReport {
-  /** The largest that any statement had, bytes. */
+  /** The quota of most statements, in bytes. */
   readonly quota: number;
-  /** Length of the stretches of `levels`, µs. */
+  /** Length of the intervals of `levels`, µs. */
   readonly levelUs: number;
-  /** Most that a node's sessions held; stretches in which nothing grew are left out. */
+  /** Peak memory of each node's sessions per interval; intervals without growth are omitted. */
   readonly levels: readonly Readonly<MemoryLevel>[];
-  /** Actions on quotas, thinned if there are too many. */
+  /** Quota actions, sampled if there are too many. */
   readonly actions: readonly MemoryAct[];
   readonly actionsMeasured: number;
-  /** The statement that the headline is about, or else the one that fared worst. */
+  /** The statement that the headline is about, or else the one that used most of its quota. */
   readonly worst?: WorstStatement;
 }
 
-/** An action on a quota, and the bytes held at that time: `rate-limit`, `spill`, `cancel`, … */
+/** A quota action (`rate-limit`, `spill`, `cancel`, …) and the bytes tracked at that time. */
 export interface MemoryAct {
   readonly atUs: number;
   readonly node: string;
@@ -183,7 +204,7 @@ export interface MemoryAct {
   readonly consumed: number;
 }
 
-/** A statement, the actions on its memory, and the trackers that held it at the peak. */
+/** A statement, its quota actions, and its memory trackers at the peak. */
 export interface WorstStatement
   extends Pick<
     StatementEvent,
@@ -193,22 +214,22 @@ export interface WorstStatement
   readonly errorText?: string;
   /** Whether it is the one that the headline is about. */
   readonly isCulprit: boolean;
-  /** Its answer, and the one without a quota; only if they were compared. */
+  /** Its results with and without a quota; only if they were compared. */
   readonly answers?: readonly [limited: string, unlimited: string];
-  /** Whether it has ended though it still holds memory. */
+  /** Whether it leaked memory: it has ended, but bytes are still tracked. */
   readonly isLeft: boolean;
   readonly actions: readonly StatementAct[];
   readonly peak?: TrackedBytes;
-  /** Of its node, from the first action to its end. */
+  /** The log of its node, from the first action to the end of the statement. */
   readonly logs: readonly LogLine[];
 }
 
 export interface StatementAct extends Omit<MemoryAct, 'node'> {
-  /** Tokens that a reader had left, before this one was destroyed. */
+  /** Tokens that the table reader had before this action destroyed one. */
   readonly tokensLeft?: number;
 }
 
-/** Memory that a tracker and those below it held at one moment. */
+/** Memory of a tracker, including its children, at one point in time. */
 export interface TrackedBytes {
   readonly name: string;
   readonly consumed: number;
@@ -216,10 +237,13 @@ export interface TrackedBytes {
   readonly children: readonly TrackedBytes[];
 }
 
-/** Memory against quota; bytes. `actions` counts each action by name. */
+/** Memory usage of a run against its quota. */
 export interface MemorySummary {
+  /** The quota of most statements, in bytes. */
   readonly quota: number;
+  /** Peak tracked memory, in bytes. */
   readonly peakTracked: number;
+  /** Number of quota actions by name, such as `spill` and `cancel`. */
   readonly actions: Readonly<Record<string, number>>;
 }
 
@@ -234,8 +258,9 @@ export interface ReportedNode {
 }
 
 /**
- * The acts of a run, in their order: tables are made and filled; anything in the plan may happen
- * and nothing may lie; all is healed, everything must succeed again, and the final reads are made.
+ * The phases of a run, in order. `setup` creates and loads the tables. In `safety` faults are
+ * injected, and no result may be wrong. In `liveness` all faults are healed, every client must
+ * succeed again, and the final reads are made.
  */
 export type PhaseName = 'setup' | 'safety' | 'liveness';
 
@@ -254,8 +279,8 @@ export interface Series {
 }
 
 /**
- * Operations of one kind. Arrays have one value a bucket, all of one length. An operation counts in
- * the bucket in which it completed.
+ * Operations of one kind. The arrays have one value per bucket. An operation counts in the bucket
+ * in which it completed.
  */
 export interface OperationSeries {
   readonly f: string;
@@ -271,12 +296,12 @@ export interface OperationSeries {
 
 /** The first violation and the lines that the nodes logged around it. */
 export interface Violation {
-  /** Name of the check that saw it. */
+  /** Name of the check that found it. */
   readonly check: string;
   readonly atUs: number;
-  /** When the transaction began that it is about, if it is about one. */
+  /** Start of the transaction that it is about, if it is about one. */
   readonly beganUs?: number;
-  /** The window the log lines are from. */
+  /** The time window of the log lines. */
   readonly fromUs: number;
   readonly untilUs: number;
   /** In order of time; at most a few hundred. */
@@ -287,17 +312,17 @@ export interface Violation {
   readonly scene?: Scene;
 }
 
-/** Events before the first violation: reigns over a region or PD, or the times of a transaction. */
+/** The leader history of a region or of PD, and other events before the first violation. */
 export interface Scene {
   readonly title: string;
-  /** Stretches in which nodes led, or believed so, in order of time. */
-  readonly reigns: readonly SceneReign[];
+  /** Periods in which a node was leader, or believed so, in order of time. */
+  readonly reigns: readonly LeaderPeriod[];
   /** In order of time. */
   readonly steps: readonly SceneStep[];
 }
 
-/** A node led meanwhile; `label` is its term, if it has one. */
-export interface SceneReign {
+/** A period in which a node was leader; `label` names its Raft term, if it has one. */
+export interface LeaderPeriod {
   readonly node: string;
   readonly fromUs: number;
   readonly untilUs: number;
@@ -319,7 +344,7 @@ export interface LogLine {
 
 export interface KeyOperation {
   readonly op: Op;
-  /** Name of the check that points at it. */
+  /** Name of the check that refers to it. */
   readonly why: string;
   /** Commit timestamp of its transaction, where that is known. */
   readonly commitTs?: number;
@@ -332,7 +357,7 @@ export interface Retraced {
   readonly steps: readonly RetracedStep[];
   /** Names of rows: `ledger_accounts(acc7, 4)`. */
   readonly rows: readonly string[];
-  /** EXPLAIN's answer for the SQL statement that the headline is about, if it is about one. */
+  /** Output of EXPLAIN for the statement that the headline is about, if it is about one. */
   readonly plan?: {
     readonly columns: readonly string[];
     readonly rows: readonly (readonly string[])[];
@@ -349,9 +374,9 @@ export interface RetracedStep {
   /** Its rows, or its error. */
   readonly answer: string;
   readonly failed: boolean;
-  /** Requests that stores answered for it. */
+  /** The store requests made for this statement. */
   readonly requests: readonly RetracedRequest[];
-  /** By the place of the row in `rows`: what a transaction that begins after it finds. */
+  /** The committed state of each of `rows` after this step. */
   readonly data: readonly RetracedRow[];
 }
 
@@ -361,8 +386,8 @@ export interface RetracedRequest {
   /** `locked ledger_accounts(acc7, 4)`. */
   readonly text: string;
   /**
-   * Why it is worth telling beside the statement: a store answered that should not have, or as a
-   * replica, or the request was the first to commit rows at its timestamp.
+   * Why the request is highlighted. `odd`: served by a store that should have rejected it.
+   * `replica`: served by a lagging replica. `commit`: the first to commit rows at its timestamp.
    */
   readonly sign?: 'odd' | 'replica' | 'commit';
 }
@@ -370,17 +395,17 @@ export interface RetracedRequest {
 export interface RetracedRow {
   /** `amount=5, balance=7`; empty if it does not exist. */
   readonly row: string;
-  /** Stores that hold something else, though they have applied as much. */
+  /** Stores that have a different value although they have applied the same log entries. */
   readonly differs?: readonly string[];
-  /** The operation whose transaction has it locked: `#12, client 3`. */
+  /** The operation whose transaction holds its lock: `#12, client 3`. */
   readonly lockedBy?: string;
 }
 
 export interface Versions {
   readonly wavetank: string;
   readonly node: string;
-  /** Runs are the same, event by event, only within one; absent: the first. */
+  /** Trace version. Runs replay identically only within one version; absent: version 1. */
   readonly trace?: number;
-  /** The commit that CI was testing, where it says so. */
+  /** The commit that CI was testing, if known. */
   readonly commit?: string;
 }

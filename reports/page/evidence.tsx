@@ -12,20 +12,23 @@ import { View } from './charts/view.tsx';
 import { type Columns, CopyableCommand, Section, share, Table } from './parts.tsx';
 import { Steps } from './steps.tsx';
 
-/** The ledger's last read is a whole table, and whether a client got on is said by the finding. */
-const UNTOLD: Readonly<Record<string, readonly string[]>> = { ledger: ['progress', 'read'] };
+/**
+ * Operations that are not listed: the ledger's final read is too large, and the finding already
+ * describes `progress`.
+ */
+const HIDDEN: Readonly<Record<string, readonly string[]>> = { ledger: ['progress', 'read'] };
 
 /**
- * The operations that findings point at, those of the headline first, each with a bar from its
- * begin to its end.
+ * The operations that the findings refer to, those of the headline first, each with a bar for its
+ * duration.
  */
 function Operations({ report, keyOperations }: PageData): JSX.Element | null {
   const { checks, headline, summary } = report;
   const deciding = checks.find(({ name }) => name === headline?.violated)?.ops ?? [];
   const rank = ({ index }: PageOperation): number => (deciding.includes(index) ? 0 : 1);
-  const untold = UNTOLD[summary.case] ?? ['progress'];
+  const hidden = HIDDEN[summary.case] ?? ['progress'];
   const operations = keyOperations
-    .filter(({ f }) => !untold.includes(f))
+    .filter(({ f }) => !hidden.includes(f))
     .sort((a, b) => rank(a) - rank(b));
   if (operations.length === 0) return null;
   const fromUs = Math.min(...operations.map(({ invokedAtUs }) => invokedAtUs));
@@ -36,14 +39,14 @@ function Operations({ report, keyOperations }: PageData): JSX.Element | null {
   });
   const failure = ({ outcome, error = '' }: PageOperation) =>
     outcome !== 'ok' && <div class="unknown">{`${OUTCOMES[outcome]}: ${error}`}</div>;
-  const stretch = `${clockMs(fromUs)} to ${clockMs(untilUs)}`;
+  const interval = `${clockMs(fromUs)} to ${clockMs(untilUs)}`;
   const columns: Columns<PageOperation> = [
     ['#', 'num', (op) => `#${op.index}`],
     ['client', 'tight', (op) => `client ${op.process}`],
     ['operation', 'wide', (op) => [op.words, failure(op)]],
-    ['began', 'num', (op) => clockMs(op.invokedAtUs)],
+    ['started', 'num', (op) => clockMs(op.invokedAtUs)],
     ['took', 'num tight', (op) => span(op.completedAtUs - op.invokedAtUs)],
-    operations.length > 1 && [stretch, 'when', (op) => <div style={place(op)} />],
+    operations.length > 1 && [interval, 'when', (op) => <div style={place(op)} />],
   ];
   return (
     <div class="scene">
@@ -57,7 +60,7 @@ const OUTCOMES = { fail: 'failed', info: 'outcome unknown' } as const;
 
 const STATES = { sound: '', wrong: '✗', missing: 'missing' } as const;
 
-/** Entries of the account around the bad one. */
+/** Columns for the account's entries around the incorrect one. */
 const CHAIN_COLUMNS: Columns<ChainEntry> = [
   ['entry', 'num', ({ entry }) => entry ?? 'NULL'],
   [
@@ -70,7 +73,7 @@ const CHAIN_COLUMNS: Columns<ChainEntry> = [
   ['', 'invalid', ({ state }) => STATES[state]],
 ];
 
-/** The first entry of each account is there before the first transfer. */
+/** Entry 0 of each account is written by the loader. */
 function writerOf({ op, entry }: ChainEntry): string {
   if (op !== undefined) return `transfer #${op}`;
   return entry === 0 ? 'the loader' : 'no transfer';
@@ -91,7 +94,7 @@ export function Evidence(data: PageData): JSX.Element {
       {chain && (
         <Table
           class="entries"
-          caption={`Account ${chain.account}, as the final read found it`}
+          caption={`Account ${chain.account}, as returned by the final read`}
           columns={CHAIN_COLUMNS}
           rows={chain.entries}
           rowProps={({ state }) => ({ class: state })}
@@ -103,13 +106,13 @@ export function Evidence(data: PageData): JSX.Element {
   );
 }
 
-/** The way to the first violation: a drawing of the leaders, and a list of the events. */
+/** The events before the first violation: a timeline of the leaders, and a list. */
 function Leaders({ report, scene, atUs }: PageData & { scene: Scene; atUs: number }): JSX.Element {
   const { title, reigns, steps } = scene;
   const sentence = report.headline?.sentence ?? '';
   const { lanes, ...whole } = drawScene(scene, report.faults, atUs, sentence);
   const view = useMemo(() => new View(whole), [scene]);
-  const label = `${title}; the list below says the same`;
+  const label = `${title}; the same events are listed below`;
   return (
     <div class="scene">
       <h2>{title}</h2>
@@ -128,9 +131,9 @@ function Leaders({ report, scene, atUs }: PageData & { scene: Scene; atUs: numbe
   );
 }
 
-/** The smallest run with the same failure: its parts, and the moment from which it was lost. */
+/** The smallest run with the same failure: its faults, and when the failure became inevitable. */
 export function Smallest(shrunk: ShrunkRun): JSX.Element {
-  // Its own time is not that of the run it was made from.
+  // The shrunk run has its own time axis.
   const view = useMemo(() => new View({ fromUs: 0, toUs: courseEndUs(shrunk) }), []);
   const { before, after, command, words } = shrunk;
   const columns: Columns<(typeof words)[number]> = [

@@ -1,7 +1,7 @@
 /**
- * The browser side of the report: one page, drawn from the data inside it. From the top it answers
- * what broke, why, when and how to see it again; then the evidence, from the general to the single
- * operation; last, the properties that were not checked.
+ * The browser side of the report: one page, rendered from its embedded data. From the top it shows
+ * what failed, why and when, and how to reproduce it; then the evidence, from overview to single
+ * operations; and finally what was not checked.
  */
 
 import type { JSX } from 'preact';
@@ -23,7 +23,7 @@ import { PlanTable } from './plan-table.tsx';
 import { Rerun } from './rerun.tsx';
 import { Checks, Verdict } from './verdict.tsx';
 
-/** Time shown at first on each side of the first violation. */
+/** Initial time range on each side of the first violation. */
 const CLOSE_UP_US = 60_000_000;
 
 function Page(data: PageData): JSX.Element {
@@ -63,8 +63,8 @@ function Page(data: PageData): JSX.Element {
 
 /** The whole run, or the time around the first violation. */
 function viewOf({ report }: PageData): View {
-  // Everything that has a time must fit.
-  const ends = [...report.phases, ...report.faults].map((stretch) => stretch.untilUs);
+  // The range must include every phase and fault.
+  const ends = [...report.phases, ...report.faults].map((interval) => interval.untilUs);
   const toUs = Math.max(1_000_000, report.summary.simulatedSeconds * 1e6, ...ends);
   const view = new View({ fromUs: 0, toUs });
   if (report.firstViolation !== undefined) view.show(around(report.firstViolation.atUs));
@@ -97,7 +97,7 @@ function RangeButtons({ report, view }: PageData & { view: View }): JSX.Element 
 
 function NotChecked({ report }: PageData): JSX.Element {
   const items = report.notChecked.map((sentence) => <li key={sentence}>{sentence}</li>);
-  const none = <p>Nothing was left out of what this case promises to check.</p>;
+  const none = <p>All checks of this case were run.</p>;
   return <Section title="Not checked">{items.length === 0 ? none : <ul>{items}</ul>}</Section>;
 }
 
@@ -112,29 +112,29 @@ function Configuration({ report }: PageData): JSX.Element {
       <footer>
         Wavetank {versions.wavetank} on Node {versions.node}.{' '}
         {summary.cluster !== undefined && 'Times are virtual. '}
-        Everything else of this run is in <code>{summary.runDir}</code>.
+        The other files of this run are in <code>{summary.runDir}</code>.
       </footer>
     </section>
   );
 }
 
-/** Faults in force at the moment under the pointer. The charts say their own values. */
+/** The faults that are active at the time under the pointer. Charts show their own values. */
 function Readout({ report, view }: PageData & { view: View }): JSX.Element {
   const cursor = useShared(view.cursorUs);
   if (cursor === undefined) {
-    return <p class="readout soft">Point at a moment to read its values.</p>;
+    return <p class="readout soft">Hover over a chart to see its values.</p>;
   }
   const faults = faultsAt(report.faults, cursor);
-  return <p class="readout">{`${clockMs(cursor)}: ${faults.join(', ') || 'no fault in force'}`}</p>;
+  return <p class="readout">{`${clockMs(cursor)}: ${faults.join(', ') || 'no active fault'}`}</p>;
 }
 
-/** The figures of a run. Real servers have no scale, and their time is that of the wall. */
+/** The statistics of a run. Real servers have no scale, and run on wall-clock time. */
 function Facts({ report }: PageData): JSX.Element {
   const { summary } = report;
   const { operations, cluster, memory } = summary;
   const length = clock(summary.simulatedSeconds * 1e6);
   const terms: Term[] = [];
-  if (cluster === undefined) terms.push(['preset', summary.preset], ['length', length]);
+  if (cluster === undefined) terms.push(['preset', summary.preset], ['duration', length]);
   else {
     terms.push(
       ['scale, preset', `${summary.scale}, ${summary.preset}`],
@@ -154,13 +154,13 @@ function Facts({ report }: PageData): JSX.Element {
     terms.push(
       ['events', count(summary.events)],
       ['elections, leader transfers', `${cluster.elections}, ${cluster.leaderTransfers}`],
-      ['splits, merges, moves', `${cluster.splits}, ${cluster.merges}, ${cluster.peerMoves}`],
+      ['splits, merges, peer moves', `${cluster.splits}, ${cluster.merges}, ${cluster.peerMoves}`],
       ['TSO outages', durations(cluster.withoutTso)],
-      ['reads of other replicas', cluster.replicaReads],
-      ['regions whose leader died', durations(cluster.leaderless)],
+      ['replica reads', cluster.replicaReads],
+      ['regions that lost their leader', durations(cluster.leaderless)],
     );
   }
-  // A quota of 0 means that this run tracked no memory: nothing to say, rather than a zero.
+  // A quota of 0 means that this run tracked no memory, so the rows are omitted.
   if (memory !== undefined && memory.quota !== 0) {
     const actions = Object.entries(memory.actions).map(([name, times]) => `${name} ${times}`);
     terms.push(
@@ -180,7 +180,7 @@ function nodes({ nodes: all }: PageData['report']): string {
     const number = all.filter((node) => node.kind === kind).length;
     return `${number} ${NODE_KINDS[kind] ?? kind}`;
   });
-  return counts.length === 0 ? 'servers of others' : counts.join(', ');
+  return counts.length === 0 ? 'external servers' : counts.join(', ');
 }
 
 mount<PageData>('report', (data) => <Page {...data} />);

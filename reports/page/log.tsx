@@ -6,13 +6,13 @@ import { clock, clockMs } from '../virtual-time.ts';
 import { hasWords } from '../wording.ts';
 import { Section, searchField } from './parts.tsx';
 
-/** Lines shown before and after the first violation; the others are folded away. */
+/** Lines shown before and after the first violation; the others are collapsed. */
 const BEFORE = 8;
 const AFTER = 4;
 
 /**
- * Log lines around the first violation, with its moment marked: first those of the nodes that it is
- * about, then all, or those with the words that are asked for.
+ * Log lines around the first violation, with its time marked: first those of the nodes involved,
+ * then all lines or those that match the search.
  */
 export function Log({ report }: PageData): JSX.Element | null {
   const [words, setWords] = useState('');

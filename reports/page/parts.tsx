@@ -1,4 +1,4 @@
-/** Parts that several pages are made of. */
+/** Components that several pages share. */
 import { type ComponentChildren, type JSX, render } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { VerdictKind } from '../../checker/checker.ts';
@@ -10,7 +10,7 @@ interface SectionProps {
   readonly title: string;
   /** A remark beside the title. */
   readonly hint?: ComponentChildren;
-  /** Buttons and fields behind that. */
+  /** Buttons and fields after the hint. */
   readonly tools?: ComponentChildren;
   readonly children: ComponentChildren;
 }
@@ -28,7 +28,7 @@ export function Section({ title, hint, tools, children, ...rest }: SectionProps)
   );
 }
 
-/** `look` has the classes of its cells; `num` puts them, and the name, at the right. */
+/** `look` holds the CSS classes of its cells; `num` right-aligns the cells and the heading. */
 type Column<Row> = readonly [name: string, look: string, cell: (row: Row) => ComponentChildren];
 
 /** `false` stands for a column that is left out. */
@@ -43,7 +43,7 @@ interface TableProps<Row> {
   readonly rowProps?: (row: Row) => { readonly class: string; readonly onClick?: () => void };
 }
 
-/** It has a head if any of its columns has a name. */
+/** A table, with a header row if any column has a name. */
 export function Table<Row>(props: TableProps<Row>): JSX.Element {
   const { caption, columns, rows, rowProps, ...rest } = props;
   const shown = columns.filter((column) => column !== false);
@@ -68,12 +68,12 @@ export function Table<Row>(props: TableProps<Row>): JSX.Element {
   );
 }
 
-/** For rows that have a text for each name. */
+/** Columns for rows that are arrays of strings. */
 export function textColumns(names: readonly string[]): Columns<readonly string[]> {
   return names.map((name, i) => [name, '', (row) => row[i]]);
 }
 
-/** A part of a whole, as a length of CSS. */
+/** A fraction as a CSS percentage. */
 export function share(part: number, whole: number): string {
   return `${whole > 0 ? (100 * part) / whole : 0}%`;
 }
@@ -87,7 +87,7 @@ export function searchField(things: string, examples: string, search: (words: st
     <input
       type="search"
       placeholder={examples}
-      aria-label={`Show ${things} with these words`}
+      aria-label={`Filter ${things}`}
       onInput={(event) => search(event.currentTarget.value)}
     />
   );
@@ -108,7 +108,7 @@ export function Terms(props: { class: string; terms: readonly Term[] }): JSX.Ele
   );
 }
 
-/** A shell line with a button that copies it; `purpose` names it for a screen reader. */
+/** A shell command with a copy button; `purpose` labels the button for screen readers. */
 export function CopyableCommand(props: { command: string; purpose?: string }): JSX.Element {
   const { command, purpose } = props;
   const code = useRef<HTMLElement>(null);
@@ -131,8 +131,8 @@ export function CopyableCommand(props: { command: string; purpose?: string }): J
 }
 
 /**
- * Copies by the clipboard API; where a browser refuses it to a local file, by selecting the shown
- * text and the old command. If both are refused the text is left selected for the reader's hand.
+ * Copies with the clipboard API, and falls back to `execCommand` where browsers deny that to local
+ * files. If both fail, the text stays selected for copying by hand.
  */
 async function copyText(text: string, shown: HTMLElement | null): Promise<boolean> {
   try {
@@ -147,8 +147,8 @@ async function copyText(text: string, shown: HTMLElement | null): Promise<boolea
 }
 
 /**
- * Draws a page from the data inside it. `name` is that of the page, for a reader whose copy cannot
- * be read (cut off, or an old browser).
+ * Renders a page from its embedded data. `name` appears in the error message if the data cannot be
+ * read, as in a truncated file or an old browser.
  */
 export async function mount<Data>(name: string, draw: (data: Data) => JSX.Element): Promise<void> {
   const place = document.getElementById('page');
@@ -162,8 +162,8 @@ export async function mount<Data>(name: string, draw: (data: Data) => JSX.Elemen
 }
 
 /**
- * The value that `pack` put into the page: base64 → gzip → JSON, with the browser's own means. No
- * `fetch`, not even of a data URL: the content policy of the page forbids every connection.
+ * Decodes a value that `pack` embedded in the page: base64 → gzip → JSON. It avoids `fetch`, even
+ * of a data URL, because the page's content security policy forbids all connections.
  */
 export async function unpack(id: 'data' | 'simulation'): Promise<unknown> {
   const binary = atob(document.getElementById(id)?.textContent ?? '');

@@ -6,10 +6,10 @@ import { clock, span } from '../virtual-time.ts';
 import type { View } from './charts/view.tsx';
 import { type Columns, Section, Table } from './parts.tsx';
 
-/** Rows shown before the reader asks for all: a day has hundreds, and few of them matter. */
+/** Rows shown initially. A day has hundreds of faults, and few of them matter. */
 const ROWS_SHOWN = 100;
 
-/** The schedule of faults, each with its outcome; a row shows its time on the timeline. */
+/** The fault plan with the outcome of each fault. Clicking a time zooms the timeline to it. */
 export function PlanTable({ report, view }: PageData & { view: View }): JSX.Element {
   const [all, showAll] = useState(false);
   const rows = joinPlan(report.plan, report.faults);

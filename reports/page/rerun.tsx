@@ -1,6 +1,6 @@
 /**
- * The run, run again by the page itself: with all of its faults to the same trace, or without some
- * of them, to see which ones the failure needs.
+ * Repeats the run inside the page: with all faults, which gives the same trace, or without some, to
+ * find out which ones the failure needs.
  */
 
 import type { JSX } from 'preact';
@@ -12,7 +12,7 @@ import { clock, clockMs } from '../virtual-time.ts';
 import { signed } from '../wording.ts';
 import { Section, unpack } from './parts.tsx';
 
-/** Faults that can be switched off one by one; a longer plan is shrunk from the shell. */
+/** Maximum number of faults with a checkbox. For longer plans there is `wavetank shrink`. */
 const FAULTS_LISTED = 40;
 
 interface Outcome {
@@ -49,12 +49,12 @@ export function Rerun({ report }: PageData): JSX.Element | null {
   return (
     <Section id="rerun" class="screen-only" title="Run it here" tools={tools}>
       <p class="soft">
-        This page holds the whole simulation. Switch a fault off, run, and see whether it still
-        fails.
+        This page contains the whole simulator. Disable a fault and run again to see whether the
+        failure remains.
       </p>
       {error !== '' && <p role="alert">The run could not be repeated here: {error}</p>}
       <fieldset disabled={running}>
-        <legend>Faults of the plan</legend>
+        <legend>Planned faults</legend>
         {switches}
       </fieldset>
       <ol>{outcomes.map((outcome) => resultOf(outcome, names, summary.hash))}</ol>
@@ -63,8 +63,8 @@ export function Rerun({ report }: PageData): JSX.Element | null {
 }
 
 function resultOf({ without, result }: Outcome, names: string[], hash: string): JSX.Element {
-  const same = result.hash === hash ? ', event by event as before' : '';
-  const faults = without.map((place) => names[place]).join(', ');
+  const same = result.hash === hash ? ', identical to the original run' : '';
+  const faults = without.map((index) => names[index]).join(', ');
   return (
     <li data-hash={result.hash}>
       <b>{signed(result.verdict)}</b>{' '}
@@ -93,34 +93,34 @@ function useSimulation() {
   useEffect(() => stop, []);
   const start = async (attempt: Attempt): Promise<void> => {
     const { without } = attempt;
-    const hear = (news: AttemptMessage): void => {
-      if ('reachedUs' in news) {
-        setReachedUs(news.reachedUs);
+    const onMessage = (message: AttemptMessage): void => {
+      if ('reachedUs' in message) {
+        setReachedUs(message.reachedUs);
         return;
       }
-      if ('error' in news) setError(news.error);
-      else setOutcomes((before) => [...before, { without, result: news.result }]);
+      if ('error' in message) setError(message.error);
+      else setOutcomes((before) => [...before, { without, result: message.result }]);
       stop();
     };
     setError('');
     setReachedUs(0);
     try {
-      worker.current = await startWorker(hear);
+      worker.current = await startWorker(onMessage);
       worker.current.postMessage(attempt);
     } catch (thrown) {
-      hear({ error: String(thrown) });
+      onMessage({ error: String(thrown) });
     }
   };
   return { reachedUs, outcomes, error, start, stop };
 }
 
-/** The simulation that the page carries, in a thread of its own. */
-async function startWorker(hear: (news: AttemptMessage) => void): Promise<Worker> {
+/** Starts the embedded simulator in a web worker. */
+async function startWorker(onMessage: (message: AttemptMessage) => void): Promise<Worker> {
   const script = (await unpack('simulation')) as string;
   const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
   const worker = new Worker(url);
   URL.revokeObjectURL(url);
-  worker.onmessage = ({ data }: MessageEvent<AttemptMessage>) => hear(data);
-  worker.onerror = ({ message }) => hear({ error: message });
+  worker.onmessage = ({ data }: MessageEvent<AttemptMessage>) => onMessage(data);
+  worker.onerror = (event) => onMessage({ error: event.message });
   return worker;
 }

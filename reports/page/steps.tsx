@@ -1,6 +1,6 @@
 /**
- * The transactions of the failure, statement by statement, with what the stores did for them. A
- * step that is selected shows the rows as they were after it.
+ * The transactions of the failure, statement by statement, with their store requests. Selecting a
+ * step shows the rows as they were after it.
  */
 
 import type { ComponentChildren, JSX } from 'preact';
@@ -28,7 +28,7 @@ export function Steps({ retraced, faults }: StepsProps): JSX.Element {
   const columns: Columns<RetracedStep> = [
     ['at', 'tight', start],
     ['client', 'tight', ({ who, node }) => `${who}, ${node}`],
-    ['statement and answer', 'wide', (step) => [sql(step), courseOf(step, faults)]],
+    ['statement and result', 'wide', (step) => [sql(step), eventsOf(step, faults)]],
     ['took', 'num tight', ({ atUs, untilUs }) => span(untilUs - atUs)],
   ];
   const rowProps = (step: RetracedStep) => ({
@@ -39,18 +39,18 @@ export function Steps({ retraced, faults }: StepsProps): JSX.Element {
     <div class="scene" id="steps">
       <h2>Step by step</h2>
       <Table class="stack" columns={columns} rows={steps} rowProps={rowProps} />
-      {selected && retraced.rows.length > 0 && <Moment {...retraced} step={selected} />}
+      {selected && retraced.rows.length > 0 && <RowStates {...retraced} step={selected} />}
     </div>
   );
 }
 
-/** Answers of replicas that are told beside a statement at most. */
+/** Maximum number of replica responses shown with a statement. */
 const REPLICAS = 3;
 
-/** The answer to a statement, and what explains it, in order of time. */
-function courseOf(step: RetracedStep, faults: StepsProps['faults']): ComponentChildren {
+/** The result of a statement and the events that explain it, in order of time. */
+function eventsOf(step: RetracedStep, faults: StepsProps['faults']): ComponentChildren {
   const { atUs, untilUs, answer, failed, requests } = step;
-  const met = faults.filter((fault) => {
+  const overlapping = faults.filter((fault) => {
     return failed && fault.tookEffect && fault.atUs <= untilUs && fault.untilUs >= atUs;
   });
   const served = [
@@ -58,11 +58,11 @@ function courseOf(step: RetracedStep, faults: StepsProps['faults']): ComponentCh
     ...requests.filter(({ sign }) => sign === 'replica').slice(0, REPLICAS),
   ];
   const look = failed ? 'invalid' : '';
-  if (met.length + served.length === 0) return <span class={look}> → {short(answer)}</span>;
+  if (overlapping.length + served.length === 0) return <span class={look}> → {short(answer)}</span>;
   const line = (us: number, text: string, style: string) =>
     [us, <div class={style}>{`${clockMs(us)} ${short(text)}`}</div>] as const;
   const lines = [
-    ...met.map((one) => line(one.atUs, `fault: ${one.fault} ${one.hit}`, 'unknown')),
+    ...overlapping.map((one) => line(one.atUs, `fault: ${one.fault} ${one.hit}`, 'unknown')),
     ...served.map((one) =>
       line(one.atUs, `${one.store} ${one.text}`, one.sign === 'odd' ? 'invalid' : ''),
     ),
@@ -72,7 +72,7 @@ function courseOf(step: RetracedStep, faults: StepsProps['faults']): ComponentCh
 }
 
 /** The rows after a step; those that it changed are marked. */
-function Moment({ step, steps, rows: names }: Retraced & { step: RetracedStep }): JSX.Element {
+function RowStates({ step, steps, rows: names }: Retraced & { step: RetracedStep }): JSX.Element {
   const before = steps[steps.indexOf(step) - 1] ?? step;
   const rows = step.data.map((row, i) => ({
     ...row,
@@ -81,8 +81,8 @@ function Moment({ step, steps, rows: names }: Retraced & { step: RetracedStep })
   }));
   const value = ({ row, differs }: RetracedRow) => (
     <div title={row}>
-      {row === '' ? <span class="soft">not there</span> : short(row)}
-      {differs !== undefined && <div class="invalid">{differs.join(', ')}: another value</div>}
+      {row === '' ? <span class="soft">no row</span> : short(row)}
+      {differs !== undefined && <div class="invalid">{differs.join(', ')}: different value</div>}
     </div>
   );
   const columns: Columns<(typeof rows)[number]> = [

@@ -23,7 +23,7 @@ import { type Columns, Section, Table, verdictOf } from './parts.tsx';
 /** The top of the page: the violation, its rule and its time. */
 export function Verdict({ report }: PageData): JSX.Element {
   const { summary, headline, faults, firstViolation: first } = report;
-  // A reader would otherwise look for a defect that was put there on purpose.
+  // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
     <span key={name}>
       <code>{name}</code>, {effect}.{' '}
@@ -54,7 +54,7 @@ export function Verdict({ report }: PageData): JSX.Element {
   );
 }
 
-/** Every check with its verdict: first those that did not hold, with their rule and their cause. */
+/** Every check with its verdict. Those that did not pass come first, with their rule and cause. */
 export function Checks({ report }: PageData): JSX.Element {
   const failed = failedLines(report.checks);
   const passed = report.checks.filter(hasPassed);

@@ -2,17 +2,17 @@ import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { clock, span } from '../virtual-time.ts';
 
 /**
- * The planned fault beside the one that happened. The run may not have got to it; or it happened
- * without being planned (by hand, into a live cluster).
+ * A planned fault and its record. The record is missing if the run ended first; the plan entry is
+ * missing for a fault injected by hand into a live cluster.
  */
 export type PlanOutcome =
   | { readonly planned: PlannedFault; readonly happened?: never }
   | { readonly planned?: PlannedFault; readonly happened: FaultRecord };
 
 /**
- * Joins the plan with the faults that happened, in order of time. A record belongs to the plan's
- * line of the same nemesis, fault and target whose stretch of time it began in; a record that fits
- * no line stands alone, so nothing that happened can be missing from the table.
+ * Joins the plan with the fault records, in order of time. A record matches the plan entry with the
+ * same nemesis, fault and target in whose interval it began. A record without a match gets its own
+ * row, so no injected fault is missing from the table.
  */
 export function joinPlan(
   plan: readonly PlannedFault[],
@@ -31,20 +31,20 @@ export function joinPlan(
   return rows.sort((a, b) => faultOf(a).atUs - faultOf(b).atUs);
 }
 
-/** Faults in force at a moment: `kill tikv-1`. */
+/** The faults that are active at a time: `kill tikv-1`. */
 export function faultsAt(faults: readonly FaultRecord[], atUs: number): string[] {
   return faults
     .filter((fault) => fault.tookEffect && fault.atUs <= atUs && fault.untilUs >= atUs)
     .map(({ fault, hit }) => `${fault} ${hit}`);
 }
 
-/** Stretches in which at least one fault was in force, in order of time. */
+/** Intervals in which at least one fault was active, in order of time. */
 export function mergedFaults(
   faults: readonly Pick<FaultRecord, 'atUs' | 'untilUs' | 'tookEffect'>[],
 ): { readonly fromUs: number; readonly untilUs: number }[] {
   const merged: { fromUs: number; untilUs: number }[] = [];
-  const inForce = faults.filter(({ tookEffect }) => tookEffect);
-  for (const { atUs, untilUs } of inForce.toSorted((a, b) => a.atUs - b.atUs)) {
+  const active = faults.filter(({ tookEffect }) => tookEffect);
+  for (const { atUs, untilUs } of active.toSorted((a, b) => a.atUs - b.atUs)) {
     const last = merged.at(-1);
     if (last !== undefined && atUs <= last.untilUs) {
       last.untilUs = Math.max(last.untilUs, untilUs);
@@ -53,12 +53,12 @@ export function mergedFaults(
   return merged;
 }
 
-/** The fault as it happened, else as it was planned. */
+/** The fault as it was injected, or else as it was planned. */
 export function faultOf(row: PlanOutcome): FaultRecord | PlannedFault {
   return row.happened === undefined ? row.planned : row.happened;
 }
 
-/** At most `limit` rows in order of time: those around a moment, half of them before it. */
+/** At most `limit` rows, centred on a time. */
 export function rowsAround(
   rows: readonly PlanOutcome[],
   atUs: number,
@@ -71,25 +71,25 @@ export function rowsAround(
 }
 
 /**
- * The faults at a moment, as one sentence: those in force, if only at some time since `beganUs`,
- * when the transaction began; else the last one before, and the next, which may have destroyed what
- * was written. They are a reader's first suspects.
+ * Describes in one sentence the faults that most likely caused a violation: those active between
+ * `beganUs`, the start of the transaction, and `atUs`. If there are none, it names the previous
+ * fault and the next one, which may have destroyed what was written.
  */
 export function faultsAround(faults: readonly FaultRecord[], atUs: number, beganUs = atUs): string {
   const seen = faults.filter(({ tookEffect }) => tookEffect);
-  const inForce = seen.filter((fault) => fault.atUs <= atUs && beganUs <= fault.untilUs);
-  if (inForce.length > 0) return `In force then: ${inForce.map(since).join(', ')}.`;
+  const active = seen.filter((fault) => fault.atUs <= atUs && beganUs <= fault.untilUs);
+  if (active.length > 0) return `Active faults: ${active.map(since).join(', ')}.`;
   const [last] = seen
     .filter((fault) => fault.untilUs < beganUs)
     .toSorted((a, b) => b.untilUs - a.untilUs);
   const [next] = seen.filter((fault) => fault.atUs > atUs).toSorted((a, b) => a.atUs - b.atUs);
   const after = next && `${next.fault} ${next.hit}, began ${span(next.atUs - atUs)} later`;
   if (last === undefined) {
-    return `No fault had been injected by then${after ? `; the first, ${after}` : ''}.`;
+    return `No fault had been injected yet${after ? `; the first, ${after}` : ''}.`;
   }
   const ago = span(atUs - last.untilUs);
   return (
-    `No fault was in force; the last, ${last.fault} ${last.hit}, had ended ${ago} before` +
+    `No fault was active; the last, ${last.fault} ${last.hit}, had ended ${ago} earlier` +
     `${after ? `, and the next, ${after}` : ''}.`
   );
 }

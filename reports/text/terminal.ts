@@ -2,7 +2,7 @@ import { Chalk } from 'chalk';
 import { printable } from './printable.ts';
 
 export interface TextOptions {
-  /** Whether to colour: true only for a terminal that wants it. */
+  /** Whether to use colour; true only for a terminal that supports it. */
   readonly colour: boolean;
 }
 
@@ -14,17 +14,17 @@ export function oneLine(text: string): string {
 const PAINT = new Chalk({ level: 1 });
 const STYLES = { valid: PAINT.green, unknown: PAINT.yellow, invalid: PAINT.red, plain: PAINT };
 
-/** A text in bold, and in the colour of a verdict. */
+/** Text in bold, in the colour of a verdict. */
 export function painted({ colour }: TextOptions, style: keyof typeof STYLES, text: string): string {
   return colour ? STYLES[style].bold(text) : text;
 }
 
-/** At most so many characters; by default those of a cause, whose report has the rest. */
+/** Truncates to `most` characters. The default suits a cause, which the report has in full. */
 export function shortened(text: string, most = 160): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
-/** The parts that there are, with a line feed or a blank line between them. */
+/** Joins the non-empty parts. */
 export function joined(parts: readonly (string | false | undefined)[], between = '\n'): string {
   return parts.filter(Boolean).join(between);
 }

@@ -6,7 +6,8 @@ import { clock, clockMs, span } from '../virtual-time.ts';
 import {
   bytes,
   count,
-  durations,
+  counted,
+  durationRange,
   failedLines,
   nameOfLine,
   seededDefects,
@@ -19,8 +20,8 @@ import { faultsAround } from './plan-outcome.ts';
 import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
 /**
- * The run for a terminal: counters, the checks that did not hold, when and under which faults it
- * broke, and at the very end {@link lastLines}. Ends with a line feed.
+ * Renders a run for a terminal: counters, the checks that did not pass, the time of the first
+ * violation and its faults, and finally {@link lastLines}. Ends with a line feed.
  */
 export function renderText(report: RunReport, options: TextOptions): string {
   const { summary, firstViolation: first } = report;
@@ -36,7 +37,7 @@ export function renderText(report: RunReport, options: TextOptions): string {
   return `${joined(parts, '\n\n')}\n\n${lastLines(report, options)}\n`;
 }
 
-/** The end of every command: verdict, one sentence of cause, report, and how to go on. */
+/** The last lines of every command: verdict, cause, path of the report, and follow-up commands. */
 export function lastLines(report: RunReport, options: TextOptions): string {
   const { verdict, cause } = report.summary;
   return [
@@ -88,7 +89,7 @@ function notExercisedRows(checks: RunReport['checks']): [string, string][] {
 
 function times(summary: RunSummary): string {
   const simulated = clock(summary.simulatedSeconds * 1e6);
-  if (summary.cluster === undefined) return `${simulated} on the wall clock`;
+  if (summary.cluster === undefined) return `${simulated} wall-clock time`;
   const wall = span(summary.wallSeconds * 1e6);
   return `${simulated} simulated in ${wall} (${speedUp(summary)}), ${count(summary.events)} events`;
 }
@@ -113,11 +114,20 @@ function clusterRows(c: RunSummary['cluster']): [string, string][] {
   ];
   return [
     ['cluster', counts.join(', ')],
-    [
-      'repairs',
-      `regions without leader ${durations(c.leaderless)}; no TSO ${durations(c.withoutTso)}`,
-    ],
+    ['recovery', recovery(c)],
   ];
+}
+
+/** `1 region lost its leader (15.7 s); no TSO outages`. */
+function recovery({ leaderless, withoutTso }: NonNullable<RunSummary['cluster']>): string {
+  const regions = `${counted(leaderless.count, 'region')} lost ${leaderless.count === 1 ? 'its' : 'their'} leader`;
+  const outages = counted(withoutTso.count, 'TSO outage');
+  return [
+    leaderless.count === 0
+      ? 'no region lost its leader'
+      : `${regions} (${durationRange(leaderless)})`,
+    withoutTso.count === 0 ? 'no TSO outages' : `${outages} (${durationRange(withoutTso)})`,
+  ].join('; ');
 }
 
 function memory({ memory: used, peakMemoryBytes }: RunSummary): string {

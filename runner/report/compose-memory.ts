@@ -11,16 +11,16 @@ import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { kindOf } from './memory-line-kinds.ts';
 
-/** Actions shown at most: of the worst statement, and of the whole run. */
+/** Maximum number of actions shown, both for the worst statement and for the whole run. */
 const ACTIONS = 2_000;
 /** Log lines shown before the first action and after the end of the worst statement; virtual µs. */
 const LOG_AROUND_US = SECOND_US / 5;
-/** Of more log lines than the first figure only those about memory are shown, up to the second. */
+/** Above `LOG_LINES` lines, only lines about memory are shown, up to `MEMORY_LINES` of them. */
 const LOG_LINES = 60;
 const MEMORY_LINES = 300;
 
 /**
- * The memory section of the report; undefined if no statement held memory or left any behind.
+ * The memory section of the report; undefined if no statement used or leaked memory.
  *
  * @param culprit the statement that the headline is about, if it is about one
  */
@@ -31,11 +31,11 @@ export function composeMemory(
   answers?: WorstStatement['answers'],
 ): MemoryReport | undefined {
   const { quota, levels } = usage;
-  const guilty = leftBehind(usage) ?? culprit;
-  const worst = guilty ?? usage.worst;
+  const suspect = leakingStatement(usage) ?? culprit;
+  const worst = suspect ?? usage.worst;
   const isLeft = usage.leaks.length > 0;
-  if ((guilty === undefined && usage.peakTracked === 0) || quota === 0) return undefined;
-  // A kill by the limit of a server is an action like any other in the report.
+  if ((suspect === undefined && usage.peakTracked === 0) || quota === 0) return undefined;
+  // The report lists a kill by the server memory limit like any other action.
   const kills = usage.picks.map((pick) => ({ ...pick, action: SERVER_KILL }));
   const all = [...usage.actions, ...kills].sort((a, b) => a.atUs - b.atUs);
   const actions = thin(all).map(({ atUs, node, action, consumed }) => ({
@@ -46,31 +46,38 @@ export function composeMemory(
   }));
   const report = { quota, levelUs: LEVEL_US, levels, actions, actionsMeasured: all.length };
   if (worst === undefined) return report;
-  const blame = { isCulprit: guilty !== undefined, isLeft, ...(answers && { answers }) };
+  const blame = { isCulprit: suspect !== undefined, isLeft, ...(answers && { answers }) };
   return { ...report, worst: { ...worstOf(worst, usage, logs), ...blame } };
 }
 
-type Told = Omit<
+type ReportedStatement = Omit<
   StatementEvent,
-  | ('actions' | 'picked' | 'grewPicked' | 'inTransaction' | 'inFlight')
-  | ('lateWrites' | 'left' | 'neglects' | 'heldBefore')
+  | 'actions'
+  | 'picked'
+  | 'grewPicked'
+  | 'inTransaction'
+  | 'inFlight'
+  | 'lateWrites'
+  | 'left'
+  | 'neglects'
+  | 'heldBefore'
 >;
 
-/** The statement that ended the run, because it left memory behind. */
-function leftBehind({ leaks: [leak] }: MemoryUsage): Told | undefined {
+/** The statement whose memory leak ended the run. */
+function leakingStatement({ leaks: [leak] }: MemoryUsage): ReportedStatement | undefined {
   if (leak === undefined) return undefined;
   const { atUs, memory, disk, held, ...statement } = leak;
   const bytes = { maxConsumed: memory, maxDisk: disk, peak: held };
   return { ...statement, ...bytes, endedUs: atUs, errorCode: undefined, errorText: undefined };
 }
 
-/** Keeps every n-th action: the actions left out are like those kept. */
+/** Samples every n-th action, so that at most `ACTIONS` remain. */
 function thin<T>(all: readonly T[]): readonly T[] {
   const step = Math.ceil(all.length / ACTIONS);
   return step <= 1 ? all : all.filter((_, i) => i % step === 0);
 }
 
-function worstOf(event: Told, { actions }: MemoryUsage, logs: LogStore) {
+function worstOf(event: ReportedStatement, { actions }: MemoryUsage, logs: LogStore) {
   const { node, connection, beganUs, endedUs, operators, peak, ...rest } = event;
   const own = actions.filter(
     (one) => one.node === node && one.connection === connection && one.beganUs === beganUs,
@@ -98,16 +105,19 @@ function worstOf(event: Told, { actions }: MemoryUsage, logs: LogStore) {
       consumed,
       ...(tokensLeft === undefined ? {} : { tokensLeft }),
     })),
-    ...(peak === undefined ? {} : { peak: named(peak, new Map(operators)) }),
+    ...(peak === undefined ? {} : { peak: namedTree(peak, new Map(operators)) }),
     logs: shown.slice(-MEMORY_LINES),
   };
 }
 
-/** The tree with names for labels, the largest first; without those that hold nothing. */
-function named(snapshot: TrackerSnapshot, operators: ReadonlyMap<number, string>): TrackedBytes {
+/** The tracker tree with names instead of labels, largest first and without empty trackers. */
+function namedTree(
+  snapshot: TrackerSnapshot,
+  operators: ReadonlyMap<number, string>,
+): TrackedBytes {
   const { label, consumed, children } = snapshot;
   const name = operators.get(label) ?? TRACKER_NAMES[label] ?? `operator ${label}`;
-  const below = children.filter((one) => one.consumed > 0).map((one) => named(one, operators));
+  const below = children.filter((one) => one.consumed > 0).map((one) => namedTree(one, operators));
   return { name, consumed, children: below.sort((a, b) => b.consumed - a.consumed) };
 }
 
@@ -131,32 +141,32 @@ export function findCulprit(
     );
     return own.find(({ beganUs, endedUs }) => beganUs <= atUs && atUs <= endedUs) ?? own[0];
   }
-  const reading = ops.find(isQueryUnderQuota);
-  if (reading === undefined) return undefined;
-  const { quota, kind } = reading.value as ReadingValue;
+  const query = ops.find(isQueryUnderQuota);
+  if (query === undefined) return undefined;
+  const { quota, kind } = query.value as ReadingValue;
   const sql = READ_QUERIES[kind as ReadKind](WHOLE_TABLE);
-  const alike = statements.filter(
+  const candidates = statements.filter(
     (statement) =>
-      (reading.f === LEDGER_F.probe || statement.sql === sql) &&
-      statement.beganUs >= reading.invokedAtUs &&
-      statement.endedUs <= reading.completedAtUs &&
+      (query.f === LEDGER_F.probe || statement.sql === sql) &&
+      statement.beganUs >= query.invokedAtUs &&
+      statement.endedUs <= query.completedAtUs &&
       (quota === null || statement.quota === quota),
   );
-  // Another reader may have asked the same meanwhile.
-  return alike.length === 1 ? alike[0] : undefined;
+  // Another reader may have run the same query concurrently.
+  return candidates.length === 1 ? candidates[0] : undefined;
 }
 
 function isQueryUnderQuota({ f }: Op): boolean {
   return f === LEDGER_F.reading || f === LEDGER_F.probe;
 }
 
-/** Both answers to the reading among these operations, in short. */
+/** Short forms of the query's results with and without a quota. */
 export function answersOf(ops: readonly Op[]): WorstStatement['answers'] {
-  const reading = ops.find(isQueryUnderQuota);
-  const { answer, unlimited } = (reading?.value ?? {}) as Partial<ReadingValue>;
+  const query = ops.find(isQueryUnderQuota);
+  const { answer, unlimited } = (query?.value ?? {}) as Partial<ReadingValue>;
   if (answer === undefined || unlimited === undefined) return undefined;
-  // Of a long answer, a hash follows the number of rows.
-  const inShort = (text: string): string =>
+  // The digest of a long result is its row count followed by a hash.
+  const abbreviate = (text: string): string =>
     text.replace(/^(\d+) rows, .*/, (_, rows) => counted(Number(rows), 'row'));
-  return [inShort(answer), inShort(unlimited)];
+  return [abbreviate(answer), abbreviate(unlimited)];
 }

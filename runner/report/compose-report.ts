@@ -27,13 +27,13 @@ import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { answersOf, composeMemory, findCulprit } from './compose-memory.ts';
 import { suspectTransfers } from './suspect-transfers.ts';
 
-/** A plan, or a case or nemesis of one's own, by its whole path. */
+/** Matches an absolute path to a plan, or to a user-defined case or nemesis. */
 const NAMES_A_FILE = /(?:[ =,]|processes:)'?\//;
 
 /**
- * How to go on from a run. On real servers time passes once, so there is only the same again.
+ * Commands for investigating a run. A run on real servers cannot be replayed, only repeated.
  *
- * @param replay runs the run from its options, without its folder
+ * @param replay command that repeats the run from its options, without its folder
  */
 function nextCommands({ options, paths }: ReportInput, replay: string, hasFailure: boolean) {
   const where = NAMES_A_FILE.test(replay) ? 'in any folder' : 'on any machine';
@@ -51,9 +51,9 @@ function nextCommands({ options, paths }: ReportInput, replay: string, hasFailur
 /** Log lines shown before and after the first violation; virtual µs. */
 const LOG_BEFORE_US = 10 * SECOND_US;
 const LOG_AFTER_US = 5 * SECOND_US;
-/** Log lines shown at most. */
+/** Maximum number of log lines shown. */
 const LOG_LINES = 400;
-/** Operations shown at most. */
+/** Maximum number of operations shown. */
 const KEY_OPERATIONS = 20;
 
 const SERVER_INTERNALS =
@@ -82,7 +82,7 @@ export interface ReportInput {
   readonly paths: { readonly folder: string; readonly html: string; readonly plan: string };
 }
 
-/** Makes the one value that every rendering starts from. */
+/** Builds the report that every output format is rendered from. */
 export async function composeReport(input: ReportInput): Promise<RunReport> {
   const { options, result, versions, paths } = input;
   const { check } = compose(result.checks);
@@ -122,12 +122,10 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   };
 }
 
-/**
- * The page leaves out faults of Wavetank's own cases; it carries no case that is defined elsewhere.
- */
+/** The page can repeat a failed run without some faults, but it bundles only the built-in cases. */
 function canRunInPage({ result, options, plan }: ReportInput): boolean {
-  const carried = options.target === undefined && kindNamed(options.case) !== undefined;
-  return carried && plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
+  const isBundled = options.target === undefined && kindNamed(options.case) !== undefined;
+  return isBundled && plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
 }
 
 function summarize(input: ReportInput): RunSummary {
@@ -212,7 +210,7 @@ function configuration({ options, case: workload }: ReportInput): RunReport['con
 /** Checks whose findings are about the leaders of a region or of PD. */
 const SCENES: readonly string[] = ['cluster.invariants', 'truth.rows'];
 
-/** The earliest time at which a check saw something wrong, and the logs around it. */
+/** The earliest violation that any check found, with the log lines around it. */
 function firstViolation(input: ReportInput, operations: KeyOperation[]): Violation | undefined {
   const { checks, scene } = input.result;
   const [first] = checks
@@ -228,7 +226,8 @@ function firstViolation(input: ReportInput, operations: KeyOperation[]): Violati
   const began = about && { beganUs: about.op.invokedAtUs };
   const logs = input.logs.window(fromUs, untilUs, LOG_LINES);
   const violation = { ...began, check, atUs, fromUs, untilUs, ...logs };
-  // The scene of a violation does not explain an earlier finding of another check.
+  // The leader history explains an invariant violation, but not an earlier finding of another
+  // check.
   return scene !== undefined && SCENES.includes(check) ? { ...violation, scene } : violation;
 }
 

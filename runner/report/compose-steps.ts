@@ -10,57 +10,59 @@ import type { Retraced, RetracedRequest, RetracedRow } from '../../reports/model
 import { clockMs } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 
-/** Characters of the rows of an answer that are shown at most. */
-const ANSWER_CHARS = 160;
-/** Rows that transactions touched, shown at most. */
+/** Maximum number of characters shown of a result's rows. */
+const RESULT_CHARS = 160;
+/** Maximum number of rows shown, of those that the transactions touched. */
 const ROWS = 12;
-/** Statements shown at most. */
+/** Maximum number of statements shown. */
 const STEPS = 60;
-/** A row that is committed so long after its timestamp is worth a word; µs. */
+/** A commit that is applied this long after its commit timestamp is pointed out; µs. */
 const LATE_US = 1_000_000;
 
-/** Statements and requests that were heard while the operations went on. */
-export interface Heard {
+/** The statements and store requests that were recorded while the operations ran. */
+export interface Recording {
   readonly ops: readonly Op[];
-  readonly statements: readonly HeardStatement[];
+  readonly statements: readonly RecordedStatement[];
   readonly served: readonly Served[];
   readonly truth: Truth;
-  /** Of the TiDB nodes, by number. */
+  /** Names of the TiDB nodes, by index. */
   readonly servers: readonly string[];
 }
 
-interface Work {
+interface OperationTrace {
   readonly who: string;
-  readonly statements: readonly HeardStatement[];
+  readonly statements: readonly RecordedStatement[];
   readonly served: readonly Served[];
 }
 
-/** Puts statements, requests and rows of the operations in order. */
-export function composeSteps(heard: Heard): Retraced {
-  const works = heard.ops.map((op) => workOf(op, heard));
-  const touched = works.flatMap(({ served }) => served).flatMap((one) => keysOf(one.request.body));
+/** Arranges the statements, store requests and row states of the operations in time order. */
+export function composeSteps(recording: Recording): Retraced {
+  const traces = recording.ops.map((op) => traceOf(op, recording));
+  const touched = traces.flatMap(({ served }) => served).flatMap((one) => keysOf(one.request.body));
   const rows = touched.filter(({ space }) => space.indexId === 0);
   const keys = [...new Map(rows.map((key) => [key.encoded, key])).values()].slice(0, ROWS);
-  const courses = keys.map((key) => courseOfRow(key, works, heard));
-  const steps = works.flatMap((work) => work.statements.map((statement) => ({ work, statement })));
+  const rowHistories = keys.map((key) => historyOfRow(key, traces, recording));
+  const steps = traces.flatMap((trace) =>
+    trace.statements.map((statement) => ({ trace, statement })),
+  );
   steps.sort((a, b) => a.statement.atUs - b.statement.atUs);
   return {
-    ops: heard.ops.map(({ index }) => index),
+    ops: recording.ops.map(({ index }) => index),
     rows: keys.map(nameOfKey),
-    steps: steps.slice(-STEPS).map(({ work, statement }) => {
+    steps: steps.slice(-STEPS).map(({ trace, statement }) => {
       const { atUs, untilUs, sql, end, server } = statement;
-      const next = work.statements[work.statements.indexOf(statement) + 1]?.atUs ?? Infinity;
-      const requests = work.served.filter((one) => one.atUs >= atUs && one.atUs < next);
+      const next = trace.statements[trace.statements.indexOf(statement) + 1]?.atUs ?? Infinity;
+      const requests = trace.served.filter((one) => one.atUs >= atUs && one.atUs < next);
       return {
-        who: work.who,
-        node: heard.servers[server] ?? '',
+        who: trace.who,
+        node: recording.servers[server] ?? '',
         atUs,
         untilUs,
         sql: withoutComments(sql),
-        answer: answerText(end),
+        answer: resultText(end),
         failed: end instanceof Error,
-        requests: requestsOf(requests, heard.truth),
-        data: courses.map((rowAt) => rowAt(untilUs)),
+        requests: requestsOf(requests, recording.truth),
+        data: rowHistories.map((rowAt) => rowAt(untilUs)),
       };
     }),
   };
@@ -73,8 +75,8 @@ function withoutComments(sql: string): string {
     .trim();
 }
 
-/** The statements of an operation are those of the session that it ended with. */
-function workOf(op: Op, { statements, served }: Heard): Work {
+/** Attributes to an operation the statements of the session on which it completed. */
+function traceOf(op: Op, { statements, served }: Recording): OperationTrace {
   const { index, process, invokedAtUs, completedAtUs, startTs } = op;
   const during = statements.filter(
     (one) => one.atUs >= invokedAtUs && one.untilUs <= completedAtUs,
@@ -83,7 +85,7 @@ function workOf(op: Op, { statements, served }: Heard): Work {
     during.find(({ transaction }) => startTs !== undefined && transaction === startTs) ??
     during.findLast(({ untilUs }) => untilUs === completedAtUs) ??
     {};
-  // A session that is gone refuses statements by itself.
+  // A closed session rejects statements in zero time, without sending them.
   const ofSession = during.filter((one) => one.session === session && one.untilUs > one.atUs);
   const own = index < 0 ? transactionIn(ofSession, startTs) : ofSession;
   const times = new Set(startTs === undefined ? own.map(({ snapshot }) => snapshot) : [startTs]);
@@ -93,20 +95,23 @@ function workOf(op: Op, { statements, served }: Heard): Work {
   if (index >= 0) times.add(replicaReadTs(own, served));
   times.delete(undefined);
   times.delete(0);
-  const asked = served.filter(({ request: { body } }) => {
+  const ownRequests = served.filter(({ request: { body } }) => {
     if ('startTs' in body) return times.has(body.startTs);
     return 'readTs' in body && times.has(body.readTs);
   });
-  // Of a transaction that an assertion names the operation is not known.
+  // An invariant names only a transaction, so its operation is not known.
   const who = index < 0 ? `connection ${session?.id ?? '?'}` : `#${index}, client ${process}`;
-  return { who, statements: own, served: asked };
+  return { who, statements: own, served: ownRequests };
 }
 
 /**
- * The timestamp at which these statements read replicas. A session does not tell it; undefined if
- * others did the same meanwhile.
+ * The timestamp of these statements' replica reads. Sessions do not expose it, so it is inferred
+ * from the requests; undefined if concurrent replica reads make it ambiguous.
  */
-function replicaReadTs(own: Work['statements'], served: Work['served']): number | undefined {
+function replicaReadTs(
+  own: OperationTrace['statements'],
+  served: OperationTrace['served'],
+): number | undefined {
   const reads = served
     .filter(({ request }) => isReplicaRead(request))
     .filter(({ atUs }) => own.some((one) => one.atUs <= atUs && atUs <= one.untilUs));
@@ -121,7 +126,7 @@ function isReplicaRead({ replicaRead, staleRead }: Served['request']): boolean {
 type Body = Served['request']['body'];
 
 /** The statements of one transaction among those of its session. */
-function transactionIn(statements: HeardStatement[], startTs?: number): HeardStatement[] {
+function transactionIn(statements: RecordedStatement[], startTs?: number): RecordedStatement[] {
   const known = statements.findIndex(({ transaction }) => transaction === startTs);
   const from = statements.slice(0, known + 1).findLastIndex(({ sql }) => /^\s*BEGIN/i.test(sql));
   const end = statements.findIndex(({ sql }, i) => i > known && /^\s*(COMMIT|ROLLBACK)/i.test(sql));
@@ -140,12 +145,12 @@ const VERBS: Readonly<Record<string, string>> = {
   cop: 'read',
   'pessimistic-lock': 'locked',
   prewrite: 'prewrote',
-  'txn-heart-beat': 'kept the lock of',
+  'txn-heart-beat': 'extended the lock TTL of',
   'batch-rollback': 'rolled back',
   'resolve-lock': 'rolled back',
   'pessimistic-rollback': 'unlocked',
-  'check-txn-status': 'looked for the lock of',
-  'check-secondary-locks': 'looked for the locks of',
+  'check-txn-status': 'checked the primary lock of',
+  'check-secondary-locks': 'checked the secondary locks of',
 };
 
 function requestsOf(served: readonly Served[], truth: Truth): RetracedRequest[] {
@@ -153,7 +158,7 @@ function requestsOf(served: readonly Served[], truth: Truth): RetracedRequest[] 
   for (const one of served) {
     const commitTs = commitTsOf(one, truth);
     const before = commitTs && commits.get(commitTs);
-    // The rows say more than the entries of their indexes.
+    // Prefer the request that commits rows to one that commits only index entries.
     if (commitTs && (!before || (!hasRows(before) && hasRows(one)))) commits.set(commitTs, one);
   }
   const firsts = new Set(commits.values());
@@ -162,14 +167,14 @@ function requestsOf(served: readonly Served[], truth: Truth): RetracedRequest[] 
     const commitTs = commitTsOf(one, truth);
     if (commitTs !== undefined) {
       const commitUs = virtualUs(commitTs);
-      const late = atUs - commitUs > LATE_US ? `, as of ${clockMs(commitUs)}` : '';
+      const late = atUs - commitUs > LATE_US ? `, with commit time ${clockMs(commitUs)}` : '';
       const text = `committed ${namesIn(one)}${late}`;
       return { atUs, store, text, ...(firsts.has(one) ? { sign: 'commit' } : {}) };
     }
     const { kind } = request.body;
-    const refusal = refusalIn(one.reply);
-    if (refusal !== '')
-      return { atUs, store, text: `refused ${kind} of ${namesIn(one)}: ${refusal}` };
+    const rejection = rejectionIn(one.reply);
+    if (rejection !== '')
+      return { atUs, store, text: `rejected ${kind} of ${namesIn(one)}: ${rejection}` };
     const text = `${VERBS[kind] ?? kind} ${namesIn(one)}`;
     const lag = lagOf(one);
     if (lag === '') return { atUs, store, text };
@@ -183,15 +188,15 @@ function hasRows({ request: { body } }: Served): boolean {
   return keysOf(body).some(({ space }) => space.indexId === 0);
 }
 
-/** The rows that a request names, or else its entries of indexes, or its region. */
+/** The rows that a request names; failing that, its index entries; failing that, its region. */
 function namesIn(one: Served): string {
   const { body, region } = one.request;
   const keys = keysOf(body).filter(({ space }) => space.indexId === 0 || !hasRows(one));
   return keys.map(nameOfKey).join(', ') || `region ${region}`;
 }
 
-/** Why a store did not do what it was asked for; empty if it did. */
-function refusalIn({ regionError, body }: Served['reply']): string {
+/** Why a store rejected a request; empty if it did not. */
+function rejectionIn({ regionError, body }: Served['reply']): string {
   if (regionError !== undefined) return regionError.kind;
   if (body === undefined) return '';
   if ('errors' in body && body.errors.length > 0) return body.errors[0]?.kind ?? '';
@@ -200,16 +205,17 @@ function refusalIn({ regionError, body }: Served['reply']): string {
     : '';
 }
 
-/** Entries that the store had not applied, and another leader of the region; empty for none. */
+/** Describes how far the store lagged, and which other store was the leader; empty if neither. */
 function lagOf({ store, request, applied, latest, leader }: Served): string {
-  const behind = applied < latest ? [`it had applied entry ${applied} of ${latest}`] : [];
+  const behind =
+    applied < latest ? [`it had only applied up to index ${applied} of ${latest}`] : [];
   if (leader === undefined || leader.node === store) return behind.join();
   const { node, fromUs, term } = leader;
-  const led = `${node} led region ${request.region} since ${clockMs(fromUs)}, in term ${term}`;
+  const led = `${node} had been leader of region ${request.region} since ${clockMs(fromUs)}, in term ${term}`;
   return [...behind, led].join(', and ');
 }
 
-function answerText(end: QueryResult | Error): string {
+function resultText(end: QueryResult | Error): string {
   if (end instanceof Error) return end.message;
   const { columns, rows, affectedRows } = end;
   if (columns.length === 0)
@@ -220,16 +226,16 @@ function answerText(end: QueryResult | Error): string {
   for (const row of rows) {
     const text = `(${row.map((datum) => (datum === null ? 'NULL' : textOf(datum))).join(', ')})`;
     chars += text.length;
-    if (texts.length > 0 && chars > ANSWER_CHARS) break;
+    if (texts.length > 0 && chars > RESULT_CHARS) break;
     texts.push(text);
   }
   const left = rows.length - texts.length;
   return `${columns.join(', ')}: ${texts.join(' ')}${left === 0 ? '' : ` and ${counted(left, 'more row')}`}`;
 }
 
-/** A row at any moment of the run, and the lock on it. */
-function courseOfRow(key: Key, works: readonly Work[], { served, truth }: Heard) {
-  /** When it was committed at each timestamp: an async commit's second phase decides nothing. */
+/** Returns a function that gives the value and the lock of a row at any time of the run. */
+function historyOfRow(key: Key, traces: readonly OperationTrace[], { served, truth }: Recording) {
+  /** The time at which each commit_ts was first applied. Async commit is decided at prewrite. */
   const commits = new Map<number, number>();
   for (const one of served.filter((each) => isAbout(each, key))) {
     const commitTs = commitTsOf(one, truth);
@@ -239,7 +245,7 @@ function courseOfRow(key: Key, works: readonly Work[], { served, truth }: Heard)
     const later = [...commits].filter(([, commitUs]) => commitUs > atUs);
     const [first, ...others] = truth.rowAt(key, Math.min(MAX_TS, ...later.map(([ts]) => ts - 1)));
     const differs = others.filter(({ row }) => row !== first?.row).map(({ store }) => store);
-    const holder = works.find((work) => isLocked(key, atUs, work, truth));
+    const holder = traces.find((trace) => isLocked(key, atUs, trace, truth));
     const lock = holder && { lockedBy: holder.who };
     return { row: first?.row ?? '', ...(differs.length === 0 ? {} : { differs }), ...lock };
   };
@@ -249,35 +255,35 @@ function isAbout({ request }: Served, key: Key): boolean {
   return keysOf(request.body).some(({ encoded }) => encoded === key.encoded);
 }
 
-/** When a request has committed its rows, if it has; an async commit is decided by its prewrite. */
+/** The commit_ts, if the request committed its rows. Async commit and 1PC commit at prewrite. */
 function commitTsOf({ request: { body }, reply }: Served, truth: Truth): number | undefined {
-  if (refusalIn(reply) !== '') return undefined;
+  if (rejectionIn(reply) !== '') return undefined;
   if (body.kind === 'commit' || body.kind === 'resolve-lock') return body.commitTs || undefined;
-  const { body: answer } = reply;
-  if (body.kind !== 'prewrite' || answer?.kind !== 'prewrite') return undefined;
-  const decides = answer.onePcCommitTs > 0 || answer.minCommitTs > 0;
+  const { body: response } = reply;
+  if (body.kind !== 'prewrite' || response?.kind !== 'prewrite') return undefined;
+  const decides = response.onePcCommitTs > 0 || response.minCommitTs > 0;
   return decides ? truth.commitTsOf(body.startTs) : undefined;
 }
 
-/** Whether the last request of a transaction for a row has left a lock on it. */
-function isLocked(key: Key, atUs: number, { served }: Work, truth: Truth): boolean {
+/** Whether the transaction's latest request for a row left a lock on it. */
+function isLocked(key: Key, atUs: number, { served }: OperationTrace, truth: Truth): boolean {
   const last = served
-    .filter(({ request, reply }) => !('readTs' in request.body) && refusalIn(reply) === '')
+    .filter(({ request, reply }) => !('readTs' in request.body) && rejectionIn(reply) === '')
     .findLast((one) => one.atUs <= atUs && isAbout(one, key));
   if (last === undefined || commitTsOf(last, truth) !== undefined) return false;
   return ['pessimistic-lock', 'prewrite'].includes(last.request.body.kind);
 }
 
-export interface HeardStatement {
+export interface RecordedStatement {
   readonly session: Session;
   readonly server: number;
   readonly atUs: number;
   readonly untilUs: number;
   readonly sql: string;
-  /** An error, if it has no `rows`. */
+  /** The result, or the error. */
   readonly end: QueryResult | Error;
-  /** Start timestamp of its transaction, if that had anything to commit by then. */
+  /** The start_ts of its transaction, if that had anything to commit by then. */
   readonly transaction: number | undefined;
-  /** Timestamp that its transaction reads at, where that is known. */
+  /** The read timestamp of its transaction, if known. */
   readonly snapshot: number | undefined;
 }

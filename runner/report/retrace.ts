@@ -11,22 +11,22 @@ import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { Halted, simulate } from '../simulation/simulate.ts';
 import { UNWATCHED } from '../simulation/simulation.ts';
-import { composeSteps, type HeardStatement } from './compose-steps.ts';
+import { composeSteps, type RecordedStatement } from './compose-steps.ts';
 
-/** A client is told of a commit before all stores are; µs. */
+/** Extra time to simulate, because a commit is acknowledged before all stores apply it; µs. */
 const AFTER_US = 200_000;
-/** Time that a plan is waited for, and between two looks whether it is there; µs. */
-const PATIENCE_US = SECOND_US;
+/** Timeout and polling interval for EXPLAIN; µs. */
+const EXPLAIN_TIMEOUT_US = SECOND_US;
 const STEP_US = 10_000;
 
-/** Operations looked at closely, at most. */
-const SUSPECTS = 4;
-/** They say nothing about single transactions. */
+/** Maximum number of operations to retrace. */
+const MAX_SUSPECTS = 4;
+/** Ledger operations that are not individual transactions, so that retracing them shows nothing. */
 const SUMMARIES: readonly string[] = ['progress', 'read', 'load', 'admin-check'];
 
 /**
- * The operations that decide the verdict of a run, if it is known which. A transaction that an
- * assertion names stands for its own, which has not ended.
+ * The operations that caused an invalid verdict, if they are known. A transaction named by an
+ * invariant has not completed, so it gets a placeholder operation.
  */
 export function suspectsOf({ checks, keyOperations, summary }: RunReport): Op[] {
   if (summary.verdict !== 'invalid') return [];
@@ -45,27 +45,27 @@ export function suspectsOf({ checks, keyOperations, summary }: RunReport): Op[] 
       completedAtUs: atUs,
     }));
   }
-  const told = keyOperations.filter(({ op, why }) => {
+  const relevant = keyOperations.filter(({ op, why }) => {
     return why === check && !(summary.case === 'ledger' && SUMMARIES.includes(op.f));
   });
-  return told.slice(0, SUSPECTS).map(({ op }) => op);
+  return relevant.slice(0, MAX_SUSPECTS).map(({ op }) => op);
 }
 
-/** Operations and a statement to look at closely, in a run that has them. */
+/** The operations and the statement to retrace in a run. */
 export interface RetraceRequest {
   readonly options: RunOptions;
   readonly kind: CaseKind;
   readonly ops: readonly Op[];
-  /** One whose plan is to be explained. */
+  /** A statement to run EXPLAIN for. */
   readonly statement?: Pick<WorstStatement, 'node' | 'sql' | 'beganUs' | 'endedUs'> | undefined;
-  /** Whether it has taken too long. */
+  /** Whether the time budget is used up. */
   stopping(): boolean;
 }
 
 /**
- * Runs a run again up to the end of some operations, and listens to what passes meanwhile between
- * clients, TiDB nodes and stores. The trace is the same, so a run need not record any of this
- * before it is known to have failed. Undefined if it was stopped.
+ * Replays a run up to the end of some operations, and records the traffic between clients, TiDB
+ * nodes and stores. The replay is deterministic, so runs that pass never pay for this recording.
+ * Returns undefined if it was stopped.
  */
 export async function retrace(
   { options, kind, ops, statement, stopping }: RetraceRequest,
@@ -77,8 +77,8 @@ export async function retrace(
   const { cluster, ...input } = assemble(options, { ...UNWATCHED, stopping }, drain, kind);
   const served: Served[] = [];
   cluster.onServed(fromUs, (one) => served.push(one));
-  const statements: HeardStatement[] = [];
-  const source = overheard(cluster, (one) => {
+  const statements: RecordedStatement[] = [];
+  const source = recordingSource(cluster, (one) => {
     if (one.atUs >= fromUs) statements.push(one);
   });
   await simulate({ ...input, cluster, source, haltUs: untilUs + AFTER_US }).catch((error) => {
@@ -94,43 +94,55 @@ export async function retrace(
   return plan === undefined ? steps : { ...steps, plan };
 }
 
-/** EXPLAIN of a statement on the cluster as the failure left it; undefined if it has no answer. */
+/** Runs EXPLAIN on the cluster in its failed state; undefined if that fails or times out. */
 async function explain(cluster: SimulatedCluster, server: number, sql: string) {
   let plan: Retraced['plan'];
-  const ask = async (session: Session): Promise<void> => {
+  const runExplain = async (session: Session): Promise<void> => {
     const { columns, rows } = await session.execute(`EXPLAIN ${sql}`);
     plan = { columns, rows: rows.map((row) => row.map(String)) };
   };
-  const asked = cluster.source.connect(server).then(ask);
-  asked.catch(() => {});
-  const untilUs = cluster.nowUs() + PATIENCE_US;
+  const pending = cluster.source.connect(server).then(runExplain);
+  pending.catch(() => {});
+  const untilUs = cluster.nowUs() + EXPLAIN_TIMEOUT_US;
   while (plan === undefined && cluster.nowUs() < untilUs) {
-    // Later violations of a wrecked cluster are no findings.
+    // The cluster has already failed, so further invariant violations are ignored.
     await cluster.advanceTo(cluster.nowUs() + STEP_US).catch(() => {});
   }
   return plan;
 }
 
-/** The cluster's sessions, whose statements are told when they have ended. */
-function overheard(cluster: SimulatedCluster, tell: (one: HeardStatement) => void): SessionSource {
-  const listenTo = (session: Session, server: number): Session => {
-    const heard = new WrappedSession(session);
-    heard.execute = (sql, params = []) => {
+/** Wraps the cluster's sessions so that each statement is recorded when it completes. */
+function recordingSource(
+  cluster: SimulatedCluster,
+  record: (one: RecordedStatement) => void,
+): SessionSource {
+  const wrap = (session: Session, server: number): Session => {
+    const wrapped = new WrappedSession(session);
+    wrapped.execute = (sql, params = []) => {
       const atUs = cluster.nowUs();
       const ended = (end: QueryResult | Error): void => {
         const { transaction, snapshot } = session;
-        tell({ session, server, atUs, untilUs: cluster.nowUs(), sql, end, transaction, snapshot });
+        record({
+          session,
+          server,
+          atUs,
+          untilUs: cluster.nowUs(),
+          sql,
+          end,
+          transaction,
+          snapshot,
+        });
       };
-      const answer = session.execute(sql, params);
-      answer.then(ended, ended);
-      return answer;
+      const response = session.execute(sql, params);
+      response.then(ended, ended);
+      return response;
     };
-    return heard;
+    return wrapped;
   };
   return {
     get nodeCount() {
       return cluster.source.nodeCount;
     },
-    connect: (node = 0) => cluster.source.connect(node).then((session) => listenTo(session, node)),
+    connect: (node = 0) => cluster.source.connect(node).then((session) => wrap(session, node)),
   };
 }

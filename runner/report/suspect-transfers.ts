@@ -1,8 +1,8 @@
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 
-/** Operations before a reading that are looked through. */
-const LOOKED_AT = 200;
+/** Number of operations before the read that are searched. */
+const SEARCH_WINDOW = 200;
 
 interface Transfer {
   readonly from: number;
@@ -11,46 +11,48 @@ interface Transfer {
 }
 
 /**
- * The transfers to look at where a bank read a wrong sum. If the sum is wrong by the amount of a
- * transfer that went on beside the reading, and right again afterwards, it is that one; else the
- * last two that went on side by side in one account, since one of them mostly overwrote the other.
- * Where they share both accounts, the sum mostly stays right.
+ * The transfers that probably caused a bank read with a wrong total.
+ *
+ * If the total is off by the amount of a transfer concurrent with the read, and the next read is
+ * correct, the read saw half of that transfer. Otherwise the suspects are the last two concurrent
+ * transfers on one account: a lost update. Pairs that share both accounts come second, because they
+ * usually preserve the total.
  */
 export async function suspectTransfers(
-  { name, cause, ops: [reading] }: CheckResult,
+  { name, cause, ops: [readIndex] }: CheckResult,
   find: (indices: readonly number[]) => Promise<Op[]>,
 ): Promise<Op[]> {
   const [, sum, total] = /sum up to (\d+), not (\d+)/.exec(cause) ?? [];
-  if (!name.endsWith('.balances') || reading === undefined || sum === undefined) return [];
-  const from = Math.max(0, reading - LOOKED_AT);
-  const length = reading + LOOKED_AT / 4 - from;
+  if (!name.endsWith('.balances') || readIndex === undefined || sum === undefined) return [];
+  const from = Math.max(0, readIndex - SEARCH_WINDOW);
+  const length = readIndex + SEARCH_WINDOW / 4 - from;
   const around = await find(Array.from({ length }, (_, i) => from + i));
-  const read = around.find(({ index }) => index === reading);
+  const read = around.find(({ index }) => index === readIndex);
   const transfers = around.filter(({ f, outcome }) => f === 'transfer' && outcome !== 'fail');
   if (read === undefined) return [];
   const wrongBy = Math.abs(Number(sum) - Number(total));
   const next = around.find(({ f, outcome, invokedAtUs }) => {
     return f === 'read' && outcome === 'ok' && invokedAtUs >= read.completedAtUs;
   });
-  const stays = next !== undefined && sumOf(next) !== Number(total);
-  const torn = transfers.find((op) => isBeside(op, read) && transferOf(op).amount === wrongBy);
-  if (torn !== undefined && !stays) return [torn];
+  const persists = next !== undefined && sumOf(next) !== Number(total);
+  const torn = transfers.find((op) => overlaps(op, read) && transferOf(op).amount === wrongBy);
+  if (torn !== undefined && !persists) return [torn];
   const before = transfers.filter((op) => op.completedAtUs <= read.completedAtUs).reverse();
-  return lastBeside(before, 1) ?? lastBeside(before, 2) ?? [];
+  return lastConcurrentPair(before, 1) ?? lastConcurrentPair(before, 2) ?? [];
 }
 
-/** The last two side by side that have so many accounts in common. */
-function lastBeside(latestFirst: readonly Op[], shared: number): Op[] | undefined {
+/** The last two concurrent transfers that have exactly `shared` accounts in common. */
+function lastConcurrentPair(latestFirst: readonly Op[], shared: number): Op[] | undefined {
   for (const [i, late] of latestFirst.entries()) {
     const early = latestFirst
       .slice(i + 1)
-      .find((op) => isBeside(op, late) && sharedAccounts(op, late) === shared);
+      .find((op) => overlaps(op, late) && sharedAccounts(op, late) === shared);
     if (early !== undefined) return [early, late];
   }
   return undefined;
 }
 
-function isBeside(a: Op, b: Op): boolean {
+function overlaps(a: Op, b: Op): boolean {
   return a.invokedAtUs < b.completedAtUs && b.invokedAtUs < a.completedAtUs;
 }
 

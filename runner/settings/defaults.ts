@@ -3,7 +3,7 @@ import type { Settings } from './settings.ts';
 
 /** Defaults of all settings but the seed, which is random unless it is given. */
 export const DEFAULTS = {
-  // More than an hour and some 30 kills, and done in under a minute of wall time.
+  // Long enough for about 30 kills, and takes under a minute of wall time.
   runTimeUs: 62 * 60 * SECOND_US,
   nemeses: ['random_kill'],
   nemesisMode: 'round-robin',

@@ -1,6 +1,8 @@
 import parse from 'parse-duration';
 
-export const SECOND_US = 1_000_000;
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
+
+export { SECOND_US };
 
 const UNIT = [
   'd|days?',

@@ -40,8 +40,14 @@ export const CASE_SETTINGS = [
 export type CaseOverrides = Pick<Settings, (typeof CASE_SETTINGS)[number]>;
 
 export const MEMORY_SETTINGS = [
-  ...(['memQuotaBytes', 'oomAction', 'rateLimitAction', 'executorConcurrency'] as const),
-  ...(['tmpStorage', 'serverMemoryLimit', 'tmpStorageQuotaBytes', 'onPanic'] as const),
+  'memQuotaBytes',
+  'oomAction',
+  'rateLimitAction',
+  'executorConcurrency',
+  'tmpStorage',
+  'serverMemoryLimit',
+  'tmpStorageQuotaBytes',
+  'onPanic',
 ] as const;
 
 /** Memory settings that were set explicitly; an absent setting is the version's default. */
@@ -56,7 +62,7 @@ const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
 export interface RunOptions {
   /** Name of a case, or the absolute path of the file that defines it. */
   readonly case: string;
-  /** Decimal spelling of a 64-bit number. */
+  /** A 64-bit number as a decimal string. */
   readonly seed: string;
   /** Length of the safety phase in virtual µs. */
   readonly runTimeUs: number;
@@ -87,7 +93,7 @@ export interface RunOptions {
 
 const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
 
-/** Name of an empty list, of nemeses or of defects. */
+/** The value that stands for an empty list of nemeses or seeded defects. */
 export const NONE = 'none';
 
 /**
@@ -100,7 +106,7 @@ export const NONE = 'none';
 export function resolveOptions(
   caseName: string,
   settings: Settings,
-  drawSeed: () => string,
+  randomSeed: () => string,
 ): RunOptions {
   const real = settings.target !== undefined && settings.target !== DEFAULTS.target;
   const merged = {
@@ -108,15 +114,17 @@ export function resolveOptions(
     // Real servers have full-size memory, so a scale model would test nothing there.
     ...(real ? { preset: 'hot' as const } : {}),
     // Existing servers get no faults unless they are requested.
-    ...(isRunning(settings.target) || isOnKubernetes(settings.target) ? { nemeses: [] } : {}),
+    ...(isExistingServer(settings.target) || isOnKubernetes(settings.target)
+      ? { nemeses: [] }
+      : {}),
     ...settings,
   };
-  if (real) demandSimulated(settings);
-  if (isRunning(merged.target)) parseAddress(merged.target);
+  if (real) rejectSimulationSettings(settings);
+  if (isExistingServer(merged.target)) parseAddress(merged.target);
   if (isOnKubernetes(merged.target)) parseClusterAddress(merged.target);
   const nemeses = listed('nemeses', merged.nemeses);
   const bugs = listed('bugs', merged.bugs);
-  if (isRunning(merged.target) && nemeses.length > 0) {
+  if (isExistingServer(merged.target) && nemeses.length > 0) {
     throw new UsageError(
       `--nemesis=${nemeses.join()}: Wavetank cannot inject faults into servers that it did not start: ` +
         'leave it out, or start the servers with --target=processes:<file>',
@@ -125,7 +133,7 @@ export function resolveOptions(
   const ours = nemeses.filter((name) => !isCodeFile(name));
   for (const name of ours) oneNamed('nemesis', name, NEMESIS_NAMES);
   for (const name of ours) {
-    // A nemesis without a target would make a run that tests less than it says.
+    // A nemesis without a target would silently inject nothing.
     const least = findNemesis(name)?.leastPd ?? 1;
     if (merged.pd >= least) continue;
     throw new UsageError(`nemesis ${name} needs ${least} PD members, got ${merged.pd}`);
@@ -135,7 +143,7 @@ export function resolveOptions(
   const commit = setAmong(COMMIT_SETTINGS, settings);
   return {
     case: caseName,
-    seed: settings.seed ?? drawSeed(),
+    seed: settings.seed ?? randomSeed(),
     runTimeUs,
     nemeses,
     nemesisMode,
@@ -153,7 +161,7 @@ export function resolveOptions(
   };
 }
 
-/** The names in a list, of which `none` alone stands for an empty one. */
+/** The names in a list; `none` alone means an empty list. */
 function listed(setting: 'nemeses' | 'bugs', names: readonly string[]): readonly string[] {
   if (!names.includes(NONE)) return names;
   if (names.length === 1) return [];
@@ -161,7 +169,7 @@ function listed(setting: 'nemeses' | 'bugs', names: readonly string[]): readonly
   throw new UsageError(`--${flag}: none cannot be combined with other names, got ${names.join()}`);
 }
 
-/** The cluster's nodes, before there is a cluster. */
+/** The nodes that the cluster will have; used before it is created. */
 export function topologyFor(options: RunOptions): Topology {
   const { tidb, tikv, pd, target, topology } = options;
   if (topology !== undefined) return topology;
@@ -175,8 +183,8 @@ function settingsOfCase(name: string): (keyof CaseOverrides)[] {
   return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
 }
 
-/** Whether a target is existing servers. */
-function isRunning(target: string | undefined): boolean {
+/** Whether a target is a server that Wavetank did not start. */
+function isExistingServer(target: string | undefined): boolean {
   return target?.startsWith('mysql://') === true;
 }
 
@@ -184,11 +192,12 @@ function isRunning(target: string | undefined): boolean {
 export function settingsFor(target: string | undefined, file: Settings): Settings {
   if (target === undefined || target === DEFAULTS.target) return file;
   // An existing cluster gets only the faults that were configured for it.
-  const isPeaceful = isRunning(target) || (isOnKubernetes(target) && file.target !== target);
+  const withoutFaults =
+    isExistingServer(target) || (isOnKubernetes(target) && file.target !== target);
   const foreign: readonly string[] = [
     ...SIMULATION_SETTINGS,
     ...(file.target === target ? [] : ['memQuotaBytes']),
-    ...(isPeaceful ? ['nemeses', 'nemesisMode'] : []),
+    ...(withoutFaults ? ['nemeses', 'nemesisMode'] : []),
   ];
   return Object.fromEntries(Object.entries(file).filter(([name]) => !foreign.includes(name)));
 }
@@ -196,7 +205,7 @@ export function settingsFor(target: string | undefined, file: Settings): Setting
 /**
  * Throws a `UsageError` for a setting that only other cases have, which would have no effect.
  *
- * @param locate says where it was set
+ * @param locate prefixes the message with where the setting was made
  */
 export function demandOwnSettings(
   caseName: string,
@@ -204,20 +213,26 @@ export function demandOwnSettings(
   locate = (name: SettingName, message: string) => `--${SETTINGS[name].flag}: ${message}`,
 ): void {
   const takes = settingsOfCase(caseName);
-  const odd = CASE_SETTINGS.find((name) => given[name] !== undefined && !takes.includes(name));
-  if (odd === undefined) return;
-  throw new UsageError(locate(odd, `the case ${caseName} does not have this option`));
+  const unsupported = CASE_SETTINGS.find(
+    (name) => given[name] !== undefined && !takes.includes(name),
+  );
+  if (unsupported === undefined) return;
+  throw new UsageError(locate(unsupported, `the case ${caseName} does not have this option`));
 }
 
 /** Settings of the simulated cluster that do not apply to real servers. */
 export const SIMULATION_SETTINGS = [
-  ...(['tidb', 'tikv', 'pd', 'profile', 'bugs'] as const),
+  'tidb',
+  'tikv',
+  'pd',
+  'profile',
+  'bugs',
   // The quota is a session variable, so it can be set on any TiDB.
   ...MEMORY_SETTINGS.filter((name) => name !== 'memQuotaBytes'),
   ...COMMIT_SETTINGS,
 ] as const;
 
-function demandSimulated(settings: Settings): void {
+function rejectSimulationSettings(settings: Settings): void {
   const name = SIMULATION_SETTINGS.find((each) => settings[each] !== undefined);
   if (name === undefined) return;
   const { flag } = SETTINGS[name];

@@ -44,9 +44,11 @@ export interface Setting<T> {
   readonly many: boolean;
 }
 
-/** The shortest phase with faults, µs: a shrunk run needs little time. */
+/** The shortest allowed run time, µs. Shrunk runs can be very short. */
 export const SHORTEST_RUN_US = 1000;
-/** Nodes of one kind: more than this on one core would only be slow. */
+/**
+ * Maximum number of nodes of one kind. More would only slow down the single-threaded simulation.
+ */
 const NODES_MAX = 64;
 const NODE_COUNT = wholeNumber(1, NODES_MAX);
 
@@ -89,13 +91,13 @@ export const SETTINGS = {
   runTimeUs: one(
     'run-time',
     durationOf(SHORTEST_RUN_US),
-    'length of the phase with faults, in virtual time, such as 6h',
+    'duration of the phase with faults, in virtual time, such as 6h',
   ),
   nemeses: many('nemesis', 'faults to inject, see: wavetank list nemeses; none: no faults'),
   nemesisMode: one(
     'nemesis-mode',
     oneOf(NEMESIS_MODES),
-    'round-robin: nemeses take turns; overlap: all act at the same time',
+    'round-robin: nemeses take turns; overlap: all run concurrently',
   ),
   seed: one('seed', SEED, '64-bit number; the same seed gives the same run'),
   preset: one(
@@ -125,7 +127,7 @@ export const SETTINGS = {
   onePhaseCommit: one(
     'cluster.one-phase-commit',
     SWITCH,
-    'tidb_enable_1pc: commit the rows of a single region in one step',
+    'tidb_enable_1pc: commit a single-region transaction in one phase',
   ),
   memQuotaBytes: one(
     'memory.quota',
@@ -136,17 +138,17 @@ export const SETTINGS = {
   oomAction: one(
     'memory.oom-action',
     oneOf(['cancel', 'log']),
-    'tidb_mem_oom_action: cancel or log a statement over its limit',
+    'tidb_mem_oom_action: cancel or log a statement that exceeds its quota',
   ),
   rateLimitAction: one(
     'memory.rate-limit-action',
     SWITCH,
-    'tidb_enable_rate_limit_action: throttle readers first',
+    'tidb_enable_rate_limit_action: throttle table readers before spilling or cancelling',
   ),
   executorConcurrency: one(
     'memory.executor-concurrency',
     wholeNumber(1, 256),
-    'tidb_executor_concurrency: workers of each operator',
+    'tidb_executor_concurrency: number of workers per operator',
   ),
   tmpStorage: one(
     'memory.tmp-storage',
@@ -167,9 +169,9 @@ export const SETTINGS = {
   onPanic: one(
     'memory.on-panic',
     oneOf(['continue', 'finish']),
-    'after a session panic: continue to the end of the run time, or heal and check at once',
+    'after a session panic: continue until the run time ends, or heal and check immediately',
   ),
-  bugs: many('bugs', 'seeded defects to switch on, see: wavetank list mutants', { flag: 'bug' }),
+  bugs: many('bugs', 'seeded defects to enable, see: wavetank list mutants', { flag: 'bug' }),
   target: one(
     'target',
     TARGET,
@@ -199,7 +201,7 @@ export const SETTINGS = {
   thinkUs: one(
     'ledger.think-time',
     durationOf(0),
-    'longest pause of a client before a statement; one statement in sixteen has a pause',
+    'maximum pause of a client before a statement; one statement in sixteen is delayed',
   ),
   txnMode: one('ledger.txn-mode', oneOf(['pessimistic', 'optimistic']), 'transaction mode'),
   primaryKey: one(
@@ -217,7 +219,7 @@ export const SETTINGS = {
   memoryMix: one(
     'ledger.memory-mix',
     MEMORY_MIX,
-    'ledger: add readers that need memory; weights of sort, join, aggregate, distinct',
+    'ledger: add memory-intensive readers; weights of sort, join, aggregate, distinct',
   ),
   quotaProbe: one(
     'ledger.quota-probe',
@@ -233,17 +235,17 @@ export const SETTINGS = {
   readLock: one(
     'transactions.read-lock',
     oneOf(READ_LOCKS),
-    'for-update: transactions lock what they read before a write; none: plain SELECT',
+    'for-update: transactions lock the rows they read before a write; none: plain SELECT',
   ),
   keyCount: one(
     'transactions.key-count',
     wholeNumber(1, 10_000),
-    'list-append and registers: keys in use at the same time',
+    'list-append and registers: number of keys in use at the same time',
   ),
   maxTxnLength: one(
     'transactions.max-txn-length',
     wholeNumber(1, 100),
-    'list-append and rw-register: most reads and writes in a transaction',
+    'list-append and rw-register: maximum number of reads and writes per transaction',
   ),
   maxWritesPerKey: one(
     'transactions.max-writes-per-key',

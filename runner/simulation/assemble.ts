@@ -19,10 +19,10 @@ import type { Observer, SimulationInput } from './simulation.ts';
 import { simulated } from './world.ts';
 
 /**
- * Options → everything a simulation needs. No files and no clock here: a browser assembles its run
- * with the same function and gets the same trace. Throws a `UsageError` for a run on real servers.
+ * Builds the input of a simulation from its options. It uses neither files nor the clock, so a
+ * browser gets the same trace from it. Throws a `UsageError` for a run on real servers.
  *
- * @param kind of a case that is defined elsewhere
+ * @param kind of a user-defined case
  */
 export function assemble(
   options: RunOptions & Pick<ClusterOptions, 'fastPath'>,
@@ -65,7 +65,7 @@ export function assemble(
   };
 }
 
-/** As `caseFor`; only a simulated cluster can be loaded in bulk. */
+/** Like `caseFor`, but a large ledger uses the bulk import of the simulated cluster. */
 function simulatedCase(options: RunOptions, cluster: LoadableCluster, kind?: CaseKind): Case {
   const chosen = caseFor(options, kind);
   if (!(chosen instanceof LedgerCase)) return chosen;
@@ -86,7 +86,7 @@ export function caseFor(
   tidbVersion: string = options.profile,
 ): Case {
   if (kind !== undefined) return kind.make(requestFor(options, tidbVersion));
-  throw new UsageError(`the case ${options.case} is defined elsewhere, and was not loaded`);
+  throw new UsageError(`the user-defined case ${options.case} was not loaded`);
 }
 
 /** Before v7.6 every quota breach ends in the known panic, so the probe is off unless requested. */

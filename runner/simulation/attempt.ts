@@ -5,7 +5,9 @@ import { assemble } from './assemble.ts';
 import { simulate } from './simulate.ts';
 import { UNWATCHED } from './simulation.ts';
 
-/** Runs it in memory, and tells how far it is. No Node in it: the report's page runs it, too. */
+/**
+ * Simulates a run in memory and reports progress. Also runs in the report page, so no Node APIs.
+ */
 export async function attempt(
   { options, without, untilUs }: Attempt,
   drain: () => Promise<void>,
@@ -21,7 +23,7 @@ export async function attempt(
     stopping: () => without.length === 0 && nowUs >= untilUs,
   };
   const input = assemble(options as RunOptions, observer, drain);
-  const faults = input.plan.faults.filter((_, place) => !without.includes(place));
+  const faults = input.plan.faults.filter((_, index) => !without.includes(index));
   const result = await simulate({ ...input, plan: { faults } });
   const { hash, simulatedUs } = result;
   return { ...compose(result.checks), hash, simulatedUs };

@@ -6,8 +6,8 @@ import { span } from '../../reports/virtual-time.ts';
 const RECENT_US = 30_000_000;
 
 /**
- * Adds to a sentence the most recent fault of the first node in it that had one: `pd-0, back from a
- * pause of 10 s, issued …`.
+ * Annotates the first node in a sentence that had a recent fault: `pd-0, back from a pause of 10 s,
+ * issued …`.
  */
 export function withCircumstance(
   sentence: string,

@@ -1,11 +1,11 @@
 import type { Leadership, LeaderTerm, TimestampRun } from '../../cluster/inspect/leadership.ts';
-import type { Scene, SceneReign, SceneStep } from '../../reports/model/run-report.ts';
+import type { LeaderPeriod, Scene, SceneStep } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import type { Violation } from './violation.ts';
 
-/** Label of a reign of PD's leader, which has no term. */
-const LEADS = 'leads';
-/** Steps shown at most. */
+/** Label for a period of PD leadership, which has no Raft term here. */
+const PD_LEADER = 'leader';
+/** Maximum number of events shown. */
 const STEPS = 12;
 
 /** The region that a violated invariant names; 0 for none. */
@@ -14,15 +14,15 @@ export function regionOf({ message }: Violation): number {
 }
 
 /**
- * The leaders until an invariant about a region or PD was violated; undefined for any other, such
- * as those about transactions, which are told step by step.
+ * The leader history up to the violation of a region or PD invariant. Undefined for other
+ * invariants; those about transactions are retraced statement by statement instead.
  */
 export function composeScene(violation: Violation, leadership: Leadership): Scene | undefined {
   const { leaders, borders, leases, issues } = leadership;
   const { atUs, rule } = violation;
   if (rule.startsWith('txn.')) return undefined;
   if (/^(pd|tso)\./.test(rule)) {
-    const reigns = leases.map((lease) => reignOf(lease, atUs, LEADS));
+    const reigns = leases.map((lease) => periodOf(lease, atUs, PD_LEADER));
     return sceneOf('PD', reigns, issues.map(issued));
   }
   if (leaders.length === 0) return undefined;
@@ -32,24 +32,28 @@ export function composeScene(violation: Violation, leadership: Leadership): Scen
     node: '',
     text: `${subject} has ${change.text}`,
   }));
-  const reigns = leaders.map((reign) => reignOf(reign, atUs, `term ${reign.term}`));
+  const reigns = leaders.map((leader) => periodOf(leader, atUs, `term ${leader.term}`));
   return sceneOf(subject, reigns, changes);
 }
 
-function sceneOf(subject: string, reigns: SceneReign[], others: SceneStep[]): Scene {
-  const turns = reigns.map(({ node, fromUs: atUs, label }) => {
-    const term = label === LEADS ? '' : ` in ${label}`;
+function sceneOf(subject: string, reigns: LeaderPeriod[], others: SceneStep[]): Scene {
+  const elections = reigns.map(({ node, fromUs: atUs, label }) => {
+    const term = label === PD_LEADER ? '' : ` in ${label}`;
     return { node, atUs, text: `became leader of ${subject}${term}` };
   });
-  const steps = [...turns, ...others].sort((a, b) => a.atUs - b.atUs).slice(-STEPS);
-  return { title: `Who led ${subject}`, reigns, steps };
+  const steps = [...elections, ...others].sort((a, b) => a.atUs - b.atUs).slice(-STEPS);
+  return { title: `Leader history of ${subject}`, reigns, steps };
 }
 
-function reignOf({ node, fromUs, untilUs }: LeaderTerm, endUs: number, label: string): SceneReign {
+function periodOf(
+  { node, fromUs, untilUs }: LeaderTerm,
+  endUs: number,
+  label: string,
+): LeaderPeriod {
   return { node, fromUs, untilUs: Math.min(untilUs, endUs), label };
 }
 
 function issued({ node, fromUs, firstUs, lastUs }: TimestampRun): SceneStep {
   const times = firstUs === lastUs ? clockMs(firstUs) : `${clockMs(firstUs)} to ${clockMs(lastUs)}`;
-  return { node, atUs: fromUs, text: `issued timestamps of ${times}` };
+  return { node, atUs: fromUs, text: `issued timestamps for ${times}` };
 }

@@ -1,4 +1,4 @@
-/** The wish to end came before the run began. The command line says so, and ends as unknown. */
+/** The run was interrupted before it started. The command line reports this as `unknown`. */
 export class Interrupted extends Error {
   constructor() {
     super('interrupted before the run began: nothing was checked');

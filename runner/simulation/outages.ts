@@ -4,13 +4,13 @@ import type { Outage } from '../../reports/model/run-report.ts';
 import { counted } from '../../reports/wording.ts';
 import { SECOND_US } from '../settings/duration.ts';
 
-/** An outage before it is known who felt it, and whose fault it was. */
+/** An observed outage, before it is attributed to a fault and to client wait times. */
 export type SeenOutage = Omit<Outage, 'waitedUs' | 'fault'>;
 
-/** An outage is dated by the question before it, and a fault by the look behind it. */
+/** Tolerance for matching outages to faults, because both are timed by polling. */
 const SLACK_US = SECOND_US / 2;
 
-/** Gives each outage the fault of the plan that it belongs to, and how long clients waited. */
+/** Attributes each outage to a planned fault, and adds how long clients waited during it. */
 export function explainOutages(
   seen: readonly SeenOutage[],
   faults: readonly FaultRecord[],
@@ -18,7 +18,7 @@ export function explainOutages(
 ): Outage[] {
   return seen
     .map((outage) => {
-      const fault = faultBehind(outage, faults);
+      const fault = explainingFault(outage, faults);
       return {
         ...outage,
         waitedUs: waits.longestIn(outage.fromUs, outage.untilUs),
@@ -29,25 +29,26 @@ export function explainOutages(
 }
 
 /**
- * A fault of the same server, or of another that this one may wait for. Nobody ends the process of
- * a server by a fault of another: then connections are refused.
+ * The fault that explains an outage: one on the same server, or on a server that it may depend on.
+ * A refused connection means that the process exited, which a fault elsewhere does not explain.
  */
-function faultBehind(
+function explainingFault(
   { node, fromUs, why }: SeenOutage,
   faults: readonly FaultRecord[],
 ): FaultRecord | undefined {
-  const then = faults.filter(
+  const active = faults.filter(
     ({ tookEffect, healed, atUs, untilUs }) =>
       tookEffect && fromUs >= atUs - SLACK_US && (!healed || fromUs <= untilUs + SLACK_US),
   );
-  const own = then.find(({ hit }) => hit.split(',').includes(node));
-  return own ?? (why.includes('ECONNREFUSED') ? undefined : then[0]);
+  const own = active.find(({ hit }) => hit.split(',').includes(node));
+  return own ?? (why.includes('ECONNREFUSED') ? undefined : active[0]);
 }
 
-/** The word on its servers of a run that found nothing. */
+/** Summarizes the outages for the verdict line of a valid run. */
 export function outagesInWords(outages: readonly Outage[]): string {
-  const strange = outages.filter(({ fault }) => fault === undefined).length;
-  if (strange > 0) return `${counted(strange, 'outage')} that no fault of the plan explains`;
+  const unexplained = outages.filter(({ fault }) => fault === undefined).length;
+  if (unexplained > 0)
+    return `${counted(unexplained, 'outage')} that no fault of the plan explains`;
   if (outages.length === 0) return 'no server had an outage';
   return 'all outages came from faults of the plan';
 }
@@ -57,15 +58,15 @@ interface Wait {
   readonly untilUs: number;
 }
 
-/** How long clients went without a success, by the longest wait that ended in each second. */
+/** Tracks periods without a successful operation: the longest one that ended in each second. */
 export class Waits {
   private readonly longest = new Map<number, Wait>();
-  /** Begin of the first operation that failed since the last success. */
-  private troubleUs = Number.POSITIVE_INFINITY;
+  /** Start of the first operation that failed since the last success. */
+  private failingSinceUs = Number.POSITIVE_INFINITY;
 
   add({ outcome, invokedAtUs, completedAtUs }: Op): void {
-    const fromUs = Math.min(this.troubleUs, invokedAtUs);
-    this.troubleUs = outcome === 'ok' ? Number.POSITIVE_INFINITY : fromUs;
+    const fromUs = Math.min(this.failingSinceUs, invokedAtUs);
+    this.failingSinceUs = outcome === 'ok' ? Number.POSITIVE_INFINITY : fromUs;
     if (outcome !== 'ok') return;
     const second = Math.floor(completedAtUs / SECOND_US);
     const known = this.longest.get(second);
@@ -74,12 +75,12 @@ export class Waits {
     }
   }
 
-  /** The longest that touches a stretch of time, µs. */
+  /** The longest wait that overlaps an interval; µs. */
   longestIn(fromUs: number, untilUs: number): number {
-    const open = { fromUs: this.troubleUs, untilUs: Math.max(untilUs, this.troubleUs) };
-    const touching = [...this.longest.values(), open].filter(
+    const open = { fromUs: this.failingSinceUs, untilUs: Math.max(untilUs, this.failingSinceUs) };
+    const overlapping = [...this.longest.values(), open].filter(
       (wait) => wait.fromUs < untilUs && wait.untilUs > fromUs,
     );
-    return Math.max(0, ...touching.map((wait) => wait.untilUs - wait.fromUs));
+    return Math.max(0, ...overlapping.map((wait) => wait.untilUs - wait.fromUs));
   }
 }

@@ -1,23 +1,23 @@
 /**
- * The simulation as a worker of the report's page: takes an {@link Attempt}, answers with the time
- * it has reached, again and again, and at last with the result.
+ * The web worker of the report page. It receives an {@link Attempt}, posts progress messages, and
+ * finally posts the result.
  */
 import type { Attempt, AttemptMessage } from '../../reports/model/attempt.ts';
 import { attempt } from './attempt.ts';
 
-/** Virtual time between two messages about progress, µs. */
+/** Virtual time between two progress messages; µs. */
 const STEP_US = 1_000_000;
 
 const scope = globalThis as unknown as {
-  postMessage(news: AttemptMessage): void;
+  postMessage(message: AttemptMessage): void;
   onmessage: (event: { readonly data: Attempt }) => void;
 };
 
 scope.onmessage = ({ data }) => {
-  let toldUs = 0;
+  let reportedUs = 0;
   const reached = (nowUs: number): void => {
-    if (nowUs < toldUs + STEP_US) return;
-    toldUs = nowUs;
+    if (nowUs < reportedUs + STEP_US) return;
+    reportedUs = nowUs;
     scope.postMessage({ reachedUs: nowUs });
   };
   attempt(data, messageDrain(), reached).then(
@@ -27,8 +27,8 @@ scope.onmessage = ({ data }) => {
 };
 
 /**
- * Lets user code run until it waits for the cluster again, without Node: a message to oneself comes
- * back after all promises that can be settled have been.
+ * Lets user code run until it waits for the cluster again, without Node APIs: a message on a
+ * channel is delivered only after the microtask queue is empty.
  */
 export function messageDrain(): () => Promise<void> {
   const { port1, port2 } = new MessageChannel();

@@ -3,22 +3,22 @@ import type { Op } from '../../checker/history.ts';
 import type { OperationSeries, Series } from '../../reports/model/run-report.ts';
 import { SECOND_US } from '../settings/duration.ts';
 
-/** Buckets at most, for runs of any length: a chart has no more pixels. */
+/** Maximum number of buckets for a run of any length; a chart has no more pixels than that. */
 const BUCKETS_MAX = 4000;
-/** Lengths of bucket a person can read off an axis, in seconds. */
+/** Bucket lengths that give round axis labels, in seconds. */
 const BUCKET_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600];
 const PERCENTILES = [50, 95, 99, 100];
 
-/** The shortest readable bucket that cuts a run of `lengthUs` µs into at most 4,000. */
+/** The shortest round bucket length that divides a run into at most `BUCKETS_MAX` buckets. */
 export function bucketLengthUs(lengthUs: number): number {
   const fits = BUCKET_SECONDS.find((s) => lengthUs / (s * SECOND_US) <= BUCKETS_MAX);
   return (fits ?? 3600) * SECOND_US;
 }
 
-/** The operations of one kind that ended in one stretch of time. */
+/** The operations of one kind that completed in one interval. */
 class Bucket {
   readonly counts = { ok: 0, fail: 0, info: 0 };
-  /** Of all that succeeded; when the bucket is closed, one for each of `PERCENTILES`. */
+  /** Latencies of all successful operations; after `close`, one value for each of `PERCENTILES`. */
   latenciesUs: number[] = [];
 
   close(): void {
@@ -29,11 +29,11 @@ class Bucket {
 }
 
 /**
- * Throughput and latency over virtual time, collected while the run goes on: memory grows with
- * buckets, not with operations. Operations must come in order of completion.
+ * Collects throughput and latency over virtual time. Memory grows with the number of buckets, not
+ * of operations. Operations must be added in order of completion.
  */
 export class SeriesCollector {
-  /** With holes where no operation ended; only the last bucket of a kind is open. */
+  /** Sparse where no operation completed. Only the last bucket of each kind is open. */
   private readonly byKind = new Map<string, Bucket[]>();
 
   constructor(private readonly bucketUs: number) {}
@@ -50,7 +50,7 @@ export class SeriesCollector {
     if (op.outcome === 'ok') latenciesUs.push(op.completedAtUs - op.invokedAtUs);
   }
 
-  /** The series up to virtual time `untilUs`. The collector must not be used after. */
+  /** The series up to virtual time `untilUs`. The collector must not be used afterwards. */
   finish(untilUs: number): Series {
     const length = Math.floor(untilUs / this.bucketUs) + 1;
     const operations = [...this.byKind].map(([f, buckets]): OperationSeries => {
@@ -73,14 +73,14 @@ export class SeriesCollector {
   }
 }
 
-/** Operations that prepare any case, or prove that its clients get on; they are not the load. */
+/** Setup and liveness operations of any case, which do not count as load. */
 const HOUSEKEEPING: readonly string[] = ['setup', 'progress'];
-/** Those by which the ledger fills and inspects its table: in other cases `read` is the load. */
-const OF_THE_LEDGER: readonly string[] = ['load', 'admin-check', 'read', 'probe'];
-/** The operation by which a case verifies the database while the load goes on. */
+/** Operations that load and inspect the ledger's table. In other cases `read` counts as load. */
+const LEDGER_HOUSEKEEPING: readonly string[] = ['load', 'admin-check', 'read', 'probe'];
+/** The operation that verifies the database while the workload runs. */
 const VERIFICATION = 'verify';
 
-/** How many operations of the load, and how many verifications, ended how. */
+/** Counts workload operations and verifications by outcome. */
 export class Tally {
   readonly operations = { ok: 0, fail: 0, info: 0 };
   readonly verifications = { ok: 0, failed: 0 };
@@ -90,7 +90,7 @@ export class Tally {
 
   /** @param workload the name of the case */
   constructor(private readonly workload: string) {
-    this.others = new Set([...HOUSEKEEPING, ...(workload === 'ledger' ? OF_THE_LEDGER : [])]);
+    this.others = new Set([...HOUSEKEEPING, ...(workload === 'ledger' ? LEDGER_HOUSEKEEPING : [])]);
   }
 
   add(op: Pick<Op, 'f' | 'outcome'>): void {

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { simulate } from './simulate.ts';
 import type { SimulationInput, SimulationResult } from './simulation.ts';
 
-/** As `simulate`; a promise of the case that fails unawaited ends the run, not the process. */
+/** Like `simulate`, but an unhandled rejection in the case ends the run instead of the process. */
 export async function simulateOnNode(input: SimulationInput): Promise<SimulationResult> {
   let stray: { readonly error: unknown } | undefined;
   const keep = (error: unknown): void => {
@@ -12,7 +12,7 @@ export async function simulateOnNode(input: SimulationInput): Promise<Simulation
   try {
     return await simulate({ ...input, stray: () => stray });
   } finally {
-    // Sessions that were closed at the end fail a moment later.
+    // Statements of the sessions closed at the end are rejected a tick later.
     await setImmediate();
     process.off('unhandledRejection', keep);
   }

@@ -14,39 +14,38 @@ import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 import type { RunState, SimulationInput, SimulationResult } from './simulation.ts';
 import { type Violation, violationIn } from './violation.ts';
 
-/** Virtual time between two looks at the progress; a look changes nothing. */
+/** Virtual time between two progress polls. Polling does not affect the trace. */
 const STEP_US = SECOND_US / 10;
-/** Delay after which a case that has not ended its phase never will; virtual µs. */
-const PATIENCE_US = 7200 * SECOND_US;
-/** Longer than any time-out of a call. */
+/** A phase that overruns by this much is considered hung; virtual µs. */
+const PHASE_TIMEOUT_US = 7200 * SECOND_US;
+/** Longer than any RPC timeout. */
 const WIND_DOWN_US = 120 * SECOND_US;
 
 /**
- * The heart of a run, without files, clocks or a terminal, so that it runs in a browser too:
+ * The core of a run. It uses no files, clock or terminal, so it also runs in a browser:
  *
  *     setup ─▶ safety: case and plan together ─▶ heal all ─▶ liveness, final reads ─▶ checks
  *
- * Output that should outlive the run goes through the observer meanwhile. Rejects when the observer
- * throws, and with `Halted` at the moment that the input says; a case or a database that fails is a
- * result.
+ * Persistent output goes through the observer. Rejects if the observer throws, and with `Halted`
+ * at `haltUs`. A failure of the case or of the database is a result, not a rejection.
  */
 export async function simulate(input: SimulationInput): Promise<SimulationResult> {
-  // A worker begins inside a callback of Node's, where ticks come before promises: no drain would
-  // let user code run to its end.
+  // A worker starts inside a Node callback, where ticks run before promises. Without this await, a
+  // drain would return before user code has finished.
   await Promise.resolve();
   return new Simulation(input).run();
 }
 
-/** The world stands still, as it was asked to: at a moment, or where an assertion was violated. */
+/** The simulation was halted on request: at `haltUs`, or at an earlier invariant violation. */
 export class Halted extends Error {
   constructor(readonly violation: Violation | undefined) {
-    super('the world stands still');
+    super('the simulation was halted');
     this.name = 'Halted';
   }
 }
 
 interface Ending {
-  /** Why the run cannot go on; empty if it can. */
+  /** Why the run cannot continue; empty if it can. */
   readonly why: string;
   readonly crashed: boolean;
 }
@@ -64,11 +63,11 @@ class Simulation {
   private injector: Injector | undefined = undefined;
   private operations = 0;
   private stopped = false;
-  /** Panics that were looked at, and whether one of them ends the safety phase. */
+  /** Number of panics examined so far, and whether one of them ends the safety phase. */
   private panics = 0;
   private cutShort = false;
   private violation: Violation | undefined = undefined;
-  private trouble: { readonly error: unknown } | undefined = undefined;
+  private observerError: { readonly error: unknown } | undefined = undefined;
 
   constructor(private readonly input: SimulationInput) {
     this.checker = new RunChecker(input);
@@ -101,7 +100,7 @@ class Simulation {
             truth: evidence.truth,
           }),
       events: evidence?.events ?? 0,
-      // Taken before the world is torn down: the events of a stop are not part of the run.
+      // Read before the cluster stops, because shutdown events are not part of the run.
       hash: evidence?.hash() ?? '',
       simulatedUs,
       crashed: ending.crashed,
@@ -109,7 +108,7 @@ class Simulation {
     const compared = this.checker.compareWithCluster(ending.why === '');
     const scene = this.scene(compared);
     await cluster.stop();
-    // To heal what is left, real servers may have had something to say.
+    // Real servers may log more while the remaining faults are healed.
     if (evidence === undefined) this.drainLogs();
     const { checks, breaches } = this.checker.conclude({
       phases: this.phases.length,
@@ -122,7 +121,7 @@ class Simulation {
     return { ...outcome, scene, breaches, checks: [...checks, ...compared] };
   }
 
-  /** The leaders, if an assertion was violated or a replica of a region has other rows. */
+  /** The leader history, if an invariant was violated or the replicas of a region differ. */
   private scene(compared: readonly CheckResult[]): Scene | undefined {
     const violations = compared.flatMap((result): Violation[] => {
       const { name: rule, cause: message, atUs = 0 } = result;
@@ -137,7 +136,7 @@ class Simulation {
   private async allPhases(): Promise<Ending> {
     const { cluster, faults, plan, runTimeUs, case: workload } = this.input;
     const set = await this.phase('setup', 0, () => workload.setup(this.context));
-    // A database that cannot be prepared is not the harness's fault.
+    // A setup failure is not a crash of the harness.
     if (set.why !== '') return { why: set.why, crashed: false };
     const startUs = cluster.nowUs();
     this.injector = new Injector(faults, plan, startUs);
@@ -149,25 +148,21 @@ class Simulation {
     return this.phase('liveness', 0, async () => {
       await this.untilHealed();
       await workload.finish(this.context);
-      // A worker of a statement that was cancelled may still be in a call or a back-off.
+      // A worker of a cancelled statement may still be in an RPC or a backoff.
       if (this.input.evidence?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
     });
   }
 
-  /**
-   * The bound of liveness counts from when nothing is wrong any more: some heals take their time.
-   */
+  /** The liveness bound starts once every fault has ended, and some take time to heal. */
   private async untilHealed(): Promise<void> {
     while ((this.injector?.running ?? 0) > 0) await this.input.cluster.sleep(SECOND_US);
   }
 
-  /**
-   * Lets the world run until the case says that the phase is over, or there is reason to give up.
-   */
+  /** Advances time until the case finishes the phase, or the run must be aborted. */
   private async phase(name: PhaseName, dueUs: number, work: () => Promise<void>): Promise<Ending> {
     const { cluster, observer } = this.input;
     const fromUs = cluster.nowUs();
-    const patientUntilUs = fromUs + dueUs + PATIENCE_US;
+    const deadlineUs = fromUs + dueUs + PHASE_TIMEOUT_US;
     const phase = { name, fromUs, untilUs: fromUs + dueUs };
     this.phases.push(phase);
     const box: { ending: Ending | undefined } = { ending: undefined };
@@ -181,12 +176,13 @@ class Simulation {
     );
     while (box.ending === undefined) {
       await this.advance();
-      if (this.violation !== undefined) box.ending = this.gaveUp('ended by an assertion', name);
+      if (this.violation !== undefined)
+        box.ending = this.aborted('stopped by an invariant violation', name);
       this.drainLogs();
-      if (this.trouble !== undefined) throw this.trouble.error;
+      if (this.observerError !== undefined) throw this.observerError.error;
       const stray = this.input.stray?.();
       if (stray !== undefined) {
-        const why = `${name} failed: a promise without await failed: ${messageOf(stray.error)}`;
+        const why = `${name} failed: a promise was rejected but not awaited: ${messageOf(stray.error)}`;
         box.ending = { why, crashed: true };
       }
       if (name === 'safety' && this.input.finishesOnPanic) this.lookForPanic();
@@ -194,16 +190,16 @@ class Simulation {
       const obstacle = this.obstacle();
       if (observer.stopping() || obstacle !== undefined) {
         this.stopped = true;
-        box.ending ??= this.gaveUp(obstacle ?? 'interrupted', name);
+        box.ending ??= this.aborted(obstacle ?? 'interrupted', name);
       }
-      if (cluster.nowUs() > patientUntilUs) box.ending ??= this.gaveUp('never ended', name);
+      if (cluster.nowUs() > deadlineUs) box.ending ??= this.aborted('timed out', name);
     }
     phase.untilUs = cluster.nowUs();
     return box.ending;
   }
 
   /**
-   * Lets a little time pass. A violated assertion is a result; the world is not to be trusted then.
+   * Advances time by one step. An invariant violation is recorded as the result and ends the run.
    */
   private async advance(): Promise<void> {
     const { cluster, haltUs } = this.input;
@@ -235,7 +231,7 @@ class Simulation {
     this.panics = panics.length;
   }
 
-  private gaveUp(reason: string, phase: PhaseName): Ending {
+  private aborted(reason: string, phase: PhaseName): Ending {
     const at = clockMs(this.input.cluster.nowUs());
     return { why: `${reason} in the ${phase} phase, at ${at}`, crashed: false };
   }
@@ -249,19 +245,21 @@ class Simulation {
       nowUs: () => cluster.nowUs(),
       isVirtual: evidence !== undefined,
       rng: random,
-      // Not the observer's answer: that may change in the middle of a step, and no replay could
-      // know.
+      // Does not call `observer.stopping()`: that can change in the middle of a step, which a
+      // replay could not reproduce.
       stopping: () => this.stopped || (this.cutShort && this.phases.at(-1) === this.safety()),
       log: (text) => observer.say(text),
     };
   }
 
-  /** Called by the case, which must not meet our own troubles: they wait for the next step. */
+  /**
+   * Called by the case. Observer errors must not reach it, so they are rethrown at the next step.
+   */
   private record(op: Op): void {
     try {
       this.input.observer.operation(op);
     } catch (error) {
-      this.trouble ??= { error };
+      this.observerError ??= { error };
     }
     this.checker.observe(op);
     this.series.add(op);

@@ -24,13 +24,15 @@ import type { World } from './world.ts';
 
 export interface SimulationInput {
   readonly cluster: World;
-  /** Where the plan is carried out. */
+  /** Where the planned faults are injected. */
   readonly faults: FaultSite;
-  /** Absent where only the outside can be seen: the checks that need it are left out. */
+  /**
+   * Internal state of the cluster. Absent on real servers, where checks that need it are skipped.
+   */
   readonly evidence?: Evidence;
-  /** Where the case's sessions come from; absent: from the cluster itself. */
+  /** Source of the case's sessions; defaults to that of the cluster. */
   readonly source?: SessionSource;
-  /** Version that the TiDB nodes behave like. */
+  /** The TiDB version, simulated or real. */
   readonly version: string;
   readonly case: Case;
   readonly plan: Plan;
@@ -39,32 +41,32 @@ export interface SimulationInput {
   /** The first session panic ends the safety phase early. */
   readonly finishesOnPanic?: boolean;
   /**
-   * The world is left as it is at this moment, or at a violated assertion before it, with nothing
-   * healed. Virtual µs from the start of the run; absent: the run goes on to its end.
+   * Halts the simulation at this time, or at an earlier invariant violation, without healing any
+   * fault. Virtual µs from the start of the run; absent: the run continues to its end.
    */
   readonly haltUs?: number;
-  /** Told when the safety phase begins; virtual µs. */
+  /** Called when the safety phase begins; virtual µs. */
   readonly safetyBegins?: (atUs: number) => void;
-  /** The stream of chances of a label. */
+  /** Returns the random stream with a label. */
   readonly random: (label: string) => CaseRandom;
   readonly observer: Observer;
-  /** The error of a promise that failed and that nothing awaited. */
+  /** Returns the first unhandled rejection, if there was one. */
   readonly stray?: () => { readonly error: unknown } | undefined;
 }
 
-/** Listener to a run. Called synchronously; an observer that throws ends the run. */
+/** Receives the events of a run, synchronously. An observer that throws ends the run. */
 export interface Observer {
   operation(op: Op): void;
   log(line: LogLine): void;
-  /** A line from the case for a person. */
+  /** A message from the case to the user. */
   say(text: string): void;
-  /** After every step of virtual time. */
+  /** Called after every step of virtual time. */
   step(state: RunState): void;
   /** Whether the run should end now. */
   stopping(): boolean;
 }
 
-/** Ignores all events, and lets a run go on to its end. */
+/** An observer that ignores all events and never stops the run. */
 export const UNWATCHED: Observer = {
   operation() {},
   log() {},
@@ -91,7 +93,7 @@ export interface SimulationResult {
   readonly phases: readonly Phase[];
   readonly nodes: readonly ReportedNode[];
   readonly faults: readonly FaultRecord[];
-  /** Absent where the plan's faults are all that happens. */
+  /** Only on real servers: the simulated cluster has no unplanned outages. */
   readonly outages?: readonly Outage[];
   /** When the safety phase began: the plan's time 0. */
   readonly planStartUs: number;
@@ -100,17 +102,17 @@ export interface SimulationResult {
   readonly checks: readonly CheckResult[];
   readonly tally: Tally;
   readonly breaches: readonly QuotaBreach[];
-  /** Absent without evidence. */
+  /** Absent on real servers. */
   readonly counters?: ClusterCounters;
   readonly memory?: MemoryUsage;
-  /** The leaders, if an invariant about them was violated. */
+  /** The leader history, if a region or PD invariant was violated. */
   readonly scene?: Scene | undefined;
   readonly truth?: Truth;
-  /** 0 without evidence, … */
+  /** Number of simulated events; 0 on real servers. */
   readonly events: number;
-  /** … and empty. */
+  /** Trace hash; empty on real servers. */
   readonly hash: string;
   readonly simulatedUs: number;
-  /** Whether the case, and not the database, was at fault. */
+  /** Whether the run ended because the code of the case threw. */
   readonly crashed: boolean;
 }

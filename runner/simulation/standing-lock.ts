@@ -4,8 +4,8 @@ import type { Truth } from '../../cluster/inspect/truth.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 
 /**
- * Looks for what holds up a client that does not succeed once all is healed: a lock from before the
- * heal, whose transaction has not ended.
+ * Finds why a client is still blocked after all faults are healed: a lock from before the heal
+ * whose transaction has not ended.
  */
 export class StandingLock {
   private found = '';
@@ -16,13 +16,13 @@ export class StandingLock {
     if (f !== 'progress' || outcome === 'ok' || this.found !== '') return;
     const lock = this.truth.oldestLock();
     if (lock === undefined || lock.beganUs >= invokedAtUs) return;
-    this.found = `a transaction of ${clockMs(lock.beganUs)} still locks ${lock.row}`;
+    this.found = `a transaction started at ${clockMs(lock.beganUs)} still holds a lock on ${lock.row}`;
   }
 
-  /** The result of a check; that on progress tells of the lock instead of the latest error. */
+  /** Rewrites the cause of the progress check to name the lock instead of the latest error. */
   explain(check: CheckResult): CheckResult {
-    const isHeldUp = check.name === 'progress.after-heal' && check.verdict === 'invalid';
-    if (!isHeldUp || this.found === '') return check;
+    const isBlocked = check.name === 'progress.after-heal' && check.verdict === 'invalid';
+    if (!isBlocked || this.found === '') return check;
     const [finding = ''] = check.cause.split('; ');
     const [more = ''] = / \(and \d+ more\)$/.exec(check.cause) ?? [];
     return { ...check, cause: `${finding}, while ${this.found}${more}` };

@@ -9,7 +9,7 @@ export function ruleIn(check: string, cause: string): string {
   return check === INVARIANT_CHECK.name ? (cause.split(':')[0] ?? '') : '';
 }
 
-/** The violated invariant that an error stands for, if any. */
+/** The invariant violation that an error represents, if any. */
 export function violationIn(error: unknown, nowUs: number): Violation | undefined {
   if (error instanceof InvariantViolation) {
     return { rule: error.invariant, message: error.message, atUs: error.atUs };

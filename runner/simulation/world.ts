@@ -6,35 +6,34 @@ import type { Target } from '../../nemesis/targets.ts';
 import type { SeenOutage } from './outages.ts';
 
 /**
- * Where a run takes place: sessions for the case, faults for the plan, time for both. The simulated
- * cluster is one, where time is virtual; servers that others wrote are another, where it passes as
- * on the wall.
+ * The system under test: it provides sessions for the case, targets for faults, and a clock. This
+ * is either the simulated cluster on virtual time, or real servers on wall-clock time.
  */
 export interface World extends Pick<FaultHost, 'nowUs'> {
   nodes(): readonly Target[];
   readonly source: SessionSource;
   /** Resolves after `us` µs. */
   sleep(us: number): Promise<void>;
-  /** Lets time pass until `untilUs`. */
+  /** Advances time to `untilUs`, or waits until then. */
   advanceTo(untilUs: number): Promise<void>;
   /**
-   * Hands every log line written since the last call to `sink`, in order, and forgets it; with the
-   * time at which it was written, if that is known.
+   * Passes the log lines written since the last call to `sink`, in order and with their timestamps
+   * if known, then discards them.
    */
   drainLogs(sink: (node: string, line: string, atUs?: number) => void): void;
   /** Whether no server is left that could answer, now or later. */
   isGone?(): boolean;
   /** Why Wavetank can no longer control or observe the servers, if that is so. */
   lostControl?(): string | undefined;
-  /** When its servers did not answer; absent: that is no secret. */
+  /** Periods in which a real server did not respond; absent in the simulated cluster. */
   outagesSeen?(): readonly SeenOutage[];
-  /** Checks by the world itself, once the run is over. */
+  /** Results of the target's own checks, once the run is over. */
   findings?(): readonly CheckResult[];
   /** Cleans up after the run: pending sessions reject, servers started for it are stopped. */
   stop(): void | Promise<void>;
 }
 
-/** The parts of a run that takes place in a simulated cluster. */
+/** The parts of `SimulationInput` that a simulated cluster provides. */
 export function simulated<C extends World & Evidence & FaultHost>(cluster: C) {
   return { cluster, evidence: cluster, faults: simulatedSite(cluster) };
 }

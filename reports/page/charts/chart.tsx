@@ -28,7 +28,7 @@ export interface ChartLine {
   readonly dashed?: boolean;
 }
 
-/** Something that happened, drawn as a dot. */
+/** An event, drawn as a dot. */
 export interface ChartMark {
   readonly atUs: number;
   readonly value: number;
@@ -43,14 +43,14 @@ export interface ChartSpec {
   readonly name: string;
   readonly kind: 'rate' | 'latency' | 'bytes';
   readonly atUs: readonly number[];
-  /** Whether each value holds from its time to the next one's, as a count of a bucket does. */
+  /** Whether each value applies until the next one, as the count of a bucket does. */
   readonly stepped: boolean;
   readonly lines: readonly ChartLine[];
   /** Drawn over the lines. */
   readonly marks?: readonly ChartMark[];
-  /** Least end of the scale, so that charts side by side compare. */
+  /** Minimum top of the scale, so that adjacent charts can be compared. */
   readonly reach?: number;
-  /** Greatest end of the scale: a peak that does not matter is cut off. */
+  /** Maximum top of the scale, which clips irrelevant peaks. */
   readonly limit?: number;
 }
 
@@ -60,14 +60,14 @@ interface ChartProps {
   readonly view: View;
 }
 
-const WRITTEN: Readonly<Record<ChartSpec['kind'], (value: number) => string>> = {
+const FORMATTERS: Readonly<Record<ChartSpec['kind'], (value: number) => string>> = {
   rate: String,
   latency: span,
   bytes,
 };
 
 const HEIGHT = 170;
-/** Below this many points each one is drawn as a dot: a line through few points would invent. */
+/** Below this many points each one is drawn as a dot, because a line would suggest missing data. */
 const DOT_LIMIT = 240;
 
 /** A chart that is tied to the page's shared view. */
@@ -83,7 +83,7 @@ export function Chart(props: ChartProps): JSX.Element {
     const plot = new uPlot(options(props, width, legend.current), data, box.current);
     const show = ({ fromUs, toUs }: TimeWindow) => plot.setScale('x', { min: fromUs, max: toUs });
     const stopRange = view.range.listen(show);
-    // Its own cursor goes where another drawing's is, without telling the view again.
+    // Follows the shared cursor without firing the hook, which would notify the view again.
     const stopCursor = view.cursorUs.listen((us) =>
       plot.setCursor({ left: us === undefined ? -10 : plot.valToPos(us, 'x'), top: -10 }, false),
     );
@@ -142,7 +142,7 @@ function options(
   };
 }
 
-/** The end of a scale for values up to `most`. */
+/** The top of the scale for values up to `most`. */
 function topOf({ marks = [], reach = 0, limit }: ChartSpec, most: number): number {
   const highest = marks.reduce((top, { value }) => Math.max(top, value), reach);
   return Math.max(Math.min(most, limit ?? most), highest, 0.95);
@@ -158,7 +158,7 @@ function toSeries(line: ChartLine, { kind, stepped }: ChartSpec): uPlot.Series {
     ...(line.dashed === true ? { dash: [5, 4] } : {}),
     ...(steps === undefined ? {} : { paths: steps }),
     points: { show: !stepped && measured <= DOT_LIMIT, size: 5 },
-    value: (_u, value) => (value === null ? '–' : WRITTEN[kind](value)),
+    value: (_u, value) => (value === null ? '–' : FORMATTERS[kind](value)),
   };
 }
 
@@ -196,7 +196,7 @@ function valueAxis(kind: ChartSpec['kind']): uPlot.Axis {
   };
 }
 
-/** Marks and lines at whole powers of ten only: between them a logarithmic grid is only noise. */
+/** Keeps only the ticks at powers of ten; the others clutter a logarithmic axis. */
 function decades(_u: uPlot, splits: number[]): (number | null)[] {
   const isWhole = (value: number): boolean =>
     Number.isInteger(Math.round(Math.log10(value) * 1e6) / 1e6);
@@ -209,10 +209,10 @@ function decade(us: number): string {
   return us < 1e6 ? `${us / 1e3} ms` : `${us / 1e6} s`;
 }
 
-/** Height of the strip that tells when a fault was in force, in pixels. */
+/** Height of the strip that marks active faults, in pixels. */
 const STRIP = 5;
 
-/** A strip along the top wherever a fault was in force: bands of many would hide the lines. */
+/** Marks active faults with a strip along the top; full-height bands would hide the lines. */
 function drawFaults(u: uPlot, report: Backdrop): void {
   const { left, top, width } = u.bbox;
   u.ctx.save();
@@ -241,7 +241,7 @@ function drawMarks(u: uPlot, marks: readonly ChartMark[]): void {
   u.ctx.restore();
 }
 
-/** A line through the moment of the first violation. */
+/** Draws a vertical line at the first violation. */
 function drawViolation(u: uPlot, report: Backdrop): void {
   if (report.firstViolation === undefined) return;
   const { left, top, width, height } = u.bbox;
@@ -254,7 +254,7 @@ function drawViolation(u: uPlot, report: Backdrop): void {
   u.ctx.restore();
 }
 
-/** The stretch dragged over becomes the stretch that every drawing shows. */
+/** Zooms all charts to the selected interval. */
 function takeSelection(u: uPlot, view: View): void {
   const { left, width } = u.select;
   if (width <= 0) return;

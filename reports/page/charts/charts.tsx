@@ -27,7 +27,7 @@ export function Charts({ report, operations, view }: PageData & { view: View }):
         {isThinned(series) && (
           <span class="soft">
             {count(series.bucketDeltas.length)} of {count(series.bucketsMeasured)} measured points
-            drawn: every peak, and all around the first violation
+            shown, including every peak and all points around the first violation
           </span>
         )}
       </div>
@@ -38,18 +38,18 @@ export function Charts({ report, operations, view }: PageData & { view: View }):
   );
 }
 
-/** The kind with most completions once the tables were filled. */
+/** The kind of operation with the most completions after setup. */
 function busiest(operations: readonly PageSeries[], phases: readonly Phase[]): number {
   const fromUs = phases.find(({ name }) => name === 'safety')?.fromUs ?? 0;
   const totals = operations.map((one) => {
-    const endsUs = moments(one, 1);
+    const endsUs = timesOf(one, 1);
     return one.ok.reduce((sum, rate, row) => sum + ((endsUs[row] ?? 0) < fromUs ? 0 : rate), 0);
   });
   return Math.max(0, totals.indexOf(Math.max(...totals)));
 }
 
-/** The moment of each row: `within` says where in its bucket, 0 its beginning, 0.5 its middle. */
-function moments(series: PageSeries, within: number): number[] {
+/** The time of each row. `within` is the offset in its bucket: 0 the start, 0.5 the middle. */
+function timesOf(series: PageSeries, within: number): number[] {
   return bucketNumbers(series.bucketDeltas).map((bucket) => (bucket + within) * series.bucketUs);
 }
 
@@ -58,7 +58,7 @@ function isThinned(series: PageSeries): boolean {
 }
 
 function throughput(series: PageSeries, phases: readonly Phase[]): ChartSpec {
-  const atUs = moments(series, 0);
+  const atUs = timesOf(series, 0);
   const most = mostUnderFaults({ atUs, bucketUs: series.bucketUs, rates: series.ok }, phases);
   return {
     ...(most === 0 ? {} : { limit: most }),
@@ -76,14 +76,14 @@ function throughput(series: PageSeries, phases: readonly Phase[]): ChartSpec {
 
 function latency(series: PageSeries): ChartSpec {
   return {
-    name: `${series.f}: latency of ok, logarithmic`,
+    name: `${series.f}: latency of successful operations (log scale)`,
     kind: 'latency',
-    atUs: moments(series, 0.5),
+    atUs: timesOf(series, 0.5),
     stepped: false,
     lines: [
-      { name: 'median', colour: '--blue', values: series.p50Us },
-      { name: 'p99', colour: '--green', values: series.p99Us },
-      { name: 'longest', colour: '--purple', values: series.maxUs },
+{ name: 'median', colour: '--blue', values: series.p50Us },
+{ name: 'p99', colour: '--green', values: series.p99Us },
+{ name: 'max', colour: '--purple', values: series.maxUs },
     ],
   };
 }

@@ -17,7 +17,7 @@ import { type Columns, Section, share, Table, textColumns } from '../parts.tsx';
 import { Chart, type ChartLine, type ChartSpec } from './chart.tsx';
 import { FullWidth, GUTTER, RIGHT_EDGE, type View } from './view.tsx';
 
-/** Colours of the nodes' lines, in their order; those of the actions stay free. */
+/** Line colours of the nodes, in order. */
 const NODE_COLOURS = ['--blue', '--green', '--node', '--soft'];
 
 /** Memory of statements against their quota, the actions taken, and the worst statement. */
@@ -53,7 +53,7 @@ interface LevelsProps {
   readonly memory: MemoryReport;
   readonly report: Backdrop;
   readonly view: View;
-  /** Bytes that the scale reaches at least. */
+  /** Minimum top of the scale, in bytes. */
   readonly reach: number;
 }
 
@@ -76,7 +76,7 @@ function levels(memory: MemoryReport): ChartSpec {
   const held = [...memory.levels, ...memory.actions].map(({ consumed }) => consumed);
   const most = held.reduce((a, b) => Math.max(a, b), 0);
   if (memory.quota <= most * FAR_ABOVE) {
-    const quota = { name: 'quota of one statement', colour: '--ink', dashed: true };
+    const quota = { name: 'quota per statement', colour: '--ink', dashed: true };
     lines.push({ ...quota, values: atUs.map(() => memory.quota) });
   }
   const marks = memory.actions.map(({ atUs, action, consumed }) => ({
@@ -84,7 +84,7 @@ function levels(memory: MemoryReport): ChartSpec {
     value: consumed,
     colour: colourOf(action),
   }));
-  const name = `tracked bytes: most in each ${memory.levelUs / 1e6} s`;
+  const name = `tracked memory: peak per ${memory.levelUs / 1e6} s`;
   return { name, kind: 'bytes', atUs, stepped: true, lines, marks };
 }
 
@@ -108,8 +108,8 @@ const TOP = 18;
 const BOTTOM = 22;
 
 /**
- * A statement and its memory: both answers, plan, actions, end, and the holders of the bytes. It is
- * the one that the headline is about, or else the one that held most for its quota.
+ * Details of one statement: its results, plan, quota actions, outcome and memory trackers. This is
+ * the statement that the headline is about, or else the one that used most of its quota.
  */
 export function MemoryCloseUp(props: { worst: WorstStatement; plan?: Retraced['plan'] }) {
   const { worst, plan } = props;
@@ -127,21 +127,21 @@ export function MemoryCloseUp(props: { worst: WorstStatement; plan?: Retraced['p
         ; {endOf(worst)}
       </p>
       <pre>{worst.sql.trim()}</pre>
-      {worst.answers && <Table class="answers" columns={ANSWER_COLUMNS} rows={[worst.answers]} />}
+      {worst.answers && <Table class="answers" columns={RESULT_COLUMNS} rows={[worst.answers]} />}
       {plan !== undefined && (
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: on a telephone it scrolls, also by key.
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: must be scrollable by keyboard.
         <div class="scroll" tabIndex={0}>
           <Table class="plan" columns={textColumns(plan.columns)} rows={plan.rows} />
         </div>
       )}
-      {worst.actions.length > 1 && <FullWidth draw={(width) => course(worst, width)} />}
+      {worst.actions.length > 1 && <FullWidth draw={(width) => actionChart(worst, width)} />}
       <div class="pair">
         {peak !== undefined && <Peak peak={peak} isLeft={worst.isLeft} />}
-        {worst.actions.length > 0 && <Acts worst={worst} />}
+        {worst.actions.length > 0 && <ActionTable worst={worst} />}
       </div>
       {worst.logs.length > 0 && (
         <details>
-          <summary>What {node} logged from the first action to the end</summary>
+          <summary>Log of {node}, from the first action to the end of the statement</summary>
           <div class="log mono">{worst.logs.map(logLine)}</div>
         </details>
       )}
@@ -149,26 +149,26 @@ export function MemoryCloseUp(props: { worst: WorstStatement; plan?: Retraced['p
   );
 }
 
-const ANSWER_COLUMNS: Columns<readonly string[]> = [
-  ['answer with this quota', 'invalid', ([limited]) => limited],
+const RESULT_COLUMNS: Columns<readonly string[]> = [
+  ['result with this quota', 'invalid', ([limited]) => limited],
   ['without a quota', '', ([, unlimited]) => unlimited],
 ];
 
 function endOf({ errorCode, errorText, maxDisk, isLeft }: WorstStatement): string {
   const disk = maxDisk > 0 ? `it spilled ${bytes(maxDisk)} to disk; ` : '';
-  if (isLeft) return `${disk}it ended, and this was still charged`;
+  if (isLeft) return `${disk}it ended without releasing this memory`;
   if (errorText === undefined) return `${disk}it succeeded`;
   const code = errorCode === undefined ? '' : `error ${errorCode}: `;
-  return `${disk}it ended with ${code}${errorText}`;
+  return `${disk}it failed with ${code}${errorText}`;
 }
 
-/** Cut, as in the findings on quotas: what is over a quota is never shown as less. */
+/** Rounds down, as the quota checks do, so that the page and the finding agree. */
 function percent(part: number, whole: number): string {
   return `${Math.floor((part / whole) * 100)} %`;
 }
 
-/** Bytes at each action, from the first to the end: a dot, with the tokens left over it. */
-function course(worst: WorstStatement, width: number): JSX.Element {
+/** Plots the tracked bytes at each action as a dot, labelled with the remaining tokens. */
+function actionChart(worst: WorstStatement, width: number): JSX.Element {
   const { actions, quota, endedUs } = worst;
   const fromUs = actions[0]?.atUs ?? worst.beganUs;
   const most = Math.max(quota, ...actions.map(({ consumed }) => consumed)) * 1.1;
@@ -182,7 +182,7 @@ function course(worst: WorstStatement, width: number): JSX.Element {
   );
   const outerWidth = GUTTER + width + RIGHT_EDGE;
   return (
-    <svg width={outerWidth} height={HEIGHT} role="img" aria-label="bytes at actions">
+    <svg width={outerWidth} height={HEIGHT} role="img" aria-label="memory at each action">
       <g transform={`translate(${GUTTER},0)`}>
         <line x2={width} y1={y(0)} y2={y(0)} stroke="var(--line)" />
         <line x2={width} y1={y(quota)} y2={y(quota)} stroke="var(--ink)" stroke-dasharray="5 4" />
@@ -203,13 +203,13 @@ function course(worst: WorstStatement, width: number): JSX.Element {
   );
 }
 
-function Acts({ worst }: { worst: WorstStatement }): JSX.Element {
+function ActionTable({ worst }: { worst: WorstStatement }): JSX.Element {
   const hasTokens = worst.actions.some(({ tokensLeft }) => tokensLeft !== undefined);
   const columns: Columns<StatementAct> = [
     ['at', 'tight', ({ atUs }) => clockMs(atUs)],
     ['action', 'tight', ({ action }) => [dot(action), ` ${action}`]],
     hasTokens && ['tokens', 'num', ({ tokensLeft }) => tokensLeft],
-    ['held', 'num tight', ({ consumed }) => bytes(consumed)],
+    ['tracked', 'num tight', ({ consumed }) => bytes(consumed)],
     ['of quota', 'num tight', ({ consumed }) => percent(consumed, worst.quota)],
   ];
   return (
@@ -219,7 +219,7 @@ function Acts({ worst }: { worst: WorstStatement }): JSX.Element {
   );
 }
 
-/** The holders of the bytes when most were held: a bar for each tracker. */
+/** The memory trackers at the peak, with one bar each. */
 function Peak({ peak, isLeft }: { peak: TrackedBytes; isLeft: boolean }): JSX.Element {
   type Row = TrackedBytes & { readonly depth: number };
   const rowsOf = (tracker: TrackedBytes, depth: number): Row[] => [
@@ -228,8 +228,8 @@ function Peak({ peak, isLeft }: { peak: TrackedBytes; isLeft: boolean }): JSX.El
   ];
   const name = (row: Row) => <span style={{ paddingLeft: `${row.depth * 16}px` }}>{row.name}</span>;
   const columns: Columns<Row> = [
-    [isLeft ? 'after the end' : 'at the peak', 'tight', name],
-    ['held', 'num tight', (row) => bytes(row.consumed)],
+    [isLeft ? 'after it ended' : 'at the peak', 'tight', name],
+    ['tracked', 'num tight', (row) => bytes(row.consumed)],
     [
       '',
       'wide',

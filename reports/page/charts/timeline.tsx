@@ -24,7 +24,7 @@ interface LineProps {
   readonly height: number;
 }
 
-/** Round moments along the top, each with a line through all lanes. */
+/** The time axis along the top, with a grid line through all lanes at each tick. */
 function TimeAxis({ viewport, height }: LineProps): JSX.Element {
   const marks = ticksUs(viewport, TICK_GAP);
   const labels = tickLabels(marks);
@@ -42,7 +42,7 @@ function TimeAxis({ viewport, height }: LineProps): JSX.Element {
   );
 }
 
-/** The moment of the first violation, named. */
+/** A labelled line at the first violation. */
 function ViolationLine(props: LineProps & { atUs: number }): JSX.Element | null {
   const { viewport, height, atUs } = props;
   const x = xOf(viewport, atUs);
@@ -58,7 +58,7 @@ function ViolationLine(props: LineProps & { atUs: number }): JSX.Element | null 
   );
 }
 
-/** The moment under the pointer, wherever on the page it is. */
+/** A line at the time under the pointer, in whichever chart the pointer is. */
 function CursorLine({ view, viewport, height }: LineProps & { view: View }): JSX.Element | null {
   const cursor = useShared(view.cursorUs);
   if (cursor === undefined) return null;
@@ -99,7 +99,7 @@ function laneRow({ name, isNode }: Lane, bands: Band<LaneSpan>[], y: number, wid
 }
 
 const FAULTY = ['var(--band)', 'var(--vermilion)'] as const;
-/** Colours of a band: inside, and its edge. */
+/** Fill and stroke colours of a band. */
 const LOOKS: Readonly<Record<LaneSpan['look'], readonly [fill: string, stroke: string]>> = {
   down: FAULTY,
   fault: FAULTY,
@@ -127,7 +127,7 @@ function bandShape({ span, x, width, labelX, row }: Band<LaneSpan>): JSX.Element
   );
 }
 
-/** A drag narrower than this is a click that slipped. Pixels. */
+/** A drag shorter than this many pixels is treated as a click. */
 const MIN_DRAG = 4;
 
 /** Zoom by dragging over the timeline: the same gesture as in the charts below it. */
@@ -137,7 +137,7 @@ function useZoomDrag(view: View, viewport: Viewport) {
     x: Math.min(drag.from, drag.to),
     width: Math.abs(drag.to - drag.from),
   };
-  /** Place of the pointer in the drawing area, kept inside it. Pixels. */
+  /** The x coordinate of the pointer, clamped to the drawing area. */
   const place = (event: PointerEvent): number => {
     const { left } = (event.currentTarget as SVGSVGElement).getBoundingClientRect();
     return Math.min(Math.max(event.clientX - left - GUTTER, 0), viewport.width);
@@ -167,12 +167,12 @@ const FLAG_HEIGHT = 16;
 interface TimelineProps {
   readonly view: View;
   readonly lanes: readonly Lane[];
-  /** The drawing, for a reader who cannot see it. */
+  /** Description for screen readers. */
   readonly label: string;
   readonly violationUs?: number | undefined;
 }
 
-/** Lanes over a stretch of time, as wide as the page. */
+/** Full-width lanes over a time range. */
 export function Timeline(props: TimelineProps): JSX.Element {
   return <FullWidth draw={(width) => <Drawing {...props} width={width} />} />;
 }

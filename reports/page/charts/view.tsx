@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TimeWindow } from '../../drawing/downsample.ts';
 
-/** A value that tells its listeners when it changes. */
+/** An observable value. */
 class Shared<T> {
   private readonly listeners = new Set<(value: T) => void>();
 
@@ -14,7 +14,7 @@ class Shared<T> {
     for (const listener of this.listeners) listener(value);
   }
 
-  /** Returns a function that ends the listening. */
+  /** Returns a function that removes the listener. */
   listen(listener: (value: T) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -28,8 +28,7 @@ export function useShared<T>(shared: Shared<T>): T {
 }
 
 /**
- * State that all drawings of the page share: the stretch of the run they show, and the moment under
- * the pointer. One of them sets it, all of them follow.
+ * State that all charts of the page share: the visible time range and the time under the pointer.
  */
 export class View {
   readonly range: Shared<TimeWindow>;
@@ -39,7 +38,7 @@ export class View {
     this.range = new Shared(whole);
   }
 
-  /** Shows a stretch, cut to the run; one too short to see (below 1 ms) is ignored. */
+  /** Shows a time range, clamped to the run. Ranges below 1 ms are ignored. */
   show(range: TimeWindow): void {
     const fromUs = Math.max(this.whole.fromUs, range.fromUs);
     const toUs = Math.min(this.whole.toUs, range.toUs);
@@ -47,7 +46,7 @@ export class View {
   }
 }
 
-/** Width of an element in pixels, followed as it changes. 0 until it is laid out. */
+/** Tracks the width of an element in pixels; 0 until it is laid out. */
 export function useWidth(ref: { current: HTMLElement | null }): number {
   const [width, setWidth] = useState(0);
   useEffect(() => {
@@ -63,23 +62,23 @@ export function useWidth(ref: { current: HTMLElement | null }): number {
 }
 
 const DARK = matchMedia('(prefers-color-scheme: dark)');
-/** Follows the reader's choice; a canvas must be drawn anew for it. */
+/** Whether the colour scheme is dark. A canvas must be redrawn when it changes. */
 export const IS_DARK = new Shared(DARK.matches);
 DARK.addEventListener('change', () => IS_DARK.set(DARK.matches));
 
-/** The value of a CSS custom property now: a canvas takes its colours from the style sheet too. */
+/** The current value of a CSS custom property, so that canvases use the style sheet's colours. */
 export function colour(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 }
 
-/** Pixels left of every drawing, for names and numbers: one figure, so that their times align. */
+/** Left margin of every chart in pixels, shared so that their time axes align. */
 export const GUTTER = 72;
-/** Pixels right of every drawing. */
+/** Right margin of every chart in pixels. */
 export const RIGHT_EDGE = 28;
-/** Least distance of two marks of a time axis, in pixels. */
+/** Minimum distance between two ticks of a time axis, in pixels. */
 export const TICK_GAP = 90;
 
-/** A drawing as wide as the page; `draw` is given the pixels between the gutter and the edge. */
+/** A full-width chart; `draw` receives the width between the margins, in pixels. */
 export function FullWidth({ draw }: { draw: (width: number) => JSX.Element }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   const width = useWidth(box);
