@@ -5,9 +5,7 @@ import { Client } from './client.ts';
 
 const OPTIONS = { process: 4, processes: 10, node: 0, spread: true };
 
-/**
- * A database that refuses the first `refusals` connections, and when and where those were tried.
- */
+/** A database that refuses the first `refusals` connections, and a log of all attempts. */
 function refusing(refusals: number) {
   const attempts: { readonly node: number; readonly atUs: number }[] = [];
   const database = new ScriptedDatabase(
@@ -20,7 +18,7 @@ function refusing(refusals: number) {
 }
 
 describe('a client', () => {
-  it('waits 100 ms, then twice as long each time up to 2 s, before it connects again', async () => {
+  it('backs off exponentially, from 100 ms up to 2 s, before it reconnects', async () => {
     const { database, pausesMs, attempts } = refusing(7);
     const client = new Client(database.context, OPTIONS);
     expect(await database.during(client.open(60_000_000))).toBeDefined();
@@ -28,14 +26,14 @@ describe('a client', () => {
     expect(attempts.map(({ node }) => node)).toEqual([0, 1, 0, 1, 0, 1, 0, 1]);
   });
 
-  it('stays with its node unless it spreads', async () => {
+  it('does not fail over unless `spread` is set', async () => {
     const { database, attempts } = refusing(3);
     const client = new Client(database.context, { ...OPTIONS, spread: false });
     await database.during(client.open(60_000_000));
     expect(attempts.map(({ node }) => node)).toEqual([0, 0, 0, 0]);
   });
 
-  it('goes to another node if its own has left the cluster', async () => {
+  it('connects to another node if its own has left the cluster', async () => {
     const { database, attempts } = refusing(0);
     const client = new Client(database.context, { ...OPTIONS, node: 1 });
     database.nodeCount = 1;
@@ -43,13 +41,13 @@ describe('a client', () => {
     expect(attempts.map(({ node }) => node)).toEqual([0]);
   });
 
-  it('gives up at the time it is told', async () => {
+  it('gives up at the deadline', async () => {
     const { database } = refusing(1000);
     const client = new Client(database.context, OPTIONS);
     expect(await database.during(client.open(5_000_000))).toBeUndefined();
   });
 
-  it('keeps its session until it drops it, and forgets old trouble after a success', async () => {
+  it('reuses its session until it drops it, and resets the backoff after a success', async () => {
     const { database, pausesMs } = refusing(2);
     const client = new Client(database.context, OPTIONS);
     const first = await database.during(client.open(60_000_000));
@@ -60,7 +58,7 @@ describe('a client', () => {
     expect(pausesMs()).toEqual([100, 200, 100]);
   });
 
-  it('comes back under a process number that no client had', () => {
+  it('gets a new process number when it is retired', () => {
     const client = new Client(refusing(0).database.context, OPTIONS);
     client.retire();
     client.retire();

@@ -12,37 +12,37 @@ const GOOD: CaseDefinition = {
   rules: { none: () => undefined },
   client: () => () => ({ f: 'read', value: null, perform: async () => null }),
 };
-const NO_CHANCE: CaseRandom = { nextInt: () => 0, nextInt63: () => 0n };
+const FIXED_RANDOM: CaseRandom = { nextInt: () => 0, nextInt63: () => 0n };
 
 /** The next operation of the first client. */
 function operationOf(client: unknown) {
   const definition = { ...GOOD, client } as CaseDefinition;
-  return workloadOf(definition).start(TRANSACTION_DEFAULTS).client(NO_CHANCE, 0)();
+  return workloadOf(definition).start(TRANSACTION_DEFAULTS).client(FIXED_RANDOM, 0)();
 }
 
-describe('a definition is refused', () => {
+describe('a definition is rejected', () => {
   test.each([
-    ['no clients', { concurrency: 0 }, /"concurrency" must be a whole number/],
-    ['half a client', { concurrency: 2.5 }, /"concurrency" must be a whole number/],
+    ['no clients', { concurrency: 0 }, /"concurrency" must be an integer/],
+    ['half a client', { concurrency: 2.5 }, /"concurrency" must be an integer/],
     ['one final read instead of a list', { finalReads: {} }, /"finalReads" must be a list/],
-    ['a rule that is a text', { rules: { a: 'b' } }, /a function for each rule/],
+    ['a rule that is a string', { rules: { a: 'b' } }, /a function for each rule/],
   ])('that has %s', (_, wrong, problem) => {
     expect(problemOfCase(GOOD)).toBe('');
     expect(problemOfCase({ ...GOOD, ...wrong })).toMatch(problem);
   });
 });
 
-test('a client that makes no operations is told what is missing', () => {
+test('a client that does not generate operations gets an error that names what is missing', () => {
   expect(() => operationOf(() => ({ f: 'read' }))).toThrow('"client" must return a function');
   expect(() => operationOf(() => () => ({ f: 'read' }))).toThrow('a function "perform"');
 });
 
-test('integers beyond 2^53 are text in the history, as JSON has none', async () => {
+test('integers beyond 2^53 are stored as strings in the history', async () => {
   const rows = [[2n ** 60n, 5n, { kind: 'decimal', unscaled: 70n, scale: 1 }, null]];
   const operation = operationOf(() => () => ({ f: 'read', value: 7n, perform: async () => rows }));
   expect(operation.value).toBe(7);
-  const answer = await operation.perform({ id: 1, execute: () => Promise.reject(), close() {} });
-  expect(answer).toEqual([
+  const result = await operation.perform({ id: 1, execute: () => Promise.reject(), close() {} });
+  expect(result).toEqual([
     ['1152921504606846976', 5, { kind: 'decimal', unscaled: 70, scale: 1 }, null],
   ]);
 });

@@ -3,11 +3,11 @@ import { ScriptedDatabase } from '../testing/scripted-database.ts';
 import { proveProgress } from './case-client.ts';
 import { Client } from './client.ts';
 
-/** The record of a client that never succeeds, given whether it is interrupted. */
+/** The operations recorded for a client that never succeeds. */
 async function failing(interrupted: boolean): Promise<string[]> {
   const database = new ScriptedDatabase(() => []);
   const { context } = database;
-  const prover = {
+  const stuck = {
     name: 'client-4',
     client: new Client(context, { process: 4, processes: 5, node: 0, spread: true }),
     settled: async () => {},
@@ -18,11 +18,11 @@ async function failing(interrupted: boolean): Promise<string[]> {
       return false;
     },
   };
-  await database.during(proveProgress(prover, 1_000_000));
+  await database.during(proveProgress(stuck, 1_000_000));
   return database.ops.map(({ f, outcome }) => `${f} ${outcome}`);
 }
 
-test('a client that did not succeed in time says so, unless it was interrupted', async () => {
+test('a client that does not succeed in time records a failure, unless it was interrupted', async () => {
   expect(await failing(false)).toEqual(['progress fail']);
   expect(await failing(true)).toEqual([]);
 });

@@ -24,13 +24,13 @@ async function run(name: CaseName, settings: Settings = {}): Promise<Record<stri
 }
 
 describe('on a correct cluster', () => {
-  test.each(names)('%s holds', async (name) => {
+  test.each(names)('%s passes', async (name) => {
     expect(await run(name)).toEqual({});
   });
 });
 
 describe('transactions that read rows without a lock and then write them lose updates', () => {
-  test('which makes money', async () => {
+  test('which changes the total of a bank', async () => {
     expect(await run('bank', { readLock: 'none' })).toEqual({
       'bank.balances': expect.stringMatching(
         /^operation \d+ read balances .* \(wrong-total × \d+\)$/,
@@ -38,13 +38,13 @@ describe('transactions that read rows without a lock and then write them lose up
     });
   });
 
-  test('which a cycle of transactions shows', async () => {
+  test('which shows as a dependency cycle', async () => {
     expect(await run('list-append', { readLock: 'none' })).toEqual({
       'list-append.isolation': expect.stringMatching(/G-single × \d+/),
     });
   });
 
-  test('but not where conflicts are found at the end', async () => {
+  test('but not in optimistic mode, which detects conflicts at commit', async () => {
     const optimistic = { readLock: 'none', txnMode: 'optimistic' } as const;
     expect(await run('bank', optimistic)).toEqual({});
     expect(await run('list-append', optimistic)).toEqual({});

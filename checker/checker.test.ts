@@ -19,7 +19,7 @@ describe('a verdict', () => {
     });
   });
 
-  it('is explained by the check whose first bad thing came earliest', () => {
+  it('is explained by the check with the earliest violation', () => {
     expect(compose([invalid('a'), invalid('b', 9), invalid('c', 4)]).check).toBe('c');
     expect(compose([invalid('a', 4), invalid('b', 4)]).check).toBe('a');
   });

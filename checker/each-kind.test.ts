@@ -3,7 +3,7 @@ import { runCheck } from './check.ts';
 import type { Op } from './history.ts';
 import { EACH_OPERATION_CHECK } from './rule-checker.ts';
 
-/** Operations with these outcomes, one after the other. */
+/** A sequence of operations with these outcomes. */
 function history(f: string, outcomes: readonly Op['outcome'][]): Op[] {
   const at = { process: 0, value: null, invokedAtUs: 0, completedAtUs: 0 };
   return outcomes.map((outcome, index) => ({ ...at, index, f, outcome, error: '1054 no m' }));
@@ -24,7 +24,7 @@ test('a kind of operation that never succeeds is named, with its latest error', 
 
 test.each([
   ['succeeded once', [...TEN_FAILURES, 'ok']],
-  ['was hardly tried', ['fail', 'info']],
-] as const)('a kind that %s is as it should be', (_, outcomes) => {
+  ['was attempted only twice', ['fail', 'info']],
+] as const)('an operation that %s passes', (_, outcomes) => {
   expect(runCheck(EACH_OPERATION_CHECK, history('take', outcomes)).verdict).toBe('valid');
 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { halvesOf, textOfHalves } from './int64-halves.ts';
 import { PairIndex } from './pair-index.ts';
 
-it('numbers 64-bit groups by first appearance and spells them back', () => {
+it('numbers 64-bit groups by first appearance and converts them back', () => {
   const groups = fc.array(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), { maxLength: 60 });
   fc.assert(
     fc.property(groups, fc.bigInt({ min: 0n, max: 9n }), (values, absent) => {

@@ -14,27 +14,27 @@ const READ: Op = {
 };
 
 test.each([
-  ['a sentence', 'one is odd', 'invalid', 'one is odd'],
-  ['a sentence with operations', { cause: 'odd', ops: [0] }, 'invalid', 'odd'],
+  ['a string', 'one is odd', 'invalid', 'one is odd'],
+  ['a cause with operations', { cause: 'odd', ops: [0] }, 'invalid', 'odd'],
   ['nothing', undefined, 'valid', ''],
-  ['false, as a condition that does not hold', false, 'valid', ''],
+  ['false, from a short-circuited condition', false, 'valid', ''],
   ['a promise', Promise.resolve(), 'unknown', /^the rule must return/],
   ['no cause', { ops: [0] }, 'unknown', /^the rule must return/],
 ])('a rule may return %s', (_, returned, verdict, cause) => {
-  const judge = new RuleChecker('mine', { rule: (() => returned) as Rule });
-  judge.observe(READ);
-  const [result] = judge.conclude();
+  const checker = new RuleChecker('mine', { rule: (() => returned) as Rule });
+  checker.observe(READ);
+  const [result] = checker.conclude();
   expect(result).toMatchObject({ name: 'mine.rule', verdict });
   expect(result?.cause).toMatch(cause);
 });
 
-test('a rule that fails names its place', () => {
+test('a rule that throws is reported with the source location', () => {
   const rule: Rule = () => {
     throw new Error('no inventory');
   };
-  const judge = new RuleChecker('mine', { rule });
-  judge.observe(READ);
-  const [result] = judge.conclude();
+  const checker = new RuleChecker('mine', { rule });
+  checker.observe(READ);
+  const [result] = checker.conclude();
   expect(result?.verdict).toBe('unknown');
   expect(result?.cause).toMatch(
     /^the rule failed: no inventory, at rule-checker\.test\.ts:\d+:\d+$/,

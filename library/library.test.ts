@@ -17,7 +17,7 @@ import { wavetankIn } from '../testing/command-line.ts';
 
 const ROOT = packageRoot();
 
-/** A project of a user, who has installed the packed tarball. */
+/** A user's project with the packed tarball installed. */
 let home = '';
 beforeAll(async () => {
   home = mkdtempSync(join(tmpdir(), 'wavetank-library-'));
@@ -37,10 +37,10 @@ async function wavetank(...args: string[]) {
   return execa(process.execPath, [program, ...args], { cwd: home, reject: false });
 }
 
-describe('a case in the project of a user', () => {
+describe("a case in a user's project", () => {
   const flags = ['--run-time=2s', '--seed=7', '--concurrency=5', '--json', '--quiet'];
 
-  test('runs by its file, and can be repeated', async () => {
+  test('runs from its file, and can be replayed', async () => {
     const { stdout, stderr } = await wavetank('run', './tickets.mjs', ...flags);
     expect(stderr).toBe('');
     const summary = JSON.parse(stdout) as { runDir: string; checks: { name: string }[] };
@@ -51,7 +51,7 @@ describe('a case in the project of a user', () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ same: true });
   });
 
-  test('is invalid when its rule is broken, with the sentence of the rule', async () => {
+  test('is invalid when its rule is violated, with the cause that the rule returned', async () => {
     const careless = readFileSync(join(home, 'tickets.mjs'), 'utf8').replace(' FOR UPDATE', '');
     writeFileSync(join(home, 'careless.mjs'), careless);
     const { stdout, exitCode } = await wavetankIn(home, 'run', './careless.mjs', ...flags);
@@ -60,7 +60,7 @@ describe('a case in the project of a user', () => {
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'invalid', cause });
   });
 
-  test('that fails is shrunk to the few clients that it takes', async () => {
+  test('that fails is shrunk to the few clients that the failure needs', async () => {
     const failing = readFileSync(join(home, 'tickets.mjs'), 'utf8').replace(' FOR UPDATE', '');
     writeFileSync(join(home, 'crowded.mjs'), failing);
     await wavetankIn(home, 'run', './crowded.mjs', '--run-time=1s', '--seed=7', '--quiet');
@@ -70,7 +70,7 @@ describe('a case in the project of a user', () => {
     expect(after.clients).toBeLessThan(10);
   });
 
-  test('is refused with its file and the reason', async () => {
+  test('is rejected with its file name and the reason', async () => {
     writeFileSync(join(home, 'empty.mjs'), 'export default { name: "Empty" };');
     const { stderr, exitCode } = await wavetankIn(home, 'run', './empty.mjs');
     expect(stderr).toMatch(/empty\.mjs: wrong default export: "name" must be lower case/);
@@ -79,7 +79,7 @@ describe('a case in the project of a user', () => {
     expect(missing.stderr).toBe('wavetank: no file ./none.mjs');
   });
 
-  test('that has a mistake names its place', async () => {
+  test('that throws is reported with the source location', async () => {
     const mistaken = readFileSync(join(home, 'tickets.mjs'), 'utf8').replace(
       'rows[0][0]',
       'row[0]',
@@ -90,7 +90,7 @@ describe('a case in the project of a user', () => {
     expect(stdout).toMatch(/row is not defined, at mistaken\.mjs:\d+:\d+/);
   });
 
-  /** The command for the example with other code in `perform`, or in front of everything. */
+  /** Arguments that run the example with extra code in `perform`, or at the top of the file. */
   const changed = (name: string, perform: string, before = '') => {
     const example = readFileSync(join(home, 'tickets.mjs'), 'utf8');
     const code = example.replace('async perform(session) {', `$&${perform}`);
@@ -101,22 +101,29 @@ describe('a case in the project of a user', () => {
   test.each([
     ['timer', 'await new Promise((go) => setTimeout(go, 5));', /"draw" waited for something other/],
     ['never', 'await new Promise(() => {});', /"draw" waited for something other .* SLEEP/],
-    ['left', 'session.execute("SELECT 1"); return 1;', /"draw" ended before its statement: await/],
-  ])('that does not wait for its session alone is told so: %s', async (name, perform, message) => {
-    const { stdout, exitCode } = await wavetankIn(home, ...changed(`${name}.mjs`, perform));
-    expect(JSON.parse(stdout)).toMatchObject({ cause: expect.stringMatching(message) });
-    expect(exitCode).toBe(5);
-  });
+    [
+      'left',
+      'session.execute("SELECT 1"); return 1;',
+      /"draw" returned before its statement finished/,
+    ],
+  ])(
+    'that awaits anything but its statements gets an error: %s',
+    async (name, perform, message) => {
+      const { stdout, exitCode } = await wavetankIn(home, ...changed(`${name}.mjs`, perform));
+      expect(JSON.parse(stdout)).toMatchObject({ cause: expect.stringMatching(message) });
+      expect(exitCode).toBe(5);
+    },
+  );
 
-  test('that leaves a promise alone, which fails, is told where', async () => {
+  test('with an unhandled rejection is reported with the source location', async () => {
     const stray =
       '(async () => { await session.execute("SELECT 1"); throw new Error("oops"); })();';
     const { stdout, exitCode } = await wavetank(...changed('stray.mjs', stray));
-    expect(stdout).toMatch(/a promise without await failed: oops, at stray\.mjs:\d+:\d+/);
+    expect(stdout).toMatch(/a promise was rejected but not awaited: oops, at stray\.mjs:\d+:\d+/);
     expect(exitCode).toBe(5);
   });
 
-  test('that cannot be read names the line, also before a soak', async () => {
+  test('with a syntax error is rejected with the line, also before a soak', async () => {
     const { stderr, exitCode } = await wavetank(...changed('typo.mjs', ') ('));
     expect(stderr).toMatch(/typo\.mjs: Unexpected token '\)', at typo\.mjs:\d+$/);
     expect(exitCode).toBe(2);
@@ -125,7 +132,7 @@ describe('a case in the project of a user', () => {
     expect(existsSync(join(home, 'none'))).toBe(false);
   });
 
-  test('may print, and have variables of its own, which each seed finds as they were', async () => {
+  test('may print, and have module state, which is reset for each seed', async () => {
     const odd = 'if (++draws % 7 === 3) await session.execute("SELECT 1"); console.log(draws);';
     const { stdout } = await wavetank(...changed('variable.mjs', odd, 'let draws = 0;'));
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'valid' });
@@ -141,14 +148,14 @@ describe('a case in the project of a user', () => {
     expect(JSON.parse(soak.stdout)).toMatchObject({ determinism: { compared: 2, mismatches: 0 } });
   });
 
-  test('whose runs differ is told the usual reasons', async () => {
+  test('that is not deterministic gets a list of the usual causes', async () => {
     const random = 'if (Math.random() < 0.5) await session.execute("SELECT 1");';
     await wavetankIn(home, ...changed('random.mjs', random));
     const { stdout } = await wavetankIn(home, 'replay', 'last', '--quiet');
     expect(stdout).toMatch(/the case may use Date\.now\(\), Math\.random\(\) or a file instead/);
   });
 
-  test('in TypeScript runs where Node can, and else is refused with the remedy', async () => {
+  test('in TypeScript runs if Node supports that, and otherwise says what to do', async () => {
     writeFileSync(join(home, 'typed.ts'), readFileSync(join(home, 'tickets.mjs'), 'utf8'));
     const { stdout, stderr } = await wavetank('run', './typed.ts', ...flags);
     if ('typescript' in process.features && process.features.typescript !== false)
@@ -158,7 +165,7 @@ describe('a case in the project of a user', () => {
   });
 });
 
-describe('a nemesis in the project of a user', () => {
+describe("a nemesis in a user's project", () => {
   const planned = (name: string, code: string) => {
     const generate = `generate({ startUs, topology }) { ${code} }`;
     writeFileSync(join(home, name), `export default { name: 'mine', summary: '', ${generate} };`);
@@ -178,12 +185,12 @@ describe('a nemesis in the project of a user', () => {
 
   test.each([
     [
-      'a fault that there is not',
+      'an unknown fault',
       `${untilUs} return { faults: [{ atUs: startUs, untilUs, fault: 'kil', target: 'pd-0' }], untilUs }`,
       /^wavetank: no plan: nemesis mine, kil of pd-0: unknown fault "kil", expected one of kill, /,
     ],
     [
-      'a node that there is not',
+      'an unknown node',
       `${untilUs} return { faults: [{ atUs: startUs, untilUs, fault: 'kill', target: 'pd-7' }], untilUs }`,
       /^wavetank: nemesis mine, kill of pd-7: no node "pd-7", expected one of tidb-0, /,
     ],
@@ -197,14 +204,14 @@ describe('a nemesis in the project of a user', () => {
       'return { fault }',
       /^wavetank: no plan: fault is not defined, at a-mistake\.mjs:1:\d+/,
     ],
-  ])('that has %s is refused before the run', async (wrong, code, message) => {
+  ])('that has %s is rejected before the run', async (wrong, code, message) => {
     const { stderr, exitCode } = await planned(`${wrong.replaceAll(' ', '-')}.mjs`, code);
     expect(stderr).toMatch(message);
     expect(exitCode).toBe(2);
   });
 });
 
-test('the examples of the manual have the types that the package declares', async () => {
+test('the examples in the manual type-check against the package', async () => {
   const page = readFileSync(join(ROOT, 'docs', 'library.md'), 'utf8');
   const files = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = ''], i) => {
     writeFileSync(join(home, `example-${i}.ts`), code);
@@ -219,7 +226,7 @@ test('the examples of the manual have the types that the package declares', asyn
     lib: ['es2023'],
     types: [],
   };
-  // The package must not need more than the language: neither Node's types nor a browser's.
+  // The package's types must need neither Node's nor the DOM's.
   writeFileSync(join(home, 'console.d.ts'), 'declare const console: { log(text: string): void };');
   files.push('console.d.ts');
   writeFileSync(join(home, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }));
@@ -228,7 +235,7 @@ test('the examples of the manual have the types that the package declares', asyn
   expect(stdout).toBe('');
 });
 
-test('a program simulates a case of its own, under a nemesis of its own', async () => {
+test('a program simulates a user-defined case under a user-defined nemesis', async () => {
   writeFileSync(
     join(home, 'program.mjs'),
     `import { defineNemesis, simulate } from 'wavetank';

@@ -3,14 +3,10 @@ import { defineCase } from './index.ts';
 import { type RunRequest, simulate } from './run.ts';
 
 test.each([
-  [
-    'a setting that there is not',
-    { runTim: '1s' },
-    'unknown option "runTim": did you mean runTime?',
-  ],
+  ['an unknown setting', { runTim: '1s' }, 'unknown option "runTim": did you mean runTime?'],
   ['a case without a name', { case: {} }, 'wrong case: "name" must be lower case with dashes'],
   ['a nemesis without faults', { nemesis: [{ name: 'x' }] }, 'wrong nemesis: "generate" must be'],
-])('a program that asks for %s is told so', async (_, request, message) => {
+])('a request with %s is rejected', async (_, request, message) => {
   await expect(simulate(request as RunRequest)).rejects.toThrow(message);
 });
 
@@ -22,7 +18,7 @@ test.each([
     'DELETE FORM k',
     /^safety failed: .* 1064 .* near "k"/,
   ],
-])('a typo in the SQL of %s ends the run at once', async (_, table, statement, reason) => {
+])('a typo in the SQL of %s ends the run immediately', async (_, table, statement, reason) => {
   const typing = defineCase({
     name: 'typing',
     summary: '',

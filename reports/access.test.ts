@@ -13,7 +13,7 @@ import type { RunReport } from './model/run-report.ts';
 
 const withPage = shareBrowser();
 
-/** Rules that axe finds broken, with the first element that breaks each. Runs in the browser. */
+/** Accessibility violations that axe finds, each with its first element. Runs in the browser. */
 const FINDINGS = `axe.run().then(({ violations }) =>
   violations.map(({ id, nodes: [node] }) => id + ': ' + node.html.slice(0, 200)))`;
 
@@ -65,22 +65,25 @@ function onReport<T>(options: BrowserContextOptions, use: (page: Page) => Promis
 }
 
 describe('the report page', () => {
-  it.each(['light', 'dark'] as const)('has no findings of axe in %s', async (colorScheme) => {
-    const findings = await onReport({ colorScheme }, async (page) => {
-      await page.evaluate(axe.source);
-      return page.evaluate<string[]>(FINDINGS);
-    });
-    expect(findings).toEqual([]);
-  });
+  it.each(['has no axe violations in %s mode', 'dark'] as const)(
+    'has no findings of axe in %s',
+    async (colorScheme) => {
+      const findings = await onReport({ colorScheme }, async (page) => {
+        await page.evaluate(axe.source);
+        return page.evaluate<string[]>(FINDINGS);
+      });
+      expect(findings).toEqual([]);
+    },
+  );
 
-  it('fits a telephone without scrolling sideways', async () => {
+  it('fits a phone screen without horizontal scrolling', async () => {
     const width = await onReport({ viewport: { width: 390, height: 844 } }, (page) =>
       page.evaluate<number>('document.documentElement.scrollWidth'),
     );
     expect(width).toBe(390);
   });
 
-  it('prints on three pages at most', async () => {
+  it('prints on at most three pages', async () => {
     const pdf = await onReport({}, (page) => page.pdf({ format: 'A4' }));
     const pages = pdf.toString('latin1').match(/\/Type\s*\/Page\b/g) ?? [];
     expect(pages.length).toBeGreaterThan(0);

@@ -22,20 +22,25 @@ test('a module and its imports become one script that runs without Node', async 
   expect(runInNewContext(`${script}\nwavetank.three`)).toBe(3);
 });
 
-test.each(['node:fs', 'fs', 'node:timers/promises'])('an import of %s is refused', async (name) => {
-  const asked = bundle({ 'bad.ts': `import * as it from '${name}';\nexport const kept = it;\n` });
-  await expect(asked).rejects.toThrow(`${name} is Node's`);
-});
+test.each(['node:fs', 'fs', 'node:timers/promises'])(
+  'an import of %s is rejected',
+  async (name) => {
+    const bundled = bundle({
+      'bad.ts': `import * as it from '${name}';\nexport const kept = it;\n`,
+    });
+    await expect(bundled).rejects.toThrow(`imports the Node built-in ${name}`);
+  },
+);
 
-test('an import further down is refused, with the name of the importing file', async () => {
-  const asked = bundle({
+test('an indirect import is rejected, with the name of the importing file', async () => {
+  const bundled = bundle({
     'entry.ts': "export * from './deep.ts';\n",
     'deep.ts': "import { join } from 'node:path';\nexport const path = join('a', 'b');\n",
   });
-  await expect(asked).rejects.toThrow(/node:path is Node's; .*deep\.ts imports it/);
+  await expect(bundled).rejects.toThrow(/deep\.ts imports the Node built-in node:path/);
 });
 
-test('a type costs nothing, wherever it comes from', async () => {
+test('a type-only import of a Node built-in is allowed', async () => {
   const script = await bundle({
     'types.ts':
       "import type { Stats } from 'node:fs';\nexport const size = (stats: Stats) => stats.size;\n",

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defectsOf } from './causes.ts';
 
-test('what several checks see in the same runs is one defect, named by the most frequent', () => {
+test('checks that fail in the same runs are one defect, named after the most frequent', () => {
   const runs = [
     { signature: 'lost' },
     { signature: 'lost', also: ['sum'] },
@@ -20,7 +20,7 @@ test('what several checks see in the same runs is one defect, named by the most 
   });
 });
 
-test('what was seen beside another failure once in three runs is a defect of its own', () => {
+test('a failure that coincides with another in one of three runs is a separate defect', () => {
   const rare = [
     { signature: 'rare', also: ['often'] },
     { signature: 'rare' },

@@ -42,26 +42,26 @@ const SHRUNK: ShrunkRun = {
   words: [{ part: 'kill tikv-1 from 20ms to 60ms', without: 'valid', breaksAt: [] }],
 };
 
-/** Messages and requests of a browser while it showed a report. */
+/** Console messages and requests of a browser while it showed a report. */
 interface Noise {
-  readonly complaints: string[];
+  readonly messages: string[];
   readonly requests: string[];
 }
 
-/** Opens a report as a person does, from a file, and waits until both charts are drawn. */
+/** Opens a report from a file, and waits until both charts are drawn. */
 async function open(page: Page, report: RunReport): Promise<Noise> {
   const path = join(folder, `${report.summary.verdict}.html`);
   writeFileSync(path, renderHtml(report, template));
-  const noise: Noise = { complaints: [], requests: [] };
-  page.on('console', (message) => noise.complaints.push(message.text()));
-  page.on('pageerror', (error) => noise.complaints.push(String(error)));
+  const noise: Noise = { messages: [], requests: [] };
+  page.on('console', (message) => noise.messages.push(message.text()));
+  page.on('pageerror', (error) => noise.messages.push(String(error)));
   page.on('request', (request) => noise.requests.push(request.url()));
   await page.goto(pathToFileURL(path).href);
   await page.locator('canvas').nth(1).waitFor();
   return noise;
 }
 
-/** Counts the pixels of the first chart that are not empty. Runs in the browser, hence a text. */
+/** Counts the non-empty pixels of the first chart. A string, because it runs in the browser. */
 const INK_OF_FIRST_CHART = `(() => {
   const canvas = document.querySelector('canvas');
   const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
@@ -75,11 +75,11 @@ function shownRange(page: Page): Promise<string | null> {
 describe.each(['valid', 'unknown', 'invalid'] as const)(
   'the report of a run that is %s',
   (verdict) => {
-    it('opens from a file, asks the network for nothing and complains of nothing', async () => {
+    it('opens from a file, without network requests or console messages', async () => {
       const report = sampleReport({ verdict });
       await withPage(async (page) => {
         const noise = await open(page, report);
-        expect(noise.complaints).toEqual([]);
+        expect(noise.messages).toEqual([]);
         expect(noise.requests).toHaveLength(1);
         expect(await page.locator('#verdict').textContent()).toContain(verdict);
         expect(await page.locator('#cause').textContent()).toBe(report.summary.cause);
@@ -108,7 +108,7 @@ describe('the report page', () => {
     );
   });
 
-  it('shows the same stretch in every drawing after a drag over one of them', async () => {
+  it('zooms every chart after a drag over one of them', async () => {
     await withPage(async (page) => {
       await open(page, sampleReport({ verdict: 'invalid' }));
       expect(await shownRange(page)).toContain('0:36:12 to 0:38:12');
@@ -143,8 +143,8 @@ describe('the report page', () => {
 
   it('shows memory against the quota, and the trackers of the worst statement', async () => {
     await withPage(async (page) => {
-      const { complaints } = await open(page, sampleReport({ verdict: 'valid' }));
-      expect(complaints).toEqual([]);
+      const { messages } = await open(page, sampleReport({ verdict: 'valid' }));
+      expect(messages).toEqual([]);
       const memory = page.locator('#memory');
       expect(await memory.locator('canvas').count()).toBe(1);
       expect(await memory.getByText('Worst statement: 20.6 MiB, 128 % of its quota').count()).toBe(
@@ -153,8 +153,8 @@ describe('the report page', () => {
       expect(await memory.getByText('error 1105: Out Of Memory Quota!').count()).toBe(1);
       const tokens = await memory.locator('svg circle + text').allTextContents();
       expect(tokens).toEqual(['15', '14', '9', '2', '1']);
-      const held = await memory.locator('.peak tbody td:first-child').allTextContents();
-      expect(held).toEqual([
+      const trackers = await memory.locator('.peak tbody td:first-child').allTextContents();
+      expect(trackers).toEqual([
         'statement',
         'HashAgg_23',
         'TableReader_25',
@@ -171,7 +171,7 @@ describe('the report page', () => {
     const hostile = { ...report, headline, summary: { ...report.summary, cause } };
     await withPage(async (page) => {
       const noise = await open(page, hostile);
-      expect(noise).toMatchObject({ complaints: [], requests: [expect.any(String)] });
+      expect(noise).toMatchObject({ messages: [], requests: [expect.any(String)] });
       expect(await page.locator('#cause').textContent()).toBe(cause);
     });
   });
@@ -193,7 +193,7 @@ describe('the report page', () => {
     }, options);
   });
 
-  it('shows a failure that was lost after the end of its safety phase', async () => {
+  it('shows a failure that became inevitable after its safety phase', async () => {
     const path = join(folder, 'lost-late.html');
     const late = { ...SHRUNK, after: { ...SHRUNK.after, seconds: 0.0014 } };
     writeFileSync(path, renderHtml(sampleReport({ verdict: 'invalid' }), template, late));
@@ -205,7 +205,7 @@ describe('the report page', () => {
     });
   });
 
-  it('has no section of memory without a quota, and none of logs without a line', async () => {
+  it('omits the memory section without a quota, and the log section without lines', async () => {
     const { memory: _, ...report } = sampleReport({ verdict: 'invalid' });
     const firstViolation = report.firstViolation && { ...report.firstViolation, logs: [] };
     await withPage(async (page) => {
@@ -215,7 +215,7 @@ describe('the report page', () => {
     });
   });
 
-  it('tells a reader without scripts the verdict, the cause and the command', async () => {
+  it('shows the verdict, the cause and the command with scripts disabled', async () => {
     const report = sampleReport({ verdict: 'invalid' });
     const path = join(folder, 'plain.html');
     writeFileSync(path, renderHtml(report, template));
@@ -230,7 +230,7 @@ describe('the report page', () => {
     );
   });
 
-  it('of a whole day stays below 5 MB and light enough to open at once', async () => {
+  it('of a whole day stays below 5 MB and 6,000 elements', async () => {
     const report = sampleReport({ verdict: 'invalid', hours: 24, bucketSeconds: 1 });
     await withPage(async (page) => {
       await open(page, report);

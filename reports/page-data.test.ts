@@ -13,14 +13,14 @@ function unpack(packed: string): unknown {
 }
 
 describe('the data of the page', () => {
-  it('keeps a run of an hour whole', () => {
+  it('keeps every bucket of a one-hour run', () => {
     const report = sampleReport({ verdict: 'valid', bucketSeconds: 1 });
     const [series] = toPageData(report).operations;
     expect(bucketNumbers(series?.bucketDeltas ?? [])).toEqual(Array.from(Array(3600).keys()));
     expect(series?.bucketsMeasured).toBe(3600);
   });
 
-  it('thins a day, but not the minutes around the violation', () => {
+  it('downsamples a day, but not the minutes around the violation', () => {
     const report = sampleReport({ verdict: 'invalid', hours: 24, bucketSeconds: 1 });
     const series = toPageData(report).operations[0] as PageSeries;
     const buckets = bucketNumbers(series.bucketDeltas);
@@ -37,7 +37,7 @@ describe('the data of the page', () => {
     expect(series?.ok[0]).toBe(counted / 10);
   });
 
-  it('cuts a log line that is too long to read, and says by how much', () => {
+  it('truncates a very long log line, and says by how much', () => {
     const report = sampleReport({ verdict: 'invalid' });
     const violation = report.firstViolation as NonNullable<typeof report.firstViolation>;
     const long = { atUs: violation.atUs, node: 'tidb-0', line: 'x'.repeat(5000) };

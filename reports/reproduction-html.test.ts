@@ -96,7 +96,7 @@ describe('the page of a reproduction', () => {
     });
   });
 
-  it('has the same result as text for a reader without scripts', async () => {
+  it('shows the same result as text with scripts disabled', async () => {
     const path = join(folder, 'plain.html');
     writeFileSync(path, renderReproductionHtml(sampleReproduction(), template));
     await withPage(

@@ -27,12 +27,12 @@ const OPTIONS: RunOptions = {
   plan: PLAN,
 };
 
-/** The result of the run on Node, with the kill or without it. */
+/** The result of the run on Node, with or without the kill. */
 function onNode(without: readonly number[]): Promise<AttemptResult> {
   return attempt({ options: OPTIONS, without, untilUs: 3600 * SECOND_US }, drain, () => {});
 }
 
-test('a report runs its run again to the same trace, and once more without a fault', async () => {
+test('the report page repeats its run with the same trace, and again without a fault', async () => {
   const [all, none] = [await onNode([]), await onNode([0])];
   expect(none.hash).not.toBe(all.hash);
   const sample = sampleReport({ verdict: 'invalid' });
@@ -40,7 +40,7 @@ test('a report runs its run again to the same trace, and once more without a fau
   const report = { ...sample, summary, options: OPTIONS, plan: PLAN.faults };
   const path = join(folder, 'report.html');
   writeFileSync(path, renderHtml(report, await buildPage()));
-  const told = await withPage(async (page) => {
+  const shown = await withPage(async (page) => {
     page.setDefaultTimeout(200_000);
     await page.goto(pathToFileURL(path).href);
     await page.click('#rerun button');
@@ -52,8 +52,8 @@ test('a report runs its run again to the same trace, and once more without a fau
     const [first] = await page.locator('#rerun li').allTextContents();
     return [first, await second.getAttribute('data-hash')];
   });
-  expect(told).toEqual([
-    expect.stringContaining('with all faults, event by event as before'),
+  expect(shown).toEqual([
+    expect.stringContaining('with all faults, identical to the original run'),
     none.hash,
   ]);
 });

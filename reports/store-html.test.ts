@@ -31,7 +31,7 @@ function run(seed: number, differs: Partial<IndexedRun> = {}): IndexedRun {
     case: 'ledger',
     seed: String(seed),
     verdict: 'valid',
-    cause: 'all 14 checks held',
+    cause: 'all 14 checks passed',
     soak: '',
     signature: '',
     commit: '',
@@ -98,7 +98,7 @@ async function open(page: Page, index: StoreIndex): Promise<string[]> {
 }
 
 describe('the index of a store', () => {
-  it('shows soaks and runs with verdict, cause and link, and asks for nothing', async () => {
+  it('shows soaks and runs with verdict, cause and link, and makes no request', async () => {
     await withPage(async (page) => {
       expect(await open(page, INDEX)).toEqual([]);
       const rows = await page.locator('#runs tbody tr').allTextContents();
@@ -119,7 +119,7 @@ describe('the index of a store', () => {
     });
   });
 
-  it('shows runs that were put behind it later, the newest first', async () => {
+  it('shows runs that were appended later, newest first', async () => {
     const path = join(folder, 'grown.html');
     writeFileSync(path, renderStoreHtml(INDEX, template));
     for (const [seed, startedAt] of [
@@ -137,7 +137,7 @@ describe('the index of a store', () => {
     });
   });
 
-  it('can be narrowed down by verdict and by words', async () => {
+  it('can be filtered by verdict and by text', async () => {
     await withPage(async (page) => {
       await open(page, INDEX);
       const seeds = (): Promise<string[]> =>
@@ -152,7 +152,7 @@ describe('the index of a store', () => {
     });
   });
 
-  it('of ten thousand runs opens at once, and says what it leaves out', async () => {
+  it('of ten thousand runs shows the newest, and says how many it omits', async () => {
     const runs = Array.from({ length: 10_000 }, (_, i) => run(i + 1));
     await withPage(async (page) => {
       await open(page, { soaks: [], runs });
@@ -161,7 +161,7 @@ describe('the index of a store', () => {
     });
   });
 
-  it('tells a reader without scripts every verdict and cause', async () => {
+  it('shows every verdict and cause with scripts disabled', async () => {
     const path = join(folder, 'plain.html');
     writeFileSync(path, renderStoreHtml(INDEX, template));
     await withPage(

@@ -3,7 +3,7 @@ import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { type Answer, ScriptedDatabase } from '../../testing/scripted-database.ts';
 import { type Posting, performPosting } from './ledger-posting.ts';
 
-/** Answers the two reads of a posting with a row each, everything else with OK. */
+/** Returns one row for each of the two reads of a posting, and OK for everything else. */
 function healthy(sql: string): Answer {
   if (!sql.startsWith('SELECT')) return [];
   return sql.includes('"acc17"') ? [[4, -5]] : [[9, 30]];
@@ -15,25 +15,25 @@ function posting(): Posting {
 
 async function post(answer: (sql: string) => Answer) {
   const database = new ScriptedDatabase(answer);
-  const asked = posting();
+  const request = posting();
   const work = async () => {
     const session = await database.context.source.connect();
-    return await performPosting(session, asked);
+    return await performPosting(session, request);
   };
   const end = await database.during(work());
-  return { end, asked, sent: database.seen.map(({ sql }) => sql) };
+  return { end, request, sent: database.seen.map(({ sql }) => sql) };
 }
 
-/** Healthy but for statements that begin like this. */
+/** Like `healthy`, but fails statements that begin with `start`. */
 function failing(start: string, error: Error): (sql: string) => Answer {
   return (sql) => (sql.trim().startsWith(start) ? error : healthy(sql));
 }
 
 describe('a posting', () => {
-  it('locks both last rows, appends to both chains in one INSERT and commits', async () => {
-    const { end, asked, sent } = await post(healthy);
+  it('locks both latest rows, appends to both chains in one INSERT and commits', async () => {
+    const { end, request, sent } = await post(healthy);
     expect(end).toEqual({ outcome: 'ok', error: '', sessionUsable: true });
-    expect(asked).toMatchObject({ cidA: 5, cidB: 10 });
+    expect(request).toMatchObject({ cidA: 5, cidB: 10 });
     expect(sent).toMatchInlineSnapshot(`
       [
         "BEGIN",
@@ -67,7 +67,7 @@ describe('a posting', () => {
     `);
   });
 
-  it('reads integers that drivers hand over as text', async () => {
+  it('reads integers that drivers return as strings', async () => {
     const { end, sent } = await post((sql) =>
       sql.startsWith('SELECT') ? [['4', '-9223372036854775807']] : [],
     );
@@ -89,13 +89,13 @@ describe('a posting', () => {
     expect(end.error).toContain(text);
   });
 
-  it('rolls back after an error that the server answered, and keeps the session', async () => {
+  it('rolls back after an error from the server, and keeps the session', async () => {
     const { end, sent } = await post(failing('INSERT', new SqlError(1213, 'Deadlock found')));
     expect(sent.at(-1)).toBe('ROLLBACK');
     expect(end.sessionUsable).toBe(true);
   });
 
-  it('gives its session up if the outcome is unknown, if it broke, if ROLLBACK fails', async () => {
+  it('drops its session after an unknown outcome, a lost connection or a failed ROLLBACK', async () => {
     const unknown = await post(failing('COMMIT', new SqlError(9002, 'TiKV server timeout')));
     const broken = await post(failing('SELECT', new ConnectionLost()));
     const stuck = await post((sql) =>
@@ -106,17 +106,17 @@ describe('a posting', () => {
     expect(broken.sent).not.toContain('ROLLBACK');
   });
 
-  it('fails when the server answers without a row or with NULL', async () => {
+  it('fails when the server returns no row or NULL', async () => {
     const missing = await post((sql) => (sql.startsWith('SELECT') ? [] : []));
     expect(missing.end).toMatchObject({ outcome: 'fail', error: 'acc17 has no row' });
     const empty = await post((sql) => (sql.startsWith('SELECT') ? [[1, null]] : []));
     expect(empty.end).toMatchObject({
       outcome: 'fail',
-      error: 'an integer was expected, not null',
+      error: 'expected an integer, got null',
     });
   });
 
-  it('does not take a defect of the harness for an answer of the database', async () => {
+  it('does not record an exception of the harness as a database error', async () => {
     await expect(post(failing('INSERT', new TypeError('oops')))).rejects.toThrow('oops');
   });
 });

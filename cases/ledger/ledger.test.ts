@@ -17,18 +17,18 @@ import { resultDigest } from './result-digest.ts';
 const SECOND_US = 1_000_000;
 const SMALL: LedgerOptions = { ...LEDGER_DEFAULTS, accounts: 250, concurrency: 3 };
 
-/** A server to which every account has one row and every sum is 0. */
-function calm(sql: string): Answer {
+/** A server on which every account has one row and every sum is 0. */
+function healthyServer(sql: string): Answer {
   if (sql.includes('sum(balance)')) return [[{ kind: 'decimal', unscaled: 0n, scale: 0 }]];
   if (sql.includes('FOR UPDATE')) return [[0, 0]];
   if (sql.includes('posting_group_id, causality_id')) return [['acc1', '77', 0, 0, 0]];
   return [];
 }
 
-type Answering = (sql: string, seen: Seen) => Answer;
+type Responder = (sql: string, seen: Seen) => Answer;
 
 /** Runs the whole case for `seconds` of virtual time. */
-async function runLedger(options: LedgerOptions, answer: Answering = calm, seconds = 20) {
+async function runLedger(options: LedgerOptions, answer: Responder = healthyServer, seconds = 20) {
   const database = new ScriptedDatabase(answer);
   const ledger = new LedgerCase(options);
   const { context } = database;
@@ -39,9 +39,9 @@ async function runLedger(options: LedgerOptions, answer: Answering = calm, secon
   return { ops: database.ops, seen: database.seen, setup: database.seen.slice(0, setupSeen) };
 }
 
-describe('the ledger set-up', () => {
-  it('makes the table as tipocket does, loads batches of 100, and verifies once', async () => {
-    const { setup, ops } = await runLedger(SMALL, calm, 1);
+describe('the ledger setup', () => {
+  it('creates the table as tipocket does, loads batches of 100, and verifies once', async () => {
+    const { setup, ops } = await runLedger(SMALL, healthyServer, 1);
     const [mode, drop, create, ...inserts] = setup.map(({ sql }) => sql);
     expect(mode).toBe("set @@global.tidb_txn_mode = 'pessimistic';");
     expect(drop).toBe('DROP TABLE IF EXISTS ledger_accounts');
@@ -61,25 +61,26 @@ describe('the ledger set-up', () => {
     expect(ops[3]).toMatchObject({ f: 'verify', outcome: 'ok', value: { total: '0' }, process: 3 });
   });
 
-  it('retries a batch with the same rows and takes a duplicate entry for success', async () => {
+  it('retries a batch with the same rows and treats a duplicate entry as success', async () => {
     const errors = [new ConnectionLost(), new SqlError(9005, 'x'), new SqlError(1062, 'Duplicate')];
     const { setup } = await runLedger(SMALL, (sql) =>
-      sql.includes('"acc1", 0, 0') ? (errors.shift() ?? []) : calm(sql),
+      sql.includes('"acc1", 0, 0') ? (errors.shift() ?? []) : healthyServer(sql),
     );
     const tries = setup.filter(({ sql }) => sql.includes('"acc1", 0, 0'));
     expect(tries).toHaveLength(3);
     expect(new Set(tries.map(({ sql }) => sql)).size).toBe(1);
   });
 
-  it('gives up when the database never takes a statement', async () => {
-    const answer = (sql: string) => (sql.startsWith('DROP') ? new SqlError(9001, 'PD') : calm(sql));
-    await expect(runLedger(SMALL, answer)).rejects.toThrow('gave up after 200 tries: 9001 PD');
+  it('gives up when a statement keeps failing', async () => {
+    const answer = (sql: string) =>
+      sql.startsWith('DROP') ? new SqlError(9001, 'PD') : healthyServer(sql);
+    await expect(runLedger(SMALL, answer)).rejects.toThrow('gave up after 200 attempts: 9001 PD');
   });
 });
 
 describe('the ledger clients', () => {
-  it('post at the stated rate, evenly over the workers', async () => {
-    const { ops } = await runLedger({ ...SMALL, transfersPerSecond: 6 }, calm, 20);
+  it('run transfers at the configured rate, spread evenly over the workers', async () => {
+    const { ops } = await runLedger({ ...SMALL, transfersPerSecond: 6 }, healthyServer, 20);
     const posts = ops.filter(({ f }) => f === 'transfer');
     expect(posts.length).toBeGreaterThanOrEqual(117);
     expect(posts.length).toBeLessThanOrEqual(123 + 3);
@@ -89,8 +90,8 @@ describe('the ledger clients', () => {
     }
   });
 
-  it('begin in groups at full size, at the same rate', async () => {
-    const { ops } = await runLedger({ ...LEDGER_PRESETS.oom(1), accounts: 5000 }, calm, 5);
+  it('start in groups at full scale, at the same overall rate', async () => {
+    const { ops } = await runLedger({ ...LEDGER_PRESETS.oom(1), accounts: 5000 }, healthyServer, 5);
     const posts = ops.filter(({ f }) => f === 'transfer').slice(0, -200);
     expect(posts.length / 5 / 226).toBeCloseTo(1, 1);
     expect(new Set(posts.map(({ invokedAtUs }) => invokedAtUs)).size).toBeLessThan(
@@ -98,22 +99,22 @@ describe('the ledger clients', () => {
     );
   });
 
-  it('draw the same postings even if those of the others fail', async () => {
-    const groups = async (answer: Answering) => {
+  it('generate the same transfers even if those of other clients fail', async () => {
+    const groups = async (answer: Responder) => {
       const { ops } = await runLedger({ ...SMALL, transfersPerSecond: 6 }, answer, 5);
       const own = ops.filter(({ f, process }) => f === 'transfer' && process === 1);
       return own.slice(0, 8).map(({ value }) => (value as { group: string }).group);
     };
     const disturbed = await groups((sql, { session }) =>
-      session % 2 === 0 && sql === 'COMMIT' ? new SqlError(9007, 'x') : calm(sql),
+      session % 2 === 0 && sql === 'COMMIT' ? new SqlError(9007, 'x') : healthyServer(sql),
     );
-    expect(disturbed).toEqual(await groups(calm));
+    expect(disturbed).toEqual(await groups(healthyServer));
   });
 
-  it('go on as a new process, at another node, after a commit without an answer', async () => {
+  it('continue as a new process on another node after a commit without a response', async () => {
     let broken = false;
     const { ops, seen } = await runLedger({ ...SMALL, concurrency: 1 }, (sql) => {
-      if (sql !== 'COMMIT' || broken) return calm(sql);
+      if (sql !== 'COMMIT' || broken) return healthyServer(sql);
       broken = true;
       return new ConnectionLost();
     });
@@ -124,14 +125,14 @@ describe('the ledger clients', () => {
     expect(nodes.slice(0, 3)).toEqual([0, 1, 1]);
   });
 
-  it('all use node 0 when told to connect as tipocket does', async () => {
-    const { seen } = await runLedger({ ...SMALL, connect: 'first' }, calm, 2);
+  it('all use node 0 with connect=first, as in tipocket', async () => {
+    const { seen } = await runLedger({ ...SMALL, connect: 'first' }, healthyServer, 2);
     expect(new Set(seen.map(({ node }) => node))).toEqual(new Set([0]));
   });
 });
 
 describe('the ledger verification', () => {
-  it('runs in its own transaction, an interval apart, as tipocket words it', async () => {
+  it("runs tipocket's query in its own transaction, once per interval", async () => {
     const { seen } = await runLedger({ ...SMALL, concurrency: 1, transfersPerSecond: 0.001 });
     const texts = seen.map(({ sql }) => sql);
     const at = texts.findIndex((sql) => sql.includes('sum(balance)'));
@@ -152,7 +153,7 @@ describe('the ledger verification', () => {
 
   it('scans the same snapshot, once, when the sum is not 0', async () => {
     const { ops } = await runLedger({ ...SMALL, concurrency: 1 }, (sql) =>
-      sql.includes('sum(balance)') ? [['5']] : calm(sql),
+      sql.includes('sum(balance)') ? [['5']] : healthyServer(sql),
     );
     const verifications = ops.filter(({ f }) => f === 'verify').map(({ value }) => value);
     expect(verifications[0]).toEqual({ total: '5', scanTotal: '0' });
@@ -161,9 +162,9 @@ describe('the ledger verification', () => {
 
   const cancelled = new SqlError(8175, 'Your query has been cancelled');
   const impatient = { ...SMALL, concurrency: 1, verificationBoundUs: 30 * SECOND_US };
-  /** Cancels the sum over all accounts and over their first half. Each part is 5 off. */
+  /** Cancels the sum over all accounts and over their first half. Each part is off by 5. */
   const tight = (sql: string): Answer => {
-    if (!sql.includes('sum(balance)')) return calm(sql);
+    if (!sql.includes('sum(balance)')) return healthyServer(sql);
     return />=|< "acc1/.test(sql) ? [['5']] : cancelled;
   };
 
@@ -175,8 +176,8 @@ describe('the ledger verification', () => {
     expect(verifications[first]?.invokedAtUs).toBeGreaterThan(10 * SECOND_US);
     expect(verifications[first + 1]?.error).toMatch(/^8175/);
     const { session } = seen.findLast(({ sql }) => sql.includes('sum(balance)')) as Seen;
-    const asked = seen.filter((each) => each.session === session).slice(-7);
-    expect(asked.map(({ sql }) => sql.split('\n').at(-1)?.trim())).toEqual([
+    const sent = seen.filter((each) => each.session === session).slice(-7);
+    expect(sent.map(({ sql }) => sql.split('\n').at(-1)?.trim())).toEqual([
       'BEGIN',
       "set @@session.tidb_isolation_read_engines='tikv'",
       'WHERE l.account_id < "acc156"',
@@ -187,15 +188,15 @@ describe('the ledger verification', () => {
     ]);
   });
 
-  it('asks a real server for one snapshot, whatever its own isolation level', async () => {
-    const database = new ScriptedDatabase(calm);
+  it('sets REPEATABLE READ on a real server, whatever its default isolation level', async () => {
+    const database = new ScriptedDatabase(healthyServer);
     Object.assign(database.context.source, { beginWith() {} });
     await database.during(new LedgerCase(SMALL).setup(database.context));
-    const asked = database.seen.map(({ sql }) => sql);
-    expect(asked[asked.indexOf('BEGIN') - 1]).toMatch(/ISOLATION LEVEL REPEATABLE READ$/);
+    const sent = database.seen.map(({ sql }) => sql);
+    expect(sent[sent.indexOf('BEGIN') - 1]).toMatch(/ISOLATION LEVEL REPEATABLE READ$/);
   });
 
-  it('never adds up parts of the past, which share no snapshot', async () => {
+  it('never splits a stale read, whose parts would not share a snapshot', async () => {
     const { ops } = await runLedger({ ...impatient, verifyFrom: 'stale' }, tight, 20);
     const outcomes = ops.filter(({ f }) => f === 'verify').map(({ outcome }) => outcome);
     expect(new Set(outcomes)).toEqual(new Set(['fail']));
@@ -203,8 +204,8 @@ describe('the ledger verification', () => {
 });
 
 describe('the end of a ledger run', () => {
-  it('has every client succeed, checks the indexes, reads the table in one snapshot', async () => {
-    const { ops, seen } = await runLedger(SMALL, calm, 2);
+  it('checks liveness and indexes, then reads the table from one snapshot', async () => {
+    const { ops, seen } = await runLedger(SMALL, healthyServer, 2);
     const progress = ops.filter(({ f }) => f === 'progress');
     const names = progress.map(({ value }) => (value as ProgressValue).client);
     expect(names.sort()).toEqual(['verifier', 'worker-0', 'worker-1', 'worker-2']);
@@ -221,15 +222,15 @@ describe('the end of a ledger run', () => {
     });
   });
 
-  it('reads a large table in ranges of accounts that leave nothing out', async () => {
-    const { seen } = await runLedger({ ...SMALL, accounts: 700 }, calm, 1);
+  it('reads a large table in account ranges without gaps', async () => {
+    const { seen } = await runLedger({ ...SMALL, accounts: 700 }, healthyServer, 1);
     const slices = seen.filter(({ sql }) => sql.startsWith('SELECT account_id')).map(lastClause);
     expect(slices).toEqual(['WHERE account_id < "acc33"', 'WHERE account_id >= "acc33"']);
   });
 
-  it('record no progress for a client that hangs; its posting has no known outcome', async () => {
+  it('records no progress for a client that hangs, and an unknown outcome for its transfer', async () => {
     const { ops } = await runLedger({ ...SMALL, transfersPerSecond: 6 }, (sql, { session }) =>
-      sql === 'COMMIT' && session > 5 && session % 2 === 0 ? 'silence' : calm(sql),
+      sql === 'COMMIT' && session > 5 && session % 2 === 0 ? 'silence' : healthyServer(sql),
     );
     const stuck = ops.filter(({ f, outcome }) => f === 'progress' && outcome === 'fail');
     expect(stuck.length).toBeGreaterThan(0);
@@ -237,18 +238,20 @@ describe('the end of a ledger run', () => {
     expect((first?.completedAtUs ?? 0) - (first?.invokedAtUs ?? 0)).toBe(120 * SECOND_US);
     const infos = ops.filter(({ f, outcome }) => f === 'transfer' && outcome === 'info');
     expect(infos).toHaveLength(stuck.length);
-    expect(infos[0]?.error).toMatch(/^no answer within [\d.]+ s to: COMMIT$/);
+    expect(infos[0]?.error).toMatch(/^no response within [\d.]+ s to: COMMIT$/);
   });
 
-  it('stays within bounds when nothing is answered any more', async () => {
+  it('finishes in bounded time when the database stops responding', async () => {
     let healthy = 60;
-    const { ops } = await runLedger(SMALL, (sql) => (healthy-- > 0 ? calm(sql) : 'silence'));
+    const { ops } = await runLedger(SMALL, (sql) =>
+      healthy-- > 0 ? healthyServer(sql) : 'silence',
+    );
     expect(ops.filter(({ f }) => f === 'progress')).toHaveLength(4);
     expect(ops.filter(({ f }) => f === 'read')).toHaveLength(0);
   });
 
-  it('reads a large table to its end, however long that takes', async () => {
-    const database = new ScriptedDatabase(calm);
+  it('reads a large table completely, however long that takes', async () => {
+    const database = new ScriptedDatabase(healthyServer);
     const ledger = new LedgerCase(SMALL);
     await database.during(ledger.setup(database.context));
     await database.during(ledger.run(database.context, database.context.nowUs() + SECOND_US));
@@ -262,9 +265,9 @@ describe('the end of a ledger run', () => {
     expect(database.ops.at(-1)).toMatchObject({ f: 'read', outcome: 'ok', value: { last: true } });
   });
 
-  it('asks a server without ADMIN CHECK only once', async () => {
+  it('does not retry ADMIN CHECK on a server that does not support it', async () => {
     const { ops } = await runLedger(SMALL, (sql) =>
-      sql.startsWith('ADMIN') ? new SqlError(1064, 'syntax') : calm(sql),
+      sql.startsWith('ADMIN') ? new SqlError(1064, 'syntax') : healthyServer(sql),
     );
     const checks = ops.filter(({ f }) => f === 'admin-check');
     expect(checks.map(({ error }) => error)).toEqual(['1064 syntax']);
@@ -278,9 +281,9 @@ describe('the ledger readers', () => {
     transfersPerSecond: 0.001,
     memoryMix: parseMemoryMix('join=1'),
   };
-  const denied = new SqlError(8175, 'Your query has been cancelled');
+  const cancellation = new SqlError(8175, 'Your query has been cancelled');
 
-  it('ask twice at one snapshot, under a quota of their own and without one', async () => {
+  it('run a query twice at one snapshot, with a random quota and without one', async () => {
     const { seen, ops } = await runLedger(mixed);
     const texts = seen.map(({ sql }) => sql);
     const at = texts.findIndex((sql) => sql.startsWith('SET tidb_mem_quota_query = -1'));
@@ -295,37 +298,37 @@ describe('the ledger readers', () => {
       READ_QUERIES.join(WHOLE_TABLE),
       'ROLLBACK',
     ]);
-    // None goes on under the quota of the one before.
+    // No query inherits the quota of the previous one.
     const quotas = own.filter((_, i) => own[i - 1] === 'BEGIN');
     expect(quotas.filter((sql) => !sql.startsWith('SET tidb_mem_quota_query'))).toEqual([]);
     expect(quotas).toContain('SET tidb_mem_quota_query = @@global.tidb_mem_quota_query');
-    const readings = ops.filter(({ f }) => f === 'reading');
-    expect(readings.length).toBeGreaterThan(10);
-    expect(readings[0]).toMatchObject({ outcome: 'ok', value: { kind: 'join' } });
-    expect(new Set(readings.map(({ process }) => process))).toEqual(new Set([102, 103, 104]));
+    const queries = ops.filter(({ f }) => f === 'reading');
+    expect(queries.length).toBeGreaterThan(10);
+    expect(queries[0]).toMatchObject({ outcome: 'ok', value: { kind: 'join' } });
+    expect(new Set(queries.map(({ process }) => process))).toEqual(new Set([102, 103, 104]));
   });
 
-  it('take a denial for an answer, and ask with more until they are not denied', async () => {
+  it('retry a cancelled query with larger quotas until it succeeds', async () => {
     const quotas = new Map<number, number>();
     const { ops } = await runLedger(mixed, (sql, { session }) => {
       const [, quota] = /quota_query = (-?\d+)/.exec(sql) ?? [];
       if (quota !== undefined) quotas.set(session, Number(quota));
-      const held = quotas.get(session) ?? 0;
-      return sql === READ_QUERIES.join(WHOLE_TABLE) && held >= 0 && held < 2 ** 25
-        ? denied
-        : calm(sql);
+      const currentQuota = quotas.get(session) ?? 0;
+      return sql === READ_QUERIES.join(WHOLE_TABLE) && currentQuota >= 0 && currentQuota < 2 ** 25
+        ? cancellation
+        : healthyServer(sql);
     });
-    const readings = ops.filter(({ f, outcome }) => f === 'reading' && outcome === 'ok');
-    expect(readings.map(({ value }) => value)).toEqual([
+    const queries = ops.filter(({ f, outcome }) => f === 'reading' && outcome === 'ok');
+    expect(queries.map(({ value }) => value)).toEqual([
       { kind: 'join', quota: 2 ** 25, answer: '', unlimited: '' },
     ]);
     const progress = ops.filter(({ f }) => f === 'progress').map(({ value }) => value);
     expect(progress.map((value) => (value as ProgressValue).client)).toContain('reader-0');
   });
 
-  it('that are never answered make no progress', async () => {
+  it('that never get a response make no progress', async () => {
     const { ops } = await runLedger(mixed, (sql) =>
-      sql === READ_QUERIES.join(WHOLE_TABLE) ? 'silence' : calm(sql),
+      sql === READ_QUERIES.join(WHOLE_TABLE) ? 'silence' : healthyServer(sql),
     );
     const stuck = ops.filter(({ f, outcome }) => f === 'progress' && outcome === 'fail');
     expect(stuck.map(({ value }) => (value as ProgressValue).client).sort()).toEqual([
@@ -336,29 +339,29 @@ describe('the ledger readers', () => {
   });
 });
 
-describe('a mix of readings', () => {
-  it('is written as kinds with weights, and read back', () => {
+describe('a memory mix', () => {
+  it('is parsed and formatted as kinds with weights', () => {
     const mix = parseMemoryMix('join=2,sort=10');
     expect(mix).toEqual({ sort: 10, join: 2, aggregate: 0, distinct: 0 });
     expect(formatMemoryMix(mix as MemoryMix)).toBe('sort=10,join=2');
   });
 
   it.each(['', 'sort', 'sort=0', 'sort=-1', 'sort=1,sort=2', 'window=1', 'sort=1001'])(
-    'is not "%s"',
+    'rejects "%s"',
     (text) => {
       expect(parseMemoryMix(text)).toBeUndefined();
     },
   );
 
-  it('gives each kind its share', () => {
+  it('samples each kind by its weight', () => {
     const mix = parseMemoryMix('sort=1,distinct=3') as MemoryMix;
-    const drawn = [0, 1, 2, 3].map((turn) => sampleKind(mix, (bound) => turn % bound));
-    expect(drawn).toEqual(['sort', 'distinct', 'distinct', 'distinct']);
+    const sampled = [0, 1, 2, 3].map((turn) => sampleKind(mix, (bound) => turn % bound));
+    expect(sampled).toEqual(['sort', 'distinct', 'distinct', 'distinct']);
   });
 });
 
-describe('an answer', () => {
-  it('is shown when it is short, and told by its hash when it is long', () => {
+describe('the digest of a result', () => {
+  it('is the rows of a short result, and a hash of a long one', () => {
     const sum = { kind: 'decimal', unscaled: 70n, scale: 1 } as const;
     expect(resultDigest([[7, 'a', null, sum]])).toBe("(7, 'a', NULL, 7)");
     const rows = [1, 2, 3, 4, 5].map((n) => [n]);
@@ -379,12 +382,12 @@ describe('ledger options', () => {
     expect(LEDGER_PRESETS.hot(64)).toMatchObject({ accounts: 100, transfersPerSecond: undefined });
   });
 
-  it('are refused by name when they make no sense', () => {
+  it('are rejected by name when they are invalid', () => {
     const make = (options: Partial<LedgerOptions>) => () =>
       new LedgerCase({ ...SMALL, ...options });
-    expect(make({ accounts: 1 })).toThrow('accounts must be an integer of at least 2, not 1');
+    expect(make({ accounts: 1 })).toThrow('accounts must be an integer of at least 2, got 1');
     expect(make({ concurrency: 0.5 })).toThrow('concurrency must be');
-    expect(make({ transfersPerSecond: 0 })).toThrow('transfers-per-second must be more than 0');
+    expect(make({ transfersPerSecond: 0 })).toThrow('transfers-per-second must be greater than 0');
   });
 });
 

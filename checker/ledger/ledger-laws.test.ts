@@ -8,7 +8,7 @@ import { LEDGER_F, type ReadValue } from './ledger-ops.ts';
 const ACCOUNTS = 4;
 const RUNS = { seed: 32624, numRuns: 150 };
 
-/** A posting that any outcome may befall; `g` plus its position is its group. */
+/** A posting with any outcome; `g` plus its position is its group. */
 const posting = fc.record({
   a: fc.integer({ min: 1, max: ACCOUNTS }),
   shift: fc.integer({ min: 1, max: ACCOUNTS - 1 }),
@@ -36,13 +36,13 @@ function lineOf(posting: Posting, group: number): string {
   return `g${group} ${outcome} ${sides}${fate === 'seen' ? ' seen' : ''}`;
 }
 
-function judgeAll(postings: readonly Posting[], corruption: string) {
+function checkAll(postings: readonly Posting[], corruption: string) {
   const lines = postings.map((posting, i) => lineOf(posting, i + 1));
   const tail = 'verify 0\nadmin ok\nprogress worker-0 ok';
   return judgeScript(ACCOUNTS, `verify 0\n${lines.join('\n')}\n${tail}\n${corruption}`);
 }
 
-/** Corruptions of the visible posting with group `g`, and the check that must see each. */
+/** Corruptions of the visible posting with group `g`, and the check that must detect each. */
 const CORRUPTIONS: readonly (readonly [string, string, (p: Posting, g: number) => string])[] = [
   ['a lost row', 'ledger.posting-pairs', (p, g) => `drop ${p.a} g${g}`],
   [
@@ -52,18 +52,18 @@ const CORRUPTIONS: readonly (readonly [string, string, (p: Posting, g: number) =
   ],
   ['a wrong balance', 'ledger.balance-chain', (p, g) => `set ${p.a} g${g} balance 123456`],
   ['a wrong amount', 'ledger.posting-pairs', (p, g) => `set ${p.a} g${g} amount 777`],
-  ['a leap in a chain', 'ledger.causality-contiguous', (p, g) => `set ${p.a} g${g} cid 4000`],
+  ['a gap in a chain', 'ledger.causality-contiguous', (p, g) => `set ${p.a} g${g} cid 4000`],
   ['a row written twice', 'ledger.causality-unique', (p) => `row ${p.a}#0 g777 +0 =0`],
   ['a third row', 'ledger.acked-present', (_, g) => `row 2#99 g${g} +0 =0`],
   ['rows no client wrote', 'ledger.no-phantom', () => 'row 1#98 g777 +3 =3\nrow 2#98 g777 -3 =-3'],
   ['money from nowhere', 'ledger.final-total', (p, g) => `set ${p.a} g${g} balance 123456`],
 ];
 
-describe('the ledger contract, by law', () => {
-  it('calls every history valid that a sound ledger can leave', () => {
+describe('properties of the ledger checker', () => {
+  it('accepts every history of a correct ledger', () => {
     fc.assert(
       fc.property(histories, (postings) => {
-        const bad = [...judgeAll(postings, '').values()].filter((r) => r.verdict !== 'valid');
+        const bad = [...checkAll(postings, '').values()].filter((r) => r.verdict !== 'valid');
         expect(bad).toEqual([]);
       }),
       RUNS,
@@ -75,20 +75,20 @@ describe('the ledger contract, by law', () => {
       fc.property(histories, (postings) => {
         const group = postings.length;
         const corruption = corrupt(postings[group - 1] as Posting, group);
-        expect(judgeAll(postings, corruption).get(check)?.verdict).toBe('invalid');
+        expect(checkAll(postings, corruption).get(check)?.verdict).toBe('invalid');
       }),
       RUNS,
     );
   });
 
-  it('catches an acknowledged posting that was reported as failed', () => {
+  it('catches a committed posting that was reported as failed', () => {
     fc.assert(
       fc.property(histories, (postings) => {
         const group = postings.length;
         const last = postings[group - 1] as Posting;
         const before = postings.slice(0, -1);
-        const lie = lineOf(last, group).replace(' ok ', ' fail ');
-        const results = judgeAll(before, `${lie} seen`);
+        const misreported = lineOf(last, group).replace(' ok ', ' fail ');
+        const results = checkAll(before, `${misreported} seen`);
         expect(results.get('ledger.no-phantom')?.verdict).toBe('invalid');
       }),
       RUNS,
@@ -96,8 +96,8 @@ describe('the ledger contract, by law', () => {
   });
 });
 
-describe('the ledger judge', () => {
-  it('takes only the last reading of the table, and none that broke off', () => {
+describe('the ledger checker', () => {
+  it('uses only the latest attempt to read the table, and only if it completed', () => {
     const slice = (attempt: number, account: number, last: boolean): ReadValue => ({
       attempt,
       last,
@@ -108,19 +108,19 @@ describe('the ledger judge', () => {
       balances: [0],
     });
     const contiguous = (values: readonly ReadValue[]) => {
-      const judge = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
-      for (const [index, value] of values.entries()) judge.observe(readOp(index, value));
-      return judge.conclude().find(({ name }) => name === 'ledger.causality-contiguous')?.verdict;
+      const checker = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
+      for (const [index, value] of values.entries()) checker.observe(readOp(index, value));
+      return checker.conclude().find(({ name }) => name === 'ledger.causality-contiguous')?.verdict;
     };
     expect(contiguous([slice(1, 1, false), slice(2, 1, false), slice(2, 2, true)])).toBe('valid');
     expect(contiguous([slice(1, 1, false), slice(2, 1, false)])).toBe('unknown');
     expect(contiguous([slice(1, 1, true)])).toBe('invalid');
   });
 
-  it('says unknown, not valid, about a history it cannot read', () => {
-    const judge = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
-    judge.observe({ ...readOp(7, {}), f: LEDGER_F.transfer });
-    for (const { verdict, cause } of judge.conclude()) {
+  it('returns unknown, not valid, for a history that it cannot parse', () => {
+    const checker = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
+    checker.observe({ ...readOp(7, {}), f: LEDGER_F.transfer });
+    for (const { verdict, cause } of checker.conclude()) {
       expect(verdict).toBe('unknown');
       expect(cause).toMatch(/operation 7 \(transfer\) cannot be read/);
     }

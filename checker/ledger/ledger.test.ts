@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { judgeScript } from '../../testing/ledger-notation.ts';
 import { LEDGER_CHECKS } from './ledger.ts';
 
-/** Two accounts, three postings, everything asked and answered as it should be. */
-const SOUND = `
+/** A correct history with two accounts and three postings. */
+const CORRECT = `
   verify 0
   g1 ok 1+5 2-5
   g2 ok 2+7 1-7
@@ -13,14 +13,14 @@ const SOUND = `
   progress worker-0 ok
   progress verifier ok`;
 
-/** Result of the named check for the sound history with these lines after it. */
+/** Result of the named check for the correct history followed by these lines. */
 function amended(check: string, lines: string) {
-  const result = judgeScript(2, `${SOUND}\n${lines}`).get(check);
+  const result = judgeScript(2, `${CORRECT}\n${lines}`).get(check);
   if (result === undefined) throw new Error(`no check ${check}`);
   return result;
 }
 
-/** Check, lines that must not disturb it, lines that must, and its cause for those. */
+/** Check, lines that it must accept, lines that it must reject, and the expected cause. */
 const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
   ['ledger.total-zero', 'verify 0', 'verify 5', /summed to 5 instead of 0 \(verification #8\)/],
   [
@@ -29,8 +29,13 @@ const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
     'verify 5 scan 5',
     /scan .* agrees, so the data is wrong/,
   ],
-  ['ledger.total-zero', 'verify 0', 'verify 5 scan 0', /gives 0, so the answer of the query is/],
-  ['ledger.final-total', 'g4 ok 1+5 2-5', 'row 1#3 g9 +5 =3', /sum to 3 instead of 0 .* found 0/],
+  ['ledger.total-zero', 'verify 0', 'verify 5 scan 0', /returns 0, so the query result is wrong/],
+  [
+    'ledger.final-total',
+    'g4 ok 1+5 2-5',
+    'row 1#3 g9 +5 =3',
+    /sum to 3 instead of 0 .* returned 0/,
+  ],
   [
     'ledger.causality-unique',
     'g4 ok 1+5#4 2-5',
@@ -41,9 +46,14 @@ const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
     'ledger.causality-contiguous',
     'g4 ok 1+5 2-5',
     'g4 ok 1+5#5 2-5',
-    /^account acc1 has no entry 4, but entry 5, written by transfer #8$/,
+    /^account acc1 is missing entry 4, but has entry 5, written by transfer #8$/,
   ],
-  ['ledger.causality-contiguous', '', 'drop 2 g1000002', /acc2 has no entry 0, but entry 1/],
+  [
+    'ledger.causality-contiguous',
+    '',
+    'drop 2 g1000002',
+    /acc2 is missing entry 0, but has entry 1/,
+  ],
   [
     'ledger.balance-chain',
     'g4 ok 1+5 2-5',
@@ -75,7 +85,7 @@ const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
   ['ledger.no-phantom', '', 'row 1#4 g9 +5 =3', /entries that no transfer wrote: \+5 on acc1/],
   ['ledger.no-phantom', '', 'row 3#0 g9 +0 =0', /no transfer wrote: \+0 on acc3/],
   ['ledger.no-phantom', '', 'set 1 g2 amount -6', /transfer #2 is in the table as/],
-  ['ledger.index-matches-record', '', 'admin ! 8223 data inconsistency', /differ: 8223 data/],
+  ['ledger.index-matches-record', '', 'admin ! 8223 data inconsistency', /the rows: 8223 data/],
   [
     'progress.after-heal',
     'progress worker-1 ok',
@@ -84,8 +94,8 @@ const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
   ],
 ];
 
-/** Check, lines under which it can say nothing, and why. */
-const UNSURE: readonly (readonly [string, string, RegExp])[] = [
+/** Check, lines that make it inconclusive, and the expected cause. */
+const INCONCLUSIVE: readonly (readonly [string, string, RegExp])[] = [
   [
     'ledger.verification-rate',
     'after 601\nverify 0',
@@ -102,37 +112,37 @@ const UNSURE: readonly (readonly [string, string, RegExp])[] = [
 ];
 
 describe('the ledger contract', () => {
-  it('finds nothing wrong with a sound history', () => {
-    const results = judgeScript(2, SOUND);
+  it('accepts a correct history', () => {
+    const results = judgeScript(2, CORRECT);
     expect([...results.keys()]).toEqual(LEDGER_CHECKS.map(({ name }) => name));
     expect([...results.values()].filter((result) => result.verdict !== 'valid')).toEqual([]);
   });
 
-  it.each(PAIRS)('%s lets pass "%s" and catches "%s"', (check, harmless, harmful, cause) => {
+  it.each(PAIRS)('%s accepts "%s" and catches "%s"', (check, harmless, harmful, cause) => {
     expect(amended(check, harmless)).toMatchObject({ verdict: 'valid', cause: '' });
     const caught = amended(check, harmful);
     expect(caught.verdict).toBe('invalid');
     expect(caught.cause).toMatch(cause);
   });
 
-  it.each(UNSURE)('%s says unknown after "%s"', (check, lines, cause) => {
+  it.each(INCONCLUSIVE)('%s is unknown after "%s"', (check, lines, cause) => {
     const result = amended(check, lines);
     expect(result.verdict).toBe('unknown');
     expect(result.cause).toMatch(cause);
   });
 
-  it('says why no verification was ever answered', () => {
+  it('reports the latest error if no verification succeeded', () => {
     const results = judgeScript(2, 'g1 ok 1+5 2-5\nverify ! 8175 quota');
     for (const name of ['ledger.total-zero', 'ledger.verification-rate']) {
       expect(results.get(name)).toMatchObject({
         verdict: 'unknown',
-        cause: 'no verification was ever answered; the latest error was: 8175 quota',
+        cause: 'no verification succeeded; the latest error was: 8175 quota',
         ops: [expect.any(Number)],
       });
     }
   });
 
-  it('says unknown to everything when there is nothing to check', () => {
+  it('is unknown for every check when there is nothing to check', () => {
     const results = judgeScript(2, 'no table');
     // Only readers and the quota probe give this check anything to examine.
     const required = [...results.values()].filter(({ name }) => name !== 'ledger.same-answer');
@@ -142,12 +152,12 @@ describe('the ledger contract', () => {
     }
   });
 
-  it('points at the operations behind a violation and at its virtual time', () => {
+  it('reports the operations and the virtual time of a violation', () => {
     const result = amended('ledger.causality-unique', 'g4 ok 1+5#3 2-5');
     expect(result).toMatchObject({ ops: [3, 8], atUs: 9_000_000 });
   });
 
-  it('shows the entries of the account around the bad one, and their authors', () => {
+  it('shows the entries around the incorrect one, and who wrote them', () => {
     const twice = amended('ledger.causality-unique', 'g4 ok 1+5#3 2-5').chain;
     expect(twice?.account).toBe('acc1');
     expect(twice?.entries.map(({ entry, op, state }) => [entry, op, state])).toEqual([
@@ -166,12 +176,12 @@ describe('the ledger contract', () => {
     });
   });
 
-  it('speaks of the earliest violation and counts the others', () => {
+  it('reports the earliest violation and counts the others', () => {
     const result = amended('ledger.acked-present', 'g4 ok 1+1 2-1 lost\ng5 ok 1+2 2-2 lost');
     expect(result.cause).toMatch(/transfer #8 .*\(and 1 more\)$/);
   });
 
-  it('sees a lost update on an empty account that the sum cannot see', () => {
+  it('detects a lost update on an empty account, which the sum misses', () => {
     const results = judgeScript(2, 'g1 ok 1+5 2-5\ng2 ok 1+3#1 2-3\nverify 0');
     expect(results.get('ledger.total-zero')?.verdict).toBe('valid');
     expect(results.get('ledger.final-total')?.verdict).toBe('valid');

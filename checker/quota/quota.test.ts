@@ -18,7 +18,7 @@ const NEW_TEXT =
   'query. Please try narrowing your query scope or increase the tidb_mem_quota_query limit and ' +
   'try again.[conn=103]';
 
-/** A statement that came a little over its quota and was cancelled, as it should be. */
+/** A statement that slightly exceeded its quota and was cancelled correctly. */
 function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
   return {
     ...NAME,
@@ -70,7 +70,8 @@ function tokens(action: 'rate-limit' | 'delegate', tokensLeft: number): ActionEv
 }
 
 const IN_ORDER = [
-  ...[3, 2].map((left) => tokens('rate-limit', left)),
+  tokens('rate-limit', 3),
+  tokens('rate-limit', 2),
   tokens('delegate', 1),
   act('spill'),
   act('cancel'),
@@ -90,14 +91,14 @@ function results(changes: Partial<QuotaEvidence>): CheckResult[] {
 }
 
 /** Verdict of a check with its cause, or `valid`. */
-function said(name: string, changes: Partial<QuotaEvidence>): string {
+function outcomeOf(name: string, changes: Partial<QuotaEvidence>): string {
   const result = results(changes).find((one) => one.name === `quota.${name}`);
   if (result === undefined) throw new Error(`there is no check ${name}`);
   return result.verdict === 'valid' ? 'valid' : `${result.verdict}: ${result.cause}`;
 }
 
 describe('the contract of a quota', () => {
-  it('is kept by a statement that gives way step by step and is cancelled cleanly', () => {
+  it('is satisfied by a statement that degrades step by step and is cancelled cleanly', () => {
     expect(results({}).map(({ verdict }) => verdict)).toEqual(Array(8).fill('valid'));
     expect(results({})[0]).toMatchObject({ examined: 1, unit: 'quota breach' });
   });
@@ -122,216 +123,222 @@ function panic(errorCode: number, errorText: string): PanicEvent {
 }
 
 describe('no panic', () => {
-  it('is broken by a worker that ends by one, recovered or not', () => {
+  it('is violated by a worker that panics, even if the panic is recovered', () => {
     const [first] = results({ panics: [panic(1105, OLD_TEXT)] });
     expect(first?.atUs).toBe(5_000_000);
     expect(first?.cause).toBe(
-      'tidb-0, connection 103: a quota ended a worker by a panic, ' +
-        'logged as "copIteratorWork meet panic"',
+      'tidb-0, connection 103: exceeding the memory quota caused a panic: ' +
+        '"copIteratorWork meet panic"',
     );
   });
 
-  it('is kept by workers that stop with a typed error, or because a disk is full', () => {
-    expect(said('no-panic', { panics: [panic(8175, NEW_TEXT)] })).toBe('valid');
+  it('is satisfied by workers that stop with a typed error, or because a disk is full', () => {
+    expect(outcomeOf('no-panic', { panics: [panic(8175, NEW_TEXT)] })).toBe('valid');
     const full = panic(1105, 'Out Of Quota For Local Temporary Space!');
-    expect(said('no-panic', { panics: [full] })).toBe('valid');
-    expect(said('no-panic', { panics: [panic(1105, NEW_TEXT)] })).toContain('by a panic');
+    expect(outcomeOf('no-panic', { panics: [full] })).toBe('valid');
+    expect(outcomeOf('no-panic', { panics: [panic(1105, NEW_TEXT)] })).toContain('caused a panic');
   });
 
-  it('is broken by a connection that is lost', () => {
+  it('is violated by a lost connection', () => {
     const statements = [statement({ errorCode: undefined, errorText: 'the connection broke' })];
-    expect(said('no-panic', { statements })).toContain('lost the connection: the connection broke');
+    expect(outcomeOf('no-panic', { statements })).toContain(
+      'closed the connection: the connection broke',
+    );
   });
 });
 
 describe('order', () => {
-  it('is broken where the quota is exceeded and no action does anything', () => {
+  it('is violated if the quota is exceeded and no action takes effect', () => {
     const statements = [statement({ neglects: 1 })];
-    expect(said('order', { statements })).toContain('over its quota, and no action did anything');
+    expect(outcomeOf('order', { statements })).toContain('was not throttled, spilled or cancelled');
   });
 
   const broken: readonly [title: string, actions: readonly ActionEvent[], cause: string][] = [
     [
-      'a cancel while a reader has tokens to give up',
+      'a cancellation while a reader still has tokens',
       [act('cancel', { untried: [{ action: 'rate-limit', bytes: undefined }] })],
-      'cancelled while it could still try rate-limit',
+      'cancelled before trying rate-limit',
     ],
     [
-      'a cancel while rows are being written to disk',
+      'a cancellation while rows are being spilled',
       [act('spill'), act('cancel', { untried: [{ action: 'spill', bytes: undefined }] })],
-      'cancelled while it could still try spill',
+      'cancelled before trying spill',
     ],
     [
-      'a reader that passes on with tokens left',
+      'a rate limit that delegates with tokens left',
       [tokens('rate-limit', 3), tokens('delegate', 2)],
-      'a reader passes on with 2 tokens left',
+      'the rate limit delegated to the next action with 2 tokens left',
     ],
     [
-      'a reader that gives up its last token',
+      'a rate limit that destroys the last token',
       [tokens('rate-limit', 1)],
-      'a reader is to give up its last token',
+      "the rate limit destroyed a table reader's last token",
     ],
     [
-      'a spill after the cancel',
+      'a spill after the cancellation',
       [act('cancel'), act('spill')],
       'spill after the statement was cancelled',
     ],
   ];
 
-  it.each(broken)('is broken by %s', (_title, actions, cause) => {
-    expect(said('order', { actions })).toBe(`invalid: tidb-0, connection 103: ${cause}`);
+  it.each(broken)('is violated by %s', (_title, actions, cause) => {
+    expect(outcomeOf('order', { actions })).toBe(`invalid: tidb-0, connection 103: ${cause}`);
   });
 
   it('ignores the actions of another statement of the connection', () => {
     const later = act('spill', { beganUs: 20_000_000 });
-    expect(said('order', { actions: [...IN_ORDER, later] })).toBe('valid');
+    expect(outcomeOf('order', { actions: [...IN_ORDER, later] })).toBe('valid');
   });
 
-  it('leaves the server alone, which asks no reader to slow down', () => {
+  it('does not apply to the server limit, which throttles no reader', () => {
     const untried: ActionEvent['untried'] = [{ action: 'rate-limit', bytes: undefined }];
     const actions = [act('cancel', { untried, forServer: true })];
-    expect(said('order', { actions })).toBe('valid');
+    expect(outcomeOf('order', { actions })).toBe('valid');
   });
 });
 
 describe('overshoot', () => {
   const actions = [act('spill'), act('cancel')];
 
-  it('may be the awaited answers and one charge of each operator', () => {
+  it('may be the pending responses and one allocation per operator', () => {
     const statements = [statement({ maxConsumed: 19 * MIB })];
-    expect(said('overshoot', { statements, actions })).toBe('valid');
+    expect(outcomeOf('overshoot', { statements, actions })).toBe('valid');
   });
 
-  it('is not bounded while a rate limit holds the other actions back', () => {
+  it('is not bounded while a rate limit defers the other actions', () => {
     const statements = [statement({ maxConsumed: 99 * MIB })];
-    expect(said('overshoot', { statements })).toBe('valid');
+    expect(outcomeOf('overshoot', { statements })).toBe('valid');
     const result = results({ statements }).find(({ name }) => name === 'quota.overshoot');
     expect(result?.note).toMatch(/^1 statement not checked/);
   });
 
-  it('may not be a byte more', () => {
+  it('may not be one byte more', () => {
     const statements = [statement({ maxConsumed: 19 * MIB + 1 })];
-    expect(said('overshoot', { statements, actions })).toBe(
-      'invalid: tidb-0, connection 103: held 19.0 MiB, 118 % of its quota of 16.0 MiB; work ' +
-        'already under way allows 118 % (answers awaited: 2 of up to 1.0 MiB; workers: 4, ' +
-        'each in one charge of up to 256.0 KiB)',
+    expect(outcomeOf('overshoot', { statements, actions })).toBe(
+      'invalid: tidb-0, connection 103: reached 19.0 MiB, 118 % of its quota of 16.0 MiB; work ' +
+        'in flight accounts for at most 118 % (pending responses: 2 of up to 1.0 MiB; ' +
+        'workers: 4, each allocating up to 256.0 KiB)',
     );
   });
 
-  it('is allowed where exceeding is only logged, without a quota, and by single steps', () => {
+  it('is allowed with oom-action=log, without a quota, and if one step exceeds the quota', () => {
     const inFlight = { ...statement().inFlight, largestCharge: QUOTA };
     const tiny = [statement({ maxConsumed: 99 * MIB, inFlight })];
-    expect(said('overshoot', { statements: tiny })).toBe('valid');
+    expect(outcomeOf('overshoot', { statements: tiny })).toBe('valid');
     const logged = [statement({ maxConsumed: 99 * MIB, errorCode: undefined })];
-    expect(said('overshoot', { statements: logged, actions: [act('log')] })).toBe('valid');
+    expect(outcomeOf('overshoot', { statements: logged, actions: [act('log')] })).toBe('valid');
     const free = [statement({ maxConsumed: 99 * MIB, quota: 0 })];
-    expect(said('overshoot', { statements: free, actions: [] })).toBe('valid');
+    expect(outcomeOf('overshoot', { statements: free, actions: [] })).toBe('valid');
   });
 });
 
-describe('a clean cancel', () => {
-  it('has the typed error from v7.6 on, and the older one before', () => {
+describe('a clean cancellation', () => {
+  it('has the typed error from v7.6, and error 1105 before', () => {
     const typed = [statement({ errorCode: 8175, errorText: NEW_TEXT })];
-    expect(said('clean-cancel', { statements: typed, version: 'v8.5.0' })).toBe('valid');
-    expect(said('clean-cancel', { statements: typed })).toContain('cancelled with error 8175');
-    expect(said('clean-cancel', { version: 'v8.5.0' })).toMatch(
+    expect(outcomeOf('clean-cancel', { statements: typed, version: 'v8.5.0' })).toBe('valid');
+    expect(outcomeOf('clean-cancel', { statements: typed })).toContain('cancelled with error 8175');
+    expect(outcomeOf('clean-cancel', { version: 'v8.5.0' })).toMatch(
       / with error 1105 instead of 8175$/,
     );
   });
 
   it('names its own connection', () => {
     const statements = [statement({ errorText: 'Out Of Memory Quota![conn_id=7]' })];
-    expect(said('clean-cancel', { statements })).toContain('another error or connection');
+    expect(outcomeOf('clean-cancel', { statements })).toContain('another error or connection');
   });
 
-  it('is an error, not an answer', () => {
+  it('returns an error, not a result', () => {
     const statements = [statement({ errorCode: undefined, errorText: undefined })];
-    expect(said('clean-cancel', { statements })).toContain('answered as if nothing had happened');
+    expect(outcomeOf('clean-cancel', { statements })).toContain('no error was sent: it succeeded');
   });
 
   it('leaves the transaction open', () => {
     const statements = [statement({ inTransaction: { before: true, after: false } })];
-    expect(said('clean-cancel', { statements })).toContain('its transaction was ended with it');
+    expect(outcomeOf('clean-cancel', { statements })).toContain('also ended its transaction');
   });
 
   it('may lose the race against KILL', () => {
     const statements = [statement({ errorCode: 1317, errorText: 'interrupted' })];
-    expect(said('clean-cancel', { statements })).toBe('valid');
+    expect(outcomeOf('clean-cancel', { statements })).toBe('valid');
   });
 });
 
 describe('no leak', () => {
-  it('is broken by a request or a file that is left', () => {
+  it('is violated by a leaked request or file', () => {
     const statements = [statement({ left: { ...statement({}).left, requests: 1, files: 2 } })];
-    expect(said('no-leak', { statements })).toContain(
-      'left 1 request and 2 temporary files behind: select sum',
+    expect(outcomeOf('no-leak', { statements })).toContain(
+      'leaked 1 request and 2 temporary files: select sum',
     );
   });
 
-  it('is broken by a token that a reader keeps to its end', () => {
+  it('is violated by a token that a reader never returns', () => {
     const statements = [statement({ left: { ...statement({}).left, tokens: 1 } })];
-    expect(said('no-leak', { statements })).toContain('left 1 token behind');
+    expect(outcomeOf('no-leak', { statements })).toContain('leaked 1 token');
   });
 
-  it('is broken by rows on disk for which there was room in memory', () => {
+  it('is violated by rows that are spilled although they fit in memory', () => {
     const statements = [statement({ left: { ...statement({}).left, unasked: 7 } })];
-    expect(said('no-leak', { statements })).toContain('wrote 7 rows to disk unasked');
+    expect(outcomeOf('no-leak', { statements })).toContain('spilled 7 rows without a spill action');
   });
 
-  it('is broken by bytes that an operator held and did not charge', () => {
+  it('is violated by memory that an operator did not track', () => {
     const statements = [statement({ left: { ...statement({}).left, uncharged: 2048 } })];
-    expect(said('no-leak', { statements })).toContain('had charged 2.0 KiB too little or too much');
+    expect(outcomeOf('no-leak', { statements })).toContain('its tracked memory was off by 2.0 KiB');
   });
 });
 
-describe('no needless cancel', () => {
-  it('is broken where an operator could have spilled enough', () => {
+describe('no needless cancellation', () => {
+  it('is violated if an operator could have spilled enough', () => {
     const untried: ActionEvent['untried'] = [{ action: 'agg-spill', bytes: 2 * MIB }];
     const actions = [act('cancel', { untried })];
-    expect(said('no-needless-cancel', { actions })).toBe(
-      'invalid: tidb-0, connection 103: cancelled though agg-spill could have given back 2.0 MiB ' +
-        '(17.0 MiB held, quota 16.0 MiB): select sum(balance) from t',
+    expect(outcomeOf('no-needless-cancel', { actions })).toBe(
+      'invalid: tidb-0, connection 103: cancelled although agg-spill could have released 2.0 MiB ' +
+        '(17.0 MiB tracked, quota 16.0 MiB): select sum(balance) from t',
     );
   });
 
-  it('is kept where spilling would not have been enough', () => {
+  it('is satisfied if spilling would not have been enough', () => {
     const untried: ActionEvent['untried'] = [{ action: 'agg-spill', bytes: MIB }];
-    expect(said('no-needless-cancel', { actions: [act('cancel', { untried })] })).toBe('valid');
+    expect(outcomeOf('no-needless-cancel', { actions: [act('cancel', { untried })] })).toBe(
+      'valid',
+    );
   });
 
-  it('is kept, from v6.4 on, where one charge leapt over the limit at which it would spill', () => {
+  it('is satisfied from v6.4 if one allocation crossed both the soft and the hard limit', () => {
     const untried: ActionEvent['untried'] = [{ action: 'agg-spill', bytes: 9 * MIB }];
     const statements = [statement({ errorCode: 8175, errorText: NEW_TEXT })];
-    const said85 = (part: number, by = MIB): string => {
+    const outcomeOnV85 = (part: number, by = MIB): string => {
       const crossing = { crossedFrom: quotaPart(part), crossedBy: by };
       const actions = [act('cancel', { untried, ...crossing })];
-      return said('no-needless-cancel', { actions, statements, version: 'v8.5.0' });
+      return outcomeOf('no-needless-cancel', { actions, statements, version: 'v8.5.0' });
     };
-    expect(said85(0.79)).toBe('valid');
-    // It became worth it with that very charge.
-    expect(said85(0.81, 6 * MIB)).toBe('valid');
-    expect(said85(0.81)).toContain('cancelled though agg-spill could have given back 9.0 MiB');
+    expect(outcomeOnV85(0.79)).toBe('valid');
+    // The same allocation made the aggregation large enough to spill.
+    expect(outcomeOnV85(0.81, 6 * MIB)).toBe('valid');
+    expect(outcomeOnV85(0.81)).toContain(
+      'cancelled although agg-spill could have released 9.0 MiB',
+    );
     const actions = [act('cancel', { untried, crossedFrom: quotaPart(0.79) })];
-    expect(said('no-needless-cancel', { actions })).toContain('cancelled though agg-spill');
+    expect(outcomeOf('no-needless-cancel', { actions })).toContain('cancelled although agg-spill');
   });
 
-  it('is broken by a cancel below the quota', () => {
+  it('is violated by a cancellation below the quota', () => {
     const actions = [act('cancel', { consumed: 15 * MIB })];
-    expect(said('no-needless-cancel', { actions })).toContain('cancelled below its quota');
+    expect(outcomeOf('no-needless-cancel', { actions })).toContain('cancelled below its quota');
   });
 });
 
 describe('temporary storage', () => {
-  it('is broken by a statement that writes on though its node’s files are at the quota', () => {
+  it('is violated by a statement that keeps writing after its node reached the disk quota', () => {
     const statements = [statement({ lateWrites: 3 })];
-    expect(said('tmp-storage', { statements })).toBe(
-      'invalid: tidb-0, connection 103: wrote to its files 3 times more after they had come to ' +
+    expect(outcomeOf('tmp-storage', { statements })).toBe(
+      'invalid: tidb-0, connection 103: made 3 more writes to temporary files after reaching ' +
         'tmp-storage-quota: select sum(balance) from t',
     );
   });
 });
 
-describe('the limit of the server', () => {
+describe('the server memory limit', () => {
   const text =
     'Your query has been cancelled due to exceeding the allowed memory limit for the tidb-server ' +
     'instance and this query is currently using the most memory. Please try narrowing your query ' +
@@ -356,68 +363,70 @@ describe('the limit of the server', () => {
     return statement({ picked: true, errorCode: 8176, errorText: text, ...changes });
   }
 
-  function judged(changes: Partial<QuotaEvidence>): string {
+  function checkLimit(changes: Partial<QuotaEvidence>): string {
     const statements = [victim()];
     const now = { version: 'v8.5.0', actions: [], statements, picks: [pick()] };
-    return said('server-limit', { ...now, ...changes });
+    return outcomeOf('server-limit', { ...now, ...changes });
   }
 
-  it('is kept where the largest session is ended, and told why', () => {
-    expect(judged({})).toBe('valid');
+  it('is satisfied if the largest session is killed with the right error', () => {
+    expect(checkLimit({})).toBe('valid');
   });
 
-  it('is broken by a victim that another is larger than, that is small, or that is spared', () => {
-    expect(judged({ picks: [pick({ rival: 18 * MIB })] })).toContain('another 18.0 MiB');
-    expect(judged({ picks: [pick({ consumed: MIB })] })).toContain('less than 2.0 MiB');
-    expect(judged({ picks: [pick({ exempt: true })] })).toContain('though it is exempt');
+  it('is violated by a victim that is not the largest, is too small, or is exempt', () => {
+    expect(checkLimit({ picks: [pick({ rival: 18 * MIB })] })).toContain("another's was 18.0 MiB");
+    expect(checkLimit({ picks: [pick({ consumed: MIB })] })).toContain(
+      'less than the minimum of 2.0 MiB',
+    );
+    expect(checkLimit({ picks: [pick({ exempt: true })] })).toContain('though it is exempt');
   });
 
-  it('is broken by a victim that grows and is answered', () => {
-    const answered = { errorCode: undefined, errorText: undefined };
-    expect(judged({ statements: [victim(answered)] })).toBe('valid');
-    expect(judged({ statements: [victim({ ...answered, grewPicked: true })] })).toContain(
-      'grew after the server limit had picked it, and was answered',
+  it('is violated by a victim that grows and still succeeds', () => {
+    const succeeded = { errorCode: undefined, errorText: undefined };
+    expect(checkLimit({ statements: [victim(succeeded)] })).toBe('valid');
+    expect(checkLimit({ statements: [victim({ ...succeeded, grewPicked: true })] })).toContain(
+      'allocated memory after the server memory limit had killed it, and still succeeded',
     );
   });
 
-  it('may meet a session that has shrunk, before v8', () => {
+  it('may kill a session that has shrunk, before v8', () => {
     const statements = [victim({ errorCode: 1105, errorText: OLD_TEXT })];
     const picks = [pick({ consumed: MIB })];
-    expect(judged({ version: 'v6.5.0', statements, picks })).toBe('valid');
+    expect(checkLimit({ version: 'v6.5.0', statements, picks })).toBe('valid');
   });
 
-  it('is broken by a second victim while the first one has not ended', () => {
+  it('is violated by a second victim while the first one has not ended', () => {
     const second = { ...pick(), connection: 104, beganUs: 2_000_000 };
-    expect(judged({ picks: [pick(), { ...second, atUs: 8_000_000 }] })).toContain(
+    expect(checkLimit({ picks: [pick(), { ...second, atUs: 8_000_000 }] })).toContain(
       'while connection',
     );
-    expect(judged({ picks: [pick(), { ...second, atUs: 9_000_000 }] })).toBe('valid');
+    expect(checkLimit({ picks: [pick(), { ...second, atUs: 9_000_000 }] })).toBe('valid');
     const late = [victim({ endedUs: 99_000_000 })];
     const given = { statements: late, picks: [pick(), { ...second, atUs: 63_000_000 }] };
-    expect(judged(given)).toBe('valid');
+    expect(checkLimit(given)).toBe('valid');
   });
 
-  it('is broken by a victim that goes on growing beyond the work under way', () => {
-    expect(judged({ statements: [victim({ maxConsumed: 18 * MIB })] })).toContain(
-      'went on growing',
+  it('is violated by a victim that grows by more than the work in flight', () => {
+    expect(checkLimit({ statements: [victim({ maxConsumed: 18 * MIB })] })).toContain(
+      'kept growing',
     );
   });
 
-  it('is broken by a victim that is told something else, or loses its transaction', () => {
+  it('is violated by a victim that gets another error, or loses its transaction', () => {
     const other = [victim({ errorText: OLD_TEXT, errorCode: 1105 })];
-    expect(judged({ statements: other })).toContain('cancelled with error 1105');
+    expect(checkLimit({ statements: other })).toContain('cancelled with error 1105');
     const lost = [victim({ inTransaction: { before: true, after: false } })];
-    expect(judged({ statements: lost })).toContain('its transaction was ended with it');
+    expect(checkLimit({ statements: lost })).toContain('also ended its transaction');
     const ended = [victim({ errorCode: undefined, errorText: undefined })];
-    expect(judged({ statements: ended })).toBe('valid');
+    expect(checkLimit({ statements: ended })).toBe('valid');
   });
 
-  it('is broken by a node that is left above it', () => {
+  it('is violated by a node that stays above it', () => {
     const neglect = { node: 'tidb-0', fromUs: 3_000_000, limit: 64 * MIB, heap: 70 * MIB };
-    expect(judged({ neglects: [{ ...neglect, untilUs: 3_300_000 }] })).toBe('valid');
-    expect(judged({ neglects: [{ ...neglect, untilUs: 5_500_000 }] })).toBe(
-      'invalid: tidb-0: held up to 70.0 MiB, its limit is 64.0 MiB, ' +
-        'and for 2.5 s no session was ended for it',
+    expect(checkLimit({ neglects: [{ ...neglect, untilUs: 3_300_000 }] })).toBe('valid');
+    expect(checkLimit({ neglects: [{ ...neglect, untilUs: 5_500_000 }] })).toBe(
+      'invalid: tidb-0: used up to 70.0 MiB with a limit of 64.0 MiB, ' +
+        'but killed no session for 2.5 s',
     );
   });
 });

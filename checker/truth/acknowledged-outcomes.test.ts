@@ -6,11 +6,11 @@ import type { Op } from '../history.ts';
 import { AcknowledgedOutcomes, OUTCOME_CHECK } from './acknowledged-outcomes.ts';
 
 /** The check's result for operations, each with the fate of its transaction. */
-function judged(
+function check(
   ops: readonly (readonly [outcome: Op['outcome'], fate: Fate | undefined])[],
   { locked = [] as readonly number[], unanswered = [] as readonly number[], isOver = true } = {},
 ) {
-  const told = new AcknowledgedOutcomes({
+  const acknowledged = new AcknowledgedOutcomes({
     ...NOTHING_KNOWN,
     fateOf: (startTs) => ops[startTs]?.[1],
     undecided: () => new Set(locked),
@@ -19,13 +19,13 @@ function judged(
   for (const [index, [outcome]] of ops.entries()) {
     const times = { invokedAtUs: index, completedAtUs: index, startTs: index };
     const error = outcome === 'ok' ? {} : { error: '2013 Lost connection' };
-    told.add({ index, process: 0, f: 'txn', outcome, value: null, ...times, ...error });
+    acknowledged.add({ index, process: 0, f: 'txn', outcome, value: null, ...times, ...error });
   }
-  return runCheck(OUTCOME_CHECK, { outcomes: told, atRest: isOver });
+  return runCheck(OUTCOME_CHECK, { outcomes: acknowledged, atRest: isOver });
 }
 
-test('told outcomes and fates agree', () => {
-  const { verdict, examined, note } = judged([
+test('outcomes that match the fates of their transactions pass', () => {
+  const { verdict, examined, note } = check([
     ['ok', 'committed'],
     ['fail', 'rolled back'],
     ['fail', undefined],
@@ -39,8 +39,8 @@ test('told outcomes and fates agree', () => {
   });
 });
 
-test('a failure that was committed is found, and the first of several speaks', () => {
-  const result = judged([
+test('a committed transaction that was reported as failed is found; the earliest is reported', () => {
+  const result = check([
     ['ok', 'committed'],
     ['fail', 'committed'],
     ['ok', 'rolled back'],
@@ -51,17 +51,17 @@ test('a failure that was committed is found, and the first of several speaks', (
   );
 });
 
-test('a success without a trace is lost, unless a key is still locked by it or the run was cut short', () => {
+test('a commit without a trace is lost, unless it still holds a lock or the run ended early', () => {
   const lost = [['ok', undefined]] as const;
-  expect(judged(lost).cause).toBe('txn #0 was reported as committed, but its transaction was lost');
-  expect(judged(lost, { locked: [0] }).verdict).toBe('valid');
-  expect(judged(lost, { isOver: false }).verdict).toBe('valid');
+  expect(check(lost).cause).toBe('txn #0 was reported as committed, but its transaction was lost');
+  expect(check(lost, { locked: [0] }).verdict).toBe('valid');
+  expect(check(lost, { isOver: false }).verdict).toBe('valid');
 });
 
-test('a commit without an answer is not reported as failed, whatever became of it', () => {
+test('a commit without a response must not be reported as failed, whatever its fate', () => {
   const failed = [['fail', 'rolled back']] as const;
-  expect(judged(failed).verdict).toBe('valid');
-  expect(judged(failed, { unanswered: [0] }).cause).toBe(
-    'txn #0 was reported as failed (Lost connection), but its transaction was asked to commit and never answered',
+  expect(check(failed).verdict).toBe('valid');
+  expect(check(failed, { unanswered: [0] }).cause).toBe(
+    'txn #0 was reported as failed (Lost connection), but its transaction was left undetermined: its commit request got no response',
   );
 });

@@ -31,7 +31,7 @@ function replica(store: string, rows: readonly Row[], completeTs = 100): HeldRow
   };
 }
 
-function judged(read: readonly Row[], replicas: readonly [HeldRows, ...HeldRows[]]) {
+function check(read: readonly Row[], replicas: readonly [HeldRows, ...HeldRows[]]) {
   const rowsRead = new RowsRead({ ...NOTHING_KNOWN, held: () => [{ id: 4, replicas }] });
   const value = {
     attempt: 1,
@@ -48,38 +48,38 @@ function judged(read: readonly Row[], replicas: readonly [HeldRows, ...HeldRows[
   return runCheck(ROWS_CHECK, rowsRead);
 }
 
-test('a read that returned the rows of every replica is right, in any order', () => {
+test('a read that returns the rows of every replica passes, in any order', () => {
   const replicas = [replica('tikv-0', ROWS), replica('tikv-1', ROWS)] as const;
-  expect(judged([...ROWS].reverse(), replicas)).toMatchObject({ verdict: 'valid' });
+  expect(check([...ROWS].reverse(), replicas)).toMatchObject({ verdict: 'valid' });
 });
 
 test.each([
   ['without a row', ROWS.slice(1), '1 entry of acc1, but the stores hold 2'],
   [
-    'with another number',
+    'with a different value',
     [[1, 2n ** 62n, 0, 0, 0] as const, ...ROWS.slice(1)],
-    'other entries of acc1 than the stores hold',
+    'entries of acc1 that differ from those in the stores',
   ],
-])('a read %s is wrong', (_title, read, difference) => {
-  expect(judged(read, [replica('tikv-0', ROWS)])).toEqual({
+])('a read %s is invalid', (_title, read, difference) => {
+  expect(check(read, [replica('tikv-0', ROWS)])).toEqual({
     name: 'truth.rows',
     examined: ROWS.length,
     unit: 'row',
     verdict: 'invalid',
     ops: [9],
     atUs: 2,
-    cause: `the last read returned ${difference}`,
+    cause: `the final read returned ${difference}`,
   });
 });
 
-test('a replica that has lost a row is found, though no client read from it', () => {
+test('a replica that has lost a row is found, although no client read from it', () => {
   const replicas = [replica('tikv-0', ROWS), replica('tikv-1', ROWS.slice(1))] as const;
-  expect(judged(ROWS, replicas)?.cause).toBe(
+  expect(check(ROWS, replicas)?.cause).toBe(
     'tikv-1 has lost entry 0 of acc1: 3 rows in region 4, 4 on tikv-0; ' +
       'it has applied log entry 9 of 9',
   );
 });
 
-test('no row is examined of a table that was not read', () => {
+test('no row is examined if the table was not read', () => {
   expect(runCheck(ROWS_CHECK, new RowsRead(NOTHING_KNOWN)).examined).toBe(0);
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
 import { githubNoteOfRun } from './github.ts';
 
-test('a failed run marks its job with the headline, on one line', () => {
+test('a failed run annotates its job with the headline, on one line', () => {
   const report = sampleReport({ verdict: 'invalid' });
   const headline = { sentence: '100 % wrong,\nand late', violated: 'a.b', rule: 'all is well' };
   const { annotations, summary } = githubNoteOfRun({ ...report, headline });
@@ -19,14 +19,14 @@ test('a run that is unknown is not said to have violated a rule', () => {
   expect(summary).toContain('Not confirmed: a.b, all is well.');
 });
 
-test('a run with a seeded defect says so on the page of the job', () => {
+test('the job summary names the seeded defect of a run', () => {
   const report = sampleReport({ verdict: 'invalid' });
   const seededDefects = [{ name: 'tso.twoLeaders', effect: 'two members lead' }];
   const { summary } = githubNoteOfRun({ ...report, summary: { ...report.summary, seededDefects } });
   expect(summary).toContain('This run has a seeded defect: tso.twoLeaders (two members lead)');
 });
 
-test('a valid run marks nothing', () => {
+test('a valid run has no annotation', () => {
   const { annotations, summary } = githubNoteOfRun(sampleReport({ verdict: 'valid' }));
   expect(annotations).toBe('');
   expect(summary).toMatch(/^### ✓ valid: ledger/);

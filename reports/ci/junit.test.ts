@@ -6,20 +6,20 @@ import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xm
 import { renderJunit } from './junit.ts';
 
 describe('JUnit XML', () => {
-  it('has one test case a check', () => {
+  it('has one test case per check', () => {
     const xml = renderJunit(sampleReport({ verdict: 'valid' }));
     assertWellFormed(xml);
     expect(xml.match(/<testcase /g)).toHaveLength(7);
     expect(xml).toContain('tests="7" failures="0" errors="0"');
   });
 
-  it('makes an invalid check a failure that tells how to replay it', () => {
+  it('reports an invalid check as a failure, with the replay command', () => {
     const xml = renderJunit(sampleReport({ verdict: 'invalid' }));
     expect(xml).toContain('failures="1" errors="0"');
     expect(xml).toMatch(/<failure type="invalid"[^>]*>[^<]*run it again: npx wavetank replay/);
   });
 
-  it('makes an unknown check an error, because unknown must not look green', () => {
+  it('reports an unknown check as an error, because unknown must not look green', () => {
     const xml = renderJunit(sampleReport({ verdict: 'unknown' }));
     expect(xml).toContain('failures="0" errors="1"');
   });
@@ -38,7 +38,7 @@ describe('JUnit XML', () => {
     expect(xml).toContain('<skipped message="not exercised: no quota breach to examine"/>');
   });
 
-  it('is well-formed and tells the same text, for any cause', () => {
+  it('is well-formed and preserves the text of any cause', () => {
     const report = sampleReport({ verdict: 'invalid' });
     fc.assert(
       fc.property(ANY_TEXT, (cause) => {

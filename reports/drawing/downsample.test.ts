@@ -23,7 +23,7 @@ function extremes(column: Column): [number, number] {
 }
 
 describe('downsampling', () => {
-  it('keeps a short series whole', () => {
+  it('leaves a short series unchanged', () => {
     const short = { atUs: [1, 2, 3], columns: [[5, null, 7]] };
     expect(downsample(short, 3)).toEqual(short);
   });

@@ -23,12 +23,12 @@ const spans = fc.array(
 );
 
 describe('bands of a lane', () => {
-  it('stand where their time is', () => {
+  it('are positioned at their time', () => {
     const [band] = layBands([span(100, 300)], view, CHAR);
     expect(band).toMatchObject({ x: 50, width: 100, row: 0, cutLeft: false, cutRight: false });
   });
 
-  it('are cut at the edges of the view, and say so', () => {
+  it('are clipped at the edges of the view, and marked as clipped', () => {
     const [band] = layBands([span(-500, Number.POSITIVE_INFINITY)], view, CHAR);
     expect(band).toMatchObject({ x: 0, width: 500, cutLeft: true, cutRight: true });
   });
@@ -52,7 +52,7 @@ describe('bands of a lane', () => {
     expect(rows).toEqual([0, 1]);
   });
 
-  it('carry their label inside, else behind them, else not at all', () => {
+  it('have their label inside, or else after them, or else not at all', () => {
     const wide = layBands([span(0, 200, 'kill')], view, CHAR);
     expect(wide[0]?.labelX).toBe(4);
     const narrow = layBands([span(0, 10, 'kill')], view, CHAR);
@@ -97,8 +97,8 @@ function neighbours(bands: readonly Band[]): [Band, Band][] {
   });
 }
 
-describe('the axis of time', () => {
-  it('has marks at round clock steps', () => {
+describe('the time axis', () => {
+  it('has ticks at round clock intervals', () => {
     const hour = { fromUs: 0, toUs: 60 * MINUTE_US, width: 1000 };
     expect(tickStepUs(hour, 90)).toBe(10 * MINUTE_US);
     expect(ticksUs(hour, 90)).toHaveLength(7);
@@ -109,17 +109,17 @@ describe('the axis of time', () => {
     expect(ticksUs(part, 90).map((at) => at / SECOND_US)).toEqual([90, 120]);
   });
 
-  it('finds the moment under a place and the place of a moment', () => {
-    const moment = fc.integer({ min: 0, max: 1000 });
+  it('converts between times and x coordinates in both directions', () => {
+    const time = fc.integer({ min: 0, max: 1000 });
     fc.assert(
-      fc.property(moment, (us) => {
+      fc.property(time, (us) => {
         expect(usAt(view, xOf(view, us))).toBeCloseTo(us, 6);
       }),
       { seed: 7 },
     );
   });
 
-  it('keeps its marks apart at any zoom', () => {
+  it('keeps its ticks apart at any zoom level', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1000, max: 24 * 3600 * SECOND_US }), (length) => {
         const zoomed = { fromUs: 5, toUs: 5 + length, width: 800 };

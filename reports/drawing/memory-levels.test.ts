@@ -3,7 +3,7 @@ import { levelRows } from './downsample.ts';
 
 const EMPTY = { quota: 16, levelUs: 10, actions: [], actionsMeasured: 0 };
 
-describe('levels of memory', () => {
+describe('memory levels', () => {
   it('share one time axis, and are 0 where a node did not grow', () => {
     const levels = [
       { node: 'tidb-1', fromUs: 20, consumed: 7 },
@@ -19,7 +19,7 @@ describe('levels of memory', () => {
     });
   });
 
-  it('of a long run are thinned, and keep the highest', () => {
+  it('of a long run are downsampled, and keep the peak', () => {
     const levels = Array.from({ length: 30_000 }, (_, i) => ({
       node: 'tidb-0',
       fromUs: i * 10,

@@ -26,7 +26,7 @@ const QUIET: TimelineSource = {
 };
 
 describe('the lanes of the timeline', () => {
-  it('are the nodes alone when nothing else is to be told', () => {
+  it('are only the nodes if nothing happened', () => {
     expect(toLanes(QUIET)).toEqual([{ name: 'tikv-0', isNode: true, spans: [] }]);
   });
 
@@ -47,7 +47,7 @@ describe('the lanes of the timeline', () => {
     expect(lanes.map(({ spans }) => spans.length)).toEqual([1, 1]);
   });
 
-  it('show when a server did not answer, and whether that was planned', () => {
+  it('show when a server did not respond, and whether that was planned', () => {
     const seen = { node: 'tikv-0', fromUs: 0, untilUs: 1, why: 'refused', waitedUs: 2_000_000 };
     const outages = [{ ...seen, fault: 'kill tikv-0' }, seen];
     const [lane] = toLanes({ ...QUIET, outages });
@@ -57,7 +57,7 @@ describe('the lanes of the timeline', () => {
     ]);
   });
 
-  it('tell the pointer the whole story of a fault', () => {
+  it('have a tooltip with all details of a fault', () => {
     const faults = [{ ...KILL, healed: false, note: 'it did not come back' }];
     const [lane] = toLanes({ ...QUIET, faults });
     expect(lane?.spans[0]?.hint.split('\n')).toEqual([
@@ -68,7 +68,7 @@ describe('the lanes of the timeline', () => {
     ]);
   });
 
-  it('end with the operations that matter and the phases', () => {
+  it('end with the key operations and the phases', () => {
     const { report, keyOperations } = toPageData(sampleReport({ verdict: 'invalid' }));
     const lanes = toLanes({ ...report, operations: keyOperations });
     const [operations, phases] = lanes.slice(-2);

@@ -4,7 +4,7 @@ import { failedLines, nameOfLine } from '../wording.ts';
 
 const WRONG = { name: 'a', verdict: 'invalid', cause: 'it is wrong', ops: [], atUs: 7 } as const;
 
-test('checks that one reason kept from running are one line, after those that failed', () => {
+test('checks that could not run for the same reason share a line, after the failed ones', () => {
   const lines = failedLines([
     unknown('b', 'no table'),
     valid('c'),
@@ -19,7 +19,7 @@ test('checks that one reason kept from running are one line, after those that fa
   ]);
 });
 
-test('a run that ended early is the reason of all that could not run', () => {
+test('a run that ended early is the cause for all checks that could not run', () => {
   const checks = [unknown('run.complete', 'ended at 0:00:07'), unknown('b', 'no table'), WRONG];
   expect(failedLines(checks).map(({ names, cause }) => [names, cause])).toEqual([
     [['a'], 'it is wrong'],

@@ -18,10 +18,10 @@ test.each([
   ['draw', 7, 'draw 7'],
   ['draw', ['seat', 7], 'draw ["seat",7]'],
   ['verify', null, 'verify'],
-] as const)('an operation %s with the value %j is told as its steps', (f, value, words) => {
+] as const)('an operation %s with the value %j is formatted as its steps', (f, value, words) => {
   expect(operationWords({ f, value, outcome: 'ok' })).toBe(words);
 });
 
-test('a read without an answer has no value', () => {
+test('a read without a response has no value', () => {
   expect(operationWords({ f: 'txn', value: [['r', 1, null]], outcome: 'info' })).toBe('read key 1');
 });

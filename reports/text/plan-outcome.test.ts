@@ -28,8 +28,8 @@ function happened(atMinute: number, target: string, tookEffect = true): FaultRec
   };
 }
 
-describe('the plan beside its outcome', () => {
-  it('pairs each line with the record that began in its time', () => {
+describe('the plan joined with the fault records', () => {
+  it('pairs each planned fault with the record that began in its interval', () => {
     const plan = [planned(1, 'tikv-0'), planned(5, 'tikv-0')];
     const second = happened(5, 'tikv-0');
     expect(joinPlan(plan, [second])).toEqual([
@@ -38,7 +38,7 @@ describe('the plan beside its outcome', () => {
     ]);
   });
 
-  it('leaves a line alone that the run did not get to', () => {
+  it('has no record for a fault that the run did not reach', () => {
     expect(joinPlan([planned(1, 'pd-0')], [])).toEqual([{ planned: planned(1, 'pd-0') }]);
   });
 
@@ -55,51 +55,51 @@ describe('the plan beside its outcome', () => {
   });
 });
 
-describe('the rows around a moment', () => {
+describe('the rows around a time', () => {
   const rows = [1, 5, 9, 13, 17].map((minute) => ({ happened: happened(minute, 'tikv-0') }));
   const minutes = (atMinute: number, limit: number): number[] => {
     const chosen = rowsAround(rows, atMinute * MINUTE_US, limit);
     return chosen.map((row) => faultOf(row).atUs / MINUTE_US);
   };
 
-  it('are all of them when they are few', () => {
+  it('are all rows if there are few', () => {
     expect(minutes(6, 5)).toEqual([1, 5, 9, 13, 17]);
   });
 
-  it('stand half before it and half after', () => {
+  it('are half before it and half after', () => {
     expect(minutes(10, 2)).toEqual([9, 13]);
   });
 
-  it('are as many at either end of the run', () => {
+  it('still fill the limit at either end of the run', () => {
     expect(minutes(0, 3)).toEqual([1, 5, 9]);
     expect(minutes(99, 3)).toEqual([9, 13, 17]);
   });
 });
 
-describe('the faults around a moment', () => {
-  it('names those in force', () => {
+describe('the description of the faults around a time', () => {
+  it('names the active faults', () => {
     const text = faultsAround([happened(1, 'tikv-0')], 2 * MINUTE_US);
-    expect(text).toBe('In force then: kill tikv-0 (since 0:01:00).');
+    expect(text).toBe('Active faults: kill tikv-0 (since 0:01:00).');
   });
 
-  it('names the last one when none is in force', () => {
+  it('names the last fault if none is active', () => {
     const faults = [happened(1, 'tikv-0'), happened(4, 'pd-0'), happened(20, 'tidb-0')];
     const text = faultsAround(faults, 7 * MINUTE_US);
-    expect(text).toContain('the last, kill pd-0, had ended 1 min 00 s before');
+    expect(text).toContain('the last, kill pd-0, had ended 1 min 00 s earlier');
   });
 
-  it('suspects a fault that ended during the transaction, and the one that came next', () => {
+  it('names a fault that ended during the transaction, or else the next one', () => {
     const faults = [happened(1, 'tikv-0'), happened(9, 'tidb-0')];
     expect(faultsAround(faults, 4 * MINUTE_US, 2 * MINUTE_US)).toBe(
-      'In force then: kill tikv-0 (since 0:01:00).',
+      'Active faults: kill tikv-0 (since 0:01:00).',
     );
     expect(faultsAround(faults, 8 * MINUTE_US, 7 * MINUTE_US)).toContain(
       'and the next, kill tidb-0, began 1 min 00 s later.',
     );
   });
 
-  it('does not suspect a fault that had no effect', () => {
+  it('ignores a fault that had no effect', () => {
     const text = faultsAround([happened(1, 'tikv-0', false)], 2 * MINUTE_US);
-    expect(text).toBe('No fault had been injected by then.');
+    expect(text).toBe('No fault had been injected yet.');
   });
 });

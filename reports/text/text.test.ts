@@ -3,11 +3,11 @@ import { sampleReport } from '../../testing/samples/sample-report.ts';
 import { lastLines, renderText } from './text.ts';
 
 const plain = { colour: false };
-/** First character of every colour sequence of a terminal. */
+/** First character of every terminal colour sequence. */
 const ESCAPE = String.fromCharCode(27);
 
 describe('the report on a terminal', () => {
-  it('ends with verdict, cause, report path and the commands to go on with', () => {
+  it('ends with the verdict, the cause, the report path and follow-up commands', () => {
     const lines = renderText(sampleReport({ verdict: 'invalid' }), plain)
       .trimEnd()
       .split('\n');
@@ -20,7 +20,7 @@ describe('the report on a terminal', () => {
     ]);
   });
 
-  it('names each check that did not hold, with its time, and none that did', () => {
+  it('lists each check that did not pass, with its time, and none that passed', () => {
     const text = renderText(sampleReport({ verdict: 'invalid' }), plain);
     expect(text).toContain('✗ ledger.sum-is-zero at 0:37:12.123: The balances');
     expect(text).not.toContain('ledger.acked-visible');
@@ -31,11 +31,21 @@ describe('the report on a terminal', () => {
     expect(text).toContain('the last, kill tidb-1, had ended');
   });
 
-  it('counts what happened', () => {
+  it('counts operations and faults', () => {
     const text = renderText(sampleReport({ verdict: 'valid' }), plain);
     expect(text).toContain('642,113 ok, 1,841 fail, 312 info');
     expect(text).toContain('17 injected, 16 took effect, 17 healed');
     expect(text).toContain('1:00:00 simulated in 3.2 s (1,119×)');
+  });
+
+  it('shows a speed-up below 1 for a run that was slower than real time', () => {
+    const report = sampleReport({ verdict: 'valid' });
+    const once = { count: 1, shortestUs: 15_700_000, medianUs: 15_700_000, longestUs: 15_700_000 };
+    const counters = report.summary.cluster as NonNullable<typeof report.summary.cluster>;
+    const cluster = { ...counters, leaderless: once, withoutTso: { ...once, count: 0 } };
+    expect(renderText({ ...report, summary: { ...report.summary, cluster } }, plain)).toContain(
+      'recovery      1 region lost its leader (15.7 s); no TSO outages',
+    );
   });
 
   it('says how much slower than the clock a run was', () => {
@@ -50,7 +60,7 @@ describe('the report on a terminal', () => {
     expect(lastLines({ ...report, summary }, plain).split('\n')).toHaveLength(4);
   });
 
-  it('colours only when asked to', () => {
+  it('uses colour only on request', () => {
     const report = sampleReport({ verdict: 'unknown' });
     expect(renderText(report, plain)).not.toContain(ESCAPE);
     expect(renderText(report, { colour: true })).toContain(ESCAPE);

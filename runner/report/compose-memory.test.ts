@@ -7,7 +7,7 @@ import { drain } from '../run/run.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { composeMemory } from './compose-memory.ts';
 
-test('a report has a section on memory only if statements held some', async () => {
+test('a report has a memory section only if statements used memory', async () => {
   const logs = { add() {}, window: () => windowOf([], 0) };
   const memoryOf = async (name: CaseName) => {
     // This version does not track the write buffer.
@@ -25,14 +25,16 @@ test('a report has a section on memory only if statements held some', async () =
   expect((await memoryOf('ledger'))?.worst?.maxConsumed).toBeGreaterThan(0);
 });
 
-test('the log of the worst statement keeps its lines on memory among many others', async () => {
+test('the log of the worst statement keeps its memory lines among many others', async () => {
   const settings = { runTimeUs: 50_000, nemeses: [], accounts: 2000, memQuotaBytes: 2 ** 18 };
   const { result } = await runInMemory({ ...settings, concurrency: 1 }, drain);
   const usage = result.memory as MemoryUsage;
-  const told = BREACH_LOG.slice(2, 12);
-  const lines = told
+  const memoryLines = BREACH_LOG.slice(2, 12);
+  const lines = memoryLines
     .flatMap((line) => [line, ...Array<string>(500).fill('[TIME_COP_WAIT]')])
     .map((line) => ({ atUs: 0, node: usage.worst?.node ?? '', line }));
   const logs: LogStore = { add() {}, window: (_from, _until, limit) => windowOf(lines, limit) };
-  expect(composeMemory(usage, logs, undefined)?.worst?.logs.map(({ line }) => line)).toEqual(told);
+  expect(composeMemory(usage, logs, undefined)?.worst?.logs.map(({ line }) => line)).toEqual(
+    memoryLines,
+  );
 });

@@ -10,12 +10,12 @@ import { drain } from '../run/run.ts';
 import type { Settings } from '../settings/settings.ts';
 import { composeHeadline } from './compose-headline.ts';
 
-/** Headline of a seeded defect of each group: the rule and one sentence, without its numbers. */
+/** The expected headline for one seeded defect of each group, with its numbers masked. */
 const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
   [
     'txn.staleForUpdateTs',
     { runTimeUs: 100_000 },
-    'txn.decision: the transaction of T locked ledger_accounts(accN, …) with a stale ' +
+    'txn.decision: the transaction started at T locked ledger_accounts(accN, …) with a stale ' +
       'for_update_ts: the row has a newer commit at T',
   ],
   [
@@ -42,7 +42,7 @@ const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
   [
     'clock.ttlFromLocalClock',
     {},
-    'txn.decision: the transaction of T requested a lock TTL of N s from now (expected at most N s)',
+    'txn.decision: the transaction started at T requested a lock TTL of N s from now (expected at most N s)',
   ],
   [
     'mem.trackerLeak',
@@ -54,7 +54,7 @@ const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
     'client.unknownAsFail',
     {},
     'truth.outcomes: transfer #N was reported as failed (Lost connection to MySQL server during ' +
-      'query), but its transaction was asked to commit and never answered; N more were misr…',
+      'query), but its transaction was left undetermined: its commit request got no respons…',
   ],
   ['sql.indexEntryLeft', {}, 'pbank.balances: operation N read balances that sum up to N, not N'],
   [
@@ -67,7 +67,7 @@ const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
   [
     'txn.memLockInvisible',
     { seed: '3' },
-    'txn.snapshot: a read at ts N missed the write of the transaction of T to ' +
+    'txn.snapshot: a read at ts N missed the write of the transaction started at T to ' +
       'ledger_accounts(accN, …), which has commit_ts N',
   ],
   [
@@ -78,7 +78,7 @@ const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
   ],
 ];
 
-test.each(HEADLINES)('the headline of %s tells its cause', async (bug, shorter, headline) => {
+test.each(HEADLINES)('the headline of %s states its cause', async (bug, shorter, headline) => {
   const recipe = MUTANT_RECIPES.find(({ bugs }) => bugs.length === 1 && bugs[0] === bug);
   if (recipe === undefined) throw new Error(`no recipe for ${bug}`);
   const settings: Settings = {
@@ -93,7 +93,7 @@ test.each(HEADLINES)('the headline of %s tells its cause', async (bug, shorter, 
   expect(signatureOf(violated, sentence)).toBe(headline);
 });
 
-test('the headline of a client that was told of a failure that was none tells its cause', () => {
+test('the headline of a committed transfer that was reported as failed states its cause', () => {
   const checks = judgeScript(2, 'verify 0\ng1 fail 1+5 2-5 seen\nadmin ok\nprogress verifier ok');
   expect(composeHeadline([...checks.values()])).toEqual({
     violated: 'ledger.no-phantom',
@@ -110,13 +110,13 @@ test('a headline leaves the number of anomalies to the list of checks', () => {
   expect(headline?.sentence).toBe('operation 9 saw 3');
 });
 
-test('a headline tells thousands of rows apart, and timestamps by their times', () => {
+test('a headline formats row counts with separators, and timestamps as times', () => {
   const sentenceOf = (name: string, cause: string): string | undefined =>
     composeHeadline([invalid(name, cause)])?.sentence;
   expect(sentenceOf('a.b', 'the sort query returned 8064 rows instead of 19146')).toBe(
     'the sort query returned 8,064 rows instead of 19,146',
   );
   expect(sentenceOf('a.b', 'transaction 7143686147 was committed at 7235436551')).toBe(
-    'the transaction of 0:00:26.251 was committed at 0:00:26.601',
+    'the transaction started at 0:00:26.251 was committed at 0:00:26.601',
   );
 });

@@ -43,7 +43,7 @@ async function retraced(bug: BugName): Promise<Retraced> {
     },
     drain,
   );
-  if (found === undefined) throw new Error('it was not run again');
+  if (found === undefined) throw new Error('the run was not replayed');
   return found;
 }
 
@@ -67,7 +67,7 @@ test('a transfer that was reported as failed is shown with its commit on the sto
   ]);
 });
 
-test('a statement over its quota is shown with its plan', async () => {
+test('a statement that exceeds its quota is shown with its plan', async () => {
   const calm = { accounts: 3, concurrency: 1, nemeses: [], runTimeUs: SECOND_US };
   const options = resolveOptions('ledger', { ...calm, scaleDenominator: 1024 }, () => '1');
   const columns = 'balance, posting_group_id, account_id';
@@ -88,7 +88,7 @@ test('a statement over its quota is shown with its plan', async () => {
   ]);
 });
 
-test('a read of a replica is shown with what the replica had not applied', () => {
+test('a replica read is shown with how far the replica lagged', () => {
   const session = { id: 1 } as Session;
   const answer = {
     columns: ['total'],
@@ -117,8 +117,8 @@ test('a read of a replica is shown with what the replica had not applied', () =>
       store: 'tikv-2',
       sign: 'replica',
       text:
-        'read region 7; it had applied entry 940 of 959, and ' +
-        'tikv-0 led region 7 since 0:00:00.000, in term 6',
+        'read region 7; it had only applied up to index 940 of 959, and ' +
+        'tikv-0 had been leader of region 7 since 0:00:00.000, in term 6',
     },
   ]);
 });

@@ -3,7 +3,7 @@ import type { Op } from '../../checker/history.ts';
 import { invalid } from '../../testing/check-results.ts';
 import { suspectTransfers } from './suspect-transfers.ts';
 
-/** A transfer `from>to amount`, or a reading, from one time to another. */
+/** Builds a history of transfers (`from>to amount`) and reads, each with its start and end. */
 function history(
   ...rows: readonly (readonly [text: string, fromUs: number, toUs: number])[]
 ): Op[] {
@@ -31,7 +31,7 @@ async function suspects(sum: number, ops: readonly Op[]): Promise<number[]> {
   return found.map(({ index }) => index);
 }
 
-test('a wrong sum leads to the last transfers side by side in one account', async () => {
+test('a wrong total points to the last concurrent transfers on one account', async () => {
   const ops = history(['1>2 5', 0, 9], ['2>3 4', 1, 8], ['4>5 3', 2, 7], ['read', 20, 21]);
   expect(await suspects(804, ops)).toEqual([0, 1]);
 });
@@ -43,12 +43,12 @@ test('two transfers between the same accounts are named only if there are no oth
   expect(await suspects(804, alone)).toEqual([0, 2]);
 });
 
-test('a sum that lacks one half of a transfer beside the reading leads to that one', async () => {
+test('a total that lacks half of a concurrent transfer points to that transfer', async () => {
   const ops = history(['1>2 5', 0, 9], ['2>3 4', 1, 8], ['4>5 3', 19, 30], ['read', 20, 21]);
   expect(await suspects(797, ops)).toEqual([2]);
 });
 
-test('a sum that stays wrong was overwritten, whatever went on beside the reading', async () => {
+test('a total that stays wrong is a lost update, whatever was concurrent with the read', async () => {
   const ops = history(['1>2 5', 0, 9], ['2>3 4', 1, 8], ['4>5 3', 19, 30], ['read', 20, 21]);
   const later = { ...(ops[3] as Op), index: 4, invokedAtUs: 40, completedAtUs: 41 };
   expect(await suspects(797, [...ops, { ...later, value: { 0: 397, 1: 400 } }])).toEqual([0, 1]);

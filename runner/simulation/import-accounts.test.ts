@@ -4,7 +4,7 @@ import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from '../run/run.ts';
 import { IMPORTED_ACCOUNTS } from './import-accounts.ts';
 
-test('a large ledger begins with an import, and its rows are all there to the end', async () => {
+test('a large ledger is bulk-imported, and all its rows are present at the end', async () => {
   const accounts = IMPORTED_ACCOUNTS;
   const settings = { accounts, runTimeUs: 1_000_000, nemeses: [], scaleDenominator: 1 };
   const { ops, verdict } = await runInMemory(settings, drain);

@@ -28,8 +28,8 @@ test('--on-panic=finish ends the workload at a panic, and still reads the ledger
 
 test.each<[string, Settings]>([
   ['without the flag', { profile: 'v5.5.0-nightly' }],
-  ['after a cancel by its typed error', { profile: 'v8.5.0', onPanic: 'finish' }],
-])('the workload goes on to its end %s', async (_, settings) => {
+  ['after a cancellation with a typed error', { profile: 'v8.5.0', onPanic: 'finish' }],
+])('the workload runs to its end %s', async (_, settings) => {
   const { workedUs, checks, panics } = await outgrown(settings);
   expect(panics).toBeGreaterThan(0);
   expect(workedUs).toBe(RUN_US);

@@ -27,11 +27,11 @@ function explained(...seen: ReturnType<typeof outage>[]): (string | undefined)[]
   return explainOutages(seen, [KILL], new Waits()).map(({ fault }) => fault);
 }
 
-test('an outage belongs to the fault that hit its server then', () => {
+test('an outage is attributed to the fault that was active on its server', () => {
   expect(explained(outage('db-0', 10), outage('db-0', 30))).toEqual(['kill db-0', undefined]);
 });
 
-test('a fault of another server may keep one from answering, but not end its process', () => {
+test('a fault on another server explains a timeout, but not a refused connection', () => {
   const silent = outage('db-1', 11, 'gave up waiting for an answer');
   expect(explained(silent, outage('db-1', 12))).toEqual(['kill db-0', undefined]);
 });
@@ -57,9 +57,9 @@ test('clients wait from their first failure to the next success', () => {
   expect(waitedUs).toBe(6 * SECOND_US);
 });
 
-test('a run says what its servers did', () => {
+test('the summary of a run says whether its outages were planned', () => {
   const all = explainOutages([outage('db-0', 10), outage('db-0', 30)], [KILL], new Waits());
-  expect(outagesInWords(all)).toBe('1 outage that no fault of the plan explains');
-  expect(outagesInWords(all.slice(0, 1))).toBe('all outages came from faults of the plan');
+  expect(outagesInWords(all)).toBe('1 outage that no planned fault explains');
+  expect(outagesInWords(all.slice(0, 1))).toBe('all outages were caused by planned faults');
   expect(outagesInWords([])).toBe('no server had an outage');
 });

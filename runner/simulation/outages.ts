@@ -48,9 +48,9 @@ function explainingFault(
 export function outagesInWords(outages: readonly Outage[]): string {
   const unexplained = outages.filter(({ fault }) => fault === undefined).length;
   if (unexplained > 0)
-    return `${counted(unexplained, 'outage')} that no fault of the plan explains`;
+    return `${counted(unexplained, 'outage')} that no planned fault explains`;
   if (outages.length === 0) return 'no server had an outage';
-  return 'all outages came from faults of the plan';
+  return 'all outages were caused by planned faults';
 }
 
 interface Wait {

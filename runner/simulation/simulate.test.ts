@@ -52,7 +52,7 @@ async function watched(
 }
 
 describe('a simulation', () => {
-  test('goes through its phases and heals before the last', async () => {
+  test('runs its phases in order and heals all faults before the last', async () => {
     const world = new EmptyWorld();
     const workload = new Clockwork(world);
     const { ops, phases, result } = await watched(world, workload);
@@ -106,7 +106,7 @@ describe('a simulation', () => {
     expect(result.checks[0]).toMatchObject({ cause });
   });
 
-  test('that is interrupted ends at once, is judged as far as it came, and says so', async () => {
+  test('that is interrupted ends immediately, is checked up to there, and says so', async () => {
     const world = new EmptyWorld();
     const stop = (state: RunState): boolean => state.nowUs >= 7 * SECOND_US;
     const { ops, result } = await watched(world, new Clockwork(world), stop);
@@ -121,7 +121,7 @@ describe('a simulation', () => {
     expect(world.alive).toBe(true);
   });
 
-  test('whose tables cannot be made is unknown, and not the fault of the harness', async () => {
+  test('whose setup fails is unknown, but has not crashed', async () => {
     const world = new EmptyWorld();
     const workload = new Clockwork(world);
     workload.setup = () => Promise.reject(new Error('no leader'));
@@ -133,7 +133,7 @@ describe('a simulation', () => {
     expect([result.crashed, workload.seen]).toEqual([false, []]);
   });
 
-  test('whose case breaks down is unknown, and the fault of the harness', async () => {
+  test('whose case throws is unknown, and has crashed', async () => {
     const world = new EmptyWorld();
     const workload = new Clockwork(world);
     workload.run = () => Promise.reject(new Error('of undefined'));
@@ -143,25 +143,25 @@ describe('a simulation', () => {
     expect(result.crashed).toBe(true);
   });
 
-  test('whose case never ends a phase is given up', async () => {
+  test('whose case never finishes a phase times out', async () => {
     const world = new EmptyWorld();
     const workload = new Clockwork(world);
     workload.finish = () => new Promise(() => {});
     const { result } = await watched(world, workload);
     expect(result.checks[0]).toMatchObject({
       verdict: 'unknown',
-      cause: expect.stringMatching(/^never ended in the liveness phase, at 2:00:\d\d/),
+      cause: expect.stringMatching(/^timed out in the liveness phase, at 2:00:\d\d/),
     });
   });
 
-  test('rejects when its observer cannot go on, even if the case catches the error', async () => {
+  test('rejects when its observer throws, even if the case catches the error', async () => {
     const world = new EmptyWorld();
     await expect(watched(world, new Clockwork(world), undefined, true)).rejects.toThrow(
       'the disk is full',
     );
   });
 
-  test('a violated assertion ends the run at once and is its verdict', async () => {
+  test('an invariant violation ends the run immediately and decides its verdict', async () => {
     const world = new EmptyWorld();
     world.at(5 * SECOND_US, () => {
       throw new InvariantViolation('raft.lease', 5 * SECOND_US, 'region 7: seen');
@@ -187,15 +187,15 @@ test('log lines have the time at which they were written', async () => {
   expect(written).toEqual(logs.map(({ atUs }) => Math.floor(atUs / 1000) % 1000));
 });
 
-test('a ledger beyond its memory quota is verified in parts, and the check says so', async () => {
+test('a ledger that exceeds its memory quota is verified in parts, and the check says so', async () => {
   const tight = { concurrency: 2, memQuotaBytes: 2 ** 21, runTimeUs: SECOND_US, nemeses: [] };
   const { verdict, result } = await runInMemory(tight, drain);
   expect(verdict.verdict).toBe('valid');
   const rate = result.checks.find(({ name }) => name === 'ledger.verification-rate');
-  expect(JSON.stringify(rate)).toMatch(/1 of \d+ asked in parts/);
+  expect(JSON.stringify(rate)).toMatch(/1 of \d+ ran in parts/);
 });
 
-test('a reader that needs minutes for a large table is not taken for stuck', async () => {
+test('a reader that needs minutes for a large table is not considered stuck', async () => {
   const large = { accounts: 12_000, scaleDenominator: 1024, memQuotaBytes: 2 ** 26 };
   const memoryMix = { sort: 1, join: 1, aggregate: 1, distinct: 1 };
   const calm = { concurrency: 2, runTimeUs: 10 * SECOND_US, nemeses: [] };
