@@ -22,7 +22,7 @@ async function failing(interrupted: boolean): Promise<string[]> {
   return database.ops.map(({ f, outcome }) => `${f} ${outcome}`);
 }
 
-test('a client that does not succeed in time records a failure, unless it was interrupted', async () => {
+test('a client that misses its deadline records a failure, unless interrupted', async () => {
   expect(await failing(false)).toEqual(['progress fail']);
   expect(await failing(true)).toEqual([]);
 });

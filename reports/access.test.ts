@@ -65,8 +65,8 @@ function onReport<T>(options: BrowserContextOptions, use: (page: Page) => Promis
 }
 
 describe('the report page', () => {
-  it.each(['has no axe violations in %s mode', 'dark'] as const)(
-    'has no findings of axe in %s',
+  it.each(['light', 'dark'] as const)(
+    'has no axe violations in %s mode',
     async (colorScheme) => {
       const findings = await onReport({ colorScheme }, async (page) => {
         await page.evaluate(axe.source);

@@ -1,3 +1,4 @@
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -6,7 +7,6 @@ import { ANY_TEXT } from '../testing/xml.ts';
 import { bucketNumbers, type PageSeries, ROW_LIMIT, toPageData } from './page-data.ts';
 import { pack } from './template.ts';
 
-const SECOND_US = 1_000_000;
 
 function unpack(packed: string): unknown {
   return JSON.parse(gunzipSync(Uint8Array.from(Buffer.from(packed, 'base64'))).toString());

@@ -1,10 +1,10 @@
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatVirtualTime } from '../checker/virtual-time.ts';
 import { clock, clockMs, span } from './virtual-time.ts';
 import { durations } from './wording.ts';
 
-const SECOND_US = 1_000_000;
 
 describe('virtual time', () => {
   it('is shown as h:mm:ss, truncated rather than rounded', () => {

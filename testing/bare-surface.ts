@@ -13,7 +13,7 @@ import type {
 /** Idle nodes in a real simulated world: just enough to inject faults into. */
 export class BareSurface implements FaultSurface {
   readonly clientId = 0;
-  /** The member of PD that leads; set by hand. */
+  /** The PD leader; set by the test. */
   leader: number | undefined = undefined;
   /** Emits an event that faults can wait for. */
   happens: (event: TriggerEvent, node: number) => void = () => {};

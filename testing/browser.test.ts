@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { findChromium, withPage } from './browser.ts';
 
 describe('finding a browser', () => {
-  test('the first folder that holds one wins, and none is found where none is', () => {
+  test('searches the folders in order, and returns undefined if none has one', () => {
     const folder = mkdtempSync(join(tmpdir(), 'wavetank-browser-'));
     try {
       expect(findChromium([folder])).toBeUndefined();
@@ -21,7 +21,7 @@ describe('finding a browser', () => {
 });
 
 describe('a page', () => {
-  test('has the size and colours asked for, and runs scripts', async () => {
+  test('has the requested size and colour scheme, and runs scripts', async () => {
     const options = { viewport: { width: 320, height: 200 }, colorScheme: 'dark' } as const;
     const seen = await withPage(
       (page) =>

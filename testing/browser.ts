@@ -1,6 +1,6 @@
 /**
- * A browser for tests: the core must run in one with the same trace, and a report must be readable
- * in one. Playwright drives the system's Chromium; it downloads none of its own.
+ * A browser for tests: the core must produce the same trace in one, and reports must render in one.
+ * Playwright drives the system's Chromium and downloads no browser.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +16,8 @@ const FOLDERS = [
 ];
 
 /**
- * Tests run as root in containers, where the sandbox cannot be set up; no GPU is there; and the
- * browser shall ask nothing of the network on its own account.
+ * Tests run as root in containers, without a sandbox or a GPU, and the browser must make no
+ * background network requests.
  */
 const FLAGS = [
   '--headless',
@@ -30,9 +30,7 @@ const FLAGS = [
   '--disable-sync',
 ];
 
-/**
- * Path of the first Chromium, or browser made of it, in these folders (PATH first, if not given).
- */
+/** Path of the first Chromium-based browser in these folders; by default PATH comes first. */
 export function findChromium(folders: readonly string[] = searchFolders()): string | undefined {
   const paths = NAMES.flatMap((name) => folders.map((folder) => join(folder, name)));
   return paths.find((path) => existsSync(path));
@@ -55,7 +53,7 @@ export async function withPage<T>(
   }
 }
 
-/** Starts the browser, which has no window. */
+/** Starts a headless browser. */
 export function startBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: findChromium() ?? install(), args: FLAGS });
 }

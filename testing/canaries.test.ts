@@ -1,7 +1,8 @@
 /**
- * Canaries: each seeded defect must be seen, by the check it is listed with. A harness whose checks
- * cannot fail proves nothing; these are its track record.
+ * Each of these seeded defects must be detected by the check that it is listed with. This shows
+ * that the checks can fail.
  */
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { describe, expect, test } from 'vitest';
 import { BUGS, type BugName } from '../cluster/shared/bugs.ts';
 import type { Plan } from '../nemesis/plan.ts';
@@ -9,9 +10,8 @@ import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
 
-const SECOND_US = 1_000_000;
 
-/** Few accounts, so that postings meet all the time. */
+/** Few accounts, so that transfers conflict constantly. */
 const HOT: Settings = {
   preset: 'hot',
   scaleDenominator: 1,
@@ -49,16 +49,16 @@ const KILL: Plan = {
   ],
 };
 
-interface Canary {
+interface Detection {
   readonly settings: Settings;
   readonly plan?: Plan;
   readonly seed: string;
-  /** The check that sees it. */
+  /** The check that detects it. */
   readonly check: string;
 }
 
-/** Others are caught by the tests of their chapter, and all of them by `wavetank mutants`. */
-const CANARIES: Readonly<Partial<Record<BugName, Canary>>> = {
+/** Other defects are covered by the tests of their modules, and all by `wavetank mutants`. */
+const DETECTIONS: Readonly<Partial<Record<BugName, Detection>>> = {
   'txn.lockRecordDropped': { settings: HOT, seed: '1', check: 'cluster.invariants' },
   'client.undeterminedAsFail': {
     settings: KILLED,
@@ -75,9 +75,9 @@ const CANARIES: Readonly<Partial<Record<BugName, Canary>>> = {
   'sql.limitBeforeOrder': { settings: HOT, seed: '1', check: 'ledger.causality-unique' },
 };
 
-describe('every seeded defect is seen by the check it is listed with', () => {
-  for (const [bug, canary] of Object.entries(CANARIES)) {
-    const { settings, plan, seed, check } = canary;
+describe('every seeded defect is detected by the check it is listed with', () => {
+  for (const [bug, detection] of Object.entries(DETECTIONS)) {
+    const { settings, plan, seed, check } = detection;
     test(`${bug} (${BUGS[bug as BugName]}): ${check}`, async () => {
       const { result } = await runInMemory({ ...settings, seed, bugs: [bug] }, drain, plan);
       const invalid = result.checks.filter(({ verdict }) => verdict === 'invalid');
@@ -88,7 +88,9 @@ describe('every seeded defect is seen by the check it is listed with', () => {
 
 describe('without a defect the same runs are valid', () => {
   const runs = { hot: { settings: HOT }, killed: { settings: KILLED, plan: KILL } };
-  for (const [name, { settings, plan }] of Object.entries<Omit<Canary, 'seed' | 'check'>>(runs)) {
+  for (const [name, { settings, plan }] of Object.entries<Omit<Detection, 'seed' | 'check'>>(
+    runs,
+  )) {
     test(name, async () => {
       const { result } = await runInMemory({ ...settings, seed: '2' }, drain, plan);
       expect(result.checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);

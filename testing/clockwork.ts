@@ -1,3 +1,4 @@
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
 import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
@@ -7,7 +8,6 @@ import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
 
-const SECOND_US = 1_000_000;
 
 /** The truth about a cluster in which nothing has happened. */
 export const NOTHING_KNOWN: Truth = {
@@ -24,7 +24,7 @@ export const NOTHING_KNOWN: Truth = {
   rowAt: () => [],
 };
 
-/** A world of one node, in which nothing happens but time. */
+/** A cluster of one idle node, in which only time passes. */
 export class EmptyWorld extends BareSurface implements SimulatedCluster {
   readonly source = { nodeCount: 1, connect: () => Promise.reject(new Error('no server')) };
   readonly checkpoints = [];
@@ -107,7 +107,7 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
   }
 }
 
-/** A case that notes the calls of its phases, and does one thing a second. */
+/** A case that records when its phases start, and completes one operation per second. */
 export class Clockwork implements Case {
   readonly name = 'clockwork';
   readonly summary = '';

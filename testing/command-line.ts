@@ -8,27 +8,27 @@ export interface Ended {
 }
 
 /**
- * Runs a command line in a folder, in the process of the test: a process of its own would load and
- * compile everything anew. For signals and worker processes there is `testing/program.ts`.
+ * Runs a command line in a folder, inside the test process, because a new process would have to
+ * load and compile everything again. For signals and worker processes, use `testing/program.ts`.
  */
 export async function wavetankIn(folder: string, ...args: readonly string[]): Promise<Ended> {
   const { argv, stdout, stderr } = process;
   const before = process.cwd();
-  const told = [stdout, stderr].map(collect);
+  const captured = [stdout, stderr].map(collect);
   process.chdir(folder);
   process.argv = [process.execPath, 'wavetank'];
   try {
     const exitCode = await commandLine(args);
-    const [out = '', err = ''] = told.map(({ text }) => text().replace(/\n$/, ''));
+    const [out = '', err = ''] = captured.map(({ text }) => text().replace(/\n$/, ''));
     return { exitCode, stdout: out, stderr: err };
   } finally {
-    for (const { restore } of told) restore();
+    for (const { restore } of captured) restore();
     process.argv = argv;
     process.chdir(before);
   }
 }
 
-/** Keeps what is written to a stream instead of passing it on. */
+/** Captures what is written to a stream instead of passing it on. */
 function collect(stream: NodeJS.WriteStream): { text(): string; restore(): void } {
   const { write } = stream;
   const pieces: string[] = [];

@@ -1,6 +1,6 @@
 import type { BugName, Bugs } from '../cluster/shared/bugs.ts';
 
-/** A seeded defect, and a course of events that ends otherwise with it. */
+/** A seeded defect, and a scenario whose result it changes. */
 export interface DefectCase {
   readonly bug: BugName;
   readonly title: string;

@@ -10,13 +10,13 @@ import { runInMemory } from './run-in-memory.ts';
 
 const SEED = '20220222';
 
-describe('the same seed leaves the same trace', () => {
+describe('the same seed gives the same trace', () => {
   let first: ShortRun;
   beforeAll(async () => {
     first = await shortLedger(SEED, drain);
   });
 
-  test('and there is something to compare: clients worked, nodes were killed', () => {
+  test('and the run is not trivial: clients worked, and nodes were killed', () => {
     expect(first.events).toBeGreaterThan(10_000);
     expect(first.operations).toBeGreaterThan(100);
     expect(first.faults).toBeGreaterThan(0);
@@ -39,7 +39,7 @@ describe('the same seed leaves the same trace', () => {
   });
 });
 
-test('a process gives each seed of a soak its trace, whichever seeds it had before', async () => {
+test('the trace of a seed does not depend on the seeds that its process ran before', async () => {
   const runTime = { fromUs: 2e6, toUs: 2e6 };
   const pins = { preset: 'oom', scaleDenominator: 1024, accounts: 20, concurrency: 5 } as const;
   const swarm = { pins, nemeses: NEMESES.map(({ name }) => name), runTime };

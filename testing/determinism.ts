@@ -1,11 +1,11 @@
 /**
- * One short run of the ledger with kills in it, for comparing traces: within a process, and between
- * Node and a browser. Everything it imports must do without Node; a test bundles it.
+ * One short ledger run with kills, for comparing traces within a process and between Node and a
+ * browser. A test bundles it, so nothing that it imports may need Node.
  */
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { messageDrain } from '../runner/simulation/page-worker.ts';
 import { runInMemory } from './run-in-memory.ts';
 
-const SECOND_US = 1_000_000;
 /** Long enough for kills, short enough for a browser that simulates it in a test. */
 const RUN_TIME_US = 20 * SECOND_US;
 
@@ -29,7 +29,7 @@ export async function shortLedger(seed: string, drain = messageDrain()): Promise
   const settings = {
     seed,
     runTimeUs: RUN_TIME_US,
-    // So few that postings meet, though at the pace of the preset.
+    // Few enough for transfers to conflict at the preset's rate.
     accounts: 100,
     nemeses: ['random_kill'],
   } as const;

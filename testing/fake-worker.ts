@@ -5,16 +5,16 @@ import type { WorkerProgram } from '../runner/worker/worker-process.ts';
 
 /**
  * Behaviour of a scripted worker, instead of a run:
- * - `valid`, `invalid`, `no-progress`, `unknown`, `case-crash`: it answers so;
+ * - `valid`, `invalid`, `no-progress`, `unknown`, `case-crash`: it reports that result;
  * - `other-trace`: it is valid, but its replay gives another trace;
  * - `replay-crash`: it is valid, but its replay crashes;
  * - `crash`: it throws; `crash-if-warm`: it does if its process has run another seed before;
- * - `memory`: it takes memory until the engine gives up;
- * - `suicide`: SIGKILL, as from a kernel short of memory;
- * - `hang`: it ends when asked to, as a slow run does; `deaf`: it never looks up from its loop;
+ * - `memory`: it allocates until the heap is exhausted;
+ * - `suicide`: SIGKILL, as from the kernel's OOM killer;
+ * - `hang`: it ends on request, as a slow run does; `deaf`: it spins and ignores requests;
  * - `wait`: it is valid, but only after a file `go` has appeared beside the script;
- * - `found-…`: it sees a violation, and then does as the rest says: it is invalid when it is asked
- *   to end (`found-hang`), or never gets to say so, but its history shows it.
+ * - `found-…`: its history shows a violation, and then it behaves as the rest of the name says.
+ *   Only `found-hang` reports the violation itself, when it is stopped.
  */
 export type FakeRun =
   | 'valid'
@@ -45,7 +45,7 @@ export function fakeWorker(folder: string, runs: Readonly<Record<string, FakeRun
 
 const CALLS = 'calls.txt';
 
-/** A task that a worker was given, and the process that it was given to. */
+/** A task that a worker received, and the worker's process id. */
 export interface Call {
   readonly pid: number;
   readonly run?: RunOptions;

@@ -1,12 +1,10 @@
-/**
- * Runs in which all went well, and a check once said otherwise: the other side of the canaries.
- */
+/** Correct runs that a check once reported as invalid: regression tests for false alarms. */
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { expect, test } from 'vitest';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
 
-const SECOND_US = 1_000_000;
 
 const CALM: Settings = {
   runTimeUs: SECOND_US,
@@ -21,7 +19,7 @@ const CALM: Settings = {
 
 test.each<[title: string, settings: Settings]>([
   [
-    'a HashAgg is cancelled while one below it, which has spilled, still gives its groups',
+    'a HashAgg is cancelled while a spilled HashAgg below it is still returning groups',
     {
       seed: '47',
       memQuotaBytes: 2448 * 1024,

@@ -1,9 +1,9 @@
 /**
- * A module that has no space left for files whose path matches: a stand-in for a disk that fills up
- * at that very write, which needs no rights and no luck. To be loaded before the program, or by
- * {@link onFullDisk}.
+ * A module that makes writes to matching paths fail with ENOSPC. It simulates a disk that fills up
+ * at exactly that write, deterministically and without privileges. Load it before the program, or
+ * use {@link onFullDisk}.
  *
- * @param room bytes that these files may still take
+ * @param room bytes that may still be written to these files
  */
 export function diskFullFor(pattern: string, room = 0): string {
   const code = `
@@ -40,12 +40,12 @@ export function diskFullFor(pattern: string, room = 0): string {
   return `data:text/javascript,${encodeURIComponent(code)}`;
 }
 
-/** The same for something that is done in this process. */
+/** Runs `act` in this process with a full disk. */
 export async function onFullDisk<T>(
   [pattern, room]: readonly [pattern: string, room: number],
   act: () => Promise<T>,
 ): Promise<T> {
-  // Each has a module of its own: one that is imported again does nothing.
+  // A unique URL, because importing the same module again would not run it.
   const url = `${diskFullFor(pattern, room)}//${performance.now()}`;
   const { giveRoom } = (await import(url)) as { giveRoom(): void };
   try {

@@ -16,7 +16,7 @@ test('a command has a prefix, a name, and arguments that are positional or named
   expect(args.unused()).toEqual([]);
 });
 
-test('! announces an error, parentheses silence, with or without a prefix', () => {
+test('! expects an error and parentheses discard output, with or without a prefix', () => {
   expect(parseCommand('!get a')).toMatchObject({ name: 'get', expectError: true, silent: false });
   expect(parseCommand('(t1: !get a)')).toMatchObject({
     prefix: 't1',
@@ -26,7 +26,7 @@ test('! announces an error, parentheses silence, with or without a prefix', () =
   });
 });
 
-test('> passes the rest of the line as it stands', () => {
+test('> passes the rest of the line verbatim', () => {
   const line = parseCommand("c1: [plan,ops] !> SELECT 'a  b=1' FROM t WHERE (a = 1)");
   expect(line).toMatchObject({ prefix: 'c1', name: '>', expectError: true, silent: false });
   expect(line.raw).toBe("SELECT 'a  b=1' FROM t WHERE (a = 1)");
@@ -38,7 +38,7 @@ test('> passes the rest of the line as it stands', () => {
   expect(parseCommand('(> INSERT INTO t VALUES (1))').raw).toBe('INSERT INTO t VALUES (1)');
 });
 
-test('quotes are those of JSON and may stand anywhere in a word', () => {
+test('quotes follow JSON and may appear anywhere in a word', () => {
   const { args } = parseCommand('say why="my \\"last\\" is 3@1" "a b"=c "x=1" p["q r"]');
   expect(args.text('why')).toBe('my "last" is 3@1');
   expect(args.pairs()).toEqual([['a b', 'c']]);

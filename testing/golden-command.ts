@@ -3,9 +3,9 @@
  *
  * ```text
  * t1: !get a b at=15        session t1, an error is expected, two positional arguments, one named
- * (t1: commit ts=2)         its output is dropped: it only sets the scene
- * c1: [plan] > SELECT 1     the rest of the line goes to the runner as it is, with the tag `plan`
- * check why="no answer"     quotes as in JSON
+ * (t1: commit ts=2)         its output is dropped: it is only setup
+ * c1: [plan] > SELECT 1     the rest of the line goes to the runner verbatim, with the tag `plan`
+ * check why="no result"     quotes as in JSON
  * ```
  */
 
@@ -15,9 +15,9 @@ export interface Command {
   readonly prefix: string | undefined;
   /** The first word, or `>` for a raw command. */
   readonly name: string;
-  /** Everything behind the first word, and the tags. */
+  /** Everything after the first word, and the tags. */
   readonly args: Args;
-  /** The text behind `>`; empty for any other command. */
+  /** The text after `>`; empty for any other command. */
   readonly raw: string;
   /** Written with `!`: the command must end in an {@link ExpectedError}. */
   readonly expectError: boolean;
@@ -25,22 +25,22 @@ export interface Command {
   readonly silent: boolean;
 }
 
-/** Executes the commands of one script: a small world, made afresh for each script. */
+/** Executes the commands of one script. Each script gets a new runner. */
 export interface CommandRunner {
   /**
-   * Executes one command and answers with its output: lines, or text that may hold several. Throws
-   * {@link ExpectedError} where the command fails as a command can; anything else that is thrown
-   * fails the test, `!` or not. An unknown name is {@link unknownCommand}.
+   * Executes one command and returns its output, as lines or as one string. Throws {@link
+   * ExpectedError} for a failure that the script may expect; any other exception fails the test,
+   * with or without `!`. For an unknown name, call {@link unknownCommand}.
    */
   run(command: Command): readonly string[] | string | Promise<readonly string[] | string>;
 }
 
-/** A failure that belongs to the world under test. The script shows its message. */
+/** An error of the system under test. The script shows its message. */
 export class ExpectedError extends Error {
   override readonly name = 'ExpectedError';
 }
 
-/** The answer to a command that a runner does not know. */
+/** Throws for a command that a runner does not know. */
 export function unknownCommand(command: Command): never {
   throw new Error(`unknown command ${command.name}`);
 }
@@ -65,14 +65,14 @@ export class Args {
     this.tags = own(true);
   }
 
-  /** The value of `key=…`; throws if it is not there. */
+  /** The value of `key=…`; throws if it is missing. */
   text(key: string): string {
     const value = this.optionalText(key);
     if (value === undefined) throw new Error(`${key}= is missing`);
     return value;
   }
 
-  /** The value of `key=…`, if it is there. */
+  /** The value of `key=…`, if present. */
   optionalText(key: string): string | undefined {
     return this.take((argument) => argument.key === key)?.value;
   }
@@ -82,13 +82,13 @@ export class Args {
     return toInteger(key, this.text(key));
   }
 
-  /** The value of `key=…` as a safe integer, if it is there. */
+  /** The value of `key=…` as a safe integer, if present. */
   optionalInteger(key: string): number | undefined {
     const value = this.optionalText(key);
     return value === undefined ? undefined : toInteger(key, value);
   }
 
-  /** Whether the bare word stands among the arguments. */
+  /** Whether the bare word is among the arguments. */
   flag(word: string): boolean {
     return (
       this.take((argument) => argument.key === undefined && argument.value === word) !== undefined
@@ -102,7 +102,7 @@ export class Args {
     return found !== undefined;
   }
 
-  /** The next positional argument; throws if there is none. `name` stands in the error. */
+  /** The next positional argument; throws an error that mentions `name` if there is none. */
   next(name: string): string {
     const value = this.optionalNext();
     if (value === undefined) throw new Error(`${name} is missing`);
@@ -114,12 +114,12 @@ export class Args {
     return this.take((argument) => argument.key === undefined)?.value;
   }
 
-  /** All positional arguments not yet asked for, in the order written. */
+  /** All positional arguments that have not been read, in order. */
   rest(): string[] {
     return this.takeAll((argument) => argument.key === undefined).map(({ value }) => value);
   }
 
-  /** All `key=value` pairs not yet asked for, in the order written. */
+  /** All `key=value` pairs that have not been read, in order. */
   pairs(): [key: string, value: string][] {
     return this.takeAll((argument) => argument.key !== undefined).map(({ key = '', value }) => [
       key,
@@ -157,7 +157,7 @@ function toInteger(key: string, value: string): number {
 
 const LINE = /^(?:(?<prefix>[\w.-]+):)?\s*(?<tags>(?:\[\S*\]\s*)*)(?<error>!)?\s*(?<body>.*)$/s;
 
-/** Reads one command line; throws with the reason if it is not one. */
+/** Parses one command line; throws with the reason if it is malformed. */
 export function parseCommand(line: string): Command {
   const text = line.trim();
   const silent = text.startsWith('(');

@@ -14,7 +14,7 @@ import {
   unknownCommand,
 } from './golden-script.ts';
 
-/** Remembers numbers by name; enough to show every part of the format. */
+/** Stores numbers by name; enough to exercise every part of the format. */
 class Memory implements CommandRunner {
   private readonly values = new Map<string, number>();
 
@@ -60,17 +60,17 @@ describe('scripts in a folder', () => {
   });
 });
 
-describe('playing', () => {
+describe('running a script', () => {
   const play = (script: string): Promise<string> => playScript(script, new Memory(), 'a.txt');
 
-  test('output is filled in where the script has none or another', async () => {
+  test('output is filled in where it is missing or different', async () => {
     expect(await play('# It.\nset a=1\n')).toBe('# It.\nset a=1\n---\na is set\n');
     expect(await play('# It.\nset a=1 quiet\n---\nwrong\n')).toBe(
       '# It.\nset a=1 quiet\n---\nok\n',
     );
   });
 
-  test('blocks end up one empty line apart, comments alone stay as they are', async () => {
+  test('blocks are one empty line apart, and comment-only blocks are preserved', async () => {
     expect(await play('# It.\n\n\n# Now.\nsay hi\n\n\n')).toBe(
       '# It.\n\n# Now.\nsay hi\n---\nhi\n',
     );
@@ -100,7 +100,7 @@ test('a script begins with a sentence', () => {
   expect(() => scriptTitle('# no sentence\n', 'a.txt')).toThrow('a sentence');
 });
 
-test('scripts are rewritten only when asked for, and never under CI', () => {
+test('scripts are rewritten only on request, and never under CI', () => {
   expect(isUpdate({})).toBe(false);
   expect(isUpdate({ UPDATE_GOLDEN: '1', CI: '' })).toBe(true);
   expect(() => isUpdate({ UPDATE_GOLDEN: '1', CI: 'true' })).toThrow('refused under CI');

@@ -1,8 +1,8 @@
 /**
- * Golden scripts: behaviour pinned by text that a person can read.
+ * Golden scripts: data-driven tests with their expected output in readable text.
  *
  * ```text
- * # A reader that meets a live lock is told whose it is.
+ * # A reader that meets a live lock learns its owner.
  * t1: begin ts=10
  * (t1: prewrite a=1 primary=a)
  * t2: !get a
@@ -10,12 +10,12 @@
  * t2: KeyIsLocked a start=10
  * ```
  *
- * The first line is a sentence, the test's title. Then come blocks: commands (see
+ * The first line is a sentence, which becomes the test's title. Blocks follow: commands (see
  * golden-command.ts) and comments, `---`, the output of the commands, and an empty line. An empty
- * line inside the output stands as `|`; a block that prints nothing says `ok`. Output of a command
- * with a prefix carries the prefix. `UPDATE_GOLDEN=1` rewrites the scripts; the diff is for a
- * person to read, so under CI it is refused. The idea is cockroachdb/datadriven's and
- * erikgrinaker/goldenscript's.
+ * line in the output is written as `|`, and a block without output as `ok`. The output of a command
+ * with a prefix carries that prefix. `UPDATE_GOLDEN=1` rewrites the scripts; it is refused under
+ * CI, because a person must review the diff. The idea comes from cockroachdb/datadriven and
+ * erikgrinaker/goldenscript.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -36,8 +36,9 @@ const NO_OUTPUT = 'ok';
 const EMPTY_LINE = '|';
 
 /**
- * Registers one test for each `*.txt` in the folder, with the script's sentence as its title and a
- * fresh world from `makeWorld`. A folder without scripts is an error: nothing tested is not a pass.
+ * Registers one test for each `*.txt` in the folder, titled with the script's first sentence and
+ * run by a new runner from `makeWorld`. A folder without scripts is an error, so that it cannot
+ * pass silently.
  */
 export function runGoldenScripts(folder: URL | string, makeWorld: () => CommandRunner): void {
   const path = folder instanceof URL ? fileURLToPath(folder) : folder;
@@ -56,7 +57,7 @@ function registerScript(path: string, makeWorld: () => CommandRunner, update: bo
   });
 }
 
-/** Whether scripts are to be rewritten; throws if that is asked for under CI. */
+/** Whether scripts should be rewritten; throws if that is requested under CI. */
 export function isUpdate(environment: Readonly<Record<string, string | undefined>>): boolean {
   const { UPDATE_GOLDEN, CI } = environment;
   if (UPDATE_GOLDEN !== '1') return false;
@@ -74,8 +75,8 @@ export function scriptTitle(script: string, path: string): string {
 }
 
 /**
- * Plays a script and answers with the script as it should read. Throws, with file and line, for a
- * line that is no command, an unused argument, and an error that came unannounced or stayed away.
+ * Runs a script and returns it with its actual output. Throws, with file and line, for a malformed
+ * command, an unused argument, and an unexpected or missing error.
  */
 export async function playScript(
   script: string,
@@ -124,7 +125,7 @@ function readBlocks(script: string): Block[] {
   return blocks;
 }
 
-/** A line that begins with two blanks goes on with the raw text of the line before. */
+/** A line that begins with two spaces continues the previous line. */
 function joinContinued(lines: readonly Line[]): Line[] {
   const joined: Line[] = [];
   for (const line of lines) {

@@ -1,7 +1,6 @@
 /**
- * Allowed imports, as rules of dependency-cruiser. The table is that of ARCHITECTURE.md §5: the
- * imports of a folder at run time, and those of types only. Nodes of different kinds (`tikv`, `pd`,
- * `tidb`) share types and meet through messages.
+ * The allowed imports of each folder, at run time and for types only, as dependency-cruiser rules.
+ * Nodes of different kinds (`tikv`, `pd`, `tidb`) share types and communicate through messages.
  */
 import { cruise, type IForbiddenRuleType, type IViolation } from 'dependency-cruiser';
 
@@ -14,9 +13,9 @@ interface Direction {
   readonly mayKnow: readonly string[];
 }
 
-/** Files that put the cluster together or face outwards; no chapter may look up to them. */
+/** Files that assemble the cluster or expose it; none of its modules may import them. */
 const ASSEMBLY = '^cluster/(?:(?:admin|inspect|invariants)/)?[\\w-]+\\.ts$';
-/** The vocabulary all chapters share: key, column, datum, errors, bugs, costs, … */
+/** Definitions that all modules share: keys, columns, datums, errors, seeded defects, costs, … */
 const SHARED = '^cluster/shared/';
 const SIM = '^cluster/sim/';
 const RAFT = '^cluster/raft/';
@@ -25,7 +24,7 @@ const TIKV = '^cluster/tikv/';
 const PD = '^cluster/pd/';
 const TIDB = '^cluster/tidb/';
 const WIRE = '^cluster/wire/';
-/** TiDB's spelling of values, which the protocol shares with it. */
+/** TiDB's formatting of values, which the wire protocol also uses. */
 const LANGUAGE = '^cluster/tidb/language\\.ts$';
 const CHECKER = '^checker/';
 const CASES = '^cases/';
@@ -39,7 +38,7 @@ const TESTS = '(\\.test\\.tsx?$|^testing/)';
 const DIRECTIONS: Readonly<Record<string, Direction>> = {
   sim: { from: SIM, may: [], mayKnow: [] },
   raft: { from: RAFT, may: [], mayKnow: [SIM] },
-  // The list of seeded defects names those of Raft, which that chapter tells by itself.
+  // The list of seeded defects includes those that the Raft module declares.
   shared: { from: SHARED, may: [RAFT, SIM], mayKnow: [MVCC, TIKV, PD] },
   mvcc: { from: MVCC, may: [SHARED], mayKnow: [SIM] },
   tikv: { from: TIKV, may: [SHARED, SIM, MVCC, RAFT], mayKnow: [PD] },
@@ -119,7 +118,7 @@ const LAYER_RULES: readonly IForbiddenRuleType[] = LAYERS.slice(0, -1).map((laye
   to: { path: LAYERS.slice(at + 1).map((higher) => `^${higher}/`) },
 }));
 
-/** The rules: the table, and those that hold everywhere. */
+/** All rules: those from the table, and those that apply everywhere. */
 export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   ...Object.entries(DIRECTIONS).flatMap(([name, direction]) => directionRules(name, direction)),
   ...LAYER_RULES,
@@ -130,14 +129,14 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
     to: { dependencyTypes: ['core'] },
   },
   {
-    name: 'tidb-is-entered-by-its-door',
+    name: 'tidb-is-imported-only-through-its-index',
     severity: 'error',
     from: { path: [ASSEMBLY, RUNNER, '^(?:cli|commands|library|tools)\\b'], pathNot: TESTS },
     to: { path: TIDB, pathNot: ['^cluster/tidb/index\\.ts$', LANGUAGE] },
   },
   {
     name: 'no-cycle',
-    comment: 'types that mention each other load nothing, hence make no cycle',
+    comment: 'type-only imports load nothing, so they cannot form a cycle',
     severity: 'error',
     from: {},
     to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
@@ -176,19 +175,17 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   },
 ];
 
-/** Result of a cruise through the imports. */
+/** Result of checking the imports. */
 export interface Cruise {
   /** Number of files whose imports were read. */
   readonly modules: number;
-  /** One line for each import that breaks a rule. */
+  /** One line for each import that violates a rule. */
   readonly violations: readonly string[];
-  /** By types, too. */
-  readonly largestCircle: readonly string[];
+  /** The largest import cycle, including type-only imports. */
+  readonly largestCycle: readonly string[];
 }
 
-/**
- * Reads the imports of all files in the folders of a repository, and holds them against the rules.
- */
+/** Checks the imports of all files in these folders against the rules. */
 export async function cruiseImports(baseDir: string, folders: string[]): Promise<Cruise> {
   const { output } = await cruise(folders, {
     baseDir,
@@ -197,19 +194,19 @@ export async function cruiseImports(baseDir: string, folders: string[]): Promise
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['import', 'node', 'default', 'types'],
-      // Else each manifest is read anew every few seconds.
+      // Otherwise each manifest is read again every few seconds.
       cachedInputFileSystem: { cacheDuration: 1_800_000 },
     },
     skipAnalysisNotInRules: true,
     ruleSet: { forbidden: [...IMPORT_RULES] },
     validate: true,
   });
-  if (typeof output === 'string') throw new Error('dependency-cruiser answered with text');
+  if (typeof output === 'string') throw new Error('dependency-cruiser returned text');
   const { violations } = output.summary;
   return {
     modules: output.modules.filter(({ source }) => !source.includes('node_modules')).length,
     violations: violations.map(describeViolation),
-    largestCircle: largestCircle(
+    largestCycle: largestCycle(
       new Map(
         output.modules.map(({ source, dependencies }) => [
           source,
@@ -220,8 +217,8 @@ export async function cruiseImports(baseDir: string, folders: string[]): Promise
   };
 }
 
-/** The most files of which each refers to all others, by way of others or not (Tarjan). */
-function largestCircle(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
+/** The largest strongly connected component of the import graph (Tarjan's algorithm). */
+function largestCycle(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
   const lowest = new Map<string, number>();
   const open: string[] = [];
   let largest: readonly string[] = [];
@@ -235,9 +232,9 @@ function largestCircle(imports: ReadonlyMap<string, readonly string[]>): readonl
     }
     lowest.set(file, low);
     if (low < number) return low;
-    const circle = open.splice(open.indexOf(file));
-    for (const one of circle) lowest.set(one, Number.POSITIVE_INFINITY);
-    if (circle.length > largest.length) largest = circle;
+    const component = open.splice(open.indexOf(file));
+    for (const one of component) lowest.set(one, Number.POSITIVE_INFINITY);
+    if (component.length > largest.length) largest = component;
     return Number.POSITIVE_INFINITY;
   };
   for (const file of imports.keys()) if (!lowest.has(file)) visit(file);

@@ -9,14 +9,14 @@ import { cruiseImports } from './import-rules.ts';
 test('every import of the repository goes in an allowed direction', async () => {
   const code = repositoryFiles().filter(isCode);
   const roots = new Set(code.map((path) => path.split('/')[0] ?? path));
-  const { modules, violations, largestCircle } = await cruiseImports(
+  const { modules, violations, largestCycle } = await cruiseImports(
     REPOSITORY,
     [...roots].sort(byName),
   );
   expect(modules).toBeGreaterThanOrEqual(code.length);
   expect(violations).toEqual([]);
-  // Files that know each other's types have to be read together.
-  expect(largestCircle.length, largestCircle.join('\n')).toBeLessThanOrEqual(10);
+  // Files that import each other's types have to be read together.
+  expect(largestCycle.length, largestCycle.join('\n')).toBeLessThanOrEqual(10);
 });
 
 const planted: string[] = [];
@@ -44,11 +44,21 @@ const inline = (path: string): string => `import { type A } from '${path}';\nexp
 test.each([
   ['a store that uses a TiDB node', 'cluster/tikv/a.ts', 'cluster/tidb/b.ts', 'tikv-imports'],
   ['a TiDB node that uses a store', 'cluster/tidb/a.ts', 'cluster/tikv/b.ts', 'tidb-knows-types'],
-  ['physics that uses the vocabulary', 'cluster/sim/a.ts', 'cluster/shared/key.ts', 'sim-imports'],
-  ['MVCC that uses physics', 'cluster/mvcc/a.ts', 'cluster/sim/b.ts', 'mvcc-knows-types-only'],
-  ['a chapter that uses the assembly', 'cluster/pd/a.ts', 'cluster/cluster.ts', 'pd-imports'],
   [
-    'vocabulary that uses a chapter',
+    'a simulator that uses shared definitions',
+    'cluster/sim/a.ts',
+    'cluster/shared/key.ts',
+    'sim-imports',
+  ],
+  [
+    'MVCC that uses the simulator',
+    'cluster/mvcc/a.ts',
+    'cluster/sim/b.ts',
+    'mvcc-knows-types-only',
+  ],
+  ['a module that uses the assembly', 'cluster/pd/a.ts', 'cluster/cluster.ts', 'pd-imports'],
+  [
+    'shared code that uses a module',
     'cluster/shared/key.ts',
     'cluster/mvcc/a.ts',
     'shared-knows-types',
@@ -65,7 +75,7 @@ test.each([
   ['a target that uses a run', 'runner/target/a.ts', 'runner/run/b.ts', 'a-layer-imports'],
   ['a run that uses a command', 'runner/run/a.ts', 'commands/soak/b.ts', 'a-layer-imports'],
   ['a data model that uses a page', 'reports/model/a.ts', 'reports/b.ts', 'a-layer-imports'],
-  ['a runner that reaches into TiDB', 'runner/a.ts', 'cluster/tidb/b.ts', 'tidb-is-entered'],
+  ['a runner that reaches into TiDB', 'runner/a.ts', 'cluster/tidb/b.ts', 'tidb-is-imported'],
   ['a runner that uses the command line', 'runner/a.ts', 'cli.ts', 'nothing-imports-the-command'],
   ['a runner that uses test tools', 'runner/a.ts', 'testing/b.ts', 'only-tests-import-testing'],
 ])('%s is found', async (_, from, to, rule) => {
@@ -74,7 +84,7 @@ test.each([
   expect(found).toEqual([expect.stringMatching(new RegExp(`^${rule}.*${from} → ${to}$`))]);
 });
 
-test('types may be known where values may not be used, however the import is written', async () => {
+test('types may be imported where values may not, in either syntax', async () => {
   expect(
     await violations({
       'cluster/tidb/a.ts': know('../tikv/b.ts'),
@@ -85,12 +95,12 @@ test('types may be known where values may not be used, however the import is wri
   ).toEqual([]);
 });
 
-test('a test may import from anywhere but is no way around for others', async () => {
+test('a test may import from anywhere', async () => {
   const files = { 'cluster/sim/a.test.ts': use('../../runner/b.ts'), 'runner/b.ts': VALUE };
   expect(await violations(files)).toEqual([]);
 });
 
-test('a builtin of Node in the core is found, with and without its prefix', async () => {
+test('a Node built-in in the core is found, with and without its prefix', async () => {
   const found = await violations({
     'checker/a.ts': "import { readFileSync } from 'node:fs';\nexport const b = readFileSync;\n",
     'nemesis/a.ts': "import { join } from 'path';\nexport const b = join;\n",
@@ -109,7 +119,7 @@ test('a cycle is found, unless it is one of types only', async () => {
   expect(found[0]).toMatch(/^no-cycle: runner\/a\.ts → runner\/b\.ts → runner\/a\.ts$/);
 });
 
-test('an import of nothing is found', async () => {
+test('an import that does not resolve is found', async () => {
   const found = await violations({ 'runner/a.ts': use('./none.ts') });
   expect(found).toEqual([expect.stringContaining('every-import-resolves')]);
 });

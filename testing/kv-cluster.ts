@@ -1,6 +1,6 @@
 /**
- * PD, stores and one transaction client without SQL, for tests of transactions. Nothing is mocked;
- * only the wiring is shorter than in `cluster/cluster.ts`.
+ * PD, stores and one transaction client without SQL, for tests of transactions. All components are
+ * the real ones; only the wiring is simpler than in `cluster/cluster.ts`.
  */
 
 import { bootstrapCluster } from '../cluster/bootstrap.ts';
@@ -17,12 +17,12 @@ import { TxnClient, TxnStorage } from '../cluster/tidb/txn/index.ts';
 import { type Engine, Store, StoreStorage } from '../cluster/tikv/index.ts';
 
 const CLIENT = 9;
-/** A second client, of which the first knows nothing. */
-const STRANGER = 8;
+/** A second client, whose changes the first one does not know about. */
+const OTHER_CLIENT = 8;
 const PD = 1;
 const STORES = [2, 3];
 
-/** The space all test keys live in: one string, one integer. */
+/** The key space of all test keys: a string key and an integer value. */
 export const SPACE = keySpace({
   tableId: 1,
   indexId: 0,
@@ -36,7 +36,7 @@ export function keyOf(name: string): Key {
   return makeKey(SPACE, [name]);
 }
 
-/** A small cluster; keys from `m` on live in a region of their own on the second store. */
+/** A small cluster; keys from `m` are in a separate region on the second store. */
 export class KvCluster {
   readonly world: World;
   readonly client: TxnClient;
@@ -55,7 +55,7 @@ export class KvCluster {
   private readonly bugs: Bugs;
   private readonly costs = costsAtScale(1);
 
-  /** With `replicated` both stores keep both regions, each leading one. */
+  /** With `replicated`, both stores have both regions, and each leads one. */
   constructor(seed = '1', bugs: Bugs = NO_BUGS, replicated = false) {
     this.bugs = bugs;
     this.world = new World(seed, { minUs: 80, tailUs: 20 });
@@ -107,7 +107,12 @@ export class KvCluster {
 
   /** Splits a region at a key without the client's knowledge. */
   split(name: string): void {
-    const other = new TxnClient(this.world.start(STRANGER, 'tidb-1'), [PD], this.bugs, () => {});
+    const other = new TxnClient(
+      this.world.start(OTHER_CLIENT, 'tidb-1'),
+      [PD],
+      this.bugs,
+      () => {},
+    );
     let done = false;
     const body = new TxnStorage(other).splitRegions([keyOf(name).encoded]);
     other.process.spawn(body, (error) => {
@@ -116,7 +121,7 @@ export class KvCluster {
     });
     while (!done) this.pass(1000);
     this.pass(10_000);
-    this.world.kill(STRANGER);
+    this.world.kill(OTHER_CLIENT);
   }
 
   /** Starts the next incarnation of a store. */
@@ -134,7 +139,7 @@ export class KvCluster {
     this.running.set(store, running);
   }
 
-  /** The lock on a key, wherever its leader keeps it. */
+  /** The lock on a key, from whichever peer has it. */
   lock(name: string): Lock | undefined {
     for (const { raft } of this.running.values()) {
       for (const peer of raft.peers.values()) {
@@ -174,7 +179,7 @@ export class KvCluster {
     return outcome;
   }
 
-  /** Lets time pass. */
+  /** Advances virtual time. */
   pass(us: number): void {
     this.world.scheduler.runUntil(this.world.nowUs + us);
   }

@@ -1,16 +1,17 @@
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import { LedgerChecker } from '../checker/ledger/ledger.ts';
 import { LEDGER_F, type ReadValue } from '../checker/ledger/ledger-ops.ts';
 
 /**
- * Ledger histories in a few letters, for tests. One line is one operation; each takes a second.
+ * Ledger histories in a compact notation, for tests. One line is one operation; each takes a second.
  *
  *     g7 ok 1+5 2-5           posting group 7 moves 5 from account 2 to account 1, acknowledged
  *     g7 info 1+5 2-5         outcome unknown; in the table only with `seen` at the end
  *     g7 ok 1+5 2-5 lost      acknowledged, but not in the table
  *     g7 ok 1+5#2 2-5         writes causality id 2 on account 1, after any last one there
- *     verify 0                the database answered 0; also `verify 5 scan 0`, `verify ! error`
+ *     verify 0                the database returned 0; also `verify 5 scan 0`, `verify ! error`
  *     admin ok                ADMIN CHECK TABLE; `admin ! 8223 text`
  *     progress worker-1 ok    liveness; `progress worker-1 ! text`
  *     set 1 g7 balance 9      the final read has 9 there (also cid, amount)
@@ -28,19 +29,18 @@ export function ledgerHistory(accounts: number, script: string): Op[] {
   return writer.finish();
 }
 
-/** Judges a script; the results by name of the check. */
-export function judgeScript(accounts: number, script: string): Map<string, CheckResult> {
-  return judgeHistory(accounts, ledgerHistory(accounts, script));
+/** Checks a script, and returns the results by check name. */
+export function checkScript(accounts: number, script: string): Map<string, CheckResult> {
+  return checkLedgerHistory(accounts, ledgerHistory(accounts, script));
 }
 
-/** Judges operations; a verification must succeed every ten minutes. */
-export function judgeHistory(accounts: number, ops: readonly Op[]): Map<string, CheckResult> {
-  const judge = new LedgerChecker({ accounts, verificationBoundUs: 600 * SECOND_US });
-  for (const op of ops) judge.observe(op);
-  return new Map(judge.conclude().map((result) => [result.name, result]));
+/** Checks operations; a verification must succeed every ten minutes. */
+export function checkLedgerHistory(accounts: number, ops: readonly Op[]): Map<string, CheckResult> {
+  const checker = new LedgerChecker({ accounts, verificationBoundUs: 600 * SECOND_US });
+  for (const op of ops) checker.observe(op);
+  return new Map(checker.conclude().map((result) => [result.name, result]));
 }
 
-const SECOND_US = 1_000_000;
 
 interface Row {
   readonly account: number;

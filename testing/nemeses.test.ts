@@ -1,7 +1,8 @@
 /**
- * Every nemesis, for a quarter of a minute of virtual time, against a whole cluster under load: the
- * database must come through, and each fault must have been seen to happen and to be over.
+ * Runs every nemesis for 15 s of virtual time against a whole cluster under load. The run must be
+ * valid, and each fault must be observed to take effect and to heal.
  */
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { describe, expect, test } from 'vitest';
 import { NEMESES } from '../nemesis/index.ts';
 import type { Plan } from '../nemesis/plan.ts';
@@ -9,9 +10,8 @@ import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
 
-const SECOND_US = 1_000_000;
 
-/** Some seven postings a second, and regions small enough to be split, merged and moved. */
+/** About seven transfers per second, and regions small enough to be split, merged and moved. */
 const LOAD: Settings = {
   scaleDenominator: 32,
   accounts: 50,
@@ -28,24 +28,24 @@ async function underFaults(settings: Settings) {
   return result;
 }
 
-/** Each store's disk hangs for a moment, and in that moment the store ends. */
-function endings(fault: 'kill' | 'power_cut'): Plan {
+/** Stalls each store's disk in turn, and stops the store during the stall. */
+function stallAndStop(fault: 'kill' | 'power_cut'): Plan {
   const faults = [0, 1, 2, 3].flatMap((store) => {
-    const aimed = { nemesis: 'hand', target: `tikv-${store}`, parameters: {} };
+    const common = { nemesis: 'hand', target: `tikv-${store}`, parameters: {} };
     const atUs = store * 7 * SECOND_US;
     const cutUs = atUs + SECOND_US;
     return [
-      { ...aimed, fault: 'stall_disk' as const, atUs, untilUs: cutUs + SECOND_US },
-      { ...aimed, fault, atUs: cutUs, untilUs: cutUs + 5 * SECOND_US },
+      { ...common, fault: 'stall_disk' as const, atUs, untilUs: cutUs + SECOND_US },
+      { ...common, fault, atUs: cutUs, untilUs: cutUs + 5 * SECOND_US },
     ];
   });
   return { faults };
 }
 
-test('a store that acknowledges too early is found out, whatever becomes of it', {
+test('a store that acknowledges before persisting is detected, after a kill or a power cut', {
   timeout: 120_000,
 }, async () => {
-  const hasty: Settings = {
+  const settings: Settings = {
     ...LOAD,
     runTimeUs: 30 * SECOND_US,
     seed: '1',
@@ -53,16 +53,16 @@ test('a store that acknowledges too early is found out, whatever becomes of it',
   };
   const verdicts = [];
   for (const fault of ['kill', 'power_cut'] as const) {
-    verdicts.push((await runInMemory(hasty, drain, endings(fault))).verdict.verdict);
+    verdicts.push((await runInMemory(settings, drain, stallAndStop(fault))).verdict.verdict);
   }
   expect(verdicts).toEqual(['invalid', 'invalid']);
 });
 
-test('a member of PD whose power fails while its disk hangs finds its log whole', async () => {
-  const aimed = { nemesis: 'hand', target: 'pd-0', parameters: {} };
+test('a PD member that loses power during a disk stall recovers an intact log', async () => {
+  const common = { nemesis: 'hand', target: 'pd-0', parameters: {} };
   const faults: Plan['faults'] = [
-    { ...aimed, fault: 'stall_disk', atUs: 0, untilUs: 2 * SECOND_US },
-    { ...aimed, fault: 'power_cut', atUs: SECOND_US, untilUs: 8 * SECOND_US },
+    { ...common, fault: 'stall_disk', atUs: 0, untilUs: 2 * SECOND_US },
+    { ...common, fault: 'power_cut', atUs: SECOND_US, untilUs: 8 * SECOND_US },
   ];
   for (const seed of ['1', '2', '3', '4', '5', '6', '7', '8']) {
     const short: Settings = { ...LOAD, tikv: 3, runTimeUs: 10 * SECOND_US, seed };
@@ -75,10 +75,10 @@ describe('a ledger survives', () => {
     await underFaults({ nemeses: [name], seed: '32624' });
   });
 
-  const trouble = ['random_kill', 'partition_one', 'loss', 'pause', 'big_skews', 'slow_disk'];
+  const overlapping = ['random_kill', 'partition_one', 'loss', 'pause', 'big_skews', 'slow_disk'];
   test('several at once', { timeout: 120_000 }, async () => {
-    const settings: Settings = { nemeses: trouble, nemesisMode: 'overlap', seed: '5' };
+    const settings: Settings = { nemeses: overlapping, nemesisMode: 'overlap', seed: '5' };
     const result = await underFaults(settings);
-    expect(new Set(result.faults.map(({ nemesis }) => nemesis))).toEqual(new Set(trouble));
+    expect(new Set(result.faults.map(({ nemesis }) => nemesis))).toEqual(new Set(overlapping));
   });
 });

@@ -5,12 +5,12 @@ import { packageRoot } from '../reports/template.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Folder for what tests share; it goes when all of them have ended. */
+    /** Folder for files that tests share; removed after all tests. */
     readonly programs: string;
   }
 }
 
-/** Makes the folder inside the package, where a program finds its version and its pages. */
+/** Creates the folder inside the package, where a program finds its version and its pages. */
 export default function setUp(project: TestProject): () => void {
   const folder = mkdtempSync(join(packageRoot(), 'node_modules', '.programs-'));
   project.provide('programs', folder);

@@ -5,8 +5,8 @@ import { bundle } from '../tools/build/bundle.ts';
 const folder = join(inject('programs'), String(process.pid));
 
 /**
- * The program as users start it, made of today's sources once for all test files that share this
- * process: a start from sources takes six times as long.
+ * The program as users run it, bundled from the current sources once per test process. Starting it
+ * from source takes six times as long.
  */
 export const PROGRAM = join(folder, 'cli.js');
 

@@ -1,6 +1,6 @@
 /**
- * A machine that works for a queue, as a process that a test can kill: `node … <url> <script>`, the
- * script being that of its worker processes. It is missed sooner than a real one.
+ * A queue worker as a process that a test can kill: `node … <url> <script>`, where the script is
+ * that of its worker processes. Its job lock expires sooner than a real worker's.
  */
 import { serveQueue } from '../commands/soak/queue/serve-queue.ts';
 

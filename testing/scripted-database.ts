@@ -5,7 +5,7 @@ import type { Datum } from '../cluster/shared/datum.ts';
 import type { QueryResult, Session } from '../cluster/shared/session.ts';
 import { Rng } from '../cluster/sim/rng.ts';
 
-/** Reaction of a scripted server to a statement: rows, an error to throw, or no answer ever. */
+/** A scripted server's response to a statement: rows, an error, or no response at all. */
 export type Answer = readonly (readonly Datum[])[] | Error | 'silence';
 
 /** A statement as the server saw it. */
@@ -18,25 +18,24 @@ export interface Seen {
 const LATENCY_US = 1_000;
 
 /**
- * For tests of a client's statements and of its reactions to the answers: a server that follows a
- * script, on a virtual time of its own. A statement takes a millisecond unless told otherwise, and
- * is not executed.
+ * A mock server with its own virtual time, for testing the statements that a client sends and how
+ * it handles responses. Statements are not executed, and take one millisecond by default.
  */
 export class ScriptedDatabase {
   readonly seen: Seen[] = [];
   readonly ops: Op[] = [];
   readonly context: CaseContext;
   stopping = false;
-  /** TiDB nodes there are. */
+  /** Number of TiDB nodes. */
   nodeCount = 2;
-  /** Length of a statement. */
+  /** Latency of a statement. */
   latencyUs: (sql: string) => number = () => LATENCY_US;
   private readonly answer: (sql: string, seen: Seen) => Answer;
   private nowUs = 0;
   private sessions = 0;
   private sleepers: { readonly atUs: number; readonly wake: () => void }[] = [];
 
-  /** `refuse` tells which connection attempts are refused, given the node. */
+  /** `refuse` decides which connection attempts fail. */
   constructor(
     answer: (sql: string, seen: Seen) => Answer,
     refuse: (node: number, nowUs: number) => Error | undefined = () => undefined,
@@ -60,7 +59,7 @@ export class ScriptedDatabase {
     };
   }
 
-  /** Lets virtual time run until `work` is done. */
+  /** Advances virtual time until `work` is done. */
   async during<T>(work: Promise<T>): Promise<T> {
     let done = false;
     const ended = work.finally(() => {

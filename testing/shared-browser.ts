@@ -3,8 +3,8 @@ import { afterAll } from 'vitest';
 import { startBrowser, type withPage } from './browser.ts';
 
 /**
- * One browser for the tests of a file, each of which has a page with an empty profile. To be called
- * at the top of the file.
+ * Shares one browser among the tests of a file; each gets a page with an empty profile. Call it at
+ * the top of the file.
  */
 export function shareBrowser(): typeof withPage {
   let started: Promise<Browser> | undefined;

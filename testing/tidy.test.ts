@@ -1,12 +1,10 @@
-/**
- * The house rules, applied to every file of the repository. Their own tests: house-rules/*.test.ts.
- */
+/** Applies the coding conventions to every file. The rules are tested in `conventions/`. */
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { scriptTitle } from './golden-script.ts';
 import { orderBan, platformBan, promiseBan } from './house-rules/bans.ts';
-import { chapterEssays, missingPaths, namedThings } from './house-rules/documentation.ts';
+import { moduleOverviews, missingPaths, namedThings } from './house-rules/documentation.ts';
 import { lastingState, noNestedGenerator } from './house-rules/lasting-state.ts';
 import { fileNames } from './house-rules/names.ts';
 import {
@@ -31,7 +29,7 @@ const RULES = [
   nothingUnfinished,
   noPrinting,
   everyTestRuns,
-  chapterEssays,
+  moduleOverviews,
   fileNames,
   namedThings,
   noNestedGenerator,
@@ -67,15 +65,15 @@ describe('documents', () => {
   });
 });
 
-describe('the repository stands on its own', () => {
+describe('the repository is self-contained', () => {
   const texts = files.map((path) => ({ path, text: repositoryText(path) }));
 
-  test('no file names the folder that it lies in', () => {
+  test('no file contains the absolute path of the checkout', () => {
     const here = fileURLToPath(new URL('..', import.meta.url));
     expect(texts.filter(({ text }) => text.includes(here)).map(({ path }) => path)).toEqual([]);
   });
 
-  test('the lock file records no address of a registry', () => {
+  test('the lock file records no registry URL', () => {
     const lock = texts.find(({ path }) => path === 'package-lock.json');
     expect(lock?.text).not.toMatch(/"resolved"/);
   });

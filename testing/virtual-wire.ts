@@ -1,15 +1,13 @@
 /**
- * The MySQL protocol without a network: mysql2 at one end, our protocol layer in front of a
- * simulated session at the other, and between them a socket that is nothing but two queues. A
- * platform's sockets deliver when the platform likes; these deliver when the loop of the simulation
- * says so.
+ * The MySQL protocol without a network: mysql2 at one end, Wavetank's protocol layer and a
+ * simulated session at the other, and two queues as the socket. Unlike real sockets, these deliver
+ * only when the simulation loop says so.
  *
- * Bytes of the client reach the server at once, within the turn of user code that wrote them, just
- * as a direct session's request does. Bytes of the server wait until all user code has come to
- * rest: an event of the simulation that ends with an answer is followed by turns that alternate
- * between delivering bytes and letting the driver and the case work on them, until both are quiet,
- * and only then by the next event. So the driver, whose inner workings hop through ticks and
- * microtasks, takes no virtual time and changes no order.
+ * The client's bytes reach the server immediately, in the turn of user code that wrote them, like
+ * the request of a direct session. The server's bytes wait until all user code is idle: after an
+ * event that produces a response, the loop alternates between delivering bytes and running the
+ * driver and the case until both are idle, and only then runs the next event. So the driver's ticks
+ * and microtasks take no virtual time and change no ordering.
  */
 import { createHash } from 'node:crypto';
 import { EventEmitter } from 'node:events';
@@ -20,11 +18,11 @@ import { MysqlSession } from '../runner/target/mysql-session.ts';
 
 /** All virtual sockets of one simulation. */
 export class VirtualWire {
-  /** Bytes, packets and sockets that have been through. */
+  /** Totals of the traffic so far. */
   readonly seen = { bytes: 0, packets: 0, connections: 0 };
   private arriving: (() => void)[] = [];
 
-  /** Lets user code and bytes alternate until neither moves any more. */
+  /** Alternates between running user code and delivering bytes until both are idle. */
   async drain(): Promise<void> {
     do await setImmediate();
     while (this.deliver());
@@ -38,7 +36,7 @@ export class VirtualWire {
     };
   }
 
-  /** Has something reach a client when it is at rest. */
+  /** Queues a delivery for when the client is idle. */
   later(arrive: () => void): void {
     this.arriving.push(arrive);
   }
@@ -75,14 +73,14 @@ export class VirtualWire {
       () => socket.arriveEnd(),
     );
     const { user, password } = ACCOUNT;
-    // With another collation, the server would first have to be told of it.
+    // Any other collation would need an extra statement to set it.
     const charset = 'UTF8MB4_BIN';
     return MysqlSession.open({ user, password, stream: socket, connectTimeout: 0, charset });
   }
 }
 
 const ACCOUNT = { user: 'root', password: 'secret', plugin: 'caching_sha2_password' } as const;
-/** Chance would do, but nothing depends on it. */
+/** A fixed nonce, because nothing depends on its value. */
 const NONCE = new Uint8Array(NONCE_LENGTH).fill(7);
 const DIGESTS = { sha1: digest('sha1'), sha256: digest('sha256') };
 
@@ -101,14 +99,14 @@ export class VirtualSocket extends EventEmitter {
     this.wire = wire;
   }
 
-  /** The server is there, and says so. */
+  /** Connects the server, which sends its handshake. */
   attach(server: WireConnection): void {
     this.server = server;
     if (this.over) server.close();
     else server.open();
   }
 
-  /** From the client, at once. */
+  /** Delivers the client's bytes immediately. */
   write(bytes: Uint8Array): boolean {
     this.wire.seen.packets++;
     this.wire.seen.bytes += bytes.length;
@@ -116,7 +114,7 @@ export class VirtualSocket extends EventEmitter {
     return true;
   }
 
-  /** From the server, later. */
+  /** Queues the server's bytes. */
   arrive(bytes: Uint8Array): boolean {
     this.wire.seen.bytes += bytes.length;
     this.wire.later(() => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 
-/** The text of an XML document's entities and numbers, decoded. */
+/** Decodes the entities and character references in XML text. */
 export function decodeXml(text: string): string {
   return text
     .replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)))
@@ -26,7 +26,7 @@ export function assertWellFormed(xml: string): void {
 
 const TAG = /<(\/?)([a-z]+)((?:\s+[a-z]+="[^"]*")*)\s*(\/?)>/g;
 
-/** A text with a mark for each character that XML cannot hold. */
+/** Replaces each character that XML cannot represent with U+FFFD. */
 export function legible(text: string): string {
   return [...text].map((char) => (holds(char.codePointAt(0) as number) ? char : '\ufffd')).join('');
 }
@@ -42,5 +42,5 @@ const CODE_POINT = fc.oneof(
   fc.integer({ min: 0xe000, max: 0x10ffff }),
 );
 
-/** Texts of any characters. The library's own unit `binary` takes a second to set up. */
+/** Arbitrary Unicode strings. fast-check's own `binary` unit takes a second to initialize. */
 export const ANY_TEXT = fc.array(CODE_POINT).map((codes) => String.fromCodePoint(...codes));

@@ -95,7 +95,7 @@ describe('a posting', () => {
     expect(end.sessionUsable).toBe(true);
   });
 
-  it('drops its session after an unknown outcome, a lost connection or a failed ROLLBACK', async () => {
+  it('drops its session after an unknown outcome, a disconnect or a failed ROLLBACK', async () => {
     const unknown = await post(failing('COMMIT', new SqlError(9002, 'TiKV server timeout')));
     const broken = await post(failing('SELECT', new ConnectionLost()));
     const stuck = await post((sql) =>

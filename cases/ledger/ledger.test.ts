@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { describe, expect, it } from 'vitest';
 import type { LoadValue, ProgressValue } from '../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
@@ -14,7 +15,6 @@ import { LedgerCase } from './ledger.ts';
 import { READ_QUERIES, sampleKind, WHOLE_TABLE } from './memory-mix.ts';
 import { resultDigest } from './result-digest.ts';
 
-const SECOND_US = 1_000_000;
 const SMALL: LedgerOptions = { ...LEDGER_DEFAULTS, accounts: 250, concurrency: 3 };
 
 /** A server on which every account has one row and every sum is 0. */
@@ -228,7 +228,7 @@ describe('the end of a ledger run', () => {
     expect(slices).toEqual(['WHERE account_id < "acc33"', 'WHERE account_id >= "acc33"']);
   });
 
-  it('records no progress for a client that hangs, and an unknown outcome for its transfer', async () => {
+  it('records a hung client as stuck, and its transfer as unknown', async () => {
     const { ops } = await runLedger({ ...SMALL, transfersPerSecond: 6 }, (sql, { session }) =>
       sql === 'COMMIT' && session > 5 && session % 2 === 0 ? 'silence' : healthyServer(sql),
     );

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { judgeScript } from '../../testing/ledger-notation.ts';
+import { checkScript } from '../../testing/ledger-notation.ts';
 import type { Op } from '../history.ts';
 import { LedgerChecker } from './ledger.ts';
 import { LEDGER_F, type ReadValue } from './ledger-ops.ts';
@@ -39,7 +39,7 @@ function lineOf(posting: Posting, group: number): string {
 function checkAll(postings: readonly Posting[], corruption: string) {
   const lines = postings.map((posting, i) => lineOf(posting, i + 1));
   const tail = 'verify 0\nadmin ok\nprogress worker-0 ok';
-  return judgeScript(ACCOUNTS, `verify 0\n${lines.join('\n')}\n${tail}\n${corruption}`);
+  return checkScript(ACCOUNTS, `verify 0\n${lines.join('\n')}\n${tail}\n${corruption}`);
 }
 
 /** Corruptions of the visible posting with group `g`, and the check that must detect each. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgeScript } from '../../testing/ledger-notation.ts';
+import { checkScript } from '../../testing/ledger-notation.ts';
 import { LEDGER_CHECKS } from './ledger.ts';
 
 /** A correct history with two accounts and three postings. */
@@ -15,7 +15,7 @@ const CORRECT = `
 
 /** Result of the named check for the correct history followed by these lines. */
 function amended(check: string, lines: string) {
-  const result = judgeScript(2, `${CORRECT}\n${lines}`).get(check);
+  const result = checkScript(2, `${CORRECT}\n${lines}`).get(check);
   if (result === undefined) throw new Error(`no check ${check}`);
   return result;
 }
@@ -113,7 +113,7 @@ const INCONCLUSIVE: readonly (readonly [string, string, RegExp])[] = [
 
 describe('the ledger contract', () => {
   it('accepts a correct history', () => {
-    const results = judgeScript(2, CORRECT);
+    const results = checkScript(2, CORRECT);
     expect([...results.keys()]).toEqual(LEDGER_CHECKS.map(({ name }) => name));
     expect([...results.values()].filter((result) => result.verdict !== 'valid')).toEqual([]);
   });
@@ -132,7 +132,7 @@ describe('the ledger contract', () => {
   });
 
   it('reports the latest error if no verification succeeded', () => {
-    const results = judgeScript(2, 'g1 ok 1+5 2-5\nverify ! 8175 quota');
+    const results = checkScript(2, 'g1 ok 1+5 2-5\nverify ! 8175 quota');
     for (const name of ['ledger.total-zero', 'ledger.verification-rate']) {
       expect(results.get(name)).toMatchObject({
         verdict: 'unknown',
@@ -143,7 +143,7 @@ describe('the ledger contract', () => {
   });
 
   it('is unknown for every check when there is nothing to check', () => {
-    const results = judgeScript(2, 'no table');
+    const results = checkScript(2, 'no table');
     // Only readers and the quota probe give this check anything to examine.
     const required = [...results.values()].filter(({ name }) => name !== 'ledger.same-answer');
     for (const result of required) {
@@ -182,7 +182,7 @@ describe('the ledger contract', () => {
   });
 
   it('detects a lost update on an empty account, which the sum misses', () => {
-    const results = judgeScript(2, 'g1 ok 1+5 2-5\ng2 ok 1+3#1 2-3\nverify 0');
+    const results = checkScript(2, 'g1 ok 1+5 2-5\ng2 ok 1+3#1 2-3\nverify 0');
     expect(results.get('ledger.total-zero')?.verdict).toBe('valid');
     expect(results.get('ledger.final-total')?.verdict).toBe('valid');
     expect(results.get('ledger.causality-unique')?.verdict).toBe('invalid');

@@ -1,8 +1,8 @@
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Band, layBands, type Span, tickStepUs, ticksUs, usAt, xOf } from './lanes.ts';
 
-const SECOND_US = 1_000_000;
 const MINUTE_US = 60 * SECOND_US;
 const CHAR = 6;
 const view = { fromUs: 0, toUs: 1000, width: 500 };

@@ -4,7 +4,7 @@ import { planOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import { signatureOf } from '../../commands/soak/soak-signature.ts';
 import { invalid } from '../../testing/check-results.ts';
-import { judgeScript } from '../../testing/ledger-notation.ts';
+import { checkScript } from '../../testing/ledger-notation.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from '../run/run.ts';
 import type { Settings } from '../settings/settings.ts';
@@ -94,7 +94,7 @@ test.each(HEADLINES)('the headline of %s states its cause', async (bug, shorter,
 });
 
 test('the headline of a committed transfer that was reported as failed states its cause', () => {
-  const checks = judgeScript(2, 'verify 0\ng1 fail 1+5 2-5 seen\nadmin ok\nprogress verifier ok');
+  const checks = checkScript(2, 'verify 0\ng1 fail 1+5 2-5 seen\nadmin ok\nprogress verifier ok');
   expect(composeHeadline([...checks.values()])).toEqual({
     violated: 'ledger.no-phantom',
     rule: 'a transfer that was reported as failed is not in the table',

@@ -48,7 +48,7 @@ test('a total that lacks half of a concurrent transfer points to that transfer',
   expect(await suspects(797, ops)).toEqual([2]);
 });
 
-test('a total that stays wrong is a lost update, whatever was concurrent with the read', async () => {
+test('a total that stays wrong is a lost update, even with a concurrent transfer', async () => {
   const ops = history(['1>2 5', 0, 9], ['2>3 4', 1, 8], ['4>5 3', 19, 30], ['read', 20, 21]);
   const later = { ...(ops[3] as Op), index: 4, invokedAtUs: 40, completedAtUs: 41 };
   expect(await suspects(797, [...ops, { ...later, value: { 0: 397, 1: 400 } }])).toEqual([0, 1]);

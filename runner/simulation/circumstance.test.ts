@@ -1,8 +1,8 @@
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { describe, expect, test } from 'vitest';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { withCircumstance } from './circumstance.ts';
 
-const SECOND_US = 1_000_000;
 
 function fault(kind: string, hit: string, from: number, until: number): FaultRecord {
   return {

@@ -1,9 +1,9 @@
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { explainOutages, outagesInWords, Waits } from './outages.ts';
 
-const SECOND_US = 1_000_000;
 
 const KILL: FaultRecord = {
   atUs: 10 * SECOND_US,

@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { describe, expect, test } from 'vitest';
 import type { Case } from '../../cases/case.ts';
 import type { Op } from '../../checker/history.ts';
@@ -9,7 +10,6 @@ import { simulate } from './simulate.ts';
 import type { RunState, SimulationResult } from './simulation.ts';
 import { simulated } from './world.ts';
 
-const SECOND_US = 1_000_000;
 
 interface Watch {
   readonly ops: Op[];
@@ -187,7 +187,7 @@ test('log lines have the time at which they were written', async () => {
   expect(written).toEqual(logs.map(({ atUs }) => Math.floor(atUs / 1000) % 1000));
 });
 
-test('a ledger that exceeds its memory quota is verified in parts, and the check says so', async () => {
+test('a ledger that exceeds its quota is verified in parts, and the check says so', async () => {
   const tight = { concurrency: 2, memQuotaBytes: 2 ** 21, runTimeUs: SECOND_US, nemeses: [] };
   const { verdict, result } = await runInMemory(tight, drain);
   expect(verdict.verdict).toBe('valid');

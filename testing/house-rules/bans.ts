@@ -1,7 +1,7 @@
 /**
- * Parts of the platform that the core must not touch. A run is determined by its seed only if
- * nothing in the core looks at the platform's clock, randomness, locale or number libraries, or
- * waits for the platform's event loop. Each ban names the replacement.
+ * Platform APIs that the core must not use. A seed determines a run only if the core never reads
+ * the platform's clock, randomness or locale, uses its inexact math functions, or waits on its
+ * event loop. Each ban names the replacement.
  */
 import ts from 'typescript';
 import { isCode, isTest, nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
@@ -20,29 +20,31 @@ const GLOBALS: ReadonlyMap<string, string> = new Map([
   ['setImmediate', 'a scheduled event (cluster/sim/scheduler.ts)'],
   ['queueMicrotask', 'a scheduled event (cluster/sim/scheduler.ts)'],
   ['crypto', 'a keyed stream (cluster/sim/rng.ts)'],
-  ['Intl', 'text built by hand: locales differ between machines'],
-  ['process', 'an option handed in by the runner'],
+  ['Intl', 'explicit formatting: locales differ between machines'],
+  ['process', 'an option passed in by the runner'],
   ['console', 'the node’s log (cluster/shared/log.ts) or a finding of a checker'],
   ['globalThis', 'an import: globals differ between platforms'],
-  ['WeakRef', 'a Map that is cleared: collection happens when the platform likes'],
-  ['FinalizationRegistry', 'an explicit end: collection happens when the platform likes'],
+  ['WeakRef', 'a Map that is cleared: garbage collection is not deterministic'],
+  ['FinalizationRegistry', 'explicit cleanup: garbage collection is not deterministic'],
 ]);
 
-const LOCALE = 'an explicit comparator or text built by hand: locales differ between machines';
-const INEXACT = 'integers, or a fixed table: its last digits are the engine’s choice';
+const LOCALE = 'an explicit comparator or explicit formatting: locales differ between machines';
+const INEXACT = 'integers, or a fixed table: its last digits depend on the engine';
 
 // biome-ignore format: a word list is easier to scan in rows
+const INEXACT_FUNCTIONS = [
+  'log', 'log2', 'log10', 'log1p', 'exp', 'expm1', 'pow', 'cbrt', 'hypot',
+  'sin', 'cos', 'tan', 'asin', 'acos', 'atan', 'atan2', 'sinh', 'cosh', 'tanh',
+  'asinh', 'acosh', 'atanh',
+];
+
 const MEMBERS: ReadonlyMap<string, string> = new Map([
   ['localeCompare', LOCALE],
   ['toLocaleString', LOCALE],
   ['toLocaleUpperCase', LOCALE],
   ['toLocaleLowerCase', LOCALE],
   ['Math.random', 'a keyed stream (cluster/sim/rng.ts)'],
-  ...[
-    'log', 'log2', 'log10', 'log1p', 'exp', 'expm1', 'pow', 'cbrt', 'hypot',
-    'sin', 'cos', 'tan', 'asin', 'acos', 'atan', 'atan2', 'sinh', 'cosh', 'tanh',
-    'asinh', 'acosh', 'atanh',
-  ].map((name): [string, string] => [`Math.${name}`, INEXACT]),
+  ...INEXACT_FUNCTIONS.map((name): [string, string] => [`Math.${name}`, INEXACT]),
 ]);
 
 /** Whether the file belongs to the deterministic core. */
@@ -76,9 +78,9 @@ export const platformBan: Rule = {
   },
 };
 
-/** Constructs whose order or rounding is not spelt out. */
+/** Constructs whose order or rounding is implicit. */
 export const orderBan: Rule = {
-  title: 'the core spells out every order and rounds nothing by chance',
+  title: 'the core relies on no implicit ordering or rounding',
   applies: isCore,
   check(source) {
     const found: Offence[] = [];
@@ -91,11 +93,11 @@ export const orderBan: Rule = {
 };
 
 /**
- * Below the cluster's surface, a function that waits is a generator: promises are settled by the
- * platform. A case's session is that surface.
+ * Inside the cluster, a function that waits is a generator, because the platform schedules
+ * promises. Only the sessions that cases use return promises.
  */
 export const promiseBan: Rule = {
-  title: 'no promise is made inside a chapter of the cluster, a nemesis or a checker',
+  title: 'no module of the cluster, nemesis or checker uses promises',
   applies: (path) =>
     isCore(path) &&
     path !== 'cluster/shared/session.ts' &&
@@ -121,7 +123,7 @@ function unclear(node: ts.Node): string | undefined {
       power === ts.SyntaxKind.AsteriskAsteriskToken ||
       power === ts.SyntaxKind.AsteriskAsteriskEqualsToken;
     if (!raises || isExactBase(node.left)) return undefined;
-    return `** is banned in the core but for 2 and bigint literals; instead: ${INEXACT}`;
+    return `** is banned in the core except for 2 and bigint literals; instead: ${INEXACT}`;
   }
   if (!ts.isCallExpression(node) || node.arguments.length > 0) return undefined;
   const { expression } = node;
@@ -135,7 +137,7 @@ function isExactBase(base: ts.Expression): boolean {
   return ts.isBigIntLiteral(base) || (ts.isNumericLiteral(base) && base.text === '2');
 }
 
-/** A name that the file declares somewhere is its own, not the platform's. */
+/** Names that the file declares, and that therefore shadow a global. */
 function declaredNames(source: Source): Set<string> {
   const names = new Set<string>();
   for (const node of nodes(source)) {

@@ -1,20 +1,20 @@
 import ts from 'typescript';
 import { isCode, type Offence, type Rule, type Source } from './rule.ts';
 
-/** A chapter opens with an essay: the idea, and its omissions. */
-export const chapterEssays: Rule = {
-  title: 'the index of every chapter opens with an essay',
+/** A module's index opens with a comment that explains its design and what it leaves out. */
+export const moduleOverviews: Rule = {
+  title: 'the index of every module opens with an overview comment',
   applies: (path) => /^(cluster|cases|nemesis|checker)\/(.*\/)?index\.ts$/.test(path),
   check({ path, text, tree }) {
     const first = tree.statements.find((statement) => !ts.isImportDeclaration(statement));
-    const essay = [text, first?.getFullText() ?? ''].some((part) => /^\s*\/\*\*/.test(part));
-    return essay ? [] : [{ path, line: 1, message: 'no essay at its beginning' }];
+    const overview = [text, first?.getFullText() ?? ''].some((part) => /^\s*\/\*\*/.test(part));
+    return overview ? [] : [{ path, line: 1, message: 'no overview comment at the top' }];
   },
 };
 
 const CLAUSE = /^\s*(?:\/\*\*|\/\/) (what|who|whoever|whatever|nobody|somebody|so many)\b/i;
 
-/** "Rows of a leaf" is found sooner than "what a leaf is made of". */
+/** "Rows of a leaf" is easier to scan than "what a leaf is made of". */
 export const namedThings: Rule = {
   title: 'a comment begins with the thing it describes, not with "what" or "who"',
   applies: isCode,
@@ -28,12 +28,11 @@ export const namedThings: Rule = {
 };
 
 const SOME_SOURCE = /^(?:\.\/)?(?:[\w.-]+\/)*[\w.-]*\.(?:tsx?|cjs|mjs)$/;
-const NOT_KEPT = new Set(['dist', 'store', 'node_modules']);
+const GENERATED = new Set(['dist', 'store', 'node_modules']);
 
 /**
- * Every path a document names exists: words with a slash that begin with a folder of the
- * repository, and names of source files. A path may be written from the root or from any folder
- * inside.
+ * Finds paths in a document that do not exist. A path is a source file name, or a word with a slash
+ * that begins with a top-level folder. It may be relative to the root or to any folder.
  */
 export function missingPaths(document: Source, files: readonly string[]): Offence[] {
   const folders = new Set(files.flatMap(ancestors));
@@ -43,7 +42,7 @@ export function missingPaths(document: Source, files: readonly string[]): Offenc
     known.some((file) => file === path || file.endsWith(`/${path}`));
   const claims = (word: string): boolean => {
     const root = word.split('/')[0] ?? '';
-    if (NOT_KEPT.has(root)) return false;
+    if (GENERATED.has(root)) return false;
     return SOME_SOURCE.test(word) || (word.includes('/') && roots.has(root));
   };
   return document.text.split('\n').flatMap((line, index) =>

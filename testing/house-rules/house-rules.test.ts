@@ -1,8 +1,8 @@
-/** The house rules find planted offenders, and leave their lookalikes alone. */
+/** The convention rules find planted violations, and accept code that only looks similar. */
 
 import { describe, expect, test } from 'vitest';
 import { isCore, orderBan, platformBan, promiseBan } from './bans.ts';
-import { chapterEssays, missingPaths, namedThings } from './documentation.ts';
+import { moduleOverviews, missingPaths, namedThings } from './documentation.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
 import { fileNames } from './names.ts';
 import { everyTestRuns, noEscape, noPrinting, nothingUnfinished } from './plain-code.ts';
@@ -31,14 +31,14 @@ describe('size', () => {
     expect(lines(functionSize, `test('a', () => {\n${body(90)}});\n`)).toEqual([1]);
   });
 
-  test('a file has 800 lines at most, not counting the essay it opens with', () => {
+  test('a file has at most 800 lines, not counting its opening comment', () => {
     expect(lines(fileSize, body(800))).toEqual([]);
     expect(lines(fileSize, body(801))).toEqual([1]);
     expect(lines(fileSize, `/**\n * Why.\n */\n${body(800)}`)).toEqual([]);
     expect(fileSize.applies('cluster/a.test.ts')).toBe(false);
   });
 
-  test('a line has 100 columns at most, unless it ends in a literal or an address', () => {
+  test('a line has at most 100 columns, unless it ends in a literal or a URL', () => {
     const long = 'x'.repeat(90);
     expect(lines(lineSize, `// 01234567${long}`)).toEqual([1]);
     expect(lines(lineSize, `// 0123456${long}`)).toEqual([]);
@@ -74,13 +74,13 @@ describe('state that outlives a run', () => {
     'const ofRun = new WeakMap();\nfunction f(run) { ofRun.set(run, 1); }',
     'function f() { const own = []; own.push(1); }',
     'class A { static readonly LIMIT = 3; count = 0; f() { this.count++; } }',
-  ])('%s is left alone', (code) => {
+  ])('%s is accepted', (code) => {
     expect(lines(lastingState, code)).toEqual([]);
   });
 });
 
 describe('bans in the core', () => {
-  test('the core is cluster, nemesis, checker and cases, without edges and tests', () => {
+  test('the core is cluster, nemesis, checker and cases, except the wire protocol and tests', () => {
     expect(
       ['cluster/a.ts', 'cases/ledger/ledger.ts', 'nemesis/a.ts', 'checker/a.ts'].every(isCore),
     ).toBe(true);
@@ -100,8 +100,8 @@ describe('bans in the core', () => {
     ['Math.random();', 'cluster/sim/rng.ts'],
     ['crypto.getRandomValues(a);', 'cluster/sim/rng.ts'],
     ['a.localeCompare(b);', 'explicit comparator'],
-    ['(1).toLocaleString();', 'built by hand'],
-    ['new Intl.Collator();', 'built by hand'],
+    ['(1).toLocaleString();', 'explicit formatting'],
+    ['new Intl.Collator();', 'explicit formatting'],
     ['process.env;', 'the runner'],
     ['Math.log(2);', 'integers'],
     ['console.log(1);', 'cluster/shared/log.ts'],
@@ -113,7 +113,7 @@ describe('bans in the core', () => {
     expect(offence?.message).toContain(instead);
   });
 
-  test('a member, a literal, a comment or a name of the file’s own is no use of it', () => {
+  test('a member, literal, comment or local name that looks like a banned global is accepted', () => {
     const innocent = `
       // Date.now() is banned, and so is process.env
       import { process } from './process.ts';
@@ -124,7 +124,7 @@ describe('bans in the core', () => {
     expect(lines(platformBan, innocent)).toEqual([]);
   });
 
-  test('for … in, inexact powers and sorting by chance are found', () => {
+  test('for … in, inexact powers and sorting without a comparator are found', () => {
     const code = [
       'for (const k in o) f(k);',
       'a = b ** c;',
@@ -136,7 +136,7 @@ describe('bans in the core', () => {
     expect(lines(orderBan, [...code, ...fine].join('\n'))).toEqual([1, 2, 3, 4]);
   });
 
-  test('promises are found in a chapter; the surface of the cluster may have them', () => {
+  test('promises are found inside a module, but allowed at the surface of the cluster', () => {
     expect(lines(promiseBan, 'async function f() {\n  await g();\n}\nPromise.all([]);')).toEqual([
       1, 2, 4,
     ]);
@@ -147,14 +147,14 @@ describe('bans in the core', () => {
 });
 
 describe('plain code', () => {
-  test('any, !, and a silenced compiler are found', () => {
+  test('any, ! and suppressed type errors are found', () => {
     const directive = '@ts-' + 'ignore';
     const code = ['let a: any;', 'f(a!);', 'let b!: number;', `// ${directive}`, 'f(b as any);'];
     expect(lines(noEscape, code.join('\n')).sort()).toEqual([1, 2, 3, 4, 5]);
     expect(lines(noEscape, "const any = 1; if (!any) f('any!'); // any!")).toEqual([]);
   });
 
-  test('work put off is found in comments of every kind, and only there', () => {
+  test('markers of unfinished work are found in all kinds of comments, and only there', () => {
     const mark = 'TO' + 'DO';
     const code = [`// ${mark}: x`, `/** ${mark} */`, `f(); // ${mark}`, `f('${mark}');`];
     expect(lines(nothingUnfinished, `${code.join('\n')}\n{ /* ${mark} */ }`)).toEqual([1, 2, 3, 5]);
@@ -173,7 +173,7 @@ describe('plain code', () => {
     }
   });
 
-  test('a test singled out or skipped is found', () => {
+  test('a focused or skipped test is found', () => {
     const left = ['test.only', 'it.skip', 'describe.only', 'test.concurrent.skip', 'it.todo'];
     const code = left.map((call) => `${call}('a', f);`).join('\n');
     expect(lines(everyTestRuns, code, 'a.test.ts')).toEqual([1, 2, 3, 4, 5]);
@@ -183,20 +183,20 @@ describe('plain code', () => {
 });
 
 describe('documentation', () => {
-  test('a comment may ask, but does not begin with what or who', () => {
+  test('a comment that begins with "what" or "who" is found', () => {
     expect(lines(namedThings, '/** What a leaf holds. */\n/** Rows of a leaf. */')).toEqual([1]);
     expect(lines(namedThings, '  // Whoever waits is told.\n  // Tells what it is.')).toEqual([1]);
   });
 
-  test('a chapter without an essay is found; imports may stand before it', () => {
+  test('a module without an overview comment is found; imports may precede the comment', () => {
     const index = 'cluster/tikv/index.ts';
-    expect(lines(chapterEssays, "export * from './store.ts';", index)).toEqual([1]);
-    expect(lines(chapterEssays, "/** How. */\nexport * from './store.ts';", index)).toEqual([]);
-    expect(lines(chapterEssays, "import './a.ts';\n/** How. */\nf();", index)).toEqual([]);
-    expect(chapterEssays.applies('checker/ledger/pair-index.ts')).toBe(false);
+    expect(lines(moduleOverviews, "export * from './store.ts';", index)).toEqual([1]);
+    expect(lines(moduleOverviews, "/** How. */\nexport * from './store.ts';", index)).toEqual([]);
+    expect(lines(moduleOverviews, "import './a.ts';\n/** How. */\nf();", index)).toEqual([]);
+    expect(moduleOverviews.applies('checker/ledger/pair-index.ts')).toBe(false);
   });
 
-  test('a path that does not exist is found, written from the root or from a folder inside', () => {
+  test('a path that does not exist is found, relative to the root or to any folder', () => {
     const files = ['cli.ts', 'cluster/sim/rng.ts', 'cases/ledger/ledger.ts', 'README.md'];
     const text = [
       '`cli.ts`, `cluster/sim/`, sim/rng.ts, `rng.ts`: all there, as are cases/ and README.md.',
@@ -213,7 +213,7 @@ describe('documentation', () => {
   });
 });
 
-test('a file name in another style, or that says nothing, is found', () => {
+test('a file name that is generic or not in kebab-case is found', () => {
   for (const name of [
     'rng.ts',
     'two-phase-commit.test.ts',
@@ -232,20 +232,20 @@ describe('the ratchet', () => {
   const allowed = (count: number): string[] =>
     ratchet('rule', offences, [{ rule: 'rule', path: 'a.ts', offences: count }]);
 
-  test('an allowance covers its number, no more, and must fall when the number falls', () => {
+  test('an allowance covers exactly its number, and must be lowered when offences are fixed', () => {
     expect(ratchet('rule', offences, [])).toEqual(['a.ts:1: long', 'a.ts:2: long']);
     expect(allowed(1)).toEqual(['a.ts:1: long', 'a.ts:2: long']);
     expect(allowed(2)).toEqual([]);
     expect(allowed(3)).toEqual(['a.ts: lower its allowance to 2']);
   });
 
-  test('an allowance holds for its own rule only', () => {
+  test('an allowance applies only to its own rule', () => {
     const other = [{ rule: 'other', path: 'a.ts', offences: 2 }];
     expect(ratchet('rule', offences, other)).toHaveLength(2);
   });
 });
 
-test('the files of the repository are found, and nothing that was installed or built', () => {
+test("the repository's files are listed, without installed or built ones", () => {
   const files = repositoryFiles();
   expect(files).toContain('package.json');
   expect(files).toContain('cluster/sim/rng.ts');

@@ -3,8 +3,8 @@ import { isCore } from './bans.ts';
 import { nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
 
 /**
- * A process runs seed after seed, and no run may see the state of another. These variables outlive
- * a run and are harmless, for the reason given.
+ * A process runs many seeds, and no run may see the state of another. These variables outlive a run
+ * but are harmless, for the reason given.
  */
 const HARMLESS: ReadonlyMap<string, string> = new Map([
   ['cluster/tidb/settings/catalog.ts catalogs', 'a version has one catalog in all runs'],
@@ -21,8 +21,8 @@ const HARMLESS: ReadonlyMap<string, string> = new Map([
 const CHANGES = /^(set\w*|add|delete|clear|push|pop|shift|unshift|splice|sort|reverse|fill)$/;
 
 /**
- * No variable of a module is changed by a function. A `WeakMap` may be: its entries go with the
- * objects of the run that they are about.
+ * No function may modify a module-level variable. A `WeakMap` is exempt, because its entries are
+ * collected with the objects of the run.
  */
 export const lastingState: Rule = {
   title: 'nothing in the core outlives a run',
@@ -42,8 +42,8 @@ export const lastingState: Rule = {
 };
 
 /**
- * V8 gives each generator function a prototype and a hidden class of its own, in the old
- * generation. One that is made for each statement keeps all of that statement alive.
+ * V8 allocates a prototype and a hidden class in the old generation for each generator function.
+ * One that is created per statement keeps that whole statement alive.
  */
 export const noNestedGenerator: Rule = {
   title: 'no generator of the cluster is declared inside a function',
@@ -55,7 +55,7 @@ export const noNestedGenerator: Rule = {
       .map((node) => offenceAt(source, node, 'a nested generator; instead: pass it arguments')),
 };
 
-/** Variables of the module itself, but for weak maps. */
+/** Module-level variables, except weak collections. */
 function lastingNames({ tree }: Source): Set<string> {
   const names = new Set<string>();
   for (const statement of tree.statements) {

@@ -1,9 +1,9 @@
 import ts from 'typescript';
 import { isCode, isTest, nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
 
-/** The compiler must be able to vouch for every value. */
+/** The compiler must be able to check every value. */
 export const noEscape: Rule = {
-  title: 'no type is `any`, nothing is asserted with `!`, the compiler is never told to look away',
+  title: 'no type is `any`, nothing is asserted with `!`, and no type error is suppressed',
   applies: isCode,
   check(source) {
     const found: Offence[] = [];
@@ -12,7 +12,7 @@ export const noEscape: Rule = {
       if (message !== undefined) found.push(offenceAt(source, node, message));
     }
     const silenced = comments(source, /@ts-(ignore|nocheck)/);
-    return [...found, ...silenced.map((comment) => at(comment, 'a silenced compiler'))];
+    return [...found, ...silenced.map((comment) => at(comment, 'a suppressed type error'))];
   },
 };
 
@@ -20,15 +20,15 @@ const UNFINISHED = new RegExp(`\\b(${['TO' + 'DO', 'FIX' + 'ME', 'X' + 'XX'].joi
 
 /** Work that is left to do belongs in an issue. */
 export const nothingUnfinished: Rule = {
-  title: 'no comment puts work off',
+  title: 'no comment marks unfinished work',
   applies: isCode,
   check: (source) =>
     comments(source, UNFINISHED).map((comment) =>
-      at(comment, 'work put off in a comment; instead: an issue'),
+      at(comment, 'unfinished work in a comment; instead: an issue'),
     ),
 };
 
-/** Printing is the business of the edge. */
+/** Only the outermost layers print. */
 export const noPrinting: Rule = {
   title: 'nothing prints but the command line, the runner and the benchmarks',
   applies: (path) => isCode(path) && !/^(cli\.ts$|commands\/|runner\/|tools\/bench\/)/.test(path),
@@ -44,7 +44,7 @@ export const noPrinting: Rule = {
 
 /** A skipped test checks nothing. The one exception is `testing/skipping-runner.ts`. */
 export const everyTestRuns: Rule = {
-  title: 'no test is singled out or skipped',
+  title: 'no test is focused or skipped',
   applies: isTest,
   check(source) {
     const found: Offence[] = [];
@@ -83,9 +83,8 @@ function at({ path, line }: Comment, message: string): Offence {
 }
 
 /**
- * The comments that contain the pattern. Comments stand between tokens, so each is found in front
- * of the token that follows it; that walk is slow, hence only for files in which the pattern occurs
- * at all.
+ * The comments that match the pattern. Each is found through the token next to it. That walk is
+ * slow, so it runs only on files in which the pattern occurs at all.
  */
 function comments(source: Source, pattern: RegExp): Comment[] {
   const { tree, path } = source;

@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url';
 /** Path of the repository on this machine. */
 export const REPOSITORY = fileURLToPath(new URL('../../', import.meta.url));
 
-/** At the root; a folder further in may well be called `store`. */
-const NOT_OURS = new Set(['.git', 'dist', 'store', '.bench']);
+/** Ignored only at the root; a nested folder may be called `store`. */
+const IGNORED = new Set(['.git', 'dist', 'store', '.bench']);
 
-/** Every file that belongs to the repository, from its root and with `/`, in order. */
+/** The sorted paths of all files of the repository, relative to its root and with `/`. */
 export function repositoryFiles(): string[] {
   return walk('').sort((a, b) => (a < b ? -1 : 1));
 }
@@ -21,7 +21,7 @@ export function repositoryText(path: string): string {
 function walk(folder: string): string[] {
   return readdirSync(join(REPOSITORY, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
-    if (NOT_OURS.has(path) || /^node_modules$|\.tgz$/.test(entry.name)) return [];
+    if (IGNORED.has(path) || /^node_modules$|\.tgz$/.test(entry.name)) return [];
     return entry.isDirectory() ? walk(path) : [path];
   });
 }

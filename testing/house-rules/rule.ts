@@ -5,11 +5,11 @@ export interface Source {
   /** From the root of the repository, with `/`. */
   readonly path: string;
   readonly text: string;
-  /** Its syntax, with parents set; empty for anything but TypeScript. */
+  /** Its syntax tree, with parents set; empty for anything but TypeScript. */
   readonly tree: ts.SourceFile;
 }
 
-/** A place that breaks a rule. */
+/** A location that violates a rule. */
 export interface Offence {
   readonly path: string;
   /** From 1. */
@@ -17,17 +17,17 @@ export interface Offence {
   readonly message: string;
 }
 
-/** A house rule. */
+/** A coding convention that a test enforces. */
 export interface Rule {
   /** A sentence: the title of its test. */
   readonly title: string;
-  /** Whether the rule holds for the file at this path. */
+  /** Whether the rule applies to the file at this path. */
   applies(path: string): boolean;
-  /** Every place in the file that breaks the rule. */
+  /** Every violation of the rule in the file. */
   check(source: Source): Offence[];
 }
 
-/** Reads the syntax of a file. */
+/** Parses a file. */
 export function readSource(path: string, text: string): Source {
   const kind = path.endsWith('.tsx') ? ts.ScriptKind.TSX : ts.ScriptKind.TS;
   const content = isCode(path) ? text : '';
@@ -78,8 +78,8 @@ export interface Allowance {
 }
 
 /**
- * Offences beyond the allowances: a file with its allowed number passes, a file with more shows
- * them all, and an allowance that is no longer used up must shrink with it.
+ * Applies allowances to offences. A file with exactly its allowed number passes, a file with more
+ * reports all of them, and an allowance that is too high must be lowered.
  */
 export function ratchet(
   rule: string,

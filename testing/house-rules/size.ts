@@ -22,27 +22,27 @@ export const functionSize: Rule = {
 };
 
 /**
- * A file holds one idea, and all of it: a limit that cuts ideas to pieces does harm. This one finds
- * files that hold several. The essay it opens with is not counted.
+ * Finds files that have grown to hold several concepts. The limit is generous, so that one concept
+ * need not be split. The opening comment is not counted.
  */
 export const fileSize: Rule = {
-  title: `no file is longer than ${FILE_LINES} lines, its opening essay and tests left out`,
+  title: `no file is longer than ${FILE_LINES} lines, except for its opening comment and for tests`,
   applies: (path) => isCode(path) && !isTest(path),
   check(source) {
     const all = source.text.trimEnd().split('\n').length;
-    const essay = /^\s*\/\*\*.*?\*\/\n/s.exec(source.text)?.[0].split('\n').length ?? 1;
-    const lines = all - (essay - 1);
+    const opening = /^\s*\/\*\*.*?\*\/\n/s.exec(source.text)?.[0].split('\n').length ?? 1;
+    const lines = all - (opening - 1);
     if (lines <= FILE_LINES) return [];
     return [{ path: source.path, line: 1, message: `a file of ${lines} lines` }];
   },
 };
 
 /**
- * Two files fit side by side. Unbreakable text may run on: an address, and a text or a pattern that
- * has begun before the limit.
+ * Two files fit side by side. Unbreakable text may exceed the limit: a URL, or a string or regular
+ * expression that starts before it.
  */
 export const lineSize: Rule = {
-  title: `no line is longer than ${LINE_COLUMNS} columns, unless it ends in a literal or an address`,
+  title: `no line is longer than ${LINE_COLUMNS} columns, unless it ends in a literal or a URL`,
   applies: (path) => isCode(path) || path.endsWith('.css'),
   check(source) {
     const found: Offence[] = [];

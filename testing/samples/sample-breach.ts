@@ -1,6 +1,6 @@
-/** A line of TiDB's log at minute and second of an hour. */
+/** A line of TiDB's log at the given minute and second. */
 const at = (time: string, rest: string): string => `[2022/02/23 01:${time} +00:00] ${rest}`;
-/** A reader's token is destroyed, and `left` remain. */
+/** The line for a destroyed token, with `left` remaining. */
 const token = (time: string, left: number): string =>
   at(
     time,
@@ -11,8 +11,8 @@ const token = (time: string, left: number): string =>
 /** A slow read. */
 const SLOW = '[INFO] [coprocessor.go:849] ["[TIME_COP_PROCESS] resp_time:1.4s region_id:2"]';
 /**
- * A TiDB node's log around a breach, in TiDB's words; the figures are those of issue 32624. The
- * lines after the gap of minutes are another statement's.
+ * A TiDB node's log around a quota breach, with the figures of TiDB issue 32624. The line minutes
+ * later belongs to another statement.
  */
 export const BREACH_LOG: readonly string[] = [
   at('54:40.000', SLOW),

@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type {
@@ -10,11 +11,9 @@ import type {
 } from '../../reports/model/run-report.ts';
 
 /**
- * Invented runs for tests of the renderings: plausible, complete, the same each time. They come
- * from no cluster.
+ * Synthetic, deterministic run reports for tests of the output formats. No cluster produced them.
  */
 
-const SECOND_US = 1_000_000;
 const HOUR_US = 3600 * SECOND_US;
 const MIB = 2 ** 20;
 
@@ -27,7 +26,7 @@ export interface SampleOptions {
   readonly bucketSeconds?: number;
 }
 
-/** A run report of the asked verdict. */
+/** A run report with the given verdict. */
 export function sampleReport({ verdict, hours = 1, bucketSeconds = 10 }: SampleOptions): RunReport {
   const endUs = hours * HOUR_US;
   const plan = samplePlan(endUs);
@@ -76,8 +75,8 @@ function sampleHeadline(sentence: string): NonNullable<RunReport['headline']> {
 }
 
 const CAUSES: Readonly<Record<VerdictKind, string>> = {
-  valid: 'All 7 checks held over 6 verifications and 642,113 postings.',
-  unknown: 'Verification 4 of 6 could not run: no TiDB node answered for 20 min 00 s.',
+  valid: 'All 7 checks passed over 6 verifications and 642,113 postings.',
+  unknown: 'Verification 4 of 6 could not run: no TiDB node responded for 20 min 00 s.',
   invalid:
     'The balances of all accounts sum to 97 instead of 0: posting #41234 credited account 17 but ' +
     'did not debit account 4.',
@@ -158,14 +157,14 @@ function sampleSeries(
   };
 }
 
-/** A verification every ten minutes comes over its quota. */
+/** One verification every ten minutes exceeds its quota. */
 function sampleMemory(endUs: number): MemoryReport {
   const quota = 16 * MIB;
   const levelUs = 10 * SECOND_US;
-  const stretches = Math.floor(endUs / levelUs);
+  const intervals = Math.floor(endUs / levelUs);
   const held = (i: number): number => (i % 60 === 31 ? 18 : 2 + ((i * 31) % 17) / 4) * MIB;
   const levels = ['tidb-0', 'tidb-1'].flatMap((node, n) =>
-    Array.from({ length: stretches }, (_, i) => i)
+    Array.from({ length: intervals }, (_, i) => i)
       .filter((i) => (i + n) % 3 > 0)
       .map((i) => ({ node, fromUs: i * levelUs, consumed: held(i + 7 * n) })),
   );

@@ -2,7 +2,7 @@ import type { ColumnResult } from '../../reports/model/reproduction.ts';
 import type { ReproductionPageData } from '../../reports/page-data.ts';
 import { sampleReport } from './sample-report.ts';
 
-/** An invented reproduction for tests of its renderings: one version fails, one does not. */
+/** A synthetic reproduction for tests of its output formats: one version fails, one passes. */
 export function sampleReproduction(): ReproductionPageData {
   const [bad, good] = [sampleReport({ verdict: 'invalid' }), sampleReport({ verdict: 'valid' })];
   const destroy = { kind: 'destroy-token', words: 'destroy one token now' } as const;

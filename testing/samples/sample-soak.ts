@@ -26,7 +26,7 @@ export function sampleResult(seed: string, differs: Partial<SeedResult> = {}): S
   };
 }
 
-/** Twelve seeds: two kinds of invalid, one of them twice, one worker that hung, eight valid. */
+/** Twelve seeds: eight valid, three invalid with two distinct causes, and one hung worker. */
 export const SAMPLE_RESULTS: readonly SeedResult[] = [
   ...['1', '2', '3', '4', '5', '6', '7'].map((seed) => sampleResult(seed)),
   sampleResult('8', { nemeses: [], wallSeconds: 9 }),

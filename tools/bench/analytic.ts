@@ -8,9 +8,8 @@ import { kernelTotal, ledgerRows } from './ledger-rows.ts';
 import { inOwnProcess } from './own-process.ts';
 
 /**
- * Engines that answer the verification query of the ledger: the sum of the last balances of all
- * accounts, one aggregation and one join of a table with itself. Each loads the same rows and
- * answers in a process of its own; all must answer the same.
+ * Engines that run the ledger's verification query: one aggregation and one self-join. Each loads
+ * the same rows in its own process, and all must return the same result.
  */
 const ENGINES = {
   kernel,
@@ -27,7 +26,7 @@ export type EngineName = keyof typeof ENGINES;
 const IN_PEERS = '`npm install --prefix tools/bench/peers` installs it';
 const IN_SYSTEM = 'the system has no mariadbd (Debian: mariadb-server)';
 
-/** Instructions for installing engines that the project does not bring along. */
+/** How to install the engines that are not dependencies of the project. */
 const MISSING: Readonly<Partial<Record<EngineName, string>>> = {
   duckdb: IN_PEERS,
   'better-sqlite3': IN_PEERS,
@@ -36,23 +35,24 @@ const MISSING: Readonly<Partial<Record<EngineName, string>>> = {
   'mariadb, no key': IN_SYSTEM,
 };
 
-/** Runs one engine here; undefined if it is not installed. */
+/** Runs one engine in this process; undefined if it is not installed. */
 export function runEngine(name: EngineName, rows: number): Promise<EngineResult | undefined> {
   return ENGINES[name](rows);
 }
 
-/** Queries all engines over `rows` rows; figures by name. Throws if the answers differ. */
+/** Queries all engines over `rows` rows, and returns figures by name. Throws if results differ. */
 export async function analytic(rows: number): Promise<Readonly<Record<string, number>>> {
   const figures: Record<string, number> = {};
   let total: string | undefined;
   for (const name of Object.keys(ENGINES) as EngineName[]) {
-    const result = await ask(name, rows);
+    const result = await runInOwnProcess(name, rows);
     if (result === undefined || result === 'failed') {
-      process.stderr.write(`${name} is left out: ${result ?? MISSING[name]}\n`);
+      process.stderr.write(`${name} is skipped: ${result ?? MISSING[name]}\n`);
       continue;
     }
     total ??= result.total;
-    if (result.total !== total) throw new Error(`${name} answers ${result.total}, not ${total}`);
+    if (result.total !== total)
+      throw new Error(`${name} returned ${result.total}, expected ${total}`);
     figures[`${name}, s`] = Math.min(...result.querySeconds);
     figures[`${name}: core seconds`] = Math.min(...result.coreSeconds);
     figures[`${name}: first run, s`] = result.querySeconds[0] as number;
@@ -70,8 +70,11 @@ export async function analytic(rows: number): Promise<Readonly<Record<string, nu
   return { ...figures, ...(await growing(rows)) };
 }
 
-/** A peer that fails has said why, and the others go on; undefined if it is not installed. */
-async function ask(name: EngineName, rows: number): Promise<EngineResult | 'failed' | undefined> {
+/** A peer that fails has printed its error, and is skipped. Undefined if it is not installed. */
+async function runInOwnProcess(
+  name: EngineName,
+  rows: number,
+): Promise<EngineResult | 'failed' | undefined> {
   try {
     const stdout = await inOwnProcess('--engine', name, String(rows));
     return stdout === '' ? undefined : (JSON.parse(stdout) as EngineResult);

@@ -24,7 +24,7 @@ interface Appender {
 
 const FLUSH_ROWS = 100_000;
 
-/** DuckDB in memory, with as many threads as it likes. Undefined if it is not installed. */
+/** DuckDB in memory, with its default number of threads. Undefined if it is not installed. */
 export async function duckdb(rows: number): Promise<EngineResult | undefined> {
   const module = (await importPeer('@duckdb/node-api')) as DuckDb | undefined;
   if (module === undefined) return undefined;
@@ -35,8 +35,8 @@ export async function duckdb(rows: number): Promise<EngineResult | undefined> {
   );
   const loadSeconds = await load(connection, rows);
   const timings = await timed(async () => {
-    const answer = await connection.runAndReadAll(PEER_QUERY);
-    return String(answer.getRows()[0]?.[0]);
+    const result = await connection.runAndReadAll(PEER_QUERY);
+    return String(result.getRows()[0]?.[0]);
   });
   return { ...timings, loadSeconds, peakMib: ownPeakMib() };
 }

@@ -37,12 +37,12 @@ const TUNED = [
   '--join-buffer-size=256M',
   '--join-buffer-space-limit=512M',
 ];
-/** Rows of the file to be loaded that are written at once. */
+/** Rows per write to the CSV file. */
 const WRITE_ROWS = 10_000;
 
 /**
- * MariaDB with a folder and a socket of its own, InnoDB's pool large enough for the table, with the
- * primary key that the ledger has or without one. Undefined if the system does not have it.
+ * MariaDB with its own data folder and socket, and a buffer pool large enough for the table, with
+ * or without the ledger's primary key. Undefined if it is not installed.
  */
 export async function mariadb(rows: number, key: PeerKey): Promise<EngineResult | undefined> {
   const server = find('mariadbd');
@@ -68,8 +68,8 @@ export async function mariadb(rows: number, key: PeerKey): Promise<EngineResult 
     const loadSeconds = await load(connection, folder, rows);
     const timings = await timed(
       async () => {
-        const [answer] = await connection.query(PEER_QUERY);
-        return String((answer as { total: unknown }[])[0]?.total);
+        const [result] = await connection.query(PEER_QUERY);
+        return String((result as { total: unknown }[])[0]?.total);
       },
       () => coreSecondsOf(child.pid as number),
     );
@@ -133,13 +133,13 @@ async function connect(socketPath: string): Promise<Connection> {
   }
 }
 
-/** The most memory that a process has had, MiB. */
+/** Peak resident memory of a process, MiB. */
 function peakOf(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(/VmHWM:\s*(\d+)/.exec(status)?.[1] ?? 0) / 1024;
 }
 
-/** Seconds of cores that a process has used; Linux counts them in hundredths. */
+/** CPU seconds that a process has used; Linux counts them in hundredths. */
 function coreSecondsOf(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ');
   return (Number(fields[13]) + Number(fields[14])) / 100;

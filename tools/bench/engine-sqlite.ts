@@ -28,8 +28,8 @@ interface Statement {
 }
 
 /**
- * SQLite in memory, through better-sqlite3, with the primary key that the ledger has or without
- * one. Undefined if it is not installed.
+ * SQLite in memory through better-sqlite3, with or without the ledger's primary key. Undefined if
+ * it is not installed.
  */
 export async function sqlite(rows: number, key: PeerKey): Promise<EngineResult | undefined> {
   const module = (await importPeer('better-sqlite3')) as BetterSqlite | undefined;

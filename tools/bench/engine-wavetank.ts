@@ -17,18 +17,18 @@ import {
 } from './engine.ts';
 import { kernelTotal, type LedgerRows, ledgerRows } from './ledger-rows.ts';
 
-/** Virtual time that the cluster is given to elect its leaders, and in which no query may end. */
+/** Virtual time between two polls for a result, and for the initial elections. */
 const STEP_US = 100_000;
 const ELECTION_US = 30_000_000;
 const MIB = 2 ** 20;
 
-/** Bytes that the query may hold by TiDB's count: enough for it not to spill. */
+/** A memory quota large enough for the query not to spill. */
 const QUOTA = '64 << 30';
 
 /**
- * The query in a cluster at full scale: three stores, three replicas, visibility of versions looked
- * at row by row, every byte that TiDB would hold charged to a tracker under a quota. Stores keep
- * no groups of a table clustered by a string, so each run computes them anew, as peers do.
+ * The query on a full-scale cluster with three stores and three replicas, including MVCC visibility
+ * checks and memory tracking. Stores do not cache groups of a table clustered by a string, so each
+ * run computes them from scratch, as the peers do.
  */
 export async function wavetank(rows: number): Promise<EngineResult> {
   const { cluster, session } = await emptyLedger('default');
@@ -48,15 +48,15 @@ export async function wavetank(rows: number): Promise<EngineResult> {
   return { ...timings, loadSeconds, peakMib: ownPeakMib(), more };
 }
 
-/** Times that a hundredth of the rows is added. */
+/** Number of times that the table grows by 1 %. */
 const GROWTHS = 5;
-const ROWS_AN_INSERT = 1000;
-/** Virtual time in which the INSERTs' commits end in the background. */
+const ROWS_PER_INSERT = 1000;
+/** Virtual time for the INSERTs' background commits to finish. */
 const COMMITS_US = 1_000_000;
 
 /**
- * The query over a nonclustered table, which grows at its end to `rows` rows: the first time, and
- * after each further hundredth. Stores remember their groups, so no peer is compared with this.
+ * The query on a nonclustered table that grows to `rows` rows: measured once at first, and again
+ * after each 1 % of new rows. Stores cache their groups here, so it is not compared with peers.
  */
 export async function growing(rows: number): Promise<Readonly<Record<string, number>>> {
   const { cluster, session } = await emptyLedger('nonclustered');
@@ -66,8 +66,8 @@ export async function growing(rows: number): Promise<Readonly<Record<string, num
   await load(cluster, { ...ledger, length });
   const runs: { s: number; 'core seconds': number }[] = [];
   for (let end = length; end <= ledger.length; end += step) {
-    for (; length < end; length = Math.min(end, length + ROWS_AN_INSERT)) {
-      const count = Math.min(ROWS_AN_INSERT, end - length);
+    for (; length < end; length = Math.min(end, length + ROWS_PER_INSERT)) {
+      const count = Math.min(ROWS_PER_INSERT, end - length);
       await during(cluster, session.execute(insertOf(ledger, length, count)));
     }
     await cluster.advanceTo(cluster.nowUs() + COMMITS_US);
@@ -75,7 +75,7 @@ export async function growing(rows: number): Promise<Readonly<Record<string, num
     const total = await totalOf(cluster, session);
     runs.push({ s: secondsSince(startMs), 'core seconds': ownCoreSeconds() - used });
     const expected = String(kernelTotal({ ...ledger, length }));
-    if (total !== expected) throw new Error(`wavetank answers ${total}, not ${expected}`);
+    if (total !== expected) throw new Error(`wavetank returned ${total}, expected ${expected}`);
   }
   cluster.stop();
   const figures: Record<string, number> = {};
@@ -162,7 +162,7 @@ function fillAccounts(column: Column | undefined, ledger: LedgerRows): void {
   column.allNull = false;
 }
 
-/** Lets the world run until a promise of its is settled. */
+/** Advances virtual time until a promise settles. */
 async function during<T>(cluster: LoadableCluster, work: Promise<T>): Promise<T> {
   const box: { settled: boolean } = { settled: false };
   const settle = (): void => {

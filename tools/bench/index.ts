@@ -1,13 +1,13 @@
 /**
- * `npm run bench`: figures, each measured several times in a process of its own and printed as the
- * median with its spread. Absolute figures say little about another machine, so each stands beside
- * one of the bare loop in the same run: compare the ratio.
+ * `npm run bench`: measures each scenario several times in its own process, and prints the median
+ * and the range. Absolute figures depend on the machine, so compare their ratio to the bare loop of
+ * the same run.
  *
  *     npm run bench                 everything
  *     npm run bench -- verify-1m    one scenario
  *
  * The scenarios `verify-…` compare with other databases. `npm install --prefix tools/bench/peers`
- * installs those that npm has; MariaDB is the system's. Missing ones are left out.
+ * installs those from npm; MariaDB comes from the system. Missing ones are skipped.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -37,24 +37,21 @@ async function main(wanted: readonly string[]): Promise<void> {
   const names = wanted.length === 0 ? known : wanted;
   const all: Record<string, Record<string, number>> = {};
   const table = new Table({
-    head: ['scenario', 'figure', 'median', 'least', 'most'],
+    head: ['scenario', 'figure', 'median', 'min', 'max'],
     style: { head: [], border: [] },
     colAligns: ['left', 'left', 'right', 'right', 'right'],
   });
   for (const name of names) {
     const runs: Figures[] = [];
-    // These repeat the query themselves, after loading tables that take minutes to load.
+    // These scenarios repeat the query themselves, because their tables take minutes to load.
     const repeats = name.startsWith('verify-') ? 1 : REPEATS;
     for (let i = 0; i < repeats; i++) runs.push(await measure(name));
     all[name] = {};
     for (const figure of Object.keys(runs[0] as Figures)) {
       const values = runs.map((run) => run[figure] as number);
       all[name][figure] = median(values);
-      table.push([
-        name,
-        figure,
-        ...[median(values), Math.min(...values), Math.max(...values)].map(show),
-      ]);
+      const range = [median(values), Math.min(...values), Math.max(...values)];
+      table.push([name, figure, ...range.map(show)]);
     }
   }
   console.log(table.toString());

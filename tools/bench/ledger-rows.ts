@@ -1,6 +1,6 @@
 import { Rng } from '../../cluster/sim/index.ts';
 
-/** Average rows of an account, as after six hours of the seed's run. */
+/** Average rows per account after six hours at the rate of the `oom` preset. */
 const ROWS_PER_ACCOUNT = 22;
 const LARGEST_AMOUNT = 1000;
 
@@ -8,7 +8,7 @@ const LARGEST_AMOUNT = 1000;
 export interface LedgerRows {
   readonly length: number;
   readonly accounts: number;
-  /** Account n is spelled `acc{n + 1}`. */
+  /** Account n is named `acc{n + 1}`. */
   readonly account: Int32Array;
   readonly causality: Float64Array;
   readonly group: BigInt64Array;
@@ -17,9 +17,8 @@ export interface LedgerRows {
 }
 
 /**
- * The ledger as its workload would have left it, with one difference: accounts begin with money, so
- * that the total is a number that an empty or a wrong answer does not hit by chance. The same
- * `rows` give the same ledger.
+ * Generates the table that the ledger workload would produce, except that accounts start with
+ * money, so that an empty or wrong result cannot match the total by accident. Deterministic.
  */
 export function ledgerRows(rows: number, by: 'account' | 'time' = 'account'): LedgerRows {
   const accounts = Math.max(2, Math.floor(rows / ROWS_PER_ACCOUNT));
@@ -45,14 +44,14 @@ export function ledgerRows(rows: number, by: 'account' | 'time' = 'account'): Le
     balances[account] = ledger.balance[row] as number;
   };
   for (let account = 0; account < accounts; account++) {
-    drawGroup(random, words, account);
+    randomGroup(random, words, account);
     write(account, account, 3 + 7 * account);
   }
   for (let row = accounts; row < ledger.length; row += 2) {
     const from = random.nextInt(accounts);
     const to = (from + 1 + random.nextInt(accounts - 1)) % accounts;
     const amount = 1 + random.nextInt(LARGEST_AMOUNT);
-    drawGroup(random, words, row);
+    randomGroup(random, words, row);
     ledger.group[row + 1] = ledger.group[row] as bigint;
     write(row, to, amount);
     write(row + 1, from, -amount);
@@ -60,7 +59,7 @@ export function ledgerRows(rows: number, by: 'account' | 'time' = 'account'): Le
   return by === 'time' ? ledger : byAccount(ledger, lengths);
 }
 
-/** Puts the rows of each account side by side, which is where a clustered key puts them. */
+/** Sorts the rows by account, as a clustered key does. */
 function byAccount(written: LedgerRows, lengths: Float64Array): LedgerRows {
   const { length, accounts } = written;
   const sorted = {
@@ -88,15 +87,15 @@ function byAccount(written: LedgerRows, lengths: Float64Array): LedgerRows {
   return sorted;
 }
 
-/** A positive 63-bit number, as the workload draws them. */
-function drawGroup(random: Rng, words: Uint32Array, row: number): void {
+/** A positive 63-bit number, as the workload generates them. */
+function randomGroup(random: Rng, words: Uint32Array, row: number): void {
   words[2 * row] = random.nextU32();
   words[2 * row + 1] = random.nextU32() >>> 1;
 }
 
 /**
- * The sum of the last balances by nothing but two loops over typed arrays, accounts being small
- * integers: the least that the verification query can cost in this language.
+ * The sum of the latest balances by two loops over typed arrays, with accounts as small integers: a
+ * lower bound on the cost of the verification query in JavaScript.
  */
 export function kernelTotal({ length, accounts, account, causality, balance }: LedgerRows): number {
   const last = new Float64Array(accounts).fill(-1);

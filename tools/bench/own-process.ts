@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
-/** As in the first line of `cli.ts`: most objects of a simulation are dropped at once. */
+/** As in the first line of `cli.ts`: most objects of a simulation are short-lived. */
 const NODE_FLAGS = ['--max-semi-space-size=32'];
 
 /** Runs this program with other arguments and returns its output. */

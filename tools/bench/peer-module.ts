@@ -1,12 +1,12 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-/** Folder of the peers' packages: built code lies one folder deeper than the source. */
+/** The manifest of the peers' packages, relative to the built code. */
 const MANIFEST = new URL('../../tools/bench/peers/package.json', import.meta.url);
 
 /**
- * Imports a package that only the benchmark needs; undefined if it has not been installed, which
- * the project's own installation does not do.
+ * Imports a package that only the benchmark needs; undefined if it is not installed, as after a
+ * plain `npm install`.
  */
 export async function importPeer(name: string): Promise<unknown> {
   let path: string;

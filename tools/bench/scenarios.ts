@@ -14,7 +14,7 @@ import { analytic } from './analytic.ts';
 
 export type Figures = Readonly<Record<string, number>>;
 
-/** Postings without pause and without faults. */
+/** Unpaced transfers without faults. */
 const POSTINGS: Settings = { runTimeUs: 3 * SECOND_US, preset: 'hot', nemeses: [] };
 const SPREAD: Settings = { ...POSTINGS, accounts: 100_000 };
 
@@ -31,7 +31,7 @@ export const SCENARIOS = {
       nemeses: ISSUE_RUN.nemeses,
       nemesisMode: 'overlap',
     }),
-  // The same work of more clients, on tables of different size, in more regions and on more stores.
+  // The same workload with varying numbers of clients, rows, regions and stores.
   'clients-10': () => ledger({ ...SPREAD, concurrency: 10 }),
   'clients-100': () => ledger({ ...SPREAD, concurrency: 100 }),
   'clients-1000': () => ledger({ ...SPREAD, concurrency: 1000 }),
@@ -44,7 +44,7 @@ export const SCENARIOS = {
   'stores-3': () => ledger({ ...SPREAD, tikv: 3 }, 100),
   'stores-12': () => ledger({ ...SPREAD, tikv: 12 }, 100),
   'ledger-hot': () => ledger({ ...POSTINGS, runTimeUs: 60 * SECOND_US, nemeses: ['random_kill'] }),
-  // The verification query, beside other databases; see `analytic.ts`.
+  // The verification query compared with other databases; see `analytic.ts`.
   'verify-1m': () => analytic(1_000_000),
   'verify-11m': () => analytic(10_900_000),
   'ledger-default': () => ledger({ runTimeUs: 3600 * SECOND_US, nemeses: ['random_kill'] }),
@@ -55,7 +55,7 @@ export const SCENARIOS = {
 
 export type ScenarioName = keyof typeof SCENARIOS;
 
-/** 200 tasks that do nothing but sleep: the least cost of an event. */
+/** 200 tasks that only sleep: the minimum cost of an event. */
 async function bareLoop(): Promise<Figures> {
   const world = new World('1', { minUs: 100, tailUs: 50 });
   const process = world.start(0, 'loop');
@@ -72,7 +72,7 @@ async function bareLoop(): Promise<Figures> {
 /**
  * A ledger run without files; only its safety phase is timed.
  *
- * @param regions how many the records are cut into
+ * @param regions number of regions to split the table into
  */
 async function ledger(settings: Settings, regions?: number): Promise<Figures> {
   const clock = new PhaseClock();
@@ -80,8 +80,11 @@ async function ledger(settings: Settings, regions?: number): Promise<Figures> {
   const input = assemble(options, clock.observer, drain);
   if (regions !== undefined) {
     const { accounts } = ledgerOptions(options);
-    const borders = Array.from({ length: regions - 1 }, (_, i) => ((i + 1) * accounts) / regions);
-    cutAfterSetup(input.case, borders);
+    const boundaries = Array.from(
+      { length: regions - 1 },
+      (_, i) => ((i + 1) * accounts) / regions,
+    );
+    splitAfterSetup(input.case, boundaries);
   }
   const result = await simulate(input);
   if (result.checks.some(({ verdict }) => verdict === 'invalid')) {
@@ -98,30 +101,30 @@ async function ledger(settings: Settings, regions?: number): Promise<Figures> {
   };
 }
 
-/** Has a case cut the records of the ledger before some accounts once they are loaded. */
-function cutAfterSetup(ledgerCase: Case, accounts: readonly number[]): void {
+/** Makes a case split the ledger's table at these accounts after loading it. */
+function splitAfterSetup(ledgerCase: Case, accounts: readonly number[]): void {
   const setup = ledgerCase.setup.bind(ledgerCase);
   ledgerCase.setup = async (ctx) => {
     await setup(ctx);
     const session = await ctx.source.connect(0);
-    const borders = accounts.map((account) => `('acc${account}', 0)`).join(', ');
-    await session.execute(`SPLIT TABLE ledger_accounts BY ${borders}`);
+    const boundaries = accounts.map((account) => `('acc${account}', 0)`).join(', ');
+    await session.execute(`SPLIT TABLE ledger_accounts BY ${boundaries}`);
     session.close();
   };
 }
 
-interface Moment {
+interface Sample {
   readonly wallMs: number;
   readonly nowUs: number;
   readonly events: number;
   readonly transfers: number;
 }
 
-/** Notes when the safety phase began and ended. */
+/** Records when the safety phase began and ended. */
 class PhaseClock {
   readonly observer: Observer;
-  private first: Moment | undefined = undefined;
-  private last: Moment | undefined = undefined;
+  private first: Sample | undefined = undefined;
+  private last: Sample | undefined = undefined;
 
   constructor() {
     let transfers = 0;
@@ -135,7 +138,7 @@ class PhaseClock {
   }
 
   /** Wall seconds of the phase, and the counts at its beginning and end. */
-  safety(): { seconds: number; first: Moment; last: Moment } {
+  safety(): { seconds: number; first: Sample; last: Sample } {
     const { first, last } = this;
     if (first === undefined || last === undefined) throw new Error('the run had no safety phase');
     return { seconds: (last.wallMs - first.wallMs) / 1000, first, last };
@@ -143,8 +146,8 @@ class PhaseClock {
 
   private note({ phase, nowUs, events }: RunState, transfers: number): void {
     if (phase !== 'safety') return;
-    const moment = { wallMs: performance.now(), nowUs, events, transfers };
-    this.first ??= moment;
-    this.last = moment;
+    const sample = { wallMs: performance.now(), nowUs, events, transfers };
+    this.first ??= sample;
+    this.last = sample;
   }
 }

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { fillTables, pages } from './tables.ts';
 
-/** `npm run docs`: renews the tables of the manual from the code. */
+/** `npm run docs`: regenerates the tables of the manual from the code. */
 for (const { path, text } of pages()) writeFileSync(path, fillTables(text));

@@ -22,7 +22,7 @@ export function commandTable(): string {
   return table(['command', 'purpose'], rows);
 }
 
-/** The flags of a command; settings of a run have a page of their own and are only named. */
+/** The flags of a command. Settings of a run have their own page, and are only listed by name. */
 export function optionTable(name: string): string {
   const found = COMMANDS.find(([each]) => each === name);
   if (found === undefined) throw new Error(`no command "${name}"`);

@@ -35,7 +35,7 @@ function treeOf(file: string): ts.SourceFile {
   return ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true);
 }
 
-/** The few words that a name stands for, in the file or in the one that it is imported from. */
+/** The union of string literals that a type name stands for, following imports. */
 function literalsOf(tree: ts.SourceFile, name: string): string | undefined {
   for (const statement of tree.statements) {
     if (ts.isTypeAliasDeclaration(statement) && statement.name.text === name) {
@@ -72,7 +72,7 @@ function valuesOf(initializer: ts.Expression): Member[] {
   }));
 }
 
-/** A type as a reader of JSON needs it: `readonly` says nothing there. */
+/** A type as it matters for JSON, without `readonly`. */
 function typeText(type: ts.TypeNode | undefined): string {
   return (type?.getText() ?? '')
     .replace(/\/\*\*.*?\*\//gs, '')

@@ -7,8 +7,10 @@ import { fillTables, pages } from './tables.ts';
 const ALL = pages();
 
 describe('the manual', () => {
-  test.each(ALL)('$name has the tables that the code gives', ({ text }) => {
-    expect(fillTables(text), 'the page is out of date; renew it with: npm run docs').toBe(text);
+  test.each(ALL)('$name has up-to-date generated tables', ({ text }) => {
+    expect(fillTables(text), 'the page is out of date; regenerate it with: npm run docs').toBe(
+      text,
+    );
   });
 
   test('the README links to every page', () => {
@@ -17,14 +19,14 @@ describe('the manual', () => {
     expect(names.filter((name) => !links.includes(name))).toEqual([]);
   });
 
-  test.each(ALL)('every link of $name leads somewhere', ({ path, text }) => {
-    const broken = linksOf(text).filter((link) => !leadsSomewhere(path, link));
+  test.each(ALL)('every link of $name resolves', ({ path, text }) => {
+    const broken = linksOf(text).filter((link) => !resolves(path, link));
     expect(broken).toEqual([]);
   });
 });
 
 /** The manual links only to files of the repository, so that each link can be followed here. */
-function leadsSomewhere(page: string, link: string): boolean {
+function resolves(page: string, link: string): boolean {
   const [file = '', anchor] = link.split('#');
   const path = file === '' ? page : join(dirname(page), file);
   if (!path.startsWith(packageRoot()) || !existsSync(path)) return false;
@@ -36,7 +38,7 @@ function linksOf(page: string): string[] {
   return [...withoutCode(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
 }
 
-/** Targets of links into a page: its headings as GitHub spells them. */
+/** The anchors of a page's headings, as GitHub generates them. */
 function anchorsOf(page: string): string[] {
   return [...withoutCode(page).matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
     title

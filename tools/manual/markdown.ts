@@ -3,23 +3,23 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }
 
-/** A text as code; nothing for nothing. */
+/** Formats text as inline code; empty text stays empty. */
 export function code(text: string): string {
   return text === '' ? '' : `\`${text}\``;
 }
 
-/** Bars would end the cell, and angle brackets outside of code begin an element of HTML. */
+/** Escapes bars, which would end the cell, and `<` outside code, which would start an HTML tag. */
 function cell(text: string): string {
   const parts = text.replaceAll('|', '\\|').split('`');
   return parts.map((part, i) => (i % 2 === 0 ? part.replaceAll('<', '&lt;') : part)).join('`');
 }
 
-/** Things by their name, which is the first column. */
+/** A table of items by name, with the name in the first column. */
 export function namedTable<T>(
   head: readonly string[],
-  things: Readonly<Record<string, T>>,
-  cellsOf: (thing: T) => string[] = (thing) => [String(thing)],
+  items: Readonly<Record<string, T>>,
+  cellsOf: (item: T) => string[] = (item) => [String(item)],
 ): string {
-  const rows = Object.entries(things).map(([name, thing]) => [code(name), ...cellsOf(thing)]);
+  const rows = Object.entries(items).map(([name, item]) => [code(name), ...cellsOf(item)]);
   return table(head, rows);
 }

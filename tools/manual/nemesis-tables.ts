@@ -6,11 +6,11 @@ import { topologyOf } from '../../nemesis/targets.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import { code, table } from './markdown.ts';
 
-/** Rounds enough to show every value that a nemesis can draw: the widest range has 1,000. */
+/** Enough rounds to sample every value that a nemesis can generate; the widest range has 1,000. */
 const ROUNDS = 5_000;
 const TOPOLOGY = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
 
-/** Every nemesis, with the faults it plans and the parameters it draws for them. */
+/** Every nemesis, with the faults that it plans and the ranges of their parameters. */
 export function nemesisTable(): string {
   const rows = NEMESES.map((nemesis) => {
     const { name, summary, leastPd } = nemesis;
@@ -21,20 +21,20 @@ export function nemesisTable(): string {
 }
 
 export function faultCells({ summary, target, parameters }: FaultKind): string[] {
-  const told = Object.entries(parameters).flatMap(([name, { expected, optional }]) => {
+  const rules = Object.entries(parameters).flatMap(([name, { expected, optional }]) => {
     // Durations are accepted in place of microseconds.
     const rule = name.endsWith('Us') ? 'a duration' : expected.replace('a whole number from ', '');
     return name === 'pick' ? [] : `${code(name)}${optional ? ' (optional)' : ''}: ${rule}`;
   });
-  return [summary, target.expected, told.join('; ')];
+  return [summary, target.expected, rules.join('; ')];
 }
 
 function faultsOf(nemesis: Nemesis): string {
-  const occasion = { random: new Rng('1', nemesis.name), topology: TOPOLOGY, startUs: 0 };
-  const faults = Array.from({ length: ROUNDS }, () => nemesis.generate(occasion).faults).flat();
-  const kinds = [...groupBy(faults, ({ fault }) => fault)].map(([fault, alike]) => {
-    const drawn = alike.flatMap(({ parameters = {} }) => Object.entries(parameters));
-    const shown = [...groupBy(drawn, ([name]) => name)].flatMap(([name, entries]) => {
+  const context = { random: new Rng('1', nemesis.name), topology: TOPOLOGY, startUs: 0 };
+  const faults = Array.from({ length: ROUNDS }, () => nemesis.generate(context).faults).flat();
+  const kinds = [...groupBy(faults, ({ fault }) => fault)].map(([fault, sameKind]) => {
+    const sampled = sameKind.flatMap(({ parameters = {} }) => Object.entries(parameters));
+    const shown = [...groupBy(sampled, ([name]) => name)].flatMap(([name, entries]) => {
       const text = rangeOf(name, [...new Set(entries.flatMap(([, value]) => value ?? []))]);
       return name === 'pick' || text === '' ? [] : `${name} ${text}`;
     });
@@ -43,10 +43,12 @@ function faultsOf(nemesis: Nemesis): string {
   return kinds.join('; ');
 }
 
-/** Few words are listed; more of them are nodes, drawn anew each time. */
-function rangeOf(name: string, drawn: readonly (number | string)[]): string {
-  const numbers = drawn.filter((value) => typeof value === 'number');
-  if (numbers.length === 0) return drawn.length > 10 ? '' : drawn.join(' or ');
+/**
+ * The range of numbers, or a list of up to ten strings. More strings are node names, and omitted.
+ */
+function rangeOf(name: string, sampled: readonly (number | string)[]): string {
+  const numbers = sampled.filter((value) => typeof value === 'number');
+  if (numbers.length === 0) return sampled.length > 10 ? '' : sampled.join(' or ');
   const sign = Math.min(...numbers) < 0 ? '±' : '';
   const sizes = numbers.map(Math.abs);
   const ends = new Set([Math.min(...sizes), Math.max(...sizes)]);

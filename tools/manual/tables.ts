@@ -16,8 +16,8 @@ import { code, namedTable, table } from './markdown.ts';
 import { faultCells, nemesisTable } from './nemesis-tables.ts';
 
 /**
- * Every table that a page can show, by the name in its mark. Each is made from the program's own
- * data, so that a page cannot contradict it.
+ * Every table that a page can show, by the name in its marker. Each is generated from the program's
+ * own data, so a page cannot contradict the code.
  */
 const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   commands: commandTable,
@@ -37,8 +37,10 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
     const rows = membersOf(file, name).map((field) => [code(field.name), ...memberCells(field)]);
     return table(['field', 'type', 'meaning'], rows);
   },
-  /** The members of a constant: names of files, exit codes. */
+  /** The members of a constant, such as exit codes. */
   values: (file, name) => table(['value', 'meaning'], membersOf(file, name).map(memberCells)),
+  /** The members of a constant that lists file names. */
+  files: (file, name) => table(['file', 'content'], membersOf(file, name).map(memberCells)),
 };
 
 /** Checks of the cases' histories; `…` stands for the name of a case. */
@@ -80,13 +82,15 @@ function profileTable(): string {
   const rows = PARTS.flatMap(([declaration, part]) =>
     membersOf(FILE, declaration).map(({ name, comment }) => [
       comment,
-      ...profiles.map((profile) => code(spelt(new Map(Object.entries(part(profile))).get(name)))),
+      ...profiles.map((profile) =>
+        code(formatValue(new Map(Object.entries(part(profile))).get(name))),
+      ),
     ]),
   );
   return table(['difference', ...profiles.map(({ name }) => name)], rows);
 }
 
-function spelt(value: unknown): string {
+function formatValue(value: unknown): string {
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   if (value === '') return 'none';
   if (typeof value !== 'object' || value === null) return String(value);
@@ -98,7 +102,7 @@ function spelt(value: unknown): string {
 /** `<!-- table: settings run -->`, the table, and `<!-- end -->`. */
 const TABLE = /<!-- table: (?<name>[\w-]+)(?<words>[^>]*?) -->\n.*?<!-- end -->/gs;
 
-/** A page with its tables renewed from the code. */
+/** A page with its tables regenerated from the code. */
 export function fillTables(page: string): string {
   return page.replaceAll(TABLE, (_, name: string, words: string) => {
     const table = TABLES[name];
