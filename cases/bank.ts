@@ -1,5 +1,5 @@
-import { numberOf, UnexpectedAnswer } from './answers.ts';
 import type { CaseRandom, Operation } from './case-definition.ts';
+import { numberOf, UnexpectedAnswer } from './responses.ts';
 import { newTable, type TransactionOptions, type Workload } from './transactions/workload.ts';
 
 const FIRST_BALANCE = 100;

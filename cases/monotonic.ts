@@ -1,6 +1,6 @@
 import type { Session } from '../cluster/shared/session.ts';
-import { numberOf } from './answers.ts';
 import type { Operation } from './case-definition.ts';
+import { numberOf } from './responses.ts';
 import { newTable, type Workload } from './transactions/workload.ts';
 
 const COUNTERS = 8;

@@ -1,5 +1,5 @@
-import { UnexpectedAnswer } from './answers.ts';
 import type { CaseRandom, Operation } from './case-definition.ts';
+import { UnexpectedAnswer } from './responses.ts';
 import { type KeyOptions, KeyPool, registersIn } from './transactions/transactions.ts';
 import {
   newTable,

@@ -1,9 +1,9 @@
 import { type Check, type Findings, NO_TIME, runCheck, runChecks } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { entryOf } from './entry-of.ts';
+import { messageOf } from './error-message.ts';
 import type { Op } from './history.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
-import { messageOf } from './mistake.ts';
 import { PROGRESS_CHECK } from './progress.ts';
 import type { Rule } from './rule.ts';
 import { SETUP } from './workload-checker.ts';

@@ -10,8 +10,8 @@
 import { type CaseDefinition, problemOfCase } from '../cases/case-definition.ts';
 import { type Nemesis, type NemesisDefinition, problemOfNemesis } from '../nemesis/nemesis.ts';
 
-export { integerOf, UnexpectedAnswer } from '../cases/answers.ts';
 export type { CaseDefinition, CaseRandom, Operation } from '../cases/case-definition.ts';
+export { integerOf, UnexpectedAnswer } from '../cases/responses.ts';
 export type { Op } from '../checker/history.ts';
 export type { Breach, Rule } from '../checker/rule.ts';
 export type { Datum, Decimal, Parameter, Real } from '../cluster/shared/datum.ts';

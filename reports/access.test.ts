@@ -65,16 +65,13 @@ function onReport<T>(options: BrowserContextOptions, use: (page: Page) => Promis
 }
 
 describe('the report page', () => {
-  it.each(['light', 'dark'] as const)(
-    'has no axe violations in %s mode',
-    async (colorScheme) => {
-      const findings = await onReport({ colorScheme }, async (page) => {
-        await page.evaluate(axe.source);
-        return page.evaluate<string[]>(FINDINGS);
-      });
-      expect(findings).toEqual([]);
-    },
-  );
+  it.each(['light', 'dark'] as const)('has no axe violations in %s mode', async (colorScheme) => {
+    const findings = await onReport({ colorScheme }, async (page) => {
+      await page.evaluate(axe.source);
+      return page.evaluate<string[]>(FINDINGS);
+    });
+    expect(findings).toEqual([]);
+  });
 
   it('fits a phone screen without horizontal scrolling', async () => {
     const width = await onReport({ viewport: { width: 390, height: 844 } }, (page) =>

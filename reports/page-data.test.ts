@@ -1,12 +1,11 @@
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { ANY_TEXT } from '../testing/xml.ts';
 import { bucketNumbers, type PageSeries, ROW_LIMIT, toPageData } from './page-data.ts';
 import { pack } from './template.ts';
-
 
 function unpack(packed: string): unknown {
   return JSON.parse(gunzipSync(Uint8Array.from(Buffer.from(packed, 'base64'))).toString());

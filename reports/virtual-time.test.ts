@@ -1,10 +1,9 @@
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatVirtualTime } from '../checker/virtual-time.ts';
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { clock, clockMs, span } from './virtual-time.ts';
 import { durations } from './wording.ts';
-
 
 describe('virtual time', () => {
   it('is shown as h:mm:ss, truncated rather than rounded', () => {

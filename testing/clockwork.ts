@@ -1,13 +1,12 @@
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
 import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
-
 
 /** The truth about a cluster in which nothing has happened. */
 export const NOTHING_KNOWN: Truth = {

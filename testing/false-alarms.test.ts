@@ -1,10 +1,10 @@
 /** Correct runs that a check once reported as invalid: regression tests for false alarms. */
-import { SECOND_US } from '../cluster/shared/time-units.ts';
+
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
-
 
 const CALM: Settings = {
   runTimeUs: SECOND_US,

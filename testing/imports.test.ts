@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { REPOSITORY, repositoryFiles } from './house-rules/repository.ts';
-import { isCode } from './house-rules/rule.ts';
+import { REPOSITORY, repositoryFiles } from './conventions/repository.ts';
+import { isCode } from './conventions/rule.ts';
 import { cruiseImports } from './import-rules.ts';
 
 test('every import of the repository goes in an allowed direction', async () => {

@@ -1,8 +1,8 @@
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import { LedgerChecker } from '../checker/ledger/ledger.ts';
 import { LEDGER_F, type ReadValue } from '../checker/ledger/ledger-ops.ts';
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 
 /**
  * Ledger histories in a compact notation, for tests. One line is one operation; each takes a second.
@@ -40,7 +40,6 @@ export function checkLedgerHistory(accounts: number, ops: readonly Op[]): Map<st
   for (const op of ops) checker.observe(op);
   return new Map(checker.conclude().map((result) => [result.name, result]));
 }
-
 
 interface Row {
   readonly account: number;

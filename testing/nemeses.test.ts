@@ -2,14 +2,14 @@
  * Runs every nemesis for 15 s of virtual time against a whole cluster under load. The run must be
  * valid, and each fault must be observed to take effect and to heal.
  */
-import { SECOND_US } from '../cluster/shared/time-units.ts';
+
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { NEMESES } from '../nemesis/index.ts';
 import type { Plan } from '../nemesis/plan.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
-
 
 /** About seven transfers per second, and regions small enough to be split, merged and moved. */
 const LOAD: Settings = {

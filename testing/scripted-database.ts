@@ -6,7 +6,7 @@ import type { QueryResult, Session } from '../cluster/shared/session.ts';
 import { Rng } from '../cluster/sim/rng.ts';
 
 /** A scripted server's response to a statement: rows, an error, or no response at all. */
-export type Answer = readonly (readonly Datum[])[] | Error | 'silence';
+export type ScriptedResponse = readonly (readonly Datum[])[] | Error | 'silence';
 
 /** A statement as the server saw it. */
 export interface Seen {
@@ -30,14 +30,14 @@ export class ScriptedDatabase {
   nodeCount = 2;
   /** Latency of a statement. */
   latencyUs: (sql: string) => number = () => LATENCY_US;
-  private readonly answer: (sql: string, seen: Seen) => Answer;
+  private readonly answer: (sql: string, seen: Seen) => ScriptedResponse;
   private nowUs = 0;
   private sessions = 0;
   private sleepers: { readonly atUs: number; readonly wake: () => void }[] = [];
 
   /** `refuse` decides which connection attempts fail. */
   constructor(
-    answer: (sql: string, seen: Seen) => Answer,
+    answer: (sql: string, seen: Seen) => ScriptedResponse,
     refuse: (node: number, nowUs: number) => Error | undefined = () => undefined,
   ) {
     this.answer = answer;

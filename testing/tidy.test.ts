@@ -2,20 +2,20 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { scriptTitle } from './golden-script.ts';
-import { orderBan, platformBan, promiseBan } from './house-rules/bans.ts';
-import { moduleOverviews, missingPaths, namedThings } from './house-rules/documentation.ts';
-import { lastingState, noNestedGenerator } from './house-rules/lasting-state.ts';
-import { fileNames } from './house-rules/names.ts';
+import { orderBan, platformBan, promiseBan } from './conventions/bans.ts';
+import { missingPaths, moduleOverviews, namedThings } from './conventions/documentation.ts';
+import { lastingState, noNestedGenerator } from './conventions/lasting-state.ts';
+import { fileNames } from './conventions/names.ts';
 import {
   everyTestRuns,
   noEscape,
   noPrinting,
   nothingUnfinished,
-} from './house-rules/plain-code.ts';
-import { repositoryFiles, repositoryText } from './house-rules/repository.ts';
-import { type Allowance, ratchet, readSource } from './house-rules/rule.ts';
-import { fileSize, functionSize, lineSize } from './house-rules/size.ts';
+} from './conventions/plain-code.ts';
+import { repositoryFiles, repositoryText } from './conventions/repository.ts';
+import { type Allowance, ratchet, readSource } from './conventions/rule.ts';
+import { fileSize, functionSize, lineSize } from './conventions/size.ts';
+import { scriptTitle } from './golden-script.ts';
 
 const RULES = [
   functionSize,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
-import { type Answer, ScriptedDatabase } from '../../testing/scripted-database.ts';
+import { ScriptedDatabase, type ScriptedResponse } from '../../testing/scripted-database.ts';
 import { type Posting, performPosting } from './ledger-posting.ts';
 
 /** Returns one row for each of the two reads of a posting, and OK for everything else. */
-function healthy(sql: string): Answer {
+function healthy(sql: string): ScriptedResponse {
   if (!sql.startsWith('SELECT')) return [];
   return sql.includes('"acc17"') ? [[4, -5]] : [[9, 30]];
 }
@@ -13,7 +13,7 @@ function posting(): Posting {
   return { group: '9007199254740993', a: 17, b: 3, amount: 7, cidA: null, cidB: null };
 }
 
-async function post(answer: (sql: string) => Answer) {
+async function post(answer: (sql: string) => ScriptedResponse) {
   const database = new ScriptedDatabase(answer);
   const request = posting();
   const work = async () => {
@@ -25,7 +25,7 @@ async function post(answer: (sql: string) => Answer) {
 }
 
 /** Like `healthy`, but fails statements that begin with `start`. */
-function failing(start: string, error: Error): (sql: string) => Answer {
+function failing(start: string, error: Error): (sql: string) => ScriptedResponse {
   return (sql) => (sql.trim().startsWith(start) ? error : healthy(sql));
 }
 

@@ -1,10 +1,16 @@
 import { LEDGER_F, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
 import { classifyFailure } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { COMMITTED, giveUp, integerOf, type TransactionEnd, UnexpectedAnswer } from '../answers.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
 import { ArrivalSchedule, PacedClient, periodOf } from '../pacing.ts';
+import {
+  COMMITTED,
+  giveUp,
+  integerOf,
+  type TransactionEnd,
+  UnexpectedAnswer,
+} from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { insertPosting, type PostingSide, selectLast } from './ledger-sql.ts';
 

@@ -1,9 +1,9 @@
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
-import { integerOrNull } from '../answers.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
+import { integerOrNull } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY, verifyPart } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';

@@ -1,8 +1,12 @@
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { describe, expect, it } from 'vitest';
 import type { LoadValue, ProgressValue } from '../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
-import { type Answer, ScriptedDatabase, type Seen } from '../../testing/scripted-database.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import {
+  ScriptedDatabase,
+  type ScriptedResponse,
+  type Seen,
+} from '../../testing/scripted-database.ts';
 import {
   formatMemoryMix,
   LEDGER_DEFAULTS,
@@ -18,14 +22,14 @@ import { resultDigest } from './result-digest.ts';
 const SMALL: LedgerOptions = { ...LEDGER_DEFAULTS, accounts: 250, concurrency: 3 };
 
 /** A server on which every account has one row and every sum is 0. */
-function healthyServer(sql: string): Answer {
+function healthyServer(sql: string): ScriptedResponse {
   if (sql.includes('sum(balance)')) return [[{ kind: 'decimal', unscaled: 0n, scale: 0 }]];
   if (sql.includes('FOR UPDATE')) return [[0, 0]];
   if (sql.includes('posting_group_id, causality_id')) return [['acc1', '77', 0, 0, 0]];
   return [];
 }
 
-type Responder = (sql: string, seen: Seen) => Answer;
+type Responder = (sql: string, seen: Seen) => ScriptedResponse;
 
 /** Runs the whole case for `seconds` of virtual time. */
 async function runLedger(options: LedgerOptions, answer: Responder = healthyServer, seconds = 20) {
@@ -163,7 +167,7 @@ describe('the ledger verification', () => {
   const cancelled = new SqlError(8175, 'Your query has been cancelled');
   const impatient = { ...SMALL, concurrency: 1, verificationBoundUs: 30 * SECOND_US };
   /** Cancels the sum over all accounts and over their first half. Each part is off by 5. */
-  const tight = (sql: string): Answer => {
+  const tight = (sql: string): ScriptedResponse => {
     if (!sql.includes('sum(balance)')) return healthyServer(sql);
     return />=|< "acc1/.test(sql) ? [['5']] : cancelled;
   };

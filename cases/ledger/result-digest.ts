@@ -1,5 +1,5 @@
 import type { Datum } from '../../cluster/shared/datum.ts';
-import { integerOrNull } from '../answers.ts';
+import { integerOrNull } from '../responses.ts';
 
 /** Results of up to this many rows are stored verbatim. */
 const ROWS_SHOWN = 4;

@@ -1,6 +1,6 @@
 import type { Session } from '../../cluster/shared/session.ts';
-import { numberOf } from '../answers.ts';
 import type { CaseRandom, Operation } from '../case-definition.ts';
+import { numberOf } from '../responses.ts';
 import {
   type Load,
   newTable,

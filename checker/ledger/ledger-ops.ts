@@ -10,7 +10,7 @@
  * | `progress` | ok, fail | {@link ProgressValue}: whether a client succeeded again after the heal |
  * | `admin-check` | ok, fail | none: ADMIN CHECK TABLE |
  * | `read` | ok, fail | {@link ReadValue}: a slice of the whole table, all slices of one snapshot |
- * | `reading` | ok, fail | {@link ReadingValue}: one query twice, under a quota and without one |
+ * | `reading` | ok, fail | {@link ReaderQueryValue}: one query twice, under a quota and without one |
  * | `probe` | ok, fail | {@link ProbeValue}: one step of the quota probe |
  */
 
@@ -69,7 +69,7 @@ export interface ProgressValue {
 }
 
 /** One query at one snapshot, first under a quota, then without any. */
-export interface ReadingValue {
+export interface ReaderQueryValue {
   /** Which query: `sort`, `join`, … */
   readonly kind: string;
   /** In bytes; null for the default quota. */
@@ -81,7 +81,7 @@ export interface ReadingValue {
 }
 
 /** One query of the quota probe, under a quota below the memory that it needs. */
-export interface ProbeValue extends ReadingValue {
+export interface ProbeValue extends ReaderQueryValue {
   /** Peak bytes on disk, by the server's statement summary; absent if that has no entry. */
   readonly diskBytes?: number;
   /** State of the session after a cancellation; absent if that could not be determined. */

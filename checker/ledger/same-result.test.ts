@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../history.ts';
 import { LedgerChecker } from './ledger.ts';
-import { LEDGER_F, type ReadingValue } from './ledger-ops.ts';
+import { LEDGER_F, type ReaderQueryValue } from './ledger-ops.ts';
 
 const CONTRACT = { accounts: 2, verificationBoundUs: 1_000_000, memoryMix: {} };
 
-function query(value: Partial<ReadingValue>, error = ''): Partial<Op> {
+function query(value: Partial<ReaderQueryValue>, error = ''): Partial<Op> {
   const times = { invokedAtUs: 1_000_000, completedAtUs: 2_000_000 };
   const outcome = error === '' ? ('ok' as const) : ('fail' as const);
   return { ...times, outcome, value: { kind: 'join', quota: 65_536, ...value }, error };

@@ -2,7 +2,7 @@ import type { Findings } from '../check.ts';
 import type { OpWith } from '../history.ts';
 import { amount } from '../quota/quota-evidence.ts';
 import type { LedgerLog } from './ledger-log.ts';
-import type { ReadingValue } from './ledger-ops.ts';
+import type { ReaderQueryValue } from './ledger-ops.ts';
 
 /**
  * A query returns the same rows under a quota as without one, at the same snapshot: throttling and
@@ -12,7 +12,7 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
   const { readerQueries, probes, contract } = log;
   const compared = [...readerQueries, ...probes].filter(isComparable);
   for (const { index, f, value, completedAtUs } of compared) {
-    const { kind, quota, answer = '', unlimited = '' } = value as ReadingValue;
+    const { kind, quota, answer = '', unlimited = '' } = value as ReaderQueryValue;
     if (answer === unlimited) continue;
     const under = quota === null ? 'a memory quota' : `a memory quota of ${amount(quota)}`;
     const text = `with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
@@ -32,7 +32,7 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
   return compared.length;
 }
 
-function isComparable({ outcome, value }: OpWith<ReadingValue>): boolean {
+function isComparable({ outcome, value }: OpWith<ReaderQueryValue>): boolean {
   return outcome === 'ok' && value?.answer !== undefined && value.unlimited !== undefined;
 }
 

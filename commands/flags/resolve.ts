@@ -5,8 +5,8 @@ import { isCodeFile } from '../../runner/settings/case-name.ts';
 import type { FileSettings } from '../../runner/settings/config.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import {
-  demandOwnSettings,
   type RunOptions,
+  rejectForeignSettings,
   resolveOptions,
   settingsFor,
   topologyFor,
@@ -32,13 +32,13 @@ export async function resolve(caseName: string | undefined, flags: RunFlags): Pr
   const file = await readConfig(flags.config);
   const target = given.target ?? file.settings.target;
   const named = locate(caseName ?? file.case ?? DEFAULT_CASE);
-  demandOwnSettings(named, given);
+  rejectForeignSettings(named, given);
   // Settings of another case do not concern this one.
   if (file.case === undefined || locate(file.case) === named) {
     const place = flags.config || DEFAULT_CONFIG;
     const placed = (name: SettingName, message: string) =>
       `${place}: ${SETTINGS[name].key.join('.')}: ${message}`;
-    demandOwnSettings(named, file.settings, placed);
+    rejectForeignSettings(named, file.settings, placed);
   }
   const settings = located({ ...settingsFor(target, file.settings), ...given });
   const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();

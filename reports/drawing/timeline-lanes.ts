@@ -130,7 +130,10 @@ export function drawScene(
  * End of the timeline of a shrunk run: that of its safety phase, or a little after the failure
  * became inevitable, if that is later.
  */
-export function courseEndUs({ after, noReturn }: Pick<ShrunkRun, 'after' | 'noReturn'>): number {
+export function shrunkTimelineEndUs({
+  after,
+  noReturn,
+}: Pick<ShrunkRun, 'after' | 'noReturn'>): number {
   return Math.max(after.seconds * 1e6, (noReturn?.lostAtUs ?? 0) * 1.1);
 }
 
@@ -151,7 +154,11 @@ export function shrunkLanes(shrunk: ShrunkRun): Lane[] {
   const { lostAtUs } = shrunk.noReturn;
   const then = span(lostAtUs);
   const open = { fromUs: 0, untilUs: lostAtUs, label: `avoidable until ${then}` };
-  const lost = { fromUs: lostAtUs, untilUs: courseEndUs(shrunk), label: 'failure inevitable' };
+  const lost = {
+    fromUs: lostAtUs,
+    untilUs: shrunkTimelineEndUs(shrunk),
+    label: 'failure inevitable',
+  };
   const spans: LaneSpan[] = [
     { ...open, hint: `before ${then} some re-randomized runs pass`, look: 'plain' },
     { ...lost, hint: `from ${then} on, all re-randomized runs fail`, look: 'down' },

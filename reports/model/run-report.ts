@@ -190,14 +190,14 @@ export interface MemoryReport {
   /** Peak memory of each node's sessions per interval; intervals without growth are omitted. */
   readonly levels: readonly Readonly<MemoryLevel>[];
   /** Quota actions, sampled if there are too many. */
-  readonly actions: readonly MemoryAct[];
+  readonly actions: readonly QuotaAction[];
   readonly actionsMeasured: number;
   /** The statement that the headline is about, or else the one that used most of its quota. */
   readonly worst?: WorstStatement;
 }
 
 /** A quota action (`rate-limit`, `spill`, `cancel`, …) and the bytes tracked at that time. */
-export interface MemoryAct {
+export interface QuotaAction {
   readonly atUs: number;
   readonly node: string;
   readonly action: string;
@@ -218,13 +218,13 @@ export interface WorstStatement
   readonly answers?: readonly [limited: string, unlimited: string];
   /** Whether it leaked memory: it has ended, but bytes are still tracked. */
   readonly isLeft: boolean;
-  readonly actions: readonly StatementAct[];
+  readonly actions: readonly StatementQuotaAction[];
   readonly peak?: TrackedBytes;
   /** The log of its node, from the first action to the end of the statement. */
   readonly logs: readonly LogLine[];
 }
 
-export interface StatementAct extends Omit<MemoryAct, 'node'> {
+export interface StatementQuotaAction extends Omit<QuotaAction, 'node'> {
   /** Tokens that the table reader had before this action destroyed one. */
   readonly tokensLeft?: number;
 }

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ChainEntry } from '../../checker/ledger/chain-excerpt.ts';
-import { courseEndUs, drawScene, shrunkLanes } from '../drawing/timeline-lanes.ts';
+import { drawScene, shrunkLanes, shrunkTimelineEndUs } from '../drawing/timeline-lanes.ts';
 import type { Scene } from '../model/run-report.ts';
 import type { PageData, PageOperation, ShrunkRun } from '../page-data.ts';
 import { describeNoReturn, formatRunSize } from '../text/shrink-text.ts';
@@ -134,7 +134,7 @@ function Leaders({ report, scene, atUs }: PageData & { scene: Scene; atUs: numbe
 /** The smallest run with the same failure: its faults, and when the failure became inevitable. */
 export function Smallest(shrunk: ShrunkRun): JSX.Element {
   // The shrunk run has its own time axis.
-  const view = useMemo(() => new View({ fromUs: 0, toUs: courseEndUs(shrunk) }), []);
+  const view = useMemo(() => new View({ fromUs: 0, toUs: shrunkTimelineEndUs(shrunk) }), []);
   const { before, after, command, words } = shrunk;
   const columns: Columns<(typeof words)[number]> = [
     ['remaining', '', ({ part }) => part],

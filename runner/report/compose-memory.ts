@@ -1,7 +1,7 @@
 import { READ_QUERIES, type ReadKind, WHOLE_TABLE } from '../../cases/ledger/memory-mix.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import { LEDGER_F, type ReadingValue } from '../../checker/ledger/ledger-ops.ts';
+import { LEDGER_F, type ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
 import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
@@ -143,7 +143,7 @@ export function findCulprit(
   }
   const query = ops.find(isQueryUnderQuota);
   if (query === undefined) return undefined;
-  const { quota, kind } = query.value as ReadingValue;
+  const { quota, kind } = query.value as ReaderQueryValue;
   const sql = READ_QUERIES[kind as ReadKind](WHOLE_TABLE);
   const candidates = statements.filter(
     (statement) =>
@@ -161,9 +161,9 @@ function isQueryUnderQuota({ f }: Op): boolean {
 }
 
 /** Short forms of the query's results with and without a quota. */
-export function answersOf(ops: readonly Op[]): WorstStatement['answers'] {
+export function comparedResults(ops: readonly Op[]): WorstStatement['answers'] {
   const query = ops.find(isQueryUnderQuota);
-  const { answer, unlimited } = (query?.value ?? {}) as Partial<ReadingValue>;
+  const { answer, unlimited } = (query?.value ?? {}) as Partial<ReaderQueryValue>;
   if (answer === undefined || unlimited === undefined) return undefined;
   // The digest of a long result is its row count followed by a hash.
   const abbreviate = (text: string): string =>

@@ -18,13 +18,13 @@ import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { formatScale } from '../settings/scalar.ts';
-import { outagesInWords } from '../simulation/outages.ts';
+import { describeOutages } from '../simulation/outages.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
-import { answersOf, composeMemory, findCulprit } from './compose-memory.ts';
+import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
 import { suspectTransfers } from './suspect-transfers.ts';
 
 /** Matches an absolute path to a plan, or to a user-defined case or nemesis. */
@@ -92,7 +92,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const headline = composeHeadline(result.checks);
   const suspects = await input.find(deciding?.ops ?? []);
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding, suspects);
-  const answers = culprit && answersOf(suspects);
+  const answers = culprit && comparedResults(suspects);
   const memory = result.memory && composeMemory(result.memory, input.logs, culprit, answers);
   const replay = replayCommand(options, paths.plan);
   return {
@@ -178,7 +178,7 @@ function summarize(input: ReportInput): RunSummary {
 function evidenceOfValid(input: ReportInput, coverage: Coverage): string {
   const { outages } = input.result;
   const hint = coverage.breaches.total === 0 ? probeHint(input) : '';
-  const seen = outages === undefined ? '' : `; ${outagesInWords(outages)}`;
+  const seen = outages === undefined ? '' : `; ${describeOutages(outages)}`;
   return `${describeCoverage(coverage)}${hint}${seen}`;
 }
 

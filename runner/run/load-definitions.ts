@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
 import { type CaseDefinition, problemOfCase } from '../../cases/case-definition.ts';
 import { type CaseKind, kindNamed, kindOfDefinition } from '../../cases/index.ts';
-import { messageOf } from '../../checker/mistake.ts';
+import { messageOf } from '../../checker/error-message.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { type Nemesis, problemOfNemesis } from '../../nemesis/nemesis.ts';
 import type { Plan } from '../../nemesis/plan.ts';

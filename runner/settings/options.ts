@@ -207,7 +207,7 @@ export function settingsFor(target: string | undefined, file: Settings): Setting
  *
  * @param locate prefixes the message with where the setting was made
  */
-export function demandOwnSettings(
+export function rejectForeignSettings(
   caseName: string,
   given: Settings,
   locate = (name: SettingName, message: string) => `--${SETTINGS[name].flag}: ${message}`,

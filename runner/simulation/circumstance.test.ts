@@ -1,8 +1,7 @@
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { withCircumstance } from './circumstance.ts';
-
 
 function fault(kind: string, hit: string, from: number, until: number): FaultRecord {
   return {

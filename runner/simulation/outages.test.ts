@@ -1,9 +1,8 @@
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import { explainOutages, outagesInWords, Waits } from './outages.ts';
-
+import { describeOutages, explainOutages, Waits } from './outages.ts';
 
 const KILL: FaultRecord = {
   atUs: 10 * SECOND_US,
@@ -59,7 +58,7 @@ test('clients wait from their first failure to the next success', () => {
 
 test('the summary of a run says whether its outages were planned', () => {
   const all = explainOutages([outage('db-0', 10), outage('db-0', 30)], [KILL], new Waits());
-  expect(outagesInWords(all)).toBe('1 outage that no planned fault explains');
-  expect(outagesInWords(all.slice(0, 1))).toBe('all outages were caused by planned faults');
-  expect(outagesInWords([])).toBe('no server had an outage');
+  expect(describeOutages(all)).toBe('1 outage that no planned fault explains');
+  expect(describeOutages(all.slice(0, 1))).toBe('all outages were caused by planned faults');
+  expect(describeOutages([])).toBe('no server had an outage');
 });

@@ -45,10 +45,9 @@ function explainingFault(
 }
 
 /** Summarizes the outages for the verdict line of a valid run. */
-export function outagesInWords(outages: readonly Outage[]): string {
+export function describeOutages(outages: readonly Outage[]): string {
   const unexplained = outages.filter(({ fault }) => fault === undefined).length;
-  if (unexplained > 0)
-    return `${counted(unexplained, 'outage')} that no planned fault explains`;
+  if (unexplained > 0) return `${counted(unexplained, 'outage')} that no planned fault explains`;
   if (outages.length === 0) return 'no server had an outage';
   return 'all outages were caused by planned faults';
 }

@@ -16,9 +16,9 @@ import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import type { Evidence } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
+import { BlockingLock } from './blocking-lock.ts';
 import { withCircumstance } from './circumstance.ts';
 import type { SimulationInput } from './simulation.ts';
-import { StandingLock } from './standing-lock.ts';
 
 /** How a run ended. */
 export interface RunEnd {
@@ -39,7 +39,7 @@ interface TruthObservers {
   readonly evidence: Evidence;
   readonly outcomes: AcknowledgedOutcomes;
   readonly rows: RowsRead;
-  readonly lock: StandingLock;
+  readonly lock: BlockingLock;
 }
 
 /** Selects the checks that apply to a run, passes them its operations and logs, and runs them. */
@@ -57,7 +57,7 @@ export class RunChecker {
       evidence,
       outcomes: new AcknowledgedOutcomes(evidence.truth),
       rows: new RowsRead(evidence.truth),
-      lock: new StandingLock(evidence.truth),
+      lock: new BlockingLock(evidence.truth),
     };
     const isRealTidb = evidence === undefined && version.startsWith('TiDB');
     this.clientQuota = isRealTidb ? new ClientQuotaView() : undefined;

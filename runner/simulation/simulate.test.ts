@@ -1,15 +1,14 @@
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { describe, expect, test } from 'vitest';
 import type { Case } from '../../cases/case.ts';
 import type { Op } from '../../checker/history.ts';
 import { InvariantViolation } from '../../cluster/invariants/invariant-names.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from '../run/run.ts';
 import { simulate } from './simulate.ts';
 import type { RunState, SimulationResult } from './simulation.ts';
 import { simulated } from './world.ts';
-
 
 interface Watch {
   readonly ops: Op[];

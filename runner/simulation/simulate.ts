@@ -1,7 +1,7 @@
 import type { CaseContext } from '../../cases/case.ts';
 import type { CheckResult } from '../../checker/checker.ts';
+import { messageOf } from '../../checker/error-message.ts';
 import type { Op } from '../../checker/history.ts';
-import { messageOf } from '../../checker/mistake.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
 import type { Phase, PhaseName, Scene } from '../../reports/model/run-report.ts';

@@ -81,9 +81,9 @@ function latency(series: PageSeries): ChartSpec {
     atUs: timesOf(series, 0.5),
     stepped: false,
     lines: [
-{ name: 'median', colour: '--blue', values: series.p50Us },
-{ name: 'p99', colour: '--green', values: series.p99Us },
-{ name: 'max', colour: '--purple', values: series.maxUs },
+      { name: 'median', colour: '--blue', values: series.p50Us },
+      { name: 'p99', colour: '--green', values: series.p99Us },
+      { name: 'max', colour: '--purple', values: series.maxUs },
     ],
   };
 }

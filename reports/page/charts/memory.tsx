@@ -5,7 +5,7 @@ import type {
   MemoryReport,
   MemorySummary,
   Retraced,
-  StatementAct,
+  StatementQuotaAction,
   TrackedBytes,
   WorstStatement,
 } from '../../model/run-report.ts';
@@ -205,7 +205,7 @@ function actionChart(worst: WorstStatement, width: number): JSX.Element {
 
 function ActionTable({ worst }: { worst: WorstStatement }): JSX.Element {
   const hasTokens = worst.actions.some(({ tokensLeft }) => tokensLeft !== undefined);
-  const columns: Columns<StatementAct> = [
+  const columns: Columns<StatementQuotaAction> = [
     ['at', 'tight', ({ atUs }) => clockMs(atUs)],
     ['action', 'tight', ({ action }) => [dot(action), ` ${action}`]],
     hasTokens && ['tokens', 'num', ({ tokensLeft }) => tokensLeft],

@@ -2,14 +2,14 @@
  * Each of these seeded defects must be detected by the check that it is listed with. This shows
  * that the checks can fail.
  */
-import { SECOND_US } from '../cluster/shared/time-units.ts';
+
 import { describe, expect, test } from 'vitest';
 import { BUGS, type BugName } from '../cluster/shared/bugs.ts';
+import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { Plan } from '../nemesis/plan.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
-
 
 /** Few accounts, so that transfers conflict constantly. */
 const HOT: Settings = {

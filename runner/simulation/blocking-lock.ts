@@ -7,7 +7,7 @@ import { clockMs } from '../../reports/virtual-time.ts';
  * Finds why a client is still blocked after all faults are healed: a lock from before the heal
  * whose transaction has not ended.
  */
-export class StandingLock {
+export class BlockingLock {
   private found = '';
 
   constructor(private readonly truth: Truth) {}

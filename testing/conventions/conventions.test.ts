@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { isCore, orderBan, platformBan, promiseBan } from './bans.ts';
-import { moduleOverviews, missingPaths, namedThings } from './documentation.ts';
+import { missingPaths, moduleOverviews, namedThings } from './documentation.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
 import { fileNames } from './names.ts';
 import { everyTestRuns, noEscape, noPrinting, nothingUnfinished } from './plain-code.ts';
