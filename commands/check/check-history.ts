@@ -17,16 +17,21 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { STRONGEST } from '../flags/command-options.ts';
 
 export interface CheckedHistory {
+  /** Path of the history. */
   readonly file: string;
   /** One of `--workload`, or the case of a run that has its own rules. */
   readonly workload: string;
+  /** Verdict on this history. */
   readonly verdict: VerdictKind;
-  /** CycleEdge for the verdict `unknown`; else empty. */
+  /** Reason for the verdict `unknown`; otherwise empty. */
   readonly problem: string;
+  /** Number of operations, and of successful ones. */
   readonly operations: { readonly all: number; readonly ok: number };
+  /** The anomalies that were found. */
   readonly anomalies: readonly Anomaly[];
   /** Names of the anomalies that the model allows. */
   readonly allowed: readonly string[];
+  /** Consistency models that the anomalies rule out: the weakest, and all stronger ones. */
   readonly ruledOut: RuledOut;
   /** Assumptions that the verdict depends on, and what was ignored or not checked. */
   readonly notes: readonly string[];

@@ -18,6 +18,7 @@ export interface Incident {
    * `alarm` and `restarted` are of the server, not of a statement.
    */
   readonly ending: Ending | 'failed' | 'unknown' | 'alarm' | 'restarted';
+  /** One-line summary. */
   readonly title: string;
   /** Label and text of each line. */
   readonly story: readonly (readonly [label: string, text: string])[];
@@ -29,6 +30,7 @@ export interface IncidentsOfStatement {
   readonly digest: string;
   /** Text of one of them. */
   readonly sql: string;
+  /** Number of incidents with this digest. */
   readonly count: number;
   /** The most memory that one of them held, in bytes; 0 if the log does not tell. */
   readonly most: number;
@@ -38,6 +40,7 @@ export interface IncidentsOfStatement {
 
 /** A log that was read. */
 export interface LogExtent {
+  /** Name of the log file. */
   readonly file: string;
   /** First moment in it. */
   readonly from: string;
@@ -51,6 +54,7 @@ export interface LogExtent {
 
 /** Everything that `explain` finds: one JSON value. */
 export interface Explanation {
+  /** Name and version of this format. */
   readonly schema: 'wavetank.incidents/1';
   /** In order of time. */
   readonly incidents: readonly Incident[];
@@ -58,5 +62,6 @@ export interface Explanation {
   readonly untold: number;
   /** The most frequent first. */
   readonly statements: readonly IncidentsOfStatement[];
+  /** The log files that were read. */
   readonly logs: readonly LogExtent[];
 }

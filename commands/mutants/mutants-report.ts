@@ -6,17 +6,23 @@ import { isProved, type MutantResult } from './mutants.ts';
 
 /** Output of `wavetank mutants --json`: the kill matrix. */
 export interface MutantsReport {
+  /** Name and version of this format. */
   readonly schema: 'wavetank.mutants/1';
   /** 0 only if every defect was killed and every control is valid. */
   readonly exitCode: number;
+  /** Number of recipes whose seeded defect was detected. */
   readonly killed: number;
+  /** Number of recipes whose seeded defect was not detected. */
   readonly survived: number;
   /** Recipes whose worker failed or was interrupted. */
   readonly unsettled: number;
   /** Runs without the defect, or with only one of several, and how many of them were valid. */
   readonly controls: { readonly runs: number; readonly valid: number };
+  /** Versions of Wavetank and Node. */
   readonly versions: { readonly wavetank: string; readonly node: string };
+  /** Wall time of the whole command. */
   readonly wallSeconds: number;
+  /** The result of each recipe. */
   readonly results: readonly MutantResult[];
   /**
    * Checks that are never the only one to detect a defect. Checks that several cases share are

@@ -20,7 +20,9 @@ export interface Reach {
  * The result of one seed: a line of the results log. Times are wall time unless named otherwise.
  */
 export interface SeedResult {
+  /** The seed as a decimal string. */
   readonly seed: string;
+  /** How the run ended, such as `valid`, `invalid` or `hung`. */
   readonly outcome: Outcome;
   /** Verdict on the database; `unknown` also for harness errors. */
   readonly verdict: VerdictKind;
@@ -38,9 +40,11 @@ export interface SeedResult {
   readonly hash: string;
   /** Whether the seed was run twice and the traces were compared. */
   readonly compared: boolean;
+  /** Duration of the run in virtual time. */
   readonly simulatedSeconds: number;
   /** Wall time of the run, as measured by the worker. */
   readonly wallSeconds: number;
+  /** Peak resident memory of the worker, in bytes. */
   readonly peakMemoryBytes: number;
   /** Nemeses of the run. */
   readonly nemeses: readonly string[];

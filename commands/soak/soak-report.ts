@@ -30,15 +30,21 @@ const SEEDS_LISTED = 20;
 
 /** Output of `soak --json`, and the source of its text, JUnit file and index row. */
 export interface SoakReport {
+  /** Name and version of this format. */
   readonly schema: 'wavetank.soak/1';
+  /** Verdict of the whole soak. */
   readonly verdict: VerdictKind;
+  /** The exit code of the process. */
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. */
   readonly cause: string;
+  /** Name of the case. */
   readonly case: string;
   /** Start of the soak, in ISO 8601. */
   readonly startedAt: string;
+  /** All seeds ran, `--until-failure`, `--for`, an interrupt, or a folder write error. */
   readonly ending: SoakEnding;
+  /** The seed range, the numbers of requested and finished seeds, and their outcomes. */
   readonly seeds: {
     /** As on the command line. */
     readonly range: string;
@@ -46,6 +52,7 @@ export interface SoakReport {
     readonly done: number;
     readonly outcomes: Readonly<Record<Outcome, number>>;
   };
+  /** Total virtual time of all seeds. */
   readonly simulatedSeconds: number;
   /** Wall time over all sessions of the soak. */
   readonly wallSeconds: number;
@@ -55,11 +62,13 @@ export interface SoakReport {
   readonly failures: readonly FailureGroup[];
   /** Inconclusive seeds and their limit; present with `--max-inconclusive`. */
   readonly tolerance?: Tolerance;
+  /** Whether `--check-determinism` was given, and how many traces were compared and differed. */
   readonly determinism: {
     readonly asked: boolean;
     readonly compared: number;
     readonly mismatches: number;
   };
+  /** Seeds that passed or failed, failures, and an upper bound on the failure rate. */
   readonly bound: FailureBound;
   /** Totals of cases, operations, faults and cluster events. */
   readonly searched: Searched;
@@ -69,6 +78,7 @@ export interface SoakReport {
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
   readonly folder: string;
+  /** Path of the JUnit file. */
   readonly junit: string;
   /** Path of the store's index page. */
   readonly index: string;
@@ -84,16 +94,21 @@ export interface Searched extends Omit<Reach, 'case'> {
 
 /** Seeds that appear to have failed for the same reason. */
 export interface FailureGroup {
+  /** The check and its cause, without numbers, names and times. */
   readonly signature: string;
   /** Seeded defects enabled with `--bug`; absent if there are none. */
   readonly seededDefects?: readonly string[];
+  /** How these seeds ended, such as `invalid` or `hung`. */
   readonly outcome: Outcome;
+  /** Verdict on the database; `unknown` also for harness errors. */
   readonly verdict: VerdictKind;
+  /** Number of seeds with this failure. */
   readonly count: number;
   /** Up to 20 seeds, the smallest run first. */
   readonly seeds: readonly string[];
   /** The check that the first seed failed. */
   readonly check: string;
+  /** The cause for the first seed. */
   readonly cause: string;
   /** Signatures of the other seeds, where they differ from the first. */
   readonly also?: readonly string[];

@@ -8,15 +8,17 @@ export interface Coverage {
   readonly faults: number;
   /** Verifications of the ledger that returned a total. */
   readonly verifications: number;
+  /** Statements that exceeded a memory limit, by outcome. */
   readonly breaches: BreachCounts;
 }
 
 /** Statements that exceeded a memory limit. On real servers: those that a client could observe. */
 export interface BreachCounts {
-  /** Also includes statements that were only throttled or logged, or that a fault ended. */
+  /** All breaches, including those that were only throttled or logged, or that a fault ended. */
   readonly total: number;
   /** Spilled to disk, and succeeded. */
   readonly spilled: number;
+  /** Cancelled with an error, without a session panic. */
   readonly cancelled: number;
   /** Ended in a session panic. */
   readonly panicked: number;

@@ -44,13 +44,17 @@ export interface IssueLine extends Omit<LineRun, 'first'> {
 
 /** All runs, and whether the issue was reproduced. */
 export interface Reproduction {
+  /** Name and version of this format. */
   readonly schema: 'wavetank.reproduce/1';
+  /** The seed of all runs. */
   readonly seed: string;
+  /** Number of the TiDB issue. */
   readonly issue: string;
-  /** The log in the issue. */
+  /** The log lines quoted in the TiDB issue, each with whether the first run logged it. */
   readonly issueLog: readonly IssueLine[];
+  /** The runs, one for each column of the report. */
   readonly columns: readonly ColumnResult[];
-  /** Every run has its expected verdict, and the first one logged the issue's lines in order. */
+  /** Every run has its expected verdict, and the first one logged `issueLog` in order. */
   readonly reproduced: boolean;
   /** It was interrupted before all runs had finished, so the result is inconclusive. */
   readonly interrupted?: true;

@@ -9,12 +9,15 @@ export interface Anomaly {
 
 /** Output of `shrink --json`, also saved with the shrunk run. */
 export interface ShrinkReport extends Anomaly {
+  /** Name and version of this format. */
   readonly schema: 'wavetank.shrink/1';
   /** Folder of the original run. */
   readonly run: string;
   /** `complete`: no further reduction still fails. */
   readonly ending: 'complete' | 'time' | 'stopped';
+  /** Size of the original run: `faults`, `clients`, `nodes`, `operations` and `seconds`. */
   readonly before: RunSize;
+  /** Size of the shrunk run. */
   readonly after: RunSize;
   /** How each remaining fault and seeded defect contributes to the failure. */
   readonly contributions: readonly Contribution[];
@@ -24,9 +27,11 @@ export interface ShrinkReport extends Anomaly {
   readonly trials: number;
   /** Trials that were abandoned because they took too long; absent if there were none. */
   readonly timedOut?: number;
+  /** Wall time that shrinking took. */
   readonly wallSeconds: number;
-  /** Files of the shrunk run. */
+  /** Path of the fault plan of the shrunk run. */
   readonly plan: string;
+  /** Path of the configuration file of the shrunk run. */
   readonly config: string;
   /** Shell command that runs it from any folder. */
   readonly command: string;

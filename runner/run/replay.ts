@@ -34,10 +34,13 @@ const NOT_BY_SEED = 'the case may use Date.now(), Math.random() or a file instea
 
 /** Output of `replay --json`. */
 export interface ReplayAnswer {
+  /** Name and version of this format. */
   readonly schema: 'wavetank.replay/1';
   /** Whether the trace hashes are equal. */
   readonly same: boolean;
+  /** Trace hash of the replay. */
   readonly hash: string;
+  /** Number of events in the replay. */
   readonly events: number;
   /** Where the traces diverge; empty if they are the same. */
   readonly difference: string;

@@ -13,6 +13,13 @@ describe('the manual', () => {
     );
   });
 
+  test('every JSON field has a description, which comes from its doc comment', () => {
+    const { text = '' } = ALL.find(({ name }) => name === 'docs/results.md') ?? {};
+    const rows = text.split('\n').filter((line) => line.startsWith('| `'));
+    expect(rows).not.toHaveLength(0);
+    expect(rows.filter((row) => row.endsWith('|  |'))).toEqual([]);
+  });
+
   test('the README links to every page', () => {
     const links = linksOf(ALL.find(({ name }) => name === 'README.md')?.text ?? '');
     const names = ALL.map(({ name }) => name).filter((name) => name.startsWith('docs/'));
