@@ -17,7 +17,7 @@ import { simulateOnNode } from '../runner/simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import type { RunFlags } from './run-flags.ts';
 
-/** What to run: the case, the nemeses, and any setting that is a flag of `wavetank run`. */
+/** The input of a run: the case, the nemeses, and the flags of `wavetank run`. */
 export interface RunRequest extends Omit<RunFlags, 'nemesis'> {
   /** A definition, the path of a file that exports one, or a built-in name; default `ledger`. */
   readonly case?: CaseDefinition | string;

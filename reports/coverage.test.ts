@@ -12,8 +12,8 @@ test.each([
   ],
   [
     { ...LEDGER, operations: 7, faults: 1, breaches: NO_BREACH },
-    '12,832 transfers and 7 other operations under 1 fault; money conserved in 203 verifications; ' +
-      'no quota breach',
+    '12,832 transfers and 7 other operations under 1 fault; ' +
+      'money conserved in 203 verifications; no quota breach',
   ],
   [
     { transfers: 0, operations: 90, faults: 0, verifications: 0, breaches: NO_BREACH },

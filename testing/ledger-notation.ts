@@ -5,7 +5,7 @@ import { LEDGER_F, type ReadValue } from '../checker/ledger/ledger-ops.ts';
 import { SECOND_US } from '../cluster/shared/time-units.ts';
 
 /**
- * Ledger histories in a compact notation, for tests. One line is one operation; each takes a second.
+ * A compact notation for ledger histories. Each line is one operation, which takes a second.
  *
  *     g7 ok 1+5 2-5           posting group 7 moves 5 from account 2 to account 1, acknowledged
  *     g7 info 1+5 2-5         outcome unknown; in the table only with `seen` at the end

@@ -7,7 +7,7 @@ export const NO_QUOTA = -1;
 const QUERY_QUOTA_EXCEEDED = 8175;
 /** No session quota is large enough to avoid this error. */
 export const SERVER_LIMIT_EXCEEDED = 8176;
-/** Before v7.6 all memory errors have the generic code 1105, and only their text identifies them. */
+/** Before v7.6 all memory errors have code 1105, so only their text identifies them. */
 const UNTYPED_ERROR = /^(Out Of |Your query has been cancelled due to exceeding)/;
 
 /** Sets the session's quota to a number of bytes, or to the value of a variable. */

@@ -1,16 +1,16 @@
 /**
- * The operations that the ledger case records and its checks read, with their values by `f`. All are
- * plain JSON.
+ * The operations that the ledger case records and its checks read, with their values by `f`. All
+ * values are plain JSON.
  *
  * | f | outcome | value |
  * |---|---|---|
  * | `load` | ok, fail | {@link LoadValue}: a batch of accounts with their initial rows |
  * | `transfer` | ok, fail, info | {@link TransferValue}: one posting |
  * | `verify` | ok, fail | {@link VerifyValue}: the sum of all latest balances |
- * | `progress` | ok, fail | {@link ProgressValue}: whether a client succeeded again after the heal |
+ * | `progress` | ok, fail | {@link ProgressValue}: whether a client recovered after the heal |
  * | `admin-check` | ok, fail | none: ADMIN CHECK TABLE |
  * | `read` | ok, fail | {@link ReadValue}: a slice of the whole table, all slices of one snapshot |
- * | `reading` | ok, fail | {@link ReaderQueryValue}: one query twice, under a quota and without one |
+ * | `reading` | ok, fail | {@link ReaderQueryValue}: one query with and without a quota |
  * | `probe` | ok, fail | {@link ProbeValue}: one step of the quota probe |
  */
 

@@ -54,7 +54,7 @@ export class ClientQuotaView {
     this.breaches.push({ fromUs: op.invokedAtUs, untilUs: op.completedAtUs, outcome });
   }
 
-  /** A log line of a server that may be TiDB; lines of known TiKV and PD nodes do not belong here. */
+  /** A log line of a server that may be TiDB; the caller filters out TiKV and PD nodes. */
   observeLog(atUs: number, node: string, line: string): void {
     this.hasTidbLog ||= GO_LOG_LINE.test(line);
     if (PANIC_LOG_LINE.test(line)) this.loggedPanic ??= { atUs, node, line };

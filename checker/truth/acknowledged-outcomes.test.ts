@@ -39,7 +39,7 @@ test('outcomes that match the fates of their transactions pass', () => {
   });
 });
 
-test('a committed transaction that was reported as failed is found; the earliest is reported', () => {
+test('a commit that was reported as failed is found; the earliest is the cause', () => {
   const result = check([
     ['ok', 'committed'],
     ['fail', 'committed'],
@@ -51,7 +51,7 @@ test('a committed transaction that was reported as failed is found; the earliest
   );
 });
 
-test('a commit without a trace is lost, unless it still holds a lock or the run ended early', () => {
+test('a commit without a trace is lost, unless it holds a lock or the run ended early', () => {
   const lost = [['ok', undefined]] as const;
   expect(check(lost).cause).toBe('txn #0 was reported as committed, but its transaction was lost');
   expect(check(lost, { locked: [0] }).verdict).toBe('valid');

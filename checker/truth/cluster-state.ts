@@ -47,7 +47,7 @@ export const REPLICA_CHECK: Check<Truth> = {
 
 interface Statements {
   readonly truth: Truth;
-  /** Statements that held memory; only those can have started workers. */
+  /** Statements that used memory; only those can have started workers. */
   readonly statements: number;
 }
 

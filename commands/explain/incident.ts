@@ -32,7 +32,7 @@ export interface IncidentsOfStatement {
   readonly sql: string;
   /** Number of incidents with this digest. */
   readonly count: number;
-  /** The most memory that one of them held, in bytes; 0 if the log does not tell. */
+  /** The highest peak memory among them, in bytes; 0 if the log does not say. */
   readonly most: number;
   /** Number of each ending. */
   readonly endings: Readonly<Partial<Record<Incident['ending'], number>>>;
@@ -42,9 +42,9 @@ export interface IncidentsOfStatement {
 export interface LogExtent {
   /** Name of the log file. */
   readonly file: string;
-  /** First moment in it. */
+  /** Its first timestamp. */
   readonly from: string;
-  /** Last moment in it. */
+  /** Its last timestamp. */
   readonly to: string;
   /** Number of lines that could not be read. */
   readonly unread: number;

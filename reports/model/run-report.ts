@@ -39,7 +39,7 @@ export interface RunReport {
   readonly retraced?: Retraced;
   /** The few operations that the findings refer to, in order of completion. */
   readonly keyOperations: readonly KeyOperation[];
-  /** What the checks do not cover, one sentence each. */
+  /** Gaps that the checks do not cover, one sentence each. */
   readonly notChecked: readonly string[];
   readonly replayCommand: string;
   /**

@@ -194,7 +194,7 @@ function probeHint({ case: workload, options, version }: ReportInput): string {
     : ` (--quota-probe=on causes some; on ${version} each ends in the known panic)`;
 }
 
-/** Gaps that no check of this run covers. Checks that were not exercised are listed with the checks. */
+/** Gaps that no check of this run covers. Unexercised checks are listed separately. */
 function notChecked({ result, options }: ReportInput): string[] {
   const gaps = result.memory === undefined ? [SERVER_INTERNALS] : [LOGS_NOT_SCANNED];
   return options.case === 'ledger' ? [...gaps, OTHER_RESULTS, OTHER_ANOMALIES] : gaps;

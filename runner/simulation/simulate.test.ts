@@ -26,8 +26,11 @@ async function watched(
   const phases = new Set<string>();
   let stop = false;
   const kill = { nemesis: 'hand', fault: 'kill' as const, target: 'tikv-0', parameters: {} };
+  // Only real servers can be gone, and they provide no evidence.
+  const { evidence, ...outside } = simulated(world);
   const result = await simulate({
-    ...simulated(world),
+    ...outside,
+    ...('isGone' in world ? {} : { evidence }),
     version: 'v8.5.0',
     case: workload,
     plan: { faults: [{ ...kill, atUs: 3 * SECOND_US, untilUs: 60 * SECOND_US }] },

@@ -21,7 +21,7 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
    * if known, then discards them.
    */
   drainLogs(sink: (node: string, line: string, atUs?: number) => void): void;
-  /** Whether no server is left that could answer, now or later. */
+  /** Whether no server is left that could respond, now or later. */
   isGone?(): boolean;
   /** Why Wavetank can no longer control or observe the servers, if that is so. */
   lostControl?(): string | undefined;

@@ -80,16 +80,13 @@ describe('state that outlives a run', () => {
 });
 
 describe('bans in the core', () => {
-  test('the core is cluster, nemesis, checker and cases, except the wire protocol and tests', () => {
+  test('the core is cluster, nemesis, checker and cases, without the protocol and tests', () => {
     expect(
       ['cluster/a.ts', 'cases/ledger/ledger.ts', 'nemesis/a.ts', 'checker/a.ts'].every(isCore),
     ).toBe(true);
-    expect([
-      'cluster/wire/a.ts',
-      'cluster/real/a.ts',
-      'runner/a.ts',
-      'cases/a.test.ts',
-    ]).not.toSatisfy((paths: string[]) => paths.some(isCore));
+    expect(['cluster/wire/a.ts', 'runner/a.ts', 'cases/a.test.ts']).not.toSatisfy(
+      (paths: string[]) => paths.some(isCore),
+    );
   });
 
   test.each([
@@ -113,7 +110,7 @@ describe('bans in the core', () => {
     expect(offence?.message).toContain(instead);
   });
 
-  test('a member, literal, comment or local name that looks like a banned global is accepted', () => {
+  test('a member, literal, comment or local name is not mistaken for a banned global', () => {
     const innocent = `
       // Date.now() is banned, and so is process.env
       import { process } from './process.ts';
@@ -232,7 +229,7 @@ describe('the ratchet', () => {
   const allowed = (count: number): string[] =>
     ratchet('rule', offences, [{ rule: 'rule', path: 'a.ts', offences: count }]);
 
-  test('an allowance covers exactly its number, and must be lowered when offences are fixed', () => {
+  test('an allowance covers exactly its number, and must be lowered after a fix', () => {
     expect(ratchet('rule', offences, [])).toEqual(['a.ts:1: long', 'a.ts:2: long']);
     expect(allowed(1)).toEqual(['a.ts:1: long', 'a.ts:2: long']);
     expect(allowed(2)).toEqual([]);
