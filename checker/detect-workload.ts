@@ -71,7 +71,7 @@ export class WorkloadDetector implements OperationSink {
     else if (name === 'enqueue' || name === 'dequeue') this.likely ??= 'queue';
     else if (name === 'add') {
       this.added ??= shapeOf(tape, value);
-      if (mayHaveApplied) this.count(tape.textAt(value));
+      if (outcome === undefined) this.count(tape.textAt(value));
     } else if (name === 'read' || name === 'write') {
       this.likely ??= 'cas-register';
       const shape = shapeOf(tape, value);

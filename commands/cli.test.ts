@@ -132,7 +132,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     [
       'a file that is no log of TiDB',
       'explain typo.yaml',
-      /typo\.yaml: no line begins as in TiDB's log: \[date time\] \[LEVEL\]/,
+      /typo\.yaml: no line is in TiDB's log format/,
     ],
     ['a folder for a log', 'explain .', /\. is a folder, expected a file/],
   ])('%s', async (_, line, expected) => {

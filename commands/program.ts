@@ -82,7 +82,7 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   withServeOptions(add(INVESTIGATE, 'serve'));
   add(OTHER, 'list <kind>').description('list cases, nemeses, checkers, mutants or profiles');
   add(CHECK, 'explain <tidb.log...>')
-    .description('find statements in a TiDB log that exceeded their memory limit, and explain them')
+    .description('find the memory incidents in TiDB, slow-query and kernel logs, and explain them')
     .option('--json', 'print the result as one JSON object');
   add(OTHER, 'export')
     .description('convert a plan to a Chaos Mesh Workflow, for a cluster on Kubernetes')

@@ -71,7 +71,7 @@ export class EtcdModel extends ObjectModel {
     if (isRead((this.exchanges[call.a] as Exchange).request)) call.kind = READ;
   }
 
-  /** What the history does not allow to check. */
+  /** Notes on the properties that this history does not allow to check. */
   get unchecked(): string[] {
     const { exchanges } = this;
     const notes: string[] = [];

@@ -96,7 +96,7 @@ function listText(data: Transactions, lists: ListOrder, key: number, last: numbe
   const { versions } = data;
   if (versions.isInitial(last)) return '';
   const position = lists.position[last] as number;
-  // Only the last value is stored of a read that is no prefix of the longest one.
+  // If a read is not a prefix of the longest one, only its last value is stored.
   const isOdd =
     data.disagreeingKeys.has(key) || lists.repetitions.some((odd) => odd.version === last);
   if (position < 0 || isOdd) return `… ${versions.valueText(last)}`;

@@ -69,7 +69,7 @@ function distorted(ops: readonly Op[], at: number, length: number): Op[] {
   return ops.with(at % ops.length, { ...op, outcome: 'ok', value: accesses });
 }
 
-test('a list history that can be replayed has no anomaly, and a correct one can be replayed', () => {
+test('a replayable list history has no anomaly, and a correct one is replayable', () => {
   let refused = 0;
   const cases = fc.tuple(fc.array(planned, { minLength: 2, maxLength: 12 }), fc.nat(), fc.nat(5));
   fc.assert(

@@ -28,7 +28,7 @@ const ELEMENTS = [1, 2, 3];
 const time = fc.record({ from: fc.nat(12), length: fc.integer({ min: 1, max: 6 }) });
 const read = fc.record({ time, length: fc.nat(ELEMENTS.length) });
 
-test('a list has a stale key exactly where it is not linearizable', () => {
+test('a list has a stale key if and only if it is not linearizable', () => {
   const counts = { stale: 0, fine: 0 };
   const histories = fc.record({
     appends: fc.tuple(time, time, time),

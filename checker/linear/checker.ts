@@ -123,9 +123,13 @@ export class LinearChecker implements RecordedChecker {
   /** The relevant operations of each key, in order of invocation. */
   private byKey(): Map<number, number[]> {
     const members = new Map<number, number[]>();
-    for (const operation of this.operations.inInvocationOrder()) {
+    for (let operation = 0; operation < this.kind.length; operation++) {
       if (!this.isRelevant(operation)) continue;
       entryOf(members, this.key.at(operation), () => []).push(operation);
+    }
+    const { invokedAt } = this.operations;
+    for (const list of members.values()) {
+      list.sort((one, other) => invokedAt.at(one) - invokedAt.at(other) || one - other);
     }
     return members;
   }

@@ -15,7 +15,7 @@ const RECOVERY = /Waiting for recovery/;
 /** Operations and logger names appear within this many characters of a line. */
 const PREFIX_CHARS = 300;
 
-/** What a line of a log is, if it is not an operation of a client. */
+/** The kind of a line that is not an operation of a client. */
 type OtherLine = 'message' | 'nemesis' | 'truncated';
 
 /** Converts the lines of `jepsen.log`, `history.txt` or Jepsen's console output to EDN events. */
@@ -60,7 +60,8 @@ export class JepsenLog {
   private readMessage(line: string): void {
     this.isDetected ||= LOGGER.test(line);
     this.isMaelstrom ||= MAELSTROM_COUNTER.test(line);
-    this.hasRecovered ||= RECOVERY.test(line);
+    // The test map at the start of the log quotes the message too.
+    this.hasRecovered ||= this.hasOperations && RECOVERY.test(line);
     if (!TEST_START.test(line)) return;
     if (this.hasOperations) {
       throw new HistoryError("a second test starts here: check each test's own history.edn");

@@ -1,51 +1,64 @@
-import { type LogEntry, squeezed } from './log-entry.ts';
-import type { Refusal, Sign } from './signs.ts';
+import type { EntryKind } from './entry-kind.ts';
+import type { LimitError } from './limit-error.ts';
+import { type LogEntry, withoutSpaces } from './log-entry.ts';
 
-/** After a refusal, this much silence belongs to no statement. */
+/** A statement that held this much is reported even without a breach. It is the default quota. */
+export const LARGE_STATEMENT_BYTES = 2 ** 30;
+
+/** This long after a limit error, an entry of the same connection is about a later statement. */
 const SILENCE_MS = 60_000;
-/** The server's choice of a victim has no more of its text. */
-const SHORT_SQL = 80;
-/** A victim that held this part of the server's limit, or less, is hardly the cause. */
-const SMALL = 0.25;
+/** The entry that selects a victim truncates its SQL to about this length. */
+const SHORT_SQL_CHARS = 80;
+/** A victim that held at most this fraction of the server limit is unlikely to be the cause. */
+const SMALL_VICTIM = 0.25;
+/** A statement that is seen running this long after its cancellation is stuck. */
+const HANG_MS = 5000;
 
-/** Readers that were stopped shortly after each other. */
-interface Stopped {
+/** Consecutive throttle entries. */
+interface ThrottleRun {
   count: number;
   readonly first: LogEntry;
   last: LogEntry;
-  left: number | undefined;
+  remaining: number | undefined;
 }
 
-/** Everything that a log tells of one statement that needed more memory than it was allowed. */
+/** Everything that a log records about one statement that reached a limit, or held much memory. */
 export class Breach {
-  /** First time of each sign. */
-  readonly steps = new Map<Sign, number>();
-  readonly stopped: Stopped[] = [];
+  /** The first time of each kind of entry. */
+  readonly steps = new Map<EntryKind, number>();
+  readonly throttles: ThrottleRun[] = [];
   lastMs: number;
-  /** Start of the statement, if an entry tells how long it runs. */
+  /** The start of the statement, if an entry has its running time. */
   startMs: number | undefined;
+  /** The last time that `expensive_query` showed it running. */
+  runningMs = Number.NEGATIVE_INFINITY;
   sql = '';
   digest = '';
-  /** In bytes; 0 if no entry tells. */
+  /** In bytes; 0 if unknown. */
   quota = 0;
-  /** The most memory that it is known to have held; 0 if no entry tells. */
-  most = 0;
-  /** The server's choice of this statement when the server itself was over its limit. */
-  choice: LogEntry | undefined;
-  /** The server's account of its own memory at that time, where the choice does not tell. */
+  /** The most memory that it is known to have held; 0 if unknown. */
+  peak = 0;
+  /** The entry in which the server, over its own limit, selected this statement as its victim. */
+  selection: LogEntry | undefined;
+  /** The server's memory at that time, where the selection lacks it. */
   risk: LogEntry | undefined;
-  /** How long the statement lived on after that. */
-  livedMs = 0;
-  /** The server's account of the work that was done. */
-  effort: LogEntry | undefined;
-  refusal: Refusal | undefined;
+  /** How long the statement kept running after that. */
+  survivedMs = 0;
+  /** The latest entry with the statistics of the statement. */
+  progress: LogEntry | undefined;
+  error: LimitError | undefined;
+  /** The error `runtime error: …` of one of its workers. */
+  runtimeError: string | undefined;
+  /** The entry with the error that the client received. */
   failure: LogEntry | undefined;
-  /** Last words of the server that it took along. */
+  /** The panic with which it crashed the server. */
   crash: LogEntry | undefined;
-  /** Why no more is to be learnt of it. */
-  outcome: 'failed' | 'went on' | 'server ended' | 'log ended' = 'log ended';
-  /** Whether the server writes to disk what statements hold above their quota. */
+  /** Why no more entries can belong to it. */
+  outcome: 'failed' | 'connection continued' | 'server ended' | 'log ended' = 'log ended';
+  /** Whether any statement of the server has spilled. */
   canSpill = false;
+  /** Whether entries without a connection were attributed to it. */
+  hasInferredEntries = false;
 
   constructor(
     /** Empty if no entry names one. */
@@ -56,103 +69,134 @@ export class Breach {
     this.lastMs = fromMs;
   }
 
-  /** The server's limit, in bytes. */
+  /** In bytes. */
   get serverLimit(): number | undefined {
-    return this.choice?.number('tidb_server_memory_limit') ?? this.risk?.number('hard-limit');
+    return this.selection?.number('tidb_server_memory_limit') ?? this.risk?.number('hard-limit');
   }
 
-  /** Whether the server chose it although most of its memory was held elsewhere. */
+  /** Whether the server selected it although most of the memory was held elsewhere. */
   get isSmallVictim(): boolean {
-    return this.most > 0 && this.most <= (this.serverLimit ?? 0) * SMALL;
+    return this.peak > 0 && this.peak <= (this.serverLimit ?? 0) * SMALL_VICTIM;
   }
 
-  note(sign: Sign, entry: LogEntry, ms: number, left?: number): void {
-    if (!this.steps.has(sign)) this.steps.set(sign, ms);
+  /** Whether the log shows only that it was large, and no limit. */
+  get isOnlyLarge(): boolean {
+    const kinds = [...this.steps.keys()];
+    return this.error === undefined && kinds.every((kind) => kind === 'failed');
+  }
+
+  /** When the server first tried to stop it. */
+  get stopMs(): number | undefined {
+    const { steps } = this;
+    return steps.get('kill initiated') ?? steps.get('worker panic') ?? steps.get('error');
+  }
+
+  /** How long it was still running after the server tried to stop it; 0 if it was not stuck. */
+  get hungMs(): number {
+    const ms = this.runningMs - (this.stopMs ?? Number.POSITIVE_INFINITY);
+    return ms >= HANG_MS ? ms : 0;
+  }
+
+  /** Whether an entry shows that it has ended. */
+  get hasEnded(): boolean {
+    const { steps } = this;
+    if (this.failure !== undefined || this.outcome === 'connection continued') return true;
+    if (steps.has('kill finished') || steps.has('victim ended')) return true;
+    return steps.has('client error') || (steps.has('error') && this.hungMs === 0);
+  }
+
+  record(kind: EntryKind, entry: LogEntry, ms: number): void {
+    if (!this.steps.has(kind)) this.steps.set(kind, ms);
     this.lastMs = Math.max(this.lastMs, ms);
-    const [stopped] = this.stopped;
-    if (sign === 'throttled' && stopped !== undefined) {
-      // An entry may stand for several lines.
-      this.most = Math.max(this.most, entry.number('most', 'consumed') ?? 0);
-      stopped.count += entry.number('lines') ?? 1;
-      stopped.last = entry;
-      stopped.left = left;
-      return;
-    }
-    this.learn(entry);
-    if (sign !== 'throttled') return;
+    this.readFields(entry);
+    if (kind !== 'throttled') return;
+    // One entry may represent several lines.
     const count = entry.number('lines') ?? 1;
-    this.stopped.push({ count, first: entry, last: entry, left });
+    const remaining = entry.number('remaining token count');
+    const [run] = this.throttles;
+    if (run === undefined) this.throttles.push({ count, first: entry, last: entry, remaining });
+    else {
+      run.count += count;
+      run.last = entry;
+      run.remaining = remaining;
+    }
   }
 
-  learn(entry: LogEntry): void {
-    const held = entry.number('mem_max', 'sql memory usage', 'mem-used', 'consumed') ?? 0;
-    this.most = Math.max(this.most, held);
+  readFields(entry: LogEntry): void {
+    const held =
+      entry.bytes('mem_max') ?? entry.number('peak', 'consumed', 'sql memory usage', 'mem-used');
+    this.peak = Math.max(this.peak, held ?? 0);
     this.quota = entry.number('quota') ?? this.quota;
     const sql = entry.text('sql', 'sql text', 'lastSQL') ?? '';
     if (sql.length > this.sql.length) this.sql = sql;
     this.digest ||= entry.text('sql digest') ?? '';
   }
 
-  /** Takes measures that were against this statement. */
-  join(part: Breach): void {
-    for (const [sign, ms] of part.steps) {
-      this.steps.set(sign, Math.min(ms, this.steps.get(sign) ?? ms));
+  /** Adds entries without a connection that belong to this statement. */
+  merge(part: Breach): void {
+    for (const [kind, ms] of part.steps) {
+      this.steps.set(kind, Math.min(ms, this.steps.get(kind) ?? ms));
     }
     if (part.fromMs < this.fromMs) {
       this.fromMs = part.fromMs;
       this.first = part.first;
     }
     this.lastMs = Math.max(this.lastMs, part.lastMs);
-    this.quota = part.quota || this.quota;
-    this.most = Math.max(this.most, part.most);
-    this.stopped.push(...part.stopped);
+    this.quota ||= part.quota;
+    this.peak = Math.max(this.peak, part.peak);
+    this.sql ||= part.sql;
+    this.error ??= part.error;
+    this.throttles.push(...part.throttles);
+    this.hasInferredEntries = this.connection !== '';
   }
 
-  /** Whether an entry of the same connection is about its next statement. */
-  isOver(entry: LogEntry, ms: number): boolean {
+  /** Whether an entry of the same connection is about a later statement. */
+  precedes(entry: LogEntry, ms: number): boolean {
+    const lastSeenMs = Math.max(this.lastMs, this.runningMs);
     const start = startOf(entry, ms);
-    if (start !== undefined) return start > this.lastMs;
-    if (this.refusal !== undefined && ms - this.lastMs > SILENCE_MS) return true;
-    return this.hasOtherSql(entry);
+    if (start !== undefined) return start > lastSeenMs;
+    if (this.error !== undefined && ms - lastSeenMs > SILENCE_MS) return true;
+    return this.hasOtherSql(entry.text('sql', 'sql text') ?? '');
   }
 
-  /** Whether an entry has the text of another statement. */
-  hasOtherSql(entry: LogEntry): boolean {
-    const [ours, theirs] = [this.sql, entry.text('sql', 'sql text') ?? ''].map(squeezed);
-    const length = Math.min(ours?.length ?? 0, theirs?.length ?? 0, SHORT_SQL);
-    return ours?.slice(0, length) !== theirs?.slice(0, length);
+  /** An unknown or truncated text is not another one. */
+  hasOtherSql(sql: string): boolean {
+    const ours = withoutSpaces(this.sql);
+    const theirs = withoutSpaces(sql);
+    const length = Math.min(ours.length, theirs.length, SHORT_SQL_CHARS);
+    return ours.slice(0, length) !== theirs.slice(0, length);
   }
 
   /**
-   * Whether an entry about tokens is of another statement: those of one reader only become fewer,
-   * and the next reader's turn comes when it has delegated.
+   * Whether a throttle entry is of another statement. The tokens of one reader only decrease, and
+   * the next reader of a statement is throttled only after this one has delegated.
    */
-  isOtherReader(left: number | undefined): boolean {
-    const before = this.stopped[0]?.left ?? Number.POSITIVE_INFINITY;
-    return left !== undefined && left > before && !this.steps.has('delegated');
+  isOtherReader(remaining: number | undefined): boolean {
+    const before = this.throttles[0]?.remaining ?? Number.POSITIVE_INFINITY;
+    return remaining !== undefined && remaining > before && !this.steps.has('delegated');
   }
 }
 
-/** The time at which the statement of an entry began, if the entry tells how long it runs. */
+/** The start of the statement of an entry, if the entry has its running time. */
 export function startOf(entry: LogEntry, ms: number): number | undefined {
   const seconds = entry.number('cost_time');
   return seconds === undefined ? undefined : ms - seconds * 1000;
 }
 
-/** The shortest time after which a server logs statements that run for long. */
-const LEAST_EXPENSIVE_S = 10;
-/** It looks ten times a second, and its limit is in whole seconds. */
-const LATENESS_S = 0.25;
-const DEFAULT_QUOTA = 2 ** 30;
+/** The lowest value of `tidb_expensive_query_time_threshold`. */
+const MIN_EXPENSIVE_SECONDS = 10;
+/** The threshold is in whole seconds and is checked every 100 ms, so such entries are punctual. */
+const MAX_DELAY_SECONDS = 0.25;
 
 /**
- * Whether `expensive_query` tells of memory. Until v6.3 the same words stand for a statement over
- * its quota and for one that runs for long.
+ * Whether `expensive_query` reports a quota breach. Until v6.3 the message is the same as for a
+ * long-running statement, and only the running time distinguishes them.
  */
-export function tellsOfMemory(entry: LogEntry): boolean {
+export function reportsBreach(entry: LogEntry): boolean {
   const seconds = entry.number('cost_time') ?? Number.NaN;
-  const held = entry.number('mem_max') ?? 0;
-  // Since v7.0 a connection is `conn`.
+  const held = entry.bytes('mem_max') ?? 0;
+  // Since v7.0 the connection is in `conn`.
   if (held === 0 || entry.text('conn') !== undefined) return false;
-  return seconds < LEAST_EXPENSIVE_S || (seconds % 1 > LATENESS_S && held >= DEFAULT_QUOTA);
+  if (seconds < MIN_EXPENSIVE_SECONDS) return true;
+  return seconds % 1 > MAX_DELAY_SECONDS && held >= LARGE_STATEMENT_BYTES;
 }

@@ -1,72 +1,83 @@
-import { printable } from '../../reports/text/printable.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
 import { fileChunks } from '../check/history-files.ts';
+import { readEach, reportUnreadable, type UnreadableFile } from '../shared/each-file.ts';
 import type { Explanation, LogExtent } from './incident.ts';
 import { renderExplanation } from './incident-text.ts';
 import { Incidents } from './incidents.ts';
-import { filesInArchive, isArchive } from './log-archive.ts';
-import { LogReader } from './log-reader.ts';
-import { alarmRecord, isAlarmRecord } from './server-story.ts';
+import { filesInArchive, isArchive, type LogFile } from './log-archive.ts';
+import { LogReader, MAX_RECORD_BYTES } from './log-reader.ts';
 
-/** `wavetank explain`: explains the statements in a log that exceeded their memory limit. */
+/**
+ * `wavetank explain`: reports the memory incidents in logs. Among several files, one that is not a
+ * log of TiDB is skipped with a message; one that cannot be read also gives a usage error's code.
+ */
 export async function explainCommand(
-  files: readonly string[],
+  names: readonly string[],
   flags: { readonly json?: boolean },
 ): Promise<number> {
+  const files: LogFile[] = [];
+  const failed = await readEach(names, async (name) => {
+    if (!isArchive(name)) files.push({ name, chunks: () => fileChunks(name) });
+    else files.push(...(await nonEmptyArchive(name)));
+  });
+  const hasSeveralServers = new Set(files.map(({ name }) => serverOf(name))).size > 1;
   const incidents = new Incidents();
   const logs: LogExtent[] = [];
-  const texts = files.flatMap((name) =>
-    isArchive(name) ? filesInArchive(name) : [{ name, pieces: fileChunks(name) }],
-  );
-  const servers = new Set(texts.map(({ name }) => serverOf(name)));
-  let problem = 'no file is in it';
-  // One after the other: a server's log goes on in its next file.
-  for (const { name, pieces } of texts) {
-    const log = await read(name, pieces, servers.size > 1 ? serverOf(name) : '', incidents);
-    if (typeof log !== 'string') logs.push(log);
-    else if (files.includes(name)) throw new UsageError(log);
-    else {
-      // The export of a whole cluster also has the logs of its stores.
-      problem = log;
-      process.stderr.write(`left out: ${printable(log)}\n`);
+  const skipped: UnreadableFile[] = [];
+  // In order, because the log of a server continues in its next file.
+  for (const { name, chunks } of files) {
+    const reader = new LogReader(name, hasSeveralServers ? serverOf(name) : '', incidents);
+    try {
+      for await (const lines of linesIn(withLineLimit(name, chunks()))) {
+        for (const line of lines) reader.push(line);
+      }
+      const { problem, ...log } = reader.end();
+      if (problem === '') logs.push({ file: name, ...log });
+      else skipped.push({ file: name, problem: `${name}: ${problem}` });
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      failed.push({ file: name, problem: error.message });
     }
   }
-  // To find nothing in it would look like health.
-  if (logs.length === 0) throw new UsageError(`${files[0]} holds no log of TiDB: ${problem}`);
-  const schema = 'wavetank.incidents/1';
-  const found: Explanation = { schema, ...incidents.end(), logs };
-  const text = flags.json === true ? `${JSON.stringify(found)}\n` : renderExplanation(found);
+  const unreadable = [...failed, ...skipped];
+  reportUnreadable(unreadable, logs.length);
+  const result: Explanation = {
+    schema: 'wavetank.incidents/1',
+    ...incidents.end(),
+    logs,
+    unreadable,
+  };
+  const text = flags.json === true ? `${JSON.stringify(result)}\n` : renderExplanation(result);
   process.stdout.write(text);
-  return EXIT.valid;
+  return failed.length > 0 ? EXIT.usage : EXIT.valid;
 }
 
-/** Reads a log. Returns what it covers, or why it is none. */
-async function read(
-  file: string,
-  pieces: AsyncIterable<Uint8Array>,
-  server: string,
-  incidents: Incidents,
-): Promise<LogExtent | string> {
-  const reader = new LogReader(file, server, (entry) => incidents.take(entry));
-  let record: string[] | undefined;
-  let isFirst = true;
-  for await (const lines of linesIn(pieces)) {
-    if (isFirst && isAlarmRecord(lines)) record = [];
-    isFirst = false;
-    if (record === undefined) for (const line of lines) reader.push(line);
-    else record.push(...lines);
-  }
-  if (record !== undefined) {
-    incidents.add(alarmRecord(record));
-    return { file, from: '', to: '', unread: 0, firstUnread: '' };
-  }
-  const { problem, ...log } = reader.end();
-  return problem === '' ? { file, ...log } : `${file}: ${problem}`;
+async function nonEmptyArchive(name: string): Promise<LogFile[]> {
+  const files = await filesInArchive(name);
+  if (files.length === 0) throw new UsageError(`${name} contains no files`);
+  return files;
 }
 
-/** The name that the files of one server share: TiDB adds a time to those that are full. */
+/** Rejects an overlong line before it is decoded and buffered. */
+async function* withLineLimit(
+  name: string,
+  chunks: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  let length = 0;
+  for await (const chunk of chunks) {
+    const lineFeed = chunk.lastIndexOf(0x0a);
+    length = lineFeed < 0 ? length + chunk.length : chunk.length - lineFeed;
+    if (length > MAX_RECORD_BYTES) {
+      const limit = `the limit of ${MAX_RECORD_BYTES / 2 ** 20} MiB`;
+      throw new UsageError(`${name}: a line exceeds ${limit}: write one entry per line`);
+    }
+    yield chunk;
+  }
+}
+
+/** The name that all files of one server share: TiDB adds a timestamp to rotated files. */
 function serverOf(file: string): string {
   return file.replace(/-\d{4}-\d\d-\d\dT[\d.-]+(?=\.log)/, '').replace(/\.(gz|zst|xz|bz2)$/, '');
 }

@@ -8,14 +8,16 @@ const NOTHING: Explanation = {
   incidents: [],
   untold: 0,
   statements: [],
+  unrecognized: [],
   logs: [LOG],
+  unreadable: [],
 };
 
 function incident(digest: string, story: Incident['story'] = [['end', 'x']]): Incident {
   return { time: '10:30', node: '', digest, ending: 'killed', title: `${digest} died`, story };
 }
 
-test('a log without incidents is told with the time that it covers', () => {
+test('a log without incidents is printed with the period that it covers', () => {
   expect(renderExplanation(NOTHING)).toBe(
     'no statement exceeded its memory limit, and no alarm was raised\n' +
       'tidb.log covers 10:00 to 11:00\n',
@@ -30,13 +32,12 @@ test('escapes in a statement do not reach the terminal', () => {
 test('lines that could not be read are named', () => {
   const logs = [{ ...LOG, unread: 2, firstUnread: 'line 7: oops' }];
   expect(renderExplanation({ ...NOTHING, logs })).toBe(
-    'no statement exceeded its memory limit, and no alarm was raised, by the lines that could be ' +
-      'read\ntidb.log covers 10:00 to 11:00\n' +
+    'no memory incident in the part that could be read\ntidb.log covers 10:00 to 11:00\n' +
       'tidb.log: 2 lines could not be read, first line 7: oops\n',
   );
 });
 
-test('many incidents are counted by statement, and the best known of each is told', () => {
+test('many incidents are counted by statement, and the most detailed of each is printed', () => {
   const long = incident('ab', [
     ['end', 'x'],
     ['try', 'y'],
@@ -57,10 +58,10 @@ test('many incidents are counted by statement, and the best known of each is tol
     ],
   });
   const [head, , ...lines] = text.split('\n');
-  expect(head).toBe('6 incidents; --json has the story of each');
+  expect(head).toBe('6 incidents; --json has the details of each');
   const cells = lines.filter((line) => line.includes('│')).map((line) => line.split(/ *│ */));
   expect(cells.map((row) => row.slice(1, -1))).toEqual([
-    ['digest', 'statement', 'times', 'most memory', 'endings'],
+    ['digest', 'statement', 'times', 'peak memory', 'endings'],
     ['ab', 'select 1', '5', '1 GiB', '5 killed'],
     ['c', 'not in the log', '1', '–', '1 killed'],
   ]);

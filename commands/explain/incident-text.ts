@@ -1,68 +1,103 @@
 import { groupBy } from '../../reports/group-by.ts';
 import { framed } from '../../reports/text/framed.ts';
-import { printable } from '../../reports/text/printable.ts';
-import { shortened } from '../../reports/text/terminal.ts';
+import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { bytes, count, counted } from '../../reports/wording.ts';
-import type { Explanation, Incident, LogExtent } from './incident.ts';
+import type { Explanation, Incident, LogExtent, UnrecognizedLines } from './incident.ts';
 
-/** Up to so many incidents are told one by one. */
+/** Up to this many incidents are printed one by one. */
 const FEW = 5;
-/** Kinds of incidents that are told where there are more. */
-const MOST_KINDS = 20;
+/** With more, at most this many kinds of incidents and of unrecognized lines are printed. */
+const MAX_KINDS = 20;
 const SQL_CHARS = 40;
 /** Enough of a digest to find it in INFORMATION_SCHEMA with LIKE. */
 const DIGEST_CHARS = 16;
 
-/** An incident as a paragraph: time, server and title, then its story. */
+/** An incident as a paragraph: time, server and title, then its details. */
 export function renderIncident({ time, node, title, story }: Incident): string {
   const width = Math.max(...story.map(([label]) => label.length));
-  const told = story.map(([label, text]) => `  ${label.padEnd(width)}  ${printable(text)}\n`);
+  const lines = story.map(([label, text]) => `  ${label.padEnd(width)}  ${oneLine(text)}\n`);
   const head = [time, node === '' ? '' : `${node}:`, title].filter((part) => part !== '');
-  return `${printable(head.join('  '))}\n${told.join('')}`;
+  return `${oneLine(head.join('  '))}\n${lines.join('')}`;
 }
 
-/** Everything that was found in logs. Many incidents are counted, and one of each kind is told. */
-export function renderExplanation({ incidents, untold, statements, logs }: Explanation): string {
+/** Many incidents are counted by statement, and one of each kind is printed. */
+export function renderExplanation(explanation: Explanation): string {
+  const { incidents, untold, statements, unrecognized, logs } = explanation;
   const unread = logs.filter((log) => log.unread > 0).map(renderUnread);
+  const rest = [...renderUnrecognized(unrecognized), ...unread];
   if (incidents.length === 0) {
-    const clear = 'no statement exceeded its memory limit, and no alarm was raised';
-    const where = unread.length === 0 ? '' : ', by the lines that could be read';
-    return [`${clear}${where}\n`, ...logs.map(renderExtent), ...unread].join('');
+    return [`${nothingFound(explanation)}\n`, ...logs.map(renderExtent), ...rest].join('');
   }
-  if (incidents.length <= FEW) return [...incidents.map(renderIncident), ...unread].join('\n');
-  const all = `${counted(incidents.length + untold, 'incident')}; --json has the story of each\n`;
+  if (incidents.length <= FEW) return [...incidents.map(renderIncident), ...rest].join('\n');
+  const all = `${counted(incidents.length + untold, 'incident')}; --json has the details of each\n`;
   const tables = statements.length === 0 ? [] : [renderStatements(statements)];
-  return [all, ...tables, ...renderKinds(incidents), ...unread].join('\n');
+  return [all, ...tables, ...renderKinds(incidents), ...rest].join('\n');
 }
 
-/** The incident of which the log tells most, for each statement and each event of a server. */
+/** The all-clear requires that everything was read and understood. */
+function nothingFound({ unrecognized, unreadable, logs }: Explanation): string {
+  if (unrecognized.length > 0) return 'no known kind of incident, but see the lines below';
+  if (logs.every((log) => log.slowQueries !== undefined)) {
+    return 'no statement held 1 GiB or spilled; quota errors are not in this log, but in tidb.log';
+  }
+  if (unreadable.length > 0 || logs.some((log) => log.unread > 0)) {
+    return 'no memory incident in the part that could be read';
+  }
+  return 'no statement exceeded its memory limit, and no alarm was raised';
+}
+
+function renderUnrecognized(kinds: readonly UnrecognizedLines[]): string[] {
+  if (kinds.length === 0) return [];
+  const total = kinds.reduce((sum, kind) => sum + kind.count, 0);
+  const lines = kinds.slice(0, MAX_KINDS).map(({ time, node, text, count: times }) => {
+    const parts = [time, node && `${node}:`, text, times > 1 && `(${count(times)} similar lines)`];
+    return `  ${oneLine(parts.filter(Boolean).join('  '))}\n`;
+  });
+  const head = `${counted(total, 'line')} about memory could not be interpreted:\n`;
+  return [head + lines.join('') + moreKinds(kinds.length)];
+}
+
+function moreKinds(kinds: number): string {
+  return kinds > MAX_KINDS ? `and ${counted(kinds - MAX_KINDS, 'more kind')}: see --json\n` : '';
+}
+
+/** The most detailed incident of each statement and ending, and of each event of a server. */
 function renderKinds(incidents: readonly Incident[]): string[] {
-  const kinds = groupBy(incidents, ({ digest, title }) => digest || title.replace(/[\d.]+/g, ''));
-  return [...kinds.values()].slice(0, MOST_KINDS).map((alike) => {
+  const kinds = groupBy(incidents, ({ digest, ending, title }) => {
+    return `${digest} ${ending} ${title.replace(/[\d.]+(?: \w?i?B)?/g, '')}`;
+  });
+  const shown = [...kinds.values()].slice(0, MAX_KINDS).map((alike) => {
     const best = alike.reduce((a, b) => (b.story.length > a.story.length ? b : a));
-    const more = `  ${count(alike.length - 1)} more like it, the last at ${alike.at(-1)?.time}\n`;
+    const last = alike.at(-1)?.time ? `, the last at ${alike.at(-1)?.time}` : '';
+    const more = `  ${count(alike.length - 1)} more like it${last}\n`;
     return renderIncident(best) + (alike.length === 1 ? '' : more);
   });
+  return [...shown, moreKinds(kinds.size)].filter((text) => text !== '');
 }
 
 function renderStatements(statements: Explanation['statements']): string {
-  const rows = statements.slice(0, MOST_KINDS).map(({ digest, sql, count: n, most, endings }) => {
+  const rows = statements.slice(0, MAX_KINDS).map(({ digest, sql, count: n, most, endings }) => {
     const ends = Object.entries(endings).map(([ending, times]) => `${count(times)} ${ending}`);
-    const line = printable(sql.replace(/\s+/g, ' ').trim());
+    const line = oneLine(sql.replace(/\s+/g, ' ').trim());
     const statement = sql === '' ? 'not in the log' : shortened(line, SQL_CHARS);
     const memory = most === 0 ? '–' : bytes(most);
     return [digest.slice(0, DIGEST_CHARS) || '–', statement, count(n), memory, ends.join(', ')];
   });
-  const table = framed(['digest', 'statement', 'times', 'most memory', 'endings'], rows);
-  const others = statements.length - MOST_KINDS;
+  const table = framed(['digest', 'statement', 'times', 'peak memory', 'endings'], rows);
+  const others = statements.length - MAX_KINDS;
   return `${table}\n${others > 0 ? `and ${counted(others, 'statement')} more\n` : ''}`;
 }
 
 /** The period that a log covers: an older incident is in an older file. */
-function renderExtent({ file, from, to }: LogExtent): string {
-  return from === '' ? '' : `${file} covers ${from} to ${to}\n`;
+function renderExtent({ file, from, to, slowQueries }: LogExtent): string {
+  const lines = [
+    from && `${file} covers ${from} to ${to}`,
+    slowQueries && `${file}: ${slowQueries}`,
+  ];
+  return lines.map((line) => (line ? `${oneLine(line)}\n` : '')).join('');
 }
 
 function renderUnread({ file, unread, firstUnread }: LogExtent): string {
-  return `${file}: ${counted(unread, 'line')} could not be read, first ${printable(firstUnread)}\n`;
+  const text = `${file}: ${counted(unread, 'line')} could not be read, first ${firstUnread}`;
+  return `${oneLine(text)}\n`;
 }

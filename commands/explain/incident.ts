@@ -1,23 +1,25 @@
+import type { UnreadableFile } from '../shared/each-file.ts';
+
 /**
- * How a statement that went over a memory limit ended: with an answer, by an error that says so
- * (8175, 8176), by the server's choice, by a panic that the session survived as error 1105, or with
- * the whole server.
+ * How a statement that exceeded a memory limit ended: with a result, with error 8175, as the victim
+ * of the server limit, with a recovered panic (error 1105), or with a crash of the server.
  */
 export type Ending = 'answered' | 'cancelled' | 'killed' | 'panicked' | 'crashed';
 
-/** One incident, as a person is told of it. */
+/** One incident, as it is printed. */
 export interface Incident {
-  /** As the log has it; empty where a line has none. */
+  /** As in the log; empty if the line has no time. */
   readonly time: string;
-  /** Server, where a collector of logs names it; else empty. */
+  /** The server, if a log collector names it; otherwise empty. */
   readonly node: string;
   /** Digest of the statement; empty for incidents of the server, and where the log has no SQL. */
   readonly digest: string;
   /**
-   * `failed`: by an error that does not speak of memory. `unknown`: the end is not in the log.
-   * `alarm` and `restarted` are of the server, not of a statement.
+   * `answered`: no error was logged. `failed`: with an error that is not a cancellation. `hung`:
+   * still running after it was stopped. `unknown`: the end is not in the log. `alarm` and
+   * `restarted` are events of the server.
    */
-  readonly ending: Ending | 'failed' | 'unknown' | 'alarm' | 'restarted';
+  readonly ending: Ending | 'failed' | 'hung' | 'unknown' | 'alarm' | 'restarted';
   /** One-line summary. */
   readonly title: string;
   /** Label and text of each line. */
@@ -26,13 +28,13 @@ export interface Incident {
 
 /** Incidents of all statements with the same digest. */
 export interface IncidentsOfStatement {
-  /** As in INFORMATION_SCHEMA; empty where the log has no text of the statement. */
+  /** As in INFORMATION_SCHEMA; empty if the log has no text of the statement. */
   readonly digest: string;
   /** Text of one of them. */
   readonly sql: string;
   /** Number of incidents with this digest. */
   readonly count: number;
-  /** The highest peak memory among them, in bytes; 0 if the log does not say. */
+  /** The highest peak memory among them, in bytes; 0 if the log has none. */
   readonly most: number;
   /** Number of each ending. */
   readonly endings: Readonly<Partial<Record<Incident['ending'], number>>>;
@@ -50,9 +52,23 @@ export interface LogExtent {
   readonly unread: number;
   /** The first of these lines. */
   readonly firstUnread: string;
+  /** A summary, if the file is a slow-query log. Such a log does not record quota errors. */
+  readonly slowQueries?: string;
 }
 
-/** Everything that `explain` finds: one JSON value. */
+/** Similar lines that mention memory and have no known meaning. */
+export interface UnrecognizedLines {
+  /** Time of the first; empty if it has none. */
+  readonly time: string;
+  /** Server of the first, if a log collector names it; otherwise empty. */
+  readonly node: string;
+  /** Text of the first. */
+  readonly text: string;
+  /** Number of lines. */
+  readonly count: number;
+}
+
+/** The output of `explain --json`. */
 export interface Explanation {
   /** Name and version of this format. */
   readonly schema: 'wavetank.incidents/1';
@@ -62,6 +78,10 @@ export interface Explanation {
   readonly untold: number;
   /** The most frequent first. */
   readonly statements: readonly IncidentsOfStatement[];
-  /** The log files that were read. */
+  /** Lines that mention memory and were not understood. They may hide an incident. */
+  readonly unrecognized: readonly UnrecognizedLines[];
+  /** The files that were read. */
   readonly logs: readonly LogExtent[];
+  /** The other files, each with its `file` and `problem`. */
+  readonly unreadable: readonly UnreadableFile[];
 }

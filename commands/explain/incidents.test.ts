@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { Incidents, incidentsIn } from './incidents.ts';
 import { LogReader } from './log-reader.ts';
-import { alarmRecord, isAlarmRecord } from './server-story.ts';
 
 const SQL = 'select a, sum(b) from t group by a';
 
-/** Lines as TiDB writes them, a tenth of a second apart. */
+/** Lines as TiDB writes them, a second apart. */
 function log(...lines: readonly (readonly [message: string, fields: string])[]): string[] {
   return lines.map(
     ([message, fields], at) =>
@@ -13,6 +12,7 @@ function log(...lines: readonly (readonly [message: string, fields: string])[]):
   );
 }
 
+const VICTIM = "was selected as the victim of the server's memory limit";
 const TOKEN = 'memory exceeds quota, destroy one token now.';
 const THROTTLED = log(
   [
@@ -34,23 +34,24 @@ const FAILED = log(
   ],
 );
 
-test('a panic is told with statement, course, end, and what would have helped', () => {
+test('a panic is reported with its statement, timeline, end and remedies', () => {
   const [incident, ...others] = incidentsIn([...THROTTLED, ...FAILED]);
   expect(others).toEqual([]);
-  expect(incident?.title).toBe('connection 7 went over its quota and ended in a panic (64 MiB)');
+  expect(incident?.title).toBe('connection 7 exceeded its memory quota (64 MiB) and panicked');
   expect(incident?.story).toEqual([
     ['statement', SQL],
-    ['asked by', 'root from 10.0.0.1:5'],
+    ['client', 'root from 10.0.0.1:5'],
     ['+0.0 s', 'throttled: 2 readers stopped, 1 of 3 left; from 66.8 MiB to 65.8 MiB held'],
-    ['+0.0 s', 'rows are written to disk'],
-    ['+1.0 s', 'still over: a worker of the statement panics'],
-    ['end', 'Out Of Memory Quota![conn_id=7]; the connection itself stays usable'],
-    ['try', 'tidb_mem_quota_query of 84 MiB or more: the most it held, and a quarter'],
-    ['try', 'tidb_executor_concurrency = 1 for it: before v8.0 a HashAgg spills only then'],
+    ['+0.0 s', 'rows spill to disk'],
+    ['+1.0 s', 'a worker of the statement panics with the limit error'],
+    ['note', expect.stringContaining('matched by time and quota')],
+    ['end', 'the client received: Out Of Memory Quota![conn_id=7]'],
+    ['try', expect.stringMatching(/the 66.8 MiB that it held .* is only a lower bound/)],
+    ['try', expect.stringContaining('tidb_executor_concurrency = 1')],
   ]);
 });
 
-test('a statement that was only throttled is no failure', () => {
+test('a statement that was only throttled is not a failure', () => {
   expect(incidentsIn(THROTTLED).map(({ ending }) => ending)).toEqual(['unknown']);
 });
 
@@ -66,8 +67,8 @@ test('a kill for the server limit names it, and an alarm says where its records 
   ]);
   const titles = incidentsIn([...kill, ...FAILED, ...alarm]).map(({ title }) => title);
   expect(titles).toEqual([
-    'connection 7 was killed because the server reached its memory limit (2 GiB)',
-    'the server gave an alarm: it passed 0.7 of its limit',
+    `connection 7 ${VICTIM} (2 GiB) and was killed`,
+    'the server raised a memory alarm: its usage exceeded 70 % of the limit',
   ]);
 });
 
@@ -114,39 +115,39 @@ const alarm = (time: string): string =>
 const START = '[INFO] [printer.go:34] ["Welcome to TiDB."] ["Release Version"=v5.4.0]';
 
 /** Logs and their incidents, as `ending: title`. */
-describe('a log tells', () => {
+describe('a log reports', () => {
   test.each<[string, string[], string[]]>([
-    ['nothing of memory where no limit was reached', [at('00:00.000', START)], []],
+    ['nothing if no limit was reached', [at('00:00.000', START)], []],
     [
-      'nothing by the configuration that a server prints',
+      'nothing for the printed configuration',
       [at('00:00.000', '[INFO] [printer.go:1] ["loaded config"] [config="{\\"mem-quota\\":1}"]')],
       [],
     ],
     [
-      'nothing by a statement that runs for long',
-      [slow('01:00.000', '60.004207298', 0), slow('02:00.100', '120.103998695', 2 ** 31)],
+      'nothing for a small long-running statement',
+      [slow('01:00.000', '60.004207298', 0), slow('02:00.100', '120.103998695', 2 ** 29)],
       [],
     ],
     [
-      'of a quota by the same words, until v6.3',
+      'a breach in expensive_query, until v6.3',
       [slow('01:00.000', '2.599348884', 2 ** 26)],
-      ['unknown: connection 3 went over its quota, and its end is not in the log'],
+      ['unknown: connection 3 exceeded its memory quota, and its end is not in the log'],
     ],
     [
-      'no end where none is in it',
+      'no end that it does not contain',
       [spill('00:00.000'), spill('00:01.000')],
-      ['unknown: a statement went over its quota (1 MiB), and its end is not in the log'],
+      ['unknown: a statement exceeded its memory quota (1 MiB), and its end is not in the log'],
     ],
     [
-      'of an answer, where the connection goes on',
+      'no error if the connection runs another statement',
       [over('00:00.000', 1), over('00:09.000', 1), failed('00:09.100', 1, '[executor:8175]x')],
       [
-        'answered: connection 1 went over its quota and came through',
-        'cancelled: connection 1 went over its quota and was cancelled with an error of its own',
+        'answered: connection 1 exceeded its memory quota, and no error was logged',
+        'cancelled: connection 1 exceeded its memory quota and was cancelled',
       ],
     ],
     [
-      'statements of one second apart, and whose measures were taken',
+      'concurrent statements separately, each with its own spills',
       [
         spill('00:00.000'),
         over('00:00.010', 1, '[cost_time=0.1s]'),
@@ -155,40 +156,40 @@ describe('a log tells', () => {
         failed('00:00.040', 1, 'Out Of Memory Quota![conn=1]'),
       ],
       [
-        'panicked: connection 1 went over its quota and ended in a panic (1 MiB)',
-        'cancelled: connection 2 went over its quota and was cancelled with an error of its own',
+        'panicked: connection 1 exceeded its memory quota (1 MiB) and panicked',
+        'cancelled: connection 2 exceeded its memory quota and was cancelled',
       ],
     ],
     [
-      'of the quota, where a worker is the last to speak',
+      'a panic that only a worker logs',
       [
         at(
           '00:00.000',
           '[ERROR] [misc.go:1] ["panic in x"] [r="\\"Out Of Memory Quota![conn=5]\\""]',
         ),
       ],
-      ['panicked: connection 5 went over its quota and ended in a panic'],
+      ['panicked: connection 5 exceeded its memory quota and panicked'],
     ],
     [
-      'of the quota, where a worker has the error in its message',
+      'a panic with the error in its message',
       [
         at(
           '00:00.000',
           '[ERROR] [x.go:1] ["panic in x: Out Of Memory Quota![conn_id=5]"] [conn=5]',
         ),
       ],
-      ['panicked: connection 5 went over its quota and ended in a panic'],
+      ['panicked: connection 5 exceeded its memory quota and panicked'],
     ],
     [
-      'of one end, where a worker speaks after it',
+      'one incident if a worker logs after the failure',
       [
         failed('00:00.000', 5, 'Out Of Memory Quota![conn=5]'),
         at('00:00.010', '[ERROR] [misc.go:1] ["panic in x"] [r="Out Of Memory Quota![conn=5]"]'),
       ],
-      ['panicked: connection 5 went over its quota and ended in a panic'],
+      ['panicked: connection 5 exceeded its memory quota and panicked'],
     ],
     [
-      'of each limit by its error alone',
+      'each limit by its error alone',
       [
         failed('00:01.000', 1, 'Out Of Global Memory Limit!'),
         failed('00:02.000', 2, 'Out Of Quota For Local Temporary Space!'),
@@ -202,14 +203,14 @@ describe('a log tells', () => {
         failed('00:05.000', 5, "[schema:1146]Table 'memory' doesn't exist"),
       ],
       [
-        'killed: connection 1 was killed because the server reached its server-memory-quota',
-        'cancelled: connection 2 was cancelled because it went over the quota for temporary disk space',
-        'killed: connection 3 was killed because the server reached its memory limit',
-        'cancelled: connection 4 was cancelled because the server had no memory left to promise',
+        'killed: connection 1 reached the limit server-memory-quota and was killed',
+        'cancelled: connection 2 exceeded tmp-storage-quota while spilling and was cancelled',
+        `killed: connection 3 ${VICTIM} and was killed`,
+        'cancelled: connection 4 was denied memory by the global memory arbitrator and was cancelled',
       ],
     ],
     [
-      'of a victim that lives on',
+      'a victim that keeps running',
       [
         choose('00:00.000', 2 ** 31),
         at(
@@ -218,22 +219,18 @@ describe('a log tells', () => {
             '[connID=4] ["sql text"="select 1"]',
         ),
       ],
-      [
-        'unknown: connection 4 was to be killed because the server reached its memory limit ' +
-          '(4 GiB), and still ran 2 min 05 s later',
-      ],
+      [`unknown: connection 4 ${VICTIM} (4 GiB), and was still running 2 min 05 s later`],
     ],
     [
-      'of a victim that the server did not survive',
+      'a victim whose server restarted',
       [choose('00:00.000', 2 ** 31), at('00:05.000', START)],
       [
-        'unknown: connection 4 was to be killed because the server reached its memory limit ' +
-          '(4 GiB), but the server ended first',
-        'restarted: the server started anew 5 s after it was short of memory: it was probably killed for its memory',
+        `unknown: connection 4 ${VICTIM} (4 GiB), and then the server ended`,
+        'restarted: the server restarted without a logged shutdown, 5 s after it was short of memory',
       ],
     ],
     [
-      'of the limit by the words of v9',
+      'the server limit in the messages of v9',
       [
         at('00:00.000', '[WARN] [x.go:1] ["`OOM RISK`: try to `KILL`"] [hard-limit=1073741824]'),
         at(
@@ -243,10 +240,13 @@ describe('a log tells', () => {
         failed('00:00.020', 4, '[executor:8180]arbitrator [reason=KILL(out-of-memory)] [conn=4]'),
         at('00:00.030', '[WARN] [x.go:1] ["Finish to `KILL` root pool"] [uid=4]'),
       ],
-      ['killed: connection 4 was killed because the server reached its memory limit (1 GiB)'],
+      [
+        'alarm: the server raised a memory alarm: its usage is near the limit',
+        `killed: connection 4 ${VICTIM} (1 GiB) and was killed`,
+      ],
     ],
     [
-      'of a server without a victim, once',
+      'a server without a victim, once',
       ['00:00.000', '00:05.000'].map((time) =>
         at(
           time,
@@ -254,23 +254,23 @@ describe('a log tells', () => {
             'but no one larger than tidb_server_memory_limit_sess_min_size is found"]',
         ),
       ),
-      ['alarm: the server was over its memory limit, and no statement was large enough to end'],
+      ['alarm: the server exceeded its memory limit, and no statement was large enough to kill'],
     ],
     [
-      'of an alarm and of the end that came after it',
+      'an alarm and the restart after it',
       [alarm('00:00.000'), at('00:27.000', START)],
       [
-        'alarm: the server gave an alarm: its memory is near its limit',
-        'restarted: the server started anew 27 s after it was short of memory: it was probably killed for its memory',
+        'alarm: the server raised a memory alarm: its usage is near the limit',
+        'restarted: the server restarted without a logged shutdown, 27 s after it was short of memory',
       ],
     ],
     [
-      'of an end without a word before it',
+      'a restart without a shutdown',
       [at('00:00.000', '[INFO] [x.go:1] [x]'), at('01:00.000', START)],
-      ['restarted: the server started anew, and no shutdown is in the log before it'],
+      ['restarted: the server restarted without a logged shutdown'],
     ],
     [
-      'nothing by a restart that somebody asked for',
+      'nothing for a planned restart',
       [
         at('00:00.000', '[INFO] [x.go:1] [x]'),
         at('01:00.000', '[INFO] [signal_posix.go:54] ["got signal to exit"] [signal=terminated]'),
@@ -279,52 +279,52 @@ describe('a log tells', () => {
       [],
     ],
     [
-      'of the kernel, and not of the restart after it',
+      'an OOM kill, and not the restart after it',
       [
         at('00:00.000', '[INFO] [x.go:1] [x]'),
         'kernel: Out of memory: Killed process 77 (tidb-server) anon-rss:1048576kB',
         at('01:10.000', START),
       ],
-      ['crashed: the system killed the server for its memory'],
+      ['crashed: the OOM killer killed tidb-server (pid 77)'],
     ],
     [
-      'of a statement that took the server along',
+      'a statement that crashed the server',
       [over('00:00.000', 9), 'panic: Out Of Memory Quota![conn_id=9] [recovered]', '\tpanic: nil'],
-      ['crashed: connection 9 went over its quota and took the server with it'],
+      ['crashed: connection 9 exceeded its memory quota and crashed the server'],
     ],
   ])('%s', (_, lines, expected) => {
-    const told = incidentsIn(lines).map(({ ending, title }) => `${ending}: ${title}`);
-    expect(told).toEqual(expected);
+    const reported = incidentsIn(lines).map(({ ending, title }) => `${ending}: ${title}`);
+    expect(reported).toEqual(expected);
   });
 });
 
-test('figures that the log does not tell are left out, and advice with them', () => {
+test('figures that the log lacks are omitted, and so is advice based on them', () => {
   const [incident] = incidentsIn([failed('00:00.000', 1, 'Out Of Memory Quota![conn_id=1]')]);
   expect(incident?.story).toEqual([
     ['statement', 'select 1'],
-    ['end', 'Out Of Memory Quota![conn_id=1]; the connection itself stays usable'],
+    ['end', 'the client received: Out Of Memory Quota![conn_id=1]'],
   ]);
 });
 
-test('a victim that held little is no cause', () => {
+test('a small victim is not presented as the cause', () => {
   const [incident] = incidentsIn([choose('00:00.000', 2 ** 27)]);
   expect(incident?.story.slice(1, 3)).toEqual([
-    ['memory', 'the server held 4 GiB, this statement 128 MiB, the most of all'],
-    ['but', 'that is a small part: other statements, or caches, held the rest'],
+    ['memory', 'the server held 4 GiB, this statement 128 MiB, the most of any'],
+    ['note', 'that is a small share: other statements or caches held the rest'],
   ]);
 });
 
-test('servers in one log are told apart', () => {
+test('servers in one log are kept apart', () => {
   const lines = [over('00:00.000', 1), failed('00:00.010', 1, '[executor:8175]x')];
   const pods = ['tidb-0', 'tidb-1'];
   const log = lines.flatMap((line) => pods.map((pod) => `[pod/${pod}] ${line}`));
-  const told = incidentsIn(log).map(({ node, ending }) => [node, ending]);
-  expect(told).toEqual(pods.map((pod) => [`pod/${pod}`, 'cancelled']));
+  const reported = incidentsIn(log).map(({ node, ending }) => [node, ending]);
+  expect(reported).toEqual(pods.map((pod) => [`pod/${pod}`, 'cancelled']));
 });
 
-test('incidents of one statement with other values are counted together', () => {
+test('incidents of one statement with different literals are counted together', () => {
   const incidents = new Incidents();
-  const reader = new LogReader('x', '', (entry) => incidents.take(entry));
+  const reader = new LogReader('x', '', incidents);
   reader.push(failed('00:00.000', 1, '[executor:8175]x', 'select * from t where a = 1'));
   reader.push(failed('00:01.000', 2, 'Out Of Memory Quota!', 'select * from t where a = 2'));
   reader.end();
@@ -335,24 +335,4 @@ test('incidents of one statement with other values are counted together', () => 
       endings: { cancelled: 1, panicked: 1 },
     },
   ]);
-});
-
-test("the file of an alarm's record tells of the statements of that time", () => {
-  const record = [
-    'The 10 SQLs with the most memory usage for OOM analysis',
-    'SQL 0: ',
-    'cost_time: 44.767s',
-    'conn: 7',
-    'user: root',
-    'mem_max: 1048576 Bytes (1 MB)',
-    'sql: select 1',
-    '',
-    'The 10 SQLs with the most time usage for OOM analysis',
-    'SQL 0: ',
-  ];
-  expect(isAlarmRecord(record)).toBe(true);
-  expect(alarmRecord(record)).toMatchObject({
-    title: 'at an alarm the server ran 1 statement',
-    story: [['1 MiB', 'connection 7 of root, for 44.8 s: select 1']],
-  });
 });

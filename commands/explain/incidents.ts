@@ -1,75 +1,119 @@
 import { sqlDigest } from '../../cluster/tidb/language.ts';
+import { shortened } from '../../reports/text/terminal.ts';
 import type { Breach } from './breach.ts';
-import { endingOf } from './breach-story.ts';
-import type { Explanation, Incident, IncidentsOfStatement } from './incident.ts';
+import { breachIncident, endingOf } from './breach-incident.ts';
+import { type EntryKind, kindOfMessage } from './entry-kind.ts';
+import type { Explanation, Incident, IncidentsOfStatement, UnrecognizedLines } from './incident.ts';
 import type { LogEntry } from './log-entry.ts';
-import { LogReader } from './log-reader.ts';
-import { keep, ServerLog } from './server-log.ts';
-import type { Sign } from './signs.ts';
+import { LogReader, type LogSink } from './log-reader.ts';
+import { type Findings, remember, ServerLog } from './server-log.ts';
+import { type SlowQuery, slowQueryIncident } from './slow-log.ts';
 
-/** Stories that are kept; the table of statements counts all. */
-const MOST_TOLD = 10_000;
+/** Further incidents are only counted, in `untold` and in the table of statements. */
+const MAX_INCIDENTS = 10_000;
+/** Further kinds of unrecognized lines are counted with the last one. */
+const MAX_UNRECOGNIZED = 100;
+const LINE_CHARS = 500;
+/** The slow-query log and the server log write the end of a statement this close together. */
+const SAME_END_MS = 5000;
 
-/** Collects the incidents of all servers that write into the logs. */
-export class Incidents {
+/** Collects the incidents of all servers in the logs. */
+export class Incidents implements LogSink, Findings {
   private readonly servers = new Map<string, ServerLog>();
-  private readonly told: { readonly ms: number; readonly incident: Incident }[] = [];
+  private readonly incidents: { readonly ms: number; readonly incident: Incident }[] = [];
   private readonly statements = new Map<string, IncidentsOfStatement>();
-  private readonly signs = new Map<string, Sign | undefined>();
+  private readonly lines = new Map<string, UnrecognizedLines>();
+  /** Slow queries wait until the end, because a server log may describe them better. */
+  private readonly slowQueries: SlowQuery[] = [];
+  /** The times of the reported breaches of each connection. */
+  private readonly breachTimes = new Map<string, number[]>();
+  private readonly kinds = new Map<string, EntryKind | undefined>();
   private readonly digests = new Map<string, string>();
-  private untold = 0;
+  private omitted = 0;
 
-  take(entry: LogEntry): void {
-    let server = this.servers.get(entry.node);
+  entry(entry: LogEntry): void {
+    const { node, message } = entry;
+    let server = this.servers.get(node);
     if (server === undefined || server.isOlder(entry)) {
       server?.end();
-      server = new ServerLog(entry.node, (...incident) => this.tell(...incident), this.signs);
-      this.servers.set(entry.node, server);
+      server = new ServerLog(node, this);
+      this.servers.set(node, server);
     }
-    server.take(entry);
+    if (!this.kinds.has(message)) remember(this.kinds, message, kindOfMessage(message));
+    server.take(entry, this.kinds.get(message));
   }
 
-  /** Adds an incident that has no time. */
-  add(incident: Incident): void {
-    this.tell(0, () => incident);
+  slowQuery(query: SlowQuery): void {
+    if (this.slowQueries.length < MAX_INCIDENTS) this.slowQueries.push(query);
+    else this.addSlowQuery(query);
   }
 
-  end(): Omit<Explanation, 'schema' | 'logs'> {
+  event(ms: number, incident: () => Incident): void {
+    if (this.incidents.length < MAX_INCIDENTS) this.incidents.push({ ms, incident: incident() });
+    else this.omitted++;
+  }
+
+  breach(breach: Breach, node: string): void {
+    const { connection, sql, peak, lastMs, runningMs } = breach;
+    breach.digest ||= this.digestOf(sql);
+    this.event(breach.fromMs, () => breachIncident(breach, node));
+    this.countStatement(breach.digest, sql, peak, endingOf(breach));
+    if (this.omitted > 0) return;
+    const times = this.breachTimes.get(connection) ?? [];
+    times.push(Math.max(lastMs, runningMs));
+    this.breachTimes.set(connection, times);
+  }
+
+  unrecognized(entry: LogEntry): void {
+    const { time, node } = entry;
+    const text = shortened(entry.excerpt, LINE_CHARS);
+    const pattern = text.replace(/\d[\da-f.]*/g, '').slice(0, 120);
+    const key = this.lines.size < MAX_UNRECOGNIZED || this.lines.has(pattern) ? pattern : '';
+    const first = this.lines.get(key) ?? { time, node, text, count: 0 };
+    this.lines.set(key, { ...first, count: first.count + 1 });
+  }
+
+  end(): Pick<Explanation, 'incidents' | 'statements' | 'untold' | 'unrecognized'> {
     for (const server of this.servers.values()) server.end();
     this.servers.clear();
-    const incidents = this.told.sort((a, b) => a.ms - b.ms).map(({ incident }) => incident);
+    for (const query of this.slowQueries.splice(0)) this.addSlowQuery(query);
+    const incidents = this.incidents.sort((a, b) => a.ms - b.ms).map(({ incident }) => incident);
     const statements = [...this.statements.values()].sort((a, b) => b.count - a.count);
-    return { incidents, statements, untold: this.untold };
+    return { incidents, statements, untold: this.omitted, unrecognized: [...this.lines.values()] };
   }
 
-  private tell(ms: number, story: () => Incident, breach?: Breach): void {
-    if (breach !== undefined) breach.digest ||= this.digestOf(breach.sql);
-    if (this.told.length < MOST_TOLD) this.told.push({ ms, incident: story() });
-    else this.untold++;
-    if (breach === undefined) return;
-    const { digest } = breach;
-    const ending = endingOf(breach);
+  private addSlowQuery(query: SlowQuery): void {
+    const { connection, ms, seconds, sql, memory } = query;
+    const isDuring = (atMs: number): boolean =>
+      atMs >= ms - seconds * 1000 && atMs <= ms + SAME_END_MS;
+    if (connection !== '' && this.breachTimes.get(connection)?.some(isDuring)) return;
+    const incident = slowQueryIncident(query, query.digest || this.digestOf(sql));
+    this.event(ms, () => incident);
+    this.countStatement(incident.digest, sql, memory, incident.ending);
+  }
+
+  private countStatement(digest: string, sql: string, peak: number, ending: Incident['ending']) {
     const before = this.statements.get(digest);
     this.statements.set(digest, {
       digest,
-      sql: before?.sql ?? breach.sql,
+      sql: before?.sql ?? sql,
       count: (before?.count ?? 0) + 1,
-      most: Math.max(before?.most ?? 0, breach.most),
+      most: Math.max(before?.most ?? 0, peak),
       endings: { ...before?.endings, [ending]: (before?.endings[ending] ?? 0) + 1 },
     });
   }
 
   private digestOf(sql: string): string {
     const digest = this.digests.get(sql) ?? sqlDigest(sql, 'v8.5.0');
-    keep(this.digests, sql, digest);
+    remember(this.digests, sql, digest);
     return digest;
   }
 }
 
-/** Every incident that the lines tell of, in order. */
+/** The incidents in the lines of a log, in order. */
 export function incidentsIn(lines: readonly string[]): readonly Incident[] {
   const incidents = new Incidents();
-  const reader = new LogReader('the log', '', (entry) => incidents.take(entry));
+  const reader = new LogReader('the log', '', incidents);
   for (const line of lines) reader.push(line);
   reader.end();
   return incidents.end().incidents;

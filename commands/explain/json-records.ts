@@ -1,19 +1,19 @@
 /**
- * Collectors keep a server's log as JSON, each with names of its own: Docker, Loki, journald,
- * Elasticsearch, the clouds. They agree in two things: a line of the log is a text somewhere in a
- * record, and beside it stands which server wrote it. TiDB itself can log in JSON, too.
+ * Docker, Loki, journald, Elasticsearch and the cloud services store logs as JSON, each with its
+ * own field names. In all of them a log line is a string somewhere in a record, next to the name of
+ * the server. TiDB can also log JSON itself.
  */
 
 export interface JsonRecord {
   readonly node: string;
   readonly text: string;
-  /** Docker cuts long lines: the rest is in the next record. */
-  readonly goesOn?: boolean;
+  /** Docker splits long lines; the rest is in the next record. */
+  readonly isPartial?: boolean;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Names under which collectors keep the server, the best first. */
+/** Fields that name the server, the most specific first. */
 const NODE_NAMES: readonly string[] = [
   'pod',
   'pod_name',
@@ -32,14 +32,14 @@ const NODE_NAMES: readonly string[] = [
   '_systemd_unit',
 ];
 
-/** Names under which they keep the line, where it does not look like one of TiDB. */
+/** Fields that hold the line, if it does not look like an entry of TiDB. */
 const LINE_NAMES = /^(log|line|message|msg|textPayload|_raw)$/i;
-const OF_TIDB = /\[\d{4}\/\d\d\/\d\d\s|\[[\w.-]+\.go:\d+\]/;
-const DEPTH = 8;
+const TIDB_ENTRY = /\[\d{4}\/\d\d\/\d\d\s|\[[\w.-]+\.go:\d+\]/;
+const MAX_DEPTH = 8;
 
 /**
- * The object or list that a JSON text holds; undefined if it is none. Numbers with more digits than
- * JavaScript keeps, such as connection ids, become texts.
+ * Parses a JSON object or array; undefined for anything else. Integers that a double would round,
+ * such as connection IDs, become strings.
  */
 export function jsonOf(text: string): object | undefined {
   const json = text.replace(/,\s*$/, '');
@@ -49,7 +49,7 @@ export function jsonOf(text: string): object | undefined {
       const value: unknown = JSON.parse(each);
       return isObject(value) ? value : undefined;
     } catch {
-      // Digits in a text of the user look like a number.
+      // The replacement may have hit digits inside a string.
     }
   }
   return undefined;
@@ -61,10 +61,10 @@ function isObject(value: unknown): value is object {
 
 /** The records in a value, in order. */
 export function* recordsOf(value: unknown, node = '', depth = 0): Generator<JsonRecord> {
-  if (depth > DEPTH || !isObject(value)) return;
+  if (depth > MAX_DEPTH || !isObject(value)) return;
   if (Array.isArray(value)) {
     const texts = value.filter((each) => typeof each === 'string');
-    const line = texts.find((text) => OF_TIDB.test(text)) ?? (depth > 1 ? texts[1] : undefined);
+    const line = texts.find((text) => TIDB_ENTRY.test(text)) ?? (depth > 1 ? texts[1] : undefined);
     if (line !== undefined) yield { node, text: line };
     else for (const each of value) yield* recordsOf(each, node, depth + 1);
     return;
@@ -75,10 +75,10 @@ export function* recordsOf(value: unknown, node = '', depth = 0): Generator<Json
   const inner = line === undefined ? Object.values(record) : /^\s*\{/.test(line) && jsonOf(line);
   if (inner) yield* recordsOf(inner, server, depth + 1);
   else if (line)
-    yield { node: server, text: line, goesOn: 'stream' in record && !line.endsWith('\n') };
+    yield { node: server, text: line, isPartial: 'stream' in record && !line.endsWith('\n') };
 }
 
-/** An entry in TiDB's own JSON as the line that TiDB writes by default. */
+/** Converts an entry in TiDB's JSON format to its default text format. */
 function ownLine({ time, level, caller, message, ...fields }: Fields): string | undefined {
   if (![time, caller, message].every((each) => typeof each === 'string')) return undefined;
   const rest = Object.entries(fields).map(([name, value]) => {
@@ -90,12 +90,12 @@ function ownLine({ time, level, caller, message, ...fields }: Fields): string | 
 
 function lineIn(record: Fields): string | undefined {
   const texts = Object.entries(record).map(([name, value]): [string, unknown] => {
-    // journald keeps a text with control characters as a list of bytes.
+    // journald stores a string with control characters as an array of bytes.
     const isBytes = name === 'MESSAGE' && Array.isArray(value);
     return [name, isBytes ? Buffer.from(value as number[]).toString() : value];
   });
   const lines = texts.filter((each): each is [string, string] => typeof each[1] === 'string');
-  const found = lines.find(([, text]) => OF_TIDB.test(text));
+  const found = lines.find(([, text]) => TIDB_ENTRY.test(text));
   return (found ?? lines.find(([name]) => LINE_NAMES.test(name)))?.[1];
 }
 

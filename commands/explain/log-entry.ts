@@ -1,48 +1,26 @@
-/** A moment, as logs and their collectors write it. */
-const MOMENT =
-  /(\d{4})[/-](\d\d)[/-](\d\d)[\sT]+(\d\d:\d\d:\d\d(?:[.,]\d+)?)\s*(?:([+-]\d\d):?(\d\d)|Z)?/;
-/** Length of a moment as TiDB writes it, `2026/05/06 10:00:00.000 +08:00`. */
-const USUAL = 30;
-
-/** The first moment in a text, without its zone; empty if there is none. */
-function timeIn(text: string): string {
-  const [all, year, month, day, clock] = MOMENT.exec(text) ?? [];
-  return all === undefined ? '' : `${year}/${month}/${day} ${clock}`;
-}
-
-/** The time of an entry that begins at `head`, or else the one that a collector wrote before it. */
-export function timeAt(text: string, head: number): string {
-  return timeIn(text.slice(head, head + 40)) || timeIn(text.slice(0, head));
-}
-
-function msOf(text: string): number {
-  // Most of the time of a large log would go into the expression.
-  if (text.length === USUAL && text[4] === '/') return Date.parse(text);
-  const [, year, month, day, clock = '', hours = '+00', minutes = '00'] = MOMENT.exec(text) ?? [];
-  return Date.parse(`${year}-${month}-${day}T${clock.replace(',', '.')}${hours}:${minutes}`);
-}
+import { epochMsIn, timeIn } from './log-time.ts';
 
 /**
  * One entry of a server's log, in the format that TiDB, PD and TiKV share:
  * `[time] [LEVEL] [file.go:12] ["a message"] [key=value] ["another key"="a \"quoted\" value"]`.
  */
 export class LogEntry {
-  /** Since the epoch; not a number if the entry has no time. */
+  /** Since the epoch; NaN if the entry has no time. */
   readonly ms: number;
-  /** As the log has it, or else empty. */
+  /** Empty if the entry has none. */
   readonly message: string;
-  private readonly moment: string;
-  /** Where each field and its value begin, in turn, as far as one was looked for. */
+  private readonly timestamp: string;
+  /** The start of each field and of its value, alternating. Fields are parsed on demand. */
   private readonly fields: number[] = [];
-  /** The bracket behind them; below 0 if there is none. */
+  /** The opening bracket of the next field; negative if there is none. */
   private next: number;
 
   constructor(
     private readonly source: string,
     /** The server, as the log's collector names it; empty if it does not. */
     readonly node: string,
-    /** Words of the collector in front, where a time may stand, too. */
-    before: string,
+    /** The collector's text before the entry, which may hold its time and level. */
+    private readonly prefix: string,
   ) {
     let first = '';
     let last = 0;
@@ -55,14 +33,44 @@ export class LogEntry {
       at = source.indexOf('[', end);
     }
     this.next = at;
-    this.moment = first[4] === '/' ? first : before;
-    this.ms = msOf(this.moment);
-    this.message = last === 0 ? '' : plain(this.wordAt(last));
+    this.timestamp = first[4] === '/' ? first : prefix;
+    this.ms = epochMsIn(this.timestamp);
+    this.message = last === 0 ? '' : unescaped(this.wordAt(last));
   }
 
-  /** As it stands in the log, without its zone; empty if there is none. */
+  /** As in the log, without the zone; empty if there is none. */
   get time(): string {
-    return timeIn(this.moment);
+    return timeIn(this.timestamp);
+  }
+
+  /** In capitals; empty if neither the entry nor its prefix has one. */
+  get level(): string {
+    return LEVEL.exec(`${this.prefix} ${this.source.slice(0, 50)}`)?.[1]?.toUpperCase() ?? '';
+  }
+
+  /** Whether its level is WARN or higher, or unknown. */
+  get isWarning(): boolean {
+    return this.level !== 'INFO' && this.level !== 'DEBUG';
+  }
+
+  /** The entry without its time; of text in another format, its first line. */
+  get excerpt(): string {
+    const text = this.source.startsWith('["') ? this.text('text') : undefined;
+    return text?.split('\n')[0]?.trim() ?? this.source.replace(/^\[\d{4}\/[^\]]*\]\s*/, '');
+  }
+
+  fieldNames(): string[] {
+    while (this.readField());
+    const { source, fields } = this;
+    const starts = fields.filter((_, i) => i % 2 === 0);
+    return starts.map((at, i) =>
+      source.slice(at, (fields[2 * i + 1] as number) - 1).replaceAll('"', ''),
+    );
+  }
+
+  /** A size in bytes, from a field such as `"1024 Bytes (1 KB)"` or `"1.5 GB"`. */
+  bytes(name: string): number | undefined {
+    return parseBytes(this.text(name) ?? '');
   }
 
   /** Whether a pattern occurs anywhere in it. */
@@ -70,13 +78,13 @@ export class LogEntry {
     return pattern.test(this.source);
   }
 
-  /** The first of these fields that has a value. Of an error only the first line, no stack. */
+  /** The first of these fields that has a value. An error is cut before its stack. */
   text(...names: readonly string[]): string | undefined {
     for (const name of names) {
       const at = this.valueOf(name);
       const word = at === 0 ? '' : this.wordAt(at);
       const end = name.startsWith('err') ? word.indexOf('\\n') : -1;
-      if (word !== '') return plain(end < 0 ? word : word.slice(0, end));
+      if (word !== '') return unescaped(end < 0 ? word : word.slice(0, end));
     }
     return undefined;
   }
@@ -118,7 +126,7 @@ export class LogEntry {
     return true;
   }
 
-  /** The word that begins there, without the quotes around it; the last one may be missing. */
+  /** The word at a position, without its quotes. The closing quote may be missing. */
   private wordAt(at: number): string {
     const { source } = this;
     const end = endOfWord(source, at, BRACKET);
@@ -127,7 +135,8 @@ export class LogEntry {
   }
 }
 
-/** Enough of any number. */
+const LEVEL = /\b(DEBUG|INFO|WARN|ERROR|FATAL)(?:ING)?\b/i;
+/** Longer than any number. */
 const DIGITS = 24;
 const QUOTE = 0x22;
 const EQUALS = 0x3d;
@@ -157,8 +166,8 @@ function isEscaped(text: string, at: number): boolean {
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
-/** Text as it was before the log quoted it. */
-function plain(word: string): string {
+/** Undoes the escapes of a quoted value. */
+function unescaped(word: string): string {
   if (!word.includes('\\')) return word;
   return word.replace(/\\(?:u([\da-f]{4})|(.))/gis, (_, code?: string, letter = '') =>
     code === undefined
@@ -167,7 +176,14 @@ function plain(word: string): string {
   );
 }
 
-/** Text without blanks of any kind. */
-export function squeezed(text: string): string {
+/** A text without any whitespace. */
+export function withoutSpaces(text: string): string {
   return /\s/.test(text) ? text.replace(/\s+/g, '') : text;
+}
+
+/** The size at the start of a text. TiDB's KB and TiFlash's KiB are both 1024 bytes. */
+export function parseBytes(text: string): number | undefined {
+  const [, number, unit = ''] = /^\s*(\d+(?:\.\d+)?)\s*(?:([KMGT])i?B)?/.exec(text) ?? [];
+  if (number === undefined) return undefined;
+  return Math.round(Number(number) * 1024 ** (unit === '' ? 0 : 'KMGT'.indexOf(unit) + 1));
 }

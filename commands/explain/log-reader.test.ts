@@ -2,10 +2,14 @@ import { expect, test } from 'vitest';
 import type { LogEntry } from './log-entry.ts';
 import { LogReader } from './log-reader.ts';
 
+function readerTo(entry: (entry: LogEntry) => void): LogReader {
+  return new LogReader('x', '', { entry, slowQuery() {}, event() {} });
+}
+
 const SQL = 'select \\"a]b\\" from t order by note';
 const ERROR = '[executor:8175]Your query has been cancelled[conn=56]';
 
-/** A log that each of the tests below wraps, breaks or turns round. */
+/** A log that each of the tests below prefixes, wraps or reverses. */
 const LOG = [
   '[2026/05/06 10:00:00.000 +08:00] [INFO] [server.go:1] ["new connection"] [conn=56]',
   `[2026/05/06 10:00:01.100 +08:00] [WARN] [x.go:1] ["memory exceeds quota"] [conn=56] [sql="${SQL}"]`,
@@ -13,10 +17,10 @@ const LOG = [
   '[2026/05/06 10:00:09.000 +08:00] [INFO] [server.go:1] ["connection closed"] [conn=56]',
 ];
 
-const inFront = (text: string) => (log: string[]) => log.map((line) => `${text}${line}`);
+const prefixed = (text: string) => (log: string[]) => log.map((line) => `${text}${line}`);
 const asJson = (record: (line: string) => unknown) => (log: string[]) =>
   log.map((line) => JSON.stringify(record(line)));
-const broken = (columns: number) => (log: string[]) =>
+const wrapped = (columns: number) => (log: string[]) =>
   log.flatMap((line) => line.match(new RegExp(`.{1,${columns}}`, 'g')) ?? []);
 
 /** An entry in TiDB's own JSON. */
@@ -34,14 +38,14 @@ test.each<[string, string, (log: string[]) => string[]]>([
   ['with the newest line first', '', (log) => log.toReversed()],
   ['of Docker', '', asJson((line) => ({ log: `${line}\n`, stream: 'stdout', time: 'x' }))],
   [
-    'of Docker, which cuts long lines',
+    'of Docker, which splits long lines',
     '',
     (log) =>
       log
         .flatMap((line) => `${line}\n`.match(/.{1,99}/gs) ?? [])
         .map((part) => JSON.stringify({ log: part, stream: 'stdout' })),
   ],
-  ['of Docker, broken by a terminal', '', (log) => broken(120)(asJson((log) => ({ log }))(log))],
+  ['of Docker, wrapped by a terminal', '', (log) => wrapped(120)(asJson((log) => ({ log }))(log))],
   [
     "from Loki's page: one value, the newest line first",
     'tidb-0',
@@ -69,14 +73,14 @@ test.each<[string, string, (log: string[]) => string[]]>([
     'db-1',
     asJson((line) => ({ _HOSTNAME: 'db-1', MESSAGE: [...Buffer.from(line)] })),
   ],
-  ['of journald', 'db-1', inFront('May 06 10:00:00 db-1 run_tidb.sh[812]: ')],
+  ['of journald', 'db-1', prefixed('May 06 10:00:00 db-1 run_tidb.sh[812]: ')],
   ["in TiDB's own JSON", '', (log) => log.map(ownJson)],
   ["in TiDB's own JSON, in Docker's", '', asJson((line) => ({ log: `${ownJson(line)}\n` }))],
-  ['of kubectl with times', '', inFront('2026-05-06T02:00:00.123456789Z ')],
-  ['of kubectl with pods', 'pod/tidb-0/tidb', inFront('[pod/tidb-0/tidb] ')],
-  ['of Compose', 'tidb-1', inFront('tidb-1  | ')],
+  ['of kubectl with times', '', prefixed('2026-05-06T02:00:00.123456789Z ')],
+  ['of kubectl with pods', 'pod/tidb-0/tidb', prefixed('[pod/tidb-0/tidb] ')],
+  ['of Compose', 'tidb-1', prefixed('tidb-1  | ')],
   [
-    'of containerd, which divides long lines',
+    'of containerd, which splits long lines',
     '',
     (log) =>
       log.flatMap((line) => {
@@ -99,20 +103,29 @@ test.each<[string, string, (log: string[]) => string[]]>([
         line.replace(/\[(.*?) \+.*?\] \[(.*?)\]/, '| $1 | tidb | 10.0.1.5:80 | $2 |'),
       ),
   ],
-  ['broken at 120 columns', '', broken(120)],
-  ['broken at 40 columns', '', broken(40)],
-  ['with no-break blanks', '', (log) => log.map((line) => line.replaceAll(' ', '\u00a0'))],
+  ...['', '\t', '\n'].map((gap): [string, string, (log: string[]) => string[]] => [
+    `copied from a log viewer, with ${JSON.stringify(gap)} between its columns`,
+    'TiDB tidb-0.demo.svc',
+    (log) =>
+      log.toReversed().flatMap((line) => {
+        const columns = `$1-$2-$3 $4 (UTC+08:00)${gap}TiDB tidb-0.demo.svc:4000${gap}`;
+        return line.replace(/\[(\d+)\/(\d+)\/(\d+) (\S+) .*?\] \[\w+\] /, columns).split('\n');
+      }),
+  ]),
+  ['wrapped at 120 columns', '', wrapped(120)],
+  ['wrapped at 40 columns', '', wrapped(40)],
+  ['with no-break spaces', '', (log) => log.map((line) => line.replaceAll(' ', '\u00a0'))],
   ['in a code fence', '', (log) => ['```log', ...log, '```']],
-  ['in a quotation', '', inFront('> ')],
+  ['in a quotation', '', prefixed('> ')],
   [
-    'in a table with commas',
+    'in CSV',
     'tidb-0',
     (log) => log.map((line) => `2026-05-06T02:00:00Z,tidb-0,"${line.replaceAll('"', '""')}"`),
   ],
   ['under the name of its file', 'a/tidb.log', (log) => ['==> a/tidb.log <==', ...log]],
 ])('a log %s is read', (_, node, wrap) => {
   const entries: LogEntry[] = [];
-  const reader = new LogReader('x', '', (entry) => entries.push(entry));
+  const reader = readerTo((entry) => entries.push(entry));
   for (const line of wrap(LOG)) reader.push(line);
   expect(reader.end()).toMatchObject({ problem: '', unread: 0 });
   const read = entries.filter(({ message }) => /quota|failed/.test(message));
@@ -127,36 +140,36 @@ test.each<[string, string, (log: string[]) => string[]]>([
   expect(read.at(-1)?.text('err')?.split('\n')[0]).toBe(ERROR);
 });
 
-test('a log that is broken at any column is read', () => {
+test('a log that is wrapped at any column is read', () => {
   const sqlBy = (lines: string[]): (string | undefined)[] => {
     const found: (string | undefined)[] = [];
-    const reader = new LogReader('x', '', (entry) => found.push(entry.text('sql')));
+    const reader = readerTo((entry) => found.push(entry.text('sql')));
     for (const line of lines) reader.push(line);
     reader.end();
     return found;
   };
   const whole = sqlBy(LOG);
-  const quoted = inFront('> ')(LOG);
+  const quoted = prefixed('> ')(LOG);
   for (let columns = 40; columns < 250; columns++) {
-    expect(sqlBy(broken(columns)(LOG))).toEqual(whole);
-    expect(sqlBy(broken(columns)(quoted))).toEqual(whole);
+    expect(sqlBy(wrapped(columns)(LOG))).toEqual(whole);
+    expect(sqlBy(wrapped(columns)(quoted))).toEqual(whole);
   }
 });
 
 test('lines that cannot be read are counted, and the first is named', () => {
-  const reader = new LogReader('x', '', () => undefined);
+  const reader = readerTo(() => undefined);
   for (const line of [...LOG, 'oops', '', 'again']) reader.push(line);
   expect(reader.end()).toMatchObject({ unread: 2, firstUnread: 'line 5: oops' });
 });
 
 test.each([
-  ['# Time: 2026-05-06T02:00:00Z', "no line begins as in TiDB's log: [date time] [LEVEL]"],
+  ['hello', "no line is in TiDB's log format, [date time] [LEVEL] [file:line]"],
   [
-    '[2026/05/06 10:00:00.000 +08:00] [INFO] [server.rs:1] ["memory"]',
+    '[2026/05/06 10:00:00.000 +08:00] [INFO] [server.rs:1] ["connected"]',
     'this is a log of TiKV, expected one of TiDB',
   ],
-])('a text that is no log of TiDB is none without incidents: %s', (line, problem) => {
-  const reader = new LogReader('x', '', () => undefined);
+])('a text that is not a log of TiDB is rejected: %s', (line, problem) => {
+  const reader = readerTo(() => undefined);
   reader.push(line);
   expect(reader.end().problem).toBe(problem);
 });

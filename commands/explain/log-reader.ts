@@ -1,88 +1,124 @@
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../runner/settings/usage-error.ts';
+import { alarmRecordIncident, isAlarmRecord } from './alarm-record.ts';
+import type { Incident } from './incident.ts';
 import { jsonOf, recordsOf } from './json-records.ts';
 import type { LogEntry } from './log-entry.ts';
 import { LogText, type ReadLog } from './log-text.ts';
+import { SlowLog, type SlowQuery } from './slow-log.ts';
 
-/** JSON in one value or over many lines is read at once. */
-const LONGEST_JSON = 256 * 2 ** 20;
-const MANY_TRIES = 100;
+/** A line, or a JSON value that spans lines, is held in memory as a whole. */
+export const MAX_RECORD_BYTES = 64 * 2 ** 20;
+/** An alarm record lists ten statements; only their plans make it long. */
+const MAX_ALARM_LINES = 100_000;
+const MAX_PARSE_ATTEMPTS = 100;
 
-/** A message in brackets and quotes, `["killed"]`, is JSON by chance. */
-const JSON_BEGINS = /\{\s*"|\[\s*[{[]|^\s*[{[]\s*$/;
+/** Excludes a bracketed message such as `["killed"]`, which happens to be valid JSON. */
+const JSON_START = /\{\s*"|\[\s*[{[]|^\s*[{[]\s*$/;
+
+export interface LogSink {
+  entry(entry: LogEntry): void;
+  slowQuery(query: SlowQuery): void;
+  event(ms: number, incident: () => Incident): void;
+}
 
 /**
- * Reads a log line by line, as text or as the JSON of a collector, and hands on the entries that
- * may tell of memory or of the end of a server, the oldest first.
+ * Reads a file line by line: a text log, the JSON of a collector, a slow-query log or an alarm
+ * record. Delivers the entries that may concern memory or the end of a server, oldest first.
  */
 export class LogReader {
   private readonly text: LogText;
-  /** Lines of JSON that has not ended yet. */
+  /** The lines of an incomplete JSON value. */
   private json: string[] = [];
   private jsonLength = 0;
-  private tries = 0;
-  /** Beginning of a line that Docker has cut. */
+  private attempts = 0;
+  /** The start of a line that Docker has split. */
   private part = '';
+  private readonly slow: SlowLog;
+  private alarmRecord: string[] | undefined;
+  private hasContent = false;
 
   constructor(
     private readonly name: string,
-    node: string,
-    take: (entry: LogEntry) => void,
+    private readonly node: string,
+    private readonly sink: LogSink,
   ) {
-    this.text = new LogText(name, node, take);
+    this.text = new LogText(name, node, (entry) => sink.entry(entry));
+    this.slow = new SlowLog((query) => sink.slowQuery(query));
   }
 
   push(line: string): void {
     this.text.number++;
+    if (line === '') return;
     const plain = line.includes('\u001b') ? stripVTControlCharacters(line) : line;
-    // Old editors end lines by it alone.
+    // Classic Mac OS ends lines with a carriage return alone.
     if (plain.includes('\r')) for (const each of plain.split('\r')) this.read(each);
     else this.read(plain);
   }
 
   end(): ReadLog {
+    const { slow, alarmRecord } = this;
     this.giveUpJson();
-    return this.text.end();
+    slow.flush();
+    const log = this.text.end();
+    if (alarmRecord !== undefined) {
+      this.sink.event(0, () => alarmRecordIncident(alarmRecord));
+      return { ...log, problem: '' };
+    }
+    if (slow.count === 0 || log.problem === '') return log;
+    return { ...log, problem: '', from: slow.from, to: slow.to, slowQueries: slow.summary() };
   }
 
   private read(line: string): void {
+    if (!this.hasContent && /\w/.test(line)) {
+      this.hasContent = true;
+      if (isAlarmRecord(line)) this.alarmRecord = [];
+    }
+    if (this.alarmRecord !== undefined) {
+      if (this.alarmRecord.length < MAX_ALARM_LINES) this.alarmRecord.push(line);
+      return;
+    }
+    if (this.json.length === 0 && this.slow.take(line, this.node)) return;
     const head = this.text.headOf(line);
-    if (this.json.length > 0) this.goOn(line, head);
+    if (this.json.length > 0) this.continueJson(line, head);
     else if (head === 0 || !this.readsJson(line, head)) this.text.push(line, head);
   }
 
-  /** Whether the line is JSON, or JSON with something in front, or the beginning of some. */
+  /**
+   * Reads a line that is JSON, has JSON after a prefix, or starts a JSON value; false otherwise.
+   */
   private readsJson(line: string, head: number): boolean {
-    const at = (head < 0 ? line : line.slice(0, head)).search(JSON_BEGINS);
+    const at = (head < 0 ? line : line.slice(0, head)).search(JSON_START);
     if (at < 0) return false;
-    if (head > 0 && this.part === '' && this.text.isIdle(line) && line.includes('\\n"')) {
-      this.text.pass(line, head);
+    if (head > 0 && this.part === '' && this.text.isIrrelevant(line) && line.includes('\\n"')) {
+      this.text.skip(line, head);
       return true;
     }
-    const before = line.slice(0, at);
+    const prefix = line.slice(0, at);
     const value = jsonOf(line.slice(at));
-    if (value !== undefined) this.readValue(value, line, before);
-    else if (before.trim() === '') this.json = [line];
+    if (value !== undefined) this.readValue(value, line, prefix);
+    else if (prefix.trim() === '') this.json = [line];
     else return false;
     return true;
   }
 
-  private readValue(value: object, source: string, before: string): void {
+  private readValue(value: object, source: string, prefix: string): void {
     let isLog = false;
-    for (const { node, text, goesOn = false } of recordsOf(value, this.text.nodeOf(before))) {
+    for (const { node, text, isPartial = false } of recordsOf(value, this.text.nodeOf(prefix))) {
       isLog = true;
       const whole = this.part + text;
-      this.part = goesOn ? whole : '';
-      if (goesOn) continue;
+      this.part = isPartial ? whole : '';
+      if (isPartial) continue;
       for (const each of whole.split(/\r?\n/)) {
-        if (each !== '') this.text.push(each, this.text.headOf(each), node);
+        if (each === '' || this.slow.take(each, node)) continue;
+        this.text.push(each, this.text.headOf(each), node);
       }
     }
-    if (!isLog) this.text.missed(source);
+    if (!isLog) this.text.pushUnknown(source);
   }
 
-  private goOn(line: string, head: number): void {
-    // Records may stand one a line in an array, or come after one that was cut off.
+  private continueJson(line: string, head: number): void {
+    // Records may be one per line within an array, or follow a truncated record.
     const isNext = this.json.length === 1 && /^\s*\{"/.test(line);
     const isText = head >= 0 && line[head - 1] !== '"';
     if (isText || (isNext && jsonOf(line) !== undefined)) {
@@ -92,13 +128,17 @@ export class LogReader {
     }
     this.json.push(line);
     this.jsonLength += line.length;
-    if (this.jsonLength > LONGEST_JSON) {
-      throw new UsageError(`${this.name}: JSON of more than 256 MiB: write one record a line`);
+    if (this.jsonLength > MAX_RECORD_BYTES) {
+      const limit = `the limit of ${MAX_RECORD_BYTES / 2 ** 20} MiB`;
+      throw new UsageError(
+        `${this.name}: a JSON value exceeds ${limit}: write one record per line`,
+      );
     }
-    const mayEnd = /^[\]}]/.test(line) || (this.tries < MANY_TRIES && /[\]}]\s*,?\s*$/.test(line));
+    const mayEnd =
+      /^[\]}]/.test(line) || (this.attempts < MAX_PARSE_ATTEMPTS && /[\]}]\s*,?\s*$/.test(line));
     if (!mayEnd) return;
-    this.tries++;
-    // A break is either between two values, where it means nothing, or was not there before.
+    this.attempts++;
+    // A line break is either whitespace between tokens, or was added by wrapping.
     const value = jsonOf(this.json.join(''));
     if (value !== undefined) this.readValue(value, this.takeJson()[0] ?? '', '');
   }
@@ -107,11 +147,11 @@ export class LogReader {
     const lines = this.json;
     this.json = [];
     this.jsonLength = 0;
-    this.tries = 0;
+    this.attempts = 0;
     return lines;
   }
 
-  /** JSON whose end is missing is text like any other. */
+  /** Reads an unterminated JSON value as plain text. */
   private giveUpJson(): void {
     const lines = this.takeJson();
     this.text.number -= lines.length;

@@ -1,280 +1,340 @@
-import { Breach, startOf, tellsOfMemory } from './breach.ts';
-import { breachIncident } from './breach-story.ts';
+import { Breach, LARGE_STATEMENT_BYTES, reportsBreach, startOf } from './breach.ts';
+import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
+import { type LimitError, limitErrorIn, runtimeErrorIn } from './limit-error.ts';
 import type { LogEntry } from './log-entry.ts';
-import { eventIncident, type ServerEvent } from './server-story.ts';
-import { refusalIn, type Sign, signOf } from './signs.ts';
+import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
+import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
+import { eventIncident, type ServerEvent } from './server-incident.ts';
+import { PAUSE_MS, UnattributedEntries } from './unattributed.ts';
 
-/** Measures that pause for longer are against two statements, unless an entry says otherwise. */
-const PAUSE_MS = 60_000;
-/** Against one statement they come in bursts. */
-const BURST_MS = 1000;
-/** They are kept so long for a statement that claims them. */
-const CLAIM_MS = 600_000;
-/** Workers may log their panic after the session has logged the error. */
+/** Workers may log their panic this long before or after the session logs the error. */
 const AFTERMATH_MS = 5000;
-/** A server that starts logs for a moment before it greets. */
-const START_MS = 10_000;
-/** An end so long after a shortage of memory may have another cause. */
-const SHORT_MS = 3_600_000;
-const MOST_KEPT = 10_000;
+/** A starting server logs for up to this long before its welcome message. */
+const STARTUP_MS = 10_000;
+/** A restart later than this after a memory shortage is not linked to it. */
+const SHORTAGE_MS = 3_600_000;
+const MAX_REMEMBERED = 10_000;
 
-/** Names under which entries give a connection. */
-const CONNECTION = ['conn', 'conn_id', 'connID', 'connection ID', 'uid'] as const;
+const CONNECTION_FIELDS = ['conn', 'conn_id', 'connID', 'connection ID', 'uid'] as const;
 
-/** Measures against a statement that is not known. */
-interface Loose {
-  readonly part: Breach;
-  /** The statement that was the last to claim some. */
-  readonly owner: Breach | undefined;
-  /** Whether they are surely not against the statement of those before. */
-  readonly isOther: boolean;
+/** Receives what a server's log shows. */
+export interface Findings {
+  breach(breach: Breach, node: string): void;
+  event(ms: number, incident: () => Incident): void;
+  /** An entry that mentions memory and has no known meaning. */
+  unrecognized(entry: LogEntry): void;
 }
 
-/**
- * The life of one server by its log: which statements went over a limit, and how they and the
- * server ended. Entries about the server's first measures name no connection; the next one that
- * does, and whose statement ran by then, tells whose they were.
- */
+/** Follows the log of one server, and assigns its entries to statements by connection and time. */
 export class ServerLog {
-  /** Statements whose end is not known yet, by connection. */
+  /** Statements that have not ended yet, by connection. */
   private readonly open = new Map<string, Breach>();
   private readonly endedMs = new Map<string, number>();
-  /** The last word on each statement that runs for long. */
-  private readonly slow = new Map<string, LogEntry>();
-  /** Measures whose statement is not known yet. */
-  private loose: Loose[] = [];
+  /** The latest `expensive_query` of each connection without a breach. */
+  private readonly expensive = new Map<string, LogEntry>();
+  private readonly unattributed: UnattributedEntries;
+  private readonly kills: OomKills;
+  /** Recent runtime errors that no statement has claimed yet. */
+  private runtimeErrors: { readonly entry: LogEntry; readonly ms: number }[] = [];
   private latest: Breach | undefined;
   private victim: Breach | undefined;
   private risk: LogEntry | undefined;
   private firstMs = Number.NaN;
   private nowMs = Number.NaN;
-  /** Last time at which the server was short of memory. */
-  private shortMs = Number.NEGATIVE_INFINITY;
+  /** The last time that the server was short of memory. */
+  private shortageMs = Number.NEGATIVE_INFINITY;
   private noVictimMs = Number.NEGATIVE_INFINITY;
   private hasRun = false;
   private canSpill = false;
-  /** Whether the log has told why the server ended. */
+  /** Whether the log has shown why the server ended. */
   private isDown = false;
 
   constructor(
     private readonly node: string,
-    /** Takes each incident: of a statement, or of the server. */
-    private readonly tell: (ms: number, incident: () => Incident, breach?: Breach) => void,
-    /** Meanings of messages: most come again and again. */
-    private readonly signs: Map<string, Sign | undefined>,
-  ) {}
+    private readonly findings: Findings,
+  ) {
+    this.kills = new OomKills(node, (ms, incident) => findings.event(ms, incident));
+    this.unattributed = new UnattributedEntries(
+      (breach) => this.open.get(breach.connection) === breach,
+      (breach) => findings.breach(breach, node),
+    );
+  }
 
-  /** Whether an entry is so much older than the last one that another log has begun. */
+  /** Whether an entry is so much older than the last one that it must be of another log. */
   isOlder({ ms }: LogEntry): boolean {
     return ms < this.nowMs - PAUSE_MS;
   }
 
-  take(entry: LogEntry): void {
+  /** @param kind the kind of the entry's message, if that is known */
+  take(entry: LogEntry, kind: EntryKind | undefined): void {
     const ms = entry.ms || this.nowMs || 0;
     if (Number.isNaN(this.firstMs)) this.firstMs = ms;
-    const sign = this.signOf(entry);
-    if (sign !== undefined) this.read(sign, entry, ms);
-    this.hasRun ||= sign !== undefined || ms - this.firstMs > START_MS;
+    if (kind === undefined) this.readOther(entry, ms);
+    else this.read(kind, entry, ms);
+    this.hasRun ||= kind !== undefined || ms - this.firstMs > STARTUP_MS;
     this.nowMs = ms;
   }
 
-  /** Nothing more is to come. */
-  end(outcome: Breach['outcome'] = 'log ended'): void {
-    this.settle(Number.POSITIVE_INFINITY);
-    for (const breach of [...this.open.values()]) this.close(breach, outcome);
+  end(): void {
+    this.closeAll('log ended');
+    this.kills.flush();
   }
 
-  private signOf(entry: LogEntry): Sign | undefined {
-    const { message } = entry;
-    if (!this.signs.has(message)) keep(this.signs, message, signOf(message));
-    return this.signs.get(message) ?? (refusalIn(entry) === undefined ? undefined : 'refused');
-  }
-
-  private read(sign: Sign, entry: LogEntry, ms: number): void {
-    switch (sign) {
+  private read(kind: EntryKind, entry: LogEntry, ms: number): void {
+    switch (kind) {
       case 'throttled':
       case 'delegated':
       case 'rows spilled':
       case 'groups spilled':
-        this.readMeasure(sign, entry, ms);
+      case 'spill failed':
+        this.unattributed.add(kind, entry, ms, limitErrorIn(entry));
+        this.canSpill ||= kind.includes('spill');
         break;
       case 'over quota':
       case 'expensive':
-        this.readExpensive(sign, entry, ms);
+        this.readExpensive(kind, entry, ms);
         break;
       case 'victim':
-      case 'victim lives':
+      case 'victim signalled':
+      case 'victim running':
       case 'victim ended':
-        this.readVictim(sign, entry, ms);
+        this.readVictim(kind, entry, ms);
         break;
-      case 'asked to end':
-      case 'refused':
-        this.readRefusal(sign, entry, ms);
+      case 'kill finished':
+        this.open.get(connectionOf(entry) ?? '')?.record(kind, entry, ms);
         break;
       case 'failed':
         this.readFailure(entry, ms);
         break;
       case 'risk':
         this.risk = entry;
+        this.readEvent('alarm', entry, ms);
         break;
       case 'shut down':
         this.isDown = true;
         break;
+      case 'OOM killer':
+        this.readKill(entry, ms);
+        break;
+      case 'crashed':
+        this.readCrash(entry, ms);
+        break;
+      case 'alarm':
+      case 'no victim':
+      case 'started':
+        this.readEvent(kind, entry, ms);
+        break;
       default:
-        this.readEvent(sign, entry, ms);
+        this.readOther(entry, ms, kind);
     }
   }
 
-  private readMeasure(sign: Sign, entry: LogEntry, ms: number): void {
-    let part = this.loose.at(-1)?.part;
-    const left = sign === 'throttled' ? entry.number('remaining token count') : undefined;
-    const isOther = part?.isOtherReader(left) === true;
-    if (part === undefined || isOther || ms - part.lastMs > BURST_MS) {
-      this.settle(ms - CLAIM_MS);
-      part = new Breach('', entry, ms);
-      this.loose.push({ part, owner: this.latest, isOther });
-    }
-    part.note(sign, entry, ms, left);
-    this.canSpill ||= sign === 'rows spilled' || sign === 'groups spilled';
+  /** An entry that matters only if it has a limit error or a runtime error, or mentions memory. */
+  private readOther(entry: LogEntry, ms: number, kind?: EntryKind): void {
+    const error = limitErrorIn(entry);
+    if (error?.limit === 'tiflash' && entry.level === 'FATAL') {
+      this.readEvent('TiFlash crashed', entry, ms);
+    } else if (error !== undefined)
+      this.readError(kind ?? kindOfError(entry, error), entry, ms, error);
+    else if (runtimeErrorIn(entry) !== undefined) this.readRuntimeError(entry, ms);
+    else if (isAboutMemory(entry)) this.findings.unrecognized(entry);
   }
 
-  private readExpensive(sign: Sign, entry: LogEntry, ms: number): void {
-    const connection = entry.text(...CONNECTION) ?? '';
-    const isKnown = this.open.get(connection)?.isOver(entry, ms) === false;
-    if (!isKnown && sign === 'expensive' && !tellsOfMemory(entry)) {
-      keep(this.slow, connection, entry);
+  private readError(kind: EntryKind, entry: LogEntry, ms: number, error: LimitError): void {
+    const isClient = kind === 'client error';
+    // A client numbers its own connections differently.
+    const connection = error.connection ?? (isClient ? undefined : connectionOf(entry)) ?? '';
+    if (connection === '' && !isClient) {
+      const isAftermath = ms - (this.endedMs.get(error.limit) ?? Number.NaN) < AFTERMATH_MS;
+      const isRepeated = isAftermath && kind === 'worker panic';
+      if (!isRepeated) this.unattributed.add(kind, entry, ms, error);
+      return;
+    }
+    const sinceEndMs = ms - (this.endedMs.get(connection) ?? Number.NaN);
+    if (kind !== 'kill initiated' && !this.open.has(connection) && sinceEndMs < AFTERMATH_MS)
+      return;
+    const breach = this.breachOf(connection, entry, ms);
+    if (!breach.error?.text) breach.error = error;
+    this.assign(breach, kind, entry, ms);
+    if (isClient) this.close(breach, 'failed');
+  }
+
+  private readRuntimeError(entry: LogEntry, ms: number): void {
+    const connection = connectionOf(entry);
+    const breach = connection === undefined ? this.latest : this.open.get(connection);
+    if (breach !== undefined && ms - breach.lastMs < AFTERMATH_MS) {
+      breach.runtimeError ??= runtimeErrorIn(entry);
+      breach.hasInferredEntries ||= connection === undefined;
+      return;
+    }
+    this.releaseRuntimeErrors(ms - AFTERMATH_MS);
+    this.runtimeErrors.push({ entry, ms });
+  }
+
+  private releaseRuntimeErrors(untilMs: number): void {
+    const { runtimeErrors } = this;
+    const isFull = runtimeErrors.length >= MAX_REMEMBERED;
+    while (runtimeErrors[0] !== undefined && (isFull || runtimeErrors[0].ms < untilMs)) {
+      const { entry } = runtimeErrors[0];
+      if (isAboutMemory(entry) || entry.has(/spill/i)) this.findings.unrecognized(entry);
+      runtimeErrors.shift();
+    }
+  }
+
+  private readExpensive(kind: EntryKind, entry: LogEntry, ms: number): void {
+    const connection = connectionOf(entry) ?? '';
+    const known = this.open.get(connection);
+    const isKnown = known?.precedes(entry, ms) === false;
+    const isBreach = kind === 'over quota' || reportsBreach(entry);
+    if (!isKnown && !isBreach && (entry.bytes('mem_max') ?? 0) < LARGE_STATEMENT_BYTES) {
+      if (known !== undefined) this.close(known, 'connection continued');
+      remember(this.expensive, connection, entry);
       return;
     }
     const breach = this.breachOf(connection, entry, ms);
     breach.startMs = startOf(entry, ms);
-    this.claim(breach, 'over quota', entry, ms);
-    breach.effort = entry;
+    breach.progress = entry;
+    if (isBreach && breach.stopMs === undefined) this.assign(breach, 'over quota', entry, ms);
+    else {
+      breach.runningMs = ms;
+      breach.readFields(entry);
+    }
   }
 
-  private readVictim(sign: Sign, entry: LogEntry, ms: number): void {
-    const connection = entry.text(...CONNECTION) ?? this.victim?.connection;
-    const known = this.open.get(connection ?? '');
-    const hasEnded = sign === 'victim ended';
-    if (connection === undefined || (known === undefined && hasEnded)) return;
-    const isNext = sign === 'victim' && known?.steps.has('victim ended') === true;
-    if (isNext) this.close(known, 'went on');
+  private readVictim(kind: EntryKind, entry: LogEntry, ms: number): void {
+    const connection = connectionOf(entry) ?? this.victim?.connection ?? '';
+    const known = this.open.get(connection);
+    const hasEnded = kind === 'victim ended';
+    if (known === undefined && (hasEnded || kind === 'victim signalled')) {
+      // The statement has been reported already, unless the log starts after its selection.
+      if (this.shortageMs < ms - SHORTAGE_MS) this.findings.unrecognized(entry);
+      return;
+    }
+    const isNext = kind === 'victim' && known?.steps.has('victim ended') === true;
+    if (isNext) this.close(known, 'connection continued');
     const breach = this.breachOf(connection, entry, ms);
-    const seconds = Number(/in\s*(\d+)s/.exec(entry.message)?.[1] ?? 0);
-    const chosenMs = breach.steps.get('victim') ?? ms;
-    breach.livedMs = Math.max(breach.livedMs, ms - chosenMs, seconds * 1000);
-    breach.note(sign, entry, ms);
+    if (kind === 'victim running') {
+      const seconds = Number(/in\s*(\d+)s/.exec(entry.message)?.[1] ?? 0);
+      const sinceMs = ms - (breach.steps.get('victim') ?? ms);
+      breach.survivedMs = Math.max(breach.survivedMs, sinceMs, seconds * 1000);
+    }
+    breach.record(kind, entry, ms);
     breach.risk ??= this.risk;
     this.victim = hasEnded ? undefined : breach;
     if (hasEnded) return;
-    this.shortMs = ms;
-    // The log may begin after the choice.
-    breach.choice ??= entry;
-  }
-
-  private readRefusal(sign: Sign, entry: LogEntry, ms: number): void {
-    const refusal = refusalIn(entry);
-    if (refusal === undefined) return;
-    const connection = refusal.connection ?? entry.text(...CONNECTION) ?? '';
-    const sinceEnd = ms - (this.endedMs.get(connection) ?? Number.NEGATIVE_INFINITY);
-    if (!this.open.has(connection) && sinceEnd < AFTERMATH_MS) return;
-    const breach = this.breachOf(connection, entry, ms);
-    this.claim(breach, sign, entry, ms);
-    if (!breach.refusal?.text) breach.refusal = refusal;
+    this.shortageMs = ms;
+    breach.selection ??= entry;
   }
 
   private readFailure(entry: LogEntry, ms: number): void {
-    const refusal = refusalIn(entry);
-    const connection = entry.text(...CONNECTION) ?? refusal?.connection ?? '';
-    this.slow.delete(connection);
+    const error = limitErrorIn(entry);
+    const connection = connectionOf(entry) ?? error?.connection ?? '';
     const known = this.open.get(connection);
-    // A refusal is the end of what was refused, however its text is spelled here.
-    const isOurs = refusal !== undefined && ms - (known?.lastMs ?? ms) < PAUSE_MS;
-    if (!isOurs && known?.isOver(entry, ms) === true) this.close(known, 'went on');
-    if (refusal === undefined && !this.open.has(connection)) return;
-    const breach = (isOurs ? known : undefined) ?? this.breachOf(connection, entry, ms);
-    this.claim(breach, 'failed', entry, ms);
-    breach.refusal = refusal ?? breach.refusal;
+    // A limit error ends the statement that reached the limit, however its SQL is spelled.
+    const lastSeenMs = Math.max(known?.lastMs ?? ms, known?.runningMs ?? 0);
+    const isKnown = error !== undefined && ms - lastSeenMs < 2 * PAUSE_MS;
+    if (!isKnown && known?.precedes(entry, ms) === true) this.close(known, 'connection continued');
+    if (error === undefined && !this.open.has(connection)) {
+      this.expensive.delete(connection);
+      if (isAboutMemory(entry)) this.findings.unrecognized(entry);
+      return;
+    }
+    const breach = (isKnown ? known : undefined) ?? this.breachOf(connection, entry, ms);
+    this.expensive.delete(connection);
+    breach.error = error ?? breach.error;
+    breach.runtimeError ??= runtimeErrorIn(entry);
     breach.failure = entry;
+    if (breach.isOnlyLarge) breach.record('failed', entry, ms);
+    else this.assign(breach, 'failed', entry, ms);
     this.close(breach, 'failed');
-    keep(this.endedMs, connection, ms);
+    remember(this.endedMs, connection, ms);
+    if (error !== undefined) remember(this.endedMs, error.limit, ms);
+  }
+
+  private readKill(entry: LogEntry, ms: number): void {
+    const line = parseKillLine(entry.text('text') ?? '');
+    if (line === undefined) return;
+    this.kills.take(line, ms);
+    if (!killsTidb(line)) return;
+    this.closeAll('server ended');
+    this.isDown = true;
+  }
+
+  private readCrash(entry: LogEntry, ms: number): void {
+    const trace = entry.text('text') ?? '';
+    const error = limitErrorIn(entry);
+    const isOtherProgram =
+      /\.go:\d+ \+0x/.test(trace) && /\bmain\./.test(trace) && !/tidb/.test(trace);
+    if (error?.isFromClient === true) this.readError('client error', entry, ms, error);
+    else if (isOtherProgram) {
+      if (mentionsMemory(trace.split('\n', 1).join(''))) this.findings.unrecognized(entry);
+    } else if (error?.connection === undefined) this.readEvent('crashed', entry, ms);
+    else {
+      const breach = this.breachOf(error.connection, entry, ms);
+      breach.error = error;
+      breach.crash = entry;
+      this.assign(breach, 'crashed', entry, ms);
+      this.closeAll('server ended');
+      this.isDown = true;
+    }
   }
 
   private readEvent(kind: ServerEvent['kind'], entry: LogEntry, ms: number): void {
-    this.hasRun ||= ms - this.firstMs > START_MS;
-    const refusal = kind === 'crashed' ? refusalIn(entry) : undefined;
-    const isKnown =
-      // Said again every five seconds.
-      (kind === 'no victim' && ms - this.noVictimMs <= PAUSE_MS) ||
-      (kind === 'killed by the system' && this.isDown) ||
-      (kind === 'started' && (this.isDown || !this.hasRun));
-    if (refusal?.connection !== undefined) {
-      const breach = this.breachOf(refusal.connection, entry, ms);
-      this.claim(breach, kind, entry, ms);
-      breach.refusal = refusal;
-      breach.crash = entry;
-    } else if (!isKnown) {
-      const sinceMs = ms - this.shortMs;
-      const event = { kind, entry, sinceShortMs: sinceMs > SHORT_MS ? undefined : sinceMs };
-      this.tell(ms, () => eventIncident(event, this.node));
+    this.hasRun ||= ms - this.firstMs > STARTUP_MS;
+    // The server repeats "no victim" every five seconds.
+    const isRepeated = kind === 'no victim' && ms - this.noVictimMs <= PAUSE_MS;
+    const isExpected = kind === 'started' && (this.isDown || !this.hasRun);
+    if (!isRepeated && !isExpected) {
+      const sinceMs = ms - this.shortageMs;
+      const event = { kind, entry, sinceShortageMs: sinceMs > SHORTAGE_MS ? undefined : sinceMs };
+      this.findings.event(ms, () => eventIncident(event, this.node));
     }
     if (kind === 'no victim') this.noVictimMs = ms;
-    this.shortMs = kind === 'started' ? Number.NEGATIVE_INFINITY : ms;
-    if (kind === 'alarm' || kind === 'no victim') return;
-    // The server has ended, and all statements with it.
-    this.end('server ended');
-    this.isDown = kind !== 'started';
+    this.shortageMs = kind === 'started' ? Number.NEGATIVE_INFINITY : ms;
+    if (kind !== 'started' && kind !== 'crashed') return;
+    this.closeAll('server ended');
+    this.isDown = kind === 'crashed';
   }
 
-  /** The breach of a connection that an entry belongs to, which may be its first. */
+  /** The open breach of a connection if the entry belongs to it; otherwise a new one. */
   private breachOf(connection: string, entry: LogEntry, ms: number): Breach {
     const known = this.open.get(connection);
-    if (known?.isOver(entry, ms) === false) return known;
-    if (known !== undefined) this.close(known, 'went on');
+    if (known?.precedes(entry, ms) === false) return known;
+    if (known !== undefined) this.close(known, 'connection continued');
     const breach = new Breach(connection, entry, ms);
-    if (this.open.size >= MOST_KEPT) this.end();
+    if (this.open.size >= MAX_REMEMBERED) this.closeAll('log ended');
     this.open.set(connection, breach);
-    const slow = this.slow.get(connection);
-    breach.learn(entry);
-    if (slow !== undefined && ms - slow.ms < 2 * PAUSE_MS && !breach.hasOtherSql(slow)) {
-      breach.learn(slow);
-      breach.effort = slow;
+    breach.readFields(entry);
+    const earlier = this.expensive.get(connection);
+    const isRecent = earlier !== undefined && ms - earlier.ms < 2 * PAUSE_MS;
+    const startMs = startOf(entry, ms) ?? Number.NEGATIVE_INFINITY;
+    if (isRecent && startMs <= earlier.ms && !breach.hasOtherSql(earlier.text('sql') ?? '')) {
+      breach.readFields(earlier);
+      breach.progress = earlier;
     }
     return breach;
   }
 
-  /**
-   * Gives a statement an entry, and the measures since its start, or those that have just been
-   * taken.
-   */
-  private claim(breach: Breach, sign: Sign, entry: LogEntry, ms: number): void {
-    const { startMs } = breach;
+  /** Gives a statement an entry, and the earlier entries without a connection that fit it. */
+  private assign(breach: Breach, kind: EntryKind, entry: LogEntry, ms: number): void {
     this.latest = breach;
-    let from = startMs ?? ms - PAUSE_MS;
-    let last = this.loose.at(-1);
-    while (last !== undefined && last.part.lastMs >= from) {
-      this.loose.pop();
-      breach.join(last.part);
-      if (startMs === undefined) from = last.isOther ? Infinity : last.part.fromMs - PAUSE_MS;
-      last = this.loose.at(-1);
-    }
-    breach.note(sign, entry, ms);
+    this.unattributed.claim(breach, ms);
+    breach.record(kind, entry, ms);
+    const fromMs = Math.max(ms - AFTERMATH_MS, breach.startMs ?? 0);
+    this.runtimeErrors = this.runtimeErrors.filter((error) => {
+      const connection = connectionOf(error.entry) ?? breach.connection;
+      if (error.ms < fromMs || connection !== breach.connection) return true;
+      breach.runtimeError ??= runtimeErrorIn(error.entry);
+      breach.hasInferredEntries = true;
+      return false;
+    });
   }
 
-  private settle(untilMs: number): void {
-    let last: Breach | undefined;
-    while ((this.loose[0]?.part.lastMs ?? Number.POSITIVE_INFINITY) < untilMs) {
-      const { part, owner, isOther } = this.loose.shift() as Loose;
-      const isOpen = owner !== undefined && this.open.get(owner.connection) === owner;
-      const before = isOpen && part.fromMs - owner.lastMs < PAUSE_MS ? owner : last;
-      if (!isOther && before !== undefined && part.fromMs - before.lastMs < PAUSE_MS) {
-        before.join(part);
-        continue;
-      }
-      if (last !== undefined) this.tellOf(last);
-      last = part;
-    }
-    if (last !== undefined) this.tellOf(last);
+  private closeAll(outcome: Breach['outcome']): void {
+    this.unattributed.release(Number.POSITIVE_INFINITY);
+    this.releaseRuntimeErrors(Number.POSITIVE_INFINITY);
+    for (const breach of [...this.open.values()]) this.close(breach, outcome);
   }
 
   private close(breach: Breach, outcome: Breach['outcome']): void {
@@ -283,16 +343,23 @@ export class ServerLog {
     this.open.delete(breach.connection);
     if (this.latest === breach) this.latest = undefined;
     if (this.victim === breach) this.victim = undefined;
-    this.tellOf(breach);
-  }
-
-  private tellOf(breach: Breach): void {
-    this.tell(breach.fromMs, () => breachIncident(breach, this.node), breach);
+    this.findings.breach(breach, this.node);
   }
 }
 
-/** Adds to what is known, which is forgotten before it grows too large. */
-export function keep<Value>(known: Map<string, Value>, name: string, value: Value): void {
-  if (known.size >= MOST_KEPT) known.clear();
-  known.set(name, value);
+function connectionOf(entry: LogEntry): string | undefined {
+  const connection = entry.text(...CONNECTION_FIELDS);
+  // Internal sessions have connection 0.
+  return connection === '0' ? undefined : connection;
+}
+
+function kindOfError(entry: LogEntry, { isFromClient }: LimitError): EntryKind {
+  if (isFromClient || entry.message === 'client error') return 'client error';
+  return /panic/i.test(entry.message) ? 'worker panic' : 'error';
+}
+
+/** Adds to a cache that is cleared when it is full. */
+export function remember<Value>(cache: Map<string, Value>, key: string, value: Value): void {
+  if (cache.size >= MAX_REMEMBERED) cache.clear();
+  cache.set(key, value);
 }

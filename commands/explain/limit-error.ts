@@ -1,0 +1,118 @@
+import { type LogEntry, withoutSpaces } from './log-entry.ts';
+
+/** The limit that a statement reached. `spill`: its temporary file could not be used. */
+export type Limit =
+  | 'quota'
+  | 'server'
+  | 'server quota'
+  | 'arbitrator'
+  | 'analyze'
+  | 'disk'
+  | 'spill'
+  | 'tiflash';
+
+/** An error that denies a statement memory or temporary disk space. */
+export interface LimitError {
+  readonly limit: Limit;
+  /** Whether it is `Out Of Memory Quota!`, the text of a recovered panic. */
+  readonly isPanicText: boolean;
+  /** Whether a MySQL driver formatted it, so that the log is a client's. */
+  readonly isFromClient: boolean;
+  /** The first line of the error. */
+  readonly text: string;
+  readonly connection: string | undefined;
+}
+
+const PANIC_TEXT = /OutOfMemoryQuota!/;
+const FILE_ERROR =
+  /nosuchfile|nospaceleft|permissiondenied|toomanyopenfiles|read-onlyfile|diskquota|input\/output|filetoolarge|alreadyclosed|notadirectory/;
+
+/** Error texts without their spaces. The first match counts. */
+const ERRORS: readonly (readonly [text: RegExp, limit: Limit])[] = [
+  [PANIC_TEXT, 'quota'],
+  [/OutOfGlobalMemoryLimit!/, 'server quota'],
+  [/OutOfGlobalAnalyzeMemoryLimit!|analyzepanicduetomemoryquota/, 'analyze'],
+  [/OutOfGlobalStorageQuota!|OutOfQuotaForLocalTemporarySpace!/, 'disk'],
+  [/:8176\]|memorylimitforthetidb-server/, 'server'],
+  [/:8175\]|exceedingtheallowedmemorylimit/, 'quota'],
+  [/arbitrator.*KILL\(out-of-memory\)/, 'server'],
+  [/:8180\]|bytheglobalmemoryarbitrator/, 'arbitrator'],
+  [/Memorylimit(?:\([a-z]+\))?exceeded|Memorytrackeraccuracy/, 'tiflash'],
+  [new RegExp(`(?:tmp-storage|InDisk).*(?:${FILE_ERROR.source})`), 'spill'],
+];
+
+/** A cheap filter: a word of each error above, or of a stack that implies one. */
+const MAY_HAVE_ERROR =
+  /(?:Quota|Limit|Space)!|:81\d\d\]|tidb-server|exceed|arbitrator|accuracy|tmp-storage|InDisk|OnExceed/;
+/** `Error 8175 (HY000): `, `(8175, '`, `errno: 1105` and JDBC's exceptions. */
+const DRIVER_FORMAT = /\berr(?:or|no)\W{0,3}(?:1105|81\d\d)\b|\((?:1105|81\d\d),|SQL\w*Exception/i;
+
+/** Fields that hold an error, or the value of a panic. */
+const ERROR_FIELDS = [
+  'err',
+  'error',
+  'r',
+  'recover',
+  'recover()',
+  'recover message',
+  'recoveryErr',
+  'panic',
+  'panicValue',
+  'panicInfo',
+  'reason',
+  'fail reason',
+  'text',
+] as const;
+
+/** The rest of a longer error is its stack. */
+const ERROR_CHARS = 2000;
+
+/** The errors of an entry, and last its message, which may contain one too. */
+export function errorsIn(entry: LogEntry): string[] {
+  const errors = [...ERROR_FIELDS.map((name) => entry.text(name)), entry.message];
+  return errors.filter((error) => error !== undefined).map((error) => error.slice(0, ERROR_CHARS));
+}
+
+export function limitErrorIn(entry: LogEntry): LimitError | undefined {
+  if (!entry.has(MAY_HAVE_ERROR)) return undefined;
+  for (const error of errorsIn(entry)) {
+    const found = parseLimitError(error);
+    if (found !== undefined) return found;
+  }
+  // Some workers log only their stack. The global limits have another action.
+  if (!/\(\*PanicOnExceed\)/.test(entry.text('stack', 'stack trace') ?? '')) return undefined;
+  if (runtimeErrorIn(entry) !== undefined) return undefined;
+  return {
+    limit: 'quota',
+    isPanicText: true,
+    isFromClient: false,
+    text: '',
+    connection: undefined,
+  };
+}
+
+export function parseLimitError(error: string): LimitError | undefined {
+  if (!MAY_HAVE_ERROR.test(error)) return undefined;
+  const compact = withoutSpaces(error.slice(0, ERROR_CHARS));
+  const limit = ERRORS.find(([pattern]) => pattern.test(compact))?.[1];
+  if (limit === undefined) return undefined;
+  return {
+    limit,
+    isPanicText: PANIC_TEXT.test(compact),
+    isFromClient: DRIVER_FORMAT.test(firstLine(error)),
+    text: firstLine(error),
+    connection: /\[conn(?:_id)?=(\d+)\]/.exec(compact)?.[1],
+  };
+}
+
+/** A bug in TiDB's code, such as a nil pointer dereference. */
+export function runtimeErrorIn(entry: LogEntry): string | undefined {
+  if (!entry.has(/runtime error/)) return undefined;
+  const errors = errorsIn(entry).map(firstLine);
+  return errors.map((error) => /runtime error: .*/.exec(error)?.[0]).find(Boolean);
+}
+
+function firstLine(error: string): string {
+  const [first = ''] = error.replace(/^"|"$/g, '').split(/\n|\\n/);
+  return first.trim();
+}
