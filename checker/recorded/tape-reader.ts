@@ -1,4 +1,4 @@
-import { HASH, MapReader, OPEN_CURLY, SEMICOLON } from './map-reader.ts';
+import { CLOSE_CURLY, HASH, MapReader, NEWLINE, OPEN_CURLY, SEMICOLON } from './map-reader.ts';
 import { HistoryError, type Tape } from './tape.ts';
 
 export interface TapeSink {
@@ -30,6 +30,7 @@ export class TapeReader {
   private readonly map: MapReader;
   /** Bytes to buffer before the next attempt to parse. */
   private awaitedBytes = 0;
+  private mayBeComplete = false;
   private readonly decoder = new TextDecoder();
 
   constructor(
@@ -50,7 +51,11 @@ export class TapeReader {
     const { map } = this;
     map.take(chunk);
     // An incomplete operation is parsed again from its start, so wait until the input has doubled.
-    if (last || map.end - map.at >= this.awaitedBytes) {
+    // Without a closing brace or a line feed, nothing can have become complete.
+    this.mayBeComplete ||= chunk.includes(CLOSE_CURLY) || chunk.includes(NEWLINE);
+    const isDue = map.end - map.at >= Math.min(this.awaitedBytes, this.maxBytes);
+    if (last || (isDue && (this.mayBeComplete || this.awaitedBytes === 0))) {
+      this.mayBeComplete = false;
       while (this.top(last));
       const left = map.end - map.at;
       this.awaitedBytes = left > CHEAP_REPARSE_BYTES ? 2 * left : 0;

@@ -195,7 +195,7 @@ function end(breach: Breach, ending: Ending): string {
   if (ending === 'crashed') return text;
   if (failure !== undefined) return `the client received: ${text || 'an error'}`;
   if (steps.has('client error')) return `a client reported: ${text}`;
-  const signal = text === '' ? '' : `; the server's error was: ${text}`;
+  const signal = text === '' ? '' : `; the logged error was: ${text}`;
   if (outcome === 'connection continued') return `its connection ran another statement${signal}`;
   if (breach.hasEnded) return `the response to the client is not in the log${signal}`;
   if (breach.isOnlyLarge) return 'not in the log, nor whether this exceeded its quota';

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -62,9 +63,13 @@ test('the limit counts a gzip inside a ZIP, and all members together', async () 
   const nested = zipSync({ 'tidb.log.gz': large }, { level: 0 });
   await expect(read('nested.zip', nested)).rejects.toThrow('exceeds the limit of 1 GiB');
 
-  const inner = Buffer.from(ofServer('tidb'));
-  inner.writeUInt32LE(600 * 2 ** 20, inner.indexOf('PK\x01\x02', 0, 'latin1') + 24);
-  const two = zipSync({ 'a.zip': new Uint8Array(inner), 'b.zip': new Uint8Array(inner) });
+  const noise = new Uint8Array(randomBytes(700_000));
+  const inner = Buffer.from(zipSync({ 'tidb.log': noise }, { level: 1 }));
+  inner.writeUInt32LE(600 * 2 ** 20, inner.lastIndexOf('PK\x01\x02') + 24);
+  const two = zipSync(
+    { 'a.zip': new Uint8Array(inner), 'b.zip': new Uint8Array(inner) },
+    { level: 0 },
+  );
   await expect(read('two.zip', two)).rejects.toThrow('exceeds the limit of 1 GiB');
 });
 
