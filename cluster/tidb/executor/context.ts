@@ -123,7 +123,7 @@ export class StatementContext {
   isNested = false;
   /** NULL in a NOT NULL column is an error. */
   strictNulls = true;
-  /** What a division by zero does besides returning NULL. */
+  /** The effect of a division by zero, besides returning NULL. */
   onDivisionByZero: 'error' | 'warning' | 'nothing' = 'warning';
   private transaction: Transaction | undefined = undefined;
   private strings: Dictionary | undefined = undefined;

@@ -59,7 +59,7 @@ export abstract class MemoryAction {
     return false;
   }
 
-  /** What it could still do for `tracker`, for observers; undefined if nothing. */
+  /** For observers: the remedy it has not yet tried for `tracker`, if any. */
   untried(_tracker: Tracker): Untried | undefined {
     return undefined;
   }

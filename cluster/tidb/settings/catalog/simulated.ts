@@ -7,7 +7,7 @@ character_set_client                         | both              | charset      
 character_set_connection                     | both              | charset                    | utf8mb4 | settings/set-statement.ts
 character_set_results                        | both              | charset or empty           | utf8mb4 | settings/set-statement.ts
 collation_connection                         | both              | collation                  | utf8mb4_bin | settings/statement-settings.ts
-cte_max_recursion_depth                      | both              | int 0..4294967295          | 1000 | executor/common-table/cte.ts
+cte_max_recursion_depth                      | both              | int 0..4294967295          | 1000 | executor/cte/cte.ts
 error_count                                  | session read-only | text                       | 0 | session/session.ts
 foreign_key_checks (8.5)                     | both              | bool                       | ON | sql/planner/dml.ts
 group_concat_max_len                         | both              | uint 4..18446744073709551615 | 1024 | executor/aggregate/states.ts

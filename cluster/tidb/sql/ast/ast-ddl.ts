@@ -37,7 +37,7 @@ export interface IndexDefinition {
   readonly comment: string | undefined;
 }
 
-/** What happens to child rows when their parent row is deleted or its key is updated. */
+/** The action on child rows when their parent row is deleted or its key is updated. */
 export type ReferenceAction = 'RESTRICT' | 'CASCADE' | 'SET NULL' | 'NO ACTION' | 'SET DEFAULT';
 
 /** `FOREIGN KEY (a) REFERENCES t (b) ON DELETE … ON UPDATE …`. */

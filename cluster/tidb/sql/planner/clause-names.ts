@@ -104,7 +104,7 @@ function groupFunctionIn(expression: Expression): 'group' | 'window' | undefined
   return windowsIn(expression).length > 0 ? 'window' : undefined;
 }
 
-/** What the names in HAVING and ORDER BY can refer to. */
+/** The scope of names in HAVING and ORDER BY. */
 export interface ClauseNames {
   readonly items: Items;
   /** The GROUP BY keys. */

@@ -31,7 +31,7 @@ export interface Source {
   readonly leaf?: TableLeaf | undefined;
 }
 
-/** What the query needs from its tables. */
+/** The query's requirements on its tables. */
 export interface Usage {
   /** All columns that are not hidden. */
   readonly all: boolean;
