@@ -5,9 +5,11 @@ import {
   atLeast,
   blame,
   cancelsWithoutPanic,
+  type Episode,
   type Episodes,
   isBreach,
   nameOf,
+  percentOf,
   type QuotaEvidence,
   shortSql,
   unstoppable,
@@ -95,11 +97,8 @@ const MIN_AGGREGATION_DIVISOR = 5;
  */
 export function checkOrder(findings: Findings, { statements }: Episodes): number {
   for (const statement of statements) {
-    if (statement.neglects > 0) {
-      const problem = 'a statement exceeded its quota, but was not throttled, spilled or cancelled';
-      const text = `${problem}: ${shortSql(statement.sql)}`;
-      blame(findings, statement, statement.endedUs, text);
-    }
+    if (statement.neglects > 0)
+      blame(findings, statement, statement.endedUs, lateAction(statement));
     let cancelled = false;
     for (const action of statement.steps) {
       blame(findings, action, action.atUs, orderProblem(action, cancelled));
@@ -107,6 +106,14 @@ export function checkOrder(findings: Findings, { statements }: Episodes): number
     }
   }
   return statements.filter(isBreach).length;
+}
+
+/** Describes a statement that allocated above its quota while no action was in effect. */
+function lateAction({ maxConsumed, quota, cancel, sql }: Episode): string {
+  const reached = `a statement reached ${percentOf(maxConsumed, quota)} of its ${amount(quota)} quota`;
+  const outcome =
+    cancel === undefined ? 'with no quota action in effect' : 'before it was cancelled';
+  return `${reached} ${outcome}: ${shortSql(sql)}`;
 }
 
 function orderProblem(event: ActionEvent, cancelled: boolean): string {

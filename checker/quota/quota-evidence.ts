@@ -93,6 +93,11 @@ export function shortSql(sql: string): string {
   return line.length <= SQL_SHOWN ? line : `${line.slice(0, SQL_SHOWN)}…`;
 }
 
+/** `118 %`, rounded down. */
+export function percentOf(bytes: number, quota: number): string {
+  return `${Math.floor((bytes / quota) * 100)} %`;
+}
+
 /** `35.2 MiB`, `2.4 KiB`, `885 bytes`. */
 export function amount(bytes: number): string {
   if (bytes < 2 ** 10) return `${bytes} bytes`;

@@ -150,7 +150,12 @@ describe('no panic', () => {
 describe('order', () => {
   it('is violated if the quota is exceeded and no action takes effect', () => {
     const statements = [statement({ neglects: 1 })];
-    expect(outcomeOf('order', { statements })).toContain('was not throttled, spilled or cancelled');
+    expect(outcomeOf('order', { statements })).toContain(
+      'reached 106 % of its 16.0 MiB quota before it was cancelled',
+    );
+    expect(outcomeOf('order', { statements, actions: [] })).toContain(
+      'quota with no quota action in effect',
+    );
   });
 
   const broken: readonly [title: string, actions: readonly ActionEvent[], cause: string][] = [

@@ -20,6 +20,7 @@ import {
   type Episodes,
   episodesOf,
   isBreach,
+  percentOf,
   type QuotaEvidence,
   shortSql,
   unstoppable,
@@ -173,10 +174,9 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
 function describeOvershoot(statement: StatementEvent, allowed: number): string {
   const { quota, maxConsumed, inFlight } = statement;
   const { answers, largestAnswer, workers, largestCharge } = inFlight;
-  const part = (bytes: number): string => `${Math.floor((bytes / quota) * 100)} %`;
   return (
-    `reached ${amount(maxConsumed)}, ${part(maxConsumed)} of its quota of ` +
-    `${amount(quota)}; work in flight accounts for at most ${part(allowed)} ` +
+    `reached ${amount(maxConsumed)}, ${percentOf(maxConsumed, quota)} of its quota of ` +
+    `${amount(quota)}; work in flight accounts for at most ${percentOf(allowed, quota)} ` +
     `(pending responses: ${answers} of up to ${amount(largestAnswer)}; ` +
     `workers: ${workers}, each allocating up to ${amount(largestCharge)})`
   );
