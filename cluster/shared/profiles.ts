@@ -124,23 +124,32 @@ const SHOWN = {
 const MEMORY = {
   /** `tidb_mem_quota_query` applies to a statement, or to the whole session (from v6.4). */
   quotaAt: ['statement', 'session', 'session'],
-  /** Which of two OOM actions with equal priority runs first (the newer one from v6.3). */
+  /**
+   * Which of two OOM actions with equal priority runs first above `tidb_mem_quota_query` (the newer
+   * one from v6.3).
+   */
   equalActions: ['older-first', 'newer-first', 'newer-first'],
-  /** Which limit's actions run first: soft, or hard (from v6.4). */
+  /**
+   * Which actions run first: those of the soft limit, 80% of `tidb_mem_quota_query`, or those of
+   * the hard limit, the quota itself (from v6.4).
+   */
   firstLimit: ['soft', 'hard', 'hard'],
   /** Actions of closed operators are dropped (from v6.4). */
   dropsFinishedActions: [false, true, true],
-  /** The quota cancels the first operator that exceeds it, or each one (from v6.3). */
+  /**
+   * With `tidb_mem_oom_action` (`oom-action`) set to cancel, the first operator that exceeds the
+   * quota panics, or each one does (from v6.3).
+   */
   panics: ['once', 'always', 'always'],
   /** Error of a cancelled statement: 1105 with a short message, or 8175 and 8176 (from v7.6). */
   quotaError: ['short', 'short', 'typed'],
   /** Folder of TiDB's packages in stack traces (`pkg/` from v7.4). */
   packageRoot: ['', '', 'pkg/'],
-  /** Log message for a statement above its quota (renamed in v6.4). */
+  /** Log message for a statement above `tidb_mem_quota_query` (renamed in v6.4). */
   exceedMessage: ['expensive_query', 'memory exceeds quota', 'memory exceeds quota'],
   /** Log field with the connection (`conn` from v7.0). */
   connectionField: ['conn_id', 'conn_id', 'conn'],
-  /** A long statement is logged once, or again every minute. */
+  /** A statement above `tidb_expensive_query_time_threshold` is logged once, or every minute. */
   expensiveQueries: ['once', 'once', 'repeated'],
   /** Syntax of `tidb_server_memory_limit` (from v6.4; v8 also reads binary units). */
   serverLimit: ['none', 'v6', 'v8'],
@@ -150,7 +159,10 @@ const MEMORY = {
 
 /** How operators spill, and how many bytes they track for their Go data structures. */
 const OPERATORS = {
-  /** Parallel aggregations and sorts spill when a flag is set (`FlaggedSpill`, from v8.0). */
+  /**
+   * Parallel aggregations (`tidb_enable_parallel_hashagg_spill`) and sorts can spill to disk (from
+   * v8.0; see `FlaggedSpill`).
+   */
   flaggedSpill: [false, false, true],
   /** Factor applied to the tracked size of Go map buckets. */
   mapSlack: [1, 1.5, 1.5],
@@ -178,9 +190,9 @@ const OPERATORS = {
 
 /** How coprocessor requests are sent. */
 const COPROCESSOR = {
-  /** The rate-limit action is registered even when it is disabled (until v6.0). */
+  /** The action of `tidb_enable_rate_limit_action` is registered even when OFF (until v6.0). */
   registersWhenOff: [true, false, false],
-  /** First and largest page size of a paged task, in rows. Source: TiDB `util/paging`. */
+  /** First and largest page with `tidb_enable_paging`, in rows. Source: TiDB `util/paging`. */
   pages: [
     { first: 64, largest: 8192 },
     { first: 128, largest: 50_000 },

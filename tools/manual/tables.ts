@@ -76,10 +76,11 @@ const PARTS: readonly (readonly [declaration: string, part: (profile: Profile) =
   ['COPROCESSOR', ({ coprocessor }) => coprocessor],
 ];
 
-/** Differences between the versions of TiDB, with the value of each version. */
-function profileTable(): string {
+/** Differences between the versions of TiDB in the named parts, with each version's value. */
+function profileTable(...declarations: string[]): string {
   const profiles = Object.values(PROFILES);
-  const rows = PARTS.flatMap(([declaration, part]) =>
+  const parts = PARTS.filter(([declaration]) => declarations.includes(declaration));
+  const rows = parts.flatMap(([declaration, part]) =>
     membersOf(FILE, declaration).map(({ name, comment }) => [
       comment,
       ...profiles.map((profile) =>

@@ -74,7 +74,7 @@ test('an unordered scan returns responses as they arrive', () => {
   expect(chunks.at(-1)).toBe('abcdef');
 });
 
-test('after a split that the client has not seen, only that region is retried, as several tasks', () => {
+test('after an unnoticed split, only that region is retried, as several tasks', () => {
   const { cluster, tap } = table('g');
   cluster.split('j');
   cluster.split('k');

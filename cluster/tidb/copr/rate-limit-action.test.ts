@@ -158,7 +158,7 @@ function hold(stores: ScriptedStores, scan: SelectResult): SelectResult {
   return scan;
 }
 
-test('of two readers the older is throttled first, then the newer, then the statement is cancelled', () => {
+test('the older reader is throttled, then the newer, then the statement is cancelled', () => {
   const stores = new ScriptedStores({ regions: 4, concurrency: 3, quota: 5 * ANSWER_BYTES });
   const [first, second] = [stores.open(), stores.open()];
   stores.cluster.pass(SECOND);

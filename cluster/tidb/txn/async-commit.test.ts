@@ -126,7 +126,7 @@ describe('async commit', () => {
     expect(secondaries(short.map((name) => name.padEnd(20)))).toBeUndefined();
   });
 
-  test('a store that would exceed max_commit_ts declines, and the commit falls back to two phases', () => {
+  test('a store that would exceed max_commit_ts makes the commit fall back to 2PC', () => {
     const cluster = settled();
     const tap = new KvTap(cluster);
     tap.rule = (body) => {
@@ -280,7 +280,7 @@ function* readOn(cluster: KvCluster): Wait<void> {
   }
 }
 
-test('a one-phase commit that a split overtakes in the Raft log is rejected, and commits once', () => {
+test('a 1PC that a split overtakes in the Raft log is rejected, and commits once', () => {
   let refused = 0;
   for (let delayUs = 0; delayUs < 1500; delayUs += 50) {
     const cluster = new KvCluster();

@@ -142,7 +142,7 @@ test('a deadlock on keys of the same call releases them and retries the statemen
   expect(first.error).toBeInstanceOf(LockConflict);
 });
 
-test("a deadlock on an earlier statement's key aborts the transaction that closed the cycle", () => {
+test("a deadlock on an earlier statement's key aborts the last transaction to wait", () => {
   const { first, last } = deadlock(false);
   expect(last.error).toMatchObject({ code: 1213 });
   expect(first.done).toBe(false);

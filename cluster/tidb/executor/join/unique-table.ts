@@ -144,7 +144,7 @@ export class UniqueTable {
 
   /**
    * Finds the pairs for a page of a flat copy, when the tags are the whole second keys. The tags of
-   * a MAX only grow while rows are added, so a row that is below its tag now cannot match in a later
+   * a MAX only grow while rows are added, so a row now below its tag cannot match in a later
    * table either. It is dropped from the page's cached candidates.
    */
   private findAmongCandidates(

@@ -48,7 +48,7 @@ test('the first operator in the chain shields the others while it holds enough m
   expect(session.tracker.untried()).toEqual([{ action: 'agg-spill', bytes: 200 }]);
 });
 
-test('an operator that has consumed all its input frees nothing, but still shields the others', () => {
+test('an operator that has read all its input frees nothing, but shields the others', () => {
   const { session, first } = twoOperators();
   first.spill.ignored = true;
   expect(session.tracker.untried()).toEqual([]);
