@@ -8,7 +8,7 @@ import { readArguments } from './flags/arguments.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { buildProgram } from './program.ts';
 import { planCommand, replayCommand, runCommand } from './run-command.ts';
-import { warn } from './shared/outcome.ts';
+import { warn } from './shared/output.ts';
 
 /** Given its arguments and its flags, a command resolves with the exit code. */
 type Action = (...given: never[]) => Promise<number>;

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { withWorkerOptions } from './flags/command-options.ts';
 import { withSoakOptions } from './soak/soak-options.ts';
+import { withWorkerOptions } from './soak/worker-options.ts';
 
 /** The fields of a Kubernetes object that the test reads. */
 interface Manifest {

@@ -3,16 +3,14 @@ import { splitList } from '../runner/settings/settings.ts';
 import { UsageError } from '../runner/settings/usage-error.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
-import {
-  withCheckOptions,
-  withMutantsOptions,
-  withReproduceOptions,
-  withShrinkOptions,
-  withWorkerOptions,
-} from './flags/command-options.ts';
+import { withCheckOptions } from './check/check-options.ts';
 import { withOut, withOutput, withSettings } from './flags/setting-options.ts';
+import { withMutantsOptions } from './mutants/mutants-options.ts';
+import { withReproduceOptions } from './reproduce/reproduce-options.ts';
 import { withServeOptions } from './serve/serve-options.ts';
+import { withShrinkOptions } from './shrink/shrink-options.ts';
 import { describeMerge, withSoakOptions } from './soak/soak-options.ts';
+import { withWorkerOptions } from './soak/worker-options.ts';
 
 const EXAMPLES = `
 Examples:

@@ -9,11 +9,12 @@ import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
+import type { OutputFlags, RunFlags } from './flags/common-flags.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { type OutFlags, resolve, runNamed } from './flags/resolve.ts';
 import { writeGithubNote } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
-import { type OutputFlags, printResult, type RunFlags, warn } from './shared/outcome.ts';
+import { printResult, warn } from './shared/output.ts';
 import { addToIndex } from './soak/write-index.ts';
 import { attachToSupervisor, isSupervised, MANY_ACCOUNTS, supervise } from './supervised-run.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { endWithParent } from '../runner/worker/end-with-parent.ts';
 import { Interrupt } from './shared/interrupt.ts';
-import { warn } from './shared/outcome.ts';
+import { warn } from './shared/output.ts';
 
 /**
  * Loading very many accounts blocks the event loop, so the process cannot handle signals. Such a

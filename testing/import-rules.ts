@@ -106,7 +106,9 @@ const LAYERS: readonly string[] = [
   'runner/report',
   'runner/run',
   'runner/worker',
-  'commands',
+  'commands/flags',
+  'commands/shared',
+  'commands(?!/flags|/shared)',
   'library',
   'tools',
 ];
@@ -154,12 +156,6 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
       ],
     },
     to: { path: ['^cli\\.ts$', '^commands/[\\w-]+\\.ts$', '^commands/(?:flags|shared)/'] },
-  },
-  {
-    name: 'the-runner-imports-no-command',
-    severity: 'error',
-    from: { path: RUNNER, pathNot: TESTS },
-    to: { path: COMMANDS },
   },
   {
     name: 'only-tests-import-testing',

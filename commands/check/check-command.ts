@@ -10,10 +10,10 @@ import { oneNamed } from '../../runner/settings/suggest.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { namesRun } from '../../runner/store/run-folder.ts';
-import type { CheckFlags } from '../flags/command-options.ts';
 import { readEach, reportUnreadable } from '../shared/each-file.ts';
-import { hasColour } from '../shared/outcome.ts';
+import { hasColour } from '../shared/output.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
+import type { CheckFlags } from './check-options.ts';
 import { historyChunks, isSegment } from './history-files.ts';
 
 /**

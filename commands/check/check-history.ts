@@ -14,7 +14,7 @@ import {
 } from '../../checker/workloads.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import { STRONGEST } from '../flags/command-options.ts';
+import { STRONGEST } from './check-options.ts';
 
 export interface CheckedHistory {
   /** Path of the history. */

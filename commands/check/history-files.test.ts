@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { systemProgram } from '../../testing/servers/system-package.ts';
-import { STRONGEST } from '../flags/command-options.ts';
 import { type CheckedHistory, checkHistory } from './check-history.ts';
+import { STRONGEST } from './check-options.ts';
 import { historyChunks } from './history-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-check-'));

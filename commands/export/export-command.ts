@@ -7,7 +7,7 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { type OperatedCluster, ofVersion1 } from '../../runner/target/kubernetes/operators.ts';
 import { parseFlag } from '../flags/parse-flags.ts';
-import { warn } from '../shared/outcome.ts';
+import { warn } from '../shared/output.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
 
 export interface ExportFlags {

@@ -15,7 +15,7 @@ import { FILE_LIMITS, isThere, readText } from '../../runner/settings/read-text.
 import { SETTINGS, type SettingName, type Settings } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
-import { DEFAULT_CASE, type RunFlags } from '../shared/outcome.ts';
+import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
 
 /** Read from the current folder when no other file is asked for. */

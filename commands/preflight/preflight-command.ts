@@ -6,9 +6,10 @@ import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { Diagnosis } from '../../runner/target/diagnosis.ts';
+import type { RunFlags } from '../flags/common-flags.ts';
 import { resolve } from '../flags/resolve.ts';
 import { Interrupt } from '../shared/interrupt.ts';
-import { printResult, type RunFlags, sayFor } from '../shared/outcome.ts';
+import { printResult, sayFor } from '../shared/output.ts';
 import { preflight } from './preflight.ts';
 import { tryCase } from './try-case.ts';
 

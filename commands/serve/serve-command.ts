@@ -14,7 +14,7 @@ import type { RunFolder } from '../../runner/store/run-folder.ts';
 import { readStoredRun, type StoredRun } from '../../runner/store/stored-run.ts';
 import { camelCased, parseFlag, parseSettings } from '../flags/parse-flags.ts';
 import { outOf, resolve } from '../flags/resolve.ts';
-import { warn } from '../shared/outcome.ts';
+import { warn } from '../shared/output.ts';
 import { DataFolder } from './data-folder.ts';
 import { HURRY_US } from './hurry.ts';
 import { readMoment } from './moment.ts';

@@ -1,7 +1,7 @@
 import { span } from '../../reports/virtual-time.ts';
 import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
+import type { OutputFlags } from '../flags/common-flags.ts';
 import { Interrupt } from './interrupt.ts';
-import type { OutputFlags } from './outcome.ts';
 
 /** Interval between progress updates, on a terminal and elsewhere; wall ms. */
 const TERMINAL_MS = 1000;

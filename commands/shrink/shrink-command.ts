@@ -10,12 +10,12 @@ import { formatDuration } from '../../runner/settings/duration.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
-import { BUDGET_MS, type ShrinkFlags } from '../flags/command-options.ts';
 import { parseFlag, wallMs } from '../flags/parse-flags.ts';
 import { runNamed } from '../flags/resolve.ts';
 import { LongWork } from '../shared/long-work.ts';
-import { printResult, warn } from '../shared/outcome.ts';
+import { printResult, warn } from '../shared/output.ts';
 import type { NotReproduced } from './shrink.ts';
+import { BUDGET_MS, type ShrinkFlags } from './shrink-options.ts';
 
 /** A shorter budget is used up by starting the workers. */
 const BUDGET_MIN_MS = 2000;

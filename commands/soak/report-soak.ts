@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { StoreError } from '../../runner/store/store-error.ts';
+import type { OutputFlags } from '../flags/common-flags.ts';
 import { parseFlag } from '../flags/parse-flags.ts';
 import { outOf } from '../flags/resolve.ts';
 import { writeGithubNote } from '../shared/github-output.ts';
-import { type OutputFlags, printResult, warn } from '../shared/outcome.ts';
+import { printResult, warn } from '../shared/output.ts';
 import { mergeSoaks } from './merge-soaks.ts';
 import type { SoakEnd } from './soak.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';

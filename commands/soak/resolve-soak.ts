@@ -13,9 +13,9 @@ import {
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
+import { DEFAULT_CASE } from '../flags/common-flags.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';
-import { DEFAULT_CASE } from '../shared/outcome.ts';
 import { ALL_CASES, LATER_NEMESES } from './generate-run.ts';
 import { differenceOf, fromProject } from './plan-files.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';

@@ -7,7 +7,7 @@ import { findingOnDisk } from '../../runner/worker/finding-on-disk.ts';
 import { keepStderr, type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { warn } from '../shared/outcome.ts';
+import { warn } from '../shared/output.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';

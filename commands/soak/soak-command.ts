@@ -3,7 +3,7 @@ import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { withPasteable } from '../flags/pasteable.ts';
 import { DEFAULT_CONFIG } from '../flags/resolve.ts';
 import { Interrupt } from '../shared/interrupt.ts';
-import { sayFor } from '../shared/outcome.ts';
+import { sayFor } from '../shared/output.ts';
 import { ALL_CASES } from './generate-run.ts';
 import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { SETTING_LIST, type SettingName } from '../../runner/settings/settings.ts';
+import type { OutputFlags } from '../flags/common-flags.ts';
 import type { RawFlags, Texts } from '../flags/parse-flags.ts';
 import {
   defaultOf,
@@ -10,7 +11,6 @@ import {
   withConfig,
   withOutput,
 } from '../flags/setting-options.ts';
-import type { OutputFlags } from '../shared/outcome.ts';
 import { isGenerated, SWARM_DIMENSIONS } from './swarm.ts';
 import { ANY_RUNS, formatRunTime, REAL_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 

@@ -2,11 +2,11 @@ import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
-import { WORKER_JOBS, type WorkerFlags } from '../flags/command-options.ts';
 import { parseFlag } from '../flags/parse-flags.ts';
 import { Interrupt } from '../shared/interrupt.ts';
-import { sayFor } from '../shared/outcome.ts';
+import { sayFor } from '../shared/output.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
+import { WORKER_JOBS, type WorkerFlags } from './worker-options.ts';
 
 /** Time for the last output to be written; wall ms. */
 const EXIT_DELAY_MS = 500;

@@ -1,22 +1,5 @@
-import type { RawFlags } from '../flags/parse-flags.ts';
+import type { OutputFlags } from '../flags/common-flags.ts';
 import { pasteable } from '../flags/pasteable.ts';
-
-export const DEFAULT_CASE = 'ledger';
-
-export interface OutputFlags {
-  readonly json?: true;
-  readonly quiet?: true;
-  /** Treat the end of standard input as an interrupt, so that a child stops with its parent. */
-  readonly tied?: true;
-}
-
-/** Flags of `run` and `plan`: the unparsed settings, and a few others. */
-export type RunFlags = RawFlags &
-  OutputFlags & {
-    /** `false`: read no configuration file, not even the default one. */
-    readonly config?: string | false;
-    readonly plan?: string;
-  };
 
 /** Returns a function that prints progress to standard error, except with `--quiet`. */
 export function sayFor({ quiet }: OutputFlags): (text: string) => void {

@@ -1,0 +1,34 @@
+import type { Command } from 'commander';
+import { MODEL_NAMES, type ModelName } from '../../checker/isolation/models.ts';
+import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
+import type { OutputFlags } from '../flags/common-flags.ts';
+import type { Texts } from '../flags/parse-flags.ts';
+
+export type CheckFlags = Texts<'workload' | 'model' | 'total' | 'initialValue'> &
+  Pick<OutputFlags, 'json'>;
+
+/** The default model: it allows no anomaly. */
+export const STRONGEST: ModelName = 'strict-serializable';
+
+const FORMATS = `
+A history is a file of operations as Jepsen writes them (EDN, JSON or its log), one of etcd's
+robustness tests, or one of Wavetank's. It may be compressed or incomplete. You can also name a
+folder that holds a history, last for the latest run, or - for standard input.
+
+Models: ${MODEL_NAMES.join(', ')
+  .replace(/(.{1,90})(?: |$)/g, '$1\n  ')
+  .trimEnd()}`;
+
+export function withCheckOptions(command: Command): Command {
+  return command
+    .description('check histories that Jepsen or another tool recorded')
+    .option('--workload <name>', `${WORKLOAD_NAMES.join(', ')} (default: detected)`)
+    .option('--model <name>', `consistency model to check (default: ${STRONGEST})`)
+    .option('--total <n>', 'bank: expected sum of all balances (default: that of the first read)')
+    .option(
+      '--initial-value <value>',
+      'value of registers and counters before the first write, or any (default: nil)',
+    )
+    .option('--json', 'print the result as one JSON object')
+    .addHelpText('after', FORMATS);
+}
