@@ -53,7 +53,12 @@ export class HistoryReader implements TapeSink {
     this.events.take();
   }
 
+  /** A log may have been copied from a web page, or saved with carriage returns alone. */
   line(text: string): void {
+    for (const each of text.replaceAll('\u00a0', ' ').split('\r')) this.readLine(each);
+  }
+
+  private readLine(text: string): void {
     const { log, reader } = this;
     // A history may have been pasted below some lines of the log.
     const isPasted = log.isDetected && !log.hasOperations && ONE_LINE_OPERATION.test(text);

@@ -63,6 +63,20 @@ describe('a history is the same', () => {
   });
 });
 
+test.each([
+  ['no-break spaces', '\u00a0', '\n'],
+  ['carriage returns alone', '\t', '\r'],
+])('a log with %s is read', async (_, space, newline) => {
+  const lines = [
+    '0 :invoke :write 1',
+    '0 :info :write 1 :timeout',
+    '1 :invoke :read nil',
+    '1 :ok :read 1',
+  ];
+  const log = lines.join(newline).replaceAll(' ', space);
+  expect(await checked('jepsen.log', log)).toMatchObject({ verdict: 'valid', notes: [] });
+});
+
 test('the readable part of a truncated compressed file is checked', async () => {
   const packed = new Uint8Array(gzipSync(LINES));
   const { verdict, operations } = await checked('cut.gz', packed.subarray(0, packed.length / 2));

@@ -30,7 +30,7 @@ export function alarmRecordIncident(lines: readonly string[]): Incident {
       isInSql = false;
     } else if (isInSql && !AFTER_SQL.test(line)) fields?.set('sql', `${fields.get('sql')} ${line}`);
     else if (name !== undefined) {
-      fields?.set(name, value);
+      fields?.set(name, value.trim());
       isInSql = name === 'sql';
     }
   }

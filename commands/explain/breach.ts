@@ -30,7 +30,7 @@ export class Breach {
   lastMs: number;
   /** The start of the statement, if an entry has its running time. */
   startMs: number | undefined;
-  /** The last time that `expensive_query` showed it running. */
+  /** The last time that a periodic entry showed it running. */
   runningMs = Number.NEGATIVE_INFINITY;
   sql = '';
   digest = '';
@@ -155,6 +155,9 @@ export class Breach {
     const lastSeenMs = Math.max(this.lastMs, this.runningMs);
     const start = startOf(entry, ms);
     if (start !== undefined) return start > lastSeenMs;
+    // The message rounds down to seconds.
+    const selectedMs = ms - survivedMsIn(entry) - 1000;
+    if (survivedMsIn(entry) > 0 && selectedMs <= lastSeenMs) return false;
     if (this.error !== undefined && ms - lastSeenMs > SILENCE_MS) return true;
     return this.hasOtherSql(entry.text('sql', 'sql text') ?? '');
   }
@@ -181,6 +184,11 @@ export class Breach {
 export function startOf(entry: LogEntry, ms: number): number | undefined {
   const seconds = entry.number('cost_time');
   return seconds === undefined ? undefined : ms - seconds * 1000;
+}
+
+/** The time since the selection, in "failed to kill the top-consumer in 65s"; otherwise 0. */
+export function survivedMsIn({ message }: LogEntry): number {
+  return Number(/consumer\s*in\s*(\d+)s/.exec(message)?.[1] ?? 0) * 1000;
 }
 
 /** The lowest value of `tidb_expensive_query_time_threshold`. */

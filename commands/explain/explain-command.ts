@@ -8,6 +8,7 @@ import { renderExplanation } from './incident-text.ts';
 import { Incidents } from './incidents.ts';
 import { filesInArchive, isArchive, type LogFile } from './log-archive.ts';
 import { LogReader, MAX_RECORD_BYTES } from './log-reader.ts';
+import { withoutRotationTime } from './log-time.ts';
 
 /**
  * `wavetank explain`: reports the memory incidents in logs. Among several files, one that is not a
@@ -77,7 +78,7 @@ async function* withLineLimit(
   }
 }
 
-/** The name that all files of one server share: TiDB adds a timestamp to rotated files. */
+/** The name that all files of one server share. */
 function serverOf(file: string): string {
-  return file.replace(/-\d{4}-\d\d-\d\dT[\d.-]+(?=\.log)/, '').replace(/\.(gz|zst|xz|bz2)$/, '');
+  return withoutRotationTime(file).replace(/\.(gz|zst|xz|bz2)$/, '');
 }

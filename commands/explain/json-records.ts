@@ -4,6 +4,8 @@
  * the server. TiDB can also log JSON itself.
  */
 
+import { parseLimitError } from './limit-error.ts';
+
 export interface JsonRecord {
   readonly node: string;
   readonly text: string;
@@ -95,7 +97,9 @@ function lineIn(record: Fields): string | undefined {
     return [name, isBytes ? Buffer.from(value as number[]).toString() : value];
   });
   const lines = texts.filter((each): each is [string, string] => typeof each[1] === 'string');
-  const found = lines.find(([, text]) => TIDB_ENTRY.test(text));
+  const found =
+    lines.find(([, text]) => TIDB_ENTRY.test(text)) ??
+    lines.find(([, text]) => parseLimitError(text));
   return (found ?? lines.find(([name]) => LINE_NAMES.test(name)))?.[1];
 }
 

@@ -105,6 +105,14 @@ export function parseLimitError(error: string): LimitError | undefined {
   };
 }
 
+/** An error of a local file, which is that of a spill only if other entries show one. */
+export function fileErrorIn(entry: LogEntry): LimitError | undefined {
+  const text = firstLine(entry.text('err') ?? '');
+  const isLocal = /^(?:open|write|read|mkdir|stat) \//.test(text);
+  if (!isLocal || !FILE_ERROR.test(withoutSpaces(text))) return undefined;
+  return { limit: 'spill', isPanicText: false, isFromClient: false, text, connection: undefined };
+}
+
 /** A bug in TiDB's code, such as a nil pointer dereference. */
 export function runtimeErrorIn(entry: LogEntry): string | undefined {
   if (!entry.has(/runtime error/)) return undefined;

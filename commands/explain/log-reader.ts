@@ -50,7 +50,9 @@ export class LogReader {
   push(line: string): void {
     this.text.number++;
     if (line === '') return;
-    const plain = line.includes('\u001b') ? stripVTControlCharacters(line) : line;
+    let plain = line.includes('\u001b') ? stripVTControlCharacters(line) : line;
+    // Text that was copied from a web page has no-break spaces.
+    if (plain.includes('\u00a0')) plain = plain.replaceAll('\u00a0', ' ');
     // Classic Mac OS ends lines with a carriage return alone.
     if (plain.includes('\r')) for (const each of plain.split('\r')) this.read(each);
     else this.read(plain);

@@ -3,7 +3,7 @@ import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';
 import { LogEntry } from './log-entry.ts';
 import { LogOrder } from './log-order.ts';
-import { timeAt } from './log-time.ts';
+import { timeAt, withoutRotationTime } from './log-time.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { parseKillLine } from './oom-kills.ts';
 import { ThrottleRuns } from './throttle-runs.ts';
@@ -150,7 +150,9 @@ export class LogText {
   nodeOf(prefix: string): string {
     const isJsonValue = /":\s*"$/.test(prefix);
     if (isJsonValue || !/[a-z]/i.test(prefix)) return this.file;
-    const name = prefix.replace(NOT_A_NAME, ' ').replace(/:*(?:\s+|$)/g, ' ');
+    const name = withoutRotationTime(prefix)
+      .replace(NOT_A_NAME, ' ')
+      .replace(/:*(?:\s+|$)/g, ' ');
     return SYSLOG.exec(prefix)?.[1] ?? (name.replace(/ +/g, ' ').trim() || this.file);
   }
 
@@ -248,7 +250,7 @@ export class LogText {
     const node = this.node ?? this.nodeOf(prefix);
     if (this.throttles.absorbs(text.slice(head), node)) return;
     // A slice keeps its whole parent string alive, here a chunk of the file; a copy does not.
-    const own = ` ${unquoted(text.slice(head))}`.replaceAll('\u00a0', ' ').slice(1);
+    const own = ` ${unquoted(text.slice(head))}`.slice(1);
     const entry = new LogEntry(own, node, prefix);
     const isError = entry.message === 'command dispatched failed';
     if (isError && entry.text('err') === undefined && !/\]\s*$/.test(text)) {

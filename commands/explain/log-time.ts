@@ -8,6 +8,11 @@ const SYSLOG = /\b([A-Z][a-z]{2}) +(\d\d?) (\d\d:\d\d:\d\d)(?: (\d{4})\b)?/;
 /** Seconds since boot, from `dmesg`. */
 const UPTIME = /\[\s*(\d+)\.\d{6}\]/;
 
+/** A file name without the timestamp that TiDB adds when it rotates its log. */
+export function withoutRotationTime(file: string): string {
+  return file.replace(/-\d{4}-\d\d-\d\dT[\d.-]+(?=\.log)/, '');
+}
+
 /** The first timestamp in a text, without its zone; empty if there is none. */
 export function timeIn(text: string): string {
   const [all, year, month, day, clock] = TIMESTAMP.exec(text) ?? [];

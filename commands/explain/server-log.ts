@@ -1,7 +1,7 @@
-import { Breach, LARGE_STATEMENT_BYTES, reportsBreach, startOf } from './breach.ts';
+import { Breach, LARGE_STATEMENT_BYTES, reportsBreach, startOf, survivedMsIn } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
-import { type LimitError, limitErrorIn, runtimeErrorIn } from './limit-error.ts';
+import { fileErrorIn, type LimitError, limitErrorIn, runtimeErrorIn } from './limit-error.ts';
 import type { LogEntry } from './log-entry.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
@@ -215,9 +215,9 @@ export class ServerLog {
     if (isNext) this.close(known, 'connection continued');
     const breach = this.breachOf(connection, entry, ms);
     if (kind === 'victim running') {
-      const seconds = Number(/in\s*(\d+)s/.exec(entry.message)?.[1] ?? 0);
       const sinceMs = ms - (breach.steps.get('victim') ?? ms);
-      breach.survivedMs = Math.max(breach.survivedMs, sinceMs, seconds * 1000);
+      breach.survivedMs = Math.max(breach.survivedMs, sinceMs, survivedMsIn(entry));
+      breach.runningMs = ms;
     }
     breach.record(kind, entry, ms);
     breach.risk ??= this.risk;
@@ -228,14 +228,17 @@ export class ServerLog {
   }
 
   private readFailure(entry: LogEntry, ms: number): void {
-    const error = limitErrorIn(entry);
+    // A file error or a runtime error right after a spill is taken to be the end of that spill.
+    const isAfterSpill = this.unattributed.hasSpillSince(ms - AFTERMATH_MS);
+    const error = limitErrorIn(entry) ?? (isAfterSpill ? fileErrorIn(entry) : undefined);
+    const isSpillBug = isAfterSpill && runtimeErrorIn(entry) !== undefined;
     const connection = connectionOf(entry) ?? error?.connection ?? '';
     const known = this.open.get(connection);
     // A limit error ends the statement that reached the limit, however its SQL is spelled.
     const lastSeenMs = Math.max(known?.lastMs ?? ms, known?.runningMs ?? 0);
     const isKnown = error !== undefined && ms - lastSeenMs < 2 * PAUSE_MS;
     if (!isKnown && known?.precedes(entry, ms) === true) this.close(known, 'connection continued');
-    if (error === undefined && !this.open.has(connection)) {
+    if (error === undefined && !isSpillBug && !this.open.has(connection)) {
       this.expensive.delete(connection);
       if (isAboutMemory(entry)) this.findings.unrecognized(entry);
       return;
@@ -245,7 +248,7 @@ export class ServerLog {
     breach.error = error ?? breach.error;
     breach.runtimeError ??= runtimeErrorIn(entry);
     breach.failure = entry;
-    if (breach.isOnlyLarge) breach.record('failed', entry, ms);
+    if (breach.isOnlyLarge && !isSpillBug) breach.record('failed', entry, ms);
     else this.assign(breach, 'failed', entry, ms);
     this.close(breach, 'failed');
     remember(this.endedMs, connection, ms);

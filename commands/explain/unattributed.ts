@@ -53,6 +53,12 @@ export class UnattributedEntries {
     part.record(kind, entry, ms);
   }
 
+  hasSpillSince(ms: number): boolean {
+    const part = this.groups.at(-1)?.part;
+    if (part === undefined || part.lastMs < ms) return false;
+    return part.steps.has('rows spilled') || part.steps.has('groups spilled');
+  }
+
   /** Gives a statement the entries since its start or, if that is unknown, the most recent ones. */
   claim(breach: Breach, ms: number): void {
     const { groups } = this;
