@@ -34,7 +34,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   let exitCode: number = EXIT.unknown;
   const interrupt = new Interrupt(progress.say, flags.tied, () => process.exit(exitCode));
   const stopping = (): boolean => interrupt.asked;
-  const judged = (summary: RunSummary): void => {
+  const onVerdict = (summary: RunSummary): void => {
     exitCode = summary.exitCode;
   };
   const unwritable = (error: StoreError): void => {
@@ -46,7 +46,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
     out,
     progress,
     stopping,
-    judged,
+    onVerdict,
     unwritable,
   }).finally(() => {
     progress.done();
@@ -59,7 +59,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   return report.summary.exitCode;
 }
 
-/** Tells the parent process when the setup phase is over. */
+/** Notifies the parent process when the setup phase is over. */
 function reportingToSupervisor(progress: Progress): Progress {
   const loaded = attachToSupervisor();
   return {

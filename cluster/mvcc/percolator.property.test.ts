@@ -130,7 +130,7 @@ function* commitAll(world: MvccWorld, client: MvccClient, commit: Commit): Runni
   let commitTs: number | undefined;
   if (prewritten === 'locked') commitTs = yield* commitPrimary(world, client);
   else if (prewritten !== 'refused') commitTs = prewritten;
-  world.tell(startTs, commitTs === undefined ? 'failed' : 'committed');
+  world.report(startTs, commitTs === undefined ? 'failed' : 'committed');
   for (const name of names) {
     yield;
     if (commitTs === undefined) client.rollback(name);

@@ -61,7 +61,7 @@ class Trial {
     this.world = new PdWorld(
       { seed: '7', config: CONFIG, schedulers: [], bugs },
       {
-        told: (_store, response) => this.judge(response),
+        onResponse: (_store, response) => this.checkResponse(response),
         refused: ({ info }) => this.broken.push(`region ${info.id} is stale`),
       },
     );
@@ -141,7 +141,7 @@ class Trial {
   }
 
   /** Checks a command when it is issued: it must not promote a lagging peer. */
-  private judge(response: RegionHeartbeatResponse): void {
+  private checkResponse(response: RegionHeartbeatResponse): void {
     this.look();
     if (response.kind !== 'change-peer') return;
     const { model } = this.world;

@@ -293,17 +293,17 @@ describe('a disk', () => {
   function diskOf(pair: Pair) {
     const disk = new Disk(pair.world, 1, PROFILE);
     const durable: string[] = [];
-    const told: string[] = [];
+    const synced: string[] = [];
     const write = (name: string): void => {
-      const done = (): void => void told.push(`${name}@${pair.world.nowUs}`);
+      const done = (): void => void synced.push(`${name}@${pair.world.nowUs}`);
       disk.write(pair.server, () => durable.push(name), done);
     };
-    return { disk, durable, told, write };
+    return { disk, durable, synced, write };
   }
 
   test('that is slow takes a multiple of its sync time, and the normal time once healed', () => {
     const pair = new Pair();
-    const { disk, told, write } = diskOf(pair);
+    const { disk, synced, write } = diskOf(pair);
     disk.impose('slow', { kind: 'slow', factor: 10 });
     write('a');
     pair.runTo(5000);
@@ -311,32 +311,32 @@ describe('a disk', () => {
     disk.lift('slow');
     write('b');
     pair.runTo(10_000);
-    expect(told).toEqual(['a@3000', 'b@5300']);
+    expect(synced).toEqual(['a@3000', 'b@5300']);
   });
 
   test('that is healed during a slow sync completes that sync at normal speed', () => {
     const pair = new Pair();
-    const { disk, told, write } = diskOf(pair);
+    const { disk, synced, write } = diskOf(pair);
     disk.impose('slow', { kind: 'slow', factor: 1000 });
     write('a');
     pair.runTo(5000);
     disk.lift('slow');
     pair.runTo(SECOND_US);
-    expect(told).toEqual(['a@5300']);
+    expect(synced).toEqual(['a@5300']);
   });
 
   test('that stalls completes no sync until it is healed', () => {
     const pair = new Pair();
-    const { disk, told, durable, write } = diskOf(pair);
+    const { disk, synced, durable, write } = diskOf(pair);
     write('a');
     disk.impose('stuck', { kind: 'stall' });
     pair.runTo(1000);
     write('b');
     pair.runTo(SECOND_US);
-    expect([durable, told]).toEqual([[], []]);
+    expect([durable, synced]).toEqual([[], []]);
     disk.lift('stuck');
     pair.runTo(2 * SECOND_US);
-    expect(told).toEqual(['a@1000000', 'b@1000300']);
+    expect(synced).toEqual(['a@1000000', 'b@1000300']);
   });
 
   test('of a killed process keeps all writes; a power cut keeps a prefix', () => {

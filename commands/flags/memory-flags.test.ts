@@ -73,9 +73,9 @@ describe('a size', () => {
     ['1 GiB', 2 ** 30, '1GB'],
     ['1.5g', 1.5 * 2 ** 30, '1536MB'],
     ['16mb', 2 ** 24, '16MB'],
-  ])('%s is %d bytes, printed as %s', (text, bytes, told) => {
+  ])('%s is %d bytes, printed as %s', (text, bytes, formatted) => {
     expect(parseBytes(text)).toBe(bytes);
-    expect(formatByteSize(bytes)).toBe(told);
+    expect(formatByteSize(bytes)).toBe(formatted);
   });
 
   test.each(['', '0', '-1', '1,5GB', '0.3KB', '16 M B', '99999999TB'])('is not "%s"', (text) => {

@@ -45,8 +45,10 @@ const RIVAL_CANDIDATES = [
 
 /** Defects that violate an invariant within the first second, without any fault. */
 const DETECTED_WITHOUT_FAULTS = [
-  ...(['raft.ack-before-persist', 'raft.vote-not-persisted-before-reply'] as const),
-  ...(['raft.leader-counts-itself-before-persist', 'raft.pre-vote-bumps-term'] as const),
+  'raft.ack-before-persist',
+  'raft.vote-not-persisted-before-reply',
+  'raft.leader-counts-itself-before-persist',
+  'raft.pre-vote-bumps-term',
 ] as const;
 
 /** PD moves a region to other stores, several voters at a time. */

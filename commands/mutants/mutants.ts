@@ -161,7 +161,7 @@ class MutantRuns {
     const end = await runInWorker(this.pool, options, place, limits);
     const run = { seed, bugs, command, ...finding(end) };
     const expected = bugs.length === recipe.bugs.length ? 'invalid' : 'valid';
-    const isKept = keep && run.verdict === 'invalid' && end.kind === 'judged';
+    const isKept = keep && run.verdict === 'invalid' && end.kind === 'verdict';
     if (isKept) return end.summary.report === '' ? run : { ...run, report: end.summary.report };
     if (run.verdict === expected) rmSync(place, { recursive: true, force: true });
     return run;
@@ -183,7 +183,7 @@ type Finding = Omit<MutantRun, 'seed' | 'bugs' | 'command'>;
 function finding(end: RunEnd): Finding {
   const nothing = { check: '', cause: '', alarms: [], wallSeconds: 0 };
   if (end.kind === 'stopped') return { ...nothing, verdict: 'stopped' };
-  if (end.kind !== 'judged') {
+  if (end.kind !== 'verdict') {
     return { ...nothing, verdict: 'failed', check: 'worker', cause: end.cause };
   }
   const { verdict, cause, wallSeconds, runDir, checks } = end.summary;

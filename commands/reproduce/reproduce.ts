@@ -103,7 +103,7 @@ async function runColumn(
   const limits = { timeoutMs, graceMs: GRACE_MS, stop, reached };
   reached(0);
   const end = await runInWorker(pool, options, out, limits);
-  if (end.kind === 'judged') {
+  if (end.kind === 'verdict') {
     const { summary } = end;
     const logs = reportOf(summary)?.memory?.worst?.logs ?? [];
     return { ...common, summary, trouble: '', lines: runsOf(logs.map(({ line }) => line)) };

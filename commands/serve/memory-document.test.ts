@@ -83,7 +83,7 @@ class Reader {
   }
 }
 
-type Chapter = (reader: Reader, profile: ProfileName) => Promise<void>;
+type Section = (reader: Reader, profile: ProfileName) => Promise<void>;
 
 const MEMORY_USAGE = `INSTANCE MEMORY_TOTAL MEMORY_LIMIT MEMORY_CURRENT MEMORY_MAX_USED CURRENT_OPS
 SESSION_KILL_LAST SESSION_KILL_TOTAL GC_LAST GC_TOTAL DISK_USAGE QUERY_FORCE_DISK`;
@@ -99,7 +99,7 @@ const GROUPED =
   'group by t1.a, t2.a, t3.a';
 
 /** A statement holds more than `tidb_mem_quota_query`. */
-const quota: Chapter = async (reader, profile) => {
+const quota: Section = async (reader, profile) => {
   await reader.does('CREATE TABLE c (a int primary key)', insert('c', 1000));
   for (const [text, bytes] of [
     ['8 << 30', 8 * 2 ** 30],
@@ -123,7 +123,7 @@ const quota: Chapter = async (reader, profile) => {
 };
 
 /** All statements together hold more than `tidb_server_memory_limit`. */
-const serverLimit: Chapter = async (reader, profile) => {
+const serverLimit: Section = async (reader, profile) => {
   const limited = await reader.types('SET GLOBAL tidb_server_memory_limit = "32GB"');
   if (profile === 'v5.5.0-nightly') {
     expect(limited).toMatch(/ERROR 1193 .*tidb_server_memory_limit/);
@@ -156,7 +156,7 @@ const serverLimit: Chapter = async (reader, profile) => {
 };
 
 /** The node nears its memory limit. */
-const alarm: Chapter = async (reader, profile) => {
+const alarm: Section = async (reader, profile) => {
   // Later versions have variables instead of the file's items.
   const configured = await reader.types('SHOW CONFIG WHERE name LIKE "%memory-usage-alarm-ratio"');
   const shown = profile === 'v5.5.0-nightly' ? 2 : 0;
@@ -192,7 +192,7 @@ function recordIn(reader: Reader): string {
 }
 
 /** Readers are throttled first. If responses still outrun the spill, the sort is cancelled. */
-const flowControl: Chapter = async (reader) => {
+const flowControl: Section = async (reader) => {
   await reader.does('SPLIT TABLE c BY (200), (400), (600), (800)');
   await reader.types(
     'SET tidb_enable_rate_limit_action = ON',
@@ -206,7 +206,7 @@ const flowControl: Chapter = async (reader) => {
  * HashAgg spills its groups and continues. Its other memory matters at a small scale: here memory
  * is a 64th of the document's, and its table has a quarter of the rows.
  */
-const spilling: Chapter = async (reader, profile) => {
+const spilling: Section = async (reader, profile) => {
   const set = `SET tidb_mem_quota_query = ${2 ** 30 / 64}`;
   await reader.does('CREATE TABLE t(a int)', insert('t', 64));
   const parallel = await reader.types(set, GROUPED);
@@ -231,14 +231,14 @@ function toml(quota: number): string {
 test.each(PROFILE_NAMES)(
   'the document holds on %s',
   async (profile) => {
-    for (const [scale, chapters] of [
+    for (const [scale, sections] of [
       [SCALE, [quota, serverLimit, alarm, flowControl]],
       [64, [spilling]],
     ] as const) {
       const reader = new Reader();
       await reader.start(profile, toml(32 * GIB), scale);
       try {
-        for (const chapter of chapters) await chapter(reader, profile);
+        for (const section of sections) await section(reader, profile);
       } finally {
         await reader.stop();
       }

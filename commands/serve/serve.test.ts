@@ -119,13 +119,13 @@ describe('mysql2, over TCP', () => {
 
   test('gets the types, signs and lengths of columns', async () => {
     const [, fields] = await db.query('SELECT ub, de, vc, bl FROM typed');
-    const told = fields.map(({ name, columnType, flags, characterSet }) => [
+    const described = fields.map(({ name, columnType, flags, characterSet }) => [
       name,
       columnType,
       Number(flags) & 32,
       characterSet,
     ]);
-    expect(told).toEqual([
+    expect(described).toEqual([
       ['ub', 8, 32, 63],
       ['de', 0xf6, 0, 63],
       ['vc', 0xfd, 0, 46],

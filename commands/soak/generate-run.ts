@@ -18,9 +18,23 @@ export const ALL_CASES = 'all';
  * `posting` is write-heavy, `memory` reads a large table with little memory.
  */
 const CASE_ROTATION: readonly (CaseName | 'posting' | 'memory')[] = [
-  ...(['bank', 'posting', 'list-append', 'memory', 'register', 'posting'] as const),
-  ...(['rw-register', 'long-fork', 'memory', 'bank2', 'posting', 'monotonic'] as const),
-  ...(['memory', 'pbank', 'posting', 'sequential', 'memory'] as const),
+  'bank',
+  'posting',
+  'list-append',
+  'memory',
+  'register',
+  'posting',
+  'rw-register',
+  'long-fork',
+  'memory',
+  'bank2',
+  'posting',
+  'monotonic',
+  'memory',
+  'pbank',
+  'posting',
+  'sequential',
+  'memory',
 ];
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
@@ -80,10 +94,7 @@ function generateFaults(
     (runTimeUs > SCHEDULER_RUN_MAX_US && name.endsWith('-scheduler'));
   const others = nemeses.filter((name) => !isLeftOut(name));
   const rng = new Rng(seed, 'draw/faults');
-  const mix = pick(rng, [
-    ...(['none', 'others'] as const),
-    ...(['storm', 'storm', 'storm', 'storm', 'both', 'both'] as const),
-  ]);
+  const mix = pick(rng, ['none', 'others', 'storm', 'storm', 'storm', 'storm', 'both', 'both']);
   // Without it, regions never change in a short run.
   const shuffle = rng.chance(1, 2) && all.includes('region-shuffle') ? ['region-shuffle'] : [];
   if (mix === 'none') return { nemeses: shuffle };
@@ -239,10 +250,7 @@ function minQuotaBytes({ accounts = 0, tmpStorage, tmpStorageQuotaBytes }: Gener
   return (canSpill ? Math.ceil(accounts / 2) : accounts) * 1024;
 }
 
-const WEIGHTED_PROFILES = [
-  ...(['v8.5.0', 'v8.5.0', 'v8.5.0'] as const),
-  ...(['v6.5.0', 'v5.5.0-nightly'] as const),
-] as const;
+const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-nightly'] as const;
 
 /**
  * Half of the runs are short, with the same amount of work, so that transactions conflict. Long

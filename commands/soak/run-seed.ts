@@ -65,9 +65,9 @@ export async function runSeed(
   const options = optionsOfSeed(seed, plan);
   const end = await runInWorker(pool, options, out, limits);
   if (end.kind === 'stopped') return undefined;
-  if (end.kind !== 'judged') keepStderr(out, end.stderr);
+  if (end.kind !== 'verdict') keepStderr(out, end.stderr);
   const first = findingOfRun(end);
-  const summary = end.kind === 'judged' ? end.summary : undefined;
+  const summary = end.kind === 'verdict' ? end.summary : undefined;
   if (first.outcome !== 'valid')
     for (const text of summary?.warnings ?? []) warn(`seed ${seed}: ${text}`);
   if (!plan.checkDeterminism || summary === undefined || summary.hash === '') {
@@ -86,7 +86,7 @@ export async function recoverFinding(out: string): Promise<SeedEnd | undefined> 
   const found = await findingOnDisk(out);
   if (found === undefined) return undefined;
   const { options, summary } = found;
-  return result(options, findingOfRun({ kind: 'judged', summary }), summary, out, false);
+  return result(options, findingOfRun({ kind: 'verdict', summary }), summary, out, false);
 }
 
 /** The result of a seed whose worker left no run. */
@@ -172,7 +172,7 @@ async function replayed(
 }
 
 function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Finding {
-  if (end.kind !== 'judged') return { outcome: end.kind, check: 'worker', cause: end.cause };
+  if (end.kind !== 'verdict') return { outcome: end.kind, check: 'worker', cause: end.cause };
   const { cause, checks } = end.summary;
   const outcome = outcomeOfRun(end.summary);
   if (outcome === 'valid') return { outcome, check: '', cause };

@@ -59,9 +59,15 @@ export const GENERATOR_VERSION = 2;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [
-  ...(['leader', 'leader', 'leader', 'leader'] as const),
-  ...(['follower', 'leader-and-follower', 'stale', 'stale'] as const),
-];
+  'leader',
+  'leader',
+  'leader',
+  'leader',
+  'follower',
+  'leader-and-follower',
+  'stale',
+  'stale',
+] as const;
 
 /** The settings of one seed, with pins applied. An omitted dimension takes the preset's value. */
 export function generateSettings(seed: string, swarm: Swarm): Settings {

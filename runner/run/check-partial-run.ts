@@ -16,14 +16,13 @@ import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { type Given, loadDefinitions } from './load-definitions.ts';
 
-/** The nodes' logs lie beside the report; when their lines were written died with the process. */
+/** The log files survive, but the virtual times of their lines were lost with the process. */
 const NO_LOGS: LogStore = { add() {}, window: () => windowOf([], 0) };
 
 /**
- * The report on a run that ended before there was a verdict: its process died, or its disk was
- * full. Its history is on disk up to the last moments, and a violation in it counts, whatever would
- * have followed. The report is kept as the run's own would have been. Undefined if there is no
- * violation.
+ * Checks the history of a run that ended without a verdict, because its process died or its disk
+ * was full. A violation in a partial history still counts, so it gets a report in the run's
+ * folder. Returns undefined if there is no violation.
  */
 export async function checkPartialRun(
   folder: RunFolder,
@@ -32,7 +31,7 @@ export async function checkPartialRun(
   const { options: recorded, versions } = folder.readRecord();
   const { options, kind } = await loadDefinitions(recorded, given);
   const workload = caseFor(options, kind);
-  const result = await judged(folder, workload, bucketLengthUs(options.runTimeUs));
+  const result = await checkHistory(folder, workload, bucketLengthUs(options.runTimeUs));
   if (compose(result.checks).verdict !== 'invalid') return undefined;
   const plan = decidePlan(options);
   const report = await composeReport({
@@ -48,11 +47,11 @@ export async function checkPartialRun(
     find: (indices) => operations(folder, new Set(indices)),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
-  return keep(folder, report);
+  return save(folder, report);
 }
 
 /** Writes the report if it can: a full disk may have ended the run, but the violation counts. */
-function keep(folder: RunFolder, report: RunReport): RunReport {
+function save(folder: RunFolder, report: RunReport): RunReport {
   try {
     folder.writeJson(FILES.run, { ...folder.readRecord(), summary: report.summary });
     return render(folder, report);
@@ -62,18 +61,18 @@ function keep(folder: RunFolder, report: RunReport): RunReport {
   }
 }
 
-async function judged(
+async function checkHistory(
   { path }: RunFolder,
   workload: ReturnType<typeof caseFor>,
   bucketUs: number,
 ): Promise<SimulationResult> {
-  const judge = workload.checker();
+  const checker = workload.checker();
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketUs);
   const quota = new ClientQuotaView();
   let simulatedUs = 0;
   for await (const op of readHistory(path)) {
-    judge.observe(op);
+    checker.observe(op);
     quota.observe(op);
     tally.add(op);
     series.add(op);
@@ -92,10 +91,10 @@ async function judged(
     series: series.finish(simulatedUs),
     breaches: quota.breaches,
     checks: [
-      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: 'its process died before its end' }),
+      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: 'the process died before the run ended' }),
       // The faults were not recorded, so only a violation can be trusted.
       ...quota.conclude([]).filter(({ verdict }) => verdict === 'invalid'),
-      ...judge.conclude(),
+      ...checker.conclude(),
     ],
   };
 }

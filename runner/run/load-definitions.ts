@@ -14,13 +14,13 @@ import { type RunOptions, topologyFor } from '../settings/options.ts';
 import { isThere } from '../settings/read-text.ts';
 import { UsageError } from '../settings/usage-error.ts';
 
-/** A run with its case, and with its plan if a nemesis is defined elsewhere. */
+/** A run with its case, and with its plan if it has a user-defined nemesis. */
 export interface Loaded {
   readonly options: RunOptions;
   readonly kind: CaseKind;
 }
 
-/** Definitions that a program hands over instead of naming a file. */
+/** Definitions that a program passes directly instead of naming a file. */
 export interface Given {
   readonly definition?: CaseDefinition | undefined;
   readonly nemeses?: readonly (Nemesis | string)[] | undefined;
@@ -30,9 +30,9 @@ export interface Given {
  * Loads the files that define the case and the nemeses of a run. Throws a `UsageError` for a file
  * that cannot be loaded, or that defines something else.
  */
-export async function loadDefinitions(asked: RunOptions, given: Given = {}): Promise<Loaded> {
-  const kind = await kindOf(asked.case, given.definition);
-  const options = await withNodes(asked);
+export async function loadDefinitions(requested: RunOptions, given: Given = {}): Promise<Loaded> {
+  const kind = await kindOf(requested.case, given.definition);
+  const options = await withNodes(requested);
   const { nemeses = options.nemeses } = given;
   if (options.plan !== undefined || nemeses.every((each) => isBuiltIn(each))) {
     return { options, kind };
@@ -42,7 +42,7 @@ export async function loadDefinitions(asked: RunOptions, given: Given = {}): Pro
   return { options: { ...options, plan: planOf(options, loaded) }, kind };
 }
 
-/** The options with the nodes of a cluster that only its API server knows. */
+/** Adds the topology of a Kubernetes cluster, which only its API server knows. */
 async function withNodes(options: RunOptions): Promise<RunOptions> {
   const { target, topology } = options;
   if (topology !== undefined || !isOnKubernetes(target)) return options;
@@ -63,8 +63,8 @@ export async function kindOf(name: string, definition?: CaseDefinition): Promise
 }
 
 /**
- * The plan that nemeses of others decide: refused if no cluster could carry it out. A fault that
- * comes again while it still lasts does no harm.
+ * Generates and validates the plan of user-defined nemeses. A fault may overlap an identical one,
+ * because that is harmless.
  */
 function planOf(options: RunOptions, nemeses: Nemesis[]): Plan {
   let plan: Plan;
@@ -97,19 +97,19 @@ async function load<T>(file: string, problemOf: (value: unknown) => string): Pro
   return checked((await defaultExportOf(file)) as T, `${file}: wrong default export`, problemOf);
 }
 
-/** @param problemOf why a value is not what it must be; empty if it is */
+/** @param problemOf returns why a value is invalid, or an empty string */
 function checked<T>(value: T, wrong: string, problemOf: (value: unknown) => string): T {
   const problem = problemOf(value);
   if (problem === '') return value;
   throw new UsageError(`${wrong}: ${problem}`);
 }
 
-/** Counted, since Node's cache of compiled code keeps a file for each address that it has seen. */
+/** A counter rather than a random value: Node's compile cache keeps a file for every URL. */
 let loads = 0;
 
 /**
- * Loaded anew each time: variables of the file begin each run with their first values, though a
- * worker runs one seed after the other.
+ * Reloads the file on every call, so that its variables are reset for each run even though a worker
+ * process runs many seeds.
  */
 async function defaultExportOf(file: string): Promise<unknown> {
   if (!isThere(file)) throw new UsageError(`no file ${file}`);
@@ -129,12 +129,14 @@ function whyNotLoaded(error: unknown, href: string): string {
     return `Node ${process.version} does not run TypeScript: ${remedy}`;
   }
   const message = messageOf(error);
-  const hasPlace = /:\d+$/.test(message);
-  return error instanceof SyntaxError && !hasPlace ? message + placeInSyntax(href) : message;
+  const hasLocation = /:\d+$/.test(message);
+  return error instanceof SyntaxError && !hasLocation
+    ? message + syntaxErrorLocation(href)
+    : message;
 }
 
-/** Node tells the place of a syntax error only when it prints it. */
-function placeInSyntax(href: string): string {
+/** Node reveals the location of a syntax error only when it prints the error. */
+function syntaxErrorLocation(href: string): string {
   const code = `import ${JSON.stringify(href)}`;
   const args = ['--input-type=module', '--eval', code];
   const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });

@@ -58,7 +58,7 @@ export interface RunRequest {
   /** Whether the user has asked to stop. */
   stopping(): boolean;
   /** Called once the verdict is on disk, before the report is rendered. */
-  judged?(summary: RunSummary): void;
+  onVerdict?(summary: RunSummary): void;
   /** Called with a write error that is not thrown because the run is invalid. */
   unwritable?(error: StoreError): void;
 }
@@ -122,7 +122,7 @@ export async function run(request: RunRequest): Promise<RunReport> {
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
   await write(() => folder.writeJson(FILES.run, { ...record, summary: report.summary }));
-  request.judged?.(report.summary);
+  request.onVerdict?.(report.summary);
   await write(() => {
     if (input.evidence !== undefined) folder.writeCheckpoints(input.evidence.checkpoints);
     folder.writeJson(FILES.metrics, report.series);

@@ -89,8 +89,8 @@ describe('a plan file', () => {
     const { faults } = readPlan('plan.yaml', text, topology, 600 * SECOND_US);
     const [first, , cut, skew] = faults;
     expect(first?.nemesis).toBe('by_hand');
-    const told = faults.map(({ atUs, fault, target }) => `${atUs / SECOND_US} ${fault} ${target}`);
-    expect(told).toEqual([
+    const lines = faults.map(({ atUs, fault, target }) => `${atUs / SECOND_US} ${fault} ${target}`);
+    expect(lines).toEqual([
       '0 pause tikv-0',
       '0 pause tikv-1',
       '30 partition pd-leader,tidb-0',

@@ -68,7 +68,7 @@ describe('a file that cannot be written', () => {
     expect(() => new AppendFile(path)).toThrow(`cannot write ${path}: no such file or directory`);
   });
 
-  test('because the disk is full is told without the words of the system call', () => {
+  test('because the disk is full is reported without the message of the system call', () => {
     const full = Object.assign(new Error('ENOSPC: no space left, write'), { code: 'ENOSPC' });
     const write = (): never => {
       throw full;

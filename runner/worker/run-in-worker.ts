@@ -9,7 +9,7 @@ import type { WorkerPool } from './worker-pool.ts';
 import type { TaskEnd, TaskLimits } from './worker-process.ts';
 
 export type RunEnd =
-  | { readonly kind: 'judged'; readonly summary: RunSummary }
+  | { readonly kind: 'verdict'; readonly summary: RunSummary }
   | Exclude<TaskEnd, { readonly kind: 'answered' | 'unwritable' }>;
 
 /**
@@ -34,7 +34,7 @@ export async function runInWorker(
     const end = await pool.perform(task, limits, alone);
     if (end.kind === 'answered') return [settle(end, limits), end.warm];
     const finding = await findingOnDisk(out, { since, options });
-    if (finding !== undefined) return [{ kind: 'judged', summary: finding.summary }, end.warm];
+    if (finding !== undefined) return [{ kind: 'verdict', summary: finding.summary }, end.warm];
     if (end.kind === 'unwritable') throw new StoreError(end.path, new Error(end.why));
     return [end, end.warm];
   };
@@ -47,7 +47,7 @@ export async function runInWorker(
 function settle(end: Extract<TaskEnd, { readonly kind: 'answered' }>, limits: TaskLimits): RunEnd {
   const { answer, late } = end;
   if (!isRunSummary(answer)) throw new Error(`unexpected response to a run: ${answer.schema}`);
-  if (!wasInterrupted(answer)) return { kind: 'judged', summary: answer };
+  if (!wasInterrupted(answer)) return { kind: 'verdict', summary: answer };
   if (limits.stop.aborted && !late) return { kind: 'stopped' };
   const cause = `no result within ${limits.timeoutMs / 1000} s of wall time`;
   return { kind: 'hung', cause, stderr: '' };

@@ -49,7 +49,7 @@ interface Known {
   /** Undefined until it is decided. */
   commitTs: number | undefined;
   /** The outcome reported to its client; undefined if that died before. */
-  told: 'committed' | 'failed' | undefined;
+  reported: 'committed' | 'failed' | undefined;
 }
 
 interface Observation {
@@ -118,13 +118,13 @@ export class MvccWorld {
 
   /** A client is about to prewrite these keys. */
   register(startTs: number, known: Pick<Known, 'primary' | 'names' | 'changes'>): void {
-    this.transactions.set(startTs, { ...known, commitTs: undefined, told: undefined });
+    this.transactions.set(startTs, { ...known, commitTs: undefined, reported: undefined });
   }
 
   /** The outcome of a transaction was reported to its client. */
-  tell(startTs: number, told: 'committed' | 'failed'): void {
+  report(startTs: number, reported: 'committed' | 'failed'): void {
     const known = this.transactions.get(startTs);
-    if (known !== undefined) known.told = told;
+    if (known !== undefined) known.reported = reported;
   }
 
   /** Records a read or a status check at a timestamp. */
@@ -167,9 +167,10 @@ export class MvccWorld {
       }
     }
     this.checkComplete();
-    for (const [startTs, { told, commitTs }] of this.transactions) {
-      if (told === undefined || (told === 'committed') === (commitTs !== undefined)) continue;
-      this.violations.push(`${startTs} ends at ${commitTs}, its client was told: ${told}`);
+    for (const [startTs, { reported, commitTs }] of this.transactions) {
+      if (reported === undefined || (reported === 'committed') === (commitTs !== undefined))
+        continue;
+      this.violations.push(`${startTs} ends at ${commitTs}, its client received: ${reported}`);
     }
     return this.violations;
   }

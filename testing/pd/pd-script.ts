@@ -89,7 +89,7 @@ export class PdScript implements CommandRunner {
         observe: (operator, reason) => this.observe(operator, reason),
       },
       {
-        told: (store, response) => this.say(`→ store ${store}: ${shownResponse(response)}`),
+        onResponse: (store, response) => this.say(`→ store ${store}: ${shownResponse(response)}`),
         refused: () => this.say('region is stale'),
       },
     );
@@ -166,7 +166,7 @@ export class PdScript implements CommandRunner {
   }
 
   private obey(region: ModelRegion): void {
-    const response = this.world.told.get(region.info.id);
+    const response = this.world.lastResponses.get(region.info.id);
     const changed = response === undefined ? [] : this.model.obey(response, this.nowUs);
     if (changed.length === 0) throw new ExpectedError('nothing is done');
     for (const one of changed) this.output.push(this.shownRegion(one));

@@ -12,7 +12,7 @@ const FIRST_ID = 1000;
 
 /** Observes PD's commands, and those that the model refuses. */
 export interface PdObserver {
-  told(store: number, response: RegionHeartbeatResponse): void;
+  onResponse(store: number, response: RegionHeartbeatResponse): void;
   refused(region: ModelRegion): void;
 }
 
@@ -29,7 +29,7 @@ export class PdWorld {
   /** Whether leaders execute PD's commands at once, and report it. */
   obeys = false;
   /** PD's last command to each region's leader. */
-  readonly told = new Map<number, RegionHeartbeatResponse>();
+  readonly lastResponses = new Map<number, RegionHeartbeatResponse>();
   private readonly observer: PdObserver;
   private nextId = FIRST_ID;
   private nextStoreHeartbeatUs = STORE_HEARTBEAT_US;
@@ -77,7 +77,7 @@ export class PdWorld {
     const response = this.pd.regionHeartbeat(heartbeat, this.nowUs);
     const accepted = this.pd.cluster.region(id);
     if (accepted === known || accepted === undefined) this.observer.refused(region);
-    if (response !== undefined) this.tell(this.model.leaderStore(region), response);
+    if (response !== undefined) this.deliver(this.model.leaderStore(region), response);
   }
 
   /** The leaders of these regions report, where they can. */
@@ -111,12 +111,12 @@ export class PdWorld {
   }
 
   private tick(): void {
-    for (const { store, response } of this.pd.tick(this.nowUs)) this.tell(store, response);
+    for (const { store, response } of this.pd.tick(this.nowUs)) this.deliver(store, response);
   }
 
-  private tell(store: number, response: RegionHeartbeatResponse): void {
-    this.observer.told(store, response);
-    this.told.set(response.region, response);
+  private deliver(store: number, response: RegionHeartbeatResponse): void {
+    this.observer.onResponse(store, response);
+    this.lastResponses.set(response.region, response);
     if (this.obeys) this.report(this.model.obey(response, this.nowUs));
   }
 }

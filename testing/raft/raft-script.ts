@@ -31,7 +31,7 @@ export class RaftScript implements CommandRunner {
   private world: RaftWorld | undefined;
   private readonly defects: RaftBug[];
   private readonly timeouts = new Map<number, number>();
-  private told = 0;
+  private reported = 0;
   private readonly commands: Readonly<Record<string, (args: Args) => readonly string[]>> = {
     cluster: (args) => this.cluster(args),
     peer: (args) => this.peer(args),
@@ -81,9 +81,9 @@ export class RaftScript implements CommandRunner {
     const { events } = this.now;
     this.now.events = [];
     const violations = this.now.safety.violations
-      .slice(this.told)
+      .slice(this.reported)
       .map((text) => `VIOLATED ${text}`);
-    this.told += violations.length;
+    this.reported += violations.length;
     return [...events, ...violations, ...shown];
   }
 

@@ -87,10 +87,10 @@ export class TikvScript implements CommandRunner {
     const shown = known(command.args) ?? [];
     const events = this.made?.world.events ?? [];
     if (this.made !== undefined) this.made.world.events = [];
-    const told = events.map(({ atUs, text }) =>
+    const eventLines = events.map(({ atUs, text }) =>
       timed ? `after ${Math.floor((atUs - sinceUs) / SECOND)}s ${text}` : text,
     );
-    return [...told, ...shown];
+    return [...eventLines, ...shown];
   }
 
   private get world(): TikvWorld {

@@ -5,13 +5,13 @@ import type { SqlType } from '../schema/catalog-type.ts';
 
 /** Error 1062: duplicate key. */
 export function duplicateEntry(key: Key): SqlError {
-  const { name } = key.space.told ?? key.space;
+  const { name } = key.space.display ?? key.space;
   return new SqlError(1062, `Duplicate entry '${keyTexts(key).join('-')}' for key '${name}'`);
 }
 
 /** The values of a key as error messages show them. */
 export function keyTexts({ space, values: held, spelled: values = held }: Key): string[] {
-  return (space.told?.types ?? values).map((type, at) => {
+  return (space.display?.types ?? values).map((type, at) => {
     const value = fromStored(values[at] ?? null, type as SqlType);
     return value === null ? 'NULL' : valueText(value, type as SqlType);
   });

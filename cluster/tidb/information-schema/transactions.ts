@@ -140,12 +140,12 @@ function keyInfo({ parts }: TidbNode, key: Key): string {
 
 /** A key in TiKV's encoding, in hexadecimal. */
 function rawKey({ space, values }: Key): string {
-  const { tableId, indexId, keyKinds, told } = space;
+  const { tableId, indexId, keyKinds, display } = space;
   const table = `74${int64(tableId)}5F`;
   const isNumber = indexId === 0 && keyKinds.length === 1 && keyKinds[0] === 'int';
   if (isNumber) return `${table}72${int64(values[0] as number | bigint)}`;
   const head = indexId === 0 ? '72' : `69${int64(indexId)}`;
-  return table + head + values.slice(0, told?.types.length).map(rawValue).join('');
+  return table + head + values.slice(0, display?.types.length).map(rawValue).join('');
 }
 
 /** TiDB's memcomparable encoding, except that dates and decimals are encoded as integers. */

@@ -198,7 +198,7 @@ function layout(table: TableShape): Pick<TableInfo, 'handle' | 'stored' | 'posit
     tableId: id,
     indexId: 0,
     name,
-    told: displayOf(table, 'PRIMARY', handle),
+    display: displayOf(table, 'PRIMARY', handle),
     keyKinds: typesAt(table, handle).map(storageKind),
     valueKinds: typesAt(table, stored).map(storageKind),
   });
@@ -218,7 +218,7 @@ function indexSpace(table: TableShape, index: Omit<IndexInfo, 'space'>): KeySpac
     tableId: table.id,
     indexId: index.id,
     name: `${table.name}.${index.name}`,
-    told: displayOf(table, index.name, index.columns),
+    display: displayOf(table, index.name, index.columns),
     keyKinds: index.handleInKey ? [...indexed, ...handle] : indexed,
     valueKinds: index.unique ? handle : [],
   });
