@@ -4,8 +4,8 @@ import type { Scalars } from './scalars.ts';
 import { HistoryError, Tape } from './tape.ts';
 import { TapeReader, type TapeSink } from './tape-reader.ts';
 
-/** An EDN or JSON operation on one line. */
-const ONE_LINE_OPERATION = /^[[(]?\{.*type"?:? *[:"](?:invoke|ok|fail|info)\b/;
+/** An EDN or JSON operation on one line. The generators in a test map have no process. */
+const ONE_LINE_OPERATION = /^[[(]?\{(?=.*\bprocess\b).*type"?:? *[:"](?:invoke|ok|fail|info)\b/;
 
 /**
  * Streams a history to a sink. The input is EDN or JSON, as one vector or one operation per line,
