@@ -96,10 +96,11 @@ function replay(folder) {
 
 function run(seed, folder, options) {
   mkdirSync(folder, { recursive: true });
-  const record = { schema: 'wavetank.record/1', startedAt: new Date().toISOString(), options };
+  const record = { schema: 'wavetank.record/1', startedAt: new Date().toISOString(), options,
+    versions: { wavetank: '', node: '' }, platform: '' };
   const keep = (more) =>
     writeFileSync(join(folder, 'run.json'), JSON.stringify({ ...record, ...more }));
-  keep({ versions: { wavetank: '', node: '' }, platform: '' });
+  keep({});
   const end = (verdict, exitCode, check, cause) => {
     const value = summary(seed, folder, verdict, exitCode, check, cause);
     keep({ summary: value });

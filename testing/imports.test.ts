@@ -74,7 +74,7 @@ test.each([
   ['a report that uses the runner', 'reports/a.ts', 'runner/b.ts', 'reports-imports'],
   ['a target that uses a run', 'runner/target/a.ts', 'runner/run/b.ts', 'a-layer-imports'],
   ['a run that uses a worker', 'runner/run/a.ts', 'runner/worker/b.ts', 'a-layer-imports'],
-  ['a runner that uses a command', 'runner/a.ts', 'commands/soak/b.ts', 'the-runner-imports'],
+  ['a runner that uses a command', 'runner/run/a.ts', 'commands/soak/b.ts', 'a-layer-imports'],
   ['a data model that uses a page', 'reports/model/a.ts', 'reports/b.ts', 'a-layer-imports'],
   ['a runner that reaches into TiDB', 'runner/a.ts', 'cluster/tidb/b.ts', 'tidb-is-imported'],
   ['a runner that uses the command line', 'runner/a.ts', 'cli.ts', 'nothing-imports-the-command'],

@@ -13,6 +13,8 @@ const CONFIG = `
     runner: ${path('testing/skipping-runner.ts')},
     reporters: ['default', new MissingProgramsReporter()],
     globals: true,
+    // Node 20 cannot load TypeScript itself.
+    server: { deps: { inline: [/[.]ts$/] } },
     isolate: false,
     maxWorkers: 1,
   } };`;
@@ -40,8 +42,8 @@ test('only tests that lack a program are skipped, and what to install is listed'
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
   const vitest = join(ROOT, 'node_modules', 'vitest', 'vitest.mjs');
   const options = { cwd: folder, reject: false, env: { NO_COLOR: '1', GITHUB_ACTIONS: '' } };
-  const { stdout } = await execa(process.execPath, [vitest, 'run'], options);
-  expect(stdout).toMatch(/Test Files +1 failed \| 1 skipped/);
+  const { stdout, stderr } = await execa(process.execPath, [vitest, 'run'], options);
+  expect(stdout, stderr).toMatch(/Test Files +1 failed \| 1 skipped/);
   expect(stdout).toMatch(/Tests +1 failed \| 1 passed \| 2 skipped/);
   expect(stdout).toMatch(/To run them, install:\n {2}install client\n {2}install server$/);
 });

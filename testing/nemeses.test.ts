@@ -18,6 +18,7 @@ const LOAD: Settings = {
   concurrency: 5,
   intervalUs: 5 * SECOND_US,
   tikv: 4,
+  quotaProbe: 'off',
   runTimeUs: 15 * SECOND_US,
 };
 

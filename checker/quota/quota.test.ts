@@ -26,6 +26,7 @@ function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
     sql: '\nselect sum(balance)\n  from t',
     maxConsumed: 17 * MIB,
     heldBefore: 0,
+    pendingSpills: 0,
     quota: QUOTA,
     errorCode: 1105,
     errorText: OLD_TEXT,
@@ -208,6 +209,13 @@ describe('overshoot', () => {
   it('may be the pending responses and one allocation per operator', () => {
     const statements = [statement({ maxConsumed: 19 * MIB })];
     expect(outcomeOf('overshoot', { statements, actions })).toBe('valid');
+  });
+
+  it('has no bound while a spill stays pending, and the check says so', () => {
+    const statements = [statement({ maxConsumed: 99 * MIB, pendingSpills: 1 })];
+    const result = results({ statements, actions }).find(({ name }) => name === 'quota.overshoot');
+    expect(result).toMatchObject({ verdict: 'valid', examined: 0 });
+    expect(result?.note).toMatch(/^1 statement not checked: .*pending spill/);
   });
 
   it('is not bounded while a rate limit defers the other actions', () => {

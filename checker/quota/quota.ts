@@ -141,9 +141,10 @@ const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
  * readers does not stop the workers that merge rows already read). Any further growth means that a
  * worker could have stopped and did not.
  *
- * There is no bound in three cases: `oom-action=log` stops nothing; a quota below one response and
- * its allocation is exceeded by every step; and a rate limit defers the other actions while it has
- * tokens to destroy.
+ * There is no bound in four cases: `oom-action=log` stops nothing; a quota below one response and
+ * its allocation is exceeded by every step; a rate limit defers the other actions while it has
+ * tokens to destroy; and a spill request to an operator that has read all its input stays pending,
+ * which keeps the cancellation from being reached.
  */
 function checkOvershoot(findings: Findings, { statements }: Episodes): number {
   let examined = 0;
@@ -156,7 +157,8 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     const others = inFlight.workers - inFlight.operators;
     const allowed = limit + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
-    const hasNoBound = quota < step || steps.some(({ action }) => LATE.has(action));
+    const isDeferred = statement.pendingSpills > 0 || steps.some(({ action }) => LATE.has(action));
+    const hasNoBound = quota < step || isDeferred;
     if (maxConsumed > allowed && hasNoBound) {
       unbounded++;
       continue;
@@ -166,7 +168,7 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     const atUs = steps.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
     blame(findings, statement, atUs, describeOvershoot(statement, allowed));
   }
-  const why = 'oom-action=log, a rate limit or a quota below one chunk sets no bound';
+  const why = 'oom-action=log, a rate limit, a pending spill or a tiny quota sets no bound';
   if (unbounded > 0) findings.note = `${counted(unbounded, 'statement')} not checked: ${why}`;
   return examined;
 }

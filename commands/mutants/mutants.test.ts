@@ -206,7 +206,7 @@ test('the document has a line for each recipe and each defect without one', asyn
   expect(text).toContain('- `raft.late-good-night`: its golden tests');
 });
 
-test('the document distinguishes a check that detects nothing from one that is never alone', async () => {
+test('the document separates checks that detect nothing from those never alone', async () => {
   const { results: all } = await results([LIMIT], { 'sql.limitBeforeOrder/1': 'invalid' });
   const report = {
     ...composeMutantsReport(end(all)),

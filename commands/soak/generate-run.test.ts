@@ -48,14 +48,19 @@ describe('a soak of all cases', () => {
     expect(fixed.sort()).toEqual(excused.sort());
   });
 
-  test.each(['1000254', '700786', '5380'])(
+  test.each(['1000254', '700786', '5380', '3004758'])(
     'generates memory limits that a single query fits under (seed %s)',
     async (seed) => {
       const options = optionsOfSeed(seed, ANY);
-      expect(options.memory?.serverMemoryLimit).toBeDefined();
+      expect(options.memory.serverMemoryLimit ?? options.memory.memQuotaBytes).toBeDefined();
       expect(await trial(options, () => false)).toMatchObject({ verdict: 'valid' });
     },
   );
+
+  test('does not blame an overshoot on a statement whose TopN can no longer spill', async () => {
+    const options = optionsOfSeed('3004751', ANY);
+    expect(await trial(options, () => false)).toMatchObject({ verdict: 'valid' });
+  });
 
   test('respects pinned settings', () => {
     const pins: Settings = { tikv: 7, profile: 'v6.5.0', txnMode: 'optimistic', nemeses: ['loss'] };

@@ -243,11 +243,13 @@ const SERVER_LIMITS = { serial: ['1280KB', '8%'], parallel: ['2304KB', '14%'] } 
 
 /**
  * The smallest quota under which a verification completes; one that is always cancelled tests
- * nothing. It needs a little over 0.5 KiB per account, and must fit entirely if it cannot spill.
+ * nothing. It needs a little over 0.5 KiB per account, and must fit entirely if it cannot spill,
+ * or if it is a stale read, which cannot be repeated in parts.
  */
-function minQuotaBytes({ accounts = 0, tmpStorage, tmpStorageQuotaBytes }: Generated): number {
+function minQuotaBytes(settings: Generated): number {
+  const { accounts = 0, tmpStorage, tmpStorageQuotaBytes, verifyFrom } = settings;
   const canSpill = tmpStorage !== 'off' && (tmpStorageQuotaBytes ?? MEBIBYTE) >= MEBIBYTE;
-  return (canSpill ? Math.ceil(accounts / 2) : accounts) * 1024;
+  return (canSpill && verifyFrom !== 'stale' ? Math.ceil(accounts / 2) : accounts) * 1024;
 }
 
 const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-nightly'] as const;

@@ -60,6 +60,7 @@ type ReportedStatement = Omit<
   | 'lateWrites'
   | 'left'
   | 'neglects'
+  | 'pendingSpills'
   | 'heldBefore'
 >;
 

@@ -125,6 +125,8 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly left: Remains;
   /** How often the quota was exceeded and no action responded. */
   readonly neglects: number;
+  /** Spills that were requested and never started, because the operator had read all its input. */
+  readonly pendingSpills: number;
   /** The tracker tree at the peak; only for statements that came near their quota. */
   readonly peak: TrackerSnapshot | undefined;
   /** Operator names by plan id, which is their trackers' label; empty without `peak`. */

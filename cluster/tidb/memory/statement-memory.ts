@@ -64,6 +64,8 @@ export interface StatementMemory extends RecoverContext {
    * rows spilled when no action had requested it (`unasked`).
    */
   reportMismatch(kind: 'uncharged' | 'unasked', amount: number): void;
+  /** An operator was asked to spill (1), or has started to (-1). */
+  onPendingSpill(change: 1 | -1): void;
   /** Called when a response of `bytes` arrives. */
   onResponse(bytes: number): void;
   /** Reports to the observer that an action ran, and counts spills for `QUERY_FORCE_DISK`. */
