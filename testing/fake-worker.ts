@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunOptions } from '../runner/settings/options.ts';
+import { TRACE_VERSION } from '../runner/store/version.ts';
 import type { WorkerProgram } from '../runner/worker/worker-process.ts';
 
 /**
@@ -97,7 +98,7 @@ function replay(folder) {
 function run(seed, folder, options) {
   mkdirSync(folder, { recursive: true });
   const record = { schema: 'wavetank.record/1', startedAt: new Date().toISOString(), options,
-    versions: { wavetank: '', node: '' }, platform: '' };
+    versions: { wavetank: '', node: '', trace: ${TRACE_VERSION} }, platform: '' };
   const keep = (more) =>
     writeFileSync(join(folder, 'run.json'), JSON.stringify({ ...record, ...more }));
   keep({});

@@ -14,7 +14,7 @@ const CONFIG = `
     reporters: ['default', new MissingProgramsReporter()],
     globals: true,
     // Node 20 cannot load TypeScript itself.
-    server: { deps: { inline: [/[.]ts$/] } },
+    server: { deps: { inline: true } },
     isolate: false,
     maxWorkers: 1,
   } };`;
