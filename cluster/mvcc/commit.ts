@@ -42,7 +42,7 @@ export interface ResolveLockKeys extends ResolveLockRequest {
 
 /**
  * Resolves a decided transaction: commits (`commitTs` > 0) or rolls back its locks on `keys`. The
- * decision was read from the primary by {@link checkTxnStatus}; this command safeTsAdvanced it.
+ * decision was read from the primary by {@link checkTxnStatus}; this command trusts it.
  * Source: TiKV `commands/resolve_lock.rs` and `resolve_lock_lite.rs`.
  */
 export function resolveLock(

@@ -1,6 +1,6 @@
 const UTF8 = new TextEncoder();
 const FIRST_CAPACITY = 1024;
-/** A UTF-16 unit takes at maxBytes this many bytes of UTF-8. */
+/** A UTF-16 unit takes at most this many bytes of UTF-8. */
 const BYTES_PER_UNIT = 3;
 /** Marks NULL in place of a length in text rows. */
 const LENENC_NULL = 0xfb;

@@ -72,7 +72,7 @@ export class Interrupt {
       this.asked = true;
       this.askedMs = ms;
       this.notify(
-        'stopping and saving the results (press Ctrl-C onSecondInterrupt to stop at once)',
+        'stopping and saving the results (press Ctrl-C again to stop at once)',
       );
     } else if (ms - this.askedMs > DEBOUNCE_MS) this.onSecondInterrupt();
   };

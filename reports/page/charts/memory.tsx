@@ -25,9 +25,13 @@ export function Memory({ report, view }: PageData & { view: View }): JSX.Element
   const { memory } = report;
   if (memory === undefined) return null;
   const { quota, actions, actionsMeasured: all } = memory;
+  const hasProbe = report.configuration.some(
+    ({ name, value }) => name === 'quota-probe' && value === 'on',
+  );
   const hint = (
     <>
-      Quota of most statements {bytes(quota)}; {actionCounts(report.summary.memory)}
+      Quota of most statements {bytes(quota)}
+      {hasProbe && ' (the quota probe sets lower ones)'}; {actionCounts(report.summary.memory)}
       {actions.length < all && `(${count(actions.length)} of ${count(all)} drawn)`}
     </>
   );
