@@ -109,9 +109,10 @@ export function failedLines(checks: readonly ReportedCheck[]): CheckLine[] {
   return lines;
 }
 
-/** The name of the check, or a count if the line has several: `12 checks could not run`. */
+/** The name of the line's first check, and how many others share it: `run.complete and 11 more`. */
 export function nameOfLine({ names }: CheckLine): string {
-  return names.length === 1 ? (names[0] as string) : `${names.length} checks could not run`;
+  const [first = '', ...others] = names;
+  return others.length === 0 ? first : `${first} and ${others.length} more`;
 }
 
 /** `this run has a seeded defect: tso.twoLeaders (…)`; empty if it has none. */

@@ -71,9 +71,7 @@ export class Interrupt {
     if (!this.asked) {
       this.asked = true;
       this.askedMs = ms;
-      this.notify(
-        'stopping and saving the results (press Ctrl-C again to stop at once)',
-      );
+      this.notify('stopping and saving the results (press Ctrl-C again to stop at once)');
     } else if (ms - this.askedMs > DEBOUNCE_MS) this.onSecondInterrupt();
   };
 }

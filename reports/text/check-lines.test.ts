@@ -14,7 +14,7 @@ test('checks that could not run for the same reason share a line, after the fail
   ]);
   expect(lines.map((line) => [nameOfLine(line), line.cause])).toEqual([
     ['a', 'it is wrong'],
-    ['2 checks could not run', 'no table'],
+    ['b and 1 more', 'no table'],
     ['e', 'no verification'],
   ]);
 });
