@@ -72,7 +72,8 @@ describe('a full disk is reported in one line, with exit code 5 and no printed v
 describe('on a full disk a finding still decides, and the missing file is reported', () => {
   const defect = ['--bug', 'sql.limitBeforeOrder', '--accounts', '4', '--concurrency', '6'];
   const often = ['--run-time', '500ms', '--interval', '100ms'];
-  const broken = ['run', 'ledger', ...CALM, ...defect, ...often];
+  // Without the probe the run is short enough to find the defect before the disk fills up.
+  const broken = ['run', 'ledger', ...CALM, ...defect, ...often, '--quota-probe', 'off'];
 
   test.each([
     ['its history', 'history-000', 15_000],

@@ -95,12 +95,10 @@ test('commands inject and undo faults, and a crash is found in the log', async (
     'servers.stayed-up': expect.stringMatching(/crashed; its log says: .* got signal 11/),
   });
   expect(result.faults.map(({ tookEffect, healed }) => tookEffect && healed)).toEqual([true, true]);
-  const explanations = result.outages?.map(({ fault }) => fault);
-  expect([explanations?.[0], explanations?.length, explanations?.at(-1)]).toEqual([
-    `kill ${NAME}`,
-    3,
-    undefined,
-  ]);
+  // After a slow restart, the outages of the kill and the pause are one.
+  const explanations = result.outages?.map(({ fault }) => fault) ?? [];
+  expect(explanations[0]).toBe(`kill ${NAME}`);
+  expect(explanations.indexOf(undefined)).toBe(explanations.length - 1);
 }, 60_000);
 
 test('a kill that stops nothing takes no effect, and an old crash is no finding', async () => {
