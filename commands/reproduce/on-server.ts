@@ -1,4 +1,5 @@
 import { createLedger, DROP_TABLE, insertAccounts, VERIFY } from '../../cases/ledger/ledger-sql.ts';
+import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
@@ -21,8 +22,6 @@ const QUOTA = 40 * 2 ** 20;
 const MIN_QUOTA = 2 ** 20;
 /** The log lags behind the response. */
 const LOG_DELAY_US = SECOND_US;
-/** Since this version a query over its quota is cancelled with a dedicated error. */
-const TYPED_SINCE = [7, 6] as const;
 const TYPED_CANCEL = 8175;
 
 export interface ServerRequest {
@@ -136,9 +135,5 @@ function endingOf(failure: Error | undefined): Ending {
 }
 
 function isKnown(version: string, ending: Ending): boolean {
-  const [, major, minor] = /v(\d+)\.(\d+)/.exec(version) ?? [];
-  const [typedMajor, typedMinor] = TYPED_SINCE;
-  const typed =
-    Number(major) > typedMajor || (Number(major) === typedMajor && Number(minor) >= typedMinor);
-  return ending === (typed ? 'cancelled' : 'panicked');
+  return ending === (cancelsWithoutPanic(version) ? 'cancelled' : 'panicked');
 }
