@@ -1,3 +1,4 @@
+import type { Evidence } from '../cluster/shared/evidence.ts';
 import type { CheckResult } from './checker.ts';
 import type { ChainExcerpt } from './ledger/chain-excerpt.ts';
 
@@ -10,10 +11,21 @@ export interface CheckInfo {
   readonly unit: string;
 }
 
-/** The one form of every check: a named rule, tested against some evidence. */
-export interface Check<Evidence> extends CheckInfo {
+/** The one form of every check: a named rule, tested against its input. */
+export interface Check<Input> extends CheckInfo {
   /** Reports violations to `findings`, and returns the number of cases that it examined. */
-  run(findings: Findings, evidence: Evidence): number;
+  run(findings: Findings, input: Input): number;
+}
+
+/** A violation, as a check describes it. */
+export interface Finding {
+  /** One sentence; the headline of the report, if this violation decides the verdict. */
+  readonly cause: string;
+  readonly evidence: Evidence;
+  /** Indices of a few operations that show the violation. */
+  readonly ops?: readonly number[];
+  /** The entries of a ledger account that show the violation. */
+  readonly chain?: ChainExcerpt;
 }
 
 type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
@@ -29,8 +41,23 @@ export class Findings {
   private first: Outcome | undefined = undefined;
   private doubt: Outcome | undefined = undefined;
 
-  /** `atUs` is infinite if the time is not known. `chain` is called only for the earliest. */
-  add(atUs: number, cause: string, ops: readonly number[] = [], chain?: () => ChainExcerpt): void {
+  /**
+   * Reports a violation. `atUs` is {@link NO_TIME} if its time is not known. `describe` is called at
+   * once, but only if the violation is the earliest so far.
+   */
+  add(atUs: number, describe: () => Finding): void {
+    this.count++;
+    if (this.first !== undefined && atUs >= (this.first.atUs ?? NO_TIME)) return;
+    this.first = { verdict: 'invalid', ops: [], ...describe(), ...(atUs !== NO_TIME && { atUs }) };
+  }
+
+  /** Only for the checks that do not state their evidence yet. */
+  addWithoutEvidence(
+    atUs: number,
+    cause: string,
+    ops: readonly number[] = [],
+    chain?: () => ChainExcerpt,
+  ): void {
     this.count++;
     if (this.first !== undefined && atUs >= (this.first.atUs ?? Number.POSITIVE_INFINITY)) return;
     const where = { ...(chain && { chain: chain() }), ...(Number.isFinite(atUs) && { atUs }) };
@@ -55,24 +82,24 @@ export class Findings {
 export const NO_TIME = Number.POSITIVE_INFINITY;
 
 /** Runs a check. One that throws is `unknown`, unless it had already found a violation. */
-export function runCheck<Evidence>(check: Check<Evidence>, evidence: Evidence): CheckResult {
+export function runCheck<Input>(check: Check<Input>, input: Input): CheckResult {
   const findings = new Findings();
   let examined = 0;
   try {
-    examined = check.run(findings, evidence);
+    examined = check.run(findings, input);
   } catch (error) {
     findings.inconclusive(`the checker itself failed: ${String(error)}`);
   }
   return { name: check.name, ...findings.outcome(), examined, unit: check.unit };
 }
 
-/** Runs checks in order. A string in place of the evidence says why it is missing. */
-export function runChecks<Evidence extends object>(
-  checks: readonly Check<Evidence>[],
-  evidence: Evidence | string,
+/** Runs checks in order. A string in place of the input says why it is missing. */
+export function runChecks<Input extends object>(
+  checks: readonly Check<Input>[],
+  input: Input | string,
 ): CheckResult[] {
-  if (typeof evidence !== 'string') return checks.map((check) => runCheck(check, evidence));
-  return checks.map((check) => ({ ...notRun(check), verdict: 'unknown', cause: evidence }));
+  if (typeof input !== 'string') return checks.map((check) => runCheck(check, input));
+  return checks.map((check) => ({ ...notRun(check), verdict: 'unknown', cause: input }));
 }
 
 /** The result of a check that does not apply to this kind of run. */

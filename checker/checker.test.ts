@@ -62,7 +62,7 @@ describe('a check', () => {
 
   it('keeps a violation that it found before it threw', () => {
     const throwing = check((findings) => {
-      findings.add(5, 'a row is lost');
+      findings.addWithoutEvidence(5, 'a row is lost');
       throw new RangeError('off by one');
     });
     expect(runCheck(throwing, {})).toMatchObject({ verdict: 'invalid', cause: 'a row is lost' });

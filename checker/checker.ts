@@ -13,6 +13,7 @@
  * output shows it apart from the checks that passed.
  */
 
+import type { Evidence } from '../cluster/shared/evidence.ts';
 import type { Op } from './history.ts';
 import type { ChainExcerpt } from './ledger/chain-excerpt.ts';
 
@@ -38,6 +39,8 @@ export interface CheckResult {
   readonly atUs?: number;
   /** The entries of an account that show the violation. */
   readonly chain?: ChainExcerpt;
+  /** The facts that show the violation; only if the verdict is invalid. */
+  readonly evidence?: Evidence;
 }
 
 /** Checks a history one operation at a time, live or from disk. */
@@ -61,21 +64,21 @@ export interface Verdict {
   readonly check: string;
 }
 
-type Finding = Pick<CheckResult, 'name' | 'verdict' | 'cause' | 'atUs'>;
+type Ranked = Pick<CheckResult, 'name' | 'verdict' | 'cause' | 'atUs'>;
 
 /**
  * Combines results into one verdict. Among equally bad results, the earliest violation decides, and
  * then the order of the list. An empty list is `unknown`: a run that checked nothing proves
  * nothing.
  */
-export function compose(results: readonly Finding[]): Verdict {
+export function compose(results: readonly Ranked[]): Verdict {
   if (results.length === 0) return { verdict: 'unknown', cause: 'nothing was checked', check: '' };
   const deciding = results.reduce((first, next) => (takesPrecedence(next, first) ? next : first));
   if (deciding.verdict === 'valid') return { verdict: 'valid', cause: '', check: '' };
   return { verdict: deciding.verdict, cause: deciding.cause, check: deciding.name };
 }
 
-function takesPrecedence(a: Finding, b: Finding): boolean {
+function takesPrecedence(a: Ranked, b: Ranked): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
   return (a.atUs ?? Number.POSITIVE_INFINITY) < (b.atUs ?? Number.POSITIVE_INFINITY);
 }

@@ -17,7 +17,7 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
       `${client} did not succeed within ${boundUs / 1_000_000} s after the last heal at ` +
       `${formatVirtualTime(invokedAtUs)}; its latest error, in attempt ${attempts}: ${error}`;
     if (client === VERIFIER) findings.inconclusive(text, [index]);
-    else findings.add(completedAtUs, text, [index]);
+    else findings.addWithoutEvidence(completedAtUs, text, [index]);
   }
   return progress.length;
 }

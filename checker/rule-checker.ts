@@ -59,7 +59,7 @@ function applyRule(findings: Findings, history: History, rule: Rule): number {
     return 0;
   }
   const first = history.find(({ index }) => index === ops[0]);
-  findings.add(first?.completedAtUs ?? NO_TIME, cause, ops);
+  findings.addWithoutEvidence(first?.completedAtUs ?? NO_TIME, cause, ops);
   return history.length;
 }
 

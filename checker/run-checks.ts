@@ -45,7 +45,8 @@ export const INVARIANT_CHECK: Check<Assertions> = {
   rule: 'no invariant of the cluster was violated',
   unit: 'event',
   run(findings, { violation, events }) {
-    if (violation) findings.add(violation.atUs, `${violation.rule}: ${violation.message}`);
+    if (violation)
+      findings.addWithoutEvidence(violation.atUs, `${violation.rule}: ${violation.message}`);
     return events;
   },
 };
@@ -98,7 +99,7 @@ export const UPTIME_CHECK: Check<Uptime> = {
   run(findings, { servers, crash, blindSpot, note }) {
     findings.note = note;
     if (blindSpot !== undefined) findings.inconclusive(blindSpot);
-    if (crash !== undefined) findings.add(NO_TIME, crash);
+    if (crash !== undefined) findings.addWithoutEvidence(NO_TIME, crash);
     return servers;
   },
 };

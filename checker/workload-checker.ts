@@ -105,7 +105,11 @@ export class WorkloadChecker implements HistoryChecker {
     if (worst !== undefined) {
       const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
       const ops = worst.witnesses.map(({ position }) => position);
-      findings.add(this.seenAtUs(worst), `${causeOf(worst)} (${names.join(', ')})`, ops);
+      findings.addWithoutEvidence(
+        this.seenAtUs(worst),
+        `${causeOf(worst)} (${names.join(', ')})`,
+        ops,
+      );
     } else if (problem !== '') findings.inconclusive(this.withLatestError(problem));
     return succeeded;
   }

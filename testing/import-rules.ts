@@ -56,7 +56,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
     mayKnow: [
       '^cluster/tidb/index\\.ts$',
       '^cluster/inspect/',
-      '^cluster/shared/columns/',
+      '^cluster/shared/(?:columns/|evidence\\.ts$)',
       '^nemesis/fault\\.ts$',
     ],
   },

@@ -24,7 +24,9 @@ export function checkCausalityUnique(findings: Findings, evidence: LedgerEvidenc
       : `${entry} was written twice: by ${authors}`;
     const times = rows.map((each) => evidence.timeOfRow(each));
     const atUs = times.findLast(Number.isFinite) ?? Number.POSITIVE_INFINITY;
-    findings.add(atUs, text, evidence.opsOfRows(rows), () => excerptAround(evidence, rows));
+    findings.addWithoutEvidence(atUs, text, evidence.opsOfRows(rows), () =>
+      excerptAround(evidence, rows),
+    );
   }
   return table.length;
 }
@@ -44,7 +46,10 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
       const text = `account ${account} has no entries, not even its initial one`;
       const missing = { entry: 0, amount: 0, balance: 0, state: 'missing' } as const;
       // Only the final read shows that it is missing.
-      findings.add(evidence.log.endUs, text, [], () => ({ account, entries: [missing] }));
+      findings.addWithoutEvidence(evidence.log.endUs, text, [], () => ({
+        account,
+        entries: [missing],
+      }));
     }
     for (let i = begin; i < end; i++) {
       const row = order[i] as number;
@@ -55,7 +60,9 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
         `account ${table.accountName(code)} is missing entry ${shown(previous + 1)}, ` +
         `but has entry ${shown(cid)}, written by ${evidence.authorOf(row)}`;
       const ops = evidence.opsOfRows([row]);
-      findings.add(evidence.timeOfRow(row), text, ops, () => excerptAround(evidence, [row]));
+      findings.addWithoutEvidence(evidence.timeOfRow(row), text, ops, () =>
+        excerptAround(evidence, [row]),
+      );
     }
   }
   return table.length;
@@ -88,7 +95,9 @@ export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence):
       `${accountOf(evidence, row)}, but its balance went from ${shown(previous)} to ` +
       `${shown(table.balance.at(row))} (entry ${shown(table.cid.at(row))})`;
     const ops = evidence.opsOfRows(link === undefined ? [row] : [link, row]);
-    findings.add(evidence.timeOfRow(row), text, ops, () => excerptAround(evidence, [row]));
+    findings.addWithoutEvidence(evidence.timeOfRow(row), text, ops, () =>
+      excerptAround(evidence, [row]),
+    );
   }
   return table.length;
 }

@@ -17,7 +17,9 @@ export function checkPostingPairs(findings: Findings, evidence: LedgerEvidence):
     if (count === 2 && cancel(evidence, first, second)) continue;
     const text = `${unpaired(evidence.authorOf(first), count)}: ${rowTexts(evidence, first, second)}`;
     const ops = evidence.opsOfRows([first]);
-    findings.add(evidence.timeOfRow(first), text, ops, () => excerptAround(evidence, [first]));
+    findings.addWithoutEvidence(evidence.timeOfRow(first), text, ops, () =>
+      excerptAround(evidence, [first]),
+    );
   }
   return groups.count;
 }
@@ -45,8 +47,11 @@ export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence):
       : `is in the table as ${foundText(evidence, group)}, not as ${requested}`;
     const text = `committed transfer ${evidence.nameOf(posting)} ${seen}`;
     const first = evidence.firstRow[group] as number;
-    findings.add(postings.completedAtUs.at(posting), text, [postings.op.at(posting)], () =>
-      absent ? excerptWithout(evidence, posting) : excerptAround(evidence, [first]),
+    findings.addWithoutEvidence(
+      postings.completedAtUs.at(posting),
+      text,
+      [postings.op.at(posting)],
+      () => (absent ? excerptWithout(evidence, posting) : excerptAround(evidence, [first])),
     );
   }
   return acknowledged;
@@ -65,13 +70,13 @@ export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): nu
     const chain = () => excerptAround(evidence, [first]);
     if (posting < 0) {
       const text = `the table has entries that no transfer wrote: ${found}`;
-      findings.add(Number.POSITIVE_INFINITY, text, [], chain);
+      findings.addWithoutEvidence(Number.POSITIVE_INFINITY, text, [], chain);
     } else {
       const [op, requested] = [postings.op.at(posting), requestedText(evidence, posting)];
       const text = failed
         ? `transfer #${op} was reported as failed, but is in the table: ${found}`
         : `transfer ${evidence.nameOf(posting)} is in the table as ${found}, not as ${requested}`;
-      findings.add(postings.completedAtUs.at(posting), text, [op], chain);
+      findings.addWithoutEvidence(postings.completedAtUs.at(posting), text, [op], chain);
     }
   }
   return groups.count;

@@ -14,9 +14,11 @@ export function checkTotalZero(findings: Findings, { verifications }: LedgerLog)
   for (const { index, value, completedAtUs } of verifications.filter(isOk)) {
     if (!value || value.total === '0') continue;
     const text = `the balances of all accounts summed to ${value.total ?? 'NULL'} instead of 0`;
-    findings.add(completedAtUs, `${text} (verification #${index})${compareWithScan(value)}`, [
-      index,
-    ]);
+    findings.addWithoutEvidence(
+      completedAtUs,
+      `${text} (verification #${index})${compareWithScan(value)}`,
+      [index],
+    );
   }
   return verifications.filter(isOk).length;
 }
@@ -53,7 +55,7 @@ export function checkFinalTotal(findings: Findings, evidence: LedgerEvidence): n
   const text =
     `the balances of all accounts sum to ${total} instead of 0 at the end; ` +
     `the last verification had returned ${last?.value?.total ?? 'nothing'}`;
-  findings.add(evidence.log.endUs, text, last && [last.index]);
+  findings.addWithoutEvidence(evidence.log.endUs, text, last && [last.index]);
   return evidence.table.accounts;
 }
 
@@ -110,9 +112,11 @@ export function checkIndexMatchesRecord(findings: Findings, log: LedgerLog): num
   if (isOk(last)) return 1;
   const { index, error = '', completedAtUs: atUs } = last;
   if (INDEX_MISMATCH.test(error)) {
-    findings.add(atUs, `ADMIN CHECK TABLE found an index that does not match the rows: ${error}`, [
-      index,
-    ]);
+    findings.addWithoutEvidence(
+      atUs,
+      `ADMIN CHECK TABLE found an index that does not match the rows: ${error}`,
+      [index],
+    );
     return 1;
   }
   findings.inconclusive(`ADMIN CHECK TABLE could not run: ${error}`, [index]);

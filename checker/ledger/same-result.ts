@@ -16,7 +16,7 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
     if (answer === unlimited) continue;
     const under = quota === null ? 'a memory quota' : `a memory quota of ${amount(quota)}`;
     const text = `with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
-    findings.add(completedAtUs, `${text} (${f} #${index})`, [index]);
+    findings.addWithoutEvidence(completedAtUs, `${text} (${f} #${index})`, [index]);
   }
   const spilled = probes.filter((op) => isComparable(op) && (op.value?.diskBytes ?? 0) > 0).length;
   if (spilled > 0) findings.note = `${spilled} of the quota probe's results were spilled`;

@@ -95,11 +95,14 @@ function checkNoPanic(findings: Findings, { view, faults }: Evidence): number {
   const { panics, loggedPanic, probes, breaches, hasTidbLog } = view;
   for (const { f, index, error, completedAtUs } of panics) {
     const cause = `a memory quota ended ${f} #${index} with a panic: error ${error}`;
-    findings.add(completedAtUs, cause, [index]);
+    findings.addWithoutEvidence(completedAtUs, cause, [index]);
   }
   if (loggedPanic !== undefined && panics.length === 0) {
     const { atUs, node, line } = loggedPanic;
-    findings.add(atUs, `${node} logged a memory quota panic: ${line.slice(0, LOG_EXCERPT)}`);
+    findings.addWithoutEvidence(
+      atUs,
+      `${node} logged a memory quota panic: ${line.slice(0, LOG_EXCERPT)}`,
+    );
   }
   // From outside, a connection that the server dropped looks like one that the network dropped.
   const lost = probes.filter(
@@ -133,7 +136,7 @@ function checkCleanCancel(findings: Findings, { view }: Evidence): number {
     if (value?.transaction !== 'ended') continue;
     const query = `the ${value.kind} query under a quota of ${amount(value.quota ?? 0)}`;
     const cause = `cancelling ${query} also ended its transaction (probe #${index})`;
-    findings.add(completedAtUs, cause, [index]);
+    findings.addWithoutEvidence(completedAtUs, cause, [index]);
   }
   return cancelled.length;
 }

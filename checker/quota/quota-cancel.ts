@@ -206,7 +206,10 @@ export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): n
     if (untilUs - fromUs <= MAX_REACTION_US) continue;
     const usage = `used up to ${amount(heap)} with a limit of ${amount(limit)}`;
     const seconds = ((untilUs - fromUs) / 1_000_000).toFixed(1);
-    findings.add(fromUs, `${node}: ${usage}, but killed no session for ${seconds} s`);
+    findings.addWithoutEvidence(
+      fromUs,
+      `${node}: ${usage}, but killed no session for ${seconds} s`,
+    );
   }
   return picks.length + neglects.length;
 }

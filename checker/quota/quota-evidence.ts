@@ -85,7 +85,8 @@ export function unstoppable({ inFlight }: StatementEvent): number {
 
 /** Reports a problem with a statement, unless `problem` is empty. */
 export function blame(findings: Findings, who: StatementName, atUs: number, problem: string): void {
-  if (problem !== '') findings.add(atUs, `${who.node}, connection ${who.connection}: ${problem}`);
+  if (problem !== '')
+    findings.addWithoutEvidence(atUs, `${who.node}, connection ${who.connection}: ${problem}`);
 }
 
 export function shortSql(sql: string): string {

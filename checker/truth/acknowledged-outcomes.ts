@@ -73,7 +73,7 @@ export class AcknowledgedOutcomes {
     const more =
       others === 0 ? '' : `; ${others} more ${others === 1 ? 'was' : 'were'} misreported`;
     const cause = `${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`;
-    findings.add(atUs, cause, [index]);
+    findings.addWithoutEvidence(atUs, cause, [index]);
     return this.compared;
   }
 

@@ -14,7 +14,7 @@ export const ORDER_CHECK: Check<Truth> = {
       const cause =
         `transaction ${startTs} committed at ${commitTs}, although PD had issued timestamp ` +
         `${issuedTs} before its COMMIT began`;
-      findings.add(askedUs, cause);
+      findings.addWithoutEvidence(askedUs, cause);
     }
     return truth.commitsOrdered();
   },
@@ -36,7 +36,7 @@ export const REPLICA_CHECK: Check<Truth> = {
           const expected = digestOf(latest, columns, completeTs);
           if (digestOf(other, columns, completeTs) === expected) continue;
           const cause = `${store} and ${latest.store} have different rows of ${name} in region ${id}`;
-          findings.add(NO_TIME, cause);
+          findings.addWithoutEvidence(NO_TIME, cause);
           return compared;
         }
       }
@@ -59,7 +59,7 @@ export const AT_REST_CHECK: Check<Statements> = {
     const found = truth.stranded();
     if (found !== undefined) {
       const { workers, node } = found;
-      findings.add(
+      findings.addWithoutEvidence(
         NO_TIME,
         `${workers} workers of ${node} are still running after all statements ended`,
       );

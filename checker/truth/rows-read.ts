@@ -89,7 +89,7 @@ export class RowsRead {
     const { index, completedAtUs, readTs } = this.end;
     const held = new Accounts();
     const cause = this.difference(held, readTs) ?? this.misread(held);
-    if (cause !== undefined) findings.add(completedAtUs, cause, [index]);
+    if (cause !== undefined) findings.addWithoutEvidence(completedAtUs, cause, [index]);
     let rows = 0;
     for (const account of held.all.values()) rows += account.rows;
     return rows;

@@ -1,10 +1,12 @@
 import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
+import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { MemoryLevel, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type { TargetKind } from '../../nemesis/targets.ts';
 import type { Coverage } from './coverage.ts';
+import type { Sequence } from './sequence.ts';
 
 /**
  * The run report: one JSON value that all output formats are rendered from (HTML, JUnit, terminal,
@@ -37,6 +39,8 @@ export interface RunReport {
   readonly firstViolation?: Violation;
   /** The transactions that the headline is about, if the run could be replayed up to them. */
   readonly retraced?: Retraced;
+  /** The events that led to the headline's violation; absent in release 0.2.0 and earlier. */
+  readonly sequence?: Sequence;
   /** The few operations that the findings refer to, in order of completion. */
   readonly keyOperations: readonly KeyOperation[];
   /** Gaps that the checks do not cover, one sentence each. */
@@ -75,6 +79,10 @@ export interface Headline {
   readonly violated: string;
   /** Its rule in one line; empty if it has none. */
   readonly rule: string;
+  /** Absent if the verdict is unknown, and in reports of release 0.2.0 and earlier. */
+  readonly evidence?: Evidence;
+  /** The check's own finding, if the sentence states a cause that was traced from it. */
+  readonly symptom?: string;
 }
 
 export interface NextCommand {

@@ -16,6 +16,7 @@ import {
   VERDICT_SIGN,
   verificationRows,
 } from '../wording.ts';
+import { evidenceLines } from './evidence-text.ts';
 import { faultsAround } from './plan-outcome.ts';
 import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
@@ -33,7 +34,8 @@ export function renderText(report: RunReport, options: TextOptions): string {
   const around = first && faultsAround(report.faults, first.atUs, first.beganUs);
   const violation =
     first && `First seen at ${clockMs(first.atUs)} by ${oneLine(first.check)}. ${around}`;
-  const parts = [counters(report), joined(failed), violation, seededDefects(summary)];
+  const evidence = report.headline?.evidence && joined(evidenceLines(report.headline.evidence));
+  const parts = [counters(report), joined(failed), evidence, violation, seededDefects(summary)];
   return `${joined(parts, '\n\n')}\n\n${lastLines(report, options)}\n`;
 }
 

@@ -18,7 +18,13 @@ export function composeHeadline(checks: readonly CheckResult[]): Headline | unde
   const sentence = violated === check ? cause : cause.slice(violated.length + 2);
   // The number of occurrences is shown in the list of checks.
   const once = sentence.replace(/ \(and \d+ more\)$/, '').replace(ANOMALY_COUNTS, '');
-  return { sentence: readable(once), violated, rule: ruleOf(violated) };
+  const { evidence } = checks.find(({ name }) => name === check) ?? {};
+  return {
+    sentence: readable(once),
+    violated,
+    rule: ruleOf(violated),
+    ...(evidence && { evidence }),
+  };
 }
 
 /** Replaces TSO timestamps with clock times, and adds thousands separators to row counts. */

@@ -1,0 +1,83 @@
+import type {
+  Component,
+  DifferingRows,
+  Evidence,
+  InvolvedTransaction,
+  WaitLink,
+} from '../../cluster/shared/evidence.ts';
+import { clockMs } from '../virtual-time.ts';
+import { count, counted } from '../wording.ts';
+import { oneLine, shortened } from './terminal.ts';
+
+export const COMPONENT_NAMES: Readonly<Record<Component, string>> = {
+  raft: 'Raft',
+  region: 'regions and replicas',
+  pd: 'PD and timestamps',
+  transaction: 'transactions',
+  gc: 'garbage collection',
+  sql: 'SQL execution',
+  memory: 'memory control',
+  client: 'commit acknowledgement',
+  application: 'the application',
+  server: 'the server process',
+  unknown: 'an unknown component',
+};
+
+const LABEL_COLUMNS = 14;
+
+/** `cause in Raft: tikv-2, region 1`, or `symptom; the faulty component is not known`. */
+export function locationOf({ kind, component, nodes = [], region }: Evidence): string {
+  const places = [...nodes, ...(region === undefined ? [] : [`region ${region}`])].join(', ');
+  const where = places === '' ? '' : ` (${places})`;
+  if (component === 'unknown') return `${kind}${where}; the faulty component is not known`;
+  return `${kind} in ${COMPONENT_NAMES[component]}${where}`;
+}
+
+/** The evidence as labelled lines, for a terminal, JUnit and the summary of a soak. */
+export function evidenceLines(evidence: Evidence): string[] {
+  const { expected, observed, subRule, keys = [], statement, rows } = evidence;
+  const { transactions = [], wait = [] } = evidence;
+  const groups: [label: string, lines: readonly string[]][] = [
+    ['finding', [locationOf(evidence)]],
+    ['sub-rule', subRule === undefined ? [] : [subRule]],
+    ['expected', [expected]],
+    ['observed', [observed]],
+    ['keys', keys.length === 0 ? [] : [keys.join(', ')]],
+    ['transactions', transactions.map(describeTransaction)],
+    ['statement', statement === undefined ? [] : [shortened(oneLine(statement.sql))]],
+    ['wait', wait.map(describeWait)],
+    ['rows', rows === undefined ? [] : rowLines(rows)],
+  ];
+  return groups.flatMap(([label, lines]) =>
+    lines.map((line, at) => `${(at === 0 ? label : '').padEnd(LABEL_COLUMNS)}${oneLine(line)}`),
+  );
+}
+
+function describeTransaction({ name, role }: InvolvedTransaction): string {
+  return `${name} ${role}`;
+}
+
+/** `tidb-0 has waited for a timestamp from pd-1 since 0:00:31.002 (12 attempts; latest: …)`. */
+export function describeWait(link: WaitLink): string {
+  const { waiter, waitsFor, on, sinceUs, attempts, lastError } = link;
+  const retries = [
+    ...(attempts === undefined ? [] : [counted(attempts, 'attempt')]),
+    ...(lastError === undefined ? [] : [`latest: ${shortened(lastError)}`]),
+  ].join('; ');
+  const wait = `${waitsFor}${on === undefined ? '' : ` from ${on}`} since ${clockMs(sinceUs)}`;
+  return `${waiter} has waited for ${wait}${retries === '' ? '' : ` (${retries})`}`;
+}
+
+/** As in a diff: `-` marks an expected row, `+` an observed one. */
+function rowLines({ title, columns, rows, total }: DifferingRows): string[] {
+  const marked = rows.flatMap(({ expected, observed }) => [
+    ...(expected === undefined ? [] : [['-', ...expected]]),
+    ...(observed === undefined ? [] : [['+', ...observed]]),
+  ]);
+  const table = [[' ', ...columns], ...marked].map((row) => row.map((cell) => shortened(cell, 40)));
+  const widthOf = (column: number): number =>
+    Math.max(...table.map((row) => row[column]?.length ?? 0));
+  const lines = table.map((row) => row.map((cell, at) => cell.padEnd(widthOf(at))).join('  '));
+  const more = total > rows.length ? [`and ${count(total - rows.length)} more`] : [];
+  return [`${title} (- expected, + observed)`, ...lines.map((line) => line.trimEnd()), ...more];
+}

@@ -1,0 +1,56 @@
+import type { Sequence, SequenceEvent, SequenceLane } from '../../reports/model/sequence.ts';
+
+/** Maximum number of events in a diagram. */
+const EVENTS_MAX = 48;
+/** Of those, the most that may follow the violating event. */
+const AFTER_MAX = 12;
+
+const LANE_ORDER: readonly SequenceLane['kind'][] = ['client', 'server', 'tidb', 'tikv', 'pd'];
+
+/**
+ * Builds a diagram from events in any order, one of which is the violating one. Repeated events are
+ * folded, those far from the violation are left out, and so are lanes without an event.
+ */
+export function arrangeSequence(
+  lanes: readonly SequenceLane[],
+  events: readonly SequenceEvent[],
+): Sequence {
+  const folded = foldRepeats(events.toSorted((a, b) => a.atUs - b.atUs));
+  const shown = aroundViolation(folded);
+  const names = new Set(shown.flatMap((one) => ('to' in one ? [one.lane, one.to] : [one.lane])));
+  const distinct = [...new Map(lanes.map((lane) => [lane.name, lane])).values()];
+  return {
+    lanes: LANE_ORDER.flatMap((kind) =>
+      distinct.filter((lane) => lane.kind === kind && names.has(lane.name)),
+    ),
+    events: shown,
+    omitted: folded.length - shown.length,
+  };
+}
+
+function foldRepeats(events: readonly SequenceEvent[]): SequenceEvent[] {
+  const folded: SequenceEvent[] = [];
+  for (const event of events) {
+    const last = folded.at(-1);
+    if (last === undefined || event.violating || identityOf(last) !== identityOf(event)) {
+      folded.push(event);
+    } else folded[folded.length - 1] = { ...last, repeats: (last.repeats ?? 1) + 1 };
+  }
+  return folded;
+}
+
+function identityOf(event: SequenceEvent): string {
+  const { kind, lane, text, transaction, violating } = event;
+  const arrow = 'to' in event ? [event.to, event.response?.text] : [];
+  return JSON.stringify([kind, lane, text, transaction, violating, ...arrow]);
+}
+
+/** Faults and leader changes explain the other events, so they are left out last. */
+function aroundViolation(events: readonly SequenceEvent[]): SequenceEvent[] {
+  const at = events.findLastIndex(({ violating }) => violating);
+  const candidates = events.slice(0, at + 1 + AFTER_MAX);
+  const context = candidates.filter(({ kind }) => kind === 'fault' || kind === 'leader');
+  const kept = new Set(context.slice(-EVENTS_MAX / 4));
+  for (const event of candidates.toReversed()) if (kept.size < EVENTS_MAX) kept.add(event);
+  return candidates.filter((event) => kept.has(event));
+}
