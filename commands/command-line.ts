@@ -21,6 +21,7 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   run: async () => runCommand,
   plan: async () => planCommand,
   preflight: async () => (await import('./preflight/preflight-command.ts')).preflightCommand,
+  report: async () => (await import('./report/report-command.ts')).reportCommand,
   replay: async () => replayCommand,
   soak: async () => (await import('./soak/soak-command.ts')).soakCommand,
   merge: async () => (await import('./soak/report-soak.ts')).mergeCommand,

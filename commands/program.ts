@@ -6,6 +6,7 @@ import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
 import { withOut, withOutput, withSettings } from './flags/setting-options.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
+import { withReportOptions } from './report/report-options.ts';
 import { withReproduceOptions } from './reproduce/reproduce-options.ts';
 import { withServeOptions } from './serve/serve-options.ts';
 import { withShrinkOptions } from './shrink/shrink-options.ts';
@@ -68,6 +69,7 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
     .description('print the fault plan of a run without running it')
     .option('--plan <file>', 'validate this plan file and print it')
     .option('--json', 'print JSON instead of YAML');
+  withReportOptions(add(INVESTIGATE, 'report [run]'));
   withOutput(withOut(add(INVESTIGATE, 'replay <run>')))
     .description('repeat a run, given by folder, name, or last, and compare the traces')
     .addOption(tied);

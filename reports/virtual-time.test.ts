@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { formatVirtualTime } from '../checker/virtual-time.ts';
 import { SECOND_US } from '../cluster/shared/time-units.ts';
 import { clock, clockMs, span } from './virtual-time.ts';
-import { durations } from './wording.ts';
 
 describe('virtual time', () => {
   it('is shown as h:mm:ss, truncated rather than rounded', () => {
@@ -49,13 +48,5 @@ describe('virtual time', () => {
       }),
       { seed: 1 },
     );
-  });
-
-  it('formats a count with its durations', () => {
-    const once = { count: 1, shortestUs: 5_000_000, medianUs: 5_000_000, longestUs: 5_000_000 };
-    expect(durations({ ...once, count: 0 })).toBe('none');
-    expect(durations(once)).toBe('1 (5 s)');
-    const three = { ...once, count: 3, shortestUs: 500_000, longestUs: 61_000_000 };
-    expect(durations(three)).toBe('3 (500 ms to 1 min 01 s, median 5 s)');
   });
 });

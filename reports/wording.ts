@@ -1,7 +1,6 @@
 import type { CheckResult, VerdictKind } from '../checker/checker.ts';
 import { groupBy } from './group-by.ts';
 import type { ReportedCheck, RunSummary } from './model/run-report.ts';
-import { span } from './virtual-time.ts';
 
 /** Symbols for the verdicts, so that output is readable without colour. */
 export const VERDICT_SIGN: Readonly<Record<VerdictKind, string>> = {
@@ -68,24 +67,16 @@ export function factor(ratio: number): string {
   return `${ratio < 1 ? Number(ratio.toPrecision(1)) : count(Math.round(ratio))}×`;
 }
 
-type Durations = NonNullable<RunSummary['cluster']>['withoutTso'];
-
-/** A count and its durations: `12 (10.4 s to 19.7 s, median 14.2 s)`, or `none`. */
-export function durations(summary: Durations): string {
-  return summary.count === 0 ? 'none' : `${count(summary.count)} (${durationRange(summary)})`;
-}
-
-/** `10.4 s to 19.7 s, median 14.2 s`, or the only duration. */
-export function durationRange(summary: Durations): string {
-  const { shortestUs, medianUs, longestUs } = summary;
-  if (summary.count === 1) return span(longestUs);
-  return `${span(shortestUs)} to ${span(longestUs)}, median ${span(medianUs)}`;
+/** `40 returned a total, 1 ended with an error`. "Failed" would suggest a wrong total. */
+export function describeVerifications({ ok, failed }: RunSummary['verifications']): string {
+  const errors = failed === 0 ? '' : `, ${count(failed)} ended with an error`;
+  return `${count(ok)} returned a total${errors}`;
 }
 
 /** The row of verification counts; only the ledger has any. */
 export function verificationRows({ verifications }: RunSummary): [string, string][] {
   const { ok, failed } = verifications;
-  return ok + failed === 0 ? [] : [['verifications', `${ok} ok, ${failed} failed`]];
+  return ok + failed === 0 ? [] : [['verifications', describeVerifications(verifications)]];
 }
 
 /** The finding of one or more checks that did not pass. */

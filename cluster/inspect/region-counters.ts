@@ -5,10 +5,11 @@ import type { Decision, StoreObserver } from '../tikv/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import { RegionLeaders } from './leadership.ts';
 
-/** A region's last known leader, and when its store died. */
+/** A region's last known leader, when its store died, and since when a request has waited. */
 interface LastLeader {
   readonly store: number;
   diedAtUs: number | undefined;
+  missedAtUs: number | undefined;
 }
 
 const TRIGGER_OF: Partial<Record<Decision['body']['kind'], TriggerEvent>> = {
@@ -26,7 +27,7 @@ export class RegionCounters
       StoreObserver,
       'elected' | 'decided' | 'steppedDown' | 'transferred' | 'readOnReplica' | 'split'
     >,
-    Pick<StoreObserver, 'merged' | 'membersChanged'>
+    Pick<StoreObserver, 'merged' | 'membersChanged' | 'notLeader'>
 {
   readonly leaders = new RegionLeaders();
   /** Receives the events that faults can wait for. */
@@ -38,22 +39,28 @@ export class RegionCounters
   private peerMoves = 0;
   private replicaReads = 0;
   private readonly leaderless = new Durations();
+  private readonly leaderWaits = new Durations();
   private readonly leaderOf = new Map<number, LastLeader>();
 
   constructor(protected readonly nowUs: () => number) {}
 
   get counts(): Omit<ClusterCounters, 'tsoOutages' | 'withoutTso'> {
     const { leaderTransfers, elections, splits, merges, peerMoves, replicaReads } = this;
-    const leaderless = this.leaderless.summary;
-    return { leaderTransfers, elections, splits, merges, peerMoves, replicaReads, leaderless };
+    const changes = { leaderTransfers, elections, splits, merges, peerMoves, replicaReads };
+    return {
+      ...changes,
+      leaderless: this.leaderless.summary,
+      leaderWaits: this.leaderWaits.summary,
+    };
   }
 
   elected(region: RegionInfo, term: number, store: number): void {
     this.elections++;
     this.leaders.elected(region.id, term, store, this.nowUs());
-    const diedAtUs = this.leaderOf.get(region.id)?.diedAtUs;
+    const { diedAtUs, missedAtUs } = this.leaderOf.get(region.id) ?? {};
     if (diedAtUs !== undefined) this.leaderless.add(this.nowUs() - diedAtUs);
-    this.leaderOf.set(region.id, { store, diedAtUs: undefined });
+    if (missedAtUs !== undefined) this.leaderWaits.add(this.nowUs() - missedAtUs);
+    this.leaderOf.set(region.id, { store, diedAtUs: undefined, missedAtUs: undefined });
     this.onTrigger('leader', store);
   }
 
@@ -61,6 +68,11 @@ export class RegionCounters
   decided(region: RegionInfo, { body, executed }: Decision): void {
     const event = TRIGGER_OF[body.kind];
     if (event !== undefined && executed.modifies.length > 0) this.happened(event, region);
+  }
+
+  notLeader(region: RegionInfo): void {
+    const leader = this.leaderOf.get(region.id);
+    if (leader?.diedAtUs !== undefined) leader.missedAtUs ??= this.nowUs();
   }
 
   steppedDown(region: RegionInfo, store: number): void {

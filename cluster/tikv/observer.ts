@@ -68,6 +68,8 @@ export interface StoreObserver {
   readonly raft: RaftObserver;
   /** A peer became leader of its region. */
   elected(region: RegionInfo, term: number, store: number): void;
+  /** A peer refused a request because it is not the leader. */
+  notLeader(region: RegionInfo): void;
   /** A peer has stepped down. */
   steppedDown(region: RegionInfo, store: number): void;
   /** A leader transfer or a merge starts while the leader has this many in-memory locks. */

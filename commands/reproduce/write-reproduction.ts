@@ -1,11 +1,15 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import type { ReproductionPicture } from '../../reports/page-data.ts';
 import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
+
+/** Folder of all reproductions inside the store. */
+export const REPRODUCTIONS = 'reproduce';
 
 /**
  * Writes a reproduction into a new folder, `<out>/reproduce/<time>-<issue>-<seed>`: as JSON,
@@ -14,29 +18,36 @@ import { StoreError } from '../../runner/store/store-error.ts';
  */
 export function writeReproduction(out: string, startedAt: string, report: Reproduction): string {
   const time = startedAt.replace(/[-:]|\.\d+/g, '');
-  const folder = join(out, 'reproduce', `${time}-${report.issue}-${report.seed}`);
+  const folder = join(out, REPRODUCTIONS, `${time}-${report.issue}-${report.seed}`);
   const page = join(folder, FILES.html);
   StoreError.guard(folder, () => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, FILES.report), `${JSON.stringify(report, null, 2)}\n`);
-    const pictures = report.columns.map(({ summary }) => pictureOf(folder, summary));
-    writeFileSync(page, renderReproductionHtml({ report, pictures }));
+    writeFileSync(page, reproductionPage(folder, report));
   });
   return page;
 }
 
+/** The page of a reproduction in `folder`, with the charts of those of its runs that still exist. */
+export function reproductionPage(folder: string, report: Reproduction): string {
+  const pictures = report.columns.map(({ summary }) => pictureOf(folder, summary));
+  return renderReproductionHtml({ report, pictures });
+}
+
 /** Undefined if the worker died after its verdict but before its report. */
-export function reportOf({ runDir }: RunSummary): RunReport | undefined {
-  const path = join(runDir, FILES.report);
-  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+export function reportOf({ runDir }: Pick<RunSummary, 'runDir'>): RunReport | undefined {
+  return existsSync(join(runDir, FILES.report)) ? readStoredReport(runDir) : undefined;
 }
 
 function pictureOf(folder: string, summary: RunSummary | undefined): ReproductionPicture | null {
-  const run = summary && reportOf(summary);
-  if (summary === undefined || run === undefined) return null;
+  if (summary === undefined) return null;
+  // The store may have been moved since, so the run is looked up in it.
+  const runDir = join(folder, '..', '..', summary.case, basename(summary.runDir));
+  const run = reportOf({ runDir });
+  if (run === undefined) return null;
   const { memory, firstViolation } = run;
   return {
-    link: relative(folder, summary.report || summary.runDir),
+    link: relative(folder, summary.report === '' ? runDir : join(runDir, FILES.html)),
     untilUs: Math.max(0, ...run.phases.map((phase) => phase.untilUs)),
     faults: run.faults.map(({ atUs, untilUs, tookEffect }) => ({ atUs, untilUs, tookEffect })),
     ...(firstViolation === undefined ? {} : { firstViolation: { atUs: firstViolation.atUs } }),

@@ -41,6 +41,8 @@ export interface RunReport {
   readonly retraced?: Retraced;
   /** The events that led to the headline's violation; absent in release 0.2.0 and earlier. */
   readonly sequence?: Sequence;
+  /** Log lines from the whole run, if it has no first violation. */
+  readonly logSample?: Pick<Violation, 'logs' | 'logsOmitted'>;
   /** The few operations that the findings refer to, in order of completion. */
   readonly keyOperations: readonly KeyOperation[];
   /** Gaps that the checks do not cover, one sentence each. */
@@ -210,6 +212,8 @@ export interface QuotaAction {
   readonly node: string;
   readonly action: string;
   readonly consumed: number;
+  /** The limit that triggered it; absent in release 0.2.0 and earlier, and for a server kill. */
+  readonly quota?: number;
 }
 
 /** A statement, its quota actions, and its memory trackers at the peak. */

@@ -9,9 +9,10 @@ import { useMemo } from 'preact/hooks';
 import type { TimeWindow } from '../drawing/downsample.ts';
 import { toLanes } from '../drawing/timeline-lanes.ts';
 import type { PageData } from '../page-data.ts';
+import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
 import { faultsAt } from '../text/plan-outcome.ts';
 import { clock, clockMs, span } from '../virtual-time.ts';
-import { bytes, count, durations, speedUp, verificationRows } from '../wording.ts';
+import { bytes, count, speedUp, verificationRows } from '../wording.ts';
 import { Charts } from './charts/charts.tsx';
 import { Memory } from './charts/memory.tsx';
 import { Timeline } from './charts/timeline.tsx';
@@ -155,9 +156,9 @@ function Facts({ report }: PageData): JSX.Element {
       ['events', count(summary.events)],
       ['elections, leader transfers', `${cluster.elections}, ${cluster.leaderTransfers}`],
       ['splits, merges, peer moves', `${cluster.splits}, ${cluster.merges}, ${cluster.peerMoves}`],
-      ['TSO outages', durations(cluster.withoutTso)],
+      ['TSO outages', describeTsoOutages(cluster)],
       ['replica reads', cluster.replicaReads],
-      ['regions that lost their leader', durations(cluster.leaderless)],
+      ['recovery', describeLeaderWaits(cluster)],
     );
   }
   // A quota of 0 means that this run tracked no memory, so the rows are omitted.

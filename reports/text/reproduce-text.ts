@@ -1,7 +1,7 @@
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-report.ts';
 import { costOf, formatLineRun, logNotes, logTable, outcomeOf } from '../reproduction-outcome.ts';
-import { bytes, count, signed } from '../wording.ts';
+import { bytes, count, describeVerifications, signed } from '../wording.ts';
 import { framed } from './framed.ts';
 import { joined, painted, type TextOptions } from './terminal.ts';
 import { TERMINAL_COLUMNS, wrap, wrapCommand } from './wrap.ts';
@@ -9,7 +9,7 @@ import { TERMINAL_COLUMNS, wrap, wrapCommand } from './wrap.ts';
 /** Table rows for a run that has a result. */
 const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
   cause: ({ cause }) => cause,
-  verifications: ({ verifications: { ok, failed } }) => `${count(ok)} ok, ${failed} failed`,
+  verifications: ({ verifications }) => describeVerifications(verifications),
   'peak memory': ({ memory }) =>
     memory === undefined ? '' : `${bytes(memory.peakTracked)}, quota ${bytes(memory.quota)}`,
   actions: ({ memory }) =>

@@ -38,16 +38,6 @@ describe('the report on a terminal', () => {
     expect(text).toContain('1:00:00 simulated in 3.2 s (1,119×)');
   });
 
-  it('shows a speed-up below 1 for a run that was slower than real time', () => {
-    const report = sampleReport({ verdict: 'valid' });
-    const once = { count: 1, shortestUs: 15_700_000, medianUs: 15_700_000, longestUs: 15_700_000 };
-    const counters = report.summary.cluster as NonNullable<typeof report.summary.cluster>;
-    const cluster = { ...counters, leaderless: once, withoutTso: { ...once, count: 0 } };
-    expect(renderText({ ...report, summary: { ...report.summary, cluster } }, plain)).toContain(
-      'recovery      1 region lost its leader (15.7 s); no TSO outages',
-    );
-  });
-
   it('says how much slower than the clock a run was', () => {
     const { summary, ...rest } = sampleReport({ verdict: 'valid' });
     const slow = { ...summary, simulatedSeconds: 41, wallSeconds: 243 };

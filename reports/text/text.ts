@@ -2,12 +2,11 @@ import type { FaultRecord } from '../../nemesis/fault.ts';
 import { checkCounts, isNotExercised } from '../check-counts.ts';
 import { describeBreaches } from '../coverage.ts';
 import type { RunReport, RunSummary } from '../model/run-report.ts';
+import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
 import { clock, clockMs, span } from '../virtual-time.ts';
 import {
   bytes,
   count,
-  counted,
-  durationRange,
   failedLines,
   nameOfLine,
   seededDefects,
@@ -116,20 +115,8 @@ function clusterRows(c: RunSummary['cluster']): [string, string][] {
   ];
   return [
     ['cluster', counts.join(', ')],
-    ['recovery', recovery(c)],
+    ['recovery', `${describeLeaderWaits(c)}; ${describeTsoOutages(c)}`],
   ];
-}
-
-/** `1 region lost its leader (15.7 s); no TSO outages`. */
-function recovery({ leaderless, withoutTso }: NonNullable<RunSummary['cluster']>): string {
-  const regions = `${counted(leaderless.count, 'region')} lost ${leaderless.count === 1 ? 'its' : 'their'} leader`;
-  const outages = counted(withoutTso.count, 'TSO outage');
-  return [
-    leaderless.count === 0
-      ? 'no region lost its leader'
-      : `${regions} (${durationRange(leaderless)})`,
-    withoutTso.count === 0 ? 'no TSO outages' : `${outages} (${durationRange(withoutTso)})`,
-  ].join('; ');
 }
 
 function memory({ memory: used, peakMemoryBytes }: RunSummary): string {

@@ -9,6 +9,7 @@ import type { MemoryReport, TrackedBytes, WorstStatement } from '../../reports/m
 import { counted } from '../../reports/wording.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
+import { fairSample } from './fair-sample.ts';
 import { kindOf } from './memory-line-kinds.ts';
 
 /** Maximum number of actions shown, both for the worst statement and for the whole run. */
@@ -38,11 +39,12 @@ export function composeMemory(
   // The report lists a kill by the server memory limit like any other action.
   const kills = usage.picks.map((pick) => ({ ...pick, action: SERVER_KILL }));
   const all = [...usage.actions, ...kills].sort((a, b) => a.atUs - b.atUs);
-  const actions = thin(all).map(({ atUs, node, action, consumed }) => ({
+  const actions = thin(all).map(({ atUs, node, action, consumed, ...event }) => ({
     atUs,
     node,
     action,
     consumed,
+    ...('quota' in event && { quota: event.quota }),
   }));
   const report = { quota, levelUs: LEVEL_US, levels, actions, actionsMeasured: all.length };
   if (worst === undefined) return report;
@@ -72,10 +74,9 @@ function leakingStatement({ leaks: [leak] }: MemoryUsage): ReportedStatement | u
   return { ...statement, ...bytes, endedUs: atUs, errorCode: undefined, errorText: undefined };
 }
 
-/** Samples every n-th action, so that at most `ACTIONS` remain. */
-function thin<T>(all: readonly T[]): readonly T[] {
-  const step = Math.ceil(all.length / ACTIONS);
-  return step <= 1 ? all : all.filter((_, i) => i % step === 0);
+/** At most `ACTIONS` remain. Thousands of rate limits must not displace a cancellation. */
+function thin<T extends { readonly action: string }>(all: readonly T[]): T[] {
+  return fairSample(all, ({ action }) => action, ACTIONS);
 }
 
 function worstOf(event: ReportedStatement, { actions }: MemoryUsage, logs: LogStore) {

@@ -25,6 +25,7 @@ import type { LogStore } from '../store/log-files.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
+import { sampleLogs } from './sample-logs.ts';
 import { suspectTransfers } from './suspect-transfers.ts';
 
 /** Matches an absolute path to a plan, or to a user-defined case or nemesis. */
@@ -113,7 +114,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     checks: result.checks,
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
-    ...(violation === undefined ? {} : { firstViolation: violation }),
+    ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs) }),
     keyOperations: operations,
     notChecked: notChecked(input),
     replayCommand: replay,

@@ -46,7 +46,8 @@ function tryWrite(folder: RunFolder, file: string, toText: () => string): string
   }
 }
 
-function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
+/** The smallest run with the same failure, if the run was shrunk. */
+export function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
   const found = readShrinkReport(path);
   return found && { ...found, words: found.contributions.map(contributionRow) };
 }

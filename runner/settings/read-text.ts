@@ -5,7 +5,7 @@ const KIB = 1024;
 const MIB = 1024 * KIB;
 
 /** Largest files that are read, in bytes. YAML takes some hundred times its size to parse. */
-export const FILE_LIMITS = { settings: 256 * KIB, plan: 32 * MIB } as const;
+export const FILE_LIMITS = { settings: 256 * KIB, plan: 32 * MIB, report: 256 * MIB } as const;
 
 /** Readable messages for the system's error codes. */
 const REASONS: Readonly<Record<string, (file: string) => string>> = {

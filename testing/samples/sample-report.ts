@@ -281,6 +281,7 @@ function sampleSummary(
       replicaReads: 0,
       tsoOutages: 2,
       withoutTso: { count: 2, shortestUs: 3_900_000, medianUs: 5_100_000, longestUs: 5_100_000 },
+      leaderWaits: { count: 2, shortestUs: 900_000, medianUs: 11_200_000, longestUs: 11_200_000 },
       leaderless: {
         count: 12,
         shortestUs: 10_400_000,

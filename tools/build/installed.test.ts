@@ -59,6 +59,7 @@ afterAll(() => rmSync(home, { recursive: true }));
 /** Command line, exit code and a part of the output. `RUN` and `NIGHT` stand for folders. */
 const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   ['plan bank --seed=1 --run-time=1m', 0, 'fault: kill'],
+  ['report RUN --no-open', 0, /^report: \S+report\.html$/],
   ['replay RUN', 0, /^same: hash/],
   ['check RUN', 1, '✗ invalid'],
   ['shrink RUN --budget=2m --jobs=1', 0, 'bank.balances still fails'],

@@ -1,0 +1,129 @@
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
+
+const FAILED = 'store/bank/20261226T062335Z-1';
+const VALID = 'store/ledger/20261226T062338Z-2';
+const SOAK = 'store/soak/20261226T062339Z';
+
+let home = '';
+const at = (...path: string[]): string => join(home, ...path);
+const report = (...args: string[]) => wavetankIn(home, 'report', ...args);
+
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'wavetank-report-command-'));
+  const saved = fileURLToPath(new URL('../../testing/third-trace/kept', import.meta.url));
+  cpSync(saved, at('store'), { recursive: true });
+  vi.stubEnv('BROWSER', 'none');
+});
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(home, { recursive: true });
+});
+
+describe('wavetank report', () => {
+  it('without an argument shows the newest result: a soak, or else a finished run', async () => {
+    expect(await report()).toEqual({ exitCode: 0, stdout: 'report: store/index.html', stderr: '' });
+    rmSync(at(SOAK), { recursive: true });
+    expect((await report()).stdout).toBe(`report: ${VALID}/report.html`);
+    rmSync(at(VALID, 'report.json'));
+    expect((await report()).stdout).toBe(`report: ${FAILED}/report.html`);
+  });
+
+  it('shows the comparison after a reproduction, not its last run', async () => {
+    rmSync(at(SOAK), { recursive: true });
+    const { report: sample } = sampleReproduction();
+    const columns = sample.columns.map((column) => ({
+      ...column,
+      summary: { ...column.summary, runDir: VALID },
+    }));
+    const folder = 'store/reproduce/20261226T062337Z-32624-1';
+    mkdirSync(at(folder), { recursive: true });
+    writeFileSync(at(folder, 'report.json'), JSON.stringify({ ...sample, columns }));
+    expect((await report()).stdout).toBe(`report: ${folder}/report.html`);
+  });
+
+  it.each([
+    ['last', `${VALID}/report.html`],
+    ['20261226T062335Z-1', `${FAILED}/report.html`],
+    [`${FAILED}/`, `${FAILED}/report.html`],
+    [`${FAILED}/report.json`, `${FAILED}/report.html`],
+    [SOAK, 'store/index.html'],
+    ['20261226T062339Z', 'store/index.html'],
+    ['store', 'store/index.html'],
+  ])('finds %s', async (name, page) => {
+    expect(await report(name)).toMatchObject({ exitCode: 0, stdout: `report: ${page}` });
+    expect(existsSync(at(page))).toBe(true);
+  });
+
+  it('names the folder where a moved run is now, and leaves its data alone', async () => {
+    const before = readFileSync(at(FAILED, 'report.json'), 'utf8');
+    await report(FAILED);
+    const page = readFileSync(at(FAILED, 'report.html'), 'utf8');
+    expect(page).toContain(`serve --at ${FAILED}@failure`);
+    expect(page).not.toContain('kept/bank');
+    expect(readFileSync(at(FAILED, 'report.json'), 'utf8')).toBe(before);
+  });
+
+  it('keeps the page of another trace version, and embeds no simulator for that run', async () => {
+    writeFileSync(at(FAILED, 'report.html'), 'original');
+    expect((await report(FAILED)).stdout).toBe(`report: ${FAILED}/report-current.html`);
+    expect(readFileSync(at(FAILED, 'report.html'), 'utf8')).toBe('original');
+    const page = readFileSync(at(FAILED, 'report-current.html'), 'utf8');
+    expect(page).toContain('id="simulation"></script>');
+  });
+
+  it('starts the browser that BROWSER names, unless told not to', async () => {
+    writeFileSync(at('browser'), `#!/bin/sh\necho "$1" >> "${at('opened')}"\n`, { mode: 0o755 });
+    vi.stubEnv('BROWSER', at('browser'));
+    await report(FAILED, '--no-open');
+    expect(await report(VALID)).toMatchObject({ exitCode: 0, stderr: '' });
+    const expected = `${pathToFileURL(at(VALID, 'report.html')).href}\n`;
+    await expect.poll(() => readFileSync(at('opened'), 'utf8'), { timeout: 30_000 }).toBe(expected);
+  });
+
+  it.each([
+    [{ SSH_CONNECTION: '1' }, 'this terminal has no display'],
+    [{ CI: 'true' }, 'no browser is started in CI'],
+    [{ BROWSER: './no-such-browser' }, 'the browser did not start'],
+  ])('prints the path and exits 0 with %o', async (variables, reason) => {
+    const unset = ['BROWSER', 'CI', 'DISPLAY', 'WAYLAND_DISPLAY', 'WSL_DISTRO_NAME'];
+    for (const name of unset) vi.stubEnv(name, '');
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+    expect(await report(VALID)).toEqual({
+      exitCode: 0,
+      stdout: `report: ${VALID}/report.html`,
+      stderr: expect.stringContaining(reason),
+    });
+  });
+
+  it.each([
+    ['{"summary":', 'not valid JSON'],
+    ['null', 'not the report of a run'],
+    ['{"summary":{"schema":"wavetank.run/2"}}', 'schema wavetank.run/2, expected wavetank.run/1'],
+    ['{"summary":{"schema":"wavetank.run/1"}}', '"checks" is not a list'],
+  ])('refuses a report.json of %s', async (text, message) => {
+    writeFileSync(at(VALID, 'report.json'), text);
+    const refused = { exitCode: 2, stderr: expect.stringContaining(message) };
+    expect(await report(VALID)).toMatchObject(refused);
+  });
+
+  it('says what to do if there is no run, or the run has not ended', async () => {
+    expect((await report('--out=nowhere')).stderr).toContain('no finished run in nowhere/');
+    rmSync(at(VALID, 'report.json'));
+    expect((await report(VALID)).stderr).toContain(`npx wavetank check ${VALID}`);
+  });
+});

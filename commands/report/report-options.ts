@@ -1,0 +1,18 @@
+import type { Command } from 'commander';
+import type { OutFlags } from '../flags/resolve.ts';
+import { withOut } from '../flags/setting-options.ts';
+
+export type ReportFlags = OutFlags & { readonly open: boolean };
+
+const EXAMPLES = `
+Examples:
+  npx wavetank report                         the newest run, soak or reproduction
+  npx wavetank report last                    the newest run
+  npx wavetank report store/ledger/20261121T070000Z-7 --no-open`;
+
+export function withReportOptions(command: Command): Command {
+  return withOut(command)
+    .description('render the report of a saved run with this viewer, and open it in a browser')
+    .option('--no-open', 'only write the page and print its path')
+    .addHelpText('after', EXAMPLES);
+}

@@ -1,0 +1,81 @@
+/** Reads the saved report of a run of any release, in the form that today's viewer expects. */
+import { join } from 'node:path';
+import { ruleOfCheck } from '../../checker/check-rules.ts';
+import { compose } from '../../checker/checker.ts';
+import type { Headline, NextCommand, RunReport } from '../../reports/model/run-report.ts';
+import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
+import { quoted } from '../settings/replay-command.ts';
+import { UsageError } from '../settings/usage-error.ts';
+import { FILES } from '../store/run-folder.ts';
+import { TRACE_VERSION } from '../store/version.ts';
+
+/** Fields that release 0.1.0 did not write. */
+type Later = 'rules' | 'commands';
+type SavedReport = Omit<RunReport, Later> & Partial<Pick<RunReport, Later>>;
+
+/** Lists that the report of every release has. */
+const LISTS = ['checks', 'faults', 'plan', 'nodes', 'phases', 'keyOperations'] as const;
+
+/** Parses the `report.json` of a run or of a reproduction. Throws a `UsageError`. */
+export function readReportFile(folder: string): unknown {
+  const path = join(folder, FILES.report);
+  const text = readExactly('the saved report', path, FILE_LIMITS.report);
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new UsageError(`${path}: not valid JSON; was it copied completely?`);
+  }
+}
+
+/** Whether this release's simulator produces the same events as the one that made the run. */
+export function isRepeatable({ versions }: Pick<RunReport, 'versions'>): boolean {
+  return versions.trace === TRACE_VERSION;
+}
+
+/**
+ * The report of a saved run. Its paths name the folder where it is now, which differs if it was
+ * downloaded from CI. Throws a `UsageError`.
+ */
+export function readStoredReport(folder: string): RunReport {
+  const { options, ...saved } = checked(readReportFile(folder), join(folder, FILES.report));
+  const headline = saved.headline ?? headlineOf(saved);
+  const todays = saved.checks.map(({ name }) => [name, ruleOfCheck(name) ?? '']);
+  return {
+    ...saved,
+    ...(headline && { headline }),
+    ...(options && isRepeatable(saved) && { options }),
+    summary: { ...saved.summary, runDir: folder, report: join(folder, FILES.html) },
+    rules: { ...Object.fromEntries(todays), ...saved.rules },
+    commands: commandsIn(folder, saved),
+  };
+}
+
+function checked(value: unknown, path: string): SavedReport {
+  const report = (value ?? {}) as Partial<SavedReport>;
+  const schema: unknown = report.summary?.schema;
+  if (schema !== 'wavetank.run/1') {
+    const found = typeof schema === 'string' ? `schema ${schema}` : 'not the report of a run';
+    throw new UsageError(`${path}: ${found}, expected wavetank.run/1`);
+  }
+  const missing = LISTS.find((name) => !Array.isArray(report[name]));
+  if (missing !== undefined) throw new UsageError(`${path}: damaged, "${missing}" is not a list`);
+  return report as SavedReport;
+}
+
+/** Release 0.1.0 had only the cause of the deciding check. */
+function headlineOf({ checks }: SavedReport): Headline | undefined {
+  const { verdict, check, cause } = compose(checks);
+  if (verdict === 'valid') return undefined;
+  return { sentence: cause, violated: check, rule: ruleOfCheck(check) ?? '' };
+}
+
+function commandsIn(folder: string, saved: SavedReport): NextCommand[] {
+  const { runDir } = saved.summary;
+  const { commands = [{ purpose: 'Run it again', command: saved.replayCommand }] } = saved;
+  return commands.map(({ purpose, command }) => {
+    const suffix = ['@failure', ''].find((end) => command.endsWith(` ${quoted(runDir + end)}`));
+    if (suffix === undefined) return { purpose, command };
+    const start = command.slice(0, -quoted(runDir + suffix).length);
+    return { purpose, command: start + quoted(folder + suffix) };
+  });
+}
