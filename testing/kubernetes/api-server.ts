@@ -5,7 +5,13 @@ import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { KubeConfig, KubernetesObjectApi, type RequestContext } from '@kubernetes/client-node';
+import {
+  KubeConfig,
+  KubernetesObjectApi,
+  type RequestContext,
+  type V1PolicyRule,
+  type V1SelfSubjectAccessReview,
+} from '@kubernetes/client-node';
 import { Guard } from '../../runner/target/processes/guard.ts';
 import { freePorts } from '../../runner/target/processes/started-servers.ts';
 import { findProgram, install } from '../servers/system-package.ts';
@@ -62,7 +68,9 @@ export class KubernetesApi {
       'service-account-signing-key-file': accounts,
       'disable-admission-plugins': 'ServiceAccount',
     });
-    await this.untilReady(KubernetesObjectApi.makeApiClient(this.admin));
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } };
+    const objects = KubernetesObjectApi.makeApiClient(this.admin);
+    await retry(() => objects.read(namespace));
   }
 
   get admin(): KubeConfig {
@@ -77,7 +85,7 @@ export class KubernetesApi {
   }
 
   /** Gives a user a Role in the default namespace. */
-  async grant(user: User, rules: readonly object[]): Promise<void> {
+  async grant(user: User, rules: readonly V1PolicyRule[]): Promise<void> {
     const objects = KubernetesObjectApi.makeApiClient(this.admin);
     const apiGroup = 'rbac.authorization.k8s.io';
     const common = { apiVersion: `${apiGroup}/v1`, metadata: { name: user, namespace: 'default' } };
@@ -85,6 +93,9 @@ export class KubernetesApi {
     const roleRef = { apiGroup, kind: 'Role', name: user };
     const subjects = [{ apiGroup, kind: 'User', name: user }];
     await objects.create({ ...common, kind: 'RoleBinding', roleRef, subjects });
+    // The server creates its default roles after it has begun to listen, and it authorizes from a
+    // cache. A review that the user makes needs the discovery role, the basic role and this one.
+    for (const rule of rules.slice(0, 1)) await retry(() => this.assertAllowed(user, rule));
   }
 
   /** Also removes the folder. */
@@ -98,17 +109,33 @@ export class KubernetesApi {
     if (pid !== undefined) this.guard.add(pid);
   }
 
-  private async untilReady(objects: KubernetesObjectApi): Promise<void> {
-    const wanted = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } };
-    const untilMs = Date.now() + START_LIMIT_MS;
-    for (;;) {
-      try {
-        await objects.read(wanted);
-        return;
-      } catch (error) {
-        if (Date.now() > untilMs) throw error;
-        await sleep(100);
-      }
+  private async assertAllowed(user: User, rule: V1PolicyRule): Promise<void> {
+    const resourceAttributes = {
+      namespace: 'default',
+      group: rule.apiGroups?.[0] ?? '',
+      resource: rule.resources?.[0] ?? '',
+      verb: rule.verbs[0] ?? '',
+    };
+    const objects = KubernetesObjectApi.makeApiClient(configOf(user, this.port));
+    const { status } = await objects.create<V1SelfSubjectAccessReview>({
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SelfSubjectAccessReview',
+      spec: { resourceAttributes },
+    });
+    if (!status?.allowed) throw new Error(`the Role of ${user} has not taken effect`);
+  }
+}
+
+/** Repeats a request until it succeeds, or throws its last error. */
+async function retry(request: () => Promise<unknown>): Promise<void> {
+  const untilMs = Date.now() + START_LIMIT_MS;
+  for (;;) {
+    try {
+      await request();
+      return;
+    } catch (error) {
+      if (Date.now() > untilMs) throw error;
+      await sleep(100);
     }
   }
 }
