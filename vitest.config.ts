@@ -6,7 +6,11 @@ import { MissingProgramsReporter } from './testing/missing-programs.ts';
 /** Where a machine that counts the tests wants vitest's JSON report. */
 const { TEST_REPORT } = process.env;
 
-/** Files that put another module in the place of one. */
+/** Also needed in this process, which loads the global setup. */
+const LOADER = new URL('testing/loader/register.mjs', import.meta.url).href;
+await import(LOADER);
+
+/** Files that replace a module, which takes Vite's module runner. */
 const ALONE = ['runner/run/run.test.ts'];
 
 /** Files that wait for servers, installations and timeouts more than they compute. */
@@ -38,6 +42,9 @@ export default defineConfig({
           include: ['**/*.test.ts'],
           exclude: ['node_modules', 'dist', 'store', ...ALONE],
           isolate: false,
+          execArgv: [`--import=${LOADER}`, '--max-semi-space-size=32'],
+          experimental: { viteModuleRunner: false, nodeLoader: false },
+          setupFiles: 'testing/tune-compiler.ts',
         },
       },
       { extends: true, test: { name: 'alone', include: ALONE } },
@@ -46,8 +53,6 @@ export default defineConfig({
     sequence: { sequencer: EarlyWaits },
     // More than there are cores, because some wait.
     maxWorkers: Math.ceil(availableParallelism() * 1.5),
-    // A file is compiled again only after it has changed.
-    experimental: { fsModuleCache: true },
     // Generous: a busy machine is no failure.
     testTimeout: 300_000,
     hookTimeout: 120_000,
