@@ -1,11 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
-import { PROGRAM } from '../../testing/program.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { reproduce } from './reproduce.ts';
 import { fullScenario, quickScenario } from './scenario.ts';
@@ -149,17 +147,5 @@ describe('the quick scenario', () => {
   test('is not reproduced unless the new version both spills and cancels', async () => {
     const { differences } = await outcome(PANIC, CALM, [], quickScenario({}));
     expect(differences).toEqual(['v8.5.0, the same table: no statement had to spill']);
-  });
-
-  test('shows the panic next to spills and cancellations, within 100 columns', async () => {
-    const args = [PROGRAM, 'reproduce', '32624', '--quick'];
-    const { stdout, stderr } = await execa(process.execPath, args, { cwd: folder });
-    expect(stdout).toMatch(/verdict +│ invalid +│ valid /);
-    expect(stdout).toContain(
-      '--quick differs from the full scenario:\n- The table starts with 4.5 times',
-    );
-    expect(stdout).toMatch(/✓ reproduced/);
-    const lines = `${stderr}\n${stdout}`.split('\n').filter((line) => !line.includes(PROGRAM));
-    expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });
 });

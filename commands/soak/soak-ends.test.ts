@@ -16,7 +16,7 @@ import type { SoakReport } from './soak-report.ts';
  * scripted: one seed is invalid immediately, the other has found a violation and keeps running.
  */
 const SOAK = ['soak', 'ledger', '--no-config', '--seeds', '1..2', '--folder', 'night', '--jobs'];
-const TWO = [...SOAK, '2'];
+const TWO = [...SOAK, '2', '--no-shrink'];
 
 const home = mkdtempSync(join(tmpdir(), 'wavetank-soak-ends-'));
 let folder = '';

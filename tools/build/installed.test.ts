@@ -66,7 +66,6 @@ const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   [`${SOAK} --out=night`, 1, /report: night\/soak\/\S+report\.html/],
   ['soak merge NIGHT --out=merged', 1, 'report: merged/index.html'],
   ['mutants txn.pointGetSkipsLock --jobs=1', 0, 'killed'],
-  ['reproduce 32624 --run-time=1s --scale=1/1024 --jobs=1', 1, 'not reproduced'],
   ['explain tidb.log', 0, 'quota'],
   ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],
   ['list cases', 0, 'ledger'],
@@ -94,6 +93,19 @@ describe('an installed copy', () => {
     for (const [, path = ''] of ended.stdout.matchAll(/report: (\S+)/g)) {
       expect(existsSync(join(home, path)), path).toBe(true);
     }
+  });
+
+  test('reproduces the panic next to spills and cancellations, within 100 columns', async () => {
+    const { exitCode, stdout, stderr } = await wavetank('reproduce 32624 --quick');
+    expect(stdout).toMatch(/verdict +│ invalid +│ valid /);
+    expect(stdout).toContain(
+      '--quick differs from the full scenario:\n- The table starts with 4.5 times',
+    );
+    expect(stdout).toMatch(/✓ reproduced/);
+    expect(exitCode).toBe(0);
+    expect(existsSync(join(home, /comparison: (\S+)/.exec(stdout)?.[1] ?? 'none'))).toBe(true);
+    const lines = `${stderr}\n${stdout}`.split('\n').filter((line) => !line.includes(home));
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });
 
   test('serves the cluster at the failure', async () => {
@@ -138,6 +150,7 @@ describe('an installed copy', () => {
   test('has no command that these tests leave out', () => {
     const tested = [
       'run',
+      'reproduce',
       'serve',
       'preflight',
       'worker',
