@@ -9,10 +9,11 @@
  * driver and the case until both are idle, and only then runs the next event. So the driver's ticks
  * and microtasks take no virtual time and change no ordering.
  */
+
 import { createHash } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import type { ProtocolSource, Session, SessionSource } from '../cluster/shared/session.ts';
+import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';
 import { NONCE_LENGTH, SessionBackend, WireConnection } from '../cluster/wire/index.ts';
 import { MysqlSession } from '../runner/target/mysql-session.ts';
 
@@ -32,7 +33,7 @@ export class VirtualWire {
   over(source: ProtocolSource): SessionSource {
     return {
       nodeCount: source.nodeCount,
-      connect: (node) => this.connect(source, node ?? 0),
+      connect: (node) => MysqlSession.open(this.options(source, node ?? 0)),
     };
   }
 
@@ -48,7 +49,8 @@ export class VirtualWire {
     return arriving.length > 0;
   }
 
-  private connect(source: ProtocolSource, node: number): Promise<Session> {
+  /** The options with which mysql2 opens a new connection to a node. */
+  options(source: ProtocolSource, node: number) {
     const socket = new VirtualSocket(this);
     this.seen.connections++;
     source.connect(node).then(
@@ -75,7 +77,7 @@ export class VirtualWire {
     const { user, password } = ACCOUNT;
     // Any other collation would need an extra statement to set it.
     const charset = 'UTF8MB4_BIN';
-    return MysqlSession.open({ user, password, stream: socket, connectTimeout: 0, charset });
+    return { user, password, stream: socket, connectTimeout: 0, charset };
   }
 }
 

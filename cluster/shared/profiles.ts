@@ -71,6 +71,12 @@ const SQL = {
   altersTogether: [false, true, true],
   /** REGEXP_LIKE and related functions are supported. */
   regexpFunctions: [false, true, true],
+  /** JSON paths may contain `last` and ranges such as `[1 to 3]`. */
+  jsonPathRanges: [false, true, true],
+  /** GET_LOCK and RELEASE_LOCK take real locks (from v6.1) instead of being no-ops. */
+  userLocks: [false, true, true],
+  /** IS_FREE_LOCK and IS_USED_LOCK are supported. */
+  userLockTests: [false, false, true],
   /** The collations of Unicode 9.0 (from v7.4). */
   unicode9: [false, false, true],
   /** An AUTO_INCREMENT column has to be a key. */

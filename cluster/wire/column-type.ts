@@ -78,14 +78,16 @@ const FIELD_OF: ReadonlyMap<string, number> = new Map([
   ['BINARY', FIELD.string],
   ['VARCHAR', FIELD.varString],
   ['VARBINARY', FIELD.varString],
+  ['BIT', FIELD.bit],
+  ['JSON', FIELD.json],
   ['NULL', FIELD.null],
 ]);
 
 /** How a value of `type` is encoded. */
 export function wireType(type: ColumnType): WireType {
-  const bytes = /BINARY|BLOB/.test(type.name);
+  const bytes = /BINARY|BLOB|BIT/.test(type.name);
   const field = FIELD_OF.get(type.name) ?? FIELD.blob;
-  const text = type.kind === 'string' && !bytes;
+  const text = type.kind === 'string' && !bytes && field !== FIELD.json;
   const unsigned = type.unsigned ? FIELD_FLAG.unsigned : 0;
   const blob = field === FIELD.blob ? FIELD_FLAG.blob : 0;
   const members = type.name === 'ENUM' ? FIELD_FLAG.enum : 0;

@@ -14,13 +14,13 @@ const UP_US = 30_000_000;
 
 /** A small simulated cluster for SQL tests. Virtual time advances only while a test waits. */
 export class SimulatedSql {
-  private readonly cluster: SimulatedCluster;
+  readonly cluster: SimulatedCluster;
 
   /** @param scaleDenominator memory sizes are divided by this factor */
-  constructor(profile: ProfileName = 'v8.5.0', scaleDenominator = 1) {
+  constructor(profile: ProfileName = 'v8.5.0', scaleDenominator = 1, tidb = 1) {
     this.cluster = createCluster({
       seed: '1',
-      tidb: 1,
+      tidb,
       tikv: 3,
       pd: 1,
       scaleDenominator,
@@ -55,9 +55,9 @@ export class SimulatedSql {
   }
 
   /** Waits for the cluster to come up, then connects. Throws if that fails. */
-  async connect(): Promise<Session> {
+  async connect(node?: number): Promise<Session> {
     if (this.cluster.nowUs() < UP_US) await this.cluster.advanceTo(UP_US);
-    const session = await this.settle(this.cluster.source.connect(), 60_000_000);
+    const session = await this.settle(this.cluster.source.connect(node), 60_000_000);
     if (session === undefined) throw new Error('no connection');
     return session;
   }
@@ -71,8 +71,14 @@ export class SimulatedSql {
 
   /**
    * Advances time until a promise settles; returns undefined if it takes longer than `timeoutUs`.
+   *
+   * @param drain delivers a client's bytes before each step
    */
-  async settle<T>(promise: Promise<T>, timeoutUs: number): Promise<T | undefined> {
+  async settle<T>(
+    promise: Promise<T>,
+    timeoutUs: number,
+    drain?: () => Promise<void>,
+  ): Promise<T | undefined> {
     const state: { value?: T; error?: unknown; done: boolean } = { done: false };
     promise.then(
       (value) => Object.assign(state, { value, done: true }),
@@ -80,6 +86,7 @@ export class SimulatedSql {
     );
     const until = this.cluster.nowUs() + timeoutUs;
     while (!state.done && this.cluster.nowUs() < until) {
+      await drain?.();
       await this.cluster.advanceTo(this.cluster.nowUs() + STEP_US);
     }
     if (state.error !== undefined) throw state.error;

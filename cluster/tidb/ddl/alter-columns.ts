@@ -1,16 +1,17 @@
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
-import { trimEnd } from '../../shared/collations/sort-key.ts';
-import { notSimulated, SqlError } from '../../shared/errors.ts';
+import { SqlError } from '../../shared/errors.ts';
 import type { Stored } from '../../shared/key.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
 import { zeroOf } from '../executor/write/assign.ts';
+import { generate, generatedColumns } from '../executor/write/generate.ts';
 import { addRow } from '../executor/write/write-row.ts';
-import { collationOfType } from '../information-schema/columns.ts';
+import { invalidAutoRandom } from '../schema/auto-random.ts';
 import {
   type ColumnInfo,
   columnNamed,
   columnsAt,
   hasIntHandle,
+  type IndexInfo,
   primaryKey,
   type TableInfo,
 } from '../schema/catalog.ts';
@@ -20,10 +21,12 @@ import {
   type TableContext,
   withKeySpaces,
 } from '../schema/catalog-build.ts';
-import { storageKind } from '../schema/catalog-type.ts';
-import { checkKeyLength } from '../schema/check-column.ts';
+import type { Row } from '../schema/catalog-keys.ts';
+import { checkKey } from '../schema/check-column.ts';
+import { dependencyOn, unsupportedOnGenerated } from '../schema/generated-columns.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { ColumnPosition, TableChange } from '../sql/index.ts';
+import { checkModification, converterOf, unsupportedChange } from './modify-column.ts';
 import { splitTableRegions } from './table-context.ts';
 import { rowsOfTable } from './table-rows.ts';
 
@@ -58,11 +61,8 @@ export function* alterColumns(
   yield* sleep(process, LEASE_US);
   try {
     const txn = yield* storage.begin(false);
-    const nowUs = VIRTUAL_EPOCH_US + process.wallUs();
-    for (const row of yield* rowsOfTable(txn, table)) {
-      const values = next.map((column) => valueIn(row, column, nowUs));
-      addRow(txn, altered, values);
-    }
+    const convert = rowConverter(session, table, altered, next);
+    for (const row of yield* rowsOfTable(txn, table)) addRow(txn, altered, convert(row));
     yield* txn.commit();
   } catch (error) {
     shared.schema.retired.delete(table.id);
@@ -71,17 +71,38 @@ export function* alterColumns(
   shared.schema.put({ ...altered, filledTs: yield* storage.currentTs() });
 }
 
-function valueIn(row: readonly Stored[], { info, from }: NextColumn, nowUs: number): Stored {
-  const { defaultValue, nullable, type } = info;
-  if (from === undefined) {
-    if (defaultValue.kind === 'value') return defaultValue.value;
-    if (defaultValue.kind === 'now') return nowUs - (nowUs % 1_000_000);
-    return nullable ? null : (type.members?.[0] ?? zeroOf(type));
-  }
-  const value = row[from] as Stored;
-  if (typeof value === 'string' && type.name === 'CHAR') return trimEnd(value);
-  if (value !== null || nullable) return value;
-  throw new SqlError(1265, `Data truncated for column '${info.name}' at row 1`);
+/** Builds the rows of the new table from those of the old one. */
+function rowConverter(
+  session: StatementSession,
+  table: TableInfo,
+  altered: TableInfo,
+  next: readonly NextColumn[],
+): (row: Row) => Row {
+  const ctx = session.newContext();
+  ctx.strictNulls = false;
+  const nowUs = VIRTUAL_EPOCH_US + session.node.parts.process.wallUs();
+  const readers = next.map(({ info, from }): ((row: Row) => Stored) => {
+    if (from === undefined) return () => initialValue(info, nowUs);
+    const convert = converterOf(table.columns[from] as ColumnInfo, info, session);
+    return (row) => convert(row[from] as Stored);
+  });
+  // Only virtual columns can be added or redefined. TiDB computes those on reading, without errors.
+  const virtual = generatedColumns(altered, session).filter(
+    ({ column }) => column.generated?.stored === false,
+  );
+  return (row) => {
+    const values = readers.map((read) => read(row));
+    const warned = ctx.warnings.length;
+    generate(ctx, values, virtual, { statement: 'UPDATE', row: 1 });
+    ctx.warnings.length = warned;
+    return values;
+  };
+}
+
+function initialValue({ defaultValue, nullable, type }: ColumnInfo, nowUs: number): Stored {
+  if (defaultValue.kind === 'value') return defaultValue.value;
+  if (defaultValue.kind === 'now') return nowUs - (nowUs % 1_000_000);
+  return nullable ? null : (type.members?.[0] ?? zeroOf(type));
 }
 
 /** Applies one change to a column list. Throws 1054, 1060, 1090, 1091, 8200, … */
@@ -98,6 +119,8 @@ export function changedColumns(
     if (at < 0) {
       throw new SqlError(1091, `Can't DROP '${change.name}'; check that column/key exists`);
     }
+    const dependency = dependencyOn(table.columns, change.name);
+    if (dependency !== undefined) throw dependency;
     if (columns.filter(({ info }) => !info.hidden).length === 1) {
       throw new SqlError(1090, `can't drop only column ${change.name} in table ${table.name}`);
     }
@@ -121,14 +144,7 @@ export function changedColumns(
   }
   if (at < 0) throw new SqlError(1054, `Unknown column '${change.from}' in '${table.name}'`);
   const old = columns[at] as NextColumn;
-  checkCollation(table, old, info);
-  checkWiderType(old.info, info);
-  if (old.info.autoIncrement !== info.autoIncrement) {
-    const reason = info.autoIncrement
-      ? "can't set auto_increment"
-      : "can't remove auto_increment without @@tidb_allow_remove_auto_inc enabled";
-    throw new SqlError(8200, `Unsupported modify column: ${reason}`);
-  }
+  checkModification(table, old.info, info);
   const next = { info, from: old.from };
   if (change.position.place === 'last') return columns.with(at, next);
   const rest = columns.toSpliced(at, 1);
@@ -141,6 +157,15 @@ function checkConstraints(
   { change, column }: Exclude<ColumnChange, { readonly change: 'drop-column' }>,
 ): void {
   const adds = change === 'add-column';
+  if (adds && column.autoRandom !== undefined) {
+    const action = `add column '${column.name}' constraint AUTO_RANDOM`;
+    throw invalidAutoRandom(`unsupported ${action} when altering '${database}.${table}'`);
+  }
+  if (adds && column.generated?.stored === true) {
+    throw unsupportedOnGenerated('Adding generated stored column through ALTER TABLE');
+  }
+  if (!adds && column.references !== undefined)
+    throw unsupportedChange("can't modify with references");
   const numbers = adds && column.autoIncrement ? 'AUTO_INCREMENT' : undefined;
   const key = column.primaryKey ? 'PRIMARY KEY' : column.unique ? 'UNIQUE KEY' : numbers;
   if (key === undefined) return;
@@ -162,40 +187,6 @@ function indexOfPosition(
   const before = columns.findIndex(({ info }) => info.lowerName === position.column.toLowerCase());
   if (before < 0) throw new SqlError(1054, `Unknown column '${position.column}' in '${name}'`);
   return before + 1;
-}
-
-/** Throws 8200 for changing the collation of an indexed column. */
-function checkCollation(table: TableInfo, { info: old, from }: NextColumn, next: ColumnInfo): void {
-  const [before, after] = [collationOfType(old.type), collationOfType(next.type)];
-  const [, was] = before?.split(/^utf8(?:mb4)?_/) ?? [];
-  const [, is] = after?.split(/^utf8(?:mb4)?_/) ?? [];
-  if (was === undefined || is === undefined || was === is || from === undefined) return;
-  const keys = [table.handle, ...table.indexes.map(({ columns }) => columns)];
-  if (!keys.some((key) => key.includes(from))) return;
-  throw new SqlError(8200, `Unsupported modifying collation from ${before} to ${after}`);
-}
-
-/** Values are not converted, so the new type must be able to hold all old values. */
-function checkWiderType({ type: from }: ColumnInfo, { name, type: to }: ColumnInfo): void {
-  const alike =
-    from.kind === to.kind &&
-    from.unsigned === to.unsigned &&
-    from.scale === to.scale &&
-    from.bytes === to.bytes &&
-    from.utc === to.utc &&
-    storageKind(from) === storageKind(to);
-  const keepsMembers =
-    to.members === undefined ||
-    (from.members?.every((member, i) => to.members?.[i] === member) &&
-      from.members.includes('') === to.members.includes(''));
-  // Other floating-point types round differently, and BINARY is padded.
-  const sameDigits = to.name === from.name || (from.name === 'FLOAT' && to.scale < 0);
-  const wider =
-    to.name === 'BINARY'
-      ? from.name === 'BINARY' && to.length === from.length
-      : to.length >= from.length && (to.kind !== 'real' || sameDigits);
-  if (alike && wider && keepsMembers === true) return;
-  throw notSimulated(`a change of '${name}' to a type that may not hold its values`);
 }
 
 /** A column of the new table, and the offset of its values in the old table. */
@@ -222,6 +213,7 @@ function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]):
   }
   const indexes = table.indexes
     .map((index) => ({ ...index, columns: moved(index.columns) }))
+    .map((index) => ({ ...index, prefixes: keptPrefixes(index, columns) }))
     .filter((index) => !(index.columns.length === 1 && index.columns[0] === -1));
   const broken = indexes.find((index) => index.columns.includes(-1));
   if (broken !== undefined) {
@@ -230,11 +222,18 @@ function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]):
     throw new SqlError(8200, text);
   }
   checkColumns(columns);
-  for (const index of indexes)
-    checkKeyLength(columnsAt({ columns }, index.columns), index.prefixes);
+  for (const index of indexes) checkKey(columnsAt({ columns }, index.columns), index.prefixes);
   const autoColumn = columns.find(({ autoIncrement }) => autoIncrement)?.offset;
   const foreignKeys = table.foreignKeys
     .map((key) => ({ ...key, columns: moved(key.columns) }))
     .filter((key) => !key.columns.includes(-1));
   return withKeySpaces({ ...table, id, columns, handle, indexes, foreignKeys, autoColumn });
+}
+
+/** An index's prefix lengths, without those that no longer shorten their column. */
+function keptPrefixes(index: IndexInfo, columns: readonly ColumnInfo[]): IndexInfo['prefixes'] {
+  return index.prefixes.map((prefix = Number.POSITIVE_INFINITY, i) => {
+    const type = columns[index.columns[i] as number]?.type;
+    return type?.kind === 'string' && prefix < type.length ? prefix : undefined;
+  });
 }

@@ -25,6 +25,7 @@ import {
   withForeignKey,
   withoutForeignKey,
 } from '../schema/foreign-keys.ts';
+import { dependencyOn } from '../schema/generated-columns.ts';
 import { collationClauses, resolveCollation } from '../schema/resolve-collation.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type {
@@ -216,6 +217,8 @@ function withRenamedColumn(table: TableInfo, from: string, to: string): TableInf
   const found = columnOf(table, from);
   const taken = (columnNamed(table, to) ?? found) !== found;
   if (taken) throw new SqlError(1060, `Duplicate column name '${to}'`);
+  const dependency = dependencyOn(table.columns, from);
+  if (dependency !== undefined) throw dependency;
   return withColumn(table, { ...found, name: to, lowerName: to.toLowerCase() });
 }
 

@@ -1,6 +1,8 @@
 import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
+import { generatedColumns } from '../executor/write/generate.ts';
+import { capacityOf } from '../schema/auto-random.ts';
 import { checkChangeable, databaseOf } from '../schema/catalog.ts';
 import { buildTable, withKeySpaces } from '../schema/catalog-build.ts';
 import { checkName } from '../schema/check-name.ts';
@@ -111,6 +113,12 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
         buildTable(id, statement, contextOf(session, database)),
       );
   checkForeignKeys(session, table);
+  // An expression that cannot be computed fails now, not at the first INSERT.
+  generatedColumns(table, session);
+  for (const column of like ? [] : table.columns.filter(({ autoRandom }) => autoRandom)) {
+    const message = `Available implicit allocation times: ${capacityOf(column)}`;
+    session.warnings.push({ level: 'Note', code: 1105, message });
+  }
   for (const _ of statement.checks) warnOfCheck(session);
   for (const { check } of statement.columns) if (check !== undefined) warnOfCheck(session);
   const start = statement.options.find(({ name }) => name === 'AUTO_INCREMENT')?.value ?? '1';

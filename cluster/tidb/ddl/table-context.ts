@@ -72,11 +72,11 @@ function defaultClause(
   const node = negative ? value.operand : value;
   const given = node.kind === 'literal' ? datumOf(node.value, negative) : undefined;
   const { strict, noZeroDate, noZeroInDate } = session.settings.modes;
-  if (/TEXT|BLOB/.test(type.name) && given !== null) {
+  if (/TEXT|BLOB|JSON/.test(type.name) && given !== null) {
     const message = `BLOB/TEXT/JSON column '${column}' can't have a default value`;
     if (strict || given !== '') throw new SqlError(1101, message);
     session.warnings.push({ level: 'Warning', code: 1101, message });
-    return { kind: 'none' };
+    return type.json === true ? { kind: 'value', value: 'null' } : { kind: 'none' };
   }
   if (/^date/.test(type.kind) && !noZeroInDate && lacksMonthOrDay(String(given))) {
     throw partialDate();

@@ -12,8 +12,9 @@ import type { SqlType } from '../schema/catalog-type.ts';
 import type { StatementSettings } from '../settings/statement-settings.ts';
 import type { LiteralValue, VariableScope } from '../sql/ast/ast.ts';
 import type { Interruption, Transaction } from '../transaction.ts';
+import type { UserLocks } from '../user-locks.ts';
 import type { RuntimeStats } from './explain/runtime-stats.ts';
-import type { SleepReplay } from './expression/functions/sleep.ts';
+import type { CallReplay } from './expression/blocking-call.ts';
 import type { Value } from './expression/value.ts';
 import { TABLE_BYTES, type TableBytes } from './go-map-bytes.ts';
 import type { LinkedRow } from './write/write-row.ts';
@@ -41,6 +42,8 @@ export interface SessionView {
   readonly foundRows: number;
   /** Source of RAND() and UUID(). */
   readonly random: Rng;
+  /** The locks of GET_LOCK. */
+  readonly userLocks: UserLocks;
   readonly settings: StatementSettings;
   /** A transaction is open, so the statement does not autocommit. */
   readonly inTransaction: boolean;
@@ -102,8 +105,8 @@ export class StatementContext {
   runtime: RuntimeStats | undefined = undefined;
   /** Read timestamp of non-locking reads. */
   readTs = 0;
-  /** Set while an expression is re-evaluated after a SLEEP. */
-  sleeps: SleepReplay | undefined = undefined;
+  /** Set while an expression is re-evaluated after a blocking call. */
+  replay: CallReplay | undefined = undefined;
   /** CPU time used but not yet spent on the virtual clock, µs. */
   pendingUs = 0;
   /** Timestamp at which FOR UPDATE and DML read and lock. */

@@ -54,19 +54,21 @@ function rowOf(column: DescribedColumn, position: number, version: ProfileName):
     extra,
     PRIVILEGES,
     comment,
-    '',
+    column.generation ?? '',
   ];
 }
 
 /** The collation of a character string type; NULL for binary strings and all other types. */
 export function collationOfType({ kind, name, collation }: SqlType): string | null {
-  return kind === 'string' && !/BINARY|BLOB/.test(name) ? (collation ?? DEFAULT_COLLATION) : null;
+  return kind === 'string' && !/BINARY|BLOB|JSON/.test(name)
+    ? (collation ?? DEFAULT_COLLATION)
+    : null;
 }
 
 /** Maximum length, octet length, numeric precision, numeric scale and DATETIME precision. */
 function sizesOf(type: SqlType): Value[] {
   const { kind, length, scale } = type;
-  if (kind === 'date') return [null, null, null, null, null];
+  if (kind === 'date' || type.json === true) return [null, null, null, null, null];
   if (kind === 'datetime' || kind === 'time') return [null, null, null, null, scale];
   if (kind !== 'string') return [null, null, length, kind === 'real' ? null : scale, null];
   const collation = collationOfType(type);

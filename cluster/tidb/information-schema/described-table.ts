@@ -31,6 +31,7 @@ export function columnsOfTable(table: TableInfo, zone: Zone): DescribedColumn[] 
     key: keyMark(table, column.offset),
     defaultValue: defaultText(column, zone),
     extra: extraOf(column),
+    generation: column.generated?.text,
   }));
 }
 
@@ -54,7 +55,7 @@ export function keysOf(table: TableInfo): DescribedKey[] {
 /** A type as SHOW prints it. Integers have no display width from v8.5 on. */
 export function shownType(type: SqlType, version: ProfileName): string {
   const text = typeText(type);
-  const narrow = type.name === 'TINYINT' && type.length === 1;
+  const narrow = type.name === 'BIT' || (type.name === 'TINYINT' && type.length === 1);
   const bare = type.kind === 'int' && !PROFILES[version].shown.integerWidths && !narrow;
   return bare ? text.replace(/\(\d+\)/, '') : text;
 }
@@ -70,11 +71,15 @@ export function defaultText({ defaultValue, type }: ColumnInfo, zone: Zone): str
   if (defaultValue.kind === 'none') return null;
   if (defaultValue.text !== undefined) return defaultValue.text;
   const value = toSessionZone(fromStored(defaultValue.value, type), type, zone);
-  return value === null ? null : valueText(value, type);
+  if (value === null) return null;
+  return type.name === 'BIT'
+    ? `b'${(value as number | bigint).toString(2)}'`
+    : valueText(value, type);
 }
 
-function extraOf({ autoIncrement, onUpdateNow, type }: ColumnInfo): string {
-  if (autoIncrement) return 'auto_increment';
+function extraOf({ autoIncrement, autoRandom, generated, onUpdateNow, type }: ColumnInfo): string {
+  if (autoIncrement && autoRandom === undefined) return 'auto_increment';
+  if (generated !== undefined) return `${generated.stored ? 'STORED' : 'VIRTUAL'} GENERATED`;
   return onUpdateNow ? `DEFAULT_GENERATED on update ${nowText(type)}` : '';
 }
 

@@ -8,6 +8,7 @@ import type {
   Expression,
   IndexDefinition,
 } from '../sql/ast/ast.ts';
+import { checkAutoRandom, checkAutoRandomKey } from './auto-random.ts';
 import {
   type ColumnDefault,
   type ColumnInfo,
@@ -25,6 +26,7 @@ import { BIGINT, type SqlType, storageKind, typeOf } from './catalog-type.ts';
 import { checkColumn, prefixesOf } from './check-column.ts';
 import { checkComment, checkDistinct, checkName } from './check-name.ts';
 import { isIndexed, withForeignKey } from './foreign-keys.ts';
+import { checkGeneration, checkSources, unsupportedOnGenerated } from './generated-columns.ts';
 import { collationClauses, resolveCollation, withCollation } from './resolve-collation.ts';
 
 /** The context needed to build a table. */
@@ -101,6 +103,7 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   const wanted = clustered ? keys.filter((index) => index !== primary) : keys;
   const indexed = wanted.reduce((built, index) => withIndex(built, index), empty);
   const table = withForeignKeys(indexed, statement, profile);
+  checkAutoRandomKey(table);
   if (profile.sql.autoIsKey) checkAutoIsKey(table);
   return table;
 }
@@ -155,6 +158,7 @@ export function withIndex(table: TableInfo, definition: IndexDefinition): TableI
   }
   const unique = primary || definition.type === 'unique';
   const key = columnsAt(table, columns);
+  if (primary && key.some(({ generated }) => generated?.stored === false)) throw virtualInPrimary();
   const prefixes = prefixesOf(key, definition);
   if (unique && prefixes.some(Boolean)) throw notSimulated('unique indexes on prefixes');
   const name = primary ? 'PRIMARY' : indexName(table, definition);
@@ -231,13 +235,16 @@ export function buildColumn(
   isKey: boolean,
   context: TableContext,
 ): ColumnInfo {
-  const { name, defaultValue, autoIncrement, comment = '' } = definition;
+  const { name, defaultValue, autoRandom, generated, comment = '' } = definition;
+  checkGeneration(definition);
   checkColumn(definition);
+  checkAutoRandom(definition);
+  const autoIncrement = definition.autoIncrement || autoRandom !== undefined;
   const lowerName = name.toLowerCase();
   const type = withCollation(typeOf(definition.type), definition, context);
-  if (definition.autoRandomBits !== undefined) throw notSimulated('AUTO_RANDOM');
+  if (isKey && generated?.stored === false) throw virtualInPrimary();
   if (autoIncrement && type.kind === 'real') throw notSimulated('AUTO_INCREMENT of a FLOAT');
-  if (autoIncrement && type.kind !== 'int') {
+  if (autoIncrement && (type.kind !== 'int' || type.name === 'BIT')) {
     throw new SqlError(1105, `Incorrect column specifier for column '${name}'`);
   }
   if (isKey && definition.nullable === true) throw nullInPrimary();
@@ -257,9 +264,15 @@ export function buildColumn(
     defaultValue: given,
     onUpdateNow: definition.onUpdate !== undefined,
     autoIncrement,
+    autoRandom,
+    generated,
     comment,
     hidden: false,
   };
+}
+
+function virtualInPrimary(): SqlError {
+  return unsupportedOnGenerated('Defining a virtual generated column as primary key');
 }
 
 function nullInPrimary(): SqlError {
@@ -316,10 +329,11 @@ function indexName(table: TableInfo, definition: IndexDefinition): string {
   return name;
 }
 
-/** Throws 1060, 1117. */
+/** Throws 1054, 1060, 1117, 3107, 3109. */
 export function checkColumns(columns: readonly ColumnInfo[]): void {
   if (columns.length > MAX_COLUMNS) throw new SqlError(1117, 'Too many columns');
   checkDistinct(columns.map(({ name }) => name));
+  checkSources(columns);
 }
 
 function checkAutoIsKey(table: TableInfo): void {

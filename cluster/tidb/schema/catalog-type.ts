@@ -44,6 +44,10 @@ export interface SqlType {
   readonly fixed?: true;
   /** A binary string: every character is one byte, and trailing spaces are significant. */
   readonly bytes?: true;
+  /** A JSON document in its stored form (`json-document.ts`), which only looks like a string. */
+  readonly json?: true;
+  /** The 1 or 0 of a predicate, which is true or false in JSON. */
+  readonly truth?: true;
   /** A hex or bit literal such as 0x41, which is a number in numeric context. */
   readonly digits?: true;
   /** The collation of a string; undefined means utf8mb4_bin. */
@@ -63,8 +67,11 @@ function type(kind: TypeKind, name: string, length: number, scale = 0): SqlType 
 /** BIGINT, the type of integer expressions. */
 export const BIGINT = type('int', 'BIGINT', 20);
 export const UNSIGNED_BIGINT: SqlType = { ...BIGINT, unsigned: true };
+export const TRUTH: SqlType = { ...BIGINT, truth: true };
 export const DOUBLE = type('real', 'DOUBLE', 22, -1);
 export const TEXT = type('string', 'VARCHAR', 16_777_216);
+export const LONGTEXT = type('string', 'LONGTEXT', 4_294_967_295);
+export const JSON_TYPE: SqlType = { ...LONGTEXT, name: 'JSON', json: true };
 /** The type of a string literal, which has the collation of its connection. */
 export const LITERAL_TEXT: SqlType = { ...TEXT, coercibility: Coercibility.literal };
 /** The type of a binary string expression. */
@@ -104,9 +111,9 @@ export function storageKind(of: SqlType): StorageKind {
   return of.kind === 'string' || of.kind === 'null' ? 'string' : 'int';
 }
 
-/** Whether values above 2^63 - 1 are stored as negative numbers: BIGINT UNSIGNED. */
+/** Whether values above 2^63 - 1 are stored as negative numbers, as in BIGINT UNSIGNED. */
 export function isWrapped(of: SqlType): boolean {
-  return of.kind === 'int' && of.unsigned && of.name === 'BIGINT';
+  return of.kind === 'int' && of.unsigned && (of.name === 'BIGINT' || of.name === 'BIT');
 }
 
 const INTEGER_BITS: ReadonlyMap<string, readonly [bits: number, signed: number, unsigned: number]> =
@@ -121,7 +128,7 @@ const INTEGER_BITS: ReadonlyMap<string, readonly [bits: number, signed: number, 
 /** Smallest and largest value of an integer type. */
 export function integerRange(of: SqlType): readonly [low: bigint, high: bigint] {
   if (of.name === 'YEAR') return [0n, 2155n];
-  const bits = BigInt(INTEGER_BITS.get(of.name)?.[0] ?? 64);
+  const bits = BigInt(of.name === 'BIT' ? of.length : (INTEGER_BITS.get(of.name)?.[0] ?? 64));
   return of.unsigned ? [0n, (1n << bits) - 1n] : [-(1n << (bits - 1n)), (1n << (bits - 1n)) - 1n];
 }
 
@@ -173,20 +180,17 @@ export function typeOf(data: DataType): SqlType {
       return DATE;
     case 'YEAR':
       return type('int', name, 4);
+    case 'BIT':
+      return { ...type('int', name, data.length ?? 1), unsigned: true };
+    case 'JSON':
+      return JSON_TYPE;
     case 'SIGNED':
     case 'UNSIGNED':
       return name === 'SIGNED' ? BIGINT : UNSIGNED_BIGINT;
     default:
-      throw notSimulated(`the type ${name}${REPLACEMENTS[name] ?? ''}`);
+      throw notSimulated(`the type ${name}${name === 'SET' ? ': declare VARCHAR' : ''}`);
   }
 }
-
-/** Suggested replacements for the types that are not simulated. */
-const REPLACEMENTS: Readonly<Record<string, string>> = {
-  BIT: ': declare BIGINT UNSIGNED or TINYINT(1)',
-  JSON: ': declare TEXT',
-  SET: ': declare VARCHAR',
-};
 
 /** TEXT(100) is the smallest TEXT type that holds 100 characters; BLOB(100), 100 bytes. */
 function smallestLobType(
@@ -220,7 +224,7 @@ function fraction(data: DataType): number {
 /** The type as SHOW and DESC print it: `bigint(20) unsigned`. */
 export function typeText(of: SqlType): string {
   const name = of.name.toLowerCase();
-  const unsigned = of.unsigned ? ' unsigned' : '';
+  const unsigned = of.unsigned && of.name !== 'BIT' ? ' unsigned' : '';
   switch (of.kind) {
     case 'int':
       return `${name}(${of.length})${unsigned}`;
@@ -231,7 +235,7 @@ export function typeText(of: SqlType): string {
         const quoted = of.members.map((member) => `'${member.replaceAll("'", "''")}'`);
         return `${name}(${quoted.join(',')})`;
       }
-      return TEXT_LENGTHS.has(of.name) ? name : `${name}(${of.length})`;
+      return TEXT_LENGTHS.has(of.name) || of.json === true ? name : `${name}(${of.length})`;
     case 'datetime':
     case 'time':
       return of.scale === 0 ? name : `${name}(${of.scale})`;

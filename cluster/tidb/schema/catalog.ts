@@ -19,7 +19,7 @@
  */
 import { SqlError } from '../../shared/errors.ts';
 import type { KeySpace, Stored } from '../../shared/key.ts';
-import type { ReferenceAction, TableName } from '../sql/ast/ast.ts';
+import type { AutoRandom, Generation, ReferenceAction, TableName } from '../sql/ast/ast.ts';
 import { IdCounters } from './auto-ids.ts';
 import type { SqlType } from './catalog-type.ts';
 import { checkName } from './check-name.ts';
@@ -46,7 +46,11 @@ export interface ColumnInfo {
   readonly nullable: boolean;
   readonly defaultValue: ColumnDefault;
   readonly onUpdateNow: boolean;
+  /** An INSERT that gives no value gets the next id: AUTO_INCREMENT, or AUTO_RANDOM. */
   readonly autoIncrement: boolean;
+  readonly autoRandom?: AutoRandom | undefined;
+  /** Rows hold the value of a generated column even if it is VIRTUAL. */
+  readonly generated?: Generation | undefined;
   readonly comment: string;
   /** `_tidb_rowid`, which is excluded from `*`. */
   readonly hidden: boolean;

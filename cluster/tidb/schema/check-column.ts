@@ -1,11 +1,5 @@
 import { notSimulated, SqlError } from '../../shared/errors.ts';
-import type {
-  ColumnDefinition,
-  DataType,
-  Expression,
-  IndexDefinition,
-  IndexPart,
-} from '../sql/ast/ast.ts';
+import type { ColumnDefinition, DataType, Expression, IndexDefinition } from '../sql/ast/ast.ts';
 import { type ColumnInfo, type IndexInfo, ROW_ID } from './catalog.ts';
 import { MAX_DECIMAL_DIGITS, MAX_DECIMAL_SCALE } from './catalog-type.ts';
 import { checkComment, checkName } from './check-name.ts';
@@ -58,6 +52,7 @@ export function checkColumn(column: ColumnDefinition): void {
   }
   if (type.name === 'DECIMAL') checkDigits(name, length || 10, scale);
   if (/^(?:FLOAT|DOUBLE)$/.test(type.name) && scale > length) throw moreDigits(name);
+  if (type.name === 'BIT') checkBits(name, type.length ?? 1);
   if (type.name === 'YEAR' && length !== 0 && length !== 4) {
     throw new SqlError(1818, 'Supports only YEAR or YEAR(4) column');
   }
@@ -71,6 +66,12 @@ export function checkColumn(column: ColumnDefinition): void {
     throw new SqlError(1294, `Invalid ON UPDATE clause for '${name}' column`);
   }
   if (type.zerofill) throw notSimulated('ZEROFILL');
+}
+
+function checkBits(name: string, bits: number): void {
+  if (bits === 0) throw new SqlError(3013, `Invalid size for column '${name}'.`);
+  if (bits <= 64) return;
+  throw new SqlError(1439, `Display width out of range for column '${name}' (max = 64)`);
 }
 
 /** Validates DECIMAL(digits, scale) of a column or a CAST; `name` is used in the error. */
@@ -114,8 +115,11 @@ const BYTES_OF: Readonly<Record<string, number>> = {
  * A key part's prefix length; undefined for the whole column. Throws 1071, 1089, 1167, 1170 or 1391
  * if it is invalid.
  */
-function prefixOf(column: ColumnInfo, { length }: IndexPart): number | undefined {
+function prefixOf(column: ColumnInfo, length: number | undefined): number | undefined {
   const { name, type } = column;
+  if (type.json === true) {
+    throw new SqlError(3152, `JSON column '${name}' cannot be used in key specification.`);
+  }
   const isLong = /TEXT|BLOB/.test(type.name);
   const isText = isLong || (type.kind === 'string' && type.members === undefined);
   if (isText && type.length === 0) {
@@ -142,15 +146,23 @@ function prefixOf(column: ColumnInfo, { length }: IndexPart): number | undefined
 
 /** The prefix lengths of all parts of a key. */
 export function prefixesOf(key: readonly ColumnInfo[], { parts }: IndexDefinition): Prefixes {
-  const prefixes = key.map((column, i) => prefixOf(column, parts[i] as IndexPart));
+  const prefixes = key.map((column, i) => prefixOf(column, parts[i]?.length));
   checkKeyLength(key, prefixes);
   return prefixes;
 }
 
 type Prefixes = IndexInfo['prefixes'];
 
+/** Throws 1071, 1170 or 3152 if a key is no longer valid after a change of its columns. */
+export function checkKey(key: readonly ColumnInfo[], prefixes: Prefixes): void {
+  for (const [i, column] of key.entries()) {
+    if (prefixes[i] === undefined || column.type.json === true) prefixOf(column, undefined);
+  }
+  checkKeyLength(key, prefixes);
+}
+
 /** Throws 1071 if the total length of a key's parts is too large. */
-export function checkKeyLength(key: readonly ColumnInfo[], prefixes: Prefixes): void {
+function checkKeyLength(key: readonly ColumnInfo[], prefixes: Prefixes): void {
   let sum = 0;
   for (const [i, column] of key.entries()) {
     sum += bytesOf(column, prefixes[i]);
@@ -163,6 +175,7 @@ function bytesOf(column: ColumnInfo, prefix: number | undefined): number {
   if (type.kind === 'decimal') {
     return Math.floor(type.length / 9) * 4 + Math.floor(((type.length % 9) + 1) / 2);
   }
+  if (type.name === 'BIT') return Math.ceil(type.length / 8);
   if (type.members !== undefined) return type.length;
   return BYTES_OF[type.name] ?? (prefix ?? type.length) * widthOf(column);
 }

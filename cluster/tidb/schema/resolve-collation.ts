@@ -71,6 +71,6 @@ export function withCollation(
     const text = `Column '${name}' has duplicated value '${type.members?.[twice]}' in ${type.name}`;
     throw new SqlError(1291, text);
   }
-  const isText = type.kind === 'string' && type.bytes !== true;
+  const isText = type.kind === 'string' && type.bytes !== true && type.json !== true;
   return isText && collation !== DEFAULT_COLLATION ? { ...type, collation } : type;
 }

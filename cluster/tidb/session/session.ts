@@ -5,6 +5,7 @@ import { ConnectionLost, SqlError } from '../../shared/errors.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
 import type { Peer, QueryResult, Warning } from '../../shared/session.ts';
 import { Rng, type Wait } from '../../sim/index.ts';
+import type { StatementContext } from '../executor/context.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { SessionMemory } from '../memory/index.ts';
@@ -43,6 +44,7 @@ import {
 } from '../statement/run-statement.ts';
 import { runUnplanned } from '../statement/unplanned-statement.ts';
 import { type Interruption, interrupt } from '../transaction.ts';
+import { UserLocks } from '../user-locks.ts';
 import { Diagnostics, withVersionWording } from './diagnostics.ts';
 import { SessionMemorySettings } from './memory-settings.ts';
 import { SessionTransaction } from './session-transaction.ts';
@@ -67,6 +69,7 @@ export class SqlSession implements StatementSession {
   readonly variables: SessionVariables;
   readonly memory: SessionMemory;
   readonly txn: SessionTransaction;
+  readonly userLocks: UserLocks;
   database = 'test';
   lastInsertId: number | bigint = 0;
   rowCount = 0;
@@ -105,6 +108,7 @@ export class SqlSession implements StatementSession {
       variables: this.variables,
       interruption: this.interruption,
     });
+    this.userLocks = new UserLocks(storage, () => process.world.nowUs);
     this.memory = new SessionMemory(node.memory, connectionId, new SessionMemorySettings(this));
     this.prepared = new PreparedStatements(node, this);
     this.runner = new StatementRunner(node, this);
@@ -228,6 +232,7 @@ export class SqlSession implements StatementSession {
     this.closed = true;
     this.node.sessions.delete(this.connectionId);
     this.txn.rollback();
+    this.userLocks.releaseAll();
     this.memory.close();
   }
 
@@ -407,6 +412,11 @@ export class SqlSession implements StatementSession {
     const statement = selectNode({ items: [itemNode(expression)] });
     const run = this.runInTransaction(statement, this.execution(statement, bound));
     return (yield* run).result.rows[0]?.[0] ?? null;
+  }
+
+  newContext(): StatementContext {
+    const { warnings, memory } = this;
+    return this.runner.newContext({ literals: [], params: [], warnings, memory: memory.statement });
   }
 
   *select(query: Select, bound: BoundStatement, unnamed: SystemTable): Wait<QueryResult> {

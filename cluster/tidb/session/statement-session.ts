@@ -1,7 +1,7 @@
 import type { Datum, Parameter } from '../../shared/datum.ts';
 import type { QueryResult, Warning } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
-import type { SessionView } from '../executor/context.ts';
+import type { SessionView, StatementContext } from '../executor/context.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { TidbNode } from '../node.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
@@ -30,6 +30,8 @@ export interface StatementSession extends SessionView, SessionActivity {
   executeText(sql: string, params: readonly Parameter[]): Wait<QueryResult>;
   /** Evaluates an expression outside any query. */
   evaluate(expression: Expression, bound: BoundStatement): Wait<Datum>;
+  /** A context in which the running statement converts and computes values without a plan. */
+  newContext(): StatementContext;
   /** Runs a query over a synthetic unnamed table. */
   select(query: Select, bound: BoundStatement, unnamed: SystemTable): Wait<QueryResult>;
   /** EXPLAIN ANALYZE: runs a plan to measure it; its rows are dropped. */

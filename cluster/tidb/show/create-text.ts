@@ -26,12 +26,18 @@ export function createTableText(table: TableInfo, session: StatementSession): st
   const head = `CREATE TABLE ${quoted(table.name)} (\n`;
   const { collation } = table;
   const tail = `) ENGINE=InnoDB DEFAULT CHARSET=${charsetName(collation)} COLLATE=${collation}`;
-  const { last } = session.schema.ids.of(table.autoIdKey);
-  const counted = table.autoColumn !== undefined && last > 0;
-  const next = counted ? ` AUTO_INCREMENT=${BigInt(last) + 1n}` : '';
+  const next = nextIdText(table, session);
   const { idCache, comment } = table;
   const cache = idCache === 0 ? '' : ` /*T![auto_id_cache] AUTO_ID_CACHE=${idCache} */`;
   return `${head}${lines.join(',\n')}\n${tail}${next}${cache}${commentText(comment)}`;
+}
+
+function nextIdText(table: TableInfo, { schema }: StatementSession): string {
+  const column = table.columns[table.autoColumn ?? -1];
+  const next = BigInt(schema.ids.of(table.autoIdKey).last) + 1n;
+  if (column === undefined || next <= 1n) return '';
+  if (column.autoRandom === undefined) return ` AUTO_INCREMENT=${next}`;
+  return ` /*T![auto_rand_base] AUTO_RANDOM_BASE=${next} */`;
 }
 
 export function createDatabaseText(name: string, collation: string, ifMissing: boolean): string {
@@ -55,11 +61,18 @@ function escaped(text: string): string {
 function columnText(column: ColumnInfo, table: TableInfo, session: StatementSession): string {
   const parts = [quoted(column.name), shownType(column.type, session.version)];
   parts.push(...collationClauses(column.type, table));
+  const { generated, autoRandom } = column;
+  if (generated !== undefined) {
+    parts.push(`GENERATED ALWAYS AS (${generated.text})`, generated.stored ? 'STORED' : 'VIRTUAL');
+  }
   if (!column.nullable) parts.push('NOT NULL');
   const value = defaultClause(column, session.settings.zone);
   if (column.nullable && column.type.name === 'TIMESTAMP' && value === 'NULL') parts.push('NULL');
   if (value !== undefined) parts.push(`DEFAULT ${value}`);
-  if (column.autoIncrement) parts.push('AUTO_INCREMENT');
+  if (autoRandom !== undefined) {
+    const range = autoRandom.rangeBits === 64 ? '' : `, ${autoRandom.rangeBits}`;
+    parts.push(`/*T![auto_rand] AUTO_RANDOM(${autoRandom.shardBits}${range}) */`);
+  } else if (column.autoIncrement) parts.push('AUTO_INCREMENT');
   if (column.onUpdateNow) parts.push(`ON UPDATE ${nowText(column.type)}`);
   return parts.join(' ') + commentText(column.comment, ' ');
 }
@@ -75,10 +88,12 @@ function collationClauses(type: SqlType, { collation: tableCollation }: TableInf
 }
 
 function defaultClause(column: ColumnInfo, zone: Zone): string | undefined {
-  if (column.autoIncrement) return undefined;
+  if (column.autoIncrement || column.generated !== undefined) return undefined;
   const text = defaultText(column, zone);
   if (text === null) return column.nullable ? 'NULL' : undefined;
-  return column.defaultValue.kind === 'now' ? text : `'${escaped(text)}'`;
+  return column.defaultValue.kind === 'now' || column.type.name === 'BIT'
+    ? text
+    : `'${escaped(text)}'`;
 }
 
 function keyText({ name, unique, clustered, columns, prefixes, comment }: DescribedKey): string {

@@ -191,6 +191,7 @@ function valuesAt(ctx: StatementContext, row: Row, columns: readonly ColumnInfo[
       type,
       ctx.session.settings.zone,
     );
+    if (type.name === 'BIT') return value as number | bigint | null;
     return type.bytes && typeof value === 'string' ? { hex: toHex(value) } : toDatum(value, type);
   });
 }

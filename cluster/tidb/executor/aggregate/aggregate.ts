@@ -2,6 +2,7 @@ import {
   BIGINT,
   DOUBLE,
   decimalType,
+  JSON_TYPE,
   type SqlType,
   TEXT,
   UNSIGNED_BIGINT,
@@ -10,6 +11,7 @@ import type { Compiled } from '../context.ts';
 import type { TableBytes } from '../go-map-bytes.ts';
 
 export type BitsName = 'BIT_AND' | 'BIT_OR' | 'BIT_XOR';
+export type ListingName = 'GROUP_CONCAT' | 'JSON_ARRAYAGG';
 type PickingName = 'MIN' | 'MAX' | 'FIRST_ROW';
 
 /** Variance and standard deviation, of a population or a sample. */
@@ -21,7 +23,7 @@ export function isVariance(name: string): name is VarianceName {
 
 /** A compiled aggregate function. */
 export interface Aggregate {
-  readonly name: 'COUNT' | 'SUM' | 'AVG' | 'GROUP_CONCAT' | PickingName | BitsName | VarianceName;
+  readonly name: 'COUNT' | 'SUM' | 'AVG' | ListingName | PickingName | BitsName | VarianceName;
   readonly distinct: boolean;
   /** Empty for COUNT(*). In a final aggregation, the columns of the partial results. */
   readonly args: readonly Compiled[];
@@ -41,6 +43,7 @@ export function aggregateType(name: Aggregate['name'], args: readonly Compiled[]
   const of = args[0]?.type ?? BIGINT;
   if (name === 'COUNT') return BIGINT;
   if (name === 'GROUP_CONCAT') return TEXT;
+  if (name === 'JSON_ARRAYAGG') return JSON_TYPE;
   if (name.startsWith('BIT_')) return UNSIGNED_BIGINT;
   if (isVariance(name)) return DOUBLE;
   // A DOUBLE result keeps the scale that its operand was declared with.
@@ -90,6 +93,7 @@ const DECIMAL = 40;
 /** Pointers to GROUP_CONCAT's two buffers: the current value and the result. */
 const CONCAT = 16;
 const BUFFER = 40;
+const SLICE = 24;
 
 /** Size of a value in a Go struct; for a string, the size of its header. */
 function valueBytes({ kind }: SqlType): number {
@@ -107,6 +111,7 @@ function plainBytes({ name, args, type }: Aggregate): number {
   if (name === 'COUNT' || name.startsWith('BIT_')) return COUNTER;
   if (name === 'SUM' || name === 'AVG') return valueBytes(type) + COUNTER;
   if (name === 'GROUP_CONCAT') return CONCAT + BUFFER;
+  if (name === 'JSON_ARRAYAGG') return SLICE;
   if (isVariance(name)) return COUNTER + 16;
   if (name === 'FIRST_ROW') return firstRowBytes(type);
   return valueBytes(args[0]?.type ?? type) + FLAG + POINTER;

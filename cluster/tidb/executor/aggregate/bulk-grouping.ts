@@ -1,9 +1,9 @@
-import { folds } from '../../../shared/collations/sort-key.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';
 import type { PickedRows } from '../../../tikv/columns/settled-rows.ts';
 import type { BulkGrouping } from '../../../tikv/reading/cop-program.ts';
 import type { StatementContext } from '../context.ts';
 import { hasPadding } from '../rows/keys.ts';
+import { hasSortKeys } from '../rows/sort-keys.ts';
 import { Grouping, type GroupingSpec, mergingSpec } from './grouping.ts';
 
 /**
@@ -20,7 +20,7 @@ export function groupingSignature(
   const plain =
     aggregates.every(({ name }) => name === 'COUNT' || name === 'MIN' || name === 'MAX') &&
     args.every(({ column, type }) => column !== undefined && type.kind === 'int');
-  if (!plain || folds(key.type.collation) || hasPadding(strings)) return undefined;
+  if (!plain || hasSortKeys(key.type) || hasPadding(strings)) return undefined;
   const calls = aggregates.map((aggregate) => [aggregate.name, aggregate.args.length]);
   return JSON.stringify([calls, [key, ...args].map(({ column, type }) => [column, type])]);
 }

@@ -22,6 +22,8 @@ import {
 } from '../expression/coerce.ts';
 import { type Compare, orderOf, tupleOrder } from '../expression/compare.ts';
 import { addDecimals, decimal, divideDecimals } from '../expression/decimal.ts';
+import { datumToJson } from '../expression/json/json-conversion.ts';
+import { storedJson } from '../expression/json/json-document.ts';
 import { readValue, toStored, type Value } from '../expression/value.ts';
 import { LOAD_FACTOR } from '../go-map-bytes.ts';
 import { append, columnFor, computeColumn, take } from '../rows/columns.ts';
@@ -575,6 +577,45 @@ function truncateToBytes(text: string, limit: number): string {
   return cut;
 }
 
+/** Bytes of the Go interface value that holds an element. */
+const ELEMENT_BYTES = 16;
+
+/** JSON_ARRAYAGG. Its partial result is the array so far. */
+class JsonArrayState extends AggregateState {
+  /** The stored forms of each group's elements. */
+  private readonly elements: (string[] | undefined)[] = [];
+
+  update(ctx: StatementContext, chunk: Chunk, { groups }: GroupedRows): void {
+    const { type } = this.arg;
+    const column = computeColumn(ctx, this.arg, chunk);
+    for (let row = 0; row < chunk.length; row++) {
+      const element = datumToJson(readValue(column, row, type), type);
+      this.add(groups[row] as number, storedJson(element, 1));
+    }
+  }
+
+  override merge(ctx: StatementContext, chunk: Chunk, { groups }: GroupedRows): void {
+    const column = computeColumn(ctx, this.arg, chunk);
+    for (let row = 0; row < chunk.length; row++) {
+      const array = column.get(row);
+      if (array !== null) this.add(groups[row] as number, String(array).slice(1, -1));
+    }
+  }
+
+  results(ctx: StatementContext, count: number): Column {
+    return columnOfValues(ctx, this.aggregate.type, count, (group) => {
+      const elements = this.elements[group];
+      return elements === undefined ? null : `[${elements.join(', ')}]`;
+    });
+  }
+
+  private add(group: number, stored: string): void {
+    this.valueBytes += ELEMENT_BYTES + utf8Bytes(stored);
+    this.elements[group] ??= [];
+    this.elements[group].push(stored);
+  }
+}
+
 const NUMBER_BYTES = 8;
 
 /**
@@ -645,4 +686,5 @@ const STATES = {
   BIT_XOR: BitsState,
   FIRST_ROW: FirstRowState,
   GROUP_CONCAT: ConcatState,
+  JSON_ARRAYAGG: JsonArrayState,
 };

@@ -1,7 +1,7 @@
 import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, NO_ROW, type StatementContext } from '../context.ts';
-import { withSleeps } from '../expression/functions/sleep.ts';
+import { withBlockingCalls } from '../expression/blocking-call.ts';
 import { type Executor, mapped, Plan, ready } from '../plan.ts';
 import { computeColumn } from '../rows/columns.ts';
 
@@ -39,7 +39,7 @@ export class Projection extends Plan {
       columns: items.map((item) => computeColumn(ctx, item, chunk)),
       length: chunk.length,
     });
-    return mapped(this.child.open(ctx), (chunk) => withSleeps(ctx, () => compute(chunk)));
+    return mapped(this.child.open(ctx), (chunk) => withBlockingCalls(ctx, () => compute(chunk)));
   }
 }
 

@@ -2,8 +2,8 @@ import type { Column } from '../../../shared/columns/column.ts';
 import { hasNull } from '../../../shared/columns/column-nulls.ts';
 import type { Chunk } from '../../chunk.ts';
 import type { Compiled, StatementContext } from '../context.ts';
+import { withBlockingCalls } from '../expression/blocking-call.ts';
 import { truth } from '../expression/coerce.ts';
-import { withSleeps } from '../expression/functions/sleep.ts';
 import { type Executor, mapped, Plan } from '../plan.ts';
 import { take } from '../rows/columns.ts';
 
@@ -22,7 +22,7 @@ export class Selection extends Plan {
 
   protected start(ctx: StatementContext): Executor {
     const filter = (chunk: Chunk) => filterChunk(ctx, chunk, this.conditions);
-    return mapped(this.child.open(ctx), (chunk) => withSleeps(ctx, () => filter(chunk)));
+    return mapped(this.child.open(ctx), (chunk) => withBlockingCalls(ctx, () => filter(chunk)));
   }
 }
 

@@ -49,6 +49,11 @@ export function readUtf8(bytes: string): { readonly text: string; readonly whole
   return { text, whole: true };
 }
 
+/** The bytes of a BIT(width) value, most significant first. */
+export function bitBytes(value: number | bigint, width: number): string {
+  return fromHex(value.toString(16).padStart(2 * Math.ceil(width / 8), '0'));
+}
+
 /** The numeric value of a literal such as 0x41, clamped to 64 bits. */
 export function bytesNumber(bytes: string): bigint {
   let number = 0n;

@@ -1,3 +1,4 @@
+import { SqlError } from '../../../shared/errors.ts';
 import { BYTES, type SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, SessionView, StatementContext } from '../context.ts';
 import {
@@ -21,9 +22,18 @@ export type FunctionTable = Readonly<
   Record<string, readonly [minArgs: number, maxArgs: number, build: Build]>
 >;
 
+export function wrongCount(name: string): SqlError {
+  const text = `Incorrect parameter count in the call to native function '${name.toLowerCase()}'`;
+  return new SqlError(1582, text, '42000');
+}
+
 /** The table entry of a one-argument function. */
 export function unary(build: (arg: Compiled) => Compiled): FunctionTable[string] {
   return [1, 1, ([arg]) => build(arg as Compiled)];
+}
+
+function isBinary({ bytes, name }: SqlType): boolean {
+  return bytes === true || name === 'BIT';
 }
 
 type Read = (value: NotNull, type: SqlType, ctx: StatementContext) => Value;
@@ -61,7 +71,7 @@ export function of<const K extends readonly Conversion[]>(
     const kinds = args.map(
       (_, i) => conversions[Math.min(i, conversions.length - 1)] as Conversion,
     );
-    const binary = args.some(({ type }, i) => type.bytes === true && kinds[i] === 'text');
+    const binary = args.some(({ type }, i) => isBinary(type) && kinds[i] === 'text');
     const reads = kinds.map((kind) => READ[binary && kind === 'text' ? 'bytes' : kind]);
     const resultType = binary && result.kind === 'string' ? BYTES : result;
     return computed(resultType, args, (ctx, chunk, row) => {

@@ -1,4 +1,5 @@
 /** Conversions between types: implicit ones in expressions, and CAST. */
+
 import { type Decimal, MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { DATETIME, DOUBLE, integerRange, type SqlType, TIME } from '../../schema/catalog-type.ts';
@@ -28,6 +29,8 @@ import {
 } from './dates/temporal.ts';
 import { localType, toSessionZone, toStoredZone } from './dates/zoned.ts';
 import { decimal, decimalToBigInt, formatDecimal, parseDecimal, rescale } from './decimal.ts';
+import { fromJson, toDocument } from './json/json-conversion.ts';
+import { storedJson } from './json/json-document.ts';
 import { castReal, type Value, valueText } from './value.ts';
 
 export type NotNull = Exclude<Value, null>;
@@ -68,6 +71,7 @@ export function expandYear(year: NotNull): NotNull {
 
 export function toReal(value: NotNull, type: SqlType, ctx: StatementContext): number {
   if (typeof value === 'string') {
+    if (type.json === true) return toReal(...fromJson(value), ctx);
     const number = numberOfString(value, type);
     return number === undefined ? stringToReal(value, ctx) : Number(number);
   }
@@ -97,6 +101,7 @@ function fractionOf(us: number): number {
 export function toDecimal(value: NotNull, type: SqlType, ctx: StatementContext): Decimal {
   if (typeof value === 'object') return value;
   if (typeof value === 'string') {
+    if (type.json === true) return toDecimal(...fromJson(value), ctx);
     if (type.members !== undefined) return decimal(BigInt(enumIndexOf(value, type)), 0);
     if (type.digits === true) return decimal(bytesNumber(value), 0);
     const match = NUMBER_PREFIX.exec(value)?.[0] ?? '';
@@ -114,6 +119,7 @@ export function toDecimal(value: NotNull, type: SqlType, ctx: StatementContext):
 /** Converts to an integer, rounding. A string is parsed up to the end of its integer prefix. */
 export function toInteger(value: NotNull, type: SqlType, ctx: StatementContext): number | bigint {
   if (typeof value === 'string') {
+    if (type.json === true) return toInteger(...fromJson(value), ctx);
     const number = numberOfString(value, type);
     if (number !== undefined) return number;
     const match = INTEGER_PREFIX.exec(value)?.[0] ?? '';
@@ -135,13 +141,13 @@ export function realToInteger(value: number): number | bigint {
 
 /** Converts to a string. A binary string is decoded as UTF-8 if it is valid. */
 export function toText(value: NotNull, type: SqlType): string {
-  if (typeof value === 'string') return type.bytes === true ? (decodeBytes(value) ?? value) : value;
+  if (typeof value === 'string' && type.bytes === true) return decodeBytes(value) ?? value;
   return type.kind === 'real' ? castReal(Number(value), type) : valueText(value, type);
 }
 
 export function toBytes(value: NotNull, type: SqlType): string {
   if (typeof value !== 'string') return toText(value, type);
-  return type.bytes === true ? value : encodeBytes(value);
+  return type.bytes === true ? value : encodeBytes(valueText(value, type));
 }
 
 /** A datetime with a time zone suffix, such as `2024-01-01T10:11:12Z`. */
@@ -164,6 +170,7 @@ function parseInSessionZone(text: string, ctx: StatementContext): number | bigin
 /** Converts to a DATETIME; null, with a warning, if the value is invalid. */
 export function toDatetime(value: NotNull, type: SqlType, ctx: StatementContext): Datetime | null {
   if (isDated(type)) return value as number | bigint;
+  if (type.json === true) return toDatetime(...fromJson(value as string), ctx);
   if (type.kind === 'time') {
     return datetimeUs(splitDatetime(ctx.nowUs).days, Number(value));
   }
@@ -207,6 +214,7 @@ export function dateInError(text: string): string {
  */
 export function toTime(value: NotNull, type: SqlType, ctx: StatementContext): number | null {
   if (type.kind === 'time') return Number(value);
+  if (type.json === true) return toTime(...fromJson(value as string), ctx);
   if (isDated(type)) return splitDatetime(value as number).us;
   const text = toText(value, type);
   const isDatetime = typeof value !== 'string' && Number(text) >= 1e10;
@@ -219,7 +227,9 @@ export function toTime(value: NotNull, type: SqlType, ctx: StatementContext): nu
 export function truth(value: Value, type: SqlType, ctx: StatementContext): boolean | null {
   if (value === null) return null;
   if (typeof value === 'object') return value.unscaled !== 0n;
-  return typeof value === 'string' ? toReal(value, type, ctx) !== 0 : value !== 0;
+  if (typeof value !== 'string') return value !== 0;
+  // Only the number 0 is a false document; even `false` and `null` are true.
+  return type.json === true ? Number(valueText(value, type)) !== 0 : toReal(value, type, ctx) !== 0;
 }
 
 /** CAST(value AS target). Numbers are clipped to the target's range, with a warning. */
@@ -249,6 +259,7 @@ export function cast(value: Value, from: SqlType, target: SqlType, ctx: Statemen
       return time === null ? null : roundTime(time, target.scale);
     }
     case 'string': {
+      if (target.json === true) return storedJson(toDocument(value, from));
       if (target.bytes === true) {
         const bytes = toBytes(value, from).slice(0, target.length);
         return target.name === 'BINARY' ? bytes.padEnd(target.length, '\0') : bytes;
@@ -280,6 +291,7 @@ function stringToBits(text: string, ctx: StatementContext): bigint {
 }
 
 function castInteger(value: NotNull, from: SqlType, target: SqlType, ctx: StatementContext): Value {
+  if (from.json === true) return castInteger(...fromJson(value as string), target, ctx);
   const text = typeof value === 'string' && from.digits !== true;
   const whole = text ? stringToBits(value, ctx) : BigInt(toInteger(value, from, ctx));
   const [low, high] = integerRange(target);
@@ -302,7 +314,8 @@ function clipDecimal(value: Decimal, target: SqlType, ctx: StatementContext): De
 
 /** The type in which values of two types are compared. */
 export function comparisonType(a: SqlType, b: SqlType): SqlType {
-  if (a.kind === 'null') return b;
+  if (a.kind === 'null' || b.json === true) return b;
+  if (a.json === true) return a;
   if (b.kind === 'null' || a.kind === b.kind) return a;
   const [temporal, other] = isTemporal(a) ? [a, b] : [b, a];
   if (isTemporal(temporal) && (isTemporal(other) || other.kind === 'string')) {

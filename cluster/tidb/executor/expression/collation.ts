@@ -68,7 +68,7 @@ export function literalIn(type: SqlType, { settings }: SessionView): SqlType {
 }
 
 export function withDerivation(type: SqlType, { collation, coercibility }: Derivation): SqlType {
-  if (type.kind !== 'string' || type.bytes === true) return type;
+  if (type.kind !== 'string' || type.bytes === true || type.json === true) return type;
   const { collation: _, coercibility: __, ...plain } = type;
   const other = collation === 'utf8mb4_bin' ? plain : { ...plain, collation };
   return coercibility === Coercibility.implicit ? other : { ...other, coercibility };

@@ -6,6 +6,8 @@ import type { Compiled, StatementContext } from '../context.ts';
 import { type NotNull, toDatetime, toDecimal, toReal, toText, toTime } from './coerce.ts';
 import { DAY_US, datetimeUs, ZERO_DATETIME } from './dates/temporal.ts';
 import { compareDecimals } from './decimal.ts';
+import { readJson } from './json/json-document.ts';
+import { compareJson } from './json/json-order.ts';
 import type { Value } from './value.ts';
 
 /** Negative, zero or positive. */
@@ -21,7 +23,9 @@ export function comparePlain(a: NotNull, b: NotNull): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-export function orderOf({ kind, collation }: Pick<SqlType, 'kind' | 'collation'>): Compare {
+export function orderOf(type: Pick<SqlType, 'kind' | 'collation' | 'json'>): Compare {
+  const { kind, collation, json } = type;
+  if (json === true) return (a, b) => compareJson(readJson(a as string), readJson(b as string));
   if (kind === 'string') return (a, b) => compareStrings(a as string, b as string, collation);
   if (kind === 'decimal') return (a, b) => compareDecimals(a as Decimal, b as Decimal);
   return comparePlain;

@@ -1,6 +1,6 @@
 /** Comparison operators and BETWEEN, with the implicit conversions of their operands. */
 
-import { BIGINT, DOUBLE, type SqlType, TIME } from '../../schema/catalog-type.ts';
+import { BIGINT, DOUBLE, LONGTEXT, type SqlType, TIME } from '../../schema/catalog-type.ts';
 import type { ComparisonOperator } from '../../sql/ast/ast.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import {
@@ -19,6 +19,8 @@ import { comparePlain, compareStrings, converterTo, orderOf } from './compare.ts
 import { datetimeDigits, parseDatetime } from './dates/parse-datetime.ts';
 import { compareDecimals } from './decimal.ts';
 import { computed, ofOne } from './expression-constant.ts';
+import { toJson } from './json/json-conversion.ts';
+import { compareJson } from './json/json-order.ts';
 import { conjunction } from './logic.ts';
 import type { Value } from './value.ts';
 
@@ -37,7 +39,11 @@ export function comparer(
   operation: string,
   exactly = false,
 ): CompareValues {
-  const { kind } = comparisonType(left, right);
+  const { kind, json } = comparisonType(left, right);
+  if (json === true) {
+    return (a, b) =>
+      a === null || b === null ? null : compareJson(toJson(a, left), toJson(b, right));
+  }
   if (exactly && kind === 'real' && left.kind !== 'real' && right.kind !== 'real') {
     return compareDigits(left, right, operation);
   }
@@ -81,6 +87,7 @@ export function satisfies(operator: ComparisonOperator, sign: number): boolean {
 }
 
 export function comparerOf(left: Compiled, right: Compiled, operation: string): CompareValues {
+  if (left.type.json || right.type.json) return comparer(left.type, right.type, operation);
   if (comparesAsStrings(left, right) || comparesAsStrings(right, left)) {
     return (a, b) =>
       a === null || b === null ? null : compareStrings(toText(a, left.type), toText(b, right.type));
@@ -154,16 +161,24 @@ export function comparison(
 
 /**
  * Converts expressions to one comparison type: strings with numbers to doubles, strings with a TIME
- * to times. Source: TiDB `ResolveType4Between`.
+ * to times, and JSON with strings to strings. Source: TiDB `ResolveType4Between`.
  */
 export function withComparisonType(parts: readonly Compiled[]): readonly Compiled[] {
   const numbers = parts.filter(({ type }) => /^(?:int|decimal|real)$/.test(type.kind));
   const known = parts.filter(({ type }) => type.kind !== 'null' && type.digits !== true);
   const isTime = numbers.length === 0 && parts[0]?.type.kind === 'time';
-  if (!isTime && (numbers.length === 0 || numbers.length === known.length)) return parts;
+  if (!isTime && (numbers.length === 0 || numbers.length === known.length)) {
+    return parts.map(jsonAsText);
+  }
   const read = isTime ? toTime : toReal;
   const type = isTime ? TIME : DOUBLE;
   return parts.map((part) => ofOne(type, part, (value, ctx) => read(value, part.type, ctx)));
+}
+
+/** Converts JSON to its text; leaves any other type as it is. */
+export function jsonAsText(part: Compiled): Compiled {
+  const { type } = part;
+  return type.json === true ? ofOne(LONGTEXT, part, (value) => toText(value, type)) : part;
 }
 
 export function between(operand: Compiled, low: Compiled, high: Compiled): Compiled {

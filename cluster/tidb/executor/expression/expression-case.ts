@@ -6,6 +6,7 @@ import {
   DATETIME,
   DOUBLE,
   decimalType,
+  LONGTEXT,
   NULL_TYPE,
   type SqlType,
   TEXT,
@@ -26,6 +27,7 @@ export function commonType(types: readonly SqlType[]): SqlType {
 function pairType(a: SqlType, b: SqlType): SqlType {
   if (a.kind === 'null') return b;
   if (b.kind === 'null') return a;
+  if (a.json !== b.json) return LONGTEXT;
   if (a.kind === 'string' || b.kind === 'string') {
     if (a.kind !== b.kind) return TEXT;
     // The common type of two ENUMs is a plain string.
@@ -45,7 +47,8 @@ function pairType(a: SqlType, b: SqlType): SqlType {
 
 function integerPair(a: SqlType, b: SqlType): SqlType {
   if (a.unsigned !== b.unsigned) return decimalType(20, 0);
-  return a.name === b.name ? a : { ...BIGINT, unsigned: a.unsigned };
+  if (a.name === 'BIT' && b.name === 'BIT') return a.length >= b.length ? a : b;
+  return a.name === b.name && a.truth === b.truth ? a : { ...BIGINT, unsigned: a.unsigned };
 }
 
 /**
@@ -65,7 +68,7 @@ export function converted(compiled: Compiled, type: SqlType): Compiled {
   const exact = type.ownDigits === true && (from.kind === 'decimal' || from.kind === 'int');
   if (exact) return exactly(compiled, type);
   const same = from.kind === type.kind && (from.kind !== 'decimal' || from.scale === type.scale);
-  if (same || from.kind === 'null') return compiled;
+  if ((same && from.json === type.json) || from.kind === 'null') return compiled;
   return ofOne(type, compiled, (value, ctx) => cast(value, from, type, ctx));
 }
 

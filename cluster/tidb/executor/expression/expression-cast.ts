@@ -38,7 +38,7 @@ function castTarget({ type, operand }: Cast): SqlType {
     throw new SqlError(1426, text);
   }
   const target = typeOf(type);
-  if (target.kind !== 'string' || type.length !== undefined) return target;
+  if (target.kind !== 'string' || target.json === true || type.length !== undefined) return target;
   return target.bytes === true ? BYTES : TEXT;
 }
 

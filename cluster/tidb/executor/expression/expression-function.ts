@@ -2,7 +2,7 @@
 
 import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { charsetName } from '../../../shared/charsets.ts';
-import { SqlError } from '../../../shared/errors.ts';
+import { notSimulated } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/profiles.ts';
 import {
   BIGINT,
@@ -12,11 +12,12 @@ import {
   NULL_TYPE,
   type SqlType,
   TEXT,
+  UNSIGNED_BIGINT,
 } from '../../schema/catalog-type.ts';
 import type { Trim } from '../../sql/ast/ast.ts';
 import { missingFunction } from '../../sql/not-simulated.ts';
 import type { Compiled, Evaluate, SessionView, StatementContext } from '../context.ts';
-import { type FunctionTable, of, unary } from './call.ts';
+import { type FunctionTable, of, unary, wrongCount } from './call.ts';
 import { toDatetime, toInteger, toText, truth } from './coerce.ts';
 import { derivationOf, inOneCollation, literalIn, withDerivedCollation } from './collation.ts';
 import { comparer, comparison, withComparisonType } from './comparison.ts';
@@ -25,9 +26,11 @@ import { SHORTEST_SCALE } from './dates/temporal.ts';
 import { choose, chosenType, commonType, converted } from './expression-case.ts';
 import { computed, constant, ofOne, varying } from './expression-constant.ts';
 import { crc32, digest, sha2 } from './functions/hashes.ts';
+import { LOCK_FUNCTIONS } from './functions/lock-functions.ts';
 import { NUMBER_FUNCTIONS } from './functions/number-functions.ts';
 import { sleepCall } from './functions/sleep.ts';
 import { STRING_FUNCTIONS, trimString } from './functions/string-functions.ts';
+import { JSON_FUNCTIONS } from './json/json-functions.ts';
 import { isTest } from './logic.ts';
 import { type Value, valueText } from './value.ts';
 
@@ -48,6 +51,8 @@ const FUNCTIONS: FunctionTable = {
   ...STRING_FUNCTIONS,
   ...NUMBER_FUNCTIONS,
   ...DATE_FUNCTIONS,
+  ...JSON_FUNCTIONS,
+  ...LOCK_FUNCTIONS,
   CRC32: [1, 1, of(['bytes'], BIGINT, crc32)],
   MD5: [1, 1, of(['bytes'], TEXT, (a) => digest(md5, a))],
   SHA: [1, 1, of(['bytes'], TEXT, (a) => digest(sha1, a))],
@@ -96,11 +101,6 @@ export function functionNamed(name: string, session: SessionView) {
   };
 }
 
-export function wrongCount(name: string): SqlError {
-  const text = `Incorrect parameter count in the call to native function '${name.toLowerCase()}'`;
-  return new SqlError(1582, text, '42000');
-}
-
 export function trimCall(
   session: SessionView,
   direction: Trim['direction'],
@@ -139,6 +139,7 @@ function nullIf(args: readonly Compiled[], session: SessionView): Compiled {
 
 function extreme(args: readonly Compiled[], wanted: 1 | -1): Compiled {
   const types = args.map((arg) => arg.type);
+  if (types.some(({ json }) => json)) throw notSimulated('GREATEST and LEAST of JSON');
   const fixed = args.every((arg) => arg.constant);
   const type = fixed ? commonType(types) : chosenType(types);
   const isTimed = types.some(({ kind }) => kind === 'datetime');
@@ -196,7 +197,7 @@ function field(args: readonly Compiled[]): Compiled {
 
 /** LAST_INSERT_ID(x) returns x and makes it the session's last insert id. */
 function lastInsertId([arg]: readonly Compiled[]): Compiled {
-  if (arg === undefined) return constant(BIGINT, (ctx) => ctx.session.lastInsertId);
+  if (arg === undefined) return constant(UNSIGNED_BIGINT, (ctx) => ctx.session.lastInsertId);
   return varying(BIGINT, (ctx, chunk, row) => {
     const value = arg.evaluate(ctx, chunk, row);
     if (value === null) return null;
@@ -260,6 +261,8 @@ const PARTS: Readonly<Record<string, Parts>> = {
   RPAD: ([text, , filler]) => [text, filler],
 };
 
+/** Functions that return one of their arguments. */
+const CHOOSING = /^(?:ANY_VALUE|COALESCE|IF|IFNULL|NULLIF)$/;
 const OF_SYSTEM = /^(?:CURRENT_USER|DATABASE|SCHEMA|SESSION_USER|SYSTEM_USER|USER|VERSION)$/;
 
 /** The type of a function's result, with its collation. Throws 1267, 1270, 1271. */
@@ -269,7 +272,10 @@ function resultType(
   args: readonly Compiled[],
   session: SessionView,
 ): SqlType {
-  if (type.kind !== 'string' || type.bytes === true || name === 'ANY_VALUE') return type;
+  if (CHOOSING.test(name) && (type.kind !== 'string' || name === 'ANY_VALUE')) return type;
+  // A number that is computed from a BIT or a predicate is a plain integer.
+  if (type.name === 'BIT' || type.truth === true) return { ...BIGINT, unsigned: type.unsigned };
+  if (type.kind !== 'string' || type.bytes === true) return type;
   if (OF_SYSTEM.test(name)) return { ...type, coercibility: Coercibility.system };
   const parts = PARTS[name]?.(args);
   if (parts === undefined) return literalIn(type, session);

@@ -15,6 +15,7 @@ import {
   LITERAL_TEXT,
   NULL_TYPE,
   type SqlType,
+  TRUTH,
   UNSIGNED_BIGINT,
 } from '../../schema/catalog-type.ts';
 import { checkCharset } from '../../schema/resolve-collation.ts';
@@ -32,7 +33,7 @@ import type {
 import type { Compiled, SessionView } from '../context.ts';
 import { fromHex } from './bytes.ts';
 import { literalIn } from './collation.ts';
-import { between, comparison } from './comparison.ts';
+import { between, comparison, jsonAsText } from './comparison.ts';
 import { addInterval, unitCall } from './dates/interval.ts';
 import { formatDecimal } from './decimal.ts';
 import { arithmetic, bitwise, complement, negate } from './expression-arithmetic.ts';
@@ -71,7 +72,17 @@ export function compile(expression: Expression, resolver: Resolver): Compiled {
   const replaced = resolver.replaced(expression);
   if (replaced !== undefined) return replaced;
   const make = BY_KIND[expression.kind] as Make<Expression>;
-  return make(expression, (node) => compile(node, resolver), resolver);
+  const compiled = make(expression, (node) => compile(node, resolver), resolver);
+  return isPredicate(expression) ? { ...compiled, type: TRUTH } : compiled;
+}
+
+const PREDICATES = /^(?:in-list|in-subquery|between|like|regexp|is|exists)$/;
+const PREDICATE_NAMES = /^(?:[<>=!]=?|<=>|AND|OR|XOR|NOT|ISNULL|REGEXP_LIKE)$/;
+
+function isPredicate(node: Expression): boolean {
+  if (node.kind === 'literal') return node.type === 'bool';
+  if (node.kind === 'function') return PREDICATE_NAMES.test(node.name);
+  return 'operator' in node ? PREDICATE_NAMES.test(node.operator) : PREDICATES.test(node.kind);
 }
 
 /** @param sub compiles an operand */
@@ -187,6 +198,7 @@ function rowOfSubquery(): SqlError {
 
 function binaryNode(expression: Binary, sub: Sub): Compiled {
   const { operator, left, right } = expression;
+  if (operator === '->' || operator === '->>') return sub(jsonOperatorCall(expression));
   if (left.kind === 'row' || right.kind === 'row') {
     if (left.kind === 'subquery' || right.kind === 'subquery') {
       throw rowOfSubquery();
@@ -199,6 +211,17 @@ function binaryNode(expression: Binary, sub: Sub): Compiled {
   }
   if (left.kind === 'interval') return addInterval(sub(right), sub(left.value), left.unit, 1);
   return binary(operator, sub(left), sub(right));
+}
+
+/** `column->'path'` is JSON_EXTRACT, and `->>` unquotes the result. Throws 1064. */
+function jsonOperatorCall({ operator, left, right }: Binary): Expression {
+  if (left.kind !== 'column' || right.kind !== 'literal' || right.type !== 'string') {
+    const rule = `${operator} needs a column on its left and a string literal on its right`;
+    throw new SqlError(1064, `You have an error in your SQL syntax; ${rule}`);
+  }
+  const extracted: Expression = { kind: 'function', name: 'JSON_EXTRACT', args: [left, right] };
+  if (operator === '->') return extracted;
+  return { kind: 'function', name: 'JSON_UNQUOTE', args: [extracted] };
 }
 
 function compareRows(
@@ -237,8 +260,7 @@ function isOneOf<const T extends string>(text: string, texts: readonly T[]): tex
 function binary(sign: Binary['operator'], left: Compiled, right: Compiled): Compiled {
   if (isOneOf(sign, ['=', '<=>', '!=', '<', '<=', '>', '>='])) return comparison(sign, left, right);
   if (isOneOf(sign, ['+', '-', '*', '/', 'DIV', 'MOD'])) return arithmetic(sign, left, right);
-  if (sign === '->' || sign === '->>') throw notSimulated(`the operator ${sign}`);
-  return LOGICAL[sign](left, right);
+  return LOGICAL[sign as keyof typeof LOGICAL](left, right);
 }
 
 function unary({ operator, operand }: Unary, sub: Sub): Compiled {
@@ -274,7 +296,7 @@ function variable(
   const { session } = resolver;
   resolver.volatile();
   if (node.kind === 'variable-assignment') {
-    const value = sub(node.value);
+    const value = jsonAsText(sub(node.value));
     resolver.variableTypes.set(name, value.type);
     return varying(value.type, (ctx, chunk, row) => {
       const assigned = value.evaluate(ctx, chunk, row);

@@ -13,7 +13,7 @@ import type { Value } from './value.ts';
 export function inList(operand: Compiled, list: readonly Compiled[]): Compiled {
   const operation = list.length === 1 ? 'IN' : 'in';
   const all = [operand, ...list];
-  const isText = operand.type.kind === 'string';
+  const isText = operand.type.kind === 'string' && operand.type.json !== true;
   const parts = isText ? inOneCollation(all, operation) : all;
   const [one, ...others] = parts as [Compiled, ...Compiled[]];
   const comparers = others.map((item) => comparerOf(one, item, operation));
@@ -78,7 +78,7 @@ function haveSameTypes(operands: readonly Compiled[], item: readonly Compiled[])
   return operands.every(({ type }, i) => {
     const other = (item[i] as Compiled).type;
     if (other.kind === 'null') return true;
-    const alike = type.kind === other.kind && type.bytes === other.bytes;
+    const alike = type.kind === other.kind && type.bytes === other.bytes && !type.json;
     // An operand with weaker coercibility than a literal would take the literal's collation.
     const { coercibility = Coercibility.implicit } = type;
     return alike && type.name !== 'YEAR' && coercibility <= Coercibility.literal;

@@ -20,6 +20,9 @@ export function storedDatum(given: Parameter, type: SqlType): Stored | undefined
   if (datum === undefined || datum === null) return undefined;
   switch (type.kind) {
     case 'int':
+      if (type.name === 'BIT' && typeof datum === 'string') {
+        return storedInteger(toInt(bytesNumber(encodeBytes(datum))), type);
+      }
       return storedInteger(datum, type);
     case 'decimal':
       return storedDecimal(datum, type);

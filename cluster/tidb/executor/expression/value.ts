@@ -3,12 +3,15 @@
  * an integer, a double or microseconds. Integers are canonical as in `datum.ts`: a `bigint` only
  * above 2^53.
  */
+
 import type { Column } from '../../../shared/columns/column.ts';
 import { type Datum, type Decimal, MAX_SIGNED, toInt } from '../../../shared/datum.ts';
 import type { Stored } from '../../../shared/key.ts';
 import { isWrapped, type SqlType, storageKind } from '../../schema/catalog-type.ts';
+import { bitBytes } from './bytes.ts';
 import { formatDate, formatDatetime, formatTimeOfDay } from './dates/temporal.ts';
 import { decimal, formatDecimal, parseDecimal, rescale } from './decimal.ts';
+import { jsonText } from './json/json-document.ts';
 
 export type Value = number | bigint | string | Decimal | null;
 
@@ -39,14 +42,17 @@ export function toStored(value: Value, type: SqlType): Stored {
 
 /** Converts a value for sending to the client. */
 export function toDatum(value: Value, type: SqlType): Datum {
-  if (value === null || typeof value === 'object' || typeof value === 'string') return value;
-  if (type.kind !== 'real') return formatTemporal(value, type) ?? value;
+  if (value === null || typeof value === 'object') return value;
+  if (typeof value === 'string') return valueText(value, type);
+  if (type.kind !== 'real') return formatCoded(value, type) ?? value;
   const real = { kind: 'real', value: realOf(value, type) } as const;
   return type.fixed === true ? { ...real, digits: type.scale } : real;
 }
 
-/** Undefined for a type that is not temporal. */
-function formatTemporal(value: number | bigint, { kind, scale }: SqlType): string | undefined {
+/** Formats a time or a BIT, which are held as integers; undefined for any other type. */
+function formatCoded(value: number | bigint, type: SqlType): string | undefined {
+  const { kind, scale } = type;
+  if (kind === 'int') return type.name === 'BIT' ? bitBytes(value, type.length) : undefined;
   if (kind === 'date') return formatDate(value);
   if (kind === 'time') return formatTimeOfDay(value, scale);
   return kind === 'datetime' ? formatDatetime(value, scale) : undefined;
@@ -58,13 +64,13 @@ export function castReal(value: number, type: SqlType): string {
 }
 
 export function valueText(value: Exclude<Value, null>, type: SqlType): string {
-  if (typeof value === 'string') return value;
+  if (typeof value === 'string') return type.json === true ? jsonText(value) : value;
   if (typeof value === 'object') {
     return formatDecimal(type.ownDigits === true ? value : rescale(value, type.scale));
   }
   if (type.kind === 'real') return formatReal(realOf(value, type));
   if (type.name === 'YEAR') return String(value).padStart(4, '0');
-  return formatTemporal(value, type) ?? String(value);
+  return formatCoded(value, type) ?? String(value);
 }
 
 /** For a FLOAT, the shortest decimal that round-trips to it. */

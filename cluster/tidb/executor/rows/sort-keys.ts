@@ -11,6 +11,7 @@ import type { Chunk } from '../../chunk.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../context.ts';
 import { ensureCapacity } from '../ensure-capacity.ts';
+import { jsonKey } from '../expression/json/json-document.ts';
 import { computeColumn } from './columns.ts';
 
 /** Cache of the sort keys of a dictionary's strings, for one collation. */
@@ -22,9 +23,16 @@ interface SortKeys {
 
 const SORT_KEYS = new WeakMap<Dictionary, Map<string | undefined, SortKeys>>();
 
+/** Whether different strings of this type can be equal, apart from trailing spaces. */
+export function hasSortKeys({ collation, json }: SqlType): boolean {
+  return json === true || folds(collation);
+}
+
 /** Converts a column to sort keys; returns it unchanged under a binary collation. */
-export function keyColumn(column: Column, { collation }: SqlType): Column {
-  if (column.kind !== 'string' || column.allNull || !folds(collation)) return column;
+export function keyColumn(column: Column, type: SqlType): Column {
+  if (column.kind !== 'string' || column.allNull || !hasSortKeys(type)) return column;
+  const { collation = 'json', json } = type;
+  const keyOf = (text: string): string => (json ? jsonKey(text) : sortKey(text, collation));
   const { dictionary, codes, length } = column;
   const all = cached(SORT_KEYS, dictionary, () => new Map<string | undefined, SortKeys>());
   const own = cached(all, collation, () => ({ keys: new Dictionary(), known: new Int32Array(0) }));
@@ -33,7 +41,7 @@ export function keyColumn(column: Column, { collation }: SqlType): Column {
   const keyed = new StringColumn(Math.max(1, length), keys);
   for (let row = 0; row < length; row++) {
     const code = codes[row] as number;
-    if (code >= 0) known[code] ||= keys.code(sortKey(column.get(row) as string, collation)) + 1;
+    if (code >= 0) known[code] ||= keys.code(keyOf(column.get(row) as string)) + 1;
     keyed.codes[row] = code < 0 ? code : (known[code] as number) - 1;
   }
   keyed.length = length;

@@ -5,6 +5,7 @@ import {
   type Aggregate,
   aggregateType,
   type BitsName,
+  type ListingName,
   type VarianceName,
 } from '../aggregate/aggregate.ts';
 import { NO_BITS, withBits } from '../aggregate/states.ts';
@@ -21,7 +22,7 @@ import type { SortKey } from '../sort/order.ts';
 type RankingName = keyof typeof STATES;
 
 /** Aggregates that can be used as window functions. */
-type FrameAggregateName = Exclude<Aggregate['name'], 'GROUP_CONCAT' | 'FIRST_ROW' | VarianceName>;
+type FrameAggregateName = Exclude<Aggregate['name'], ListingName | 'FIRST_ROW' | VarianceName>;
 
 export type WindowName = RankingName | FrameAggregateName;
 

@@ -94,7 +94,7 @@ export function assign(
     if (typeof value === 'bigint' && value > 0n && value <= MAX_SIGNED) return toInt(value);
   }
   if (typeof value === 'string' && type.name === 'VARCHAR' && value.length <= type.length) {
-    if (from.bytes !== true) return value;
+    if (from.bytes !== true && from.json !== true) return value;
   }
   const issues: ConversionIssue[] = [];
   const converted = convert(value, from, type, ctx, issues);
@@ -177,6 +177,7 @@ function withColumn(
 export function zeroOf(type: SqlType): Stored {
   if (type.kind === 'decimal') return toStored(decimal(0n, 0), type);
   if (type.kind === 'datetime' || type.kind === 'date') return ZERO_DATETIME;
+  if (type.json === true) return 'null';
   if (type.name === 'BINARY') return '\0'.repeat(type.length);
   return storageKind(type) === 'string' ? '' : 0;
 }

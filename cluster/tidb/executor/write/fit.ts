@@ -4,15 +4,17 @@ import { notSimulated } from '../../../shared/errors.ts';
 import { memberOf } from '../../schema/catalog-keys.ts';
 import { integerRange, type SqlType, typeText } from '../../schema/catalog-type.ts';
 import type { StatementContext } from '../context.ts';
-import { decodeBytes, encodeBytes, readUtf8 } from '../expression/bytes.ts';
+import { bytesNumber, decodeBytes, encodeBytes, readUtf8 } from '../expression/bytes.ts';
 import {
   cast,
   expandYear,
   type NotNull,
   NUMBER_PREFIX,
+  toBytes,
   toDecimal,
   toInteger,
   toReal,
+  toText,
 } from '../expression/coerce.ts';
 import { ZERO_DATETIME } from '../expression/dates/temporal.ts';
 import {
@@ -22,6 +24,9 @@ import {
   powerOfTen,
   rescale,
 } from '../expression/decimal.ts';
+import { datumToJson, fromJson } from '../expression/json/json-conversion.ts';
+import { parseJson, storedJson } from '../expression/json/json-document.ts';
+import { checkNotBinary } from '../expression/json/json-functions.ts';
 import { type Value, valueText } from '../expression/value.ts';
 
 /** Why a value cannot be stored exactly. The message is UPDATE's; INSERT has its own. */
@@ -48,6 +53,11 @@ type Fit = (
 
 /** Converts a value to a column's type. Source: TiDB `types/datum.go`, `ConvertTo`. */
 export const convert: Fit = (value, from, type, ctx, issues) => {
+  if (type.json === true) return fitJson(value, from);
+  if (from.json === true && type.kind !== 'string') {
+    return convert(...fromJson(value as string), type, ctx, issues);
+  }
+  if (type.name === 'BIT') return fitBits(value, from, type, ctx, issues);
   if (type.kind === 'int') return fitInteger(value, from, type, ctx, issues);
   if (type.kind === 'decimal') return fitDecimal(value, from, type, ctx, issues);
   if (type.kind === 'real') return fitReal(value, from, type, ctx, issues);
@@ -85,6 +95,37 @@ const fitInteger: Fit = (value, from, type, ctx, issues) => {
   if (whole >= low && whole <= high) return toInt(whole);
   issues.push(overflow(String(whole), type));
   return toInt(whole < low ? low : high);
+};
+
+/** A string must be JSON text, even outside strict mode. Throws 3140, 3144, 3157. */
+function fitJson(value: NotNull, from: SqlType): string {
+  if (from.json === true) return value as string;
+  if (from.digits === true) checkNotBinary(from);
+  if (from.kind === 'string') return storedJson(parseJson(toText(value, from)));
+  if (from.name === 'BIT') return storedJson({ type: 'STRING', text: toText(value, from) });
+  return storedJson(datumToJson(value, from));
+}
+
+/** The strings that a BIT(1) takes by their meaning, not by their bytes. */
+const TRUTHS: ReadonlyMap<string, bigint> = new Map([
+  ['0', 0n],
+  ['1', 1n],
+  ['false', 0n],
+  ['true', 1n],
+]);
+
+const fitBits: Fit = (value, from, type, ctx, issues) => {
+  const isText = typeof value === 'string' && from.bytes !== true;
+  const meant = isText && type.length === 1 ? TRUTHS.get(value.toLowerCase()) : undefined;
+  const bits =
+    typeof value === 'string'
+      ? (meant ?? bytesNumber(toBytes(value, from)))
+      : BigInt.asUintN(64, BigInt(toInteger(value, from, ctx)));
+  const [, largest] = integerRange(type);
+  if (bits <= largest) return toInt(bits);
+  const message = `Data Too Long, field len ${type.length}`;
+  issues.push({ kind: 'too-long', code: 1406, message, named: true });
+  return toInt(largest);
 };
 
 /** Two-digit years are expanded, and so is a short string that means 0. */
@@ -149,7 +190,11 @@ function fitString(
 ): string {
   const given = valueText(value, from);
   if (type.bytes === true)
-    return fitBytes(from.bytes === true ? given : encodeBytes(given), type, issues);
+    return fitBytes(
+      from.name === 'BIT' || from.bytes === true ? given : encodeBytes(given),
+      type,
+      issues,
+    );
   const { text, whole } = from.bytes === true ? readUtf8(given) : { text: given, whole: true };
   if (!whole) {
     const wrong = given.charCodeAt(encodeBytes(text).length);

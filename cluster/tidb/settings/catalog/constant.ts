@@ -1,6 +1,5 @@
 /** Variables that affect TiDB but are not simulated: readable, but changing them is an error. */
 export const CONSTANT = `
-allow_auto_random_explicit_insert            | both               | bool                       | OFF
 authentication_ldap_sasl_bind_root_pwd (8.5) | global             | text                       |
 authentication_ldap_simple_bind_root_pwd (8.5) | global             | text                       |
 block_encryption_mode (5.5)                  | both               | text                       | aes-128-ecb

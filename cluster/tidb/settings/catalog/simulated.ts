@@ -1,5 +1,6 @@
 /** Variables that work here as in TiDB; the last column names the file that reads them. */
 export const SIMULATED = `
+allow_auto_random_explicit_insert            | both              | bool                       | OFF | executor/write/insert.ts
 auto_increment_increment                     | both              | uint 1..65535              | 1 | executor/write/insert.ts
 auto_increment_offset                        | both              | uint 1..65535              | 1 | executor/write/insert.ts
 autocommit                                   | both              | bool                       | ON | settings/statement-settings.ts

@@ -10,14 +10,30 @@ export interface ColumnDefinition {
   readonly defaultValue: Expression | undefined;
   readonly onUpdate: Expression | undefined;
   readonly autoIncrement: boolean;
-  /** AUTO_RANDOM[(bits)], 5 bits by default; undefined without the attribute. */
-  readonly autoRandomBits: number | undefined;
+  readonly autoRandom: AutoRandom | undefined;
+  readonly generated: Generation | undefined;
+  /** An inline REFERENCES clause, which TiDB parses and ignores, as MySQL 8 does. */
+  readonly references: Reference | undefined;
   readonly primaryKey: boolean;
   /** CLUSTERED or NONCLUSTERED after PRIMARY KEY; undefined without either. */
   readonly clustered: boolean | undefined;
   readonly unique: boolean;
   readonly comment: string | undefined;
   readonly check: Expression | undefined;
+}
+
+/** `AUTO_RANDOM(shardBits, rangeBits)`: of an id's `rangeBits`, the highest are random. */
+export interface AutoRandom {
+  readonly shardBits: number;
+  readonly rangeBits: number;
+}
+
+/** `GENERATED ALWAYS AS (expression) VIRTUAL|STORED`. */
+export interface Generation {
+  readonly expression: Expression;
+  /** The expression as SHOW CREATE TABLE prints it. */
+  readonly text: string;
+  readonly stored: boolean;
 }
 
 /** One part of an index: a column, with a prefix length for strings. */
@@ -40,11 +56,15 @@ export interface IndexDefinition {
 /** The action on child rows when their parent row is deleted or its key is updated. */
 export type ReferenceAction = 'RESTRICT' | 'CASCADE' | 'SET NULL' | 'NO ACTION' | 'SET DEFAULT';
 
-/** `FOREIGN KEY (a) REFERENCES t (b) ON DELETE … ON UPDATE …`. */
-export interface ForeignKeyDefinition {
+/** `FOREIGN KEY (a) REFERENCES …`. */
+export interface ForeignKeyDefinition extends Reference {
   readonly type: 'foreign';
   readonly name: string | undefined;
   readonly columns: readonly string[];
+}
+
+/** `REFERENCES t (b) ON DELETE … ON UPDATE …`. */
+export interface Reference {
   readonly table: TableName;
   readonly referenced: readonly string[];
   readonly onDelete: ReferenceAction | undefined;

@@ -51,6 +51,7 @@ export type AggregateName =
   | 'MAX'
   | 'AVG'
   | 'GROUP_CONCAT'
+  | 'JSON_ARRAYAGG'
   | 'BIT_AND'
   | 'BIT_OR'
   | 'BIT_XOR'

@@ -46,7 +46,6 @@ const OPERATORS: Readonly<Record<string, string>> = {
   OR: 'or',
   XOR: 'xor',
   '->': 'json_extract',
-  '->>': 'json_unquote',
 };
 
 const PREFIXES: Readonly<Record<string, string>> = { NOT: 'not', '-': 'unaryminus', '~': 'bitneg' };
@@ -123,6 +122,9 @@ export class ExplainTexts {
       case 'parameter':
         return constantText(this.params[expression.index] ?? null);
       case 'binary':
+        if (expression.operator === '->>') {
+          return `json_unquote(${sub({ ...expression, operator: '->' })})`;
+        }
         return compared(OPERATORS[expression.operator] ?? '', [expression.left, expression.right]);
       case 'unary': {
         const { operator, operand } = expression;

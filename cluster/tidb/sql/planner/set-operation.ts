@@ -178,6 +178,7 @@ function needsNoCast(
     const wide = type.kind !== 'decimal' || own.length === type.length;
     const kept = storageKind(own) === storageKind(type) && own.scale === type.scale && wide;
     if (truncates && type.kind === 'string' && own.length > type.length) return false;
+    if (own.json !== type.json) return false;
     return kept && own.kind === type.kind && own.unsigned === type.unsigned;
   });
 }

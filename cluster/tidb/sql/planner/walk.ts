@@ -130,12 +130,15 @@ const SESSION_FUNCTIONS: ReadonlySet<string> = new Set([
   'VERSION',
   'GET_LOCK',
   'RELEASE_LOCK',
+  'RELEASE_ALL_LOCKS',
+  'IS_FREE_LOCK',
+  'IS_USED_LOCK',
 ]);
 
 /** Whether evaluating an expression again may give another value or have a side effect. */
 export function isVolatile(expression: Expression): boolean {
   const isVolatileCall: Test = (node) =>
-    node.kind === 'function' && /^(?:RAND|UUID|SLEEP)$/.test(node.name);
+    node.kind === 'function' && /^(?:RAND|UUID|SLEEP|\w+_LOCKS?)$/.test(node.name);
   return (
     contains(expression, 'user-variable', 'variable-assignment') ||
     nodesIn(expression).some(isVolatileCall)

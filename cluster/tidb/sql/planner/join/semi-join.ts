@@ -50,6 +50,7 @@ function joinOne({ keys, query, anti, isNullAware }: Membership, where: PlanReso
 
 /** Whether equal values of both types have the same key encoding. */
 function haveSameKeyType({ type }: Compiled, other: SqlType): boolean {
+  if (type.json === true || other.json === true) return false;
   const plain = type.kind === 'int' || (type.kind === 'string' && !type.bytes && !other.bytes);
   const alike = type.kind === other.kind && type.collation === other.collation;
   return plain && alike && isWrapped(type) === isWrapped(other);

@@ -1,0 +1,68 @@
+/** The rules for defining generated columns. Source: TiDB `ddl/generated_column.go`. */
+import { SqlError } from '../../shared/errors.ts';
+import { namesIn } from '../../shared/names-in.ts';
+import type { ColumnDefinition } from '../sql/ast/ast.ts';
+import { columnsIn, isQuery, nodesIn } from '../sql/planner/walk.ts';
+import type { ColumnInfo } from './catalog.ts';
+
+/** Functions whose result depends on more than the row. */
+const DISALLOWED: ReadonlySet<string> = namesIn(`
+  CONNECTION_ID CURDATE CURRENT_DATE CURRENT_TIME CURRENT_TIMESTAMP CURRENT_USER CURTIME DATABASE
+  FOUND_ROWS GET_LOCK IS_FREE_LOCK IS_USED_LOCK LAST_INSERT_ID LOCALTIME LOCALTIMESTAMP NOW RAND
+  RELEASE_ALL_LOCKS RELEASE_LOCK ROW_COUNT SCHEMA SESSION_USER SLEEP SYSDATE SYSTEM_USER
+  UNIX_TIMESTAMP USER UTC_DATE UTC_TIME UTC_TIMESTAMP UUID VERSION`);
+
+export function unsupportedOnGenerated(action: string): SqlError {
+  return new SqlError(3106, `'${action}' is not supported for generated columns.`);
+}
+
+/** Throws 1221 or 3102 for a definition that is invalid in any table. */
+export function checkGeneration(column: ColumnDefinition): void {
+  const { name, generated, defaultValue, onUpdate, autoIncrement } = column;
+  if (generated === undefined) return;
+  const clause = autoIncrement
+    ? 'AUTO_INCREMENT'
+    : defaultValue
+      ? 'DEFAULT'
+      : onUpdate && 'ON UPDATE';
+  if (clause) throw new SqlError(1221, `Incorrect usage of ${clause} and generated column`);
+  const isDisallowed = nodesIn(generated.expression).some((node) =>
+    node.kind === 'function'
+      ? DISALLOWED.has(node.name)
+      : isQuery(node) || /variable|inserted-value|parameter/.test(node.kind),
+  );
+  if (!isDisallowed) return;
+  const text = `Expression of generated column '${name}' contains a disallowed function.`;
+  throw new SqlError(3102, text);
+}
+
+/** The names, in lower case, of the columns from which a column is generated. */
+function sourcesOf({ generated }: ColumnInfo): string[] {
+  return columnsIn(generated?.expression).map(({ name }) => name.toLowerCase());
+}
+
+/** Throws 1054, 3107 or 3109 if a generated column refers to one that it cannot use. */
+export function checkSources(columns: readonly ColumnInfo[]): void {
+  for (const [at, column] of columns.entries()) {
+    for (const name of sourcesOf(column)) {
+      const from = columns.findIndex(({ lowerName, hidden }) => lowerName === name && !hidden);
+      const source = columns[from];
+      if (source === undefined) {
+        throw new SqlError(1054, `Unknown column '${name}' in 'generated column function'`);
+      }
+      if (source.autoIncrement && source.autoRandom === undefined) {
+        const text = `Generated column '${column.lowerName}' cannot refer to auto-increment column.`;
+        throw new SqlError(3109, text);
+      }
+      if (source.generated === undefined || from < at) continue;
+      const text = 'Generated column can refer only to generated columns defined prior to it.';
+      throw new SqlError(3107, text);
+    }
+  }
+}
+
+/** Error 3108 if a generated column depends on the column of this name. */
+export function dependencyOn(columns: readonly ColumnInfo[], name: string): SqlError | undefined {
+  if (!columns.some((column) => sourcesOf(column).includes(name.toLowerCase()))) return undefined;
+  return new SqlError(3108, `Column '${name}' has a generated column dependency.`);
+}
