@@ -41,7 +41,7 @@ describe('the data of the page', () => {
     const violation = report.firstViolation as NonNullable<typeof report.firstViolation>;
     const long = { atUs: violation.atUs, node: 'tidb-0', line: 'x'.repeat(5000) };
     const data = toPageData({ ...report, firstViolation: { ...violation, logs: [long] } });
-    const line = data.report.firstViolation?.logs[0]?.line ?? '';
+    const line = data.log.logs[0]?.line ?? '';
     expect(line.endsWith('… (1000 more characters in the run folder)')).toBe(true);
   });
 

@@ -1,6 +1,7 @@
 import type { Op } from '../checker/history.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
+import { type LedgerProgress, ledgerProgress } from './drawing/ledger-progress.ts';
 import type { Reproduction } from './model/reproduction.ts';
 import type { MemoryReport, OperationSeries, RunReport, Violation } from './model/run-report.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
@@ -13,7 +14,11 @@ import { operationWords } from './text/operation-words.ts';
  * truncated with a note. The interval around the first violation keeps full resolution.
  */
 export interface PageData {
-  readonly report: Omit<RunReport, 'series' | 'keyOperations'>;
+  readonly report: Omit<RunReport, 'series' | 'keyOperations' | 'logSample'>;
+  /** The lines around the first violation, or else a sample of the whole run. */
+  readonly log: Pick<Violation, 'logs' | 'logsOmitted'>;
+  /** Present for a valid run of the ledger. */
+  readonly ledger?: LedgerProgress;
   readonly operations: readonly PageSeries[];
   readonly keyOperations: readonly PageOperation[];
   /** The smallest run with the same failure, if the run was shrunk. */
@@ -80,15 +85,18 @@ const TEXT_LIMIT = 4_000;
 const WORDS_LIMIT = 400;
 
 export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
-  const { series, keyOperations, ...rest } = report;
+  const { series, keyOperations, logSample, ...rest } = report;
   const first = report.firstViolation;
   const keep = first && {
     fromUs: first.fromUs - KEEP_AROUND_US,
     toUs: first.untilUs + KEEP_AROUND_US,
   };
-  const logs = first?.logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })) ?? [];
+  const { logs = [], logsOmitted = 0 } = first ?? logSample ?? {};
+  const isValidLedger = report.summary.case === 'ledger' && report.summary.verdict === 'valid';
   return {
-    report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs } },
+    report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs: [] } },
+    log: { logs: logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })), logsOmitted },
+    ...(isValidLedger && { ledger: ledgerProgress(series) }),
     operations: series.operations.map((one) => thin(one, series.bucketUs, keep)),
     keyOperations: keyOperations.map(({ op }) => {
       const { value: _, ...facts } = op;

@@ -1,4 +1,5 @@
 import type { VerdictKind } from '../checker/checker.ts';
+import { alignByKind } from './drawing/align-by-kind.ts';
 import type { IssueLine, LineRun, Reproduction } from './model/reproduction.ts';
 import type { RunSummary } from './model/run-report.ts';
 import { span } from './virtual-time.ts';
@@ -7,9 +8,10 @@ import { bytes, count } from './wording.ts';
 /** Wording and tables that the terminal output and the page of a reproduction share. */
 
 export const ISSUE_SUMMARY =
-  'In TiDB issue 32624, the verification query of a six-hour ledger run exceeded ' +
-  'tidb_mem_quota_query, and its session panicked with "Out Of Memory Quota!". A fixed version ' +
-  'spills to disk, or cancels the query with error 8175.';
+  'TiDB issue 32624 reports that a six-hour ledger run failed on a nightly build of v5.5.0. The ' +
+  'query that verifies the balances exceeded tidb_mem_quota_query, and although TiDB throttled ' +
+  'and spilled it, its session ended in a panic: "Out Of Memory Quota!". A fixed version spills ' +
+  'to disk, or cancels the query with error 8175 and keeps the session.';
 
 /** Whether the issue was reproduced, and why. */
 export function outcomeOf({ reproduced, interrupted, differences }: Reproduction): {
@@ -42,49 +44,38 @@ export function formatLineRun({ words, detail, count: times }: Omit<IssueLine, '
 export function logNotes({ columns }: Reproduction): string[] {
   return columns
     .filter(({ summary }) => summary?.verdict !== 'invalid')
-    .filter(({ lines }) =>
-      lines.some(({ kind, first }) => kind === 'panic' && first.includes('8175')),
-    )
+    .filter(({ lines }) => lines.some(isCancellation))
     .map(
       ({ title }) =>
-        `${title}: its "panic" is how TiDB stops the workers of a cancelled query. The client ` +
-        'gets error 8175, so this is a cancellation, not a session panic.',
+        `${title}: its "panic" line is how TiDB stops the workers of a cancelled query. TiDB ` +
+        'recovers it and returns error 8175, so this is a cancellation, not a session panic.',
     );
 }
 
 /**
- * The logs of the worst statements side by side. Each line of the issue's log is in the row of the
- * first run's matching line.
+ * The logs of the worst statements side by side. All lines of a row are of the same kind, and each
+ * log keeps its order. A run that logged nothing about memory has no column, unless it is the first.
  */
 export function logTable(
-  { issueLog, columns }: Reproduction,
+  { issueLog, columns: all }: Reproduction,
   formatIssueLine: (line: IssueLine) => string,
 ): { readonly head: string[]; readonly rows: string[][] } {
-  const issue = aligned(issueLog, columns[0]?.lines ?? []);
-  const sides = [
-    issue.map(([line]) => (line === undefined ? '' : formatIssueLine(line))),
-    issue.map(([, line]) => (line === undefined ? '' : formatLineRun(line))),
-    ...columns.slice(1).map(({ lines }) => lines.map(formatLineRun)),
-  ];
-  const length = Math.max(...sides.map((side) => side.length));
-  const rows = Array.from({ length }, (_, row) => sides.map((side) => side[row] ?? ''));
-  return { head: ['log in the issue', ...columns.map(({ title }) => title)], rows };
+  const columns = all.filter(({ lines }, i) => i === 0 || lines.length > 0);
+  const rows = alignByKind([
+    issueLog.map((line) => ({ kind: line.kind, text: formatIssueLine(line) })),
+    ...columns.map(({ lines }) => lines.map((line) => ({ kind: line.kind, text: cellOf(line) }))),
+  ]);
+  return {
+    head: ['log in the issue', ...columns.map(({ title }) => title)],
+    rows: rows.map((row) => row.map((line) => line?.text ?? '')),
+  };
 }
 
-type Pair = readonly [issue: IssueLine | undefined, own: LineRun | undefined];
+function cellOf(line: LineRun): string {
+  if (!isCancellation(line)) return formatLineRun(line);
+  return `${formatLineRun({ ...line, detail: 'error 8175' })} (a cancellation: see below)`;
+}
 
-/** Pairs lines of the same kind, in order. */
-function aligned(issueLog: readonly IssueLine[], lines: readonly LineRun[]): Pair[] {
-  const pairs: Pair[] = [];
-  const rest = [...lines];
-  for (const line of issueLog) {
-    const at = rest.findIndex(({ kind }) => kind === line.kind);
-    // A slow coprocessor response may be logged at any point, so it never skips other lines.
-    if (at < 0 || (line.kind === 'cop-process' && at > 0)) pairs.push([line, undefined]);
-    else
-      pairs.push(
-        ...rest.splice(0, at + 1).map((own, i): Pair => [i === at ? line : undefined, own]),
-      );
-  }
-  return [...pairs, ...rest.map((own): Pair => [undefined, own])];
+function isCancellation({ kind, first }: LineRun): boolean {
+  return kind === 'panic' && first.includes('8175');
 }

@@ -29,6 +29,11 @@ export function short(text: string): string {
   return text.replace(/\d{12,}(\d{4})/g, '…$1');
 }
 
+/** Capitalizes the first word, unless it is a name such as `tikv-0` or `bank(1)`. */
+export function asSentence(text: string): string {
+  return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
+}
+
 /** Whether a text contains all of these words, ignoring case. */
 export function hasWords(text: string, words: string): boolean {
   const lower = text.toLowerCase();

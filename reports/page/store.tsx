@@ -11,15 +11,14 @@ import type { IndexedFailure, IndexedRun, IndexedSoak } from '../model/store-ind
 import type { StorePageData } from '../page-data.ts';
 import { span } from '../virtual-time.ts';
 import { count, counted, hasWords, short, signed } from '../wording.ts';
-import {
-  type Columns,
-  CopyableCommand,
-  mount,
-  Section,
-  searchField,
-  Table,
-  verdictOf,
-} from './parts.tsx';
+import { Badge } from './parts/badge.tsx';
+import { CopyableCommand } from './parts/copyable-command.tsx';
+import { mount } from './parts/mount.tsx';
+import { SearchField } from './parts/search-field.tsx';
+import { Section } from './parts/section.tsx';
+import type { SectionLink } from './parts/sections.ts';
+import { type Columns, Table } from './parts/table.tsx';
+import { TopBar } from './parts/top-bar.tsx';
 
 const VERDICTS: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 
@@ -28,20 +27,28 @@ function Page(data: StorePageData): JSX.Element {
   const total = soaks.reduce((sum, soak) => sum + soak.unsavedSeeds, runs.length + runsOmitted);
   const size = `${counted(total, 'run')}, ${counted(soaks.length, 'soak')}`;
   const causes = causesOf(runs, soaks);
+  const sections: SectionLink[] = [
+    ...(causes.length > 0 ? [['causes', 'Failures'] as const] : []),
+    ...(soaks.length > 0 ? [['soaks', 'Soaks'] as const] : []),
+    ['saved', 'Runs'],
+  ];
   return (
     <>
-      <header>
-        <h1>
-          Wavetank <span class="soft">{size}</span>
-        </h1>
-      </header>
-      {causes.length > 0 && (
-        <Section id="causes" title="Failures by cause" hint={`${count(causes.length)} distinct`}>
-          <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
-        </Section>
-      )}
-      {soaks.length > 0 && <Section title="Soaks">{soaks.map(soakArticle)}</Section>}
-      <Runs {...data} />
+      <TopBar title="store" sections={sections} />
+      <main>
+        <h1>{size}</h1>
+        {causes.length > 0 && (
+          <Section id="causes" title="Failures by cause" hint={`${count(causes.length)} distinct`}>
+            <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
+          </Section>
+        )}
+        {soaks.length > 0 && (
+          <Section id="soaks" title="Soaks">
+            {soaks.map(soakArticle)}
+          </Section>
+        )}
+        <Runs {...data} />
+      </main>
     </>
   );
 }
@@ -60,12 +67,12 @@ function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
           {signed(kind, `${count(of(kind))} ${kind}`)}
         </button>
       ))}
-      {searchField('runs', 'seed, nemesis, cause, …', setWords)}
+      <SearchField things="runs" examples="seed, nemesis, cause, …" onSearch={setWords} />
       <span class="soft">{count(shown.length)} shown</span>
     </>
   );
   return (
-    <Section title="Saved runs" tools={tools}>
+    <Section id="saved" title="Saved runs" tools={tools}>
       {unsaved > 0 && (
         <p class="soft">Soaks counted {counted(unsaved, 'more run')} without saving them.</p>
       )}
@@ -81,6 +88,7 @@ function matches(run: IndexedRun, verdict: VerdictKind | undefined, words: strin
   return hasWords(`${seed} ${run.case} ${configuration} ${cause} ${name} ${soak}`, words);
 }
 
+const verdictOf = ({ verdict }: IndexedRun) => <Badge verdict={verdict} />;
 const linkTo = (run: IndexedRun, text: string) => <a href={run.report || run.folder}>{text}</a>;
 const seeded = (defects?: string) => defects && <div class="soft">seeded defect: {defects}</div>;
 const soakOf = ({ soak }: IndexedRun) => soak && <span class="soft"> (soak {soak})</span>;
@@ -133,10 +141,10 @@ function soakArticle(soak: IndexedSoak): JSX.Element {
   const outcomes = soak.outcomes.map(([outcome, n]) => `${count(n)} ${outcome}`).join(', ');
   const times = `${span(simulatedSeconds * 1e6)} simulated in ${span(wallSeconds * 1e6)}`;
   return (
-    <article class={`verdict soak ${verdict}`}>
+    <article class="card soak">
       <h2>
-        {signed(verdict)}{' '}
-        <span class="run">
+        <Badge verdict={verdict} />{' '}
+        <span>
           <a href={summary === '' ? folder : summary}>{name}</a>: {soak.case}, seeds {soak.seeds}
         </span>
       </h2>

@@ -49,10 +49,8 @@ function figures(columns: readonly ColumnResult[]): string {
   return framed(['', ...columns.map(({ title }) => title)], rows, [LABEL_WIDTH, ...widths]);
 }
 
-/** A run that logged nothing about memory gets no column here. */
 function logs(report: Reproduction): string {
-  const columns = report.columns.filter(({ lines }, i) => i === 0 || lines.length > 0);
-  const { head, rows } = logTable({ ...report, columns }, formatLineRun);
+  const { head, rows } = logTable(report, formatLineRun);
   return framed(head, rows, equalWidths(head.length, TERMINAL_COLUMNS));
 }
 

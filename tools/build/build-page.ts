@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { buildForBrowser } from '../../reports/browser-script.ts';
@@ -11,8 +11,6 @@ import {
   templatePath,
 } from '../../reports/template.ts';
 import { licenceNotices } from './licences.ts';
-
-const UPLOT_STYLE = 'node_modules/uplot/dist/uPlot.min.css';
 
 /** Allows only the page's inline script and style, and no network request. */
 const CONTENT_SECURITY_POLICY = [
@@ -35,7 +33,8 @@ export async function buildPage(
   const root = packageRoot();
   const page = join(root, 'reports', 'page');
   const bundle = await build({
-    entryPoints: [join(page, PAGES[name].entry)],
+    entryPoints: { script: join(page, PAGES[name].entry), style: join(page, 'style.css') },
+    outdir: 'page',
     tsconfig: join(page, 'tsconfig.json'),
     bundle: true,
     minify: true,
@@ -47,12 +46,10 @@ export async function buildPage(
     metafile: true,
     absWorkingDir: root,
   });
-  const script = bundle.outputFiles[0]?.text ?? '';
-  const style = [join(root, UPLOT_STYLE), join(page, 'style.css')]
-    .map((path) => readFileSync(path, 'utf8'))
-    .join('\n');
-  // Every page has uPlot's style sheet, even one without charts.
-  const inputs = [...Object.keys(bundle.metafile.inputs), UPLOT_STYLE, ...embedded];
+  const [script = '', style = ''] = ['.js', '.css'].map(
+    (ending) => bundle.outputFiles.find(({ path }) => path.endsWith(ending))?.text,
+  );
+  const inputs = [...Object.keys(bundle.metafile.inputs), ...embedded];
   const notices = closeSafe(licenceNotices(root, inputs), 'script');
   return assemble(closeSafe(script, 'script'), closeSafe(style, 'style'), notices);
 }
@@ -81,7 +78,7 @@ ${notices}</script>
 <style>${style}</style>
 </head>
 <body>
-<main id="page"><noscript><pre>%WAVETANK_PLAIN%</pre></noscript></main>
+<div id="page"><noscript><pre>%WAVETANK_PLAIN%</pre></noscript></div>
 <script type="text/plain" id="data">%WAVETANK_DATA%</script>
 <script type="text/plain" id="simulation">%WAVETANK_SIMULATION%</script>
 <script type="module">${script}</script>

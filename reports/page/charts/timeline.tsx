@@ -1,22 +1,12 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import {
-  type Band,
-  layBands,
-  tickLabels,
-  ticksUs,
-  usAt,
-  type Viewport,
-  xOf,
-} from '../../drawing/lanes.ts';
+import { type Band, layBands, tickLabels, ticksUs, type Viewport, xOf } from '../../drawing/lanes.ts';
 import type { Lane, LaneSpan } from '../../drawing/timeline-lanes.ts';
-import { clock, clockMs } from '../../virtual-time.ts';
-import { FullWidth, GUTTER, RIGHT_EDGE, TICK_GAP, useShared, type View } from './view.tsx';
+import { clockMs } from '../../virtual-time.ts';
+import { GUTTER, RIGHT_EDGE, TICK_GAP, TimeArea } from '../time/time-area.tsx';
+import type { View } from '../time/view.ts';
 
 /** Top of the vertical lines, below the numbers of the axis. */
 const LINE_TOP = 14;
-/** Half the width kept free for the time under the pointer. */
-const HALF_LABEL = 34;
 
 interface LineProps {
   readonly viewport: Viewport;
@@ -32,7 +22,7 @@ function TimeAxis({ viewport, height }: LineProps): JSX.Element {
     <g>
       {marks.map((at, i) => (
         <g key={at} transform={`translate(${xOf(viewport, at)},0)`}>
-          <line y1={LINE_TOP} y2={height} stroke="var(--line)" />
+          <line y1={LINE_TOP} y2={height} stroke="var(--grid)" />
           <text class="soft" y={11} text-anchor="middle">
             {labels[i]}
           </text>
@@ -58,31 +48,13 @@ function ViolationLine(props: LineProps & { atUs: number }): JSX.Element | null 
   );
 }
 
-/** A line at the time under the pointer, in whichever chart the pointer is. */
-function CursorLine({ view, viewport, height }: LineProps & { view: View }): JSX.Element | null {
-  const cursor = useShared(view.cursorUs);
-  if (cursor === undefined) return null;
-  const x = xOf(viewport, cursor);
-  if (x < 0 || x > viewport.width) return null;
-  const textX = Math.min(Math.max(x, HALF_LABEL), viewport.width - HALF_LABEL);
-  return (
-    <g pointer-events="none">
-      <line x1={x} x2={x} y1={LINE_TOP} y2={height} stroke="var(--cursor)" />
-      <rect x={textX - HALF_LABEL} width={2 * HALF_LABEL} height={LINE_TOP} fill="var(--paper)" />
-      <text x={textX} y={11} text-anchor="middle">
-        {clock(cursor)}
-      </text>
-    </g>
-  );
-}
-
 /** Height of one row of bands, in pixels. */
 const ROW_HEIGHT = 19;
 /** Mean width of a character of the labels, in pixels; an estimate is enough to avoid overlaps. */
 const CHAR_WIDTH = 6.2;
 
 /** Characters of a name that fit beside its lane. */
-const NAME_CHARS = 13;
+const NAME_CHARS = 11;
 
 /** One lane: its name, a bar if it is a node's, and its bands. */
 function laneRow({ name, isNode }: Lane, bands: Band<LaneSpan>[], y: number, width: number) {
@@ -92,20 +64,20 @@ function laneRow({ name, isNode }: Lane, bands: Band<LaneSpan>[], y: number, wid
         <title>{name}</title>
         {name.length > NAME_CHARS ? `…${name.slice(1 - NAME_CHARS)}` : name}
       </text>
-      {isNode && <rect y={7} width={width} height={5} fill="var(--node)" />}
+      {isNode && <rect y={8} width={width} height={3} fill="var(--node)" />}
       {bands.map(bandShape)}
     </g>
   );
 }
 
-const FAULTY = ['var(--band)', 'var(--vermilion)'] as const;
+const FAULTY = ['var(--fault-fill)', 'var(--fault)'] as const;
 /** Fill and stroke colours of a band. */
 const LOOKS: Readonly<Record<LaneSpan['look'], readonly [fill: string, stroke: string]>> = {
   down: FAULTY,
   fault: FAULTY,
   missed: FAULTY,
   leads: ['var(--lead)', 'var(--blue)'],
-  silent: ['var(--raised)', 'var(--vermilion)'],
+  silent: ['var(--raised)', 'var(--fault)'],
   plain: ['var(--raised)', 'var(--soft)'],
 };
 
@@ -117,7 +89,7 @@ function bandShape({ span, x, width, labelX, row }: Band<LaneSpan>): JSX.Element
     <g>
       <title>{span.hint}</title>
       {span.look === 'down' && <rect x={x} width={width} y={y} height={15} fill="var(--paper)" />}
-      <rect x={x} width={width} y={y + 0.5} height={14} {...paint} />
+      <rect x={x} width={width} y={y + 0.5} height={14} rx={2} {...paint} />
       {labelX !== undefined && (
         <text class={labelX > x + width ? 'outside' : ''} x={labelX} y={y + 11.5}>
           {span.label}
@@ -125,39 +97,6 @@ function bandShape({ span, x, width, labelX, row }: Band<LaneSpan>): JSX.Element
       )}
     </g>
   );
-}
-
-/** A drag shorter than this many pixels is treated as a click. */
-const MIN_DRAG = 4;
-
-/** Zoom by dragging over the timeline: the same gesture as in the charts below it. */
-function useZoomDrag(view: View, viewport: Viewport) {
-  const [drag, setDrag] = useState<{ from: number; to: number }>();
-  const selection = drag && {
-    x: Math.min(drag.from, drag.to),
-    width: Math.abs(drag.to - drag.from),
-  };
-  /** The x coordinate of the pointer, clamped to the drawing area. */
-  const place = (event: PointerEvent): number => {
-    const { left } = (event.currentTarget as SVGSVGElement).getBoundingClientRect();
-    return Math.min(Math.max(event.clientX - left - GUTTER, 0), viewport.width);
-  };
-  const handlers = {
-    onPointerDown: (event: PointerEvent) => setDrag({ from: place(event), to: place(event) }),
-    onPointerMove(event: PointerEvent) {
-      view.cursorUs.set(usAt(viewport, place(event)));
-      if (drag !== undefined) setDrag({ ...drag, to: place(event) });
-    },
-    onPointerUp() {
-      setDrag(undefined);
-      if (selection === undefined || selection.width < MIN_DRAG) return;
-      const { x, width } = selection;
-      view.show({ fromUs: usAt(viewport, x), toUs: usAt(viewport, x + width) });
-    },
-    onPointerLeave: () => view.cursorUs.set(undefined),
-    onDblClick: () => view.show(view.whole),
-  };
-  return { selection, handlers };
 }
 
 /** Height of the axis, in pixels, and of the line below it that names the first violation. */
@@ -174,13 +113,11 @@ interface TimelineProps {
 
 /** Full-width lanes over a time range. */
 export function Timeline(props: TimelineProps): JSX.Element {
-  return <FullWidth draw={(width) => <Drawing {...props} width={width} />} />;
+  return <TimeArea view={props.view} draw={(viewport) => drawLanes(props, viewport)} />;
 }
 
-function Drawing(props: TimelineProps & { width: number }): JSX.Element {
-  const { view, lanes, label, violationUs, width } = props;
-  const viewport: Viewport = { ...useShared(view.range), width };
-  const { selection, handlers } = useZoomDrag(view, viewport);
+function drawLanes({ lanes, label, violationUs }: TimelineProps, viewport: Viewport): JSX.Element {
+  const { width } = viewport;
   let height = AXIS_HEIGHT + (violationUs === undefined ? 0 : FLAG_HEIGHT);
   const rows = lanes.map((lane) => {
     const bands = layBands(lane.spans, viewport, CHAR_WIDTH);
@@ -192,14 +129,11 @@ function Drawing(props: TimelineProps & { width: number }): JSX.Element {
   const lines = { viewport, height };
   const outerWidth = GUTTER + width + RIGHT_EDGE;
   return (
-    <svg {...handlers} width={outerWidth} height={height} role="img" aria-label={label}>
+    <svg class="drawing" width={outerWidth} height={height} role="img" aria-label={label}>
       <g transform={`translate(${GUTTER},0)`}>
-        <rect width={width} height={height} fill="transparent" />
         <TimeAxis {...lines} />
         {rows}
         {violationUs !== undefined && <ViolationLine {...lines} atUs={violationUs} />}
-        {selection !== undefined && <rect {...selection} height={height} fill="var(--band)" />}
-        <CursorLine {...lines} view={view} />
       </g>
     </svg>
   );

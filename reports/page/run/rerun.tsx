@@ -5,12 +5,13 @@
 
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Attempt, AttemptMessage, AttemptResult } from '../model/attempt.ts';
-import type { PageData } from '../page-data.ts';
-import { clock, clockMs } from '../virtual-time.ts';
-import { signed } from '../wording.ts';
-import { Section, unpack } from './parts.tsx';
+import type { PlannedFault } from '../../../nemesis/fault.ts';
+import type { Attempt, AttemptMessage, AttemptResult } from '../../model/attempt.ts';
+import type { PageData } from '../../page-data.ts';
+import { clock, clockMs } from '../../virtual-time.ts';
+import { signed } from '../../wording.ts';
+import { Card } from '../parts/card.tsx';
+import { unpack } from '../parts/mount.tsx';
 
 /** Maximum number of faults with a checkbox. For longer plans there is `wavetank shrink`. */
 const FAULTS_LISTED = 40;
@@ -32,8 +33,8 @@ export function Rerun({ report }: PageData): JSX.Element | null {
     <>
       <button type="button" onClick={running ? stop : run}>
         {running ? 'Stop' : 'Run'}
-      </button>
-      <span class="soft" role="status">
+      </button>{' '}
+      <span role="status">
         {running && `${clock(reachedUs)} of ${clock(untilUs)}`}
       </span>
     </>
@@ -47,7 +48,7 @@ export function Rerun({ report }: PageData): JSX.Element | null {
     </label>
   ));
   return (
-    <Section id="rerun" class="screen-only" title="Run it here" tools={tools}>
+    <Card id="rerun" title="Run it here" hint={tools}>
       <p class="soft">
         This page contains the whole simulator. Disable a fault and run again to see whether the
         failure remains.
@@ -58,7 +59,7 @@ export function Rerun({ report }: PageData): JSX.Element | null {
         {switches}
       </fieldset>
       <ol>{outcomes.map((outcome) => resultOf(outcome, names, summary.hash))}</ol>
-    </Section>
+    </Card>
   );
 }
 

@@ -1,20 +1,28 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import type { PageData } from '../page-data.ts';
-import { faultOf, joinPlan, type PlanOutcome, rowsAround } from '../text/plan-outcome.ts';
-import { clock, span } from '../virtual-time.ts';
-import type { View } from './charts/view.tsx';
-import { type Columns, Section, Table } from './parts.tsx';
+import { useMemo, useState } from 'preact/hooks';
+import { faultOf, joinPlan, type PlanOutcome, rowsAround } from '../../text/plan-outcome.ts';
+import { clock, span } from '../../virtual-time.ts';
+import { useObserved } from '../parts/observable.ts';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { Section } from '../parts/section.tsx';
+import { goToSection } from '../parts/sections.ts';
+import { type Columns, Table } from '../parts/table.tsx';
+import type { View } from '../time/view.ts';
+import type { Run } from './run.ts';
 
 /** Rows shown initially. A day has hundreds of faults, and few of them matter. */
 const ROWS_SHOWN = 100;
 
-/** The fault plan with the outcome of each fault. Clicking a time zooms the timeline to it. */
-export function PlanTable({ report, view }: PageData & { view: View }): JSX.Element {
+/** The fault plan with the outcome of each fault. Those active at the cursor are marked. */
+export function Faults({ report, view }: Run): JSX.Element {
   const [all, showAll] = useState(false);
-  const rows = joinPlan(report.plan, report.faults);
+  const atUs = useObserved(view.cursor)?.atUs ?? -1;
+  const rows = useMemo(() => joinPlan(report.plan, report.faults), [report]);
   const limit = all ? rows.length : ROWS_SHOWN;
-  const shown = rowsAround(rows, report.firstViolation?.atUs ?? 0, limit);
+  const shown = rowsAround(rows, atUs, limit);
+  const rowProps = ({ happened }: PlanOutcome) => ({
+    class: happened && happened.atUs <= atUs && atUs <= happened.untilUs ? 'current' : '',
+  });
   const hint = `${rows.length || 'none'} planned`;
   const tools = shown.length < rows.length && (
     <button type="button" onClick={() => showAll(true)}>
@@ -22,10 +30,12 @@ export function PlanTable({ report, view }: PageData & { view: View }): JSX.Elem
     </button>
   );
   return (
-    <Section class="screen-only" title="Faults" hint={hint} tools={tools}>
-      <div class="scroll">
-        {rows.length > 0 && <Table columns={columnsOn(view)} rows={shown} />}
-      </div>
+    <Section id="faults" class="screen-only" title="Faults" hint={hint} tools={tools}>
+      {rows.length > 0 && (
+        <ScrollBox label="Faults" class="framed" follows={atUs}>
+          <Table columns={columnsOn(view)} rows={shown} rowProps={rowProps} />
+        </ScrollBox>
+      )}
     </Section>
   );
 }
@@ -34,9 +44,13 @@ function columnsOn(view: View): Columns<PlanOutcome> {
   const start = (row: PlanOutcome) => {
     const { atUs, untilUs } = faultOf(row);
     const marginUs = (untilUs - atUs) / 2;
-    const show = (): void => view.show({ fromUs: atUs - marginUs, toUs: untilUs + marginUs });
+    const show = (): void => {
+ view.show({ fromUs: atUs - marginUs, toUs: untilUs + marginUs });
+ view.moveTo(atUs);
+ goToSection('timeline');
+ };
     return (
-      <button type="button" title="Show on the timeline" onClick={show}>
+      <button type="button" class="time" title="Show on the timeline" onClick={show}>
         {clock(atUs)}
       </button>
     );

@@ -4,11 +4,12 @@ import { mostUnderFaults } from '../../drawing/downsample.ts';
 import type { Phase } from '../../model/run-report.ts';
 import { bucketNumbers, type PageData, type PageSeries } from '../../page-data.ts';
 import { count } from '../../wording.ts';
-import { Chart, type ChartSpec } from './chart.tsx';
-import type { View } from './view.tsx';
+import type { View } from '../time/view.ts';
+import { Chart } from './chart.tsx';
+import type { ChartSpec } from './chart-spec.ts';
 
 /** Throughput and latency of one kind of operation, which the reader chooses. */
-export function Charts({ report, operations, view }: PageData & { view: View }): JSX.Element {
+export function OperationCharts({ report, operations, view }: PageData & { view: View }): JSX.Element {
   const [chosen, choose] = useState(busiest(operations, report.phases));
   const series = operations[chosen];
   const specs = useMemo(
@@ -18,7 +19,7 @@ export function Charts({ report, operations, view }: PageData & { view: View }):
   if (series === undefined) return <p class="soft">No operation completed.</p>;
   return (
     <div>
-      <div class="head picker">
+      <div class="picker">
         {operations.map((one, i) => (
           <button key={one.f} type="button" aria-pressed={i === chosen} onClick={() => choose(i)}>
             {one.f}
@@ -39,7 +40,7 @@ export function Charts({ report, operations, view }: PageData & { view: View }):
 }
 
 /** The kind of operation with the most completions after setup. */
-function busiest(operations: readonly PageSeries[], phases: readonly Phase[]): number {
+export function busiest(operations: readonly PageSeries[], phases: readonly Phase[]): number {
   const fromUs = phases.find(({ name }) => name === 'safety')?.fromUs ?? 0;
   const totals = operations.map((one) => {
     const endsUs = timesOf(one, 1);
@@ -49,7 +50,7 @@ function busiest(operations: readonly PageSeries[], phases: readonly Phase[]): n
 }
 
 /** The time of each row. `within` is the offset in its bucket: 0 the start, 0.5 the middle. */
-function timesOf(series: PageSeries, within: number): number[] {
+export function timesOf(series: PageSeries, within: number): number[] {
   return bucketNumbers(series.bucketDeltas).map((bucket) => (bucket + within) * series.bucketUs);
 }
 
@@ -63,11 +64,11 @@ function throughput(series: PageSeries, phases: readonly Phase[]): ChartSpec {
   return {
     ...(most === 0 ? {} : { limit: most }),
     name: `${series.f}: completed per second`,
-    kind: 'rate',
+    kind: 'count',
     atUs,
     stepped: !isThinned(series),
     lines: [
-      { name: 'ok', colour: '--blue', values: series.ok },
+      { name: 'ok', colour: '--blue', values: series.ok, filled: true },
       { name: 'fail', colour: '--vermilion', values: series.fail },
       { name: 'info', colour: '--purple', values: series.info },
     ],

@@ -1,0 +1,63 @@
+/** Arranges the checks of a run for a table: by subject, with the worst results first. */
+import { isNotExercised, whyNotExercised } from './check-counts.ts';
+import { groupBy } from './group-by.ts';
+import type { ReportedCheck } from './model/run-report.ts';
+
+const RESULTS = ['invalid', 'unknown', 'passed', 'not exercised'] as const;
+
+export interface CheckRow {
+  readonly check: ReportedCheck;
+  readonly result: (typeof RESULTS)[number];
+  /** The finding, or a note on what was examined; empty if an earlier row has the same. */
+  readonly remark: string;
+  /** The earlier check that has the same remark. */
+  readonly sameAs?: string;
+}
+
+export interface CheckGroup {
+  readonly title: string;
+  readonly rows: readonly CheckRow[];
+}
+
+/** Titles by the first part of a check's name. Any other is the name of a case, and stays. */
+const TITLES: ReadonlyMap<string, string> = new Map([
+  ['ledger', 'Ledger'],
+  ['quota', 'Memory quota'],
+  ['truth', 'Clients’ results against the cluster’s state'],
+  ['progress', 'Liveness'],
+  ['cluster', 'Cluster'],
+  ['servers', 'Cluster'],
+  ['run', 'Run and faults'],
+  ['faults', 'Run and faults'],
+]);
+
+export function checkGroups(checks: readonly ReportedCheck[]): CheckGroup[] {
+  const rank = (check: ReportedCheck): number => RESULTS.indexOf(resultOf(check));
+  const titles = [...TITLES.values()];
+  const order = (check: ReportedCheck): number => titles.indexOf(titleOf(check));
+  const sorted = checks.toSorted((a, b) => rank(a) - rank(b) || order(a) - order(b));
+  const firstWith = new Map<string, string>();
+  const rowOf = (check: ReportedCheck): CheckRow => {
+    const [result, remark] = [resultOf(check), remarkOf(check)];
+    const sameAs = firstWith.get(remark);
+    if (sameAs !== undefined) return { check, result, remark: '', sameAs };
+    if (remark !== '') firstWith.set(remark, check.name);
+    return { check, result, remark };
+  };
+  return [...groupBy(sorted, titleOf)].map(([title, own]) => ({ title, rows: own.map(rowOf) }));
+}
+
+function titleOf({ name }: ReportedCheck): string {
+  const [subject = name] = name.split('.');
+  return TITLES.get(subject) ?? subject;
+}
+
+function resultOf(check: ReportedCheck): CheckRow['result'] {
+  if (check.verdict !== 'valid') return check.verdict;
+  return isNotExercised(check) ? 'not exercised' : 'passed';
+}
+
+function remarkOf(check: ReportedCheck): string {
+  if (check.verdict !== 'valid') return check.cause;
+  return isNotExercised(check) ? whyNotExercised(check) : (check.note ?? '');
+}

@@ -1,0 +1,54 @@
+import { span } from '../../virtual-time.ts';
+import { bytes, count } from '../../wording.ts';
+
+/** One line of a chart; null where there is nothing to draw. */
+export interface ChartLine {
+  readonly name: string;
+  /** Custom property of the style sheet that holds its colour. */
+  readonly colour: string;
+  readonly values: readonly (number | null)[];
+  /** A bound rather than a measurement. */
+  readonly dashed?: boolean;
+  /** Shades the area below it. */
+  readonly filled?: boolean;
+}
+
+/** Events of one kind, each drawn as a symbol. */
+export interface ChartMarks {
+  /** Entry in the legend. */
+  readonly name: string;
+  readonly colour: string;
+  /** A character, so that kinds differ by more than their colour. */
+  readonly symbol: string;
+  readonly points: readonly { readonly atUs: number; readonly value: number }[];
+}
+
+/**
+ * Content of a chart. `latency` is in µs on a logarithmic scale; other scales begin at 0.
+ */
+export interface ChartSpec {
+  readonly name: string;
+  readonly kind: 'count' | 'latency' | 'bytes' | 'percent';
+  readonly atUs: readonly number[];
+  /** Whether each value applies until the next one, as the count of a bucket does. */
+  readonly stepped: boolean;
+  readonly lines: readonly ChartLine[];
+  /** Drawn over the lines. */
+  readonly marks?: readonly ChartMarks[];
+  /** Minimum top of the scale, so that adjacent charts can be compared. */
+  readonly reach?: number;
+  /** Maximum top of the scale, which clips irrelevant peaks. */
+  readonly limit?: number;
+  /** In pixels. */
+  readonly height?: number;
+}
+
+export const FORMATTERS: Readonly<Record<ChartSpec['kind'], (value: number) => string>> = {
+  count: (value) => (Number.isInteger(value) ? count(value) : String(Number(value.toPrecision(3)))),
+  latency: span,
+  bytes,
+  percent: (value) => `${Math.floor(value)} %`,
+};
+
+/** Default height of a chart in pixels. */
+export const CHART_HEIGHT = 150;

@@ -1,0 +1,98 @@
+import type { JSX } from 'preact';
+import { isArrow, type SequenceRow } from '../../drawing/sequence-rows.ts';
+import type { SequenceLane, SequenceNote } from '../../model/sequence.ts';
+import { clockMs } from '../../virtual-time.ts';
+import { count, short } from '../../wording.ts';
+import { share } from '../parts/share.ts';
+import { colourOf, TransactionTag } from './transaction-tag.tsx';
+
+interface DiagramRowProps {
+  readonly id: string;
+  readonly row: SequenceRow;
+  readonly lanes: readonly SequenceLane[];
+  readonly transactions: readonly string[];
+  readonly isCurrent: boolean;
+  /** Whether it is the row that completes the violating event. */
+  readonly isFailure: boolean;
+  onSelect(): void;
+}
+
+/** Symbols of notes, so that their kinds differ by more than colour. */
+const SYMBOLS: Readonly<Record<SequenceNote['kind'], string>> = {
+  lock: '■',
+  commit: '✓',
+  rollback: '↺',
+  leader: '★',
+  region: '◆',
+  memory: '▲',
+  fault: 'ϟ',
+  violation: '✗',
+};
+
+/** One row of the sequence diagram: an arrow or a note, with its label. */
+export function DiagramRow(props: DiagramRowProps): JSX.Element {
+  const { id, row, lanes, transactions, isCurrent, isFailure, onSelect } = props;
+  const { event, part, from, to } = row;
+  const x = (lane: number): string => share(lane + 0.5, lanes.length);
+  const look = ['row', part, event.kind, colourOf(transactions, event.transaction)];
+  if (event.violating) look.push('violating');
+  if (isCurrent) look.push('current');
+  const route = from === to ? lanes[from]?.name : `${lanes[from]?.name} to ${lanes[to]?.name}`;
+  // The empty side shrinks first, so a long label grows leftwards instead of being cut.
+  const indent = { flexBasis: x(Math.min(from, to)) };
+  return (
+    // biome-ignore lint/a11y/useFocusableInteractive lint/a11y/useKeyWithClickEvents: the list has the focus.
+    <div id={id} class={look.join(' ')} role="option" aria-selected={isCurrent} onClick={onSelect}>
+      <span class="at">
+        {clockMs(row.atUs)}
+        {isFailure && <b>✗ violation</b>}
+      </span>
+      <span class="unseen">{route}:</span>
+      <div class="lanes">
+        {row.busy.map((lane) => (
+          <i class="busy" style={{ left: x(lane) }} />
+        ))}
+        {row.faulty.map((lane) => (
+          <i class="faulty" style={{ left: x(lane) }} />
+        ))}
+        {isArrow(event) ? (
+          arrowsOf(row, lanes.length)
+        ) : (
+          <i class="pin" style={{ left: x(from) }} data-symbol={SYMBOLS[event.kind]} />
+        )}
+        <span class="indent" style={indent} />
+        <span class="label">
+          <TransactionTag transactions={transactions} name={event.transaction} />
+          {labelOf(row)}
+        </span>
+      </div>
+    </div>
+  );
+}
+
+function arrowsOf({ event, part, from, to }: SequenceRow, lanes: number): JSX.Element {
+  const place = { left: share(Math.min(from, to) + 0.5, lanes), width: share(Math.abs(to - from), lanes) };
+  const [forth, back] = from < to ? ['right', 'left'] : ['left', 'right'];
+  const outcome = (isArrow(event) && event.response?.outcome) || '';
+  if (part === 'response') return <i class={`arrow reply ${forth} ${outcome}`} style={place} />;
+  return (
+    <>
+      <i class={`arrow ${forth}`} style={place} />
+      {part === 'exchange' && <i class={`arrow reply ${back} ${outcome}`} style={place} />}
+    </>
+  );
+}
+
+function labelOf({ event, part }: SequenceRow): JSX.Element {
+  const { text, repeats = 1 } = event;
+  const response = isArrow(event) && part !== 'request' ? event.response : undefined;
+  // The first word is enough to tell which request a response belongs to.
+  const request = part === 'response' ? (text.trim().split(/\s/)[0] ?? '') : short(text);
+  return (
+    <>
+      <span class="text">{request}</span>
+      {repeats > 1 && <span class="repeats">×{count(repeats)}</span>}
+      {response && <span class={`result ${response.outcome}`}>→ {short(response.text)}</span>}
+    </>
+  );
+}

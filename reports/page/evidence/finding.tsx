@@ -1,0 +1,41 @@
+import type { JSX } from 'preact';
+import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import { COMPONENT_NAMES } from '../../text/evidence-text.ts';
+import { short } from '../../wording.ts';
+import { Card } from '../parts/card.tsx';
+import { type Term, Terms } from '../parts/terms.tsx';
+import type { Run } from '../run/run.ts';
+import { TransactionTag } from './transaction-tag.tsx';
+
+/** The facts of the violation: expected and observed, where, and which transactions. */
+export function Finding({ report, transactions }: Run): JSX.Element | null {
+  const evidence = report.headline?.evidence;
+  if (evidence === undefined) return null;
+  const { kind, expected, observed, nodes = [], region, keys = [], subRule } = evidence;
+  const places = [...nodes, ...(region === undefined ? [] : [`region ${region}`])];
+  const terms: (Term | false)[] = [
+    ['expected', <span class="expected">{short(expected)}</span>],
+    ['observed', <span class="observed">{short(observed)}</span>],
+    places.length > 0 && ['where', places.join(', ')],
+    keys.length > 0 && ['keys', <code>{short(keys.join(', '))}</code>],
+    subRule !== undefined && subRule !== report.headline?.violated && ['sub-rule', <code>{subRule}</code>],
+  ];
+  const roles = transactions.map((name) => (
+    <li key={name}>
+      <TransactionTag transactions={transactions} name={name} />
+      <b>{name}</b> {short(evidence.transactions?.find((one) => one.name === name)?.role ?? '')}
+    </li>
+  ));
+  return (
+    <Card id="finding" title={titleOf(evidence)}>
+      {kind === 'symptom' && <p class="soft">The faulty step itself was not observed.</p>}
+      <Terms class="facts" terms={terms.filter((term) => term !== false)} />
+      {roles.length > 0 && <ul>{roles}</ul>}
+    </Card>
+  );
+}
+
+function titleOf({ kind, component }: Evidence): string {
+  const name = kind === 'cause' ? 'Cause' : 'Symptom';
+  return component === 'unknown' ? name : `${name} in ${COMPONENT_NAMES[component]}`;
+}

@@ -1,0 +1,69 @@
+import type { JSX } from 'preact';
+import type { Sequence } from '../../model/sequence.ts';
+import { span } from '../../virtual-time.ts';
+import { counted } from '../../wording.ts';
+import { Card } from '../parts/card.tsx';
+import { useObserved } from '../parts/observable.ts';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { momentOf, type Run, rowAt } from '../run/run.ts';
+import { DiagramRow } from './diagram-row.tsx';
+
+/** Rows by which the arrow keys move. */
+const STEPS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
+
+/** The events before the failure, with a lane for each client and node. Time runs downwards. */
+export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element {
+  const { sequence, rows, view, transactions, failure } = run;
+  const { lanes, omitted } = sequence;
+  const current = rowAt(rows, useObserved(view.cursor));
+  const select = (index: number): void => {
+    const moment = momentOf(rows, index);
+    if (moment !== undefined) view.moveTo(moment.atUs, moment.event);
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (STEPS[event.key] === undefined) return;
+    event.preventDefault();
+    select(current + (STEPS[event.key] ?? 0));
+  };
+  const options = rows.map((row, i) => [
+    row.pauseUs !== undefined && (
+      <div class="pause" aria-hidden="true">
+        <span>{span(row.pauseUs)} later</span>
+      </div>
+    ),
+    <DiagramRow
+      id={`event-${i}`}
+      row={row}
+      lanes={lanes}
+      transactions={transactions}
+      isCurrent={i === current}
+      isFailure={i === failure?.event}
+      onSelect={() => select(i)}
+    />,
+  ]);
+  const hint = omitted > 0 && `${counted(omitted, 'related event')} omitted`;
+  return (
+    <Card id="sequence" title="Events that led to the failure" hint={hint}>
+      <ScrollBox label="Sequence diagram" class="sequence" follows={current}>
+        <div class="diagram" style={{ '--lanes': lanes.length }}>
+          <div class="lane-names">
+            {lanes.map(({ name, kind }) => (
+              <span key={name} class={kind} title={name}>
+                {name}
+              </span>
+            ))}
+          </div>
+          <div
+            role="listbox"
+            aria-label="Events"
+            aria-activedescendant={current < 0 ? undefined : `event-${current}`}
+            tabIndex={0}
+            onKeyDown={onKeyDown}
+          >
+            {options}
+          </div>
+        </div>
+      </ScrollBox>
+    </Card>
+  );
+}

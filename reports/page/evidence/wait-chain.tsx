@@ -1,0 +1,48 @@
+import type { JSX } from 'preact';
+import type { WaitLink } from '../../../cluster/shared/evidence.ts';
+import { span } from '../../virtual-time.ts';
+import { counted, short } from '../../wording.ts';
+import { Card } from '../parts/card.tsx';
+import { TimeLink } from '../time/time-link.tsx';
+import type { View } from '../time/view.ts';
+
+interface WaitChainProps {
+  readonly links: readonly WaitLink[];
+  readonly view: View;
+  /** When the wait was observed. */
+  readonly nowUs: number | undefined;
+}
+
+/** The chain of a wait, from the blocked client down to the last known blocker. */
+export function WaitChain({ links, view, nowUs }: WaitChainProps): JSX.Element {
+  const items = links.map(({ waiter, waitsFor, on, sinceUs, attempts, lastError }, i) => {
+    const lengthUs = (nowUs ?? 0) - sinceUs;
+    return (
+      <li>
+        <b class="party">{waiter}</b>
+        <div>
+          waits for <b>{short(waitsFor)}</b>
+          {on !== undefined && on !== links[i + 1]?.waiter && ` from ${on}`}
+          <p class="soft">
+            since <TimeLink view={view} atUs={sinceUs} />
+            {lengthUs > 0 && ` (${span(lengthUs)})`}
+            {attempts !== undefined && `, ${counted(attempts, 'attempt')}`}
+            {lastError !== undefined && ['; latest: ', <span class="invalid">{short(lastError)}</span>]}
+          </p>
+        </div>
+      </li>
+    );
+  });
+  const blocker = links.at(-1)?.on;
+  return (
+    <Card id="wait" title="The chain of the wait">
+      <ol class="wait">
+        {items}
+        <li>
+          <b class="party last">{blocker ?? '?'}</b>
+          <div class="soft">{blocker ? 'the last known blocker' : 'the blocker is not known'}</div>
+        </li>
+      </ol>
+    </Card>
+  );
+}

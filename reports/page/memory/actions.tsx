@@ -1,0 +1,58 @@
+/** The look and the wording of quota actions, wherever they are shown. */
+import type { ComponentChildren, JSX } from 'preact';
+import type { MemorySummary, QuotaAction } from '../../model/run-report.ts';
+import { clockMs } from '../../virtual-time.ts';
+import { bytes, count } from '../../wording.ts';
+
+interface ActionLook {
+  /** Actions with the same effect share an entry in a legend. */
+  readonly name: string;
+  readonly colour: string;
+  readonly symbol: string;
+}
+
+const SPILL = { name: 'spill', colour: '--green', symbol: '▼' };
+
+const LOOKS: Readonly<Record<string, ActionLook>> = {
+  'rate-limit': { name: 'rate-limit', colour: '--blue', symbol: '•' },
+  delegate: { name: 'delegate', colour: '--purple', symbol: '◆' },
+  spill: SPILL,
+  'sort-spill': SPILL,
+  'agg-spill': SPILL,
+  cancel: { name: 'cancel', colour: '--vermilion', symbol: '✖' },
+  'server-kill': { name: 'server-kill', colour: '--mark', symbol: '■' },
+};
+
+export function lookOf(action: string): ActionLook {
+  return LOOKS[action] ?? { name: action, colour: '--soft', symbol: '○' };
+}
+
+export function ActionName({ action }: { action: string }): JSX.Element {
+  const { colour, symbol } = lookOf(action);
+  return (
+    <span class="action" data-symbol={symbol} style={{ '--symbol': `var(${colour})` }}>
+      {action}
+    </span>
+  );
+}
+
+/** Each action and how often it was taken. */
+export function actionCounts(memory: MemorySummary | undefined): ComponentChildren {
+  const counts = Object.entries(memory?.actions ?? {}).map(([name, times]) => (
+    <span key={name} class="count">
+      <ActionName action={name} /> {count(times)}
+    </span>
+  ));
+  return counts.length === 0 ? 'no action was taken' : counts;
+}
+
+/** Rounds down, as the quota checks do, so that the page and the finding agree. */
+export function percent(part: number, whole: number): string {
+  return `${count(Math.floor((part / whole) * 100))} %`;
+}
+
+/** `cancel on tidb-0 at 0:00:31.002: 40 KiB, 501 % of a quota of 8 KiB`. */
+export function describeAction({ action, node, atUs, consumed, quota = 0 }: QuotaAction): string {
+  const part = quota > 0 ? `, ${percent(consumed, quota)} of a quota of ${bytes(quota)}` : '';
+  return `${action} on ${node} at ${clockMs(atUs)}: ${bytes(consumed)}${part}`;
+}

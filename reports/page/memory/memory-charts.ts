@@ -1,0 +1,64 @@
+import { levelRows } from '../../drawing/downsample.ts';
+import { groupBy } from '../../group-by.ts';
+import type { MemoryReport, QuotaAction } from '../../model/run-report.ts';
+import { bytes } from '../../wording.ts';
+import type { ChartLine, ChartMarks, ChartSpec } from '../charts/chart-spec.ts';
+import { lookOf } from './actions.tsx';
+
+/** Line colours of the nodes, in order. */
+const NODE_COLOURS = ['--blue', '--purple', '--node', '--soft'];
+/** A quota more than this many times the peak is not drawn: it would flatten all other lines. */
+const FAR_ABOVE = 8;
+/** Top of the scale in percent. One chunk of rows can be many times a tiny quota. */
+const MOST_PERCENT = 300;
+
+/** Memory of each node's statements in bytes, against the quota, with each action. */
+export function bytesChart(memory: MemoryReport): ChartSpec {
+  const { atUs, nodes } = levelRows(memory);
+  const lines = nodes.map(({ node, values }, i): ChartLine => {
+    return { name: node, colour: NODE_COLOURS[i % NODE_COLOURS.length] as string, values };
+  });
+  const most = [...memory.levels, ...memory.actions].reduce((a, b) => Math.max(a, b.consumed), 0);
+  if (memory.quota <= most * FAR_ABOVE) lines.push(quotaLine(atUs, memory.quota));
+  const marks = marksOf(memory.actions, ({ consumed }) => consumed);
+  const name = `Tracked memory, peak per ${memory.levelUs / 1e6} s`;
+  return { name, kind: 'bytes', atUs, stepped: true, lines, marks };
+}
+
+/**
+ * Memory as a percentage of the quota. Each action is placed by the quota of its own statement,
+ * because the quota probe and the readers set lower ones.
+ */
+export function shareOfQuotaChart(memory: MemoryReport): ChartSpec {
+  if (memory.actions.some(({ quota }) => quota === undefined)) return bytesChart(memory);
+  const { atUs, nodes } = levelRows(memory);
+  const peaks = atUs.map((_, row) => Math.max(...nodes.map(({ values }) => values[row] ?? 0)));
+  const values = peaks.map((peak) => (100 * peak) / memory.quota);
+  const marks = marksOf(memory.actions, ({ consumed, quota }) => (100 * consumed) / (quota || memory.quota));
+  return {
+    name: marks.length === 0 ? 'Memory against the quota' : 'Memory, and each action against its statement’s quota',
+    kind: 'percent',
+    atUs,
+    stepped: true,
+    limit: MOST_PERCENT,
+    lines: [
+      { name: `peak, of ${bytes(memory.quota)}`, colour: '--blue', values, filled: true },
+      quotaLine(atUs, 100),
+    ],
+    marks,
+  };
+}
+
+function quotaLine(atUs: readonly number[], value: number): ChartLine {
+  return { name: 'quota', colour: '--ink', dashed: true, values: atUs.map(() => value) };
+}
+
+/** The most frequent kind comes first, so that it does not cover the rarer ones. */
+function marksOf(actions: readonly QuotaAction[], heightOf: (action: QuotaAction) => number): ChartMarks[] {
+  return [...groupBy(actions, ({ action }) => lookOf(action).name).values()]
+    .sort((a, b) => b.length - a.length)
+    .map((same) => ({
+      ...lookOf(same[0].action),
+      points: same.map((action) => ({ atUs: action.atUs, value: heightOf(action) })),
+    }));
+}

@@ -1,0 +1,95 @@
+import type { JSX } from 'preact';
+import type { Retraced, StatementQuotaAction, WorstStatement } from '../../model/run-report.ts';
+import { clockMs, span } from '../../virtual-time.ts';
+import { bytes } from '../../wording.ts';
+import { Card } from '../parts/card.tsx';
+import { LogText } from '../parts/log-text.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { type Columns, Table, textColumns } from '../parts/table.tsx';
+import { TimeLink } from '../time/time-link.tsx';
+import type { View } from '../time/view.ts';
+import { ActionName, percent } from './actions.tsx';
+import { StatementChart } from './statement-chart.tsx';
+import { Trackers } from './trackers.tsx';
+
+interface CloseUpProps {
+  readonly worst: WorstStatement;
+  readonly plan?: Retraced['plan'];
+  readonly view: View;
+}
+
+/**
+ * One statement: its memory against its quota, its actions, trackers, plan and log. This is the
+ * statement that the headline is about, or else the one that used most of its quota.
+ */
+export function MemoryCloseUp({ worst, plan, view }: CloseUpProps): JSX.Element {
+  const { node, connection, beganUs, endedUs, maxConsumed, quota, peak, answers, logs } = worst;
+  const part = quota > 0 ? `, ${percent(maxConsumed, quota)} of its quota of ${bytes(quota)}` : '';
+  const name = worst.isCulprit ? 'The statement' : 'Largest statement';
+  const lines = logs.map(({ line }) => (
+    <p>
+      <LogText line={line} />
+    </p>
+  ));
+  return (
+    <Card title={`${name}: ${bytes(maxConsumed)}${part}`}>
+      <p class="soft">
+        {node}, connection {connection}, from <TimeLink view={view} atUs={beganUs} /> for{' '}
+        {span(endedUs - beganUs)}; {endOf(worst)}
+      </p>
+      <StatementChart worst={worst} />
+      {answers && <Table class="answers" columns={RESULT_COLUMNS} rows={[answers]} />}
+      <div class="pair">
+        {peak !== undefined && <Trackers peak={peak} isLeft={worst.isLeft} />}
+        {worst.actions.length > 0 && actionTable(worst, view)}
+      </div>
+      <pre>{worst.sql.trim()}</pre>
+      {plan !== undefined && (
+        <details>
+          <summary>Plan</summary>
+          <ScrollBox label="Plan">
+            <Table class="plan" columns={textColumns(plan.columns)} rows={plan.rows} />
+          </ScrollBox>
+        </details>
+      )}
+      {logs.length > 0 && (
+        <details>
+          <summary>Log of {node}, from the first action to the end of the statement</summary>
+          <ScrollBox label={`Log of ${node} from ${clockMs(beganUs)}`} class="log">
+            {lines}
+          </ScrollBox>
+        </details>
+      )}
+    </Card>
+  );
+}
+
+const RESULT_COLUMNS: Columns<readonly string[]> = [
+  ['result with this quota', 'invalid', ([limited]) => limited],
+  ['without a quota', '', ([, unlimited]) => unlimited],
+];
+
+function endOf({ errorCode, errorText, maxDisk, isLeft }: WorstStatement): string {
+  const disk = maxDisk > 0 ? `it spilled ${bytes(maxDisk)} to disk; ` : '';
+  if (isLeft) return `${disk}it ended without releasing this memory`;
+  if (errorText === undefined) return `${disk}it succeeded`;
+  // The rest of TiDB's message is advice.
+  const [message] = errorText.split('. Please try');
+  return `${disk}it ended with ${errorCode === undefined ? '' : `error ${errorCode}: `}${message}`;
+}
+
+function actionTable({ actions, quota }: WorstStatement, view: View): JSX.Element {
+  const hasTokens = actions.some(({ tokensLeft }) => tokensLeft !== undefined);
+  const columns: Columns<StatementQuotaAction> = [
+    ['at', 'tight', ({ atUs }) => <TimeLink view={view} atUs={atUs} />],
+    ['action', 'tight', ({ action }) => <ActionName action={action} />],
+    hasTokens && ['tokens', 'num', ({ tokensLeft }) => tokensLeft],
+    ['tracked', 'num tight', ({ consumed }) => bytes(consumed)],
+    quota > 0 && ['of quota', 'num tight', ({ consumed }) => percent(consumed, quota)],
+  ];
+  return (
+    <ScrollBox label="Quota actions" class="low">
+      <Table columns={columns} rows={actions} />
+    </ScrollBox>
+  );
+}

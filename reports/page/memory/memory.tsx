@@ -1,0 +1,42 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { bytes, count } from '../../wording.ts';
+import { Chart } from '../charts/chart.tsx';
+import { Section } from '../parts/section.tsx';
+import type { Run } from '../run/run.ts';
+import { actionCounts } from './actions.tsx';
+import { bytesChart } from './memory-charts.ts';
+import { MemoryCloseUp } from './memory-close-up.tsx';
+
+/** A statement that used less than this part of its quota is of no interest. */
+const NOTABLE = 0.1;
+
+/** Whether memory played any part in the run. */
+export function hasMemorySection({ memory }: Run['report']): boolean {
+  if (memory === undefined) return false;
+  const { maxConsumed = 0, quota = 0, isCulprit = false } = memory.worst ?? {};
+  return isCulprit || memory.actions.length > 0 || maxConsumed > quota * NOTABLE;
+}
+
+/** Memory of statements against their quota, the actions taken, and the worst statement. */
+export function Memory({ report, view }: Run): JSX.Element | undefined {
+  const { memory, summary, configuration } = report;
+  const spec = useMemo(() => memory && bytesChart(memory), [memory]);
+  if (memory === undefined || spec === undefined) return undefined;
+  const { quota, actions, worst } = memory;
+  const all = Object.values(summary.memory?.actions ?? {}).reduce((sum, times) => sum + times, 0);
+  const hasProbe = configuration.some(({ name, value }) => name === 'quota-probe' && value === 'on');
+  const hint = `Most statements have a quota of ${bytes(quota)}${hasProbe ? '; the quota probe sets lower ones' : ''}.`;
+  return (
+    <Section id="memory" class="screen-only" title="Memory" hint={hint}>
+      <div class="card">
+        <p>
+          {actionCounts(summary.memory)}
+          {actions.length < all && <span class="soft">({count(actions.length)} drawn)</span>}
+        </p>
+        <Chart spec={spec} report={report} view={view} />
+      </div>
+      {worst?.isCulprit === false && <MemoryCloseUp worst={worst} view={view} />}
+    </Section>
+  );
+}

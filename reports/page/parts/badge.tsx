@@ -1,0 +1,19 @@
+import type { JSX } from 'preact';
+import type { VerdictKind } from '../../../checker/checker.ts';
+import { signed } from '../../wording.ts';
+
+interface BadgeProps {
+  readonly id?: string;
+  readonly verdict: VerdictKind;
+  /** Replaces the name of the verdict. */
+  readonly label?: string | undefined;
+}
+
+/** A verdict with its symbol and colour. */
+export function Badge({ verdict, label, ...rest }: BadgeProps): JSX.Element {
+  return (
+    <span {...rest} class={`badge ${verdict}`}>
+      {signed(verdict, label)}
+    </span>
+  );
+}

@@ -1,0 +1,33 @@
+import type { ComponentChildren, JSX } from 'preact';
+import type { VerdictKind } from '../../../checker/checker.ts';
+import { asSentence, short } from '../../wording.ts';
+import { Badge } from './badge.tsx';
+
+interface BannerProps {
+  readonly verdict: VerdictKind;
+  /** Replaces the name of the verdict. */
+  readonly label?: string;
+  /** The subject of the verdict, beside it. */
+  readonly context: ComponentChildren;
+  /** The reason for the verdict, in one sentence. */
+  readonly headline: string;
+  readonly children?: ComponentChildren;
+}
+
+/** Above this many characters a headline is set smaller, to leave room for the picture. */
+const LONG = 170;
+
+/** The top of a page: its verdict and the reason. */
+export function Banner({ verdict, label, context, headline, children }: BannerProps): JSX.Element {
+  return (
+    <div class="banner">
+      <p class="context">
+        <Badge id="verdict" verdict={verdict} label={label} /> {context}
+      </p>
+      <h1 id="cause" class={headline.length > LONG ? 'long' : ''}>
+        {asSentence(short(headline))}
+      </h1>
+      {children}
+    </div>
+  );
+}

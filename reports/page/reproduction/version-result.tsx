@@ -1,0 +1,58 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import type { ColumnResult } from '../../model/reproduction.ts';
+import type { ReproductionPicture } from '../../page-data.ts';
+import { clockMs } from '../../virtual-time.ts';
+import { bytes } from '../../wording.ts';
+import { Chart } from '../charts/chart.tsx';
+import { bytesChart } from '../memory/memory-charts.ts';
+import { Badge } from '../parts/badge.tsx';
+import type { View } from '../time/view.ts';
+
+interface VersionResultProps {
+  readonly column: ColumnResult;
+  readonly picture: ReproductionPicture | undefined;
+  readonly view: View;
+  /** Top of the scale that all versions share, in bytes. */
+  readonly reach: number;
+}
+
+const HEIGHT = 200;
+
+/** The result of one version, above its memory against the quota. */
+export function VersionResult({ column, picture, view, reach }: VersionResultProps): JSX.Element {
+  const { title, summary, expected, trouble } = column;
+  const spec = useMemo(
+    () => picture?.memory && { ...bytesChart(picture.memory), reach, height: HEIGHT },
+    [picture, reach],
+  );
+  if (summary === undefined) {
+    return (
+      <article class="card">
+        <h2>{title}</h2>
+        <p class="invalid">No result: {trouble}</p>
+      </article>
+    );
+  }
+  const { verdict, cause, memory } = summary;
+  return (
+    <article class="card">
+      <h2>{title}</h2>
+      <p>
+        <Badge verdict={verdict} />{' '}
+        <span class="soft">{verdict === expected ? 'as expected' : `expected ${expected}`}</span>
+        {picture && [' · ', <a href={picture.link}>report of the run</a>]}
+      </p>
+      <p class="what">
+        {picture?.firstViolation && `At ${clockMs(picture.firstViolation.atUs)}: `}
+        {cause}
+      </p>
+      {memory && (
+        <p class="soft">
+          Peak memory {bytes(memory.peakTracked)}, quota {bytes(memory.quota)}
+        </p>
+      )}
+      {picture && spec && <Chart spec={spec} report={picture} view={view} />}
+    </article>
+  );
+}

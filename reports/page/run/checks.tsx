@@ -1,0 +1,77 @@
+import type { JSX } from 'preact';
+import { checkCounts, examinedBy } from '../../check-counts.ts';
+import { type CheckRow, checkGroups } from '../../check-groups.ts';
+import { short } from '../../wording.ts';
+import { Badge } from '../parts/badge.tsx';
+import { Section } from '../parts/section.tsx';
+import { TimeLink } from '../time/time-link.tsx';
+import type { Run } from './run.ts';
+
+/** Every check with its rule and the cases that it examined, and what no check covers. */
+export function Checks(run: Run): JSX.Element {
+  const { checks, notChecked } = run.report;
+  const groups = checkGroups(checks).map(({ title, rows }) => (
+    <tbody key={title}>
+      <tr class="group">
+        <th scope="rowgroup" colSpan={4}>
+          {title}
+        </th>
+      </tr>
+      {rows.map((row) => checkRow(row, run))}
+    </tbody>
+  ));
+  return (
+    <Section id="checks" title="Checks" hint={checkCounts(checks)}>
+      <div class="framed">
+        <table class="stack">
+          <thead>
+            <tr>
+              <th>result</th>
+              <th>check</th>
+              <th>rule and finding</th>
+              <th class="num">examined</th>
+            </tr>
+          </thead>
+          {groups}
+        </table>
+      </div>
+      {notChecked.length > 0 && (
+        <>
+          <h3>Not checked</h3>
+          <ul>
+            {notChecked.map((sentence) => (
+              <li key={sentence}>{sentence}</li>
+            ))}
+          </ul>
+        </>
+      )}
+    </Section>
+  );
+}
+
+function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }: Run): JSX.Element {
+  const { name, verdict, atUs } = check;
+  const badge =
+    result === 'not exercised' ? (
+      <span class="badge soft">– {result}</span>
+    ) : (
+      <Badge verdict={verdict} label={result} />
+    );
+  return (
+    <tr key={name} class={result === 'passed' ? 'passed' : ''}>
+      <td class="tight">{badge}</td>
+      <td class="tight">
+        <code>{name}</code>
+      </td>
+      <td class="wide">
+        {Object.hasOwn(report.rules, name) && report.rules[name]}
+        <div class={verdict === 'valid' ? 'soft' : verdict}>
+          {atUs !== undefined && [<TimeLink view={view} atUs={atUs} />, ' ']}
+          {short(remark)}
+          {sameAs !== undefined && verdict !== 'valid' && `same reason as ${sameAs}`}
+        </div>
+      </td>
+      <td class="num tight">{examinedBy(check) || <span class="soft">not recorded</span>}</td>
+    </tr>
+  );
+}

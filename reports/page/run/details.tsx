@@ -1,0 +1,90 @@
+import type { JSX } from 'preact';
+import { describeLeaderWaits, describeTsoOutages } from '../../recovery.ts';
+import { clock, span } from '../../virtual-time.ts';
+import { bytes, count, speedUp, verificationRows } from '../../wording.ts';
+import { Card } from '../parts/card.tsx';
+import { Section } from '../parts/section.tsx';
+import { type Term, Terms } from '../parts/terms.tsx';
+import type { Run } from './run.ts';
+
+type Report = Run['report'];
+
+/** The statistics and the settings of a run. */
+export function Details({ report }: Run): JSX.Element {
+  const { versions, summary, configuration } = report;
+  const settings = configuration.map(({ name, value }): Term => [name, value]);
+  return (
+    <Section id="details" title="Details">
+      <div class="results screen-only">
+        <Card title="Run">
+          <Terms class="facts" terms={runFacts(report)} />
+        </Card>
+        <Card title="Cluster">
+          <Terms class="facts" terms={clusterFacts(report)} />
+        </Card>
+      </div>
+      <details class="screen-only">
+        <summary>Configuration</summary>
+        <Terms class="settings" terms={settings} />
+      </details>
+      <footer>
+        Run by Wavetank {versions.wavetank} on Node {versions.node}.{' '}
+        {summary.cluster !== undefined && 'Times are virtual. '}
+        The other files of this run are in <code>{summary.runDir}</code>.
+      </footer>
+    </Section>
+  );
+}
+
+/** Real servers have no scale, and run on wall-clock time. */
+function runFacts({ summary }: Report): Term[] {
+  const { ok, fail, info } = summary.operations;
+  const length = clock(summary.simulatedSeconds * 1e6);
+  const terms: Term[] = [['seed', summary.seed]];
+  if (summary.cluster === undefined) terms.push(['preset', summary.preset], ['duration', length]);
+  else {
+    terms.push(
+      ['trace hash', summary.hash],
+      ['scale, preset', `${summary.scale}, ${summary.preset}`],
+      ['simulated time', `${length}, ${count(summary.events)} events`],
+      ['wall time', `${span(summary.wallSeconds * 1e6)} (${speedUp(summary)})`],
+    );
+  }
+  const outcomes = `${count(fail)} fail (not applied), ${count(info)} info (outcome unknown)`;
+  return [
+    ...terms,
+    ['operations', `${count(ok)} ok, ${outcomes}`],
+    ...verificationRows(summary),
+    ['harness memory', bytes(summary.peakMemoryBytes)],
+  ];
+}
+
+function clusterFacts({ summary: { cluster, memory }, nodes }: Report): Term[] {
+  const terms: Term[] = [['nodes', nodeCounts(nodes)]];
+  if (cluster !== undefined) {
+    const { elections, leaderTransfers, splits, merges, peerMoves } = cluster;
+    terms.push(
+      ['leaders', `${count(elections)} elections, ${count(leaderTransfers)} transfers`],
+      ['regions', `${count(splits)} splits, ${count(merges)} merges, ${count(peerMoves)} peer moves`],
+      ['replica reads', count(cluster.replicaReads)],
+      ['recovery', describeLeaderWaits(cluster)],
+      ['timestamps', describeTsoOutages(cluster)],
+    );
+  }
+  // A quota of 0 means that this run tracked no memory.
+  if (memory !== undefined && memory.quota !== 0) {
+    terms.push(['tracked memory', `${bytes(memory.peakTracked)} at peak, quota ${bytes(memory.quota)}`]);
+  }
+  return terms;
+}
+
+const NODE_KINDS: Readonly<Record<string, string>> = { tidb: 'TiDB', tikv: 'TiKV', pd: 'PD' };
+
+function nodeCounts(nodes: Report['nodes']): string {
+  const kinds = [...new Set(nodes.map(({ kind }) => kind))];
+  const counts = kinds.map((kind) => {
+    const number = nodes.filter((node) => node.kind === kind).length;
+    return `${number} ${NODE_KINDS[kind] ?? kind}`;
+  });
+  return counts.length === 0 ? 'external servers' : counts.join(', ');
+}

@@ -1,0 +1,86 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { examinedBy, hasPassed } from '../../check-counts.ts';
+import { describeBreaches } from '../../coverage.ts';
+import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
+import type { RunSummary } from '../../model/run-report.ts';
+import { count, counted } from '../../wording.ts';
+import { Chart } from '../charts/chart.tsx';
+import type { ChartSpec } from '../charts/chart-spec.ts';
+import { shareOfQuotaChart } from '../memory/memory-charts.ts';
+import { Card } from '../parts/card.tsx';
+import type { Run } from './run.ts';
+
+const HEIGHT = 190;
+
+/** The two results of a valid ledger run: the money, and memory against the quota. */
+export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Element {
+  const { report, view, ledger } = run;
+  const { summary, memory } = report;
+  const money = useMemo(() => progressChart(ledger), [ledger]);
+  const quota = useMemo(() => memory && { ...shareOfQuotaChart(memory), height: HEIGHT }, [memory]);
+  const [title, text] = quotaResult(summary);
+  return (
+    <div class="results">
+      <Card id="money" title={passed('Money was conserved')}>
+        <p>{moneyResult(run)}</p>
+        <Chart spec={money} report={report} view={view} />
+      </Card>
+      <Card id="quota" title={title}>
+        <p>{text}</p>
+        {quota && <Chart spec={quota} report={report} view={view} />}
+      </Card>
+    </div>
+  );
+}
+
+const passed = (text: string) => <span class="valid">✓ {text}</span>;
+
+function moneyResult({ report: { summary, checks } }: Run): string {
+  const { ok, failed } = summary.verifications;
+  const acknowledged = checks.find(({ name }) => name === 'ledger.acked-present');
+  const found = acknowledged && hasPassed(acknowledged) ? examinedBy(acknowledged) : '';
+  const sentences = [
+    `The balances summed to 0 in ${counted(ok, 'verification')}`,
+    failed > 0 && `; ${count(failed)} more ended with an error and returned no total`,
+    found === '' ? '.' : `. The final read found ${found}, none lost.`,
+  ];
+  return sentences.filter(Boolean).join('');
+}
+
+function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, text: string] {
+  const breaches = coverage?.breaches;
+  if (breaches !== undefined && breaches.total > 0) {
+    const during = `${count(breaches.duringFaults)} of them overlapped a fault`;
+    const title = passed('No quota breach ended in a session panic');
+    return [title, `${describeBreaches(breaches)}. ${during}.`];
+  }
+  // Release 0.2.0 and earlier counted the actions, but not the breaches.
+  const actions = Object.values(memory?.actions ?? {}).reduce((sum, times) => sum + times, 0);
+  if (breaches === undefined && actions > 0) {
+    return [passed('No session panic'), `Statements triggered ${counted(actions, 'quota action')}.`];
+  }
+  return [
+    <span class="soft">– The memory quota was not exercised</span>,
+    'No statement was seen to reach a quota, so this run says nothing about spills, ' +
+      'cancellations or session panics.',
+  ];
+}
+
+function progressChart({ atUs, transfers, verifications }: LedgerProgress): ChartSpec {
+  const points = (ok: boolean) =>
+    verifications.filter((one) => one.ok === ok).map((one) => ({ ...one, value: one.transfers }));
+  const marks = [
+    { name: 'verified: sum is 0', colour: '--green', symbol: '●', points: points(true) },
+    { name: 'no total', colour: '--soft', symbol: '○', points: points(false) },
+  ];
+  return {
+    name: 'Transfers and verifications',
+    kind: 'count',
+    height: HEIGHT,
+    atUs,
+    stepped: false,
+    lines: [{ name: 'committed transfers', colour: '--blue', values: transfers, filled: true }],
+    marks: marks.filter((kind) => kind.points.length > 0),
+  };
+}

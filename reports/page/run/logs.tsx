@@ -1,0 +1,90 @@
+import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import type { LogLine } from '../../model/run-report.ts';
+import { clock, clockMs } from '../../virtual-time.ts';
+import { count, counted, hasWords } from '../../wording.ts';
+import { LogText } from '../parts/log-text.tsx';
+import { useObserved } from '../parts/observable.ts';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { SearchField } from '../parts/search-field.tsx';
+import { Section } from '../parts/section.tsx';
+import { TimeLink } from '../time/time-link.tsx';
+import type { Run } from './run.ts';
+
+/** Only the lines near the cursor are rendered: a page of them, and a margin on each side. */
+const PAGE = 80;
+const MARGIN = 20;
+
+/** The logs of all nodes in order of time, scrolled to the cursor. */
+export function Logs(run: Run): JSX.Element {
+  const { logs } = run.log;
+  const [words, setWords] = useState('');
+  const [node, setNode] = useState('');
+  const nodes = useMemo(() => [...new Set(logs.map((line) => line.node))].sort(), [logs]);
+  const found = useMemo(() => {
+    const own = logs.filter((line) => node === '' || line.node === node);
+    return own.filter((line) => hasWords(`${line.node} ${line.line}`, words));
+  }, [logs, node, words]);
+  const tools = (
+    <>
+      <select aria-label="Node" onChange={(event) => setNode(event.currentTarget.value)}>
+        <option value="">all nodes</option>
+        {nodes.map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+      <SearchField things="log lines" examples="connection or text" onSearch={setWords} />
+    </>
+  );
+  return (
+    <Section id="logs" class="screen-only" title="Logs" tools={tools}>
+      <Lines {...run} lines={found} />
+      <p class="soft note">{extentOf(run, found.length)}</p>
+    </Section>
+  );
+}
+
+function extentOf({ report: { firstViolation: first }, log }: Run, found: number): string {
+  const { logs, logsOmitted } = log;
+  const matching = found < logs.length ? `${count(found)} of ` : '';
+  const sampled = logsOmitted > 0 ? ', with frequent messages sampled' : '';
+  const time = first ? `from ${clock(first.fromUs)} to ${clock(first.untilUs)}` : `of the whole run${sampled}`;
+  const rest = logsOmitted > 0 ? ` The run folder has ${count(logsOmitted)} more of that time.` : '';
+  return `${matching}${counted(logs.length, 'line')} ${time}.${rest}`;
+}
+
+function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JSX.Element {
+  const atUs = useObserved(view.cursor)?.atUs ?? -1;
+  const current = lines.findLastIndex((line) => line.atUs <= atUs);
+  // Lines with the same time as the current one must stay reachable, however many there are.
+  const anchor = Math.max(0, lines.findIndex((line) => line.atUs === lines[current]?.atUs));
+  const from = Math.max(0, anchor - (anchor % PAGE) - MARGIN);
+  const until = Math.max(anchor - (anchor % PAGE) + PAGE, current) + MARGIN;
+  const rows = lines.slice(from, until).map((line, i) => (
+    <div key={from + i} class={from + i >= anchor && from + i <= current ? 'line current' : 'line'}>
+      <TimeLink view={view} atUs={line.atUs} />
+      <span class="soft">{line.node}</span>
+      <LogText line={line.line} />
+    </div>
+  ));
+  const first = report.firstViolation;
+  const before = first === undefined ? -1 : lines.filter((line) => line.atUs <= first.atUs).length;
+  if (first !== undefined && before >= from && before <= until) {
+    const text = `${clockMs(first.atUs)} first violation (${first.check})`;
+    rows.splice(before - from, 0, <div key="violation" class="here">{text}</div>);
+  }
+  const more = (line: LogLine | undefined, label: string) =>
+    line && (
+      <button type="button" class="more" onClick={() => view.moveTo(line.atUs)}>
+        {label}
+      </button>
+    );
+  return (
+    <ScrollBox label="Log lines" class="log framed" follows={lines[current]}>
+      {more(lines[from - 1], counted(from, 'earlier line'))}
+      {rows}
+      {more(lines[until], counted(lines.length - until, 'later line'))}
+      {lines.length === 0 && <p class="soft">No line matches.</p>}
+    </ScrollBox>
+  );
+}

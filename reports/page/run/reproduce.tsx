@@ -1,0 +1,21 @@
+import type { JSX } from 'preact';
+import { CopyableCommand } from '../parts/copyable-command.tsx';
+import { Section } from '../parts/section.tsx';
+import { type Term, Terms } from '../parts/terms.tsx';
+import { Rerun } from './rerun.tsx';
+import type { Run } from './run.ts';
+import { Smallest } from './smallest.tsx';
+
+/** The ways to run it again: in a shell, shrunk, and in this page. */
+export function Reproduce(run: Run): JSX.Element {
+  const commands = run.report.commands.map(
+    (each): Term => [each.purpose, <CopyableCommand {...each} />],
+  );
+  return (
+    <Section id="reproduce" title="Reproduce">
+      <Terms class="commands" terms={commands} />
+      {run.shrunk && <Smallest {...run.shrunk} />}
+      <Rerun {...run} />
+    </Section>
+  );
+}

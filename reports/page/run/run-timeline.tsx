@@ -1,0 +1,27 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { toLanes } from '../../drawing/timeline-lanes.ts';
+import { OperationCharts } from '../charts/operation-charts.tsx';
+import { Timeline } from '../charts/timeline.tsx';
+import { Section } from '../parts/section.tsx';
+import { ZoomButtons } from '../time/zoom-buttons.tsx';
+import type { Run } from './run.ts';
+
+/** The nodes and their faults, above the throughput and latency of the clients. */
+export function RunTimeline(run: Run): JSX.Element {
+  const { report, keyOperations, view } = run;
+  const lanes = useMemo(() => toLanes({ ...report, operations: keyOperations }), [report]);
+  return (
+    <Section id="timeline" title="Timeline" tools={<ZoomButtons view={view} />}>
+      <div class="card">
+        <Timeline
+          view={view}
+          lanes={lanes}
+          label="timeline of nodes and faults"
+          violationUs={report.firstViolation?.atUs}
+        />
+        <OperationCharts {...run} />
+      </div>
+    </Section>
+  );
+}

@@ -1,0 +1,61 @@
+import {
+  endOf,
+  type SequenceRow,
+  sequenceRows,
+  transactionNames,
+  violatingRow,
+} from '../../drawing/sequence-rows.ts';
+import type { Moment } from '../../moment-link.ts';
+import type { PageData } from '../../page-data.ts';
+import { View } from '../time/view.ts';
+
+/** The data of a run's page, and the state that its parts share. */
+export interface Run extends PageData {
+  readonly view: View;
+  /** Rows of the sequence diagram; empty if the report has none. */
+  readonly rows: readonly SequenceRow[];
+  /** Names of the transactions involved; the first is T1. */
+  readonly transactions: readonly string[];
+  /** The violating event, or else the time of the first violation. */
+  readonly failure: Moment | undefined;
+}
+
+/** Length of the time range that is first shown around a failure. */
+const CLOSE_UP_US = 120_000_000;
+
+/** Prepares a run for its page, with the cursor at the failure. */
+export function openRun(data: PageData): Run {
+  const { phases, faults, summary, sequence, headline, firstViolation } = data.report;
+  const rows = sequence === undefined ? [] : sequenceRows(sequence);
+  const ends = [...[...phases, ...faults].map(({ untilUs }) => untilUs), ...rows.map(endOf)];
+  const toUs = ends.reduce((a, b) => Math.max(a, b), Math.max(1, summary.simulatedSeconds) * 1e6);
+  const involved = headline?.evidence?.transactions ?? [];
+  const run = {
+    ...data,
+    rows,
+    view: new View({ fromUs: 0, toUs }),
+    transactions: transactionNames(involved, sequence?.events ?? []),
+    failure: momentOf(rows, violatingRow(rows)) ?? (firstViolation && { atUs: firstViolation.atUs }),
+  };
+  goToFailure(run);
+  return run;
+}
+
+export function goToFailure({ view, failure }: Run): void {
+  if (failure === undefined) return;
+  view.showAround(failure.atUs, CLOSE_UP_US);
+  view.moveTo(failure.atUs, failure.event);
+}
+
+/** The cursor on a row of the sequence diagram; undefined if there is no such row. */
+export function momentOf(rows: readonly SequenceRow[], event: number): Moment | undefined {
+  const row = rows[event];
+  return row && { atUs: endOf(row), event };
+}
+
+/** Index of the row at the cursor: the selected one, or else the last that began by then. */
+export function rowAt(rows: readonly SequenceRow[], cursor: Moment | undefined): number {
+  if (cursor === undefined) return -1;
+  if (cursor.event !== undefined && cursor.event < rows.length) return cursor.event;
+  return rows.findLastIndex(({ atUs }) => atUs <= cursor.atUs);
+}

@@ -1,0 +1,40 @@
+import type { JSX } from 'preact';
+import { faultsAround } from '../../text/plan-outcome.ts';
+import { clock } from '../../virtual-time.ts';
+import { short, violatedOrNot } from '../../wording.ts';
+import { Banner } from '../parts/banner.tsx';
+import { TimeLink } from '../time/time-link.tsx';
+import type { Run } from './run.ts';
+
+/** The top of the page: the verdict, its cause, the violated rule and the faults at that time. */
+export function Verdict({ report, view }: Run): JSX.Element {
+  const { summary, headline, faults, firstViolation: first } = report;
+  const length = clock(summary.simulatedSeconds * 1e6);
+  const time = summary.hash === '' ? length : `${length} of virtual time`;
+  const context = `${summary.case} on ${summary.profile} · seed ${summary.seed} · ${time}`;
+  // Without this note, a reader would search for a defect that was enabled on purpose.
+  const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
+    <span key={name}>
+      <code>{name}</code>, {effect}.{' '}
+    </span>
+  ));
+  return (
+    <section id="summary">
+      <Banner verdict={summary.verdict} context={context} headline={headline?.sentence ?? summary.cause}>
+        {headline !== undefined && headline.rule !== '' && (
+          <p>
+            {violatedOrNot(summary.verdict)}: <code>{headline.violated}</code>, {headline.rule}.
+          </p>
+        )}
+        {headline?.symptom !== undefined && <p>Symptom: {short(headline.symptom)}.</p>}
+        {first !== undefined && (
+          <p>
+            First seen at <TimeLink view={view} atUs={first.atUs} />.{' '}
+            {faultsAround(faults, first.atUs, first.beganUs)}
+          </p>
+        )}
+        {defects.length > 0 && <p class="seeded">This run has a seeded defect: {defects}</p>}
+      </Banner>
+    </section>
+  );
+}
