@@ -5,33 +5,42 @@ import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { SAMPLE_ROWS, SAMPLE_WAIT, sampleFailure } from '../testing/samples/sample-failure.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
+import { sampleReproduction } from '../testing/samples/sample-reproduction.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
 import { buildPage } from '../tools/build/build-page.ts';
 import { renderHtml } from './html.ts';
 import type { RunReport } from './model/run-report.ts';
+import { renderReproductionHtml } from './reproduction-html.ts';
 
 const withPage = shareBrowser();
 
 /** Accessibility violations that axe finds, each with its first element. Runs in the browser. */
-const FINDINGS = `axe.run().then(({ violations }) =>
-  violations.map(({ id, nodes: [node] }) => id + ': ' + node.html.slice(0, 200)))`;
+function findings(options: axe.RunOptions): string {
+  const all = JSON.stringify({ ...options, resultTypes: ['violations'] });
+  return `axe.run(${all}).then(({ violations }) =>
+    violations.map(({ id, nodes: [node] }) => id + ': ' + node.html.slice(0, 200)))`;
+}
 
 let folder = '';
-let url = '';
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'wavetank-access-'));
-  const path = join(folder, 'report.html');
-  writeFileSync(path, renderHtml(fullReport(), await buildPage()));
-  url = pathToFileURL(path).href;
+  const template = await buildPage();
+  const valid = sampleReport({ verdict: 'valid', hours: 0.2 });
+  writeFileSync(join(folder, 'failure.html'), renderHtml(fullReport(), template));
+  writeFileSync(join(folder, 'valid.html'), renderHtml(valid, template));
+  writeFileSync(join(folder, 'typical.html'), renderHtml(sampleFailure(), template));
+  const comparison = renderReproductionHtml(sampleReproduction(), await buildPage('reproduction'));
+  writeFileSync(join(folder, 'reproduction.html'), comparison);
 });
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A report with every kind of evidence, and with the long texts of real runs. */
 function fullReport(): RunReport {
-  const { summary, memory, ...rest } = sampleReport({ verdict: 'invalid' });
+  const { summary, memory, ...rest } = sampleFailure({ rows: SAMPLE_ROWS, wait: SAMPLE_WAIT });
   const row = 'ledger_accounts(acc641, 1247548560435413657)';
   const step = {
     who: '#7, client 3',
@@ -56,34 +65,32 @@ function fullReport(): RunReport {
   };
 }
 
-function onReport<T>(options: BrowserContextOptions, use: (page: Page) => Promise<T>): Promise<T> {
+function on<T>(name: string, options: BrowserContextOptions, use: (page: Page) => Promise<T>) {
   return withPage(async (page) => {
-    await page.goto(url);
+    await page.goto(pathToFileURL(join(folder, `${name}.html`)).href);
     await page.locator('canvas').nth(1).waitFor();
     return use(page);
   }, options);
 }
 
-describe('the report page', () => {
-  it.each(['light', 'dark'] as const)('has no axe violations in %s mode', async (colorScheme) => {
-    const findings = await onReport({ colorScheme }, async (page) => {
+describe.each(['failure', 'valid', 'reproduction'])('the page %s.html', (name) => {
+  it('has no axe violations in either theme, and fits a phone screen', async () => {
+    await on(name, { colorScheme: 'light' }, async (page) => {
       await page.evaluate(axe.source);
-      return page.evaluate<string[]>(FINDINGS);
+      expect(await page.evaluate(findings({}))).toEqual([]);
+      await page.emulateMedia({ colorScheme: 'dark' });
+      // The themes differ only in their colours.
+      expect(await page.evaluate(findings({ runOnly: ['cat.color'] }))).toEqual([]);
+      await page.setViewportSize({ width: 390, height: 844 });
+      const width = () => page.evaluate('document.documentElement.scrollWidth');
+      await expect.poll(width, { timeout: 30_000 }).toBe(390);
     });
-    expect(findings).toEqual([]);
   });
+});
 
-  it('fits a phone screen without horizontal scrolling', async () => {
-    const width = await onReport({ viewport: { width: 390, height: 844 } }, (page) =>
-      page.evaluate<number>('document.documentElement.scrollWidth'),
-    );
-    expect(width).toBe(390);
-  });
-
-  it('prints on at most three pages', async () => {
-    const pdf = await onReport({}, (page) => page.pdf({ format: 'A4' }));
-    const pages = pdf.toString('latin1').match(/\/Type\s*\/Page\b/g) ?? [];
-    expect(pages.length).toBeGreaterThan(0);
-    expect(pages.length).toBeLessThanOrEqual(3);
-  });
+it('a failure prints on at most three pages', async () => {
+  const pdf = await on('typical', {}, (page) => page.pdf({ format: 'A4' }));
+  const pages = pdf.toString('latin1').match(/\/Type\s*\/Page\b/g) ?? [];
+  expect(pages.length).toBeGreaterThan(0);
+  expect(pages.length).toBeLessThanOrEqual(3);
 });

@@ -1,5 +1,5 @@
 /** Arranges the checks of a run for a table: by subject, with the worst results first. */
-import { isNotExercised, whyNotExercised } from './check-counts.ts';
+import { isNotExercised } from './check-counts.ts';
 import { groupBy } from './group-by.ts';
 import type { ReportedCheck } from './model/run-report.ts';
 
@@ -57,7 +57,6 @@ function resultOf(check: ReportedCheck): CheckRow['result'] {
   return isNotExercised(check) ? 'not exercised' : 'passed';
 }
 
-function remarkOf(check: ReportedCheck): string {
-  if (check.verdict !== 'valid') return check.cause;
-  return isNotExercised(check) ? whyNotExercised(check) : (check.note ?? '');
+function remarkOf({ verdict, cause, note = '' }: ReportedCheck): string {
+  return verdict === 'valid' ? note : cause;
 }

@@ -114,7 +114,7 @@ describe('the report page', () => {
       expect(await shownRange(page)).toContain('0:36:12 to 0:38:12');
       await page.getByRole('button', { name: 'Whole run' }).click();
       expect(await shownRange(page)).toContain('0:00:00 to 1:00:00');
-      const drawing = page.locator('.u-over').first();
+      const drawing = page.locator('#timeline .u-over').first();
       await drawing.scrollIntoViewIfNeeded();
       const chart = await drawing.boundingBox();
       if (chart === null) throw new Error('the chart has no place on the page');
@@ -123,7 +123,7 @@ describe('the report page', () => {
       await page.mouse.move(chart.x + chart.width / 2, chart.y + 20, { steps: 4 });
       await page.mouse.up();
       expect(await shownRange(page)).toMatch(/0:1[45]:\d\d to 0:(29|30):\d\d/);
-      const axis = page.locator('.drawing svg').getByText('0:20:00', { exact: true });
+      const axis = page.locator('#timeline .drawing').getByText('0:20:00', { exact: true });
       expect(await axis.count()).toBe(1);
     });
   });
@@ -132,11 +132,8 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await open(page, sampleReport({ verdict: 'invalid' }));
       expect(await page.getByText('first violation 0:37:12.123').isVisible()).toBe(true);
-      expect(await page.getByText('Log around').count()).toBe(1);
-      const mark = page.locator('.log .here').first();
-      expect(await mark.textContent()).toBe(
-        `0:37:12.123 ${sampleReport({ verdict: 'invalid' }).summary.cause}`,
-      );
+      const mark = page.locator('#logs .here');
+      expect(await mark.textContent()).toBe('0:37:12.123 first violation (ledger.sum-is-zero)');
       expect(await mark.isVisible()).toBe(true);
     });
   });
@@ -147,12 +144,10 @@ describe('the report page', () => {
       expect(messages).toEqual([]);
       const memory = page.locator('#memory');
       expect(await memory.locator('canvas').count()).toBe(1);
-      expect(await memory.getByText('Worst statement: 20.6 MiB, 128 % of its quota').count()).toBe(
-        1,
-      );
+      expect(await memory.getByText('20.6 MiB, 128 % of its quota of 16 MiB').count()).toBe(1);
       expect(await memory.getByText('error 1105: Out Of Memory Quota!').count()).toBe(1);
-      const tokens = await memory.locator('svg circle + text').allTextContents();
-      expect(tokens).toEqual(['15', '14', '9', '2', '1']);
+      const tokens = await memory.locator('.low td:nth-child(3)').allTextContents();
+      expect(tokens).toEqual(['15', '14', '9', '2', '1', '', '']);
       const trackers = await memory.locator('.peak tbody td:first-child').allTextContents();
       expect(trackers).toEqual([
         'statement',
@@ -211,7 +206,7 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await open(page, { ...report, ...(firstViolation && { firstViolation }) });
       expect(await page.locator('#memory').count()).toBe(0);
-      expect(await page.getByText('Log around').count()).toBe(0);
+      expect(await page.locator('#logs').count()).toBe(0);
     });
   });
 

@@ -42,40 +42,43 @@ describe('the page of a reproduction', () => {
         expect(await open(page, sampleReproduction())).toEqual([]);
         expect(await page.locator('#verdict').textContent()).toBe('✓ reproduced');
         expect(await page.locator('#issue').textContent()).toContain('tidb_mem_quota_query');
-        const [endings, levels, worst] = await page.locator('.sides').all();
-        expect(await endings?.locator('h3').allTextContents()).toEqual([
+        const issue = (await page.locator('#issue').textContent()) ?? '';
+        expect(issue.split(/\. (?=[A-Z])/)).toHaveLength(3);
+        const versions = page.locator('#summary article');
+        expect(await versions.locator('h2').allTextContents()).toEqual([
           'v5.5.0-nightly',
           'v8.5.0, the same table',
         ]);
-        expect(await endings?.getByText('as expected').count()).toBe(2);
-        expect(await endings?.getByText(/simulated in 3.2 s, with 312 MiB/).count()).toBe(2);
-        const [failed, passed] = (await endings?.locator('.what').allTextContents()) ?? [];
+        expect(await versions.getByText('as expected').count()).toBe(2);
+        expect(await page.getByText(/simulated in 3.2 s, with 312 MiB/).count()).toBe(2);
+        const [failed, passed] = await versions.locator('.what').allTextContents();
         expect(failed).toMatch(/^At \d:\d\d:\d\d\.\d{3}: /);
         expect(passed).not.toMatch(/^At /);
-        const link = endings?.getByRole('link').first();
-        expect(await link?.getAttribute('href')).toBe('../../ledger/v5/report.html');
-        expect(await levels?.locator('canvas').count()).toBe(2);
-        expect(await worst?.locator('svg circle + text').count()).toBeGreaterThan(0);
-        const boxes = await Promise.all(
-          ((await levels?.locator('article').all()) ?? []).map((side) => side.boundingBox()),
-        );
+        const link = versions.getByRole('link').first();
+        expect(await link.getAttribute('href')).toBe('../../ledger/v5/report.html');
+        await versions.locator('canvas').nth(1).waitFor();
+        expect(await page.locator('#statement .drawing').count()).toBe(2);
+        const boxes = await Promise.all((await versions.all()).map((side) => side.boundingBox()));
         expect(boxes[0]?.y).toBe(boxes[1]?.y);
       },
       { viewport: { width: 1280, height: 900 } },
     );
   });
 
-  it('puts the log next to that of the issue, and says which lines were found', async () => {
+  it('aligns the logs with that of the issue, and explains the panic of a valid run', async () => {
     await withPage(async (page) => {
       await open(page, sampleReproduction());
-      const first = page.locator('#logs tbody tr').first().locator('td');
-      expect(await first.allTextContents()).toEqual([
-        '✓ destroy one token now: 14 … 2 of 15 left',
-        'destroy one token now × 14: 15 … 2 of 15 left',
-        '',
+      const rows = await page.locator('#logs tbody tr').all();
+      expect(await Promise.all(rows.map((row) => row.locator('td').allTextContents()))).toEqual([
+        [
+          '✓ destroy one token now: 14 … 2 of 15 left',
+          'destroy one token now × 14: 15 … 2 of 15 left',
+          '',
+        ],
+        ['✗ command dispatched failed', '', 'command dispatched failed'],
+        ['', '', 'panic: error 8175 (a cancellation: see below)'],
       ]);
-      const last = page.locator('#logs tbody tr').last().locator('td');
-      expect((await last.allTextContents())[0]).toBe('✗ command dispatched failed');
+      expect(await page.getByText('a cancellation, not a session panic').count()).toBe(1);
     });
   });
 
@@ -92,7 +95,7 @@ describe('the page of a reproduction', () => {
       expect(await open(page, { report, pictures })).toEqual([]);
       expect(await page.locator('#cause').textContent()).toBe(differences[0]);
       expect(await page.getByText('No result: killed by SIGKILL').isVisible()).toBe(true);
-      expect(await page.locator('canvas').count()).toBe(1);
+      await page.locator('canvas').waitFor();
     });
   });
 

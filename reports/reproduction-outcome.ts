@@ -2,6 +2,7 @@ import type { VerdictKind } from '../checker/checker.ts';
 import { alignByKind } from './drawing/align-by-kind.ts';
 import type { IssueLine, LineRun, Reproduction } from './model/reproduction.ts';
 import type { RunSummary } from './model/run-report.ts';
+import { isRecoveredPanic, RECOVERED_PANIC } from './recovered-panic.ts';
 import { span } from './virtual-time.ts';
 import { bytes, count } from './wording.ts';
 
@@ -45,11 +46,7 @@ export function logNotes({ columns }: Reproduction): string[] {
   return columns
     .filter(({ summary }) => summary?.verdict !== 'invalid')
     .filter(({ lines }) => lines.some(isCancellation))
-    .map(
-      ({ title }) =>
-        `${title}: its "panic" line is how TiDB stops the workers of a cancelled query. TiDB ` +
-        'recovers it and returns error 8175, so this is a cancellation, not a session panic.',
-    );
+    .map(({ title }) => `${title}: ${RECOVERED_PANIC}`);
 }
 
 /**
@@ -61,10 +58,12 @@ export function logTable(
   formatIssueLine: (line: IssueLine) => string,
 ): { readonly head: string[]; readonly rows: string[][] } {
   const columns = all.filter(({ lines }, i) => i === 0 || lines.length > 0);
-  const rows = alignByKind([
+  const logs = [
     issueLog.map((line) => ({ kind: line.kind, text: formatIssueLine(line) })),
     ...columns.map(({ lines }) => lines.map((line) => ({ kind: line.kind, text: cellOf(line) }))),
-  ]);
+  ];
+  // Slow coprocessor responses are logged at arbitrary points, and say nothing about the breach.
+  const rows = alignByKind(logs.map((log) => log.filter(({ kind }) => kind !== 'cop-process')));
   return {
     head: ['log in the issue', ...columns.map(({ title }) => title)],
     rows: rows.map((row) => row.map((line) => line?.text ?? '')),
@@ -77,5 +76,5 @@ function cellOf(line: LineRun): string {
 }
 
 function isCancellation({ kind, first }: LineRun): boolean {
-  return kind === 'panic' && first.includes('8175');
+  return kind === 'panic' && isRecoveredPanic(first);
 }

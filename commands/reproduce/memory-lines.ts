@@ -13,7 +13,8 @@ export function runsOf(lines: readonly string[]): LineRun[] {
   for (const line of lines) {
     const kind = kindOf(line);
     if (kind === undefined) continue;
-    const last = groups.at(-1);
+    // A slow coprocessor response may be logged at any point, so it does not end a group.
+    const last = groups.findLast((group) => group.kind === kind || group.kind !== 'cop-process');
     if (last !== undefined && last.kind === kind) last.lines.push(line);
     else groups.push({ kind, lines: [line] });
   }

@@ -10,7 +10,9 @@ interface Row<T> extends Kinded {
  * Arranges lists as the columns of a table, as a diff does: a row has items of one kind only, and
  * each column keeps its order.
  */
-export function alignByKind<T extends Kinded>(lists: readonly (readonly T[])[]): (T | undefined)[][] {
+export function alignByKind<T extends Kinded>(
+  lists: readonly (readonly T[])[],
+): (T | undefined)[][] {
   const rows = lists.reduce<Row<T>[]>((table, list, column) => withColumn(table, list, column), []);
   return rows.map(({ cells }) => [...cells]);
 }
@@ -22,7 +24,8 @@ function withColumn<T extends Kinded>(rows: readonly Row<T>[], list: readonly T[
   for (let r = 0, i = 0; r < rows.length || i < list.length; ) {
     const [row, item] = [rows[r], list[i]];
     const isMatch = row?.kind === item?.kind;
-    const takesRow = row !== undefined && (isMatch || !item || common(r + 1, i) >= common(r, i + 1));
+    const takesRow =
+      row !== undefined && (isMatch || !item || common(r + 1, i) >= common(r, i + 1));
     const takesItem = isMatch || !takesRow;
     const earlier = takesRow ? row.cells : new Array<undefined>(column).fill(undefined);
     const kind = takesRow ? row.kind : (item as T).kind;
@@ -40,7 +43,9 @@ function commonLengths(a: readonly Kinded[], b: readonly Kinded[]) {
   for (let i = a.length - 1; i >= 0; i--) {
     for (let k = b.length - 1; k >= 0; k--) {
       const isMatch = a[i]?.kind === b[k]?.kind;
-      lengths[i * (b.length + 1) + k] = isMatch ? at(i + 1, k + 1) + 1 : Math.max(at(i + 1, k), at(i, k + 1));
+      lengths[i * (b.length + 1) + k] = isMatch
+        ? at(i + 1, k + 1) + 1
+        : Math.max(at(i + 1, k), at(i, k + 1));
     }
   }
   return at;

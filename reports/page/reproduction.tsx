@@ -33,8 +33,12 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
   const reach = pictures
     .flatMap((picture) => picture?.memory?.levels ?? [])
     .reduce((most, { consumed }) => Math.max(most, consumed), 0);
-  const sides = (of: (column: ColumnResult, picture?: ReproductionPicture) => ComponentChildren) => (
-    <div class="sides">{report.columns.map((column, i) => of(column, pictures[i] ?? undefined))}</div>
+  const sides = (
+    of: (column: ColumnResult, picture?: ReproductionPicture) => ComponentChildren,
+  ) => (
+    <div class="sides">
+      {report.columns.map((column, i) => of(column, pictures[i] ?? undefined))}
+    </div>
   );
   const context = `TiDB issue ${report.issue} · seed ${report.seed}`;
   return (
@@ -55,7 +59,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
           )}
         </section>
         <LogComparison {...report} />
-        <Section id="statement" title="The largest statement of each run">
+        <Section id="statement" title="The worst statement of each run">
           {sides(({ title }, picture) => (
             <div>
               <h3>{title}</h3>

@@ -21,7 +21,10 @@ export function sampleReproduction(): ReproductionPageData {
       expected: 'valid',
       trouble: '',
       summary: good.summary,
-      lines: [],
+      lines: [
+        { ...failed, count: 1, first: '', detail: '' },
+        { kind: 'panic', words: 'panic', count: 1, first: 'panic [executor:8175]', detail: '' },
+      ],
       command: good.replayCommand,
     },
   ];

@@ -23,8 +23,12 @@ export function Chart(props: ChartProps): JSX.Element {
   const marksUs = (spec.marks ?? []).flatMap(({ points }) => points.map(({ atUs }) => atUs));
   return (
     <div class="chart">
-      <Legend spec={spec} view={view} />
-      <TimeArea view={view} marksUs={marksUs} draw={({ width }) => <Plot {...props} width={width} />} />
+      <Legend {...props} />
+      <TimeArea
+        view={view}
+        marksUs={marksUs}
+        draw={({ width }) => <Plot {...props} width={width} />}
+      />
     </div>
   );
 }

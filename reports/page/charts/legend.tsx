@@ -1,11 +1,18 @@
 import type { JSX } from 'preact';
+import type { Backdrop } from '../../page-data.ts';
 import { clock } from '../../virtual-time.ts';
 import { useObserved } from '../parts/observable.ts';
 import type { View } from '../time/view.ts';
 import { type ChartSpec, FORMATTERS } from './chart-spec.ts';
 
+interface LegendProps {
+  readonly spec: ChartSpec;
+  readonly view: View;
+  readonly report: Backdrop;
+}
+
 /** The name of a chart, and its lines with their values under the pointer or at the cursor. */
-export function Legend({ spec, view }: { spec: ChartSpec; view: View }): JSX.Element {
+export function Legend({ spec, view, report }: LegendProps): JSX.Element {
   const cursor = useObserved(view.cursor);
   const atUs = useObserved(view.hoverUs) ?? cursor?.atUs;
   const row = atUs === undefined ? -1 : rowAt(spec, atUs);
@@ -35,6 +42,8 @@ export function Legend({ spec, view }: { spec: ChartSpec; view: View }): JSX.Ele
       </div>
       {lines}
       {marks}
+      {report.faults.some(({ tookEffect }) => tookEffect) && (
+<span><i class="faults" />faults</span>)}
     </div>
   );
 }

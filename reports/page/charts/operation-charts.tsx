@@ -9,7 +9,11 @@ import { Chart } from './chart.tsx';
 import type { ChartSpec } from './chart-spec.ts';
 
 /** Throughput and latency of one kind of operation, which the reader chooses. */
-export function OperationCharts({ report, operations, view }: PageData & { view: View }): JSX.Element {
+export function OperationCharts({
+  report,
+  operations,
+  view,
+}: PageData & { view: View }): JSX.Element {
   const [chosen, choose] = useState(busiest(operations, report.phases));
   const series = operations[chosen];
   const specs = useMemo(
@@ -71,7 +75,7 @@ function throughput(series: PageSeries, phases: readonly Phase[]): ChartSpec {
       { name: 'ok', colour: '--blue', values: series.ok, filled: true },
       { name: 'fail', colour: '--vermilion', values: series.fail },
       { name: 'info', colour: '--purple', values: series.info },
-    ],
+    ].filter(({ name, values }) => name === 'ok' || values.some((rate) => rate > 0)),
   };
 }
 

@@ -5,7 +5,13 @@ import type { Backdrop } from '../../page-data.ts';
 import { mergedFaults } from '../../text/plan-outcome.ts';
 import { colour } from '../parts/theme.ts';
 import { GUTTER, RIGHT_EDGE, TICK_GAP } from '../time/time-area.tsx';
-import { CHART_HEIGHT, type ChartLine, type ChartMarks, type ChartSpec, FORMATTERS } from './chart-spec.ts';
+import {
+  CHART_HEIGHT,
+  type ChartLine,
+  type ChartMarks,
+  type ChartSpec,
+  FORMATTERS,
+} from './chart-spec.ts';
 
 /** Below this many points each one is drawn as a dot, because a line would suggest missing data. */
 const DOT_LIMIT = 240;

@@ -1,5 +1,12 @@
 import type { JSX } from 'preact';
-import { type Band, layBands, tickLabels, ticksUs, type Viewport, xOf } from '../../drawing/lanes.ts';
+import {
+  type Band,
+  layBands,
+  tickLabels,
+  ticksUs,
+  type Viewport,
+  xOf,
+} from '../../drawing/lanes.ts';
 import type { Lane, LaneSpan } from '../../drawing/timeline-lanes.ts';
 import { clockMs } from '../../virtual-time.ts';
 import { GUTTER, RIGHT_EDGE, TICK_GAP, TimeArea } from '../time/time-area.tsx';

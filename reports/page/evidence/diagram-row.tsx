@@ -71,7 +71,10 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
 }
 
 function arrowsOf({ event, part, from, to }: SequenceRow, lanes: number): JSX.Element {
-  const place = { left: share(Math.min(from, to) + 0.5, lanes), width: share(Math.abs(to - from), lanes) };
+  const place = {
+    left: share(Math.min(from, to) + 0.5, lanes),
+    width: share(Math.abs(to - from), lanes),
+  };
   const [forth, back] = from < to ? ['right', 'left'] : ['left', 'right'];
   const outcome = (isArrow(event) && event.response?.outcome) || '';
   if (part === 'response') return <i class={`arrow reply ${forth} ${outcome}`} style={place} />;

@@ -6,7 +6,10 @@ import { count } from '../../wording.ts';
 import { TransactionTag } from './transaction-tag.tsx';
 
 /** An event of the sequence diagram, with the texts that its row abbreviates. */
-export function EventDetails(props: { row: SequenceRow; transactions: readonly string[] }): JSX.Element {
+export function EventDetails(props: {
+  row: SequenceRow;
+  transactions: readonly string[];
+}): JSX.Element {
   const { event } = props.row;
   const { lane, text, detail, transaction, repeats = 1 } = event;
   return (

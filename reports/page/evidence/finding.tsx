@@ -18,7 +18,8 @@ export function Finding({ report, transactions }: Run): JSX.Element | null {
     ['observed', <span class="observed">{short(observed)}</span>],
     places.length > 0 && ['where', places.join(', ')],
     keys.length > 0 && ['keys', <code>{short(keys.join(', '))}</code>],
-    subRule !== undefined && subRule !== report.headline?.violated && ['sub-rule', <code>{subRule}</code>],
+    subRule !== undefined &&
+      subRule !== report.headline?.violated && ['sub-rule', <code>{subRule}</code>],
   ];
   const roles = transactions.map((name) => (
     <li key={name}>

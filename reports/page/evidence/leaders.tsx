@@ -28,7 +28,9 @@ export function Leaders(run: Run & { scene: Scene; atUs: number }): JSX.Element 
       {scene.reigns.length > 0 && (
         <Timeline view={view} lanes={lanes} label={scene.title} violationUs={atUs} />
       )}
-      {steps.length > 0 && <Table class="stack" columns={columns} rows={steps} rowProps={rowProps} />}
+      {steps.length > 0 && (
+        <Table class="stack" columns={columns} rows={steps} rowProps={rowProps} />
+      )}
     </Card>
   );
 }

@@ -8,19 +8,24 @@ import { short } from '../../wording.ts';
  * so this is the latest such state; the rows that changed with it are marked.
  */
 export function RowStates({ steps, rows, atUs }: Retraced & { atUs: number }): JSX.Element | null {
-  const ended = steps.filter(({ untilUs }) => untilUs <= atUs).sort((a, b) => a.untilUs - b.untilUs);
+  const ended = steps
+    .filter(({ untilUs }) => untilUs <= atUs)
+    .sort((a, b) => a.untilUs - b.untilUs);
   const [step, before] = [ended.at(-1), ended.at(-2)];
   if (step === undefined || rows.length === 0) return null;
   const items = step.data.map(({ row, differs, lockedBy }, i) => (
     <li key={rows[i]} class={before !== undefined && before.data[i]?.row !== row ? 'changed' : ''}>
-      <code>{short(rows[i] ?? '')}</code> {row === '' ? <span class="soft">no row</span> : short(row)}
+      <code>{short(rows[i] ?? '')}</code>{' '}
+      {row === '' ? <span class="soft">no row</span> : short(row)}
       {lockedBy !== undefined && <div class="unknown">locked by {lockedBy}</div>}
       {differs !== undefined && <div class="invalid">{differs.join(', ')}: different value</div>}
     </li>
   ));
   return (
     <>
-      <h3>Committed data{step.untilUs === atUs ? '' : `, last seen at ${clockMs(step.untilUs)}`}</h3>
+      <h3>
+        Committed data{step.untilUs === atUs ? '' : `, last seen at ${clockMs(step.untilUs)}`}
+      </h3>
       <ul id="data-rows">{items}</ul>
     </>
   );

@@ -27,7 +27,10 @@ export function WaitChain({ links, view, nowUs }: WaitChainProps): JSX.Element {
             since <TimeLink view={view} atUs={sinceUs} />
             {lengthUs > 0 && ` (${span(lengthUs)})`}
             {attempts !== undefined && `, ${counted(attempts, 'attempt')}`}
-            {lastError !== undefined && ['; latest: ', <span class="invalid">{short(lastError)}</span>]}
+            {lastError !== undefined && [
+              '; latest: ',
+              <span class="invalid">{short(lastError)}</span>,
+            ]}
           </p>
         </div>
       </li>

@@ -34,9 +34,15 @@ export function shareOfQuotaChart(memory: MemoryReport): ChartSpec {
   const { atUs, nodes } = levelRows(memory);
   const peaks = atUs.map((_, row) => Math.max(...nodes.map(({ values }) => values[row] ?? 0)));
   const values = peaks.map((peak) => (100 * peak) / memory.quota);
-  const marks = marksOf(memory.actions, ({ consumed, quota }) => (100 * consumed) / (quota || memory.quota));
+  const marks = marksOf(
+    memory.actions,
+    ({ consumed, quota }) => (100 * consumed) / (quota || memory.quota),
+  );
   return {
-    name: marks.length === 0 ? 'Memory against the quota' : 'Memory, and each action against its statement’s quota',
+    name:
+      marks.length === 0
+        ? 'Memory against the quota'
+        : 'Memory, and each action against its statement’s quota',
     kind: 'percent',
     atUs,
     stepped: true,
@@ -54,7 +60,10 @@ function quotaLine(atUs: readonly number[], value: number): ChartLine {
 }
 
 /** The most frequent kind comes first, so that it does not cover the rarer ones. */
-function marksOf(actions: readonly QuotaAction[], heightOf: (action: QuotaAction) => number): ChartMarks[] {
+function marksOf(
+  actions: readonly QuotaAction[],
+  heightOf: (action: QuotaAction) => number,
+): ChartMarks[] {
   return [...groupBy(actions, ({ action }) => lookOf(action).name).values()]
     .sort((a, b) => b.length - a.length)
     .map((same) => ({

@@ -25,7 +25,7 @@ interface CloseUpProps {
 export function MemoryCloseUp({ worst, plan, view }: CloseUpProps): JSX.Element {
   const { node, connection, beganUs, endedUs, maxConsumed, quota, peak, answers, logs } = worst;
   const part = quota > 0 ? `, ${percent(maxConsumed, quota)} of its quota of ${bytes(quota)}` : '';
-  const name = worst.isCulprit ? 'The statement' : 'Largest statement';
+  const name = worst.isCulprit ? 'The statement' : 'Highest use of a quota';
   const lines = logs.map(({ line }) => (
     <p>
       <LogText line={line} />

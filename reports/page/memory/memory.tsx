@@ -25,7 +25,9 @@ export function Memory({ report, view }: Run): JSX.Element | undefined {
   if (memory === undefined || spec === undefined) return undefined;
   const { quota, actions, worst } = memory;
   const all = Object.values(summary.memory?.actions ?? {}).reduce((sum, times) => sum + times, 0);
-  const hasProbe = configuration.some(({ name, value }) => name === 'quota-probe' && value === 'on');
+  const hasProbe = configuration.some(
+    ({ name, value }) => name === 'quota-probe' && value === 'on',
+  );
   const hint = `Most statements have a quota of ${bytes(quota)}${hasProbe ? '; the quota probe sets lower ones' : ''}.`;
   return (
     <Section id="memory" class="screen-only" title="Memory" hint={hint}>

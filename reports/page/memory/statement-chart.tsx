@@ -7,7 +7,7 @@ import { useWidth } from '../parts/use-width.ts';
 import { lookOf } from './actions.tsx';
 
 /** Layout in pixels: the bar of the peak is on the left, and the actions follow in order. */
-const [HEIGHT, TOP, BOTTOM] = [170, 22, 22];
+const [HEIGHT, TOP, BOTTOM] = [176, 28, 22];
 const [BAR_X, BAR_WIDTH, FIRST_X, RIGHT] = [76, 44, 170, 44];
 /** Width that the label of an action needs. */
 const LABEL_WIDTH = 66;
@@ -20,7 +20,12 @@ export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Elemen
   const width = useWidth(box);
   const { actions, quota, maxConsumed } = worst;
   const hasQuota = quota > 0 && quota <= maxConsumed * FAR_ABOVE;
-  const most = Math.max(1, hasQuota ? quota : 0, maxConsumed, ...actions.map((one) => one.consumed));
+  const most = Math.max(
+    1,
+    hasQuota ? quota : 0,
+    maxConsumed,
+    ...actions.map((one) => one.consumed),
+  );
   const y = (held: number): number => TOP + (1 - held / most) * (HEIGHT - TOP - BOTTOM);
   const allowed = hasQuota ? Math.min(quota, maxConsumed) : maxConsumed;
   const bar = (from: number, to: number, fill: string) => (
@@ -58,7 +63,10 @@ function text(words: string, x: number, y: number, anchor = 'middle', look = 'so
 
 /** Actions are evenly spaced, because several can happen within one microsecond. */
 function actionMarks({ actions }: WorstStatement, width: number, y: (held: number) => number) {
-  const gap = Math.min(2 * LABEL_WIDTH, (width - FIRST_X - RIGHT) / Math.max(1, actions.length - 1));
+  const gap = Math.min(
+    2 * LABEL_WIDTH,
+    (width - FIRST_X - RIGHT) / Math.max(1, actions.length - 1),
+  );
   const x = (i: number): number => FIRST_X + i * gap;
   const line = actions.map(({ consumed }, i) => `${x(i)},${y(consumed)}`).join(' ');
   // Labels are placed from the last action backwards, since that one decided the outcome.
@@ -66,7 +74,12 @@ function actionMarks({ actions }: WorstStatement, width: number, y: (held: numbe
   const marks = actions.map(({ action, atUs, consumed }, i) => (
     <g key={i}>
       <title>{`${clockMs(atUs)} ${action}, ${bytes(consumed)}`}</title>
-      <text class="symbol" x={x(i)} y={y(consumed)} style={{ fill: `var(${lookOf(action).colour})` }}>
+      <text
+        class="symbol"
+        x={x(i)}
+        y={y(consumed)}
+        style={{ fill: `var(${lookOf(action).colour})` }}
+      >
         {lookOf(action).symbol}
       </text>
       {(actions.length - 1 - i) % every === 0 && [

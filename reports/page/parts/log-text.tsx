@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { isRecoveredPanic } from '../../recovered-panic.ts';
 
 /** The time and level of TiDB's unified log format. */
 const PREFIX = /^\[\d{4}\/\d\d\/\d\d [^\]]+\] \[([A-Z]+)\] /;
@@ -15,6 +16,7 @@ export function LogText({ line }: { line: string }): JSX.Element {
   return (
     <span class="log-text">
       {level !== undefined && <b class={LEVEL_LOOKS[level] ?? 'soft'}>{level} </b>}
+      {isRecoveredPanic(line) && <i class="soft">(cancellation) </i>}
       {line.slice(prefix.length)}
     </span>
   );

@@ -12,7 +12,8 @@ const READING_LINE = 160;
 
 /** Keeps {@link CURRENT_SECTION} up to date. Returns a function that stops it. */
 export function trackSections(sections: readonly SectionLink[]): () => void {
-  const topOf = (id: string) => document.getElementById(id)?.getBoundingClientRect().top ?? Infinity;
+  const topOf = (id: string) =>
+    document.getElementById(id)?.getBoundingClientRect().top ?? Infinity;
   const update = (): void => {
     // The last sections cannot be scrolled to the top, so one that was jumped to stays current.
     const isAtEnd = scrollY + innerHeight >= document.documentElement.scrollHeight - 1;

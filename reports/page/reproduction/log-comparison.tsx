@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { IssueLine, Reproduction } from '../../model/reproduction.ts';
+import type { Reproduction } from '../../model/reproduction.ts';
 import { formatLineRun, logNotes, logTable } from '../../reproduction-outcome.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';
@@ -7,24 +7,18 @@ import { Table, textColumns } from '../parts/table.tsx';
 
 /** The log of each run's worst statement next to the log in the issue, one message per row. */
 export function LogComparison(report: Reproduction): JSX.Element {
-  const { head, rows } = logTable(report, (line) => `${signOf(line)} ${formatLineRun(line)}`);
+  const { head, rows } = logTable(report, (line) => `${line.found ? '✓' : '✗'} ${formatLineRun(line)}`);
   const hint = 'One message per row. ✓: the affected version logged it too, in the same order.';
   return (
-    <Section id="log" title="The log of the largest statement" hint={hint}>
+    <Section id="log" title="The log of the worst statement" hint={hint}>
       <ScrollBox label="Logs side by side" class="framed">
         <Table id="logs" columns={textColumns(head)} rows={rows} />
       </ScrollBox>
       {logNotes(report).map((note) => (
-        <p key={note} class="quote explanation">
+        <p key={note} class="quote">
           {note}
         </p>
       ))}
     </Section>
   );
-}
-
-/** A slow coprocessor response is logged by chance, so its absence is no difference. */
-function signOf({ found, kind }: IssueLine): string {
-  if (found) return '✓';
-  return kind === 'cop-process' ? '–' : '✗';
 }

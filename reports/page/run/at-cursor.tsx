@@ -18,7 +18,8 @@ const RECENT_LINES = 3;
 /** The state of the run at the time cursor. It stays beside the views while they scroll. */
 export function AtCursor(run: Run): JSX.Element {
   const cursor = useObserved(run.view.cursor);
-  const hint = 'Select a time in a chart, a table or the bar at the top to see the state of the run.';
+  const hint =
+    'Select a time in a chart, a table or the bar at the top to see the state of the run.';
   return (
     <div id="at-cursor" class={cursor === undefined ? 'card unset' : 'card'}>
       <div class="head">
@@ -61,7 +62,9 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
   ));
   return (
     <>
-      {row && atUs - endOf(row) <= RECENT_US && <EventDetails row={row} transactions={run.transactions} />}
+      {row && atUs - endOf(row) <= RECENT_US && (
+        <EventDetails row={row} transactions={run.transactions} />
+      )}
       {report.retraced && <RowStates {...report.retraced} atUs={atUs} />}
       {action && part('Latest quota action', <p>{describeAction(action)}</p>)}
       {part('Active faults', faults.length > 0 ? faults : <p class="soft">none</p>)}

@@ -68,7 +68,7 @@ function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }:
         <div class={verdict === 'valid' ? 'soft' : verdict}>
           {atUs !== undefined && [<TimeLink view={view} atUs={atUs} />, ' ']}
           {short(remark)}
-          {sameAs !== undefined && verdict !== 'valid' && `same reason as ${sameAs}`}
+          {sameAs !== undefined && `as for ${sameAs}`}
         </div>
       </td>
       <td class="num tight">{examinedBy(check) || <span class="soft">not recorded</span>}</td>

@@ -65,7 +65,10 @@ function clusterFacts({ summary: { cluster, memory }, nodes }: Report): Term[] {
     const { elections, leaderTransfers, splits, merges, peerMoves } = cluster;
     terms.push(
       ['leaders', `${count(elections)} elections, ${count(leaderTransfers)} transfers`],
-      ['regions', `${count(splits)} splits, ${count(merges)} merges, ${count(peerMoves)} peer moves`],
+      [
+        'regions',
+        `${count(splits)} splits, ${count(merges)} merges, ${count(peerMoves)} peer moves`,
+      ],
       ['replica reads', count(cluster.replicaReads)],
       ['recovery', describeLeaderWaits(cluster)],
       ['timestamps', describeTsoOutages(cluster)],
@@ -73,7 +76,10 @@ function clusterFacts({ summary: { cluster, memory }, nodes }: Report): Term[] {
   }
   // A quota of 0 means that this run tracked no memory.
   if (memory !== undefined && memory.quota !== 0) {
-    terms.push(['tracked memory', `${bytes(memory.peakTracked)} at peak, quota ${bytes(memory.quota)}`]);
+    terms.push([
+      'tracked memory',
+      `${bytes(memory.peakTracked)} at peak, quota ${bytes(memory.quota)}`,
+    ]);
   }
   return terms;
 }

@@ -45,10 +45,10 @@ function columnsOn(view: View): Columns<PlanOutcome> {
     const { atUs, untilUs } = faultOf(row);
     const marginUs = (untilUs - atUs) / 2;
     const show = (): void => {
- view.show({ fromUs: atUs - marginUs, toUs: untilUs + marginUs });
- view.moveTo(atUs);
- goToSection('timeline');
- };
+      view.show({ fromUs: atUs - marginUs, toUs: untilUs + marginUs });
+      view.moveTo(atUs);
+      goToSection('timeline');
+    };
     return (
       <button type="button" class="time" title="Show on the timeline" onClick={show}>
         {clock(atUs)}

@@ -58,7 +58,10 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
   // Release 0.2.0 and earlier counted the actions, but not the breaches.
   const actions = Object.values(memory?.actions ?? {}).reduce((sum, times) => sum + times, 0);
   if (breaches === undefined && actions > 0) {
-    return [passed('No session panic'), `Statements triggered ${counted(actions, 'quota action')}.`];
+    return [
+      passed('No session panic'),
+      `Statements triggered ${counted(actions, 'quota action')}.`,
+    ];
   }
   return [
     <span class="soft">– The memory quota was not exercised</span>,

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { LogLine } from '../../model/run-report.ts';
+import { isRecoveredPanic, RECOVERED_PANIC } from '../../recovered-panic.ts';
 import { clock, clockMs } from '../../virtual-time.ts';
 import { count, counted, hasWords } from '../../wording.ts';
 import { LogText } from '../parts/log-text.tsx';
@@ -39,7 +40,9 @@ export function Logs(run: Run): JSX.Element {
   return (
     <Section id="logs" class="screen-only" title="Logs" tools={tools}>
       <Lines {...run} lines={found} />
-      <p class="soft note">{extentOf(run, found.length)}</p>
+      <p class="soft note">
+        {extentOf(run, found.length)} {logs.some(({ line }) => isRecoveredPanic(line)) && RECOVERED_PANIC}
+      </p>
     </Section>
   );
 }
@@ -48,8 +51,11 @@ function extentOf({ report: { firstViolation: first }, log }: Run, found: number
   const { logs, logsOmitted } = log;
   const matching = found < logs.length ? `${count(found)} of ` : '';
   const sampled = logsOmitted > 0 ? ', with frequent messages sampled' : '';
-  const time = first ? `from ${clock(first.fromUs)} to ${clock(first.untilUs)}` : `of the whole run${sampled}`;
-  const rest = logsOmitted > 0 ? ` The run folder has ${count(logsOmitted)} more of that time.` : '';
+  const time = first
+    ? `from ${clock(first.fromUs)} to ${clock(first.untilUs)}`
+    : `of the whole run${sampled}`;
+  const rest =
+    logsOmitted > 0 ? ` The run folder has ${count(logsOmitted)} more of that time.` : '';
   return `${matching}${counted(logs.length, 'line')} ${time}.${rest}`;
 }
 
@@ -57,7 +63,10 @@ function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JS
   const atUs = useObserved(view.cursor)?.atUs ?? -1;
   const current = lines.findLastIndex((line) => line.atUs <= atUs);
   // Lines with the same time as the current one must stay reachable, however many there are.
-  const anchor = Math.max(0, lines.findIndex((line) => line.atUs === lines[current]?.atUs));
+  const anchor = Math.max(
+    0,
+    lines.findIndex((line) => line.atUs === lines[current]?.atUs),
+  );
   const from = Math.max(0, anchor - (anchor % PAGE) - MARGIN);
   const until = Math.max(anchor - (anchor % PAGE) + PAGE, current) + MARGIN;
   const rows = lines.slice(from, until).map((line, i) => (
@@ -71,7 +80,13 @@ function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JS
   const before = first === undefined ? -1 : lines.filter((line) => line.atUs <= first.atUs).length;
   if (first !== undefined && before >= from && before <= until) {
     const text = `${clockMs(first.atUs)} first violation (${first.check})`;
-    rows.splice(before - from, 0, <div key="violation" class="here">{text}</div>);
+    rows.splice(
+      before - from,
+      0,
+      <div key="violation" class="here">
+        {text}
+      </div>,
+    );
   }
   const more = (line: LogLine | undefined, label: string) =>
     line && (

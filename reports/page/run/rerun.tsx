@@ -34,9 +34,7 @@ export function Rerun({ report }: PageData): JSX.Element | null {
       <button type="button" onClick={running ? stop : run}>
         {running ? 'Stop' : 'Run'}
       </button>{' '}
-      <span role="status">
-        {running && `${clock(reachedUs)} of ${clock(untilUs)}`}
-      </span>
+      <span role="status">{running && `${clock(reachedUs)} of ${clock(untilUs)}`}</span>
     </>
   );
   const names = plan.map(nameOf);

@@ -35,7 +35,8 @@ export function openRun(data: PageData): Run {
     rows,
     view: new View({ fromUs: 0, toUs }),
     transactions: transactionNames(involved, sequence?.events ?? []),
-    failure: momentOf(rows, violatingRow(rows)) ?? (firstViolation && { atUs: firstViolation.atUs }),
+    failure:
+      momentOf(rows, violatingRow(rows)) ?? (firstViolation && { atUs: firstViolation.atUs }),
   };
   goToFailure(run);
   return run;

@@ -20,7 +20,11 @@ export function Verdict({ report, view }: Run): JSX.Element {
   ));
   return (
     <section id="summary">
-      <Banner verdict={summary.verdict} context={context} headline={headline?.sentence ?? summary.cause}>
+      <Banner
+        verdict={summary.verdict}
+        context={context}
+        headline={headline?.sentence ?? summary.cause}
+      >
         {headline !== undefined && headline.rule !== '' && (
           <p>
             {violatedOrNot(summary.verdict)}: <code>{headline.violated}</code>, {headline.rule}.

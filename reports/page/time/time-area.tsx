@@ -59,7 +59,9 @@ function Gestures({ view, viewport, marksUs, children }: GesturesProps): JSX.Ele
     if (dragX === undefined) return;
     const x = xAt(event);
     const distance = (us: number): number => Math.abs(xOf(viewport, us) - x);
-    const [mark] = marksUs.filter((us) => distance(us) < TOLERANCE).sort((a, b) => distance(a) - distance(b));
+    const [mark] = marksUs
+      .filter((us) => distance(us) < TOLERANCE)
+      .sort((a, b) => distance(a) - distance(b));
     const [from, to] = [Math.min(x, dragX), Math.max(x, dragX)];
     if (to - from < TOLERANCE) view.moveTo(mark ?? usAt(viewport, x));
     else view.show({ fromUs: usAt(viewport, from), toUs: usAt(viewport, to) });

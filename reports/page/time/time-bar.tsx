@@ -89,7 +89,10 @@ function backgroundOf({ view, report, load }: TimeBarProps): JSX.Element {
     peaks.set(column, Math.max(peaks.get(column) ?? 0, load.rates[i] ?? 0));
   });
   const most = Math.max(...peaks.values(), Number.MIN_VALUE);
-  const steps = [...peaks].map(([column, rate]) => `H${column}V${HEIGHT * (1 - (0.7 * rate) / most)}`);
+  // The root keeps the usual load visible beside the bursts that follow an outage.
+  const steps = [...peaks].map(
+    ([column, rate]) => `H${column}V${HEIGHT * (1 - 0.7 * Math.sqrt(rate / most))}`,
+  );
   const faults = mergedFaults(report.faults).map(
     ({ fromUs, untilUs }) => `M${x(fromUs)} 0H${x(untilUs)}v1.8H${x(fromUs)}z`,
   );
