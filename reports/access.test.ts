@@ -17,11 +17,8 @@ import { renderReproductionHtml } from './reproduction-html.ts';
 const withPage = shareBrowser();
 
 /** Accessibility violations that axe finds, each with its first element. Runs in the browser. */
-function findings(options: axe.RunOptions): string {
-  const all = JSON.stringify({ ...options, resultTypes: ['violations'] });
-  return `axe.run(${all}).then(({ violations }) =>
-    violations.map(({ id, nodes: [node] }) => id + ': ' + node.html.slice(0, 200)))`;
-}
+const FINDINGS = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =>
+  violations.map(({ id, nodes: [node] }) => id + ': ' + node.html.slice(0, 200)))`;
 
 let folder = '';
 
@@ -75,12 +72,12 @@ function on<T>(name: string, options: BrowserContextOptions, use: (page: Page) =
 
 describe.each(['failure', 'valid', 'reproduction'])('the page %s.html', (name) => {
   it('has no axe violations in either theme, and fits a phone screen', async () => {
-    await on(name, { colorScheme: 'light' }, async (page) => {
+    await on(name, {}, async (page) => {
       await page.evaluate(axe.source);
-      expect(await page.evaluate(findings({}))).toEqual([]);
-      await page.emulateMedia({ colorScheme: 'dark' });
-      // The themes differ only in their colours.
-      expect(await page.evaluate(findings({ runOnly: ['cat.color'] }))).toEqual([]);
+      for (const colorScheme of ['light', 'dark'] as const) {
+        await page.emulateMedia({ colorScheme });
+        expect(await page.evaluate(FINDINGS), colorScheme).toEqual([]);
+      }
       await page.setViewportSize({ width: 390, height: 844 });
       const width = () => page.evaluate('document.documentElement.scrollWidth');
       await expect.poll(width, { timeout: 30_000 }).toBe(390);

@@ -22,7 +22,11 @@ test('checks are grouped by subject, the worst first, and a shared reason is giv
   ]);
   expect(table).toEqual([
     ['bank', 'bank.balances invalid wrong total'],
-    ['Ledger', 'ledger.total-zero unknown ended early', 'ledger.final-total unknown ledger.total-zero'],
+    [
+      'Ledger',
+      'ledger.total-zero unknown ended early',
+      'ledger.final-total unknown ledger.total-zero',
+    ],
     ['Memory quota', 'quota.no-leak passed', 'quota.order not exercised'],
     ['Run and faults', 'run.complete passed', 'faults.healed passed'],
   ]);

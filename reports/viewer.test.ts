@@ -64,7 +64,9 @@ describe('the first screen of a failure', () => {
       await textOf(page, '#cause').toMatch(/^Transfer #20 overwrote the balance of bank\(5\)/);
       await textOf(page, '#finding').toMatch(/expectedbalance 106observedbalance 102/);
       await textOf(page, '.lane-names span').toBe('client 3|client 4|tidb-0|tikv-1');
-      await textOf(page, '#sequence .violating').toMatch(/violation.*T1UPDATE bank SET balance = 102/);
+      await textOf(page, '#sequence .violating').toMatch(
+        /violation.*T1UPDATE bank SET balance = 102/,
+      );
       expect(await isOnScreen(page, '#sequence .violating')).toBe(true);
       expect(await isOnScreen(page, '.command')).toBe(false);
 
@@ -99,7 +101,10 @@ describe('the time cursor', () => {
       expect(new Set(lines.map((box) => box?.x)).size).toBe(1);
       expect(lines[0]?.x).toBeLessThan(x);
 
-      await page.locator('#timeline .time-area').last().click({ position: { x: 800, y: 60 } });
+      await page
+        .locator('#timeline .time-area')
+        .last()
+        .click({ position: { x: 800, y: 60 } });
       await textOf(page, '#cursor').toMatch(/^0:08:/);
       await textOf(page, '#logs .current').toContain('conn=59');
       await textOf(page, '#statements .current').toContain('balance = 102');
@@ -136,7 +141,13 @@ describe('the time cursor', () => {
 describe('a valid ledger run', () => {
   const { summary, ...rest } = sampleReport({ verdict: 'valid', hours: 0.2 });
   const withBreaches = (spilled: number, cancelled: number): RunReport => {
-    const breaches = { total: spilled + cancelled, spilled, cancelled, panicked: 0, duringFaults: 0 };
+    const breaches = {
+      total: spilled + cancelled,
+      spilled,
+      cancelled,
+      panicked: 0,
+      duringFaults: 0,
+    };
     const coverage = { transfers: 9, operations: 0, faults: 1, verifications: 6, breaches };
     return { ...rest, summary: { ...summary, coverage } };
   };
@@ -162,7 +173,9 @@ it('shows the saved runs of releases 0.1.0 and 0.2.0', async () => {
   const saved = (path: string) =>
     readStoredReport(fileURLToPath(new URL(`../testing/${path}`, import.meta.url)));
   await viewing(saved('first-trace/kept/ledger/20261218T165838Z-3'), async (page) => {
-    await textOf(page, '#summary').toMatch(/acc2 has causality id 7 twice.*ledger.causality-unique/);
+    await textOf(page, '#summary').toMatch(
+      /acc2 has causality id 7 twice.*ledger.causality-unique/,
+    );
     await textOf(page, '.operations').toMatch(/#17.*#19/);
     await show(page, saved('third-trace/kept/bank/20261226T062335Z-1'));
     await textOf(page, '#data-rows').toContain('bank(1)');

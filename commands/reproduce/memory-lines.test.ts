@@ -26,9 +26,8 @@ describe('the lines of a breach', () => {
   test('are grouped by kind, with their key figures', () => {
     const runs = runsOf(LOG.slice(2, 12));
     expect(runs.map(({ kind, count, detail }) => `${kind} ${count} ${detail}`.trim())).toEqual([
-      'destroy-token 2 14 … 13 of 15 left',
+      'destroy-token 3 14 … 2 of 15 left',
       'cop-process 1',
-      'destroy-token 1 2 … 2 of 15 left',
       'delegate 1',
       'spill-rows 1 at 1.03 × quota',
       'cop-process 1',

@@ -4,8 +4,15 @@ import { sequenceRows, violatingRow } from './sequence-rows.ts';
 
 const LANES = ['a', 'b', 'c'].map((name) => ({ name, kind: 'client' as const }));
 
-function call(text: string, [lane = '', to = '']: string, atUs: number, untilUs?: number): SequenceEvent {
-  const response = untilUs !== undefined && { response: { atUs: untilUs, outcome: 'ok' as const, text: '' } };
+function call(
+  text: string,
+  [lane = '', to = '']: string,
+  atUs: number,
+  untilUs?: number,
+): SequenceEvent {
+  const response = untilUs !== undefined && {
+    response: { atUs: untilUs, outcome: 'ok' as const, text: '' },
+  };
   return { kind: 'rpc', text, lane, to, atUs, ...response };
 }
 
@@ -32,7 +39,14 @@ describe('the rows of a sequence diagram', () => {
       'outer response 1→0',
       'late response 0→2',
     ]);
-    expect(rowsOf(...events).map(({ busy }) => busy.join(''))).toEqual(['', '1', '12', '120', '10', '0']);
+    expect(rowsOf(...events).map(({ busy }) => busy.join(''))).toEqual([
+      '',
+      '1',
+      '12',
+      '120',
+      '10',
+      '0',
+    ]);
   });
 
   it('mark a lane while its fault lasts, and a long pause', () => {

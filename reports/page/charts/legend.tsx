@@ -43,7 +43,11 @@ export function Legend({ spec, view, report }: LegendProps): JSX.Element {
       {lines}
       {marks}
       {report.faults.some(({ tookEffect }) => tookEffect) && (
-<span><i class="faults" />faults</span>)}
+        <span>
+          <i class="faults" />
+          faults
+        </span>
+      )}
     </div>
   );
 }

@@ -7,7 +7,10 @@ import { Table, textColumns } from '../parts/table.tsx';
 
 /** The log of each run's worst statement next to the log in the issue, one message per row. */
 export function LogComparison(report: Reproduction): JSX.Element {
-  const { head, rows } = logTable(report, (line) => `${line.found ? '✓' : '✗'} ${formatLineRun(line)}`);
+  const { head, rows } = logTable(
+    report,
+    (line) => `${line.found ? '✓' : '✗'} ${formatLineRun(line)}`,
+  );
   const hint = 'One message per row. ✓: the affected version logged it too, in the same order.';
   return (
     <Section id="log" title="The log of the worst statement" hint={hint}>

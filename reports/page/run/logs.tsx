@@ -41,7 +41,8 @@ export function Logs(run: Run): JSX.Element {
     <Section id="logs" class="screen-only" title="Logs" tools={tools}>
       <Lines {...run} lines={found} />
       <p class="soft note">
-        {extentOf(run, found.length)} {logs.some(({ line }) => isRecoveredPanic(line)) && RECOVERED_PANIC}
+        {extentOf(run, found.length)}{' '}
+        {logs.some(({ line }) => isRecoveredPanic(line)) && RECOVERED_PANIC}
       </p>
     </Section>
   );
