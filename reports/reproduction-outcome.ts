@@ -51,7 +51,7 @@ export function logNotes({ columns }: Reproduction): string[] {
 
 /**
  * The logs of the worst statements side by side. All lines of a row are of the same kind, and each
- * log keeps its order. A run that logged nothing about memory has no column, unless it is the first.
+ * log keeps its order. A later run that logged nothing about memory has no column.
  */
 export function logTable(
   { issueLog, columns: all }: Reproduction,

@@ -59,7 +59,7 @@ async function isOnScreen(page: Page, selector: string): Promise<boolean> {
 }
 
 describe('the first screen of a failure', () => {
-  it('has the cause, its values and the picture that the evidence demands, but no command', async () => {
+  it('has the cause and the picture that the evidence demands, but no command', async () => {
     await viewing(sampleFailure(), async (page) => {
       await textOf(page, '#cause').toMatch(/^Transfer #20 overwrote the balance of bank\(5\)/);
       await textOf(page, '#finding').toMatch(/expectedbalance 106observedbalance 102/);
@@ -152,7 +152,7 @@ describe('a valid ledger run', () => {
     return { ...rest, summary: { ...summary, coverage } };
   };
 
-  it('opens with its two results, and claims nothing about a quota that was never reached', async () => {
+  it('opens with its two results, and claims nothing about an unreached quota', async () => {
     await viewing(withBreaches(4, 3), async (page) => {
       await textOf(page, '#money').toContain('The balances summed to 0 in 6 verifications.');
       await textOf(page, '#quota').toMatch(/^✓ .*4 spilled, 3 cancelled, no panic/);

@@ -4,7 +4,7 @@ import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import type { ReproductionPicture } from '../../reports/page-data.ts';
 import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
-import { readStoredReport } from '../../runner/report/stored-report.ts';
+import { readReportFile } from '../../runner/report/stored-report.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
@@ -28,7 +28,7 @@ export function writeReproduction(out: string, startedAt: string, report: Reprod
   return page;
 }
 
-/** The page of a reproduction in `folder`, with the charts of those of its runs that still exist. */
+/** The page of a reproduction in `folder`, with charts for the runs that still exist. */
 export function reproductionPage(folder: string, report: Reproduction): string {
   const pictures = report.columns.map(({ summary }) => pictureOf(folder, summary));
   return renderReproductionHtml({ report, pictures });
@@ -36,7 +36,8 @@ export function reproductionPage(folder: string, report: Reproduction): string {
 
 /** Undefined if the worker died after its verdict but before its report. */
 export function reportOf({ runDir }: Pick<RunSummary, 'runDir'>): RunReport | undefined {
-  return existsSync(join(runDir, FILES.report)) ? readStoredReport(runDir) : undefined;
+  if (!existsSync(join(runDir, FILES.report))) return undefined;
+  return readReportFile(runDir) as RunReport;
 }
 
 function pictureOf(folder: string, summary: RunSummary | undefined): ReproductionPicture | null {

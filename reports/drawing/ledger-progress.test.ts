@@ -3,7 +3,7 @@ import { ledgerProgress } from './ledger-progress.ts';
 
 const NO_LATENCY = { p50Us: [], p95Us: [], p99Us: [], maxUs: [], info: [] };
 
-test('the line of a long run ends at the number of all transfers, and no verification is dropped', () => {
+test('a long run keeps its total of transfers, and every verification', () => {
   const each = (value: (bucket: number) => number) =>
     Array.from({ length: 2000 }, (_, i) => value(i));
   const transfer = { ...NO_LATENCY, f: 'transfer', ok: each(() => 3), fail: each(() => 1) };

@@ -31,13 +31,6 @@ export function joinPlan(
   return rows.sort((a, b) => faultOf(a).atUs - faultOf(b).atUs);
 }
 
-/** The faults that are active at a time: `kill tikv-1`. */
-export function faultsAt(faults: readonly FaultRecord[], atUs: number): string[] {
-  return faults
-    .filter((fault) => fault.tookEffect && fault.atUs <= atUs && fault.untilUs >= atUs)
-    .map(({ fault, hit }) => `${fault} ${hit}`);
-}
-
 /** Intervals in which at least one fault was active, in order of time. */
 export function mergedFaults(
   faults: readonly Pick<FaultRecord, 'atUs' | 'untilUs' | 'tookEffect'>[],

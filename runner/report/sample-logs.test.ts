@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { windowOf } from '../store/log-files.ts';
 import { sampleLogs } from './sample-logs.ts';
 
-test('a sample of a long log keeps every rare message, and frequent ones from all over the run', () => {
+test('a long log keeps every rare message, and frequent ones from all over the run', () => {
   const lines = Array.from({ length: 1000 }, (_, atUs) => {
     const line = atUs % 333 === 7 ? `[WARN] cancelled ${atUs}` : `[INFO] slow request ${atUs}`;
     return { atUs, node: 'tidb-0', line };

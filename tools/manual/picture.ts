@@ -9,13 +9,8 @@ import { run } from '../../runner/run/run.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { withPage } from '../../testing/browser.ts';
 
-const SIZE = { width: 1280, height: 900 };
-/** Leaves the verdict, the faults and the memory chart. The commands contain local paths. */
-const CROP = `
-  #page > :not(header, #timeline, #memory), #timeline .readout ~ *, #timeline .readout, .worst {
-    display: none;
-  }`;
-const MARGIN = 16;
+/** The first screen: the verdict, the two results and the faults. */
+const SIZE = { width: 1280, height: 850 };
 
 const out = mkdtempSync(join(tmpdir(), 'wavetank-picture-'));
 try {
@@ -24,12 +19,8 @@ try {
   await withPage(
     async (page) => {
       await page.goto(pathToFileURL(summary.report).href);
-      await page.addStyleTag({ content: CROP });
-      const last = await page.locator('#memory').boundingBox();
-      if (last === null) throw new Error('the report has no memory section');
-      const clip = { x: 0, y: 0, width: SIZE.width, height: last.y + last.height + MARGIN };
-      const path = join(packageRoot(), 'docs', 'report.png');
-      await page.screenshot({ path, clip, fullPage: true });
+      await page.locator('#memory canvas').waitFor();
+      await page.screenshot({ path: join(packageRoot(), 'docs', 'report.png') });
     },
     { viewport: SIZE, colorScheme: 'light' },
   );

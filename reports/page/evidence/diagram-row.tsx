@@ -41,7 +41,8 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
   // The empty side shrinks first, so a long label grows leftwards instead of being cut.
   const indent = { flexBasis: x(Math.min(from, to)) };
   return (
-    // biome-ignore lint/a11y/useFocusableInteractive lint/a11y/useKeyWithClickEvents: the list has the focus.
+    // biome-ignore lint/a11y/useFocusableInteractive: the list has the focus.
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the list handles the keys.
     <div id={id} class={look.join(' ')} role="option" aria-selected={isCurrent} onClick={onSelect}>
       <span class="at">
         {clockMs(row.atUs)}

@@ -28,7 +28,8 @@ export function Memory({ report, view }: Run): JSX.Element | undefined {
   const hasProbe = configuration.some(
     ({ name, value }) => name === 'quota-probe' && value === 'on',
   );
-  const hint = `Most statements have a quota of ${bytes(quota)}${hasProbe ? '; the quota probe sets lower ones' : ''}.`;
+  const others = hasProbe ? '; the quota probe sets lower ones' : '';
+  const hint = `Most statements have a quota of ${bytes(quota)}${others}.`;
   return (
     <Section id="memory" class="screen-only" title="Memory" hint={hint}>
       <div class="card">

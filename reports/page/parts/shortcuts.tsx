@@ -48,7 +48,7 @@ export function Shortcuts({ shortcuts }: { shortcuts: readonly Shortcut[] }): JS
   );
 }
 
-/** Keys of the browser, and text that is being typed. AltGr, which some layouts need, is neither. */
+/** Keys of the browser, and text that is being typed. Some layouts need AltGr for a shortcut. */
 function isForOthers(event: KeyboardEvent): boolean {
   const isCommand = event.metaKey || (event.ctrlKey && !event.getModifierState('AltGraph'));
   return isCommand || (event.target as Element).matches('input[type=search], select, textarea');
