@@ -22,6 +22,21 @@ export interface CaseDefinition {
   readonly rules: Readonly<Record<string, Rule>>;
 }
 
+/** The result of `defineApp`: a case whose workload is an application with its own driver. */
+export interface Application {
+  readonly name: string;
+  /** Internal: creates the case of a run. */
+  readonly caseKind: object;
+}
+
+/** The processes of an application, as far as a plan depends on them. */
+export interface Deployment {
+  /** Number of instances, named `app-0`, `app-1`, … */
+  readonly instances: number;
+  /** Mean time between additional kills of an instance, in µs; absent: there are none. */
+  readonly killEveryUs?: number;
+}
+
 const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 
 /** Why a value is not a valid case definition; empty if it is one. */
@@ -32,6 +47,8 @@ export function problemOfCase(value: unknown): string {
   if (typeof name !== 'string' || !NAME.test(name)) {
     return '"name" must be lower case with dashes, such as my-case';
   }
+  // `defineApp` has validated the rest.
+  if ('caseKind' in value) return '';
   if (typeof summary !== 'string') return '"summary" must be a string';
   if (!Array.isArray(tables)) return '"tables" must be a list of statements';
   if (!Number.isInteger(concurrency) || Number(concurrency) < 1) {

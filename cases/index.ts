@@ -11,7 +11,7 @@
 
 import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
 import type { Case } from './case.ts';
-import type { CaseDefinition } from './case-definition.ts';
+import type { Application, CaseDefinition, Deployment } from './case-definition.ts';
 import { workloadOf } from './defined-workload.ts';
 import { LedgerCase } from './ledger/ledger.ts';
 import {
@@ -68,6 +68,8 @@ export interface CaseKind {
     readonly concurrency: number;
   };
   make(request: CaseRequest): Case;
+  /** Only of an application. */
+  readonly deployment?: Deployment;
 }
 
 /** Every case by its name on the command line. */
@@ -102,7 +104,8 @@ export const OPTIONS_OF_DEFINED: readonly (keyof TransactionOptions)[] = [
   'thinkUs',
 ];
 
-export function kindOfDefinition(definition: CaseDefinition): CaseKind {
+export function kindOfDefinition(definition: CaseDefinition | Application): CaseKind {
+  if ('caseKind' in definition) return definition.caseKind as CaseKind;
   return { ...kindOf(workloadOf(definition)), takes: OPTIONS_OF_DEFINED };
 }
 

@@ -1,4 +1,5 @@
 /** Index of all built-in checks, for reports, `wavetank list` and the manual. */
+import { APPLICATION_CHECKS } from './application/checks.ts';
 import type { CheckInfo } from './check.ts';
 import { LEDGER_CHECKS } from './ledger/ledger.ts';
 import { QUOTA_CHECKS } from './quota/quota.ts';
@@ -25,7 +26,12 @@ export const RUN_CHECKS = rulesByName([
 ]);
 
 /** Rules of the checks of cases, by name. */
-export const CHECK_RULES = rulesByName([...LEDGER_CHECKS, EACH_OPERATION_CHECK, ...QUOTA_CHECKS]);
+export const CHECK_RULES = rulesByName([
+  ...LEDGER_CHECKS,
+  EACH_OPERATION_CHECK,
+  ...QUOTA_CHECKS,
+  ...APPLICATION_CHECKS,
+]);
 
 /** The rule of a built-in check in one line; undefined for a user-defined one. */
 export function ruleOfCheck(name: string): string | undefined {

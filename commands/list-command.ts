@@ -2,14 +2,14 @@ import { CASES } from '../cases/index.ts';
 import { CHECK_RULES, RUN_CHECKS } from '../checker/check-rules.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
 import { PROFILES } from '../cluster/shared/profiles.ts';
-import { NEMESES } from '../nemesis/index.ts';
+import { ALL_NEMESES } from '../nemesis/index.ts';
 import { oneNamed } from '../runner/settings/suggest.ts';
 
 type Row = readonly [name: string, summary: string];
 
 const LISTS: Readonly<Record<string, () => readonly Row[]>> = {
   cases: () => Object.entries(CASES).map(([name, { summary }]) => [name, summary]),
-  nemeses: () => NEMESES.map(({ name, origin, summary }) => [name, `${summary} (${origin})`]),
+  nemeses: () => ALL_NEMESES.map(({ name, origin, summary }) => [name, `${summary} (${origin})`]),
   checkers: () => [...Object.entries(RUN_CHECKS), ...Object.entries(CHECK_RULES)],
   mutants: () => Object.entries(BUGS),
   profiles: () =>

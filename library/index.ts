@@ -10,7 +10,12 @@
 import { type CaseDefinition, problemOfCase } from '../cases/case-definition.ts';
 import { type Nemesis, type NemesisDefinition, problemOfNemesis } from '../nemesis/nemesis.ts';
 
-export type { CaseDefinition, CaseRandom, Operation } from '../cases/case-definition.ts';
+export type {
+  Application,
+  CaseDefinition,
+  CaseRandom,
+  Operation,
+} from '../cases/case-definition.ts';
 export { integerOf, UnexpectedAnswer } from '../cases/responses.ts';
 export type { Op } from '../checker/history.ts';
 export type { Breach, Rule } from '../checker/rule.ts';

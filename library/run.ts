@@ -1,26 +1,22 @@
-import type { CaseDefinition } from '../cases/case-definition.ts';
+import type { Application, CaseDefinition } from '../cases/case-definition.ts';
 import { compose } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
-import { camelCased } from '../commands/flags/parse-flags.ts';
-import { type Resolved, resolve } from '../commands/flags/resolve.ts';
 import { addToIndex } from '../commands/soak/write-index.ts';
 import type { PlannedFault } from '../nemesis/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
-import { type Given, loadDefinitions } from '../runner/run/load-definitions.ts';
+import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { SILENT } from '../runner/run/progress.ts';
 import { drain, run as runAndKeep } from '../runner/run/run.ts';
-import { nameInProgram } from '../runner/settings/case-name.ts';
-import { SETTING_LIST } from '../runner/settings/settings.ts';
-import { unknownName } from '../runner/settings/suggest.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
 import { simulateOnNode } from '../runner/simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../runner/simulation/simulation.ts';
+import { readRequest } from './read-request.ts';
 import type { RunFlags } from './run-flags.ts';
 
 /** The input of a run: the case, the nemeses, and the flags of `wavetank run`. */
 export interface RunRequest extends Omit<RunFlags, 'nemesis'> {
   /** A definition, the path of a file that exports one, or a built-in name; default `ledger`. */
-  readonly case?: CaseDefinition | string;
+  readonly case?: CaseDefinition | Application | string;
   /** Definitions, paths or names; default `random_kill`. An empty list means no faults. */
   readonly nemesis?: readonly (Nemesis | string)[] | string;
   /** A file with a fault plan, instead of nemeses. */
@@ -73,7 +69,7 @@ export interface Kept extends Omit<Simulated, 'history' | 'plan'> {
 
 /** Runs a case in memory. Throws a `UsageError` for an invalid setting. */
 export async function simulate(request: RunRequest = {}): Promise<Simulated> {
-  const { options: requested, given } = await read(request);
+  const { options: requested, given } = await readRequest(request);
   const { options, kind } = await loadDefinitions(requested, given);
   const history: Op[] = [];
   const observer = {
@@ -90,30 +86,11 @@ export async function simulate(request: RunRequest = {}): Promise<Simulated> {
 /** Runs a case and saves its folder with a report. Throws a `UsageError` for an invalid setting. */
 export async function run(request: RunRequest = {}): Promise<Kept> {
   const stopping = (): boolean => request.signal?.aborted === true;
-  const resolved = await read(request);
+  const resolved = await readRequest(request);
   const { summary, checks } = await runAndKeep({ ...resolved, stopping, progress: SILENT });
   for (const warning of summary.warnings ?? []) process.emitWarning(warning, 'WavetankWarning');
   addToIndex(resolved.out, summary.runDir, SILENT.say);
   const { cause } = compose(checks);
   const { verdict, seed, hash, runDir: folder, report } = summary;
   return { verdict, cause, checks, seed, hash, folder, report };
-}
-
-const OPTIONS = ['case', 'plan', 'signal', ...SETTING_LIST.map(([, { flag }]) => camelCased(flag))];
-
-/** Parses settings with the command line's flag parser, so both accept the same values. */
-async function read(request: RunRequest): Promise<Resolved & { readonly given: Given }> {
-  const { case: chosen, nemesis, signal: _, ...rest } = request;
-  const definition = typeof chosen === 'object' ? chosen : undefined;
-  const name = typeof chosen === 'object' ? nameInProgram(chosen.name) : chosen;
-  const nemeses = typeof nemesis === 'string' ? nemesis.split(',') : nemesis;
-  const named = nemeses?.filter((each) => typeof each === 'string');
-  const unrecognized = Object.keys(rest).find((option) => !OPTIONS.includes(option));
-  if (unrecognized !== undefined) throw unknownName('option', unrecognized, OPTIONS);
-  const flags = { ...rest, nemesis: named?.length === 0 ? 'none' : named };
-  const texts = Object.entries(flags)
-    .filter(([, value]) => value !== undefined)
-    .map(([flag, value]) => [flag, String(value)]);
-  const resolved = await resolve(name, { ...Object.fromEntries(texts), config: false });
-  return { ...resolved, given: { definition, nemeses } };
 }

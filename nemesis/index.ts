@@ -1,4 +1,5 @@
 import { ADDITIONS } from './additions.ts';
+import { APPLICATION_NEMESES } from './application.ts';
 import type { Nemesis } from './nemesis.ts';
 import { stormOf } from './storm.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
@@ -59,13 +60,16 @@ const STORM_PARTS: readonly EntryName[][] = [
 /** Background conditions that a cluster can tolerate for a long time. */
 const STORM_BACKGROUND: readonly EntryName[] = ['huge_skews', 'duplicate', 'reorder', 'reset'];
 
-/** Every nemesis, in the order `list nemeses` shows them: tipocket's, then this project's. */
+/** The nemeses that work with every case: tipocket's, then this project's. */
 export const NEMESES: readonly Nemesis[] = [
   ...(Object.keys(ENTRIES) as EntryName[]).map(nemesisOf),
   stormOf(STORM_PARTS.flat().map(nemesisOf), STORM_BACKGROUND.map(nemesisOf)),
 ];
 
+/** Every nemesis, in the order in which `list nemeses` shows them. */
+export const ALL_NEMESES: readonly Nemesis[] = [...NEMESES, ...APPLICATION_NEMESES];
+
 /** The nemesis of that name, if there is one. */
 export function findNemesis(name: string): Nemesis | undefined {
-  return NEMESES.find((nemesis) => nemesis.name === name);
+  return ALL_NEMESES.find((nemesis) => nemesis.name === name);
 }

@@ -60,7 +60,9 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
   const names = kind.target.names(topology);
   const targets = kind.target.asOne === true ? target.split(',') : [target];
   const unknown = targets.find((name) => !names.includes(name));
-  if (unknown !== undefined && !(target === THERE && names.includes('pd-leader'))) {
+  if (names.length === 0) {
+    report('target', `${fault} needs ${kind.target.expected}, and this run has none`);
+  } else if (unknown !== undefined && !(target === THERE && names.includes('pd-leader'))) {
     report('target', `no node "${unknown}", expected one of ${names.join(', ')}`);
   }
 

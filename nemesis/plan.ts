@@ -29,6 +29,8 @@ export class PlanTooLarge extends Error {}
 export interface PlanRequest {
   /** In the order of the command line. Empty: no faults. */
   readonly nemeses: readonly Nemesis[];
+  /** Nemeses that run independently of those, in either mode. */
+  readonly background?: readonly Nemesis[];
   readonly mode: NemesisMode;
   readonly topology: Topology;
   /** Length of the safety phase in µs; no fault outlives it. */
@@ -48,11 +50,11 @@ const MAX_INITIAL_DELAY_US = 10 * SECOND_US;
  * a nemesis changes the times of the others, but not their faults.
  */
 export function makePlan(request: PlanRequest): Plan {
-  const { mode, nemeses, lengthUs } = request;
+  const { mode, nemeses, background = [], lengthUs } = request;
   // In `overlap`, a nemesis that is listed twice runs once.
   const teams = mode === 'overlap' ? [...new Set(nemeses)].map((each) => [each]) : [nemeses];
   let faults: PlannedFault[] = [];
-  for (const team of teams)
+  for (const team of [...teams, ...background.map((each) => [each])])
     faults = faults.concat(inTurn(team, request, MAX_FAULTS - faults.length));
   return {
     faults: faults

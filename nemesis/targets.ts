@@ -14,6 +14,8 @@ export interface Target {
 /** The nodes of a cluster that does not exist yet: TiDB, then TiKV, then PD, regardless of ids. */
 export interface Topology {
   readonly nodes: readonly Target[];
+  /** The processes of an application: `app-0`, `app-1`. Absent for any other case. */
+  readonly instances?: readonly string[];
 }
 
 /**
@@ -35,6 +37,10 @@ export function topologyOf(size: Readonly<Record<NodeKind, number>>): Topology {
     Array.from({ length: size[kind] }, (_, i) => ({ name: `${kind}-${i}`, kind })),
   );
   return { nodes };
+}
+
+export function instanceNames(count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `app-${i}`);
 }
 
 /** For validating a plan when the size of the cluster is unknown. */

@@ -110,6 +110,7 @@ const LAYERS: readonly string[] = [
   'commands/shared',
   'commands(?!/flags|/shared)',
   'library',
+  'app',
   'tools',
 ];
 
@@ -133,7 +134,7 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   {
     name: 'tidb-is-imported-only-through-its-index',
     severity: 'error',
-    from: { path: [ASSEMBLY, RUNNER, '^(?:cli|commands|library|tools)\\b'], pathNot: TESTS },
+    from: { path: [ASSEMBLY, RUNNER, '^(?:cli|commands|library|app|tools)\\b'], pathNot: TESTS },
     to: { path: TIDB, pathNot: ['^cluster/tidb/index\\.ts$', LANGUAGE] },
   },
   {
@@ -151,6 +152,7 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
         '^cli\\.ts$',
         COMMANDS,
         '^library/',
+        '^app/',
         '^tools/',
         '^testing/(?:program|command-line)\\.ts$',
       ],

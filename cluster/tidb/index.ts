@@ -59,6 +59,7 @@
 export { bootTidb, ClusterFiles, type TidbShared, tidbShared } from './boot.ts';
 export type { RecordSink } from './memory/index.ts';
 export type * from './memory/observer.ts';
+export { quotaError } from './memory/panic.ts';
 export type { Tracker } from './memory/tracker.ts';
 export {
   type IndexInfo,

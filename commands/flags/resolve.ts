@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve as resolvePath } from 'node:path';
+import { deploymentOf, type Given } from '../../runner/run/load-definitions.ts';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
 import type { FileSettings } from '../../runner/settings/config.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
@@ -12,7 +13,12 @@ import {
   topologyFor,
 } from '../../runner/settings/options.ts';
 import { FILE_LIMITS, isThere, readText } from '../../runner/settings/read-text.ts';
-import { SETTINGS, type SettingName, type Settings } from '../../runner/settings/settings.ts';
+import {
+  SETTINGS,
+  type SettingName,
+  type Settings,
+  setAmong,
+} from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
@@ -27,22 +33,31 @@ export interface Resolved {
 }
 
 /** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */
-export async function resolve(caseName: string | undefined, flags: RunFlags): Promise<Resolved> {
+export async function resolve(
+  caseName: string | undefined,
+  flags: RunFlags,
+  definition?: Given['definition'],
+): Promise<Resolved> {
   const given = parseSettings(flags);
   const file = await readConfig(flags.config);
   const target = given.target ?? file.settings.target;
   const named = locate(caseName ?? file.case ?? DEFAULT_CASE);
   rejectForeignSettings(named, given);
   // Settings of another case do not concern this one.
-  if (file.case === undefined || locate(file.case) === named) {
+  const isSameCase = file.case === undefined || locate(file.case) === named;
+  if (isSameCase) {
     const place = flags.config || DEFAULT_CONFIG;
     const placed = (name: SettingName, message: string) =>
       `${place}: ${SETTINGS[name].key.join('.')}: ${message}`;
     rejectForeignSettings(named, file.settings, placed);
   }
-  const settings = located({ ...settingsFor(target, file.settings), ...given });
+  const application = await deploymentOf(named, definition);
+  // The hour of node kills that suits the ledger would test little of an application.
+  const isForeignFile = application !== undefined && !isSameCase;
+  const inFile = isForeignFile ? setAmong(['out'], file.settings) : file.settings;
+  const settings = located({ ...settingsFor(target, inFile), ...given });
   const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
-  const options = await withTopology(resolveOptions(named, settings, drawSeed));
+  const options = await withTopology(resolveOptions(named, settings, drawSeed, application));
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
   if (flags.plan === undefined) return { options, out };
   const text = readText('--plan', flags.plan, FILE_LIMITS.plan);

@@ -62,11 +62,16 @@ const LONG_RUN_US = 120 * SECOND_US;
 export const LATER_NEMESES: readonly string[] = ['far_node', 'reset', 'storm', 'region-shuffle'];
 
 export function optionsOfSeed(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
+  const { application, pins } = swarm;
+  if (application !== undefined) {
+    const { runTimeUs = 0 } = generateSettings(seed, swarm);
+    return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
+  }
   const generated =
     name === ALL_CASES
       ? generateAnyCase(seed, swarm)
       : { case: name, settings: generateForCase(seed, swarm) };
-  if (swarm.pins.target !== undefined) return onTarget(seed, generated, swarm);
+  if (pins.target !== undefined) return onTarget(seed, generated, swarm);
   return resolveOptions(generated.case, generated.settings, () => seed);
 }
 

@@ -1,6 +1,6 @@
 import { resolve as resolvePath } from 'node:path';
 import { NEMESES } from '../../nemesis/index.ts';
-import { loadDefinitions } from '../../runner/run/load-definitions.ts';
+import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../../runner/settings/options.ts';
@@ -174,19 +174,33 @@ async function planOf(
   });
   // Validate every name and file once, instead of in every worker.
   const first = named === ALL_CASES ? DEFAULT_CASE : named;
-  const { options } = await loadDefinitions(resolveOptions(first, settings, () => '0'));
+  const application = await deploymentOf(first);
+  const { options } = await loadDefinitions(
+    resolveOptions(first, settings, () => '0', application),
+  );
   const { out = DEFAULTS.out, seed: __, runTimeUs, ...given } = settings;
   const isReal = target !== undefined;
-  const pins = first === DEFAULT_CASE || isReal ? given : { ...SOAK_DEFAULTS.pacing, ...given };
-  const fixed = runTimeUs === undefined ? undefined : { fromUs: runTimeUs, toUs: runTimeUs };
+  const isPaced = first !== DEFAULT_CASE && !isReal && application === undefined;
+  const pins = isPaced ? { ...SOAK_DEFAULTS.pacing, ...given } : given;
+  const isFixed = runTimeUs !== undefined || application !== undefined;
+  const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
   const simulated = named === ALL_CASES ? ANY_RUNS : SOAK_DEFAULTS.runTime;
   const usual = isReal ? REAL_RUNS : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
+  if (application !== undefined && flags.excludeNemesis !== undefined) {
+    throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
+  }
   const all = eligibleNemeses(flags, pins).filter(
     (name) => draws !== undefined || !LATER_NEMESES.includes(name),
   );
   const onServers = isReal ? await realServers(options, all, flags, say) : { nemeses: all };
-  const swarm = { pins, ...onServers, runTime: range, ...(draws === undefined ? {} : { draws }) };
+  const swarm = {
+    pins,
+    ...onServers,
+    runTime: range,
+    ...(application && { application }),
+    ...(draws === undefined ? {} : { draws }),
+  };
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   return {

@@ -1,3 +1,4 @@
+import type { Deployment } from '../../cases/case-definition.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { findNemesis } from '../../nemesis/index.ts';
@@ -50,6 +51,8 @@ export interface Swarm {
   readonly runTime: RunTimeRange;
   /** Product of the servers in `pins.target`. */
   readonly product?: ServerVersion['product'];
+  /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
+  readonly application?: Deployment;
   /** Generator version (see `generate-run.ts`); absent in soaks of 0.1.0. */
   readonly draws?: typeof GENERATOR_VERSION;
 }

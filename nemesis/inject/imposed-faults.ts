@@ -15,7 +15,7 @@ import {
 type Effect = (hits: number) => string;
 
 /** A fault that is imposed on links, clocks or disks, and lifted, by its label. */
-function imposed<F>(fault: F, label: string, parts: Faulty<F>[], effect: Effect) {
+export function imposed<F>(fault: F, label: string, parts: Faulty<F>[], effect: Effect) {
   const active = (part: Faulty<F>) => part.activeFaults.find((one) => one.label === label);
   return {
     inject(): undefined {
@@ -155,6 +155,6 @@ export function onHardware<F>(
 }
 
 /** `1 packet`, `2 packets`. */
-function counted(count: number, noun: string): string {
+export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

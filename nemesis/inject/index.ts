@@ -26,6 +26,7 @@ import {
   packetFault,
   partition,
 } from './imposed-faults.ts';
+import { armOnInstance, type InstanceSurface, notAnInstance } from './instance-faults.ts';
 
 export type { ArmedFault, FaultHost, NotNow } from './handler.ts';
 
@@ -54,6 +55,10 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   scheduler,
   region_operation: regionOperation,
   scale_out: scaleOut,
+  cut: notAnInstance,
+  black_hole: notAnInstance,
+  deadlock: notAnInstance,
+  quota_cancel: notAnInstance,
 };
 
 /** Where a plan is executed: the simulated cluster or real servers. */
@@ -71,7 +76,10 @@ export interface FaultSite extends Pick<FaultHost, 'nowUs' | 'at'> {
 }
 
 /** The simulated cluster, which shows the effect of a fault at once. */
-export function simulatedSite(host: FaultHost): FaultSite {
+export function simulatedSite(
+  host: FaultHost,
+  instances: readonly InstanceSurface[] = [],
+): FaultSite {
   return {
     nowUs: () => host.nowUs(),
     at: (timeUs, action) => host.at(timeUs, action),
@@ -82,6 +90,10 @@ export function simulatedSite(host: FaultHost): FaultSite {
         const node = host.nodes().find((one) => one.id === id);
         if (node !== undefined) listener(event, node.name);
       }),
-    arm: (planned, label) => HANDLERS[planned.fault](host, planned, label),
+    arm(planned, label) {
+      const instance = instances.find(({ name }) => name === planned.target);
+      if (instance !== undefined) return armOnInstance(instance, planned, label);
+      return HANDLERS[planned.fault](host, planned, label);
+    },
   };
 }

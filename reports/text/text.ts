@@ -17,6 +17,7 @@ import {
 } from '../wording.ts';
 import { evidenceLines } from './evidence-text.ts';
 import { faultsAround } from './plan-outcome.ts';
+import { statementLines } from './statements-text.ts';
 import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
 /**
@@ -34,7 +35,17 @@ export function renderText(report: RunReport, options: TextOptions): string {
   const violation =
     first && `First seen at ${clockMs(first.atUs)} by ${oneLine(first.check)}. ${around}`;
   const evidence = report.headline?.evidence && joined(evidenceLines(report.headline.evidence));
-  const parts = [counters(report), joined(failed), evidence, violation, seededDefects(summary)];
+  const isApplication = report.headline?.evidence?.component === 'application';
+  const statements =
+    isApplication && report.sequence ? joined(statementLines(report.sequence)) : '';
+  const parts = [
+    counters(report),
+    joined(failed),
+    evidence,
+    statements,
+    violation,
+    seededDefects(summary),
+  ];
   return `${joined(parts, '\n\n')}\n\n${lastLines(report, options)}\n`;
 }
 

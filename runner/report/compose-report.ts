@@ -13,7 +13,7 @@ import type {
   RunSummary,
   Violation,
 } from '../../reports/model/run-report.ts';
-import { labelOf } from '../settings/case-name.ts';
+import { isInProgram, labelOf } from '../settings/case-name.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
@@ -22,6 +22,7 @@ import { describeOutages } from '../simulation/outages.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
+import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
@@ -37,6 +38,8 @@ const NAMES_A_FILE = /(?:[ =,]|processes:)'?\//;
  * @param replay command that repeats the run from its options, without its folder
  */
 function nextCommands({ options, paths }: ReportInput, replay: string, hasFailure: boolean) {
+  // Only the program that defined such a case can run it again.
+  if (isInProgram(options.case)) return [];
   const where = NAMES_A_FILE.test(replay) ? 'in any folder' : 'on any machine';
   const again = { purpose: `Run it ${where}`, command: replay };
   if (options.target !== undefined) return [again];
@@ -95,6 +98,10 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding, suspects);
   const answers = culprit && comparedResults(suspects);
   const memory = result.memory && composeMemory(result.memory, input.logs, culprit, answers);
+  const sequence = composeApplicationSequence(
+    result.embedding?.eventsOf(check) ?? [],
+    result.faults,
+  );
   const replay = replayCommand(options, paths.plan);
   return {
     summary: summarize(input),
@@ -115,6 +122,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
     ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs) }),
+    ...(sequence && { sequence }),
     keyOperations: operations,
     notChecked: notChecked(input),
     replayCommand: replay,

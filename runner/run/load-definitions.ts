@@ -1,6 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
-import { type CaseDefinition, problemOfCase } from '../../cases/case-definition.ts';
+import {
+  type Application,
+  type CaseDefinition,
+  type Deployment,
+  problemOfCase,
+} from '../../cases/case-definition.ts';
 import { type CaseKind, kindNamed, kindOfDefinition } from '../../cases/index.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import { findNemesis } from '../../nemesis/index.ts';
@@ -22,7 +27,7 @@ export interface Loaded {
 
 /** Definitions that a program passes directly instead of naming a file. */
 export interface Given {
-  readonly definition?: CaseDefinition | undefined;
+  readonly definition?: CaseDefinition | Application | undefined;
   readonly nemeses?: readonly (Nemesis | string)[] | undefined;
 }
 
@@ -52,7 +57,7 @@ async function withNodes(options: RunOptions): Promise<RunOptions> {
 }
 
 /** The case of a run: by its name, or by the file that defines it, or as a program gives it. */
-export async function kindOf(name: string, definition?: CaseDefinition): Promise<CaseKind> {
+export async function kindOf(name: string, definition?: Given['definition']): Promise<CaseKind> {
   if (definition !== undefined) {
     return kindOfDefinition(checked(definition, 'wrong case', problemOfCase));
   }
@@ -60,6 +65,15 @@ export async function kindOf(name: string, definition?: CaseDefinition): Promise
   const kind = kindNamed(name);
   if (kind !== undefined) return kind;
   throw new UsageError(`a program defined the case ${labelOf(name)}: run that program again`);
+}
+
+/** The processes of a case that is an application; undefined for any other case. */
+export async function deploymentOf(
+  name: string,
+  definition?: Given['definition'],
+): Promise<Deployment | undefined> {
+  if (definition === undefined && !isCodeFile(name)) return undefined;
+  return (await kindOf(name, definition)).deployment;
 }
 
 /**

@@ -144,6 +144,8 @@ async function retraceFailure(
   const statement = worst?.isCulprit === true ? worst : undefined;
   const ops = statement === undefined ? suspectsOf(report) : [];
   const hasSuspect = ops.length > 0 || statement !== undefined;
+  // An application records its statements as it runs.
+  if (options.application !== undefined) return undefined;
   if (isBrief || !hasSuspect || options.target !== undefined || stopping()) return undefined;
   // A second cluster doubles the memory, so none is built for a failure that is out of reach.
   const { wallSeconds, simulatedSeconds } = report.summary;

@@ -11,13 +11,17 @@ export function nameInProgram(name: string): string {
   return IN_PROGRAM + name;
 }
 
+export function isInProgram(name: string): boolean {
+  return name.startsWith(IN_PROGRAM);
+}
+
 /** Whether a case is defined outside of Wavetank. */
 export function isForeign(name: string): boolean {
-  return isCodeFile(name) || name.startsWith(IN_PROGRAM);
+  return isCodeFile(name) || isInProgram(name);
 }
 
 /** Name of a case in lists, reports and folders. */
 export function labelOf(name: string): string {
   if (isCodeFile(name)) return name.replace(/^.*[\\/]/, '').replace(/\.\w+$/, '');
-  return name.startsWith(IN_PROGRAM) ? name.slice(IN_PROGRAM.length) : name;
+  return isInProgram(name) ? name.slice(IN_PROGRAM.length) : name;
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { CASES } from '../../cases/index.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import { NEMESES } from '../../nemesis/index.ts';
+import { ALL_NEMESES } from '../../nemesis/index.ts';
 import { isCodeFile } from './case-name.ts';
 import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { NONE } from './options.ts';
@@ -65,7 +65,7 @@ function suggestKey(word: string): string | undefined {
 function checkNames({ value, locate }: CheckedYaml<FileValue>): void {
   for (const [key, kind, known] of [
     ['case', 'case', Object.keys(CASES)],
-    ['nemesis', 'nemesis', [...NEMESES.map(({ name }) => name), NONE]],
+    ['nemesis', 'nemesis', [...ALL_NEMESES.map(({ name }) => name), NONE]],
     ['bugs', 'defect', [...Object.keys(BUGS), NONE]],
   ] as const) {
     for (const name of [value[key] ?? []].flat().map(String)) {

@@ -1,4 +1,5 @@
 import { Rng } from '../../cluster/sim/rng.ts';
+import { periodicKills } from '../../nemesis/application.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { MAX_FAULTS, makePlan, type Plan, PlanTooLarge } from '../../nemesis/plan.ts';
 import { count } from '../../reports/wording.ts';
@@ -15,9 +16,12 @@ export function decidePlan(
   nemeses = options.nemeses.flatMap((name) => findNemesis(name) ?? []),
 ): Plan {
   if (options.plan !== undefined) return options.plan;
+  const { killEveryUs } = options.application ?? {};
+  const hasKills = killEveryUs !== undefined && nemeses.length > 0;
   try {
     return makePlan({
       nemeses,
+      background: hasKills ? [periodicKills(killEveryUs)] : [],
       mode: options.nemesisMode,
       topology: topologyFor(options),
       lengthUs: options.runTimeUs,

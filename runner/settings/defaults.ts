@@ -1,3 +1,4 @@
+import type { Deployment } from '../../cases/case-definition.ts';
 import { SECOND_US } from './duration.ts';
 import type { Settings } from './settings.ts';
 
@@ -16,3 +17,14 @@ export const DEFAULTS = {
   target: 'sim',
   out: 'store',
 } as const satisfies Settings;
+
+/** An application notices a fault within seconds, so many short runs find more than a long one. */
+const APPLICATION_DEFAULTS = {
+  ...DEFAULTS,
+  runTimeUs: 60 * SECOND_US,
+  nemeses: ['app_faults'],
+} as const satisfies Settings;
+
+export function defaultsFor(application: Deployment | undefined) {
+  return application === undefined ? DEFAULTS : APPLICATION_DEFAULTS;
+}

@@ -1,3 +1,4 @@
+import type { Deployment } from '../../cases/case-definition.ts';
 import {
   CASES,
   kindNamed,
@@ -7,12 +8,13 @@ import {
 } from '../../cases/index.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
-import { findNemesis, NEMESES } from '../../nemesis/index.ts';
+import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
+import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
 import type { NemesisMode, Plan } from '../../nemesis/plan.ts';
-import { ANY_SIZE, type Topology, topologyOf } from '../../nemesis/targets.ts';
+import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
 import { isOnKubernetes, parseAddress, parseClusterAddress } from './address.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
-import { DEFAULTS } from './defaults.ts';
+import { DEFAULTS, defaultsFor } from './defaults.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed, unknownName } from './suggest.ts';
 import { UsageError } from './usage-error.ts';
@@ -87,11 +89,13 @@ export interface RunOptions {
   readonly passwordFile?: string;
   /** The nodes of a target; absent: those of the simulated cluster. */
   readonly topology?: Topology;
+  /** The processes of an application; absent for any other case. */
+  readonly application?: Deployment;
   /** An explicit plan; absent: generated from the nemeses and the seed. */
   readonly plan?: Plan;
 }
 
-const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
+const NEMESIS_NAMES = ALL_NEMESES.map(({ name }) => name);
 
 /** The value that stands for an empty list of nemeses or seeded defects. */
 export const NONE = 'none';
@@ -101,16 +105,18 @@ export const NONE = 'none';
  * this version cannot run against.
  *
  * @param settings explicit settings; flags already merged over the file
- * @param drawSeed called if no seed was set
+ * @param randomSeed called if no seed was set
+ * @param application given if the case is an application
  */
 export function resolveOptions(
   caseName: string,
   settings: Settings,
   randomSeed: () => string,
+  application?: Deployment,
 ): RunOptions {
   const real = settings.target !== undefined && settings.target !== DEFAULTS.target;
   const merged = {
-    ...DEFAULTS,
+    ...defaultsFor(application),
     // Real servers have full-size memory, so a scale model would test nothing there.
     ...(real ? { preset: 'hot' as const } : {}),
     // Existing servers get no faults unless they are requested.
@@ -119,6 +125,7 @@ export function resolveOptions(
       : {}),
     ...settings,
   };
+  if (application !== undefined) rejectForApplication(settings);
   if (real) rejectSimulationSettings(settings);
   if (isExistingServer(merged.target)) parseAddress(merged.target);
   if (isOnKubernetes(merged.target)) parseClusterAddress(merged.target);
@@ -132,12 +139,7 @@ export function resolveOptions(
   }
   const ours = nemeses.filter((name) => !isCodeFile(name));
   for (const name of ours) oneNamed('nemesis', name, NEMESIS_NAMES);
-  for (const name of ours) {
-    // A nemesis without a target would silently inject nothing.
-    const least = findNemesis(name)?.leastPd ?? 1;
-    if (merged.pd >= least) continue;
-    throw new UsageError(`nemesis ${name} needs ${least} PD members, got ${merged.pd}`);
-  }
+  for (const name of ours) requireTargets(name, merged.pd, application);
   for (const name of bugs) oneNamed('defect', name, Object.keys(BUGS));
   const { runTimeUs, nemesisMode, preset, tidb, tikv, pd, profile } = merged;
   const commit = setAmong(COMMIT_SETTINGS, settings);
@@ -158,7 +160,27 @@ export function resolveOptions(
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(real ? setAmong(['target', 'passwordFile'], settings) : {}),
+    ...(application && { application }),
   };
+}
+
+/** A nemesis without a target would silently inject nothing. */
+function requireTargets(nemesis: string, pd: number, application: Deployment | undefined): void {
+  const least = findNemesis(nemesis)?.leastPd ?? 1;
+  if (pd < least) throw new UsageError(`nemesis ${nemesis} needs ${least} PD members, got ${pd}`);
+  if (application === undefined && APPLICATION_NEMESES.some(({ name }) => name === nemesis)) {
+    throw new UsageError(`nemesis ${nemesis} needs an application: name a case made by defineApp`);
+  }
+}
+
+/** An application runs only on virtual time, and sends its own BEGIN and SET statements. */
+function rejectForApplication(settings: Settings): void {
+  if ((settings.target ?? DEFAULTS.target) !== DEFAULTS.target) {
+    throw new UsageError('an application runs only on the simulated cluster: leave out --target');
+  }
+  const name = CASE_SETTINGS.find((each) => each !== 'concurrency' && settings[each] !== undefined);
+  if (name === undefined) return;
+  throw new UsageError(`--${SETTINGS[name].flag}: an application does not have this option`);
 }
 
 /** The names in a list; `none` alone means an empty list. */
@@ -171,9 +193,11 @@ function listed(setting: 'nemeses' | 'bugs', names: readonly string[]): readonly
 
 /** The nodes that the cluster will have; used before it is created. */
 export function topologyFor(options: RunOptions): Topology {
-  const { tidb, tikv, pd, target, topology } = options;
+  const { tidb, tikv, pd, target, topology, application } = options;
   if (topology !== undefined) return topology;
-  return isOnKubernetes(target) ? ANY_SIZE : topologyOf({ tidb, tikv, pd });
+  if (isOnKubernetes(target)) return ANY_SIZE;
+  const instances = application && { instances: instanceNames(application.instances) };
+  return { ...topologyOf({ tidb, tikv, pd }), ...instances };
 }
 
 /** Names of the options that a case takes. Throws a `UsageError` for a case that does not exist. */

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { formatMemoryMix, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { formatByteSize } from '../../cluster/shared/byte-size.ts';
-import { DEFAULTS } from './defaults.ts';
+import { defaultsFor } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, SIMULATION_SETTINGS } from './options.ts';
 import { formatScale } from './scalar.ts';
@@ -31,7 +31,10 @@ function inAnyFolder(name: SettingName, value: string): string {
 
 /** The seed of a run, and every setting that is not at its default. */
 export function changedSettings(options: RunOptions) {
-  const defaults: Settings = { ...DEFAULTS, scaleDenominator: PRESET_SCALES[options.preset] };
+  const defaults: Settings = {
+    ...defaultsFor(options.application),
+    scaleDenominator: PRESET_SCALES[options.preset],
+  };
   return shownSettings(options).filter(
     ({ name, value }) => value !== printed(name, defaults[name]),
   );

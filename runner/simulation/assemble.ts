@@ -14,6 +14,7 @@ import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { UsageError } from '../settings/usage-error.ts';
+import { type Embedding, isEmbedded } from './embedding.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
 import type { Observer, SimulationInput } from './simulation.ts';
 import { simulated } from './world.ts';
@@ -48,19 +49,27 @@ export function assemble(
     profile,
     scaleDenominator,
     bugs,
-    drain,
+    drain: () => (embedding === undefined ? drain() : embedding.drain()),
+    // An application sends SQL that no test has seen: a crash on it becomes a refusal.
+    ...(options.application && { onBroken: () => {} }),
     variables,
     fastPath: options.fastPath,
     ...(tmpStorageQuota === undefined ? {} : { configuration: { tmpStorageQuota } }),
   });
+  const random = (label: string): Rng => new Rng(seed, label);
+  const workload = simulatedCase(options, cluster, kind);
+  const embedding: Embedding | undefined = isEmbedded(workload)
+    ? workload.embed(cluster, profile, random)
+    : undefined;
   return {
-    ...simulated(cluster),
+    ...simulated(cluster, embedding?.instances),
+    ...(embedding && { embedding }),
     version: profile,
-    case: simulatedCase(options, cluster, kind),
+    case: workload,
     plan: decidePlan(options),
     runTimeUs,
     finishesOnPanic: memory.onPanic === 'finish',
-    random: (label) => new Rng(seed, label),
+    random,
     observer,
   };
 }

@@ -1,3 +1,4 @@
+import { EXAMINED, FINDING } from '../../checker/application/records.ts';
 import { entryOf } from '../../checker/entry-of.ts';
 import type { Op } from '../../checker/history.ts';
 import type { OperationSeries, Series } from '../../reports/model/run-report.ts';
@@ -74,7 +75,7 @@ export class SeriesCollector {
 }
 
 /** Setup and liveness operations of any case, which do not count as load. */
-const HOUSEKEEPING: readonly string[] = ['setup', 'progress'];
+const HOUSEKEEPING: readonly string[] = ['setup', 'progress', FINDING, EXAMINED];
 /** Operations that load and inspect the ledger's table. In other cases `read` counts as load. */
 const LEDGER_HOUSEKEEPING: readonly string[] = ['load', 'admin-check', 'read', 'probe'];
 /** The operation that verifies the database while the workload runs. */

@@ -33,7 +33,11 @@ export async function simulate(input: SimulationInput): Promise<SimulationResult
   // A worker starts inside a Node callback, where ticks run before promises. Without this await, a
   // drain would return before user code has finished.
   await Promise.resolve();
-  return new Simulation(input).run();
+  try {
+    return await new Simulation(input).run();
+  } finally {
+    input.embedding?.release();
+  }
 }
 
 /** The simulation was halted on request: at `haltUs`, or at an earlier invariant violation. */
@@ -104,6 +108,7 @@ class Simulation {
       hash: evidence?.hash() ?? '',
       simulatedUs,
       crashed: ending.crashed,
+      embedding: this.input.embedding,
     };
     const compared = this.checker.compareWithCluster(ending.why === '');
     const scene = this.scene(compared);
@@ -275,6 +280,7 @@ class Simulation {
       this.checker.observeLog(entry);
       observer.log(entry);
     });
+    for (const entry of this.input.embedding?.takeLogs() ?? []) observer.log(entry);
   }
 
   private safety(): Phase | undefined {

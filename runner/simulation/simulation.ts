@@ -19,6 +19,7 @@ import type {
   Scene,
   Series,
 } from '../../reports/model/run-report.ts';
+import type { Embedding } from './embedding.ts';
 import type { Tally } from './series.ts';
 import type { World } from './world.ts';
 
@@ -35,6 +36,8 @@ export interface SimulationInput {
   /** The TiDB version, simulated or real. */
   readonly version: string;
   readonly case: Case;
+  /** Only of an application. */
+  readonly embedding?: Embedding;
   readonly plan: Plan;
   /** Length of the safety phase in µs. */
   readonly runTimeUs: number;
@@ -108,6 +111,8 @@ export interface SimulationResult {
   /** The leader history, if a region or PD invariant was violated. */
   readonly scene?: Scene | undefined;
   readonly truth?: Truth;
+  /** Only of an application. */
+  readonly embedding?: Embedding | undefined;
   /** Number of simulated events; 0 on real servers. */
   readonly events: number;
   /** Trace hash; empty on real servers. */

@@ -2,6 +2,7 @@ import type { CheckResult } from '../../checker/checker.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { Evidence } from '../../cluster/surface.ts';
 import { type FaultHost, simulatedSite } from '../../nemesis/inject/index.ts';
+import type { InstanceSurface } from '../../nemesis/inject/instance-faults.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import type { SeenOutage } from './outages.ts';
 
@@ -34,6 +35,9 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
 }
 
 /** The parts of `SimulationInput` that a simulated cluster provides. */
-export function simulated<C extends World & Evidence & FaultHost>(cluster: C) {
-  return { cluster, evidence: cluster, faults: simulatedSite(cluster) };
+export function simulated<C extends World & Evidence & FaultHost>(
+  cluster: C,
+  instances?: readonly InstanceSurface[],
+) {
+  return { cluster, evidence: cluster, faults: simulatedSite(cluster, instances) };
 }

@@ -27,6 +27,13 @@ const NO_DISK = 'Wavetank does not control their disks';
 const VIA_PD = 'only PD can do this: use pd-ctl';
 const BY_PD = { process: VIA_PD, command: VIA_PD, chaosMesh: VIA_PD, pd: true } as const;
 const FIXED_SERVERS = 'the file has a fixed list of servers';
+const IN_SIMULATION = 'only a simulated application has instances';
+const ON_INSTANCE = {
+  process: IN_SIMULATION,
+  command: IN_SIMULATION,
+  chaosMesh: IN_SIMULATION,
+  sample: {},
+} as const;
 const SOME_PACKETS = { percent: 10, correlation: 0 };
 
 export const FAULT_SUPPORT = {
@@ -99,6 +106,10 @@ export const FAULT_SUPPORT = {
     chaosMesh: 'only TiDB Operator can do this: change the replicas of the cluster',
     sample: { count: 1 },
   },
+  cut: ON_INSTANCE,
+  black_hole: ON_INSTANCE,
+  deadlock: ON_INSTANCE,
+  quota_cancel: ON_INSTANCE,
 } as const satisfies Readonly<Record<FaultName, FaultSupport>>;
 
 type Mechanism = 'process' | 'command' | 'chaosMesh' | 'pd';

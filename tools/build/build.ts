@@ -17,7 +17,12 @@ if (!isLinked) {
   const { buildPages } = await import('./build-page.ts');
   const { bundle } = await import('./bundle.ts');
   const { writeTypes } = await import('./write-types.ts');
-  const entries = { cli: 'cli.ts', library: 'library/index.ts' };
+  const entries = {
+    cli: 'cli.ts',
+    library: 'library/index.ts',
+    app: 'app/index.ts',
+    'app-setup': 'app/setup.ts',
+  };
   await Promise.all([buildPages(), bundle(entries, join(DIST, 'bundle'))]);
   writeTypes(ROOT, join(DIST, 'types'));
   // A TypeScript loader would distort the benchmarks.

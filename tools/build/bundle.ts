@@ -74,6 +74,8 @@ export async function bundle(entries: Record<string, string>, folder: string): P
     format: 'esm',
     target: 'node20',
     banner: { js: REQUIRE },
+    // The TypeScript compiler, which `app/modules/` uses, looks at its own file name.
+    define: { __filename: 'import.meta.filename', __dirname: 'import.meta.dirname' },
     plugins: [FEW_FILES, LAZY_BUILT_INS],
     // Its Node build is CommonJS, which cannot be tree-shaken.
     alias: { yaml: './node_modules/yaml/browser/index.js' },

@@ -5,7 +5,7 @@ import { camelCased } from '../../commands/flags/parse-flags.ts';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 
-const ENTRY = 'library/index.ts';
+const ENTRIES = ['library/index.ts', 'app/index.ts', 'app/setup.ts'];
 const FLAG_FILE = 'library/run-flags.ts';
 const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
 
@@ -17,7 +17,7 @@ const IMPORT = /(from |import\()(['"])(\.[^'"]+)\.ts\2/g;
  */
 export function writeTypes(root: string, folder: string): void {
   rmSync(folder, { recursive: true, force: true });
-  const files = new Set([ENTRY]);
+  const files = new Set(ENTRIES);
   // Iteration over a set also visits the entries that are added meanwhile.
   for (const file of files) {
     const source = readFileSync(join(root, file), 'utf8');

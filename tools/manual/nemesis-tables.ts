@@ -1,21 +1,27 @@
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { FaultKind } from '../../nemesis/fault-kinds.ts';
-import { NEMESES } from '../../nemesis/index.ts';
+import { ALL_NEMESES } from '../../nemesis/index.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
-import { topologyOf } from '../../nemesis/targets.ts';
+import { instanceNames, topologyOf } from '../../nemesis/targets.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import { code, table } from './markdown.ts';
 
 /** Enough rounds to sample every value that a nemesis can generate; the widest range has 1,000. */
 const ROUNDS = 5_000;
-const TOPOLOGY = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
+const TOPOLOGY = { ...topologyOf({ tidb: 2, tikv: 3, pd: 3 }), instances: instanceNames(2) };
+/** Nemeses that only combine others. */
+const MIXES = ['storm', 'app_faults'];
 
 /** Every nemesis, with the faults that it plans and the ranges of their parameters. */
 export function nemesisTable(): string {
-  const rows = NEMESES.map((nemesis) => {
+  const rows = ALL_NEMESES.map((nemesis) => {
     const { name, summary, leastPd } = nemesis;
     const effect = summary + (leastPd === undefined ? '' : `; needs ${leastPd} PD members`);
-    return [code(name), effect, name === 'storm' ? 'those of other nemeses' : faultsOf(nemesis)];
+    return [
+      code(name),
+      effect,
+      MIXES.includes(name) ? 'those of other nemeses' : faultsOf(nemesis),
+    ];
   });
   return table(['nemesis', 'effect', 'faults and their parameters'], rows);
 }

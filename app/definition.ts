@@ -1,0 +1,101 @@
+import type { CaseRandom } from '../cases/case-definition.ts';
+import type { Op } from '../checker/history.ts';
+import type { Breach } from '../checker/rule.ts';
+
+/** One simulated process, as the application's test sees it. */
+export interface Host {
+  /** The address of the database: `DATABASE_URL`. */
+  readonly url: string;
+  /** `setup`, or the name of the instance: `app-0`, `app-1`, … */
+  readonly name: string;
+  /**
+   * Imports a JavaScript or TypeScript file into this process. The file and the project's files
+   * that it imports are evaluated once for each process, so each has its own pool and timers. A
+   * relative path starts at the calling file. For types: `host.import<typeof import('./db.ts')>`.
+   */
+  import<Module = Record<string, unknown>>(file: URL | string): Promise<Module>;
+  /** Sends an HTTP request to the server that this process has started with `listen`. */
+  fetch(path: string | URL, init?: RequestInit): Promise<Response>;
+  /**
+   * Runs real work, such as a test runner's module loader, while virtual time stands still. The
+   * work must not wait for SQL or for a timer.
+   */
+  outside<T>(work: () => Promise<T>): Promise<T>;
+}
+
+/** One request of a client. */
+export interface AppRequest<App> {
+  /** Its name in the history: `pay`. */
+  readonly f: string;
+  /** Its arguments, for the history. */
+  readonly value?: unknown;
+  /**
+   * Calls the application. The request is `ok` if this returns, and `info` (outcome unknown) if it
+   * throws. A `Response` is `ok` below status 400, `fail` below 500, and otherwise `info`.
+   */
+  perform(app: App, host: Host): unknown;
+}
+
+/** A completed request. Its `value` is the result of `perform`, or else the request's own. */
+export interface CompletedRequest extends Op {
+  /** The `value` of the request, whatever `perform` returned. */
+  readonly request: unknown;
+}
+
+/** Runs SQL directly on the cluster. DECIMAL and DOUBLE values are returned as numbers. */
+export type Query = <Row = Record<string, unknown>>(
+  sql: string,
+  params?: readonly (string | number | bigint | null)[],
+) => Promise<Row[]>;
+
+/** A violation: one sentence, or that and the `index` of each request involved. */
+export type CheckResult = Breach | string | undefined | null | false;
+
+/** Responds in place of an external host. `Response.error()` breaks the connection. */
+export type Stub = (request: Request) => Response | Promise<Response>;
+
+/** The built-in checks that an application may violate by design. */
+export type SkippableCheck =
+  | 'no-crash'
+  | 'answers'
+  | 'recovers'
+  | 'no-leaked-connection'
+  | 'no-open-transaction'
+  | 'no-nested-begin';
+
+/** An application, its clients, and its own rule. `App` is the result of `start`. */
+export interface AppDefinition<App> {
+  /** Lower case with dashes. */
+  readonly name: string;
+  /** Number of processes that run the application; default 2. */
+  readonly instances?: number;
+  /** Number of clients, each with one request at a time; default 8. */
+  readonly concurrency?: number;
+  /** Mean pause of a client between two requests; default 1000. */
+  readonly pauseMs?: number;
+  /** Time for background work to finish after the last request; default 30000. */
+  readonly settleMs?: number;
+  /** Mean time between kills of an instance, in addition to those of the nemeses. */
+  readonly killEveryMs?: number;
+  /** External HTTP and HTTPS services, by origin: `https://api.example.com`. */
+  readonly stubs?: Readonly<Record<string, Stub>>;
+  /** Packages with state of their own, which are evaluated for each process like your files. */
+  readonly reload?: readonly string[];
+  /** Built-in checks that do not apply. */
+  readonly skip?: readonly SkippableCheck[];
+  /** Creates the schema and the first rows, in a process of its own and without faults. */
+  setup?(host: Host): unknown;
+  /** Starts an instance: at first, and again after each kill or crash. */
+  start(host: Host): App | Promise<App>;
+  /** Generates the next request. `id` is unique within the run, and counts from 1. */
+  request(random: CaseRandom, id: number): AppRequest<App>;
+  /**
+   * Examines the rows and the history once all faults are healed and the application is idle.
+   * Returns a violation or fails an assertion; returns nothing if all is well.
+   */
+  check?(
+    query: Query,
+    history: readonly CompletedRequest[],
+    // biome-ignore lint/suspicious/noConfusingVoidType: a check that only asserts returns nothing
+  ): CheckResult | void | Promise<CheckResult | void>;
+}

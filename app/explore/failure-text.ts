@@ -1,0 +1,93 @@
+import { resolve } from 'node:path';
+import { inspect } from 'node:util';
+import { camelCased } from '../../commands/flags/parse-flags.ts';
+import type { PlannedOptions } from '../../commands/shrink/failing-run.ts';
+import { sizeOfRun } from '../../commands/shrink/reduce-load.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
+import { describeWait } from '../../reports/text/evidence-text.ts';
+import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { statementLines } from '../../reports/text/statements-text.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
+import { isCodeFile } from '../../runner/settings/case-name.ts';
+import { formatDuration } from '../../runner/settings/duration.ts';
+import { changedSettings } from '../../runner/settings/replay-command.ts';
+import type { PinnedFault } from './request.ts';
+import type { SeedRun } from './seed-runner.ts';
+import type { Shrunk } from './shrink-here.ts';
+
+/** A fix changes the timing of a run, so a pinned plan is tried with this many seeds. */
+const PINNED_SEEDS = 20;
+
+/** The seed, the verdict and the cause. */
+export function headingOf({ options, verdict, check, cause }: SeedRun): string {
+  return `seed ${options.seed} is ${verdict} (${check}): ${oneLine(cause)}`;
+}
+
+/** The size of the smaller run and its cause; nothing if the run was not made smaller. */
+export function shrinkLines({ before, after }: Shrunk, report: RunReport): string[] {
+  if (before === after) return [];
+  return [
+    `Shrunk from ${formatRunSize(sizeOfRun(before))}`,
+    `         to ${formatRunSize(sizeOfRun(after))}:`,
+    oneLine(report.summary.cause),
+  ];
+}
+
+/** The requests involved and their SQL, and the other checks that failed. */
+export function storyLines({ sequence, headline, checks }: RunReport): string[] {
+  const others = checks.filter(
+    ({ name, verdict }) => verdict === 'invalid' && name !== headline?.violated,
+  );
+  const { wait = [], kind, expected = '' } = headline?.evidence ?? {};
+  const isGuess = kind === 'symptom' && expected.includes('suspects');
+  return [
+    ...(isGuess
+      ? ['The check names no request (return { cause, ops }), so these are suspects:']
+      : []),
+    ...(sequence === undefined ? [] : statementLines(sequence)),
+    ...wait.map((link) => oneLine(describeWait(link))),
+    ...others.map(({ name, cause }) => `Also ${name}: ${oneLine(cause)}`),
+  ];
+}
+
+export function reportLines({ summary, commands }: RunReport): string[] {
+  return [
+    ...(summary.report === '' ? [] : [`Report: ${resolve(summary.report)}`]),
+    ...commands.slice(0, 2).map(({ purpose, command }) => `${purpose}: ${command}`),
+  ];
+}
+
+/** The call of `explore` that repeats a run. */
+export function pinLines(options: PlannedOptions, name: string): string[] {
+  const literal = (value: unknown): string =>
+    inspect(value, { breakLength: Infinity, compact: true });
+  const settings = changedSettings(options)
+    .filter((setting) => setting.name !== 'nemeses')
+    .map(
+      ({ flag, value }) =>
+        `${camelCased(flag)}: ${literal(/^\d{1,15}$/.test(value) ? Number(value) : value)}`,
+    );
+  const faults = options.plan.faults.map(
+    ({ atUs, untilUs, fault, target, parameters, nemesis }) => {
+      const [at = '', until = ''] = [atUs, untilUs].map(formatDuration);
+      const given = Object.keys(parameters).length > 0 && { parameters };
+      const pinned: PinnedFault = { at, until, fault, target, ...given, nemesis };
+      return `      ${literal(pinned)},`;
+    },
+  );
+  const application = isCodeFile(options.case) ? literal(name) : camelCased(name);
+  return [
+    'Pin it as a regression test:',
+    '  await explore({',
+    `    case: ${application}, ${settings.join(', ')}, seeds: ${PINNED_SEEDS},`,
+    ...(faults.length === 0 ? ['    plan: [],'] : ['    plan: [', ...faults, '    ],']),
+    '  });',
+  ];
+}
+
+export function paragraphs(...groups: readonly (readonly string[])[]): string {
+  return groups
+    .filter(({ length }) => length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}

@@ -1,0 +1,53 @@
+import { parseFlag, wallMs } from '../../commands/flags/parse-flags.ts';
+import { readRequest } from '../../library/read-request.ts';
+import type { Given } from '../../runner/run/load-definitions.ts';
+import { type RunOptions, topologyFor } from '../../runner/settings/options.ts';
+import { wholeNumber } from '../../runner/settings/scalar.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import type { ExploreRequest } from './request.ts';
+
+const SEEDS = 20;
+const SHRINK_MS = 15_000;
+const NOT_AN_APPLICATION =
+  'explore: "case" must be the result of defineApp, or a file that exports it';
+
+/** A request of `explore`, validated and with its defaults. */
+export interface Exploration {
+  /** Of the first seed. */
+  readonly options: RunOptions;
+  readonly given: Given;
+  readonly out: string;
+  /** The name of the application, or the path of its file. */
+  readonly name: string;
+  readonly seeds: number;
+  readonly shrinkMs: number;
+  readonly confirms: boolean;
+  stopping(): boolean;
+}
+
+/** Throws a `UsageError` for an invalid option. */
+export async function readExploration(request: ExploreRequest): Promise<Exploration> {
+  if (!request?.case) throw new UsageError(NOT_AN_APPLICATION);
+  const { seed, seeds, plan, shrink, confirm = true, ...rest } = request;
+  const file = typeof plan === 'string' && { plan };
+  const { options, given, out } = await readRequest({ ...rest, ...file, seed: seed ?? 1 });
+  if (options.application === undefined) throw new UsageError(NOT_AN_APPLICATION);
+  const count = seeds ?? (seed === undefined ? SEEDS : 1);
+  return {
+    options: typeof plan === 'object' ? await withPlan(options, plan) : options,
+    given,
+    out,
+    name: typeof request.case === 'string' ? request.case : request.case.name,
+    seeds: parseFlag('seeds', wholeNumber(1, 1_000_000), String(count)) ?? SEEDS,
+    shrinkMs: shrink === false ? 0 : (wallMs('shrink', shrink && String(shrink)) ?? SHRINK_MS),
+    confirms: confirm,
+    stopping: () => request.signal?.aborted === true,
+  };
+}
+
+/** The faults are read as a plan file, so both accept the same values. */
+async function withPlan(options: RunOptions, faults: unknown): Promise<RunOptions> {
+  const { readPlan } = await import('../../runner/settings/plan-file.ts');
+  const text = JSON.stringify({ faults });
+  return { ...options, plan: readPlan('plan', text, topologyFor(options), options.runTimeUs) };
+}

@@ -1,0 +1,27 @@
+import { compose, type Verdict } from '../../checker/checker.ts';
+import type { PlannedOptions } from '../../commands/shrink/failing-run.ts';
+import { type Given, loadDefinitions } from '../../runner/run/load-definitions.ts';
+import { drain } from '../../runner/run/run.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
+import { assemble } from '../../runner/simulation/assemble.ts';
+import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
+import { type SimulationResult, UNWATCHED } from '../../runner/simulation/simulation.ts';
+
+/** A run in memory. */
+export interface SeedRun extends Verdict {
+  /** Its options, with the plan that it had. */
+  readonly options: PlannedOptions;
+  readonly result: SimulationResult;
+}
+
+/** Runs one seed in this process, and saves nothing. */
+export async function runSeed(
+  requested: RunOptions,
+  given: Given,
+  stopping: () => boolean,
+): Promise<SeedRun> {
+  const { options, kind } = await loadDefinitions(requested, given);
+  const input = assemble(options, { ...UNWATCHED, stopping }, drain, kind);
+  const result = await simulateOnNode(input);
+  return { ...compose(result.checks), options: { ...options, plan: input.plan }, result };
+}

@@ -1,0 +1,49 @@
+import type { FailingRun, FirstFailing } from '../../commands/shrink/failing-run.ts';
+import { reduce } from '../../commands/shrink/reduce.ts';
+import { failuresIn, findFailure } from '../../runner/run/anomaly.ts';
+import { type Given, kindOf } from '../../runner/run/load-definitions.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { runSeed, type SeedRun } from './seed-runner.ts';
+
+export interface Shrunk {
+  readonly before: FailingRun;
+  readonly after: FailingRun;
+}
+
+/**
+ * The reductions of `wavetank shrink`, with the trials in this process: a definition in a test file
+ * cannot be sent to a worker. Without time, the run is only made explicit.
+ */
+export async function shrinkHere(
+  found: SeedRun,
+  given: Given,
+  isOver: () => boolean,
+): Promise<Shrunk> {
+  const { options } = found;
+  const { concurrency } = (await kindOf(options.case, given.definition)).defaults(options);
+  const caseOverrides = { concurrency, ...options.caseOverrides };
+  const explicit = { ...options, nemeses: [], nemesisMode: DEFAULTS.nemesisMode, caseOverrides };
+  const [anomaly = { check: found.check, rule: '' }] = failuresIn(found.result.checks, 0);
+  const asFailing = ({ options: planned, result }: SeedRun): FailingRun | undefined => {
+    // The check must also decide the verdict, or the report would be about another failure.
+    const failures = failuresIn(result.checks, result.planStartUs).slice(0, 1);
+    const failure = findFailure(anomaly, { failures });
+    const { ok, fail, info } = result.tally.operations;
+    const when = failure?.atUs !== undefined && { violationAtUs: failure.atUs };
+    return failure && { options: planned, operations: ok + fail + info, ...when };
+  };
+  const tried = new Set<string>();
+  const firstFailing: FirstFailing = async (candidates) => {
+    for (const candidate of candidates) {
+      const key = JSON.stringify(candidate);
+      if (isOver()) return undefined;
+      if (tried.has(key)) continue;
+      tried.add(key);
+      const failing = asFailing(await runSeed(candidate, given, isOver));
+      if (failing !== undefined && !isOver()) return failing;
+    }
+    return undefined;
+  };
+  const before = asFailing({ ...found, options: explicit }) ?? { options: explicit, operations: 0 };
+  return { before, after: await reduce(before, firstFailing) };
+}

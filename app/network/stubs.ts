@@ -1,0 +1,36 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { buffer } from 'node:stream/consumers';
+import type { Stub } from '../definition.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import { headersOf } from './fetch.ts';
+import { withoutSharedState } from './listen.ts';
+
+/** Serves the stubs from a process that no fault kills. An error in a stub crashes it. */
+export function serveStubs(process: SimulatedProcess, stubs: Readonly<Record<string, Stub>>): void {
+  for (const [origin, stub] of Object.entries(stubs)) {
+    const server = createServer((message, response) => {
+      withoutSharedState(message, response);
+      respond(stub, origin, message, response).catch((error: unknown) =>
+        process.crash(`failed for ${origin}:`, error),
+      );
+    });
+    process.machine.stubs.set(new URL(origin).hostname, { process, server });
+  }
+}
+
+async function respond(stub: Stub, origin: string, message: IncomingMessage, out: ServerResponse) {
+  const { method = 'GET', url = '/' } = message;
+  const body = await buffer(message).catch(() => undefined);
+  // The client died before its request was complete.
+  if (body === undefined) return;
+  const init = { method, headers: headersOf(message), ...(body.length > 0 && { body }) };
+  const response = await stub(new Request(new URL(url, origin), init));
+  if (!(response instanceof Response)) throw new Error('a stub must return a Response');
+  if (response.type === 'error') out.destroy();
+  else {
+    const content = Buffer.from(await response.arrayBuffer());
+    for (const [name, value] of response.headers) out.appendHeader(name, value);
+    out.statusCode = response.status;
+    out.end(content);
+  }
+}

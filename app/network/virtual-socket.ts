@@ -1,0 +1,137 @@
+import { AsyncResource } from 'node:async_hooks';
+import type { Socket } from 'node:net';
+import { type Scope, scopes, unscoped } from '../node/scope.ts';
+import type { Activity } from '../sql/statement.ts';
+
+/** The other end of a connection. */
+export interface Peer {
+  /** @param request on whose behalf the bytes were written, if that is known */
+  receive(bytes: Buffer, request: Activity | undefined): void;
+  /** No more bytes will come. */
+  receiveEnd(): void;
+  /** The socket was destroyed, or its process has died. */
+  receiveClose(): void;
+}
+
+/**
+ * Replaces the kernel below a real `net.Socket`, so that half-open connections, writes after the
+ * end, and the order of `error`, `end` and `close` are Node's own.
+ */
+export class VirtualSocket {
+  peer: Peer | undefined = undefined;
+  /** Node calls back in the asynchronous context in which the socket was connected. */
+  private readonly context = new AsyncResource('VirtualSocket');
+  /** The request of the latest write. */
+  private request: Activity | undefined;
+  private isCallingBack = false;
+
+  /** @param scope of the socket's events */
+  constructor(
+    private readonly scope: Scope,
+    private readonly socket: Socket,
+    remotePort: number,
+  ) {
+    this.request = scopes.getStore()?.request;
+    const destroy = socket._destroy.bind(socket);
+    const same = (): Socket => socket;
+    const localPort = 49_152;
+    Object.assign(socket, {
+      connecting: true,
+      _read() {},
+      _write: (chunk: Buffer | string, encoding: BufferEncoding, done: () => void) => {
+        this.write(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk));
+        done();
+      },
+      _writev: null,
+      _final: (done: () => void) => {
+        unscoped(() => this.peer?.receiveEnd());
+        done();
+      },
+      _destroy: (error: Error | null, done: (error?: Error | null) => void) => {
+        this.close();
+        destroy(error, done);
+      },
+      resetAndDestroy: () => socket.destroy(),
+      ref: same,
+      unref: same,
+      _peername: { address: '127.0.0.1', family: 'IPv4', port: remotePort },
+      _getsockname: () => ({ address: '127.0.0.1', family: 'IPv4', port: localPort }),
+    });
+    scope.process.onDeath.add(this.die);
+  }
+
+  get isDestroyed(): boolean {
+    return this.socket.destroyed || !this.scope.process.isAlive;
+  }
+
+  connected(): void {
+    this.callBack(() => {
+      Object.assign(this.socket, { connecting: false });
+      this.socket.emit('connect');
+      this.socket.emit('ready');
+    });
+  }
+
+  receive(bytes: Buffer): void {
+    this.callBack(() => this.socket.push(bytes));
+  }
+
+  receiveEnd(): void {
+    this.callBack(() => {
+      this.socket.push(null);
+      this.socket.read(0);
+    });
+  }
+
+  /** Fails the socket with a system error, such as `ECONNRESET`. */
+  fail(syscall: string, code: string, detail = ''): void {
+    this.callBack(() => {
+      const error = new Error(`${syscall} ${code} ${detail}`.trim());
+      this.socket.destroy(Object.assign(error, { code, syscall }));
+    });
+  }
+
+  private write(bytes: Buffer): void {
+    const writer = scopes.getStore();
+    const { process } = this.scope;
+    if (writer !== undefined && writer.process !== process && writer.process.isAlive) {
+      const remedy = 'load the module of its pool with host.import, not with a static import';
+      writer.process.escaped(`a connection of another process (${remedy})`, new Error());
+    }
+    // A driver that writes in reaction to the server continues the request before.
+    if (!this.isCallingBack || writer?.request !== undefined) this.request = writer?.request;
+    this.refreshTimeout();
+    unscoped(() => this.peer?.receive(bytes, this.request));
+  }
+
+  private callBack(emit: () => unknown): void {
+    this.scope.process.post(() => {
+      if (this.socket.destroyed) return;
+      this.refreshTimeout();
+      this.isCallingBack = true;
+      try {
+        this.context.runInAsyncScope(() => scopes.run(this.scope, emit));
+      } finally {
+        this.isCallingBack = false;
+      }
+    });
+  }
+
+  /** Restarts the timer of `socket.setTimeout`. */
+  private refreshTimeout(): void {
+    Reflect.apply(Reflect.get(this.socket, '_unrefTimer'), this.socket, []);
+  }
+
+  private readonly die = (): void => {
+    this.close();
+    // Node's global HTTP agent outlives the process, and would keep the socket.
+    this.socket.emit('agentRemove');
+  };
+
+  private close(): void {
+    const { peer } = this;
+    this.peer = undefined;
+    this.scope.process.onDeath.delete(this.die);
+    unscoped(() => peer?.receiveClose());
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * Every timer of a simulated process is taken over when Node creates it, and fires on virtual time.
+ * `setTimeout` is not replaced, so this also covers a reference that a package took earlier, and the
+ * timers inside Node: `timers/promises`, `AbortSignal.timeout`, `socket.setTimeout`. The objects
+ * stay Node's own. Source of their fields: Node's `lib/internal/timers.js`.
+ */
+import { AsyncResource } from 'node:async_hooks';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import type { Callback } from './patches.ts';
+
+export interface NodeTimeout extends NodeJS.Timeout {
+  /** Null once it is cleared. */
+  _onTimeout: Callback;
+  _idleTimeout: number;
+  _repeat: number | null;
+  _timerArgs?: unknown[];
+}
+
+export interface NodeImmediate {
+  _onImmediate: Callback;
+}
+
+/** The longest delay that Node accepts, 25 days: the real timer never fires. */
+const NEVER_MS = 2 ** 31 - 1;
+
+export function adoptTimeout(owner: SimulatedProcess, timeout: NodeTimeout): void {
+  const delayUs = Math.trunc(timeout._idleTimeout) * 1000;
+  const context = new AsyncResource('VirtualTimeout');
+  let generation = 0;
+  const fire = (): void => {
+    const callback = timeout._onTimeout;
+    if (timeout._repeat === null) {
+      // Takes it off Node's list. The callback is kept, because `refresh` may revive it.
+      clearTimeout(timeout);
+      timeout._onTimeout = callback;
+    } else arm();
+    context.runInAsyncScope(callback, timeout, ...(timeout._timerArgs ?? []));
+  };
+  const arm = (): NodeTimeout => {
+    const armed = ++generation;
+    const isLive = (): boolean => armed === generation && timeout._onTimeout !== null;
+    owner.addTimer(delayUs, { isLive, fire, discard: () => clearTimeout(timeout) });
+    return timeout;
+  };
+  timeout._idleTimeout = NEVER_MS;
+  timeout.refresh = arm;
+  arm();
+}
+
+/** An immediate runs in Node's own loop, which the simulation waits for. */
+export function adoptImmediate(owner: SimulatedProcess, immediate: NodeImmediate): void {
+  const callback = immediate._onImmediate;
+  owner.machine.loop.stir();
+  immediate._onImmediate = (...args) => {
+    const context = new AsyncResource('VirtualImmediate');
+    owner.runImmediate(() => context.runInAsyncScope(callback, immediate, ...args));
+  };
+}

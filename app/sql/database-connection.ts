@@ -1,0 +1,107 @@
+import { serverVersion } from '../../cluster/shared/profiles.ts';
+import type { ProtocolSession } from '../../cluster/shared/session.ts';
+import type { NodeInfo } from '../../cluster/surface.ts';
+import { NONCE_LENGTH, WireConnection } from '../../cluster/wire/index.ts';
+import { DATABASE_HOST } from '../database-url.ts';
+import type { Peer, VirtualSocket } from '../network/virtual-socket.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import { ObservedSession } from './observed-session.ts';
+import type { Activity } from './statement.ts';
+
+/** `root` has no password, so no digest is ever computed. */
+const LOGIN = {
+  account: { user: 'root', password: '', plugin: 'mysql_native_password' },
+  digests: { sha1: () => new Uint8Array(20), sha256: () => new Uint8Array(32) },
+  nonce: new Uint8Array(NONCE_LENGTH).fill(7),
+  peerHost: 'client',
+  statistics: () => '',
+} as const;
+
+/** The database's end of a driver's socket: the MySQL protocol in front of a simulated session. */
+export class DatabaseConnection implements Peer {
+  readonly openedUs: number;
+  /** Undefined until the node has accepted the connection. */
+  session: ObservedSession | undefined = undefined;
+  /** The request on whose behalf the latest bytes were written. */
+  request: Activity | undefined = undefined;
+  private wire: WireConnection | undefined = undefined;
+  private isClosed = false;
+
+  constructor(
+    readonly process: SimulatedProcess,
+    private readonly socket: VirtualSocket,
+  ) {
+    this.openedUs = process.machine.cluster.nowUs();
+    process.faults.pass(() => this.connect());
+  }
+
+  receive(bytes: Buffer, request: Activity | undefined): void {
+    this.process.faults.pass(() => {
+      this.request = request;
+      this.wire?.receive(bytes);
+    });
+  }
+
+  receiveEnd(): void {
+    this.process.faults.pass(() => this.close());
+  }
+
+  receiveClose(): void {
+    this.session?.abandon(this.process.isAlive ? 'closed by the client' : 'the process died');
+    this.receiveEnd();
+  }
+
+  /** Closes the session, and then the socket. */
+  close(): void {
+    this.isClosed = true;
+    this.wire?.close();
+  }
+
+  /** Connections go to the live TiDB nodes in turn, as behind a load balancer. */
+  private connect(): void {
+    const { machine } = this.process;
+    const nodes = machine.cluster.nodes().filter(({ kind }) => kind === 'tidb');
+    const live = nodes.filter(({ alive }) => alive);
+    const node = live[machine.balanced++ % live.length];
+    const refuse = (): void => this.socket.fail('connect', 'ECONNREFUSED', `${DATABASE_HOST}:4000`);
+    if (node === undefined) refuse();
+    else {
+      const opening = machine.cluster.source.connect(nodes.indexOf(node));
+      opening.then((session) => this.process.faults.pass(() => this.open(session, node)), refuse);
+    }
+  }
+
+  private open(session: ProtocolSession, node: NodeInfo): void {
+    if (this.isClosed || this.socket.isDestroyed) {
+      session.close();
+      return;
+    }
+    const { machine } = this.process;
+    const options = {
+      ...LOGIN,
+      version: serverVersion(machine.profile.name),
+      connectionId: session.id,
+    };
+    this.session = new ObservedSession(this, session, node);
+    this.wire = new WireConnection(options, this.session, {
+      send: (bytes) => {
+        this.socket.receive(Buffer.from(bytes));
+        return true;
+      },
+      end: () => this.ended(),
+    });
+    machine.connections.add(this);
+    this.socket.connected();
+    this.wire.open();
+  }
+
+  /** A lost peer ends with FIN or with RST, and drivers treat the two differently. */
+  private ended(): void {
+    const { machine, faults } = this.process;
+    machine.connections.delete(this);
+    const isReset = this.session?.isLost === true && machine.resets.nextInt(2) === 0;
+    faults.pass(() =>
+      isReset ? this.socket.fail('read', 'ECONNRESET') : this.socket.receiveEnd(),
+    );
+  }
+}

@@ -1,0 +1,70 @@
+import type { Parameter } from '../../cluster/shared/datum.ts';
+import { datumText } from '../../cluster/wire/rows.ts';
+import type { SequenceResponse } from '../../reports/model/sequence.ts';
+
+/** A request, or one transaction or statement of background work. */
+export interface Activity {
+  /** `pay #12` once it is in the history; `background work of app-0`. */
+  name: string;
+  /** Its index in the history. */
+  op?: number;
+  readonly statements: Statement[];
+}
+
+/** A statement of the application, as the database's end of its connection saw it. */
+export interface Statement {
+  readonly atUs: number;
+  readonly instance: string;
+  readonly node: string;
+  readonly connection: number;
+  readonly sql: string;
+  readonly params: readonly Parameter[];
+  readonly activity: Activity;
+  /** Whether it was sent inside a transaction. */
+  readonly inTransaction: boolean;
+  /** Start timestamp of that transaction, if it had something to commit. */
+  readonly startTs: number | undefined;
+  /** Known to the simulation even if the response is lost; absent if its node died first. */
+  effect?: 'not sent' | 'failed' | 'read' | 'wrote';
+  /** The response that the application received; absent while it waits. */
+  response?: SequenceResponse;
+}
+
+/** Comments that tracing libraries put before a statement. */
+const COMMENTS = /^(?:\s|\(|\/\*.*?\*\/|(?:--|#)[^\n]*\n)*/s;
+
+export type StatementKind = 'begin' | 'commit' | 'rollback' | 'locking' | 'query' | 'other';
+
+export function kindOf(sql: string): StatementKind {
+  const text = sql.replace(COMMENTS, '');
+  if (/^(?:begin|start\s+transaction)\b/i.test(text)) return 'begin';
+  if (/^commit\b/i.test(text)) return 'commit';
+  if (/^rollback\b(?!\s+(?:work\s+)?to\b)/i.test(text)) return 'rollback';
+  if (/^(?:insert|update|delete|replace)\b/i.test(text)) return 'locking';
+  if (!/^(?:select|with)\b/i.test(text) || !/\bfrom\b/i.test(text)) return 'other';
+  return /\bfor\s+update\b(?!.*\b(?:nowait|skip\s+locked)\b)/is.test(text) ? 'locking' : 'query';
+}
+
+/** The statement without its values, by which two executions are recognized as the same. */
+export function shapeOf(sql: string): string {
+  return sql.replace(/'(?:[^'\\]|\\.)*'|\b\d+\b/gs, '?');
+}
+
+export function parameterText(value: Parameter): string {
+  if (value === null) return 'NULL';
+  if (typeof value === 'string') return `'${value}'`;
+  return typeof value === 'object' && 'hex' in value ? `x'${value.hex}'` : datumText(value);
+}
+
+/** Longer statements are truncated in findings. */
+const TEXT_CHARS = 300;
+
+/** The statement on one line, with the values of its placeholders. */
+export function textOf({ sql, params }: Pick<Statement, 'sql' | 'params'>): string {
+  const values = params.map(parameterText);
+  const filled = sql.replace(/'(?:[^'\\]|\\.)*'|\?/gs, (part) =>
+    part === '?' ? (values.shift() ?? part) : part,
+  );
+  const line = filled.replace(/\s+/g, ' ').trim();
+  return line.length > TEXT_CHARS ? `${line.slice(0, TEXT_CHARS)}…` : line;
+}

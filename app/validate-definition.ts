@@ -1,0 +1,74 @@
+import { problemOfCase } from '../cases/case-definition.ts';
+import { unknownName } from '../runner/settings/suggest.ts';
+import type { AppDefinition, SkippableCheck } from './definition.ts';
+
+const SKIPPABLE: readonly SkippableCheck[] = [
+  'no-crash',
+  'answers',
+  'recovers',
+  'no-leaked-connection',
+  'no-open-transaction',
+  'no-nested-begin',
+];
+
+interface Rule {
+  readonly expected: string;
+  readonly isRequired?: true;
+  accepts(value: unknown): boolean;
+}
+
+const FUNCTION: Rule = { expected: 'a function', accepts: (value) => typeof value === 'function' };
+const HOUR_MS = 3_600_000;
+
+const RULES: Readonly<Record<Exclude<keyof AppDefinition<unknown>, 'name'>, Rule>> = {
+  instances: integer(1, 64),
+  concurrency: integer(1, 10_000),
+  pauseMs: integer(0, 60_000),
+  settleMs: integer(0, HOUR_MS),
+  killEveryMs: integer(1, 24 * HOUR_MS),
+  stubs: {
+    expected: "an object with a function for each origin, such as 'https://api.example.com'",
+    accepts: (value) =>
+      typeof value === 'object' &&
+      Object.entries(value ?? {}).every(([key, stub]) => isOrigin(key) && FUNCTION.accepts(stub)),
+  },
+  reload: listOf('package names', (name) => typeof name === 'string'),
+  skip: listOf(SKIPPABLE.join(', '), (name) => SKIPPABLE.some((known) => known === name)),
+  setup: FUNCTION,
+  start: { ...FUNCTION, isRequired: true },
+  request: { ...FUNCTION, isRequired: true },
+  check: FUNCTION,
+};
+
+/** Why a value is not the definition of an application; empty if it is one. */
+export function problemOfApp(definition: unknown): string {
+  if (typeof definition !== 'object' || definition === null) return problemOfCase(definition);
+  const members: Readonly<Record<string, unknown>> = { ...definition };
+  const { name, ...rest } = members;
+  const unknown = Object.keys(rest).find((member) => !Object.hasOwn(RULES, member));
+  if (unknown !== undefined) return unknownName('member', unknown, Object.keys(RULES)).message;
+  for (const [member, { expected, isRequired, accepts }] of Object.entries(RULES)) {
+    const value = members[member];
+    if (value === undefined ? isRequired : !accepts(value))
+      return `"${member}" must be ${expected}`;
+  }
+  return problemOfCase({ name, caseKind: {} });
+}
+
+function integer(min: number, max: number): Rule {
+  return {
+    expected: `an integer from ${min} to ${max}`,
+    accepts: (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
+  };
+}
+
+function listOf(items: string, accepts: (item: unknown) => boolean): Rule {
+  return {
+    expected: `a list of ${items}`,
+    accepts: (value) => Array.isArray(value) && value.every(accepts),
+  };
+}
+
+function isOrigin(text: string): boolean {
+  return /^https?:\/\/[^/?#]+\/?$/.test(text) && URL.canParse(text);
+}

@@ -1,0 +1,206 @@
+import type { CaseContext, CaseRandom } from '../../cases/index.ts';
+import type { ExaminedRecord } from '../../checker/application/records.ts';
+import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
+import type { Profile } from '../../cluster/shared/profiles.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import type { SimulatedCluster } from '../../cluster/surface.ts';
+import { instanceNames } from '../../nemesis/targets.ts';
+import type { LogLine } from '../../reports/model/run-report.ts';
+import type { SequenceEvent } from '../../reports/model/sequence.ts';
+import type { Embedding } from '../../runner/simulation/embedding.ts';
+import type { AppRequest } from '../definition.ts';
+import { serveStubs } from '../network/stubs.ts';
+import { interceptNode } from '../node/interception.ts';
+import { scopes } from '../node/scope.ts';
+import { Machine } from '../runtime/machine.ts';
+import { type Crash, SimulatedProcess, TEST_PROCESS } from '../runtime/process.ts';
+import type { CompleteDefinition } from './app-case.ts';
+import { Client } from './client.ts';
+import { crashed } from './client-findings.ts';
+import { checkClients, checkConnections, checkTransactions } from './final-checks.ts';
+import { hostOf } from './host.ts';
+import { Instance } from './instance.ts';
+import { Observations } from './observations.ts';
+import { runOwnCheck } from './own-check.ts';
+
+/** Limit of `setup`, of `start`, of `check`, and of the recovery after the last fault. */
+const BOUND_US = 300 * SECOND_US;
+/** A failed statement within this time before a crash is shown with it. */
+const RECENT_US = SECOND_US;
+
+/** One run of an application: its processes, its clients, and the order of its checks. */
+export class AppRun<App> implements Embedding {
+  readonly instances: readonly Instance<App>[];
+  readonly observations: Observations;
+  readonly machine: Machine;
+  /** Runs the code of the definition itself: `request`, the stubs and `check`. */
+  private readonly test: SimulatedProcess;
+  /** Rejects if that code crashes. */
+  private readonly testFailure: Promise<never>;
+  private clients: readonly Client<App>[] = [];
+  private clientsDone: Promise<unknown> = Promise.resolve();
+  private requests = 0;
+  private restoreNode: (() => void) | undefined = undefined;
+
+  constructor(
+    private readonly definition: CompleteDefinition<App>,
+    private readonly cluster: SimulatedCluster,
+    profile: Profile,
+    random: (label: string) => CaseRandom,
+  ) {
+    this.observations = new Observations(cluster, definition.skip ?? []);
+    this.machine = new Machine(cluster, profile, random, this.observations);
+    this.instances = instanceNames(definition.instances).map(
+      (name) => new Instance(this.machine, name, definition, (crash) => this.crashed(name, crash)),
+    );
+    this.test = new SimulatedProcess(this.machine, TEST_PROCESS);
+    this.testFailure = new Promise((_, reject) =>
+      this.test.onDeath.add((crash) => reject(`the test's own code ${crash?.cause}`)),
+    );
+    this.testFailure.catch(() => {});
+  }
+
+  drain(): Promise<void> {
+    return this.machine.loop.drain();
+  }
+
+  takeLogs(): readonly LogLine[] {
+    return this.machine.takeLogs();
+  }
+
+  eventsOf(check: string): readonly SequenceEvent[] {
+    return this.observations.eventsOf(check);
+  }
+
+  release(): void {
+    this.machine.stop();
+    this.restoreNode?.();
+    this.restoreNode = undefined;
+  }
+
+  async setup(ctx: CaseContext): Promise<void> {
+    const { definition, observations } = this;
+    observations.ctx = ctx;
+    this.restoreNode = interceptNode();
+    if (new Date(VIRTUAL_EPOCH_US / 1000).getTimezoneOffset() !== 0) {
+      observations.unrepeatable(
+        'a worker thread cannot set its time zone: start the tests with TZ=UTC',
+      );
+    }
+    // Drivers would time out while a new cluster elects its leaders.
+    const session = await ctx.source.connect();
+    await session.execute('BEGIN; ROLLBACK');
+    session.close();
+    serveStubs(this.test, definition.stubs ?? {});
+    const process = new SimulatedProcess(this.machine, 'setup');
+    const host = hostOf(process, definition.reload);
+    try {
+      await this.bounded(
+        'setup',
+        process.call(() => definition.setup?.(host)),
+      );
+      process.kill();
+      for (const each of this.instances) await this.bounded(`start of ${each.name}`, each.start());
+    } catch (error) {
+      throw observations.refusal ?? error;
+    }
+    this.machine.watchNodes();
+  }
+
+  async run(ctx: CaseContext, untilUs: number): Promise<void> {
+    const { definition, instances, observations } = this;
+    this.clients = Array.from({ length: definition.concurrency }, (_, number) => {
+      return new Client(ctx, {
+        number,
+        instance: instances[number % instances.length] as Instance<App>,
+        pauseUs: definition.pauseMs * 1000,
+        observations,
+        nextRequest: (random) => this.nextRequest(random),
+      });
+    });
+    this.clientsDone = Promise.all(this.clients.map((client) => client.run()));
+    await Promise.race([this.clientsDone, this.testFailure, ctx.sleepUs(untilUs - ctx.nowUs())]);
+  }
+
+  async finish(ctx: CaseContext): Promise<void> {
+    const { definition, observations, machine, clients, instances } = this;
+    for (const client of clients) client.healedUs = ctx.nowUs();
+    await Promise.race([this.clientsDone, this.testFailure, ctx.sleepUs(BOUND_US)]);
+    for (const client of clients) client.stop();
+    checkClients(clients, machine, observations);
+    await Promise.race([this.testFailure, ctx.sleepUs(definition.settleMs * 1000)]);
+    await checkTransactions(machine, observations);
+    const examined = this.examined();
+    await this.checkRows();
+    const random = ctx.rng('app/probe');
+    const isProbed =
+      clients.every(({ hasRecovered }) => hasRecovered) &&
+      !definition.skip?.includes('no-leaked-connection');
+    const cases = isProbed
+      ? await checkConnections(instances, observations, () => this.nextRequest(random))
+      : 0;
+    for (const instance of instances) instance.kill();
+    await ctx.sleepUs(SECOND_US);
+    observations.conclude({ ...examined, 'no-leaked-connection': { cases } });
+  }
+
+  private examined(): ExaminedRecord {
+    const { statements, transactions, history, unreached } = this.observations;
+    // Neither the test's own process nor that of the setup is an instance.
+    const processes = { cases: this.machine.lives - 2 };
+    const refused = unreached.size > 0 && {
+      note: `refused connections to ${[...unreached].join('; ')}`,
+    };
+    const hasCheck = this.definition.check !== undefined;
+    return {
+      sql: { cases: statements.length },
+      repeatable: { ...processes, ...refused },
+      'no-crash': processes,
+      answers: { cases: history.length },
+      recovers: { cases: this.clients.length },
+      'no-open-transaction': { cases: transactions },
+      'no-nested-begin': { cases: transactions },
+      check: hasCheck ? { cases: history.length } : { cases: 0, note: 'the definition has none' },
+    };
+  }
+
+  /** Runs in a simulated process, so that `Math.random` and `Date` follow the seed here too. */
+  private nextRequest(random: CaseRandom): AppRequest<App> {
+    const request = scopes.run({ process: this.test }, () =>
+      this.definition.request(random, ++this.requests),
+    );
+    if (typeof request?.f === 'string' && typeof request.perform === 'function') return request;
+    throw new Error('"request" must return an object with a name "f" and a function "perform"');
+  }
+
+  private async bounded(name: string, work: Promise<unknown>): Promise<void> {
+    const late = this.cluster.sleep(BOUND_US).then(() => false);
+    if (await Promise.race([work.then(() => true), late, this.testFailure])) return;
+    throw new Error(`the ${name} did not return within 5 min of virtual time`);
+  }
+
+  private crashed(instance: string, crash: Crash): void {
+    const { observations } = this;
+    if (observations.isProbing) return;
+    const nowUs = this.cluster.nowUs();
+    const failed = observations.statements.findLast(
+      (each) => each.instance === instance && each.response?.outcome !== 'ok',
+    );
+    const isRecent = nowUs - (failed?.response?.atUs ?? nowUs) < RECENT_US;
+    observations.violated(
+      'no-crash',
+      crashed(instance, crash, isRecent ? failed : undefined, nowUs),
+    );
+  }
+
+  /** The instances are suspended meanwhile, so that all queries of the check see the same rows. */
+  private async checkRows(): Promise<void> {
+    const { check } = this.definition;
+    if (check === undefined) return;
+    const processes = this.instances.flatMap(({ process }) => process ?? []);
+    for (const process of processes) process.suspend();
+    await this.cluster.sleep(SECOND_US);
+    await this.bounded('check', runOwnCheck(check, this.test, this.observations));
+    for (const process of processes) process.resume();
+  }
+}

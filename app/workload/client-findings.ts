@@ -1,0 +1,97 @@
+/** The violations that a client experiences. */
+import type { WaitLink } from '../../cluster/shared/evidence.ts';
+import { clockMs } from '../../reports/virtual-time.ts';
+import { counted } from '../../reports/wording.ts';
+import type { Machine } from '../runtime/machine.ts';
+import type { Crash } from '../runtime/process.ts';
+import { type Statement, textOf } from '../sql/statement.ts';
+import type { Client, SentRequest } from './client.ts';
+import { summaryOf } from './connection-findings.ts';
+import type { Violation } from './violation.ts';
+
+/** Idle connections whose last requests are shown. */
+const IDLE_SHOWN = 3;
+
+/** @param failed a statement of the instance that failed just before */
+export function crashed(
+  instance: string,
+  crash: Crash,
+  failed: Statement | undefined,
+  atUs: number,
+): Violation {
+  const activity = crash.request ?? failed?.activity;
+  return {
+    kind: 'cause',
+    atUs,
+    cause: `${instance} ${crash.cause}`,
+    expected: 'the application handles the error and keeps running',
+    observed: `the process ${crash.cause}`,
+    instance,
+    activities: activity === undefined ? [] : [activity],
+  };
+}
+
+export function hung<App>(client: Client<App>, request: SentRequest, machine: Machine): Violation {
+  const { activity, invokedAtUs: sinceUs } = request;
+  const { name: instance, process } = client.options.instance;
+  const last = activity.statements.at(-1);
+  const waiter = `client ${client.options.number}`;
+  const waiting: WaitLink = { waiter, waitsFor: activity.name, on: instance, sinceUs };
+  const base = {
+    kind: 'symptom',
+    atUs: sinceUs,
+    expected: 'every request returns or throws',
+    observed: `no result from ${clockMs(sinceUs)} until ${clockMs(machine.cluster.nowUs())}`,
+    instance,
+    activities: [activity],
+    statement: last,
+    wait: [waiting],
+  } as const;
+  const never = `${activity.name} never returned`;
+  if (last?.response !== undefined)
+    return { ...base, cause: `${never}: its last statement was ${summaryOf(last)}` };
+  if (last !== undefined) {
+    const link = { waiter: instance, waitsFor: textOf(last), on: last.node, sinceUs: last.atUs };
+    return {
+      ...base,
+      cause: `${never}: it still waits for ${summaryOf(last)}`,
+      wait: [waiting, link],
+    };
+  }
+  const idle = machine.connectionsOf(process).flatMap(({ session }) => session?.last ?? []);
+  const [first] = idle;
+  if (first === undefined) return { ...base, cause: `${never}, and sent no SQL` };
+  const held = `${instance} holds ${counted(idle.length, 'connection')}, as with an exhausted pool`;
+  return {
+    ...base,
+    cause: `${never} and sent no SQL, while ${held}; connection ${first.connection} was last used for ${summaryOf(first)}`,
+    activities: [...new Set([activity, ...idle.slice(0, IDLE_SHOWN).map((each) => each.activity)])],
+    statement: first,
+  };
+}
+
+export function notRecovered<App>(client: Client<App>, atUs: number): Violation {
+  const { failure, attempts, healedUs, options } = client;
+  const { name: instance, trouble } = options.instance;
+  const isDown = failure === undefined || attempts === 0;
+  const state = isDown
+    ? `${instance} ${trouble}`
+    : `${failure.activity.name} on ${instance} still fails: ${failure.error}`;
+  const wait = {
+    waiter: `client ${options.number}`,
+    waitsFor: 'a successful request',
+    on: instance,
+    sinceUs: healedUs,
+    ...(!isDown && { attempts, lastError: failure.error }),
+  };
+  return {
+    kind: 'symptom',
+    atUs,
+    cause: `5 min after the last fault, ${state}`,
+    expected: 'a request succeeds once the database is healthy',
+    observed: isDown ? state : `${counted(attempts, 'request')} in a row threw`,
+    instance,
+    activities: isDown ? [] : [failure.activity],
+    wait: [wait],
+  };
+}

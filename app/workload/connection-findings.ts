@@ -1,0 +1,57 @@
+/** The violations that are found on a connection. */
+import { shortened } from '../../reports/text/terminal.ts';
+import { clockMs, span } from '../../reports/virtual-time.ts';
+import { type Statement, textOf } from '../sql/statement.ts';
+import type { Violation } from './violation.ts';
+
+export function nestedBegin(statement: Statement, open: Statement): Violation {
+  const { instance, connection, activity, atUs, startTs } = statement;
+  const isOwn = open.activity === activity;
+  const whose = isOwn
+    ? 'its own transaction'
+    : `the transaction that ${open.activity.name} left open`;
+  const effect = startTs === undefined ? 'ends it' : 'commits its writes';
+  return {
+    kind: 'cause',
+    atUs,
+    cause: `${instance} sent ${textOf(statement)} inside ${whose} on connection ${connection}, which ${effect}`,
+    expected: 'COMMIT or ROLLBACK before the next BEGIN',
+    observed: `BEGIN in a transaction that was open since ${clockMs(open.atUs)}`,
+    activities: [...new Set([open.activity, activity])],
+    statement,
+  };
+}
+
+export function openTransaction(begin: Statement, last: Statement, nowUs: number): Violation {
+  const { instance, connection, activity, atUs } = begin;
+  const statement = activity.statements.findLast((each) => each.connection === connection) ?? last;
+  return {
+    kind: 'cause',
+    atUs: statement.atUs,
+    cause: `${activity.name} left a transaction open on connection ${connection} of ${instance}, after ${summaryOf(statement)}`,
+    expected: 'COMMIT or ROLLBACK on every path',
+    observed: `the transaction was still open ${span(nowUs - atUs)} after it began`,
+    activities: [...new Set([activity, last.activity])],
+    statement,
+  };
+}
+
+export function leakedConnection(last: Statement, replacements: number): Violation {
+  const { instance, connection, activity, atUs } = last;
+  return {
+    kind: 'symptom',
+    atUs,
+    cause: `${instance} leaked connection ${connection}, last used by ${activity.name} for ${summaryOf(last)}`,
+    expected: 'the connection is released to its pool, or closed',
+    observed: `it stayed open and unused while ${replacements} later requests each opened a new one`,
+    activities: [activity],
+    statement: last,
+  };
+}
+
+/** `UPDATE … → 1213 Deadlock found …`. */
+export function summaryOf(statement: Statement): string {
+  const { response } = statement;
+  const result = response === undefined || response.outcome === 'ok' ? '' : ` → ${response.text}`;
+  return shortened(textOf(statement), 80) + shortened(result, 60);
+}

@@ -1,0 +1,74 @@
+import { messageOf } from '../../checker/error-message.ts';
+import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import type { InstanceSurface } from '../../nemesis/inject/instance-faults.ts';
+import type { AppDefinition, Host } from '../definition.ts';
+import type { Machine } from '../runtime/machine.ts';
+import { type Crash, SimulatedProcess } from '../runtime/process.ts';
+import { ConnectionFaults } from '../sql/connection-faults.ts';
+import { hostOf } from './host.ts';
+
+/** Time between the end of a process and the next start. */
+const RESTART_US = SECOND_US;
+const STARTING = 'has not finished its start';
+
+/** A process whose `start` has returned. */
+export interface Running<App> {
+  readonly process: SimulatedProcess;
+  readonly host: Host;
+  readonly app: App;
+}
+
+/** One instance of the application, with a supervisor that restarts it. */
+export class Instance<App> implements InstanceSurface {
+  readonly connections: ConnectionFaults;
+  isKilled = false;
+  /** The latest process, which may be dead. */
+  process: SimulatedProcess | undefined = undefined;
+  running: Running<App> | undefined = undefined;
+  /** Why it is not running, as a clause. */
+  trouble = STARTING;
+
+  constructor(
+    private readonly machine: Machine,
+    readonly name: string,
+    private readonly definition: AppDefinition<App>,
+    private readonly onCrash: (crash: Crash) => void,
+  ) {
+    this.connections = new ConnectionFaults(machine, name);
+  }
+
+  /** Rejects if `start` fails. That is no crash: an instance may refuse to start without SQL. */
+  async start(): Promise<void> {
+    const { machine, definition } = this;
+    const process = new SimulatedProcess(machine, this.name, this.connections);
+    this.process = process;
+    process.onDeath.add((crash) => {
+      if (crash !== undefined && this.running !== undefined) this.onCrash(crash);
+      this.running = undefined;
+      void machine.cluster.sleep(RESTART_US).then(() => {
+        if (this.process === process && !this.isKilled) this.restart();
+      });
+    });
+    const host = hostOf(process, definition.reload);
+    try {
+      const app = await process.call(() => definition.start(host));
+      if (process.isAlive) this.running = { process, host, app };
+      this.trouble = STARTING;
+    } catch (error) {
+      if (!this.isKilled) this.trouble = `fails to start: ${messageOf(error)}`;
+      process.kill();
+      throw error;
+    }
+  }
+
+  kill(): void {
+    this.isKilled = true;
+    this.process?.kill();
+  }
+
+  restart(): void {
+    this.isKilled = false;
+    // The supervisor tries again, and `app.recovers` reports an instance that never starts.
+    this.start().catch(() => {});
+  }
+}

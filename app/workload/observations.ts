@@ -1,0 +1,121 @@
+import type { CaseContext } from '../../cases/case.ts';
+import {
+  type ApplicationCheck,
+  EXAMINED,
+  type ExaminedRecord,
+  FINDING,
+  type FindingRecord,
+} from '../../checker/application/records.ts';
+import type { Op } from '../../checker/history.ts';
+import type { SimulatedCluster } from '../../cluster/surface.ts';
+import type { SequenceEvent } from '../../reports/model/sequence.ts';
+import type { CompletedRequest } from '../definition.ts';
+import { unscoped } from '../node/scope.ts';
+import { addToTrace, type MachineObserver } from '../runtime/machine.ts';
+import { type Activity, kindOf, type Statement, textOf } from '../sql/statement.ts';
+import { nestedBegin } from './connection-findings.ts';
+import { eventsOf, findingOf, type Violation } from './violation.ts';
+
+/** Collects the requests, statements and findings of a run, and records them in its history. */
+export class Observations implements MachineObserver {
+  readonly history: CompletedRequest[] = [];
+  readonly statements: Statement[] = [];
+  /** The requests, by their index in the history. */
+  readonly activities = new Map<number, Activity>();
+  /** Addresses outside the simulation that the application tried to reach, with source lines. */
+  readonly unreached = new Set<string>();
+  transactions = 0;
+  /** The first statement that the simulator refused, as a sentence. */
+  refusal: string | undefined = undefined;
+  /** Set when the leak probe starts to disturb the application, whose reactions are no findings. */
+  isProbing = false;
+  /** Set by `setup`. */
+  ctx: CaseContext | undefined = undefined;
+  private readonly violations = new Map<ApplicationCheck, Violation | undefined>();
+  private recorded = 0;
+
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    private readonly skipped: readonly ApplicationCheck[],
+  ) {}
+
+  statement(statement: Statement, begin: Statement | undefined): void {
+    this.statements.push(statement);
+    if (kindOf(statement.sql) !== 'begin') return;
+    this.transactions++;
+    // Without autocommit, a read also opens a transaction, which a BEGIN ends without harm.
+    const isNested = begin && (kindOf(begin.sql) === 'begin' || statement.startTs !== undefined);
+    if (!isNested || !statement.inTransaction || this.isProbing) return;
+    this.violated('no-nested-begin', nestedBegin(statement, begin));
+  }
+
+  refused(sql: string, clause: string): void {
+    this.refusal ??= `Wavetank does not simulate ${clause}, in: ${textOf({ sql, params: [] })}`;
+    this.doubt('sql', this.refusal);
+  }
+
+  unrepeatable(cause: string): void {
+    this.doubt('repeatable', `the run may not repeat: ${cause}`);
+  }
+
+  unreachable(address: string): void {
+    this.unreached.add(address);
+  }
+
+  completed(op: Omit<CompletedRequest, 'index' | 'completedAtUs'>, activity: Activity): void {
+    const { request: _, ...plain } = op;
+    const value = inJson(op.value);
+    const index = this.record({ ...plain, value });
+    addToTrace(this.cluster, `${op.f} ${op.outcome} ${JSON.stringify(value)}`);
+    this.history.push({ ...op, index, completedAtUs: this.cluster.nowUs() });
+    this.activities.set(index, Object.assign(activity, { name: `${op.f} #${index}`, op: index }));
+  }
+
+  /** Only the first violation of a check is kept, because later ones tend to follow from it. */
+  violated(check: ApplicationCheck, violation: Violation): void {
+    if (this.violations.has(check) || this.skipped.includes(check)) return;
+    this.violations.set(check, violation);
+    const { atUs } = violation;
+    this.recordFinding({ check, atUs, violation: findingOf(violation, this.cluster.truth) });
+  }
+
+  doubt(check: ApplicationCheck, doubt: string): void {
+    if (this.violations.has(check) || this.skipped.includes(check)) return;
+    this.violations.set(check, undefined);
+    this.recordFinding({ check, doubt });
+  }
+
+  conclude(examined: ExaminedRecord): void {
+    const skipped = this.skipped.map((check) => [check, { cases: 0, note: 'listed in "skip"' }]);
+    this.recordOwn(EXAMINED, { ...examined, ...Object.fromEntries(skipped) });
+  }
+
+  eventsOf(check: string): SequenceEvent[] {
+    const [, violation] = [...this.violations].find(([name]) => `app.${name}` === check) ?? [];
+    return violation === undefined ? [] : eventsOf(violation, this.cluster.truth);
+  }
+
+  private recordFinding(record: FindingRecord): void {
+    this.recordOwn(FINDING, record);
+  }
+
+  private recordOwn(f: string, value: unknown): void {
+    this.record({ process: 0, f, outcome: 'ok', value, invokedAtUs: this.cluster.nowUs() });
+  }
+
+  /** Returns the index of the operation. */
+  private record(op: Omit<Op, 'index' | 'completedAtUs'>): number {
+    unscoped(() => this.ctx?.history.record({ ...op, completedAtUs: this.cluster.nowUs() }));
+    return this.recorded++;
+  }
+}
+
+/** A copy for the history on disk. A result may be a model of an ORM, with cycles. */
+function inJson(value: unknown): unknown {
+  try {
+    const replace = (_: string, part: unknown) => (typeof part === 'bigint' ? String(part) : part);
+    return JSON.parse(JSON.stringify(value, replace) ?? 'null');
+  } catch {
+    return Object.prototype.toString.call(value);
+  }
+}

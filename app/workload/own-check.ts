@@ -1,0 +1,122 @@
+/** Runs the `check` of an application's definition. */
+import { messageOf } from '../../checker/error-message.ts';
+import type { Breach } from '../../checker/rule.ts';
+import type { Datum } from '../../cluster/shared/datum.ts';
+import { refusedClause, SqlError } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import type { SimulatedCluster } from '../../cluster/surface.ts';
+import { datumText } from '../../cluster/wire/rows.ts';
+import type { AppDefinition, Query } from '../definition.ts';
+import { unscoped } from '../node/scope.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import type { Activity, Statement } from '../sql/statement.ts';
+import type { Observations } from './observations.ts';
+import { roleOf, turningPoint, type Violation } from './violation.ts';
+
+/** Requests whose statements are shown. */
+const ACTIVITIES_MAX = 4;
+
+export async function runOwnCheck(
+  check: NonNullable<AppDefinition<unknown>['check']>,
+  process: SimulatedProcess,
+  observations: Observations,
+): Promise<void> {
+  const { cluster } = process.machine;
+  const session = await cluster.source.connect();
+  try {
+    const query = queryOn(session, observations);
+    const result = process.call(() => check(query, observations.history));
+    const breach = breachIn(await result.catch(failedAssertion));
+    if (breach) observations.violated('check', violationOf(breach, observations, cluster));
+  } catch (error) {
+    observations.doubt('check', `the application's check failed: ${messageOf(error)}`);
+  } finally {
+    session.close();
+  }
+}
+
+function queryOn(session: Session, observations: Observations): Query {
+  return async <Row>(...[sql, params]: Parameters<Query>) => {
+    const values = params?.map((value) =>
+      typeof value === 'number' && !Number.isInteger(value)
+        ? ({ kind: 'real', value } as const)
+        : value,
+    );
+    const { columns, rows } = await unscoped(() => session.execute(sql, values)).catch((error) => {
+      const clause = error instanceof SqlError ? refusedClause(error) : undefined;
+      if (clause !== undefined) observations.refused(sql, clause);
+      throw error;
+    });
+    const entries = rows.map((row) => columns.map((name, i) => [name, plain(row[i])]));
+    return entries.map((row) => Object.fromEntries(row) as Row);
+  };
+}
+
+function plain(value: Datum = null): unknown {
+  return typeof value === 'object' && value !== null ? Number(datumText(value)) : value;
+}
+
+/** An assertion of Vitest, Chai or `node:assert` is a violation; any other error is a defect. */
+function failedAssertion(error: unknown): string {
+  if (Object(error).name !== 'AssertionError') throw error;
+  return messageOf(error).replace(/\s+/g, ' ');
+}
+
+function breachIn(result: unknown): Breach | undefined {
+  // `() => expect(…).toBe(…)` returns Chai's assertion after it has passed.
+  if (!result || Object(result).__flags !== undefined) return undefined;
+  if (typeof result === 'string') return { cause: result };
+  if (typeof Object(result).cause === 'string') return result as Breach;
+  throw new Error('it must return nothing, a string or { cause, ops }');
+}
+
+function violationOf(
+  breach: Breach,
+  observations: Observations,
+  cluster: SimulatedCluster,
+): Violation {
+  const { cause, ops = [] } = breach;
+  const { truth } = cluster;
+  const named = ops.flatMap((index) => observations.activities.get(index) ?? []);
+  const base = {
+    kind: 'symptom',
+    expected: "the application's check passes",
+    observed: cause,
+  } as const;
+  if (named.length === 0) {
+    const expected = `${base.expected}; it names no request, so the latest suspects are shown`;
+    const activities = suspects(observations.statements);
+    return { ...base, expected, cause, atUs: cluster.nowUs(), activities };
+  }
+  const activities = named.slice(0, ACTIVITIES_MAX);
+  const [statement] = activities.flatMap((activity) => turningPoint(activity, truth) ?? []);
+  const course = statement && `; ${statement.activity.name} ${roleOf(statement.activity, truth)}`;
+  const last = observations.history.findLast(({ index }) => ops.includes(index));
+  const atUs = last?.completedAtUs ?? cluster.nowUs();
+  return { ...base, cause: cause + (course ?? ''), atUs, activities, statement };
+}
+
+/** The latest writers that met a failure or overlapped with another; or else the latest ones. */
+function suspects(statements: readonly Statement[]): Activity[] {
+  const writes = statements.filter(
+    ({ effect, instance }) => effect === 'wrote' && instance !== 'setup',
+  );
+  const writers = [...new Set(writes.map(({ activity }) => activity))];
+  writers.sort((a, b) => startOf(a) - startOf(b));
+  const disturbed = writers.filter(
+    (activity, i) =>
+      activity.statements.some(({ response }) => response?.outcome !== 'ok') ||
+      overlap(writers[i - 1], activity) ||
+      overlap(activity, writers[i + 1]),
+  );
+  return (disturbed.length > 0 ? disturbed : writers).slice(-ACTIVITIES_MAX);
+}
+
+function startOf({ statements: [first] }: Activity): number {
+  return first?.atUs ?? 0;
+}
+
+function overlap(earlier: Activity | undefined, later: Activity | undefined): boolean {
+  const endUs = earlier?.statements.at(-1)?.response?.atUs;
+  return later !== undefined && endUs !== undefined && startOf(later) < endUs;
+}

@@ -1,0 +1,32 @@
+/**
+ * An application is observed as it runs. The observations are recorded in its history, so that a
+ * run that was interrupted keeps its findings, and `wavetank check` gives the same verdict.
+ */
+import type { Finding } from '../check.ts';
+
+/** The checks of an application, without the prefix `app.`. */
+export type ApplicationCheck =
+  | 'no-crash'
+  | 'answers'
+  | 'recovers'
+  | 'no-leaked-connection'
+  | 'no-open-transaction'
+  | 'no-nested-begin'
+  | 'check'
+  | 'sql'
+  | 'repeatable';
+
+/** Name of the operation whose value is a `FindingRecord`. A check has at most one. */
+export const FINDING = 'app-finding';
+
+export type FindingRecord =
+  | { readonly check: ApplicationCheck; readonly violation: Finding; readonly atUs: number }
+  | { readonly check: ApplicationCheck; readonly doubt: string };
+
+/** Name of the last operation, whose value is an `ExaminedRecord`. */
+export const EXAMINED = 'app-examined';
+
+/** For each check that ran, its number of cases and a remark. */
+export type ExaminedRecord = Partial<
+  Record<ApplicationCheck, { readonly cases: number; readonly note?: string }>
+>;

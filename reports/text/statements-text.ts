@@ -1,0 +1,32 @@
+import type { Sequence, SequenceEvent } from '../model/sequence.ts';
+import { clockMs } from '../virtual-time.ts';
+import { counted } from '../wording.ts';
+import { oneLine, shortened } from './terminal.ts';
+
+const SQL_CHARS = 110;
+
+/** The statements and faults of a diagram, one on each line. `>` marks the violating one. */
+export function statementLines({ events, omitted }: Sequence): string[] {
+  const labels = events.map(labelOf);
+  const width = Math.max(...labels.map(({ length }) => length));
+  const lines = events.map((event, i) => {
+    const times = event.repeats === undefined ? '' : ` (${event.repeats} times)`;
+    const columns = [clockMs(event.atUs), labels[i]?.padEnd(width), textOf(event) + times];
+    return `${event.violating ? '>' : ' '} ${columns.join('  ')}`;
+  });
+  return omitted === 0 ? lines : [...lines, `  (${counted(omitted, 'more statement')} not shown)`];
+}
+
+function labelOf(event: SequenceEvent): string {
+  if (!('to' in event)) return event.lane;
+  const name = event.transaction?.replace(/ work of .*/, '') ?? '';
+  return oneLine(
+    `${name}, ${event.lane} → ${event.to} ${event.detail?.replace('connection ', '#')}`,
+  );
+}
+
+function textOf(event: SequenceEvent): string {
+  const text = shortened(oneLine(event.text), SQL_CHARS);
+  if ('to' in event) return `${text} → ${oneLine(event.response?.text ?? 'no response')}`;
+  return event.untilUs === undefined ? text : `fault: ${text} until ${clockMs(event.untilUs)}`;
+}
