@@ -11,7 +11,7 @@ export interface Host {
   /**
    * Imports a JavaScript or TypeScript file into this process. The file and the project's files
    * that it imports are evaluated once for each process, so each has its own pool and timers. A
-   * relative path starts at the calling file. For types: `host.import<typeof import('./db.ts')>`.
+   * relative path starts at the calling file. For types: `host.import<typeof import('./db.js')>`.
    */
   import<Module = Record<string, unknown>>(file: URL | string): Promise<Module>;
   /** Sends an HTTP request to the server that this process has started with `listen`. */
