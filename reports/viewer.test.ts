@@ -65,14 +65,14 @@ describe('the first screen of a failure', () => {
       await textOf(page, '#finding').toMatch(/expectedbalance 106observedbalance 102/);
       await textOf(page, '.lane-names span').toBe('client 3|client 4|tidb-0|tikv-1');
       await textOf(page, '#sequence .violating').toMatch(
-        /violation.*T1UPDATE bank SET balance = 102/,
+        /violation.*#20UPDATE bank SET balance = 102/,
       );
       expect(await isOnScreen(page, '#sequence .violating')).toBe(true);
       expect(await isOnScreen(page, '.command')).toBe(false);
 
       await show(page, sampleFailure({ rows: SAMPLE_ROWS }));
       await textOf(page, '#differences mark').toBe('97|0');
-      await textOf(page, '#differences').toMatch(/2 of 31 differing rows.*observedno such row$/);
+      await textOf(page, '#differences').toMatch(/2 of 31 differing rows.*missingacc17-97$/);
       expect(await isOnScreen(page, '#differences')).toBe(true);
 
       await show(page, sampleFailure({ kind: 'symptom', component: 'unknown', wait: SAMPLE_WAIT }));
@@ -94,7 +94,7 @@ describe('the time cursor', () => {
 
       await page.locator('#statements tbody tr').first().click();
       await textOf(page, '#cursor').toBe('0:07:17.526');
-      await textOf(page, '#sequence .current').toContain('tidb-0 to client 3:T2SELECT→ (100)');
+      await textOf(page, '#sequence .current').toContain('tidb-0 to client 3:#19SELECT→ (100)');
       await textOf(page, '#data-rows').toContain('balance=100');
       await textOf(page, '#logs .current').toContain('conn=21');
       const lines = await Promise.all((await line.all()).map((each) => each.boundingBox()));
@@ -130,7 +130,7 @@ describe('the time cursor', () => {
       await textOf(page, '#cursor').toBe('0:00:00.000');
       await page.keyboard.press('/');
       await page.keyboard.type('conflict, txnStartTS=59');
-      await textOf(page, '#logs .note').toMatch(/^1 of 60 lines/);
+      await textOf(page, '#logs .footnote').toMatch(/^1 of 60 lines/);
       await textOf(page, '#cursor').toBe('0:00:00.000');
       await page.getByRole('slider').press('f');
       await textOf(page, '#cursor').toBe('0:07:26.523');

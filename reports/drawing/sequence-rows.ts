@@ -90,7 +90,7 @@ export function violatingRow(rows: readonly SequenceRow[]): number {
   return rows.findLastIndex(({ event }) => event.violating === true);
 }
 
-/** Names of the transactions, those of the evidence first. The first is shown as T1. */
+/** Names of the transactions, those of the evidence first. */
 export function transactionNames(
   involved: readonly InvolvedTransaction[],
   events: readonly SequenceEvent[],

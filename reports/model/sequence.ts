@@ -44,6 +44,8 @@ export interface SequenceArrow extends EventBase {
   readonly kind: 'operation' | 'statement' | 'rpc' | 'message';
   /** The lane of the receiver. */
   readonly to: string;
+  /** Marks a message that never arrived. */
+  readonly lost?: true;
   /** Absent for a message, and for a request that was still open at the end of the diagram. */
   readonly response?: SequenceResponse;
 }

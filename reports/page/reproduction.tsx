@@ -53,7 +53,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
             <VersionResult column={column} picture={picture} view={view} reach={reach} />
           ))}
           {report.quick && (
-            <p id="quick" class="soft note">
+            <p id="quick" class="footnote">
               This is the quick scenario. {report.quick.join(' ')}
             </p>
           )}

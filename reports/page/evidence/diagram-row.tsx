@@ -38,8 +38,10 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
   if (event.violating) look.push('violating');
   if (isCurrent) look.push('current');
   const route = from === to ? lanes[from]?.name : `${lanes[from]?.name} to ${lanes[to]?.name}`;
-  // The empty side shrinks first, so a long label grows leftwards instead of being cut.
-  const indent = { flexBasis: x(Math.min(from, to)) };
+  // A note is labelled on the side that has more room.
+  const isFlipped = part === 'note' && from + 0.5 > lanes.length * 0.55;
+  if (isFlipped) look.push('flipped');
+  const indent = x(isFlipped ? lanes.length - 1 - from : Math.min(from, to));
   return (
     // biome-ignore lint/a11y/useFocusableInteractive: the list has the focus.
     // biome-ignore lint/a11y/useKeyWithClickEvents: the list handles the keys.
@@ -49,7 +51,7 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
         {isFailure && <b>✗ violation</b>}
       </span>
       <span class="unseen">{route}:</span>
-      <div class="lanes">
+      <div class="lanes" style={{ '--indent': indent }}>
         {row.busy.map((lane) => (
           <i class="busy" style={{ left: x(lane) }} />
         ))}
@@ -61,7 +63,7 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
         ) : (
           <i class="pin" style={{ left: x(from) }} data-symbol={SYMBOLS[event.kind]} />
         )}
-        <span class="indent" style={indent} />
+        <span class="indent" />
         <span class="label">
           <TransactionTag transactions={transactions} name={event.transaction} />
           {labelOf(row)}
@@ -81,14 +83,17 @@ function arrowsOf({ event, part, from, to }: SequenceRow, lanes: number): JSX.El
   if (part === 'response') return <i class={`arrow reply ${forth} ${outcome}`} style={place} />;
   return (
     <>
-      <i class={`arrow ${forth}`} style={place} />
+      <i class={`arrow ${forth} ${isArrow(event) && event.lost ? 'lost' : ''}`} style={place} />
       {part === 'exchange' && <i class={`arrow reply ${back} ${outcome}`} style={place} />}
     </>
   );
 }
 
 function labelOf({ event, part }: SequenceRow): JSX.Element {
-  const { text, repeats = 1 } = event;
+  const { transaction, repeats = 1 } = event;
+  // The tag already names the transaction.
+  const isNamed = event.text.startsWith(`${transaction} `);
+  const text = event.text.slice(isNamed ? transaction?.length : 0);
   const response = isArrow(event) && part !== 'request' ? event.response : undefined;
   // The first word is enough to tell which request a response belongs to.
   const request = part === 'response' ? (text.trim().split(/\s/)[0] ?? '') : short(text);

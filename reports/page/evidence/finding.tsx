@@ -5,7 +5,7 @@ import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
 import type { Run } from '../run/run.ts';
-import { TransactionTag } from './transaction-tag.tsx';
+import { colourOf } from './transaction-tag.tsx';
 
 /** The facts of the violation: expected and observed, where, and which transactions. */
 export function Finding({ report, transactions }: Run): JSX.Element | null {
@@ -23,8 +23,8 @@ export function Finding({ report, transactions }: Run): JSX.Element | null {
   ];
   const roles = transactions.map((name) => (
     <li key={name}>
-      <TransactionTag transactions={transactions} name={name} />
-      <b>{name}</b> {short(evidence.transactions?.find((one) => one.name === name)?.role ?? '')}
+      <span class={`tag ${colourOf(transactions, name)}`}>{name}</span>{' '}
+      {short(evidence.transactions?.find((one) => one.name === name)?.role ?? '')}
     </li>
   ));
   return (

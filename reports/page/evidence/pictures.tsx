@@ -13,13 +13,20 @@ import { WaitChain } from './wait-chain.tsx';
 export function Pictures(run: Run): JSX.Element {
   const { report, view } = run;
   const { firstViolation: first, memory, retraced, checks, headline, sequence } = report;
-  const { rows, wait = [], statement } = headline?.evidence ?? {};
+  const { rows, wait = [], statement, kind, nodes } = headline?.evidence ?? {};
   const { chain } = checks.find(({ name }) => name === headline?.violated) ?? {};
   const culprit = memory?.worst?.isCulprit === true ? memory.worst : undefined;
   const hasSteps = (retraced?.steps.length ?? 0) > 0;
   return (
     <>
-      {wait.length > 0 && <WaitChain links={wait} view={view} nowUs={first?.atUs} />}
+      {wait.length > 0 && (
+        <WaitChain
+          links={wait}
+          view={view}
+          culprit={kind === 'cause' ? nodes?.[0] : undefined}
+          nowUs={first?.atUs}
+        />
+      )}
       {rows && <RowDifferences {...rows} sql={statement?.sql} />}
       {!rows && chain && <AccountEntries {...chain} />}
       {culprit && <MemoryCloseUp worst={culprit} plan={retraced?.plan} view={view} />}

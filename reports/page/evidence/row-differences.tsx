@@ -22,10 +22,7 @@ export function RowDifferences(props: DifferingRows & { sql: string | undefined 
             </tr>
           </thead>
           {rows.map((row) => (
-            <tbody>
-              {side('expected', row, columns.length)}
-              {side('observed', row, columns.length)}
-            </tbody>
+            <tbody>{linesOf(row)}</tbody>
           ))}
         </table>
       </ScrollBox>
@@ -33,19 +30,19 @@ export function RowDifferences(props: DifferingRows & { sql: string | undefined 
   );
 }
 
-function side(name: keyof DifferingRow, row: DifferingRow, width: number): JSX.Element {
-  const other = name === 'expected' ? row.observed : row.expected;
-  const cells = row[name]?.map((value, i) => (
-    <td>{other === undefined || other[i] === value ? value : <mark>{value}</mark>}</td>
-  ));
+function linesOf({ expected, observed }: DifferingRow): JSX.Element[] {
+  if (expected === undefined) return [line('unexpected', observed ?? [])];
+  if (observed === undefined) return [line('missing', expected)];
+  return [line('expected', expected, observed), line('observed', observed, expected)];
+}
+
+function line(name: string, values: readonly string[], other = values): JSX.Element {
   return (
     <tr class={name}>
       <th scope="row">{name}</th>
-      {cells ?? (
-        <td colSpan={width}>
-          <i>no such row</i>
-        </td>
-      )}
+      {values.map((value, i) => (
+        <td>{other[i] === value ? value : <mark>{value}</mark>}</td>
+      ))}
     </tr>
   );
 }

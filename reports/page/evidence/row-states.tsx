@@ -3,11 +3,17 @@ import type { Retraced } from '../../model/run-report.ts';
 import { clockMs } from '../../virtual-time.ts';
 import { short } from '../../wording.ts';
 
+interface RowStatesProps extends Retraced {
+  readonly atUs: number;
+  /** Names of the rows that come first. */
+  readonly keys: readonly string[];
+}
+
 /**
  * The rows that the failure is about, at a time. They were recorded at the end of each statement,
  * so this is the latest such state; the rows that changed with it are marked.
  */
-export function RowStates({ steps, rows, atUs }: Retraced & { atUs: number }): JSX.Element | null {
+export function RowStates({ steps, rows, atUs, keys }: RowStatesProps): JSX.Element | null {
   const ended = steps
     .filter(({ untilUs }) => untilUs <= atUs)
     .sort((a, b) => a.untilUs - b.untilUs);
@@ -21,12 +27,16 @@ export function RowStates({ steps, rows, atUs }: Retraced & { atUs: number }): J
       {differs !== undefined && <div class="invalid">{differs.join(', ')}: different value</div>}
     </li>
   ));
+  const isKey = (i: number): boolean => keys.includes(rows[i] ?? '');
   return (
     <>
       <h3>
         Committed data{step.untilUs === atUs ? '' : `, last seen at ${clockMs(step.untilUs)}`}
       </h3>
-      <ul id="data-rows">{items}</ul>
+      <ul id="data-rows">
+        {items.filter((_, i) => isKey(i))}
+        {items.filter((_, i) => !isKey(i))}
+      </ul>
     </>
   );
 }

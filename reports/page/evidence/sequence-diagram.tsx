@@ -1,13 +1,16 @@
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import type { Sequence } from '../../model/sequence.ts';
 import { span } from '../../virtual-time.ts';
-import { counted } from '../../wording.ts';
+import { count, counted } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { momentOf, type Run, rowAt } from '../run/run.ts';
 import { DiagramRow } from './diagram-row.tsx';
 
+/** A longer diagram may have to be scrolled. */
+const ROWS_THAT_FIT = 11;
 /** Rows by which the arrow keys move. */
 const STEPS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
 
@@ -16,6 +19,7 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
   const { sequence, rows, view, transactions, failure } = run;
   const { lanes, omitted } = sequence;
   const current = rowAt(rows, useObserved(view.cursor));
+  const [isExpanded, expand] = useState(false);
   const select = (index: number): void => {
     const moment = momentOf(rows, index);
     if (moment !== undefined) view.moveTo(moment.atUs, moment.event);
@@ -41,10 +45,17 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
       onSelect={() => select(i)}
     />,
   ]);
-  const hint = omitted > 0 && `${counted(omitted, 'related event')} omitted`;
+  const more = omitted > 0 ? `, ${count(omitted)} more omitted` : '';
+  const hint = counted(sequence.events.length, 'event') + more;
+  const tools = rows.length > ROWS_THAT_FIT && (
+    <button type="button" aria-pressed={isExpanded} onClick={() => expand(!isExpanded)}>
+      Expand
+    </button>
+  );
+  const look = isExpanded ? 'sequence expanded' : 'sequence';
   return (
-    <Card id="sequence" title="Events that led to the failure" hint={hint}>
-      <ScrollBox label="Sequence diagram" class="sequence" follows={current}>
+    <Card id="sequence" title="Events that led to the failure" hint={hint} tools={tools}>
+      <ScrollBox label="Sequence diagram" class={look} follows={current}>
         <div class="diagram" style={{ '--lanes': lanes.length }}>
           <div class="lane-names">
             {lanes.map(({ name, kind }) => (

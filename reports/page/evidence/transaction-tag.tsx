@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 
 /** Number of colours that the style sheet has for transactions. */
 const COLOURS = 5;
+const TAG_CHARS = 12;
 
 /** The class that gives an element the colour of a transaction. */
 export function colourOf(transactions: readonly string[], name: string | undefined): string {
@@ -9,7 +10,14 @@ export function colourOf(transactions: readonly string[], name: string | undefin
   return index < 0 ? '' : `txn-${index % COLOURS}`;
 }
 
-/** `T1`, in the colour that the transaction has everywhere on the page. */
+/** The short form of a name: `#12` for `transfer #12`, `T1` for `T1`, else its last characters. */
+export function tagOf(name: string): string {
+  const [number] = /#\d+/.exec(name) ?? [];
+  if (number !== undefined) return number;
+  return name.length <= TAG_CHARS ? name : `…${name.slice(1 - TAG_CHARS)}`;
+}
+
+/** A transaction's short name, in the colour that it has everywhere on the page. */
 export function TransactionTag(props: {
   transactions: readonly string[];
   name: string | undefined;
@@ -18,7 +26,7 @@ export function TransactionTag(props: {
   if (name === undefined) return null;
   return (
     <span class={`tag ${colourOf(transactions, name)}`} title={name}>
-      T{transactions.indexOf(name) + 1}
+      {tagOf(name)}
     </span>
   );
 }

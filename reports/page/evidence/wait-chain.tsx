@@ -9,17 +9,22 @@ import type { View } from '../time/view.ts';
 interface WaitChainProps {
   readonly links: readonly WaitLink[];
   readonly view: View;
+  /** The node that violated the rule, if it is known. It need not be the last of the chain. */
+  readonly culprit: string | undefined;
   /** When the wait was observed. */
   readonly nowUs: number | undefined;
 }
 
 /** The chain of a wait, from the blocked client down to the last known blocker. */
-export function WaitChain({ links, view, nowUs }: WaitChainProps): JSX.Element {
+export function WaitChain({ links, view, culprit, nowUs }: WaitChainProps): JSX.Element {
+  const party = (name: string) => (
+    <b class={name === culprit ? 'party culprit' : 'party'}>{name}</b>
+  );
   const items = links.map(({ waiter, waitsFor, on, sinceUs, attempts, lastError }, i) => {
     const lengthUs = (nowUs ?? 0) - sinceUs;
     return (
       <li>
-        <b class="party">{waiter}</b>
+        {party(waiter)}
         <div>
           waits for <b>{short(waitsFor)}</b>
           {on !== undefined && on !== links[i + 1]?.waiter && ` from ${on}`}
@@ -42,7 +47,7 @@ export function WaitChain({ links, view, nowUs }: WaitChainProps): JSX.Element {
       <ol class="wait">
         {items}
         <li>
-          <b class="party last">{blocker ?? '?'}</b>
+          {party(blocker ?? '?')}
           <div class="soft">{blocker ? 'the last known blocker' : 'the blocker is not known'}</div>
         </li>
       </ol>

@@ -21,7 +21,7 @@ export function AtCursor(run: Run): JSX.Element {
   const hint =
     'Select a time in a chart, a table or the bar at the top to see the state of the run.';
   return (
-    <div id="at-cursor" class={cursor === undefined ? 'card unset' : 'card'}>
+    <div id="at-cursor" class={cursor?.atUs === run.failure?.atUs ? 'card unmoved' : 'card'}>
       <div class="head">
         <h2>At {cursor === undefined ? 'the cursor' : clockMs(cursor.atUs)}</h2>
         <div class="tools">
@@ -65,11 +65,13 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
       {row && atUs - endOf(row) <= RECENT_US && (
         <EventDetails row={row} transactions={run.transactions} />
       )}
-      {report.retraced && <RowStates {...report.retraced} atUs={atUs} />}
+      {report.retraced && (
+        <RowStates {...report.retraced} atUs={atUs} keys={report.headline?.evidence?.keys ?? []} />
+      )}
       {action && part('Latest quota action', <p>{describeAction(action)}</p>)}
       {part('Active faults', faults.length > 0 ? faults : <p class="soft">none</p>)}
       {logged.length > 0 && part('Latest log lines', logged)}
-      <p class="soft note">{positionOf(run, atUs)}</p>
+      <p class="footnote">{positionOf(run, atUs)}</p>
     </>
   );
 }

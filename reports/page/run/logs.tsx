@@ -40,7 +40,7 @@ export function Logs(run: Run): JSX.Element {
   return (
     <Section id="logs" class="screen-only" title="Logs" tools={tools}>
       <Lines {...run} lines={found} />
-      <p class="soft note">
+      <p class="footnote">
         {extentOf(run, found.length)}{' '}
         {logs.some(({ line }) => isRecoveredPanic(line)) && RECOVERED_PANIC}
       </p>

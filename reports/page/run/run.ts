@@ -14,7 +14,7 @@ export interface Run extends PageData {
   readonly view: View;
   /** Rows of the sequence diagram; empty if the report has none. */
   readonly rows: readonly SequenceRow[];
-  /** Names of the transactions involved; the first is T1. */
+  /** Names of the transactions involved. Their order decides their colours. */
   readonly transactions: readonly string[];
   /** The violating event, or else the time of the first violation. */
   readonly failure: Moment | undefined;

@@ -68,10 +68,7 @@ export function TimeBar({ view, report, load, children }: TimeBarProps): JSX.Ele
         {range.toUs - range.fromUs < toUs && <div class="zoomed" style={zoomed} />}
         {atUs !== undefined && <div class="cursor-line" style={{ left: share(atUs, toUs) }} />}
       </div>
-      <span class="clock">
-        <b id="cursor">{atUs === undefined ? '–' : clockMs(atUs)}</b>
-        <span class="soft"> / {clock(toUs)}</span>
-      </span>
+      <b id="cursor">{atUs === undefined ? `to ${clock(toUs)}` : clockMs(atUs)}</b>
       {children}
       <CopyButton label="Copy link" text={() => linkTo(view)} />
     </div>
