@@ -9,8 +9,8 @@ import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Callback } from './patches.ts';
 
 export interface NodeTimeout extends NodeJS.Timeout {
-  /** Null once it is cleared. */
-  _onTimeout: Callback;
+  /** Empty once it is cleared. */
+  _onTimeout?: Callback | null;
   _idleTimeout: number;
   _repeat: number | null;
   _timerArgs?: unknown[];
@@ -25,20 +25,21 @@ const NEVER_MS = 2 ** 31 - 1;
 
 export function adoptTimeout(owner: SimulatedProcess, timeout: NodeTimeout): void {
   const delayUs = Math.trunc(timeout._idleTimeout) * 1000;
+  const args = timeout._timerArgs ?? [];
   const context = new AsyncResource('VirtualTimeout');
   let generation = 0;
   const fire = (): void => {
-    const callback = timeout._onTimeout;
+    const callback = timeout._onTimeout as Callback;
     if (timeout._repeat === null) {
       // Takes it off Node's list. The callback is kept, because `refresh` may revive it.
       clearTimeout(timeout);
       timeout._onTimeout = callback;
     } else arm();
-    context.runInAsyncScope(callback, timeout, ...(timeout._timerArgs ?? []));
+    context.runInAsyncScope(callback, timeout, ...args);
   };
   const arm = (): NodeTimeout => {
     const armed = ++generation;
-    const isLive = (): boolean => armed === generation && timeout._onTimeout !== null;
+    const isLive = (): boolean => armed === generation && Boolean(timeout._onTimeout);
     owner.addTimer(delayUs, { isLive, fire, discard: () => clearTimeout(timeout) });
     return timeout;
   };
