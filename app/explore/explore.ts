@@ -122,9 +122,10 @@ async function failed(
   found: SeedRun,
   confirm: Confirm,
 ): Promise<ExploreError> {
-  const { given, shrinkMs, confirms, name, stopping } = exploration;
-  const untilMs = wallMs() + shrinkMs;
-  const shrunk = await shrinkHere(found, given, () => stopping() || wallMs() >= untilMs);
+  const { given, shrink, confirms, name, stopping } = exploration;
+  const untilMs = wallMs() + shrink.ms;
+  const isOver = (): boolean => stopping() || wallMs() >= untilMs;
+  const shrunk = await shrinkHere(found, given, { events: shrink.events, isOver });
   const { options } = shrunk.after;
   const report = await save(exploration, options);
   const answer = confirms ? await confirm(options) : 'confirm is false';

@@ -7,7 +7,8 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import type { ExploreRequest } from './request.ts';
 
 const SEEDS = 20;
-const SHRINK_MS = 15_000;
+/** The events take about ten seconds. The time limit is for slow applications and machines. */
+const SHRINK = { events: 300_000, ms: 30_000 } as const;
 const NOT_AN_APPLICATION =
   'explore: "case" must be the result of defineApp, or a file that exports it';
 
@@ -20,7 +21,7 @@ export interface Exploration {
   /** The name of the application, or the path of its file. */
   readonly name: string;
   readonly seeds: number;
-  readonly shrinkMs: number;
+  readonly shrink: { readonly events: number; readonly ms: number };
   readonly confirms: boolean;
   stopping(): boolean;
 }
@@ -32,6 +33,7 @@ export async function readExploration(request: ExploreRequest): Promise<Explorat
   const file = typeof plan === 'string' && { plan };
   const { options, given, out } = await readRequest({ ...rest, ...file, seed: seed ?? 1 });
   if (options.application === undefined) throw new UsageError(NOT_AN_APPLICATION);
+  const ms = shrink === false ? 0 : wallMs('shrink', shrink?.toString());
   const count = seeds ?? (seed === undefined ? SEEDS : 1);
   return {
     options: typeof plan === 'object' ? await withPlan(options, plan) : options,
@@ -39,7 +41,7 @@ export async function readExploration(request: ExploreRequest): Promise<Explorat
     out,
     name: typeof request.case === 'string' ? request.case : request.case.name,
     seeds: parseFlag('seeds', wholeNumber(1, 1_000_000), String(count)) ?? SEEDS,
-    shrinkMs: shrink === false ? 0 : (wallMs('shrink', shrink && String(shrink)) ?? SHRINK_MS),
+    shrink: ms === undefined ? SHRINK : { events: Number.POSITIVE_INFINITY, ms },
     confirms: confirm,
     stopping: () => request.signal?.aborted === true,
   };

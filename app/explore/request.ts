@@ -25,7 +25,7 @@ export interface ExploreRequest extends Omit<RunRequest, 'case' | 'plan' | 'seed
   readonly seeds?: number;
   /** The faults of every seed, or a plan file; default: generated from `nemesis` and the seed. */
   readonly plan?: readonly PinnedFault[] | string;
-  /** Wall time for shrinking a failure; default `15s`. `false` reports it as it was found. */
+  /** Wall time for shrinking a failure, such as `2m`; default at most 30 s. `false`: none. */
   readonly shrink?: string | false;
   /** `false` does not start a fresh process to confirm a failure. */
   readonly confirm?: boolean;

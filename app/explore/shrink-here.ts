@@ -5,6 +5,12 @@ import { type Given, kindOf } from '../../runner/run/load-definitions.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { runSeed, type SeedRun } from './seed-runner.ts';
 
+export interface ShrinkBudget {
+  /** Simulated events of all trials. Unlike a time limit, it gives one result on every machine. */
+  readonly events: number;
+  isOver(): boolean;
+}
+
 export interface Shrunk {
   readonly before: FailingRun;
   readonly after: FailingRun;
@@ -17,7 +23,7 @@ export interface Shrunk {
 export async function shrinkHere(
   found: SeedRun,
   given: Given,
-  isOver: () => boolean,
+  budget: ShrinkBudget,
 ): Promise<Shrunk> {
   const { options } = found;
   const { concurrency } = (await kindOf(options.case, given.definition)).defaults(options);
@@ -33,14 +39,18 @@ export async function shrinkHere(
     return failure && { options: planned, operations: ok + fail + info, ...when };
   };
   const tried = new Set<string>();
+  let events = 0;
+  const isOver = (): boolean => events >= budget.events || budget.isOver();
   const firstFailing: FirstFailing = async (candidates) => {
     for (const candidate of candidates) {
       const key = JSON.stringify(candidate);
       if (isOver()) return undefined;
       if (tried.has(key)) continue;
       tried.add(key);
-      const failing = asFailing(await runSeed(candidate, given, isOver));
-      if (failing !== undefined && !isOver()) return failing;
+      const trial = await runSeed(candidate, given, budget.isOver);
+      events += trial.result.events;
+      const failing = asFailing(trial);
+      if (failing !== undefined && !budget.isOver()) return failing;
     }
     return undefined;
   };

@@ -10,7 +10,7 @@ import type { Callback } from './patches.ts';
 
 export interface NodeTimeout extends NodeJS.Timeout {
   /** Empty once it is cleared. */
-  _onTimeout?: Callback | null;
+  _onTimeout: Callback;
   _idleTimeout: number;
   _repeat: number | null;
   _timerArgs?: unknown[];
@@ -29,7 +29,7 @@ export function adoptTimeout(owner: SimulatedProcess, timeout: NodeTimeout): voi
   const context = new AsyncResource('VirtualTimeout');
   let generation = 0;
   const fire = (): void => {
-    const callback = timeout._onTimeout as Callback;
+    const callback = timeout._onTimeout;
     if (timeout._repeat === null) {
       // Takes it off Node's list. The callback is kept, because `refresh` may revive it.
       clearTimeout(timeout);

@@ -3,6 +3,7 @@ import { topologyFor } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
 import { endSooner, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts';
+import { singleEpisode } from './single-episode.ts';
 
 /**
  * From the second round on, each candidate is also tried with the first few of these seeds: a small
@@ -20,7 +21,8 @@ export async function reduce(start: FailingRun, firstFailing: FirstFailing): Pro
   const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
   const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
   const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
-  let best = await round(await guessSmallRun(start, withFewSeeds), possible);
+  const shorter = await singleEpisode(start, withFewSeeds);
+  let best = await round(await guessSmallRun(shorter, withFewSeeds), possible);
   for (;;) {
     let smaller = await round(best, withFewSeeds);
     if (smaller === best) smaller = await lessTime(best, withAllSeeds);
