@@ -65,7 +65,7 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
         )}
         <span class="indent" />
         <span class="label">
-          <TransactionTag transactions={transactions} name={event.transaction} />
+          {(transactions.length > 1 || part === 'note') && (<TransactionTag transactions={transactions} name={event.transaction} />)}
           {labelOf(row)}
         </span>
       </div>
