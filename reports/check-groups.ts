@@ -21,6 +21,7 @@ export interface CheckGroup {
 
 /** Titles by the first part of a check's name. Any other is the name of a case, and stays. */
 const TITLES: ReadonlyMap<string, string> = new Map([
+  ['app', 'Application'],
   ['ledger', 'Ledger'],
   ['quota', 'Memory quota'],
   ['truth', 'Clients’ results against the cluster’s state'],

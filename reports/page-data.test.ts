@@ -36,6 +36,13 @@ describe('the data of the page', () => {
     expect(series?.ok[0]).toBe(counted / 10);
   });
 
+  it('claims that money was conserved only if the run is valid and totals were examined', () => {
+    const valid = sampleReport({ verdict: 'valid', hours: 0.1 });
+    const unexamined = { ...valid, checks: valid.checks.map((one) => ({ ...one, examined: 0 })) };
+    const reports = [valid, unexamined, sampleReport({ verdict: 'unknown', hours: 0.1 })];
+    expect(reports.map((report) => 'ledger' in toPageData(report))).toEqual([true, false, false]);
+  });
+
   it('truncates a very long log line, and says by how much', () => {
     const report = sampleReport({ verdict: 'invalid' });
     const violation = report.firstViolation as NonNullable<typeof report.firstViolation>;

@@ -1,5 +1,6 @@
 import type { Op } from '../checker/history.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
+import { hasPassed } from './check-counts.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './drawing/ledger-progress.ts';
 import type { Reproduction } from './model/reproduction.ts';
@@ -84,6 +85,8 @@ const KEEP_AROUND_US = 60_000_000;
 const TEXT_LIMIT = 4_000;
 const WORDS_LIMIT = 400;
 
+const TOTAL_CHECK = 'ledger.total-zero';
+
 export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
   const { series, keyOperations, logSample, ...rest } = report;
   const first = report.firstViolation;
@@ -92,11 +95,12 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
     toUs: first.untilUs + KEEP_AROUND_US,
   };
   const { logs = [], logsOmitted = 0 } = first ?? logSample ?? {};
-  const isValidLedger = report.summary.case === 'ledger' && report.summary.verdict === 'valid';
+  // A user's case can have the name "ledger" too, so the check decides.
+  const isConserved = report.checks.some((one) => one.name === TOTAL_CHECK && hasPassed(one));
   return {
     report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs: [] } },
     log: { logs: logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })), logsOmitted },
-    ...(isValidLedger && { ledger: ledgerProgress(series) }),
+    ...(isConserved && report.summary.verdict === 'valid' && { ledger: ledgerProgress(series) }),
     operations: series.operations.map((one) => thin(one, series.bucketUs, keep)),
     keyOperations: keyOperations.map(({ op }) => {
       const { value: _, ...facts } = op;

@@ -41,6 +41,14 @@ describe('the lanes of the timeline', () => {
     expect(lanes.map((lane) => lane.name)).toEqual(['tikv-0', 'cluster']);
   });
 
+  it('include an instance of an application that a fault hit', () => {
+    const lanes = toLanes({ ...QUIET, faults: [{ ...KILL, hit: 'app-1' }] });
+    expect(lanes.map(({ name, spans }) => [name, spans.length])).toEqual([
+      ['app-1', 1],
+      ['tikv-0', 0],
+    ]);
+  });
+
   it('show a fault that hit several nodes with each of them', () => {
     const nodes = [...QUIET.nodes, { name: 'tikv-1', kind: 'tikv' }] as const;
     const lanes = toLanes({ ...QUIET, nodes, faults: [{ ...KILL, hit: 'tikv-0,tikv-1' }] });

@@ -28,17 +28,21 @@ export interface TimelineSource extends Pick<RunReport, 'nodes' | 'faults' | 'ou
   readonly operations: readonly PageOperation[];
 }
 
+/** Name of an instance of an application. It is no node of the cluster, but faults hit it. */
+const INSTANCE = /^app-\d+$/;
+
 /**
- * A lane for each node in the report's order; then `cluster` for faults whose target is not a node,
- * so that no fault goes undrawn; then the operations that matter, and the phases of the run. Lanes
- * of the last three kinds that would be empty are left out.
+ * A lane for each instance that was hit, and for each node in the report's order; then `cluster`
+ * for all other faults, so that none goes undrawn; then the operations that matter, and the phases
+ * of the run. Lanes of the last three kinds that would be empty are left out.
  */
 export function toLanes(source: TimelineSource): Lane[] {
   const { nodes, faults, outages = [], operations, phases } = source;
-  const names = new Set(nodes.map((node) => node.name));
   const hitsOf = (fault: FaultRecord): string[] => fault.hit.split(',');
+  const instances = faults.flatMap(hitsOf).filter((hit) => INSTANCE.test(hit));
+  const names = new Set([...instances.sort(), ...nodes.map((node) => node.name)]);
   const others = faults.filter((fault) => !hitsOf(fault).every((hit) => names.has(hit)));
-  const nodeLanes = nodes.map(({ name }) => ({
+  const nodeLanes = [...names].map((name) => ({
     name,
     isNode: true,
     spans: [

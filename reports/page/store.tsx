@@ -98,7 +98,7 @@ const RUN_COLUMNS: Columns<IndexedRun> = [
   ['verdict', 'tight', verdictOf],
   ['started', 'tight', (run) => linkTo(run, formatTime(run.startedAt))],
   ['seed', 'num', (run) => run.seed],
-  ['configuration', '', (run) => [`${run.case}, ${run.configuration}`, soakOf(run)]],
+  ['configuration', 'configuration', (run) => [`${run.case}, ${run.configuration}`, soakOf(run)]],
   ['simulated', 'num tight', (run) => span(run.simulatedSeconds * 1e6)],
   ['wall', 'num tight', (run) => span(run.wallSeconds * 1e6)],
   ['cause', 'wide', (run) => [short(run.cause), seeded(run.defects)]],

@@ -234,7 +234,7 @@ function sampleChecks(verdict: VerdictKind, cause: string, atUs: number): RunRep
   const names = [
     'ledger.sum-is-zero',
     'ledger.causality-contiguous',
-    'ledger.posting-cancels',
+    'ledger.total-zero',
     'ledger.acked-visible',
     'ledger.index-equals-record',
     'ledger.verified-often-enough',

@@ -17,6 +17,9 @@ interface DiagramRowProps {
   onSelect(): void;
 }
 
+/** A request of at most this many characters is never cut, and leaves the rest to its result. */
+const BRIEF = 20;
+
 /** Symbols of notes, so that their kinds differ by more than colour. */
 const SYMBOLS: Readonly<Record<SequenceNote['kind'], string>> = {
   lock: '■',
@@ -65,7 +68,9 @@ export function DiagramRow(props: DiagramRowProps): JSX.Element {
         )}
         <span class="indent" />
         <span class="label">
-          {(transactions.length > 1 || part === 'note') && (<TransactionTag transactions={transactions} name={event.transaction} />)}
+          {(transactions.length > 1 || part === 'note') && (
+            <TransactionTag transactions={transactions} name={event.transaction} />
+          )}
           {labelOf(row)}
         </span>
       </div>
@@ -99,7 +104,7 @@ function labelOf({ event, part }: SequenceRow): JSX.Element {
   const request = part === 'response' ? (text.trim().split(/\s/)[0] ?? '') : short(text);
   return (
     <>
-      <span class="text">{request}</span>
+      <span class={request.length <= BRIEF ? 'text brief' : 'text'}>{request}</span>
       {repeats > 1 && <span class="repeats">×{count(repeats)}</span>}
       {response && <span class={`result ${response.outcome}`}>→ {short(response.text)}</span>}
     </>

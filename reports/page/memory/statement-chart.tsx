@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
-import type { WorstStatement } from '../../model/run-report.ts';
+import type { StatementQuotaAction, WorstStatement } from '../../model/run-report.ts';
 import { clockMs } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import { useWidth } from '../parts/use-width.ts';
@@ -8,9 +8,9 @@ import { lookOf } from './actions.tsx';
 
 /** Layout in pixels: the bar of the peak is on the left, and the actions follow in order. */
 const [HEIGHT, TOP, BOTTOM] = [176, 28, 22];
-const [BAR_X, BAR_WIDTH, FIRST_X, RIGHT] = [76, 44, 170, 44];
+const [BAR_X, BAR_WIDTH, FIRST_X] = [76, 44, 136];
 /** Width that the label of an action needs. */
-const LABEL_WIDTH = 66;
+const LABEL_WIDTH = 74;
 /** A quota more than this many times the peak is not drawn. */
 const FAR_ABOVE = 20;
 
@@ -44,8 +44,8 @@ export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Elemen
           text('quota', BAR_X - 10, y(quota) - 2, 'end', ''),
           text(bytes(quota), BAR_X - 10, y(quota) + 11, 'end'),
         ]}
-        {actions.length === 0 && text('no action was taken', FIRST_X, HEIGHT - 6, 'start')}
-        {width > 0 && actionMarks(worst, width, y)}
+        {actions.length === 0 && text('no action was taken', FIRST_X + 20, HEIGHT - 6, 'start')}
+        {width > FIRST_X && actionMarks(worst, width, y)}
       </svg>
     </div>
   );
@@ -61,32 +61,38 @@ function text(words: string, x: number, y: number, anchor = 'middle', look = 'so
   );
 }
 
-/** Actions are evenly spaced, because several can happen within one microsecond. */
+/**
+ * Consecutive actions of one kind share a slot and a label. The axis is their order, not time,
+ * because several can happen within one microsecond.
+ */
 function actionMarks({ actions }: WorstStatement, width: number, y: (held: number) => number) {
-  const gap = Math.min(
-    2 * LABEL_WIDTH,
-    (width - FIRST_X - RIGHT) / Math.max(1, actions.length - 1),
+  const slots: StatementQuotaAction[][] = [];
+  for (const [i, action] of actions.entries()) {
+    if (actions[i - 1]?.action === action.action) slots.at(-1)?.push(action);
+    else slots.push([action]);
+  }
+  const slotWidth = Math.min(2 * LABEL_WIDTH, (width - FIRST_X) / slots.length);
+  // Labels are placed from the last slot backwards, since that one decided the outcome.
+  const every = Math.ceil(LABEL_WIDTH / slotWidth);
+  const x = (slot: number, within = 0.5): number => FIRST_X + (slot + within) * slotWidth;
+  const points = slots.flatMap((same, slot) =>
+    same.map((one, i) => ({ ...one, x: x(slot, (i + 0.5) / same.length), y: y(one.consumed) })),
   );
-  const x = (i: number): number => FIRST_X + i * gap;
-  const line = actions.map(({ consumed }, i) => `${x(i)},${y(consumed)}`).join(' ');
-  // Labels are placed from the last action backwards, since that one decided the outcome.
-  const every = Math.ceil(LABEL_WIDTH / gap);
-  const marks = actions.map(({ action, atUs, consumed }, i) => (
-    <g key={i}>
+  const symbols = points.map(({ action, atUs, consumed, ...place }) => (
+    <text class="symbol" x={place.x} y={place.y} style={{ fill: `var(${lookOf(action).colour})` }}>
       <title>{`${clockMs(atUs)} ${action}, ${bytes(consumed)}`}</title>
-      <text
-        class="symbol"
-        x={x(i)}
-        y={y(consumed)}
-        style={{ fill: `var(${lookOf(action).colour})` }}
-      >
-        {lookOf(action).symbol}
-      </text>
-      {(actions.length - 1 - i) % every === 0 && [
-        text(bytes(consumed), x(i), y(consumed) - 10, 'middle', 'outside'),
-        text(action, x(i), HEIGHT - 6),
-      ]}
-    </g>
+      {lookOf(action).symbol}
+    </text>
   ));
-  return [<polyline points={line} fill="none" stroke="var(--node)" />, marks];
+  const labels = slots.map((same, slot) => {
+    if ((slots.length - 1 - slot) % every !== 0) return null;
+    const most = Math.max(...same.map(({ consumed }) => consumed));
+    const times = same.length > 1 ? ` ×${same.length}` : '';
+    return [
+      text(bytes(most), x(slot), y(most) - 10, 'middle', 'outside'),
+      text(`${same[0]?.action}${times}`, x(slot), HEIGHT - 6),
+    ];
+  });
+  const line = points.map((point) => `${point.x},${point.y}`).join(' ');
+  return [<polyline points={line} fill="none" stroke="var(--node)" />, symbols, labels];
 }

@@ -20,7 +20,7 @@ export interface Run extends PageData {
   readonly failure: Moment | undefined;
 }
 
-/** Length of the time range that is first shown around a failure. */
+/** Length of the time range that is first shown around a failure in a long run. */
 const CLOSE_UP_US = 120_000_000;
 
 /** Prepares a run for its page, with the cursor at the failure. */
@@ -44,7 +44,7 @@ export function openRun(data: PageData): Run {
 
 export function goToFailure({ view, failure }: Run): void {
   if (failure === undefined) return;
-  view.showAround(failure.atUs, CLOSE_UP_US);
+  view.showAround(failure.atUs, view.whole.toUs > 2 * CLOSE_UP_US ? CLOSE_UP_US : view.whole.toUs);
   view.moveTo(failure.atUs, failure.event);
 }
 
