@@ -32,8 +32,11 @@ export function plotOptions(spec: ChartSpec, report: Backdrop, width: number): u
     legend: { show: false },
     cursor: { show: false },
     hooks: {
-      drawClear: [(u) => drawFaults(u, report)],
-      draw: [(u) => drawMarks(u, spec.marks ?? []), (u) => drawViolation(u, report)],
+      draw: [
+        (u) => drawFaults(u, report),
+        (u) => drawMarks(u, spec.marks ?? []),
+        (u) => drawViolation(u, report),
+      ],
     },
   };
 }
@@ -122,19 +125,26 @@ function drawFaults(u: uPlot, report: Backdrop): void {
   u.ctx.restore();
 }
 
+/** Above this many visible marks of a kind, they are drawn smaller. */
+const CROWDED = 80;
+
 /** A mark above the limit of the scale is drawn at its top. */
 function drawMarks(u: uPlot, marks: readonly ChartMarks[]): void {
-  const { left, top, width } = u.bbox;
-  const highest = top + 3 * STRIP * devicePixelRatio;
+  const { left, width } = u.bbox;
+  const [fromUs, toUs] = [u.posToVal(left, 'x', true), u.posToVal(left + width, 'x', true)];
+  const isVisible = ({ atUs }: { atUs: number }): boolean => atUs >= fromUs && atUs <= toUs;
+  const highest = u.bbox.top + 3 * STRIP * devicePixelRatio;
   u.ctx.save();
-  u.ctx.font = `bold ${11 * devicePixelRatio}px system-ui, sans-serif`;
   u.ctx.textAlign = 'center';
   u.ctx.textBaseline = 'middle';
   for (const kind of marks) {
+    const points = kind.points.filter(isVisible);
+    const size = points.length > CROWDED ? 7 : 11;
+    u.ctx.font = `bold ${size * devicePixelRatio}px system-ui, sans-serif`;
     u.ctx.fillStyle = colour(kind.colour);
-    for (const { atUs, value } of kind.points) {
-      const [x, y] = [u.valToPos(atUs, 'x', true), u.valToPos(value, 'y', true)];
-      if (x >= left && x <= left + width) u.ctx.fillText(kind.symbol, x, Math.max(y, highest));
+    for (const { atUs, value } of points) {
+      const y = Math.max(u.valToPos(value, 'y', true), highest);
+      u.ctx.fillText(kind.symbol, u.valToPos(atUs, 'x', true), y);
     }
   }
   u.ctx.restore();

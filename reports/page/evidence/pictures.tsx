@@ -29,7 +29,14 @@ export function Pictures(run: Run): JSX.Element {
       )}
       {rows && <RowDifferences {...rows} sql={statement?.sql} />}
       {!rows && chain && <AccountEntries {...chain} />}
-      {culprit && <MemoryCloseUp worst={culprit} plan={retraced?.plan} view={view} />}
+      {culprit && (
+        <MemoryCloseUp
+          worst={culprit}
+          plan={retraced?.plan}
+          view={view}
+          isCompared={rows !== undefined}
+        />
+      )}
       {sequence && run.rows.length > 0 && <SequenceDiagram {...run} sequence={sequence} />}
       {first?.scene && <Leaders {...run} scene={first.scene} atUs={first.atUs} />}
       <Statements {...run} />

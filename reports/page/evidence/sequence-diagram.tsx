@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Sequence } from '../../model/sequence.ts';
 import { span } from '../../virtual-time.ts';
 import { count, counted } from '../../wording.ts';
@@ -20,6 +20,8 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
   const { lanes, omitted } = sequence;
   const current = rowAt(rows, useObserved(view.cursor));
   const [isExpanded, expand] = useState(false);
+  const diagram = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => fitFirstScreen(diagram.current?.parentElement), []);
   const select = (index: number): void => {
     const moment = momentOf(rows, index);
     if (moment !== undefined) view.moveTo(moment.atUs, moment.event);
@@ -56,7 +58,7 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
   return (
     <Card id="sequence" title="Events that led to the failure" hint={hint} tools={tools}>
       <ScrollBox label="Sequence diagram" class={look} follows={current}>
-        <div class="diagram" style={{ '--lanes': lanes.length }}>
+        <div ref={diagram} class="diagram" style={{ '--lanes': lanes.length }}>
           <div class="lane-names">
             {lanes.map(({ name, kind }) => (
               <span key={name} class={kind} title={name}>
@@ -77,4 +79,13 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
       </ScrollBox>
     </Card>
   );
+}
+
+/** Least height for the diagram, and the margin below it; pixels. */
+const [LEAST_HEIGHT, MARGIN] = [260, 20];
+
+/** Ends the scrolling box with the first screen, so that the violating event is on it. */
+function fitFirstScreen(box: HTMLElement | null | undefined): void {
+  const room = innerHeight - (box?.getBoundingClientRect().top ?? 0) - scrollY - MARGIN;
+  if (room >= LEAST_HEIGHT) box?.style.setProperty('--room', `${room}px`);
 }

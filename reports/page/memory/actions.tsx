@@ -1,7 +1,6 @@
 /** The look and the wording of quota actions, wherever they are shown. */
 import type { ComponentChildren, JSX } from 'preact';
 import type { MemorySummary, QuotaAction } from '../../model/run-report.ts';
-import { clockMs } from '../../virtual-time.ts';
 import { bytes, count } from '../../wording.ts';
 
 interface ActionLook {
@@ -51,8 +50,8 @@ export function percent(part: number, whole: number): string {
   return `${count(Math.floor((part / whole) * 100))} %`;
 }
 
-/** `cancel on tidb-0 at 0:00:31.002: 40 KiB, 501 % of a quota of 8 KiB`. */
-export function describeAction({ action, node, atUs, consumed, quota = 0 }: QuotaAction): string {
+/** `cancel on tidb-0: 40 KiB, 501 % of a quota of 8 KiB`. */
+export function describeAction({ action, node, consumed, quota = 0 }: QuotaAction): string {
   const part = quota > 0 ? `, ${percent(consumed, quota)} of a quota of ${bytes(quota)}` : '';
-  return `${action} on ${node} at ${clockMs(atUs)}: ${bytes(consumed)}${part}`;
+  return `${action} on ${node}: ${bytes(consumed)}${part}`;
 }

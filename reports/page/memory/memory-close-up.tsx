@@ -16,13 +16,15 @@ interface CloseUpProps {
   readonly worst: WorstStatement;
   readonly plan?: Retraced['plan'];
   readonly view: View;
+  /** Whether another picture already compares its results. */
+  readonly isCompared?: boolean;
 }
 
 /**
  * One statement: its memory against its quota, its actions, trackers, plan and log. This is the
  * statement that the headline is about, or else the one that used most of its quota.
  */
-export function MemoryCloseUp({ worst, plan, view }: CloseUpProps): JSX.Element {
+export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): JSX.Element {
   const { node, connection, beganUs, endedUs, maxConsumed, quota, peak, answers, logs } = worst;
   const part = quota > 0 ? `, ${percent(maxConsumed, quota)} of its quota of ${bytes(quota)}` : '';
   const name = worst.isCulprit ? 'The statement' : 'Highest use of a quota';
@@ -38,7 +40,9 @@ export function MemoryCloseUp({ worst, plan, view }: CloseUpProps): JSX.Element 
         {span(endedUs - beganUs)}; {endOf(worst)}
       </p>
       <StatementChart worst={worst} />
-      {answers && <Table class="answers" columns={RESULT_COLUMNS} rows={[answers]} />}
+      {answers && !isCompared && (
+        <Table class="answers" columns={RESULT_COLUMNS} rows={[answers]} />
+      )}
       <div class="pair">
         {peak !== undefined && <Trackers peak={peak} isLeft={worst.isLeft} />}
         {worst.actions.length > 0 && actionTable(worst, view)}

@@ -52,7 +52,9 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
         {fault} {hit} <span class="soft">{`${clock(time.atUs)} to ${clock(time.untilUs)}`}</span>
       </p>
     ));
-  const action = report.memory?.actions.findLast((one) => isRecent(one.atUs));
+  const actions = (report.memory?.actions ?? [])
+    .filter((one) => one.atUs === atUs)
+    .map((one) => <p>{describeAction(one)}</p>);
   const lines = log.logs.filter((line) => isRecent(line.atUs)).slice(-RECENT_LINES);
   const logged = lines.map(({ atUs, node, line }) => (
     <p class="excerpt">
@@ -68,7 +70,7 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
       {report.retraced && (
         <RowStates {...report.retraced} atUs={atUs} keys={report.headline?.evidence?.keys ?? []} />
       )}
-      {action && part('Latest quota action', <p>{describeAction(action)}</p>)}
+      {actions.length > 0 && part('Quota actions', actions)}
       {part('Active faults', faults.length > 0 ? faults : <p class="soft">none</p>)}
       {logged.length > 0 && part('Latest log lines', logged)}
       <p class="footnote">{positionOf(run, atUs)}</p>
