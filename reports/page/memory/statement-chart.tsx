@@ -35,6 +35,15 @@ export function StatementChart({ worst }: { worst: WorstStatement }): JSX.Elemen
     <div ref={box}>
       <svg class="drawing" width={width} height={HEIGHT} role="img" aria-label={LABEL}>
         <line x1={BAR_X - 6} x2={width} y1={y(0)} y2={y(0)} stroke="var(--line)" />
+        {hasQuota && most > quota && (
+          <rect
+            class="excess"
+            x={BAR_X}
+            width={Math.max(0, width - BAR_X)}
+            y={y(most)}
+            height={y(quota) - y(most)}
+          />
+        )}
         {bar(0, allowed, 'var(--blue)')}
         {bar(allowed, maxConsumed, 'var(--vermilion)')}
         {text(bytes(maxConsumed), BAR_X + BAR_WIDTH / 2, y(maxConsumed) - 6, 'middle', '')}
@@ -71,7 +80,7 @@ function actionMarks({ actions }: WorstStatement, width: number, y: (held: numbe
     if (actions[i - 1]?.action === action.action) slots.at(-1)?.push(action);
     else slots.push([action]);
   }
-  const slotWidth = Math.min(2 * LABEL_WIDTH, (width - FIRST_X) / slots.length);
+  const slotWidth = (width - FIRST_X) / slots.length;
   // Labels are placed from the last slot backwards, since that one decided the outcome.
   const every = Math.ceil(LABEL_WIDTH / slotWidth);
   const x = (slot: number, within = 0.5): number => FIRST_X + (slot + within) * slotWidth;
@@ -93,6 +102,6 @@ function actionMarks({ actions }: WorstStatement, width: number, y: (held: numbe
       text(`${same[0]?.action}${times}`, x(slot), HEIGHT - 6),
     ];
   });
-  const line = points.map((point) => `${point.x},${point.y}`).join(' ');
-  return [<polyline points={line} fill="none" stroke="var(--node)" />, symbols, labels];
+  const stems = points.map((point) => `M${point.x} ${point.y}V${y(0)}`).join('');
+  return [<path d={stems} stroke="var(--node)" />, symbols, labels];
 }

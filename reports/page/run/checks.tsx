@@ -68,7 +68,7 @@ function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }:
         <div class={verdict === 'valid' ? 'soft' : verdict}>
           {atUs !== undefined && [<TimeLink view={view} atUs={atUs} />, ' ']}
           {short(remark)}
-          {sameAs !== undefined && `as for ${sameAs}`}
+          {sameAs !== undefined && <span class="soft">same remark as {sameAs}</span>}
         </div>
       </td>
       <td class="num tight">{examinedBy(check) || <span class="soft">not recorded</span>}</td>
