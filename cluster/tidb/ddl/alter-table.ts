@@ -2,6 +2,7 @@ import { toInt } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import type { Id } from '../schema/auto-ids.ts';
+import { counterOption } from '../schema/auto-random.ts';
 import {
   type ColumnInfo,
   columnNamed,
@@ -172,7 +173,7 @@ function* setOptions({ session, name }: Altering, all: readonly DefinitionOption
     if (option.name === 'COMMENT') {
       checkComment('table', table.name, option.value);
       schema.put({ ...table, comment: option.value });
-    } else if (option.name === 'AUTO_INCREMENT') {
+    } else if (option.name === counterOption(table)) {
       yield* rebase(session, table, BigInt(option.value));
     } else if (option.name === 'AUTO_ID_CACHE') {
       const idCache = idCacheOf([option]);
@@ -199,7 +200,7 @@ function* rebase(session: StatementSession, table: TableInfo, wanted: bigint): W
   const next = BigInt(schema.ids.of(table.autoIdKey).last) + 1n;
   if (wanted < next) {
     const instead = `without FORCE option, using ${next} instead`;
-    const message = `Can't reset AUTO_INCREMENT to ${wanted} ${instead}`;
+    const message = `Can't reset ${counterOption(table)} to ${wanted} ${instead}`;
     session.warnings.push({ level: 'Warning', code: 1105, message });
   }
   yield* resetCounter(session, table, toInt((wanted < next ? next : wanted) - 1n));

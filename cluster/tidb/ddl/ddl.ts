@@ -2,7 +2,7 @@ import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import { generatedColumns } from '../executor/write/generate.ts';
-import { capacityOf } from '../schema/auto-random.ts';
+import { capacityOf, counterOption } from '../schema/auto-random.ts';
 import { checkChangeable, databaseOf } from '../schema/catalog.ts';
 import { buildTable, withKeySpaces } from '../schema/catalog-build.ts';
 import { checkName } from '../schema/check-name.ts';
@@ -121,7 +121,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   }
   for (const _ of statement.checks) warnOfCheck(session);
   for (const { check } of statement.columns) if (check !== undefined) warnOfCheck(session);
-  const start = statement.options.find(({ name }) => name === 'AUTO_INCREMENT')?.value ?? '1';
+  const start = statement.options.find(({ name }) => name === counterOption(table))?.value ?? '1';
   schema.ids.begin(id, toInt(BigInt(start) - 1n), process.world.nowUs, table.idCache);
   yield* splitTableRegions(session, table);
   schema.put(table);

@@ -16,6 +16,7 @@ import {
   referencesFrom,
   referencesTo,
 } from '../schema/foreign-keys.ts';
+import { checkNotVirtual } from '../schema/generated-columns.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { DataType } from '../sql/index.ts';
 import { rowsOfTable } from './table-rows.ts';
@@ -45,6 +46,7 @@ function checkReference({ child, key, parent }: Reference): void {
   const columns = key.referenced.map((name, i) => {
     const column = columnNamed(parent, name);
     if (column === undefined) throw new SqlError(3734, `${prefix} column '${name}' ${detail}`);
+    checkNotVirtual(column, key);
     const own = child.columns[key.columns[i] as number] as ColumnInfo;
     checkCompatible(own, column, key);
     if (!own.nullable && [key.onDelete, key.onUpdate].includes('SET NULL')) {

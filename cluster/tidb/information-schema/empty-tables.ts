@@ -42,6 +42,14 @@ export const EMPTY_TABLES: readonly SchemaTable[] = Object.entries({
     LAST_ALTERED datetime not null, SQL_MODE varchar(8192) not null, ROUTINE_COMMENT longtext,
     DEFINER varchar(77) not null, CHARACTER_SET_CLIENT varchar(32) not null,
     COLLATION_CONNECTION varchar(32) not null, DATABASE_COLLATION varchar(32) not null`,
+  PARAMETERS: `
+    SPECIFIC_CATALOG varchar(512) not null, SPECIFIC_SCHEMA varchar(64) not null,
+    SPECIFIC_NAME varchar(64) not null, ORDINAL_POSITION varchar(21) not null,
+    PARAMETER_MODE varchar(5), PARAMETER_NAME varchar(64), DATA_TYPE varchar(64) not null,
+    CHARACTER_MAXIMUM_LENGTH varchar(21), CHARACTER_OCTET_LENGTH varchar(21),
+    NUMERIC_PRECISION varchar(21), NUMERIC_SCALE varchar(21), DATETIME_PRECISION varchar(21),
+    CHARACTER_SET_NAME varchar(64), COLLATION_NAME varchar(64), DTD_IDENTIFIER longtext not null,
+    ROUTINE_TYPE varchar(9) not null`,
   FILES: `
     FILE_ID bigint(4), FILE_NAME varchar(4000), FILE_TYPE varchar(20),
     TABLESPACE_NAME varchar(64), TABLE_CATALOG varchar(64), TABLE_SCHEMA varchar(64),

@@ -1,5 +1,6 @@
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
+import { autoRandomOf } from '../schema/auto-random.ts';
 import { hasIntHandle, type TableInfo } from '../schema/catalog.ts';
 import { DEFAULT_COLLATION } from '../schema/resolve-collation.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
@@ -50,9 +51,9 @@ export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableIn
   const { id = null, comment = '', clustered = false } = table ?? {};
   const kind = table ? 'BASE TABLE' : 'SYSTEM VIEW';
   const rows = (table && parts.shared.statistics.get(table.id)?.rows) ?? 0;
-  const nextId = table?.autoColumn === undefined ? null : Number(ids.last(table.autoIdKey)) + 1;
-  const handle = table?.clustered && hasIntHandle(table) ? '(PK_IS_HANDLE)' : '';
-  const sharding = table ? `NOT_SHARDED${handle}` : null;
+  const counts = table?.autoColumn !== undefined && autoRandomOf(table) === undefined;
+  const nextId = counts ? Number(ids.last(table.autoIdKey)) + 1 : null;
+  const sharding = table ? shardingOf(table) : null;
   // Row sizes are not measured, so the sizes of a non-empty table are NULL.
   const size = rows === 0 ? 0 : null;
   return [
@@ -82,4 +83,13 @@ export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableIn
     clustered ? 'CLUSTERED' : 'NONCLUSTERED',
     null,
   ];
+}
+
+function shardingOf(table: TableInfo): string {
+  const random = autoRandomOf(table);
+  if (random === undefined) {
+    return table.clustered && hasIntHandle(table) ? 'NOT_SHARDED(PK_IS_HANDLE)' : 'NOT_SHARDED';
+  }
+  const range = random.rangeBits === 64 ? '' : `, RANGE BITS=${random.rangeBits}`;
+  return `PK_AUTO_RANDOM_BITS=${random.shardBits}${range}`;
 }

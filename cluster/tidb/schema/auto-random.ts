@@ -5,7 +5,7 @@
 import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { Rng } from '../../sim/index.ts';
-import type { ColumnDefinition } from '../sql/ast/ast.ts';
+import type { AutoRandom, ColumnDefinition } from '../sql/ast/ast.ts';
 import type { Id } from './auto-ids.ts';
 import type { ColumnInfo, TableInfo } from './catalog.ts';
 
@@ -58,6 +58,15 @@ export function checkAutoRandomKey({ columns, clustered, handle }: TableInfo): v
         : 'auto_random is only supported on the tables with clustered primary key',
     );
   }
+}
+
+export function autoRandomOf({ columns, autoColumn }: TableInfo): AutoRandom | undefined {
+  return columns[autoColumn ?? -1]?.autoRandom;
+}
+
+/** The table option that sets the next value of a table's counter. */
+export function counterOption(table: TableInfo): string {
+  return autoRandomOf(table) === undefined ? 'AUTO_INCREMENT' : 'AUTO_RANDOM_BASE';
 }
 
 type RandomColumn = Pick<ColumnInfo, 'autoRandom'> & { readonly type: { unsigned: boolean } };

@@ -79,7 +79,10 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   if (!clustered) columns.push(rowIdColumn(columns.length));
   const handle = clustered ? key : [columns.length - 1];
   const auto = columns.filter((column) => column.autoIncrement);
-  if (auto.length > 1) throw autoIncrementError();
+  if (auto.length > 1)
+    throw auto.some(({ autoRandom }) => autoRandom)
+      ? notSimulated('AUTO_RANDOM beside another automatic column')
+      : autoIncrementError();
   const { database } = context;
   const keyNames = profile.shown.keysWithTable ? ('with-table' as const) : ('alone' as const);
   const shape = { id, name, columns, handle, keyNames };

@@ -8,6 +8,7 @@ import {
   type SchemaStore,
   type TableInfo,
 } from './catalog.ts';
+import { checkForeignKeyColumns } from './generated-columns.ts';
 
 /** A foreign key between two tables that exist. */
 export interface Reference {
@@ -54,6 +55,7 @@ export function withForeignKey(
     table: target.name,
     onUpdate: actions.onUpdate,
   };
+  checkForeignKeyColumns(table.columns, key);
   return { ...table, foreignKeys: [...table.foreignKeys, key], foreignKeyCount: number };
 }
 

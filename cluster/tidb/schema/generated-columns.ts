@@ -3,7 +3,7 @@ import { SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import type { ColumnDefinition } from '../sql/ast/ast.ts';
 import { columnsIn, isQuery, nodesIn } from '../sql/planner/walk.ts';
-import type { ColumnInfo } from './catalog.ts';
+import { type ColumnInfo, columnsAt, type ForeignKey } from './catalog.ts';
 
 /** Functions whose result depends on more than the row. */
 const DISALLOWED: ReadonlySet<string> = namesIn(`
@@ -65,4 +65,30 @@ export function checkSources(columns: readonly ColumnInfo[]): void {
 export function dependencyOn(columns: readonly ColumnInfo[], name: string): SqlError | undefined {
   if (!columns.some((column) => sourcesOf(column).includes(name.toLowerCase()))) return undefined;
   return new SqlError(3108, `Column '${name}' has a generated column dependency.`);
+}
+
+/** Throws 3733 for a virtual column on either side of a foreign key. */
+export function checkNotVirtual({ name, generated }: ColumnInfo, key: ForeignKey): void {
+  if (generated?.stored !== false) return;
+  const text = `Foreign key '${key.name}' uses virtual column '${name}' which is not supported.`;
+  throw new SqlError(3733, text);
+}
+
+/** Throws 1215, 3104 or 3733 if a foreign key's actions would write a stored generated column. */
+export function checkForeignKeyColumns(columns: readonly ColumnInfo[], key: ForeignKey): void {
+  const { onUpdate = '', onDelete = '' } = key;
+  const updating = /CASCADE|SET/.test(onUpdate) ? `ON UPDATE ${onUpdate}` : undefined;
+  const writing = updating ?? (onDelete.startsWith('SET') ? `ON DELETE ${onDelete}` : undefined);
+  const stored = columns.filter(({ generated }) => generated?.stored === true);
+  for (const column of columnsAt({ columns }, key.columns)) {
+    checkNotVirtual(column, key);
+    if (column.generated !== undefined && writing !== undefined) {
+      const text = `Cannot define foreign key with ${writing} clause on a generated column.`;
+      throw new SqlError(3104, text);
+    }
+    const isSource = !column.generated && dependencyOn(stored, column.name) !== undefined;
+    if (isSource && (writing !== undefined || onDelete === 'CASCADE')) {
+      throw new SqlError(1215, 'Cannot add foreign key constraint');
+    }
+  }
 }

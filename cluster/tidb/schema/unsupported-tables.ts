@@ -14,7 +14,7 @@ const SYSTEM_TABLES: Readonly<Record<string, ReadonlySet<string>>> = {
     collation_character_set_applicability column_privileges column_statistics
     ddl_jobs global_status global_variables inspection_result inspection_rules
     inspection_summary keywords metrics_summary metrics_summary_by_label metrics_tables
-    optimizer_trace parameters placement_policies plugins profiling resource_groups runaway_watches
+    optimizer_trace placement_policies plugins profiling resource_groups runaway_watches
     schema_privileges session_status session_variables table_privileges table_storage_stats
     tablespaces tidb_check_constraints tidb_hot_regions tidb_hot_regions_history tidb_indexes
     tidb_index_usage tidb_servers_info tiflash_indexes tiflash_replica tiflash_segments

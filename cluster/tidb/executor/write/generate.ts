@@ -17,7 +17,8 @@ export function generatedColumns(table: TableInfo, session: SessionView): Assign
     session,
     paramTypes: [],
     variableTypes: new Map(),
-    column: ({ name }) => {
+    column: ({ name, table: owner }) => {
+      if (owner !== undefined) refuse();
       const { offset, type } = columnNamed(table, name) as ColumnInfo;
       return columnInSessionZone(columnAt(offset, type), session.settings.zone);
     },
