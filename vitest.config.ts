@@ -40,7 +40,7 @@ export default defineConfig({
         test: {
           name: 'together',
           include: ['**/*.test.ts'],
-          exclude: ['node_modules', 'dist', 'store', ...ALONE],
+          exclude: ['**/node_modules', 'dist', 'store', ...ALONE],
           isolate: false,
           execArgv: [`--import=${LOADER}`, '--max-semi-space-size=32'],
           experimental: { viteModuleRunner: false, nodeLoader: false },

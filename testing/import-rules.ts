@@ -183,11 +183,15 @@ export interface Cruise {
   readonly largestCycle: readonly string[];
 }
 
+/** Applications with dependencies of their own, which are not installed by default. */
+export const OWN_PACKAGE = 'tools/libraries/apps/';
+
 /** Checks the imports of all files in these folders against the rules. */
 export async function cruiseImports(baseDir: string, folders: string[]): Promise<Cruise> {
   const { output } = await cruise(folders, {
     baseDir,
     tsPreCompilationDeps: true,
+    exclude: OWN_PACKAGE,
     doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: {
       exportsFields: ['exports'],

@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { REPOSITORY, repositoryFiles } from './conventions/repository.ts';
 import { isCode } from './conventions/rule.ts';
-import { cruiseImports } from './import-rules.ts';
+import { cruiseImports, OWN_PACKAGE } from './import-rules.ts';
 
 test('every import of the repository goes in an allowed direction', async () => {
-  const code = repositoryFiles().filter(isCode);
+  const code = repositoryFiles().filter((path) => isCode(path) && !path.startsWith(OWN_PACKAGE));
   const roots = new Set(code.map((path) => path.split('/')[0] ?? path));
   const { modules, violations, largestCycle } = await cruiseImports(
     REPOSITORY,

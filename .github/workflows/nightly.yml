@@ -64,6 +64,23 @@ jobs:
           echo "The reports of this shard are in the artifact \`$NAME\`.
           The job \`result\` merges all shards." >> "$GITHUB_STEP_SUMMARY"
 
+  # The drivers and ORMs of docs/libraries.md. A project that copies this file can delete the job.
+  libraries:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 26]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci
+      - run: npm run test:libraries --if-present
+
   result:
     needs: soak
     if: always()

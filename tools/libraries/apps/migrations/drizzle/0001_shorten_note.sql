@@ -1,0 +1,1 @@
+ALTER TABLE `transfers` MODIFY COLUMN `note` varchar(20) NOT NULL;

@@ -1,0 +1,1 @@
+ALTER TABLE transfers MODIFY note VARCHAR(20) NOT NULL;

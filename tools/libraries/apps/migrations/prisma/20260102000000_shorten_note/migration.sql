@@ -1,0 +1,2 @@
+-- AlterTable
+ALTER TABLE `transfers` MODIFY `note` VARCHAR(20) NOT NULL;

@@ -1,0 +1,76 @@
+/**
+ * `npm run test:libraries [-- --seeds N --batch N name…]`: runs an application on each supported
+ * library under faults, and compares each seed's trace hash in a warm and in a fresh process.
+ */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { build } from 'esbuild';
+import { execa } from 'execa';
+import { packageRoot } from '../../reports/template.ts';
+import { judge, totals } from './judge.ts';
+import type { SeedResult } from './seed-result.ts';
+import { APPS, supportedLibraries } from './supported.ts';
+
+/** Inside the package, where `wavetank` resolves to the build. */
+const PROGRAM = join(packageRoot(), 'dist', 'libraries', 'run-seeds.js');
+const LIMITER = 'rate-limiter-flexible';
+
+const applications = supportedLibraries().set(LIMITER, join(APPS, `${LIMITER}.ts`));
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seeds: { type: 'string', default: '20' },
+    // Seeds for each new process. More than one saves time, but only the first of them is fresh.
+    batch: { type: 'string', default: '1' },
+  },
+});
+const seeds = Array.from({ length: countOf('seeds') }, (_, i) => String(i + 1));
+const batch = countOf('batch');
+
+await build({
+  entryPoints: [join(APPS, 'run-seeds.ts')],
+  outfile: PROGRAM,
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  external: ['wavetank'],
+});
+for (const name of positionals.length > 0 ? positionals : applications.keys()) await check(name);
+
+function countOf(flag: keyof typeof values): number {
+  if (/^[1-9]\d*$/.test(values[flag])) return Number(values[flag]);
+  throw new Error(`--${flag} must be a positive integer`);
+}
+
+async function check(name: string): Promise<void> {
+  const file = applications.get(name);
+  if (file === undefined) throw new Error(`${name} is not one of ${[...applications.keys()]}`);
+  // Seed 0 only warms the process up.
+  const warm = (await inOneProcess(file, ['0', ...seeds])).slice(1);
+  const fresh: SeedResult[] = [];
+  for (let at = 0; at < seeds.length; at += batch) {
+    fresh.push(...(await inOneProcess(file, seeds.slice(at, at + batch).reverse())));
+  }
+  const { errors, findings } = judge(warm, fresh);
+  const hashes = createHash('sha256').update(warm.map(({ hash }) => hash).join());
+  const figures = [
+    `${warm.length} seeds on Node ${process.versions.node}`,
+    `digest ${hashes.digest('hex').slice(0, 8)}`,
+    ...[...totals(warm)].map(([what, count]) => `${count} ${what}`),
+  ];
+  const lines = [
+    `${errors.length === 0 ? 'ok' : 'FAILED'} ${name}: ${figures.join(', ')}`,
+    ...errors.map((text) => `error: ${text}`),
+    ...findings.map((text) => `finding: ${text}`),
+  ];
+  process.stdout.write(`${lines.join('\n  ')}\n`);
+  if (errors.length > 0) process.exitCode = 1;
+}
+
+async function inOneProcess(file: string, wanted: readonly string[]): Promise<SeedResult[]> {
+  const { stdout } = await execa(process.execPath, [PROGRAM, file, ...wanted], { lines: true });
+  const results = stdout.filter((line) => line.startsWith('seed {'));
+  if (results.length !== wanted.length) throw new Error(`${file} ended before its last seed`);
+  return results.map((line) => JSON.parse(line.slice('seed '.length)));
+}

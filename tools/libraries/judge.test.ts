@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { judge } from './judge.ts';
+import type { SeedResult } from './seed-result.ts';
+
+const PASSED: SeedResult = { seed: '1', hash: 'a', counts: { transfers: 3 }, problems: [] };
+
+function judged(change: Partial<SeedResult>) {
+  const results = [{ ...PASSED, ...change }];
+  return judge(results, results);
+}
+
+test('a library is supported if its hashes agree and its requests were exercised', () => {
+  expect(judged({})).toEqual({ errors: [], findings: [] });
+  expect(judge([PASSED], [{ ...PASSED, hash: 'b' }]).errors).toEqual([
+    'seed 1: hash a when warm, b when fresh',
+  ]);
+  expect(judged({ counts: { transfers: 0 } }).errors).toEqual(['no seed had transfers']);
+});
+
+test("a library's own defect is a finding; refused SQL and wrong data are errors", () => {
+  const problem = (name: string, verdict: string) =>
+    judged({ problems: [{ name, verdict, cause: 'why' }] });
+  expect(problem('app.no-crash', 'invalid')).toEqual({
+    errors: [],
+    findings: ['seed 1: app.no-crash is invalid: why'],
+  });
+  expect(problem('app.no-crash', 'unknown').errors).toHaveLength(1);
+  expect(problem('app.sql', 'unknown').errors).toHaveLength(1);
+  expect(problem('bank.check', 'invalid').errors).toHaveLength(1);
+});
