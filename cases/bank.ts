@@ -1,3 +1,4 @@
+import type { BankTransfer } from '../checker/workload/bank-losses.ts';
 import type { CaseRandom, Operation } from './case-definition.ts';
 import { numberOf, UnexpectedAnswer } from './responses.ts';
 import { newTable, type TransactionOptions, type Workload } from './transactions/workload.ts';
@@ -107,7 +108,7 @@ function transfer(schema: BankSchema, options: BankOptions, random: CaseRandom):
   const from = random.nextInt(accounts);
   const to = (from + 1 + random.nextInt(accounts - 1)) % accounts;
   const amount = 1 + random.nextInt(LARGEST_AMOUNT);
-  const value = { from, to, amount };
+  const value: BankTransfer = { from, to, amount };
   const lock = readLock === 'none' ? '' : ' FOR UPDATE';
   return {
     f: 'transfer',
@@ -119,6 +120,7 @@ function transfer(schema: BankSchema, options: BankOptions, random: CaseRandom):
       };
       const left = (await balanceOf(from)) - amount;
       const right = (await balanceOf(to)) + amount;
+      value.balances = [left + amount, right - amount];
       if (left < 0) throw new UnexpectedAnswer(`account ${from} has insufficient funds`);
       await session.execute(`UPDATE ${name} SET balance = ${left} WHERE id = ${from}`);
       await session.execute(`UPDATE ${name} SET balance = ${right} WHERE id = ${to}`);

@@ -3,6 +3,7 @@ import { APPLICATION_CHECKS } from './application/checks.ts';
 import type { CheckInfo } from './check.ts';
 import { LEDGER_CHECKS } from './ledger/ledger.ts';
 import { QUOTA_CHECKS } from './quota/quota.ts';
+import { QUOTA_SUB_RULES } from './quota/quota-problem.ts';
 import { EACH_OPERATION_CHECK } from './rule-checker.ts';
 import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK, UPTIME_CHECK } from './run-checks.ts';
 import { OUTCOME_CHECK } from './truth/acknowledged-outcomes.ts';
@@ -32,6 +33,9 @@ export const CHECK_RULES = rulesByName([
   ...QUOTA_CHECKS,
   ...APPLICATION_CHECKS,
 ]);
+
+/** Rules of the parts of checks, by name. */
+export const CHECK_SUB_RULES: Readonly<Record<string, string>> = QUOTA_SUB_RULES;
 
 /** The rule of a built-in check in one line; undefined for a user-defined one. */
 export function ruleOfCheck(name: string): string | undefined {

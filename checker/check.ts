@@ -51,19 +51,6 @@ export class Findings {
     this.first = { verdict: 'invalid', ops: [], ...describe(), ...(atUs !== NO_TIME && { atUs }) };
   }
 
-  /** Only for the checks that do not state their evidence yet. */
-  addWithoutEvidence(
-    atUs: number,
-    cause: string,
-    ops: readonly number[] = [],
-    chain?: () => ChainExcerpt,
-  ): void {
-    this.count++;
-    if (this.first !== undefined && atUs >= (this.first.atUs ?? Number.POSITIVE_INFINITY)) return;
-    const where = { ...(chain && { chain: chain() }), ...(Number.isFinite(atUs) && { atUs }) };
-    this.first = { verdict: 'invalid', cause, ops, ...where };
-  }
-
   /** Makes the verdict `unknown`, unless a violation is found. */
   inconclusive(cause: string, ops: readonly number[] = []): void {
     this.doubt = { verdict: 'unknown', cause, ops };

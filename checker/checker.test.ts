@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { unknown, valid } from '../testing/check-results.ts';
 import { type Check, runCheck, runChecks } from './check.ts';
 import { type CheckResult, compose, worst } from './checker.ts';
+import { symptom } from './evidence-parts.ts';
 
 function invalid(name: string, atUs?: number): CheckResult {
   const base = { ...valid(name), verdict: 'invalid', cause: `${name} broke` } as const;
@@ -62,7 +63,7 @@ describe('a check', () => {
 
   it('keeps a violation that it found before it threw', () => {
     const throwing = check((findings) => {
-      findings.addWithoutEvidence(5, 'a row is lost');
+      findings.add(5, () => ({ cause: 'a row is lost', evidence: symptom('1 row', 'no row') }));
       throw new RangeError('off by one');
     });
     expect(runCheck(throwing, {})).toMatchObject({ verdict: 'invalid', cause: 'a row is lost' });

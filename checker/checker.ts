@@ -64,12 +64,12 @@ export interface Verdict {
   readonly check: string;
 }
 
-type Ranked = Pick<CheckResult, 'name' | 'verdict' | 'cause' | 'atUs'>;
+type Ranked = Pick<CheckResult, 'name' | 'verdict' | 'cause' | 'atUs' | 'evidence'>;
 
 /**
- * Combines results into one verdict. Among equally bad results, the earliest violation decides, and
- * then the order of the list. An empty list is `unknown`: a run that checked nothing proves
- * nothing.
+ * Combines results into one verdict. Among equally bad results, the earliest violation decides,
+ * then a cause before a symptom, and then the order of the list. An empty list is `unknown`: a run
+ * that checked nothing proves nothing.
  */
 export function compose(results: readonly Ranked[]): Verdict {
   if (results.length === 0) return { verdict: 'unknown', cause: 'nothing was checked', check: '' };
@@ -80,5 +80,6 @@ export function compose(results: readonly Ranked[]): Verdict {
 
 function takesPrecedence(a: Ranked, b: Ranked): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
+  if (a.atUs === b.atUs) return a.evidence?.kind === 'cause' && b.evidence?.kind === 'symptom';
   return (a.atUs ?? Number.POSITIVE_INFINITY) < (b.atUs ?? Number.POSITIVE_INFINITY);
 }

@@ -1,4 +1,5 @@
 import type { Check, Findings } from './check.ts';
+import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
 import { formatVirtualTime } from './virtual-time.ts';
@@ -17,7 +18,17 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
       `${client} did not succeed within ${boundUs / 1_000_000} s after the last heal at ` +
       `${formatVirtualTime(invokedAtUs)}; its latest error, in attempt ${attempts}: ${error}`;
     if (client === VERIFIER) findings.inconclusive(text, [index]);
-    else findings.addWithoutEvidence(completedAtUs, text, [index]);
+    else {
+      const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };
+      findings.add(completedAtUs, () => ({
+        cause: text,
+        ops: [index],
+        evidence: {
+          ...symptom(`a success within ${boundUs / 1_000_000} s of the last heal`, error),
+          wait: [{ ...wait, ...(attempts > 0 && { attempts }), lastError: error }],
+        },
+      }));
+    }
   }
   return progress.length;
 }

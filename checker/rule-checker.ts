@@ -2,6 +2,7 @@ import { type Check, type Findings, NO_TIME, runCheck, runChecks } from './check
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { entryOf } from './entry-of.ts';
 import { messageOf } from './error-message.ts';
+import { involved, symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from './progress.ts';
@@ -9,6 +10,9 @@ import type { Rule } from './rule.ts';
 import { SETUP } from './workload-checker.ts';
 
 type History = readonly Op[];
+
+/** Operations of a violation that its evidence shows. */
+const OPS_SHOWN = 6;
 
 /** Checks a user-defined case: its own rules, and whether its clients recover. */
 export class RuleChecker implements HistoryChecker {
@@ -22,7 +26,7 @@ export class RuleChecker implements HistoryChecker {
       name: `${name}.${rule}`,
       rule: '',
       unit: 'operation',
-      run: (findings, history) => applyRule(findings, history, find),
+      run: (findings, history) => applyRule(findings, history, rule, find),
     }));
   }
 
@@ -39,7 +43,7 @@ export class RuleChecker implements HistoryChecker {
   }
 }
 
-function applyRule(findings: Findings, history: History, rule: Rule): number {
+function applyRule(findings: Findings, history: History, name: string, rule: Rule): number {
   if (!history.some(({ outcome }) => outcome === 'ok')) {
     findings.inconclusive('no operation succeeded');
     return 0;
@@ -58,8 +62,15 @@ function applyRule(findings: Findings, history: History, rule: Rule): number {
     findings.inconclusive('the rule must return undefined, a string or { cause, ops }');
     return 0;
   }
-  const first = history.find(({ index }) => index === ops[0]);
-  findings.addWithoutEvidence(first?.completedAtUs ?? NO_TIME, cause, ops);
+  const named = ops
+    .slice(0, OPS_SHOWN)
+    .flatMap((at) => history.find(({ index }) => index === at) ?? []);
+  const transactions = named.map((op) => involved(op, 'was named by the rule'));
+  findings.add(named[0]?.completedAtUs ?? NO_TIME, () => ({
+    cause,
+    ops,
+    evidence: { ...symptom(`the rule "${name}" holds`, cause), transactions },
+  }));
   return history.length;
 }
 

@@ -2,6 +2,7 @@
  * Checks of every run, whatever its case. A run that ended early, or whose faults did not work, is
  * `unknown` rather than `invalid`, because the database is not at fault.
  */
+import type { Evidence } from '../cluster/shared/evidence.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { type Check, type Findings, NO_TIME } from './check.ts';
 import { formatVirtualTime } from './virtual-time.ts';
@@ -31,6 +32,7 @@ export interface Violation {
   readonly rule: string;
   readonly message: string;
   readonly atUs: number;
+  readonly evidence: Evidence;
 }
 
 interface Assertions {
@@ -45,8 +47,9 @@ export const INVARIANT_CHECK: Check<Assertions> = {
   rule: 'no invariant of the cluster was violated',
   unit: 'event',
   run(findings, { violation, events }) {
-    if (violation)
-      findings.addWithoutEvidence(violation.atUs, `${violation.rule}: ${violation.message}`);
+    if (violation === undefined) return events;
+    const { rule, message, atUs, evidence } = violation;
+    findings.add(atUs, () => ({ cause: `${rule}: ${message}`, evidence }));
     return events;
   },
 };
@@ -81,11 +84,18 @@ function reportFault(findings: Findings, record: FaultRecord | undefined): void 
   findings.inconclusive(`${nemesis}: ${fault} ${hit} at ${formatVirtualTime(atUs)}: ${note}`);
 }
 
+/** The crash of a real server. */
+export interface Crash {
+  readonly node: string;
+  /** One sentence, with how it ended and what it logged. */
+  readonly description: string;
+}
+
 interface Uptime {
   /** Servers whose exits are visible. */
   readonly servers: number;
-  /** Description of the first crash, if there was one. */
-  readonly crash: string | undefined;
+  /** The first crash, if there was one. */
+  readonly crash: Crash | undefined;
   /** Why a crash may have been missed. */
   readonly blindSpot?: string | undefined;
   readonly note?: string;
@@ -99,7 +109,18 @@ export const UPTIME_CHECK: Check<Uptime> = {
   run(findings, { servers, crash, blindSpot, note }) {
     findings.note = note;
     if (blindSpot !== undefined) findings.inconclusive(blindSpot);
-    if (crash !== undefined) findings.addWithoutEvidence(NO_TIME, crash);
+    if (crash === undefined) return servers;
+    const { node, description } = crash;
+    findings.add(NO_TIME, () => ({
+      cause: description,
+      evidence: {
+        kind: 'symptom',
+        component: 'server',
+        expected: `${node} runs until a fault stops it`,
+        observed: description,
+        nodes: [node],
+      },
+    }));
     return servers;
   },
 };

@@ -1,5 +1,6 @@
-import { type Check, type Findings, runCheck } from './check.ts';
+import { type Check, type Finding, type Findings, runCheck } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
+import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { isForbiddenBy, type ModelName } from './isolation/models.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
@@ -7,6 +8,7 @@ import { PROGRESS_CHECK } from './progress.ts';
 import type { Anomaly } from './recorded/anomaly.ts';
 import { OpFeed, type RecordedChecker } from './recorded/checker.ts';
 import { Scalars } from './recorded/scalars.ts';
+import { BankLosses } from './workload/bank-losses.ts';
 import { type HistoryHints, WORKLOADS, type WorkloadName } from './workloads.ts';
 
 /** The suffix of a cause that counts each anomaly. */
@@ -46,6 +48,7 @@ export class WorkloadChecker implements HistoryChecker {
   private readonly name: string;
   private readonly checker: RecordedChecker;
   private readonly feed: OpFeed;
+  private readonly losses: BankLosses | undefined;
   private readonly progress: Op[] = [];
   private dialect: SetupValue['dialect'] = 'tidb';
   private latestError = '';
@@ -63,6 +66,8 @@ export class WorkloadChecker implements HistoryChecker {
     this.name = `${name}.${CHECKED[workload] ?? workload}`;
     this.checker = WORKLOADS[workload](scalars, { initialValue: { value: null }, ...hints });
     this.feed = new OpFeed(this.checker, scalars);
+    const { total } = hints;
+    this.losses = workload === 'bank' && total !== undefined ? new BankLosses(total) : undefined;
   }
 
   /** The guarantee of the isolation level; known once the `setup` operation was observed. */
@@ -77,6 +82,7 @@ export class WorkloadChecker implements HistoryChecker {
     else if (this.unreadable === '') {
       try {
         this.feed.observe(op);
+        this.losses?.observe(op);
       } catch (error) {
         this.unreadable = `operation ${op.index}: ${String(error)}`;
       }
@@ -104,12 +110,10 @@ export class WorkloadChecker implements HistoryChecker {
     const [worst] = forbidden;
     if (worst !== undefined) {
       const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
-      const ops = worst.witnesses.map(({ position }) => position);
-      findings.addWithoutEvidence(
-        this.seenAtUs(worst),
-        `${causeOf(worst)} (${names.join(', ')})`,
-        ops,
-      );
+      const traced = worst.name === 'wrong-total' ? this.losses?.explain() : undefined;
+      const finding = traced ?? findingOf(worst, this.model);
+      const cause = `${finding.cause} (${names.join(', ')})`;
+      findings.add(this.seenAtUs(worst), () => ({ ...finding, cause }));
     } else if (problem !== '') findings.inconclusive(this.withLatestError(problem));
     return succeeded;
   }
@@ -156,6 +160,28 @@ const CHECKED: Readonly<Partial<Record<WorkloadName, string>>> = {
   sequential: 'in-order',
   kv: 'linearizable',
 };
+
+function findingOf(anomaly: Anomaly, model: ModelName): Finding {
+  const { name, witnesses, reasons, keys, values } = anomaly;
+  const [expected, observed] = values ?? [
+    `no anomaly that ${model} forbids`,
+    `the anomaly ${name}`,
+  ];
+  const transactions = witnesses.map(({ position, text }) => ({
+    name: `operation ${position}`,
+    role: `performed ${text}`,
+    op: position,
+  }));
+  return {
+    cause: causeOf(anomaly),
+    ops: witnesses.map(({ position }) => position),
+    evidence: {
+      ...symptom(expected, observed),
+      keys: keys ?? [...new Set(reasons.flatMap(({ key }) => key ?? []))],
+      transactions,
+    },
+  };
+}
 
 /**
  * Describes an anomaly in one sentence. The most common cycle is a fractured read: one transaction

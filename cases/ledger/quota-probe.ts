@@ -18,7 +18,7 @@ import type { Client } from '../client.ts';
 import { failureText, numberOf, rollBack } from '../responses.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
 import { READ_QUERIES, type ReadKind } from './memory-mix.ts';
-import { resultDigest } from './result-digest.ts';
+import { compareResults, type DigestedResult, digested } from './result-digest.ts';
 import { isCancellation, NO_QUOTA, setQuota } from './session-quota.ts';
 
 /** The queries whose operators can spill. Rounds use them in turn. */
@@ -48,7 +48,7 @@ const PAUSE_GROWTH = 3;
 /** The unrestricted query of a round. */
 interface Baseline {
   readonly kind: ReadKind;
-  readonly result: string;
+  readonly result: DigestedResult;
   readonly startTs: string;
 }
 
@@ -107,7 +107,7 @@ export class QuotaProbe extends CaseClient {
     await beginSnapshot(this.ctx, session);
     const startTs = await currentTs(session);
     const tag = this.nextTag();
-    const result = resultDigest((await session.execute(queryOf(kind, tag))).rows);
+    const result = digested(await session.execute(queryOf(kind, tag)));
     const peak = (await usageOf(session, tag))?.memory || ASSUMED_PEAK_BYTES;
     const percent = FIRST_PERCENT.least + this.random.nextInt(FIRST_PERCENT.range);
     let quota = Math.ceil((peak * percent) / 100);
@@ -128,9 +128,11 @@ export class QuotaProbe extends CaseClient {
     const tag = this.nextTag();
     await setQuota(session, quota);
     const operation = { f: LEDGER_F.probe, invokedAtUs: this.ctx.nowUs() };
-    let answer: string;
+    const sql = queryOf(kind, tag);
+    const statement = { sql, connection: session.id, beganUs: operation.invokedAtUs };
+    let limited: DigestedResult;
     try {
-      answer = resultDigest((await session.execute(queryOf(kind, tag))).rows);
+      limited = digested(await session.execute(sql));
     } catch (thrown) {
       const error = failureText(thrown);
       const isCancelled = isCancellation(thrown);
@@ -143,8 +145,7 @@ export class QuotaProbe extends CaseClient {
     const value: ProbeValue = {
       kind,
       quota,
-      answer,
-      unlimited,
+      ...compareResults(statement, limited, unlimited),
       ...(usage && { diskBytes: usage.disk }),
     };
     this.record({ ...operation, outcome: 'ok', value });

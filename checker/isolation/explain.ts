@@ -15,7 +15,7 @@ export function explainCycle(
   const names = new Map(steps.map(({ from }, i) => [from, `T${i + 1}`]));
   return steps.map((step) => ({
     kind: Object.entries(KINDS).find(([, bit]) => (step.kind & bit) !== 0)?.[0] ?? '',
-    text: reasonFor(data, order, step, names),
+    ...reasonFor(data, order, step, names),
   }));
 }
 
@@ -24,14 +24,14 @@ function reasonFor(
   order: VersionOrder,
   { from, to, kind }: Step,
   names: ReadonlyMap<number, string>,
-): string {
+): Omit<CycleEdge, 'kind'> {
   const [a, b] = [names.get(from), names.get(to)];
   const { process, completedAt, invokedAt } = data.operations;
   if ((kind & (WW | WR | RW)) === 0) {
     if ((kind & PROCESS) !== 0)
-      return `process ${process.at(from)} completed ${a} before it invoked ${b}`;
+      return { text: `process ${process.at(from)} completed ${a} before it invoked ${b}` };
     const [ended, began] = [completedAt.at(from), invokedAt.at(to)].map(timeText);
-    return `${a} completed (${ended}) before ${b} was invoked (${began})`;
+    return { text: `${a} completed (${ended}) before ${b} was invoked (${began})` };
   }
   const { versions, isWrite, version } = data;
   const wrote = data.model === 'lists' ? 'appended' : 'wrote';
@@ -43,7 +43,7 @@ function reasonFor(
     const key = versions.keyText(data.key.at(access));
     if ((kind & WR) !== 0) {
       if (versions.writer.at(seen) !== from) continue;
-      return `${b} read the value ${value(seen)} that ${a} ${wrote} to key ${key}`;
+      return { text: `${b} read the value ${value(seen)} that ${a} ${wrote} to key ${key}`, key };
     }
     let text = '';
     eachSuccessor(data, order, seen, (writer, _, next) => {
@@ -54,9 +54,9 @@ function reasonFor(
           : `${a} read key ${key} ${stateText(data, seen)}, ` +
             `without the ${value(next)} that ${b} ${wrote}`;
     });
-    if (text !== '') return text;
+    if (text !== '') return { text, key };
   }
-  return `${a} precedes ${b}`;
+  return { text: `${a} precedes ${b}` };
 }
 
 function stateText({ versions, model }: Transactions, version: number): string {

@@ -13,7 +13,7 @@ export function checkOwnAccesses(
   { data, previous, log }: CheckContext,
   { position }: VersionOrder,
 ): void {
-  const { isWrite, version, versions } = data;
+  const { isWrite, version, versions, key } = data;
   data.eachAccess((access, transaction) => {
     const before = previous[access] as number;
     if (before < 0) return;
@@ -21,7 +21,11 @@ export function checkOwnAccesses(
     const then = version.at(before);
     const wrote = isWrite.at(before) === 1;
     const add = (anomaly: string, why: string): void =>
-      log.add(anomaly, [transaction], (name) => `${name} read ${versions.nameOf(now)}, ${why}`);
+      log.add(anomaly, [transaction], (name) => ({
+        text: `${name} read ${versions.nameOf(now)}, ${why}`,
+        keys: [versions.keyText(key.at(access))],
+        ...(now !== then && { values: [versions.valueText(then), versions.valueText(now)] }),
+      }));
     if (isWrite.at(access) === 1) {
       if (!wrote && contains(position, then, now)) add('future-read', 'before writing it');
     } else if (now !== then) {
@@ -87,7 +91,8 @@ export function checkForeignReads(context: CheckContext, hasStart: boolean): voi
     if (isWrite.at(access) === 1 || versions.isInitial(read)) return;
     const add = (anomaly: string, of: number, why: string): void =>
       log.add(anomaly, [writerOf(of), reader], (writer, name) => {
-        return `${name} read ${versions.nameOf(of)}, which ${writer} ${why}`;
+        const text = `${name} read ${versions.nameOf(of)}, which ${writer} ${why}`;
+        return { text, keys: [versions.keyText(key.at(access))] };
       });
     const failed = shown(aborted[key.at(access)] as number, read);
     if (hasFailed(failed)) add('G1a', failed, 'wrote but did not commit');
@@ -153,8 +158,9 @@ export function checkLostUpdates({ data, previous, log }: CheckContext): void {
     if (other < 0) updater[read] = transaction;
     else if (other !== transaction) {
       log.add('lost-update', [other, transaction], (one, two) => {
-        const what = `${versions.valueText(read)} of key ${versions.keyText(key.at(access))}`;
-        return `${one} and ${two} both read ${what} and then overwrote it`;
+        const name = versions.keyText(key.at(access));
+        const what = `${versions.valueText(read)} of key ${name}`;
+        return { text: `${one} and ${two} both read ${what} and then overwrote it`, keys: [name] };
       });
     }
   });
@@ -193,7 +199,8 @@ export function checkStaleKeys({ data, log }: CheckContext, { successors }: Vers
     latest = transaction;
     log.add('stale-key', [transaction, superseder], (late, early) => {
       const key = versions.keyText(data.key.at(access));
-      return `${late} precedes ${early} on key ${key}, but was invoked after it completed`;
+      const text = `${late} precedes ${early} on key ${key}, but was invoked after it completed`;
+      return { text, keys: [key] };
     });
   });
 }

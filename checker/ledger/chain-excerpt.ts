@@ -1,4 +1,4 @@
-import type { LedgerEvidence } from './ledger-evidence.ts';
+import type { JoinedLedger } from './joined-ledger.ts';
 
 /** An entry of an account, as returned by the final read. Null stands for NULL. */
 export interface ChainEntry {
@@ -22,8 +22,8 @@ export interface ChainExcerpt {
 const NEIGHBOURS = 2;
 
 /** The entries around some rows of one account. */
-export function excerptAround(evidence: LedgerEvidence, rows: readonly number[]): ChainExcerpt {
-  const { table, order, starts } = evidence;
+export function excerptAround(ledger: JoinedLedger, rows: readonly number[]): ChainExcerpt {
+  const { table, order, starts } = ledger;
   const account = table.account.at(rows[0] as number);
   const begin = starts[account] as number;
   const end = starts[account + 1] as number;
@@ -31,14 +31,14 @@ export function excerptAround(evidence: LedgerEvidence, rows: readonly number[])
   const from = Math.max(begin, Math.min(...positions) - NEIGHBOURS);
   const until = Math.min(end, Math.max(...positions) + NEIGHBOURS + 1);
   const entries = [...order.subarray(from, until)].map((row) =>
-    chainEntryOf(evidence, row, rows.includes(row) ? 'wrong' : 'sound'),
+    chainEntryOf(ledger, row, rows.includes(row) ? 'wrong' : 'sound'),
   );
   return { account: table.accountName(account), entries };
 }
 
 /** The entries around the position where a transfer's entry is missing. */
-export function excerptWithout(evidence: LedgerEvidence, posting: number): ChainExcerpt {
-  const { table, order, starts, postings } = evidence;
+export function excerptWithout(ledger: JoinedLedger, posting: number): ChainExcerpt {
+  const { table, order, starts, postings } = ledger;
   const account = postings.a.at(posting);
   const entry = postings.cidA.at(posting);
   const rows = [...order.subarray(starts[account], starts[account + 1])];
@@ -51,20 +51,16 @@ export function excerptWithout(evidence: LedgerEvidence, posting: number): Chain
     op: postings.op.at(posting),
     state: 'missing',
   };
-  const sound = (row: number): ChainEntry => chainEntryOf(evidence, row, 'sound');
+  const sound = (row: number): ChainEntry => chainEntryOf(ledger, row, 'sound');
   return {
     account: table.accountName(account),
     entries: [...before.map(sound), missing, ...after.map(sound)],
   };
 }
 
-function chainEntryOf(
-  evidence: LedgerEvidence,
-  row: number,
-  state: ChainEntry['state'],
-): ChainEntry {
-  const { cid, amount, balance } = evidence.table;
-  const [op] = evidence.opsOfRows([row]);
+function chainEntryOf(ledger: JoinedLedger, row: number, state: ChainEntry['state']): ChainEntry {
+  const { cid, amount, balance } = ledger.table;
+  const [op] = ledger.opsOfRows([row]);
   return {
     entry: orNull(cid.at(row)),
     amount: orNull(amount.at(row)),

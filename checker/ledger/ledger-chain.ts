@@ -1,71 +1,107 @@
-import type { Findings } from '../check.ts';
+import { type Finding, type Findings, NO_TIME } from '../check.ts';
+import { involved } from '../evidence-parts.ts';
 import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';
-import type { LedgerEvidence } from './ledger-evidence.ts';
+import { ANY, cellsOf, entryEvidence, shown } from './entry-evidence.ts';
+import type { JoinedLedger } from './joined-ledger.ts';
 
 /**
  * No account has a duplicate causality id, which would mean that two transfers read the same row.
  */
-export function checkCausalityUnique(findings: Findings, evidence: LedgerEvidence): number {
-  const { table, order, postings } = evidence;
+export function checkCausalityUnique(findings: Findings, ledger: JoinedLedger): number {
+  const { table, order } = ledger;
   for (let i = 1; i < order.length; i++) {
     const before = order[i - 1] as number;
     const row = order[i] as number;
     if (table.account.at(before) !== table.account.at(row)) continue;
     const cid = table.cid.at(row);
     if (table.cid.at(before) !== cid) continue;
-    const rows = [before, row].sort((a, b) => evidence.timeOfRow(a) - evidence.timeOfRow(b));
-    const entry = `entry ${shown(cid)} of account ${accountOf(evidence, row)}`;
-    const writers = rows.map((each) => evidence.postingOfRow(each));
-    const names = writers.map((writer) => evidence.nameOf(writer)).join(' and ');
-    const authors = rows.map((each) => evidence.authorOf(each)).join(' and by ');
-    const text = writers.every((writer) => writer >= 0 && postings.outcome.at(writer) === OK)
-      ? `two committed transfers (${names}) both wrote ${entry}`
-      : `${entry} was written twice: by ${authors}`;
-    const times = rows.map((each) => evidence.timeOfRow(each));
-    const atUs = times.findLast(Number.isFinite) ?? Number.POSITIVE_INFINITY;
-    findings.addWithoutEvidence(atUs, text, evidence.opsOfRows(rows), () =>
-      excerptAround(evidence, rows),
-    );
+    const rows = [before, row].sort((a, b) => ledger.timeOfRow(a) - ledger.timeOfRow(b));
+    const atUs = rows.map((each) => ledger.timeOfRow(each)).findLast(Number.isFinite);
+    findings.add(atUs ?? NO_TIME, () => describeDuplicate(ledger, rows));
   }
   return table.length;
 }
 
-function accountOf({ table }: LedgerEvidence, row: number): string {
+/** @param rows the two rows with one causality id, the earlier first */
+function describeDuplicate(ledger: JoinedLedger, rows: readonly number[]): Finding {
+  const [first = 0, second = 0] = rows;
+  const cid = ledger.table.cid.at(first);
+  const entry = `entry ${shown(cid)} of account ${accountOf(ledger, first)}`;
+  const writers = rows.map((each) => ledger.postingOfRow(each));
+  const names = writers.map((writer) => ledger.nameOf(writer)).join(' and ');
+  const authors = rows.map((each) => ledger.authorOf(each)).join(' and by ');
+  const cause = writers.every((writer) => writer >= 0 && ledger.postings.outcome.at(writer) === OK)
+    ? `two committed transfers (${names}) both wrote ${entry}`
+    : `${entry} was written twice: by ${authors}`;
+  const evidence = entryEvidence(ledger, {
+    expected: `the later transfer reads entry ${shown(cid)} and writes entry ${shown(cid + 1)}`,
+    observed: `${entry} exists twice`,
+    postings: [
+      [ledger.postingOfRow(second), `wrote entry ${shown(cid)} again`],
+      [ledger.postingOfRow(first), `wrote entry ${shown(cid)} first`],
+    ],
+    rows: [{ observed: cellsOf(ledger, second) }],
+  });
+  return { cause, evidence, ops: ledger.opsOfRows(rows), chain: excerptAround(ledger, rows) };
+}
+
+function accountOf({ table }: JoinedLedger, row: number): string {
   return table.accountName(table.account.at(row));
 }
 
 /** Every account's causality ids run from 0 without a gap. */
-export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvidence): number {
-  const { table, order, starts } = evidence;
+export function checkCausalityContiguous(findings: Findings, ledger: JoinedLedger): number {
+  const { table, order, starts } = ledger;
   for (let code = 1; code < table.codes; code++) {
     const begin = starts[code] as number;
     const end = starts[code + 1] as number;
-    if (begin === end) {
-      const account = table.accountName(code);
-      const text = `account ${account} has no entries, not even its initial one`;
-      const missing = { entry: 0, amount: 0, balance: 0, state: 'missing' } as const;
-      // Only the final read shows that it is missing.
-      findings.addWithoutEvidence(evidence.log.endUs, text, [], () => ({
-        account,
-        entries: [missing],
-      }));
-    }
+    // Only the final read shows that it is missing.
+    if (begin === end) findings.add(ledger.log.endUs, () => describeEmpty(ledger, code));
     for (let i = begin; i < end; i++) {
       const row = order[i] as number;
       const previous = i === begin ? -1 : table.cid.at(order[i - 1] as number);
       const cid = table.cid.at(row);
       if (cid === previous + 1 || (cid === previous && i > begin)) continue;
-      const text =
-        `account ${table.accountName(code)} is missing entry ${shown(previous + 1)}, ` +
-        `but has entry ${shown(cid)}, written by ${evidence.authorOf(row)}`;
-      const ops = evidence.opsOfRows([row]);
-      findings.addWithoutEvidence(evidence.timeOfRow(row), text, ops, () =>
-        excerptAround(evidence, [row]),
-      );
+      findings.add(ledger.timeOfRow(row), () => describeGap(ledger, row, previous + 1));
     }
   }
   return table.length;
+}
+
+function describeEmpty(ledger: JoinedLedger, code: number): Finding {
+  const account = ledger.table.accountName(code);
+  const evidence = entryEvidence(ledger, {
+    expected: `the initial entry of ${account}`,
+    observed: 'no entry',
+    postings: [],
+    rows: [{ expected: [account, '0', '0', '0'] }],
+  });
+  const load = ledger.log.loads.find(
+    ({ value }) => value && value.from <= code && code < value.until,
+  );
+  const loader = load && { transactions: [involved(load, 'inserted the initial entry')] };
+  return {
+    cause: `account ${account} has no entries, not even its initial one`,
+    evidence: { ...evidence, ...loader },
+    ops: load === undefined ? [] : [load.index],
+    chain: { account, entries: [{ entry: 0, amount: 0, balance: 0, state: 'missing' }] },
+  };
+}
+
+/** @param row the first entry after the gap */
+function describeGap(ledger: JoinedLedger, row: number, missing: number): Finding {
+  const [account, cid] = [accountOf(ledger, row), shown(ledger.table.cid.at(row))];
+  const cause =
+    `account ${account} is missing entry ${shown(missing)}, ` +
+    `but has entry ${cid}, written by ${ledger.authorOf(row)}`;
+  const evidence = entryEvidence(ledger, {
+    expected: `entry ${shown(missing)}`,
+    observed: `entry ${cid}`,
+    postings: [[ledger.postingOfRow(row), 'wrote the entry after the gap']],
+    rows: [{ expected: [account, shown(missing), ANY, ANY] }],
+  });
+  return { cause, evidence, ops: ledger.opsOfRows([row]), chain: excerptAround(ledger, [row]) };
 }
 
 /**
@@ -73,8 +109,8 @@ export function checkCausalityContiguous(findings: Findings, evidence: LedgerEvi
  * id is duplicated, either row is accepted. If it is missing, the row is skipped, because other
  * checks report that.
  */
-export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence): number {
-  const { table, order } = evidence;
+export function checkBalanceChain(findings: Findings, ledger: JoinedLedger): number {
+  const { table, order } = ledger;
   let tiesFrom = 0;
   let tiesUntil = 0;
   for (let i = 0; i < order.length; i++) {
@@ -87,24 +123,37 @@ export function checkBalanceChain(findings: Findings, evidence: LedgerEvidence):
       tiesFrom = tiesUntil;
       tiesUntil = i;
     }
-    if (follows(evidence, tiesFrom, tiesUntil, row)) continue;
+    if (follows(ledger, tiesFrom, tiesUntil, row)) continue;
     const link = tiesFrom === tiesUntil ? undefined : order[tiesFrom];
-    const previous = link === undefined ? 0 : table.balance.at(link);
-    const text =
-      `${evidence.authorOf(row)} added ${shown(table.amount.at(row))} to account ` +
-      `${accountOf(evidence, row)}, but its balance went from ${shown(previous)} to ` +
-      `${shown(table.balance.at(row))} (entry ${shown(table.cid.at(row))})`;
-    const ops = evidence.opsOfRows(link === undefined ? [row] : [link, row]);
-    findings.addWithoutEvidence(evidence.timeOfRow(row), text, ops, () =>
-      excerptAround(evidence, [row]),
-    );
+    findings.add(ledger.timeOfRow(row), () => describeBalance(ledger, row, link));
   }
   return table.length;
 }
 
+/** @param link the previous entry of the account */
+function describeBalance(ledger: JoinedLedger, row: number, link: number | undefined): Finding {
+  const { table } = ledger;
+  const previous = link === undefined ? 0 : table.balance.at(link);
+  const [amount, balance] = [table.amount.at(row), table.balance.at(row)];
+  const cause =
+    `${ledger.authorOf(row)} added ${shown(amount)} to account ${accountOf(ledger, row)}, but its ` +
+    `balance went from ${shown(previous)} to ${shown(balance)} (entry ${shown(table.cid.at(row))})`;
+  const evidence = entryEvidence(ledger, {
+    expected: `balance ${shown(previous + amount)}`,
+    observed: `balance ${shown(balance)}`,
+    postings: [
+      [ledger.postingOfRow(row), 'wrote the wrong balance'],
+      [link === undefined ? -1 : ledger.postingOfRow(link), 'wrote the previous balance'],
+    ],
+    rows: [{ expected: cellsOf(ledger, row, previous + amount), observed: cellsOf(ledger, row) }],
+  });
+  const ops = ledger.opsOfRows(link === undefined ? [row] : [link, row]);
+  return { cause, evidence, ops, chain: excerptAround(ledger, [row]) };
+}
+
 /** Whether a row continues one of the rows `order[from..until)`, its possible predecessors. */
-function follows(evidence: LedgerEvidence, from: number, until: number, row: number): boolean {
-  const { table, order } = evidence;
+function follows(ledger: JoinedLedger, from: number, until: number, row: number): boolean {
+  const { table, order } = ledger;
   const cid = table.cid.at(row);
   const opening = table.balance.at(row) - table.amount.at(row);
   if (from === until) return cid !== 0 || opening === 0;
@@ -113,8 +162,4 @@ function follows(evidence: LedgerEvidence, from: number, until: number, row: num
     if (table.balance.at(order[i] as number) === opening) return true;
   }
   return false;
-}
-
-function shown(value: number): string {
-  return Number.isNaN(value) ? 'NULL' : String(value);
 }

@@ -14,6 +14,8 @@
  * | `probe` | ok, fail | {@link ProbeValue}: one step of the quota probe |
  */
 
+import type { DifferingRows, InvolvedStatement } from '../../cluster/shared/evidence.ts';
+
 /** Names of the ledger's operations. */
 export const LEDGER_F = {
   load: 'load',
@@ -78,6 +80,8 @@ export interface ReaderQueryValue {
   readonly answer?: string;
   /** Digest of the result without a quota. */
   readonly unlimited?: string;
+  /** The statement and the rows, if the two results differ. */
+  readonly mismatch?: { readonly statement: InvolvedStatement; readonly rows: DifferingRows };
 }
 
 /** One query of the quota probe, under a quota below the memory that it needs. */

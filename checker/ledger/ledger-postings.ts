@@ -1,25 +1,25 @@
-import type { Findings } from '../check.ts';
+import { type Finding, type Findings, NO_TIME } from '../check.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { excerptAround, excerptWithout } from './chain-excerpt.ts';
-import type { LedgerEvidence } from './ledger-evidence.ts';
+import { entryEvidence, foundCells, pairedByAccount, requestedCells } from './entry-evidence.ts';
+import type { JoinedLedger } from './joined-ledger.ts';
 
 /**
  * Every posting group has exactly two rows, in two accounts, whose amounts cancel out. The
  * exception is an initial row, which is alone and has amount 0 and causality id 0.
  */
-export function checkPostingPairs(findings: Findings, evidence: LedgerEvidence): number {
-  const { groups, firstRow, secondRow, rowCount } = evidence;
+export function checkPostingPairs(findings: Findings, ledger: JoinedLedger): number {
+  const { groups, firstRow, secondRow, rowCount } = ledger;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
     const second = secondRow[group] as number;
     const count = rowCount[group] as number;
-    if (count === 1 && isLoaderRow(evidence, first)) continue;
-    if (count === 2 && cancel(evidence, first, second)) continue;
-    const text = `${unpaired(evidence.authorOf(first), count)}: ${rowTexts(evidence, first, second)}`;
-    const ops = evidence.opsOfRows([first]);
-    findings.addWithoutEvidence(evidence.timeOfRow(first), text, ops, () =>
-      excerptAround(evidence, [first]),
-    );
+    if (count === 1 && isLoaderRow(ledger, first)) continue;
+    if (count === 2 && cancel(ledger, first, second)) continue;
+    findings.add(ledger.timeOfRow(first), () => ({
+      cause: `${unpaired(ledger.authorOf(first), count)}: ${rowTexts(ledger, first, second)}`,
+      ...aboutGroup(ledger, group, 'two entries whose amounts cancel out'),
+    }));
   }
   return groups.count;
 }
@@ -31,79 +31,106 @@ function unpaired(author: string, count: number): string {
 }
 
 /** Every acknowledged posting is visible, with exactly the requested rows. */
-export function checkAckedPresent(findings: Findings, evidence: LedgerEvidence): number {
-  const { postings } = evidence;
+export function checkAckedPresent(findings: Findings, ledger: JoinedLedger): number {
+  const { postings } = ledger;
   let acknowledged = 0;
   for (let posting = 0; posting < postings.length; posting++) {
     if (postings.outcome.at(posting) !== OK) continue;
     acknowledged++;
-    const group = evidence.groupOfPosting[posting] as number;
-    if (group >= 0 && evidence.rowCount[group] === 2 && matchesRequest(evidence, posting, group))
+    const group = ledger.groupOfPosting[posting] as number;
+    if (group >= 0 && ledger.rowCount[group] === 2 && matchesRequest(ledger, posting, group))
       continue;
-    const absent = group < 0;
-    const requested = requestedText(evidence, posting);
-    const seen = absent
-      ? `is not in the table: ${requested}`
-      : `is in the table as ${foundText(evidence, group)}, not as ${requested}`;
-    const text = `committed transfer ${evidence.nameOf(posting)} ${seen}`;
-    const first = evidence.firstRow[group] as number;
-    findings.addWithoutEvidence(
-      postings.completedAtUs.at(posting),
-      text,
-      [postings.op.at(posting)],
-      () => (absent ? excerptWithout(evidence, posting) : excerptAround(evidence, [first])),
-    );
+    findings.add(postings.completedAtUs.at(posting), () => describeAcked(ledger, posting, group));
   }
   return acknowledged;
 }
 
+function describeAcked(ledger: JoinedLedger, posting: number, group: number): Finding {
+  const requested = requestedText(ledger, posting);
+  const transfer = `committed transfer ${ledger.nameOf(posting)}`;
+  if (group >= 0) {
+    const cause = `${transfer} is in the table as ${foundText(ledger, group)}, not as ${requested}`;
+    return { cause, ...aboutGroup(ledger, group, requested) };
+  }
+  return {
+    cause: `${transfer} is not in the table: ${requested}`,
+    evidence: entryEvidence(ledger, {
+      expected: requested,
+      observed: 'neither entry',
+      postings: [[posting, 'was reported as committed']],
+      rows: pairedByAccount(requestedCells(ledger, posting), []),
+    }),
+    ops: [ledger.postings.op.at(posting)],
+    chain: excerptWithout(ledger, posting),
+  };
+}
+
+/** Compares the rows of a group with those that its transfer requested, unless that failed. */
+function aboutGroup(ledger: JoinedLedger, group: number, expected: string): Omit<Finding, 'cause'> {
+  const posting = ledger.postingOfGroup[group] as number;
+  const first = ledger.firstRow[group] as number;
+  const isDue = posting >= 0 && ledger.postings.outcome.at(posting) !== FAIL;
+  const requested = isDue ? requestedCells(ledger, posting) : [];
+  const evidence = entryEvidence(ledger, {
+    expected,
+    observed: foundText(ledger, group),
+    postings: [[posting, isDue ? 'wrote these entries' : 'was reported as failed']],
+    rows: pairedByAccount(requested, foundCells(ledger, group)),
+  });
+  return { evidence, ops: ledger.opsOfRows([first]), chain: excerptAround(ledger, [first]) };
+}
+
 /** Every visible posting matches a request that was not reported as failed. */
-export function checkNoPhantom(findings: Findings, evidence: LedgerEvidence): number {
-  const { postings, groups, firstRow, rowCount, postingOfGroup } = evidence;
+export function checkNoPhantom(findings: Findings, ledger: JoinedLedger): number {
+  const { postings, groups, firstRow, rowCount, postingOfGroup } = ledger;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
     const posting = postingOfGroup[group] as number;
     const failed = posting >= 0 && postings.outcome.at(posting) === FAIL;
-    if (posting < 0 && rowCount[group] === 1 && isLoaderRow(evidence, first)) continue;
-    if (posting >= 0 && !failed && matchesRequest(evidence, posting, group)) continue;
-    const found = foundText(evidence, group);
-    const chain = () => excerptAround(evidence, [first]);
-    if (posting < 0) {
-      const text = `the table has entries that no transfer wrote: ${found}`;
-      findings.addWithoutEvidence(Number.POSITIVE_INFINITY, text, [], chain);
-    } else {
-      const [op, requested] = [postings.op.at(posting), requestedText(evidence, posting)];
-      const text = failed
-        ? `transfer #${op} was reported as failed, but is in the table: ${found}`
-        : `transfer ${evidence.nameOf(posting)} is in the table as ${found}, not as ${requested}`;
-      findings.addWithoutEvidence(postings.completedAtUs.at(posting), text, [op], chain);
-    }
+    if (posting < 0 && rowCount[group] === 1 && isLoaderRow(ledger, first)) continue;
+    if (posting >= 0 && !failed && matchesRequest(ledger, posting, group)) continue;
+    const atUs = posting < 0 ? NO_TIME : postings.completedAtUs.at(posting);
+    findings.add(atUs, () => describePhantom(ledger, posting, group));
   }
   return groups.count;
 }
 
-function isLoaderRow(evidence: LedgerEvidence, row: number): boolean {
-  const { table } = evidence;
+function describePhantom(ledger: JoinedLedger, posting: number, group: number): Finding {
+  const found = foundText(ledger, group);
+  if (posting >= 0 && ledger.postings.outcome.at(posting) !== FAIL) {
+    const requested = requestedText(ledger, posting);
+    const cause = `transfer ${ledger.nameOf(posting)} is in the table as ${found}, not as ${requested}`;
+    return { cause, ...aboutGroup(ledger, group, requested) };
+  }
+  const cause =
+    posting < 0
+      ? `the table has entries that no transfer wrote: ${found}`
+      : `transfer #${ledger.postings.op.at(posting)} was reported as failed, but is in the table: ${found}`;
+  return { cause, ...aboutGroup(ledger, group, 'no entry') };
+}
+
+function isLoaderRow(ledger: JoinedLedger, row: number): boolean {
+  const { table } = ledger;
   const known = table.account.at(row) <= table.accounts;
   return known && table.amount.at(row) === 0 && table.cid.at(row) === 0;
 }
 
-function cancel(evidence: LedgerEvidence, first: number, second: number): boolean {
-  const { account, amount } = evidence.table;
+function cancel(ledger: JoinedLedger, first: number, second: number): boolean {
+  const { account, amount } = ledger.table;
   return account.at(first) !== account.at(second) && amount.at(first) + amount.at(second) === 0;
 }
 
 /** Whether a group's rows are distinct, and each is one that its posting requested. */
-function matchesRequest(evidence: LedgerEvidence, posting: number, group: number): boolean {
-  const first = evidence.firstRow[group] as number;
-  const second = evidence.secondRow[group] as number;
-  const side = sideOf(evidence, posting, first);
+function matchesRequest(ledger: JoinedLedger, posting: number, group: number): boolean {
+  const first = ledger.firstRow[group] as number;
+  const second = ledger.secondRow[group] as number;
+  const side = sideOf(ledger, posting, first);
   if (side === 0 || second < 0) return side !== 0;
-  return sideOf(evidence, posting, second) === -side && evidence.rowCount[group] === 2;
+  return sideOf(ledger, posting, second) === -side && ledger.rowCount[group] === 2;
 }
 
 /** 1 if the row is the posting's credit, -1 if it is its debit, and 0 otherwise. */
-function sideOf({ postings, table }: LedgerEvidence, posting: number, row: number): number {
+function sideOf({ postings, table }: JoinedLedger, posting: number, row: number): number {
   const account = table.account.at(row);
   const side = account === postings.a.at(posting) ? 1 : -1;
   if (side < 0 && account !== postings.b.at(posting)) return 0;
@@ -111,22 +138,22 @@ function sideOf({ postings, table }: LedgerEvidence, posting: number, row: numbe
   return table.amount.at(row) === side * postings.amount.at(posting) ? side : 0;
 }
 
-function requestedText(evidence: LedgerEvidence, posting: number): string {
-  const { a, b, amount, cidA, cidB } = evidence.postings;
+function requestedText(ledger: JoinedLedger, posting: number): string {
+  const { a, b, amount, cidA, cidB } = ledger.postings;
   const sum = amount.at(posting);
   const sideA = entryText(sum, `acc${a.at(posting)}`, cidA.at(posting));
   return `${sideA} and ${entryText(-sum, `acc${b.at(posting)}`, cidB.at(posting))}`;
 }
 
-function foundText(evidence: LedgerEvidence, group: number): string {
-  const first = evidence.firstRow[group] as number;
-  const more = (evidence.rowCount[group] as number) - 2;
-  const texts = rowTexts(evidence, first, evidence.secondRow[group] as number);
+function foundText(ledger: JoinedLedger, group: number): string {
+  const first = ledger.firstRow[group] as number;
+  const more = (ledger.rowCount[group] as number) - 2;
+  const texts = rowTexts(ledger, first, ledger.secondRow[group] as number);
   return more > 0 ? `${texts} and ${more} more` : texts;
 }
 
-function rowTexts(evidence: LedgerEvidence, first: number, second: number): string {
-  const { table } = evidence;
+function rowTexts(ledger: JoinedLedger, first: number, second: number): string {
+  const { table } = ledger;
   const text = (row: number): string => {
     const account = table.accountName(table.account.at(row));
     return entryText(table.amount.at(row), account, table.cid.at(row));

@@ -1,7 +1,10 @@
+import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { Findings } from '../check.ts';
+import type { CheckResult } from '../checker.ts';
+import { involved, symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 import { formatVirtualTime } from '../virtual-time.ts';
-import type { LedgerEvidence } from './ledger-evidence.ts';
+import type { JoinedLedger } from './joined-ledger.ts';
 import type { LedgerLog } from './ledger-log.ts';
 import { INDEX_MISMATCH, type VerifyValue } from './ledger-ops.ts';
 
@@ -11,16 +14,53 @@ const OPS_SHOWN = 5;
 /** Every successful verification returned 0. */
 export function checkTotalZero(findings: Findings, { verifications }: LedgerLog): number {
   if (!verifications.some((op) => isOk(op) && op.value)) reportNoSuccess(findings, verifications);
-  for (const { index, value, completedAtUs } of verifications.filter(isOk)) {
+  for (const op of verifications.filter(isOk)) {
+    const { index, value, completedAtUs } = op;
     if (!value || value.total === '0') continue;
     const text = `the balances of all accounts summed to ${value.total ?? 'NULL'} instead of 0`;
-    findings.addWithoutEvidence(
-      completedAtUs,
-      `${text} (verification #${index})${compareWithScan(value)}`,
-      [index],
-    );
+    findings.add(completedAtUs, () => ({
+      cause: `${text} (verification #${index})${compareWithScan(value)}`,
+      ops: [index],
+      evidence: evidenceOfTotal(op, value),
+    }));
   }
   return verifications.filter(isOk).length;
+}
+
+function evidenceOfTotal(op: Op, { total, scanTotal }: VerifyValue): Evidence {
+  const transactions = [involved(op, 'returned the wrong total')];
+  const evidence = { ...symptom('total 0', `total ${total ?? 'NULL'}`), transactions };
+  if (total === null || scanTotal !== '0') return evidence;
+  return {
+    ...evidence,
+    component: 'sql',
+    expected: 'total 0, as a scan of the same snapshot shows',
+  };
+}
+
+/** Checks of which one must fail if the data has a wrong total, and those that see that total. */
+const LOSSES = ['causality-unique', 'causality-contiguous', 'balance-chain', 'posting-pairs'];
+const TOTALS = ['total-zero', 'final-total'];
+
+/** Makes each wrong total of the data point at the first transfer that broke the books. */
+export function withLosingTransfers(results: readonly CheckResult[]): CheckResult[] {
+  const isOneOf = (names: readonly string[], { name }: CheckResult): boolean =>
+    names.includes(name.replace('ledger.', ''));
+  const [loss] = results
+    .filter((result) => isOneOf(LOSSES, result) && result.evidence !== undefined)
+    .sort((a, b) => (a.atUs ?? Number.MAX_VALUE) - (b.atUs ?? Number.MAX_VALUE));
+  return results.map((result) => {
+    const { evidence } = result;
+    // A query that disagrees with a scan is wrong whatever the data is.
+    if (loss === undefined || !isOneOf(TOTALS, result) || evidence?.component !== 'unknown')
+      return result;
+    const { expected, observed } = evidence;
+    return {
+      ...result,
+      ops: [...loss.ops, ...result.ops],
+      evidence: { ...evidence, ...loss.evidence, expected, observed: `${observed}; ${loss.cause}` },
+    };
+  });
 }
 
 function reportNoSuccess(findings: Findings, verifications: readonly Op[]): void {
@@ -48,19 +88,23 @@ function compareWithScan({ total, scanTotal }: VerifyValue): string {
 }
 
 /** The latest balances of the final read sum to 0, as computed here and not by the database. */
-export function checkFinalTotal(findings: Findings, evidence: LedgerEvidence): number {
-  const total = totalOfLast(evidence);
-  if (total === 0) return evidence.table.accounts;
-  const last = evidence.log.verifications.findLast(isOk);
+export function checkFinalTotal(findings: Findings, ledger: JoinedLedger): number {
+  const total = totalOfLast(ledger);
+  if (total === 0) return ledger.table.accounts;
+  const last = ledger.log.verifications.findLast(isOk);
   const text =
     `the balances of all accounts sum to ${total} instead of 0 at the end; ` +
     `the last verification had returned ${last?.value?.total ?? 'nothing'}`;
-  findings.addWithoutEvidence(evidence.log.endUs, text, last && [last.index]);
-  return evidence.table.accounts;
+  findings.add(ledger.log.endUs, () => ({
+    cause: text,
+    ops: last === undefined ? [] : [last.index],
+    evidence: symptom('total 0', `total ${total}`),
+  }));
+  return ledger.table.accounts;
 }
 
 /** Matches the verification query: every row with its account's largest causality id counts. */
-function totalOfLast({ table, order, starts }: LedgerEvidence): number {
+function totalOfLast({ table, order, starts }: JoinedLedger): number {
   let total = 0;
   for (let code = 0; code < table.codes; code++) {
     const begin = starts[code] as number;
@@ -112,11 +156,14 @@ export function checkIndexMatchesRecord(findings: Findings, log: LedgerLog): num
   if (isOk(last)) return 1;
   const { index, error = '', completedAtUs: atUs } = last;
   if (INDEX_MISMATCH.test(error)) {
-    findings.addWithoutEvidence(
-      atUs,
-      `ADMIN CHECK TABLE found an index that does not match the rows: ${error}`,
-      [index],
-    );
+    findings.add(atUs, () => ({
+      cause: `ADMIN CHECK TABLE found an index that does not match the rows: ${error}`,
+      ops: [index],
+      evidence: {
+        ...symptom('one entry in each index for every row', error),
+        transactions: [involved(last, 'found the mismatch')],
+      },
+    }));
     return 1;
   }
   findings.inconclusive(`ADMIN CHECK TABLE could not run: ${error}`, [index]);

@@ -1,4 +1,5 @@
 import type { Findings } from '../check.ts';
+import { involved } from '../evidence-parts.ts';
 import type { OpWith } from '../history.ts';
 import { amount } from '../quota/quota-evidence.ts';
 import type { LedgerLog } from './ledger-log.ts';
@@ -12,11 +13,24 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
   const { readerQueries, probes, contract } = log;
   const compared = [...readerQueries, ...probes].filter(isComparable);
   for (const { index, f, value, completedAtUs } of compared) {
-    const { kind, quota, answer = '', unlimited = '' } = value as ReaderQueryValue;
+    const { kind, quota, answer = '', unlimited = '', mismatch } = value as ReaderQueryValue;
     if (answer === unlimited) continue;
     const under = quota === null ? 'a memory quota' : `a memory quota of ${amount(quota)}`;
     const text = `with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
-    findings.addWithoutEvidence(completedAtUs, `${text} (${f} #${index})`, [index]);
+    findings.add(completedAtUs, () => ({
+      cause: `${text} (${f} #${index})`,
+      ops: [index],
+      evidence: {
+        kind: 'symptom',
+        component: 'memory',
+        expected: `${withoutHash(unlimited)}, as without a quota`,
+        observed: withoutHash(answer),
+        transactions: [
+          involved({ f, index }, 'ran the query with and without a quota, at one snapshot'),
+        ],
+        ...mismatch,
+      },
+    }));
   }
   const spilled = probes.filter((op) => isComparable(op) && (op.value?.diskBytes ?? 0) > 0).length;
   if (spilled > 0) findings.note = `${spilled} of the quota probe's results were spilled`;
@@ -34,6 +48,11 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
 
 function isComparable({ outcome, value }: OpWith<ReaderQueryValue>): boolean {
   return outcome === 'ok' && value?.answer !== undefined && value.unlimited !== undefined;
+}
+
+/** The digest of a long result is its row count followed by a hash. */
+export function withoutHash(digest: string): string {
+  return digest.replace(/^(\d+ rows), .*/, '$1');
 }
 
 /** The first value that differs. Of a long result only the row count and a hash are known. */

@@ -157,7 +157,8 @@ export class LinearChecker implements RecordedChecker {
       const subject = `${name} on ${this.model.name(key)} (${this.describe(operation)})`;
       const after =
         latest === undefined ? '' : ` after ${previous} (${this.describe(predecessor)})`;
-      return `${subject} cannot be linearized${after}${why === '' ? '' : `: ${why}`}`;
+      const text = `${subject} cannot be linearized${after}${why === '' ? '' : `: ${why}`}`;
+      return { text, keys: [this.model.name(key)] };
     });
   }
 

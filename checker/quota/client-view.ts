@@ -6,10 +6,12 @@
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { type Check, type Findings, notExercised, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
+import { involved } from '../evidence-parts.ts';
 import type { Op, OpWith } from '../history.ts';
 import { LEDGER_F, type ProbeValue } from '../ledger/ledger-ops.ts';
 import type { QuotaBreach } from './breaches.ts';
 import { CLEAN_CANCEL, NO_PANIC, QUOTA_CHECKS } from './quota.ts';
+import { TRANSACTION_ENDED } from './quota-cancel.ts';
 import { amount } from './quota-evidence.ts';
 
 /** Errors as a history records them: the code, then the message. */
@@ -81,28 +83,35 @@ function outcomeOf(
   return (probe?.diskBytes ?? 0) > 0 ? 'spilled' : undefined;
 }
 
-interface Evidence {
+interface Seen {
   readonly view: ClientQuotaView;
   readonly faults: readonly FaultRecord[];
 }
 
-const VISIBLE_CHECKS: readonly Check<Evidence>[] = [
+const VISIBLE_CHECKS: readonly Check<Seen>[] = [
   { ...NO_PANIC, run: checkNoPanic },
   { ...CLEAN_CANCEL, run: checkCleanCancel },
 ];
 
-function checkNoPanic(findings: Findings, { view, faults }: Evidence): number {
+const IN_MEMORY_CONTROL = { kind: 'cause', component: 'memory' } as const;
+const PANIC = { ...IN_MEMORY_CONTROL, expected: 'error 8175 or 8176, without a panic' };
+
+function checkNoPanic(findings: Findings, { view, faults }: Seen): number {
   const { panics, loggedPanic, probes, breaches, hasTidbLog } = view;
   for (const { f, index, error, completedAtUs } of panics) {
     const cause = `a memory quota ended ${f} #${index} with a panic: error ${error}`;
-    findings.addWithoutEvidence(completedAtUs, cause, [index]);
+    const transactions = [involved({ f, index }, 'exceeded the quota')];
+    const evidence = { ...PANIC, observed: `error ${error}`, transactions };
+    findings.add(completedAtUs, () => ({ cause, evidence, ops: [index] }));
   }
   if (loggedPanic !== undefined && panics.length === 0) {
     const { atUs, node, line } = loggedPanic;
-    findings.addWithoutEvidence(
-      atUs,
-      `${node} logged a memory quota panic: ${line.slice(0, LOG_EXCERPT)}`,
-    );
+    const observed = line.slice(0, LOG_EXCERPT);
+    const evidence = { ...PANIC, observed, nodes: [node] };
+    findings.add(atUs, () => ({
+      cause: `${node} logged a memory quota panic: ${observed}`,
+      evidence,
+    }));
   }
   // From outside, a connection that the server dropped looks like one that the network dropped.
   const lost = probes.filter(
@@ -130,13 +139,15 @@ function isNearFault(op: Op, faults: readonly FaultRecord[]): boolean {
   );
 }
 
-function checkCleanCancel(findings: Findings, { view }: Evidence): number {
+function checkCleanCancel(findings: Findings, { view }: Seen): number {
   const cancelled = view.probes.filter(({ value }) => value?.transaction !== undefined);
   for (const { index, value, completedAtUs } of cancelled) {
     if (value?.transaction !== 'ended') continue;
     const query = `the ${value.kind} query under a quota of ${amount(value.quota ?? 0)}`;
     const cause = `cancelling ${query} also ended its transaction (probe #${index})`;
-    findings.addWithoutEvidence(completedAtUs, cause, [index]);
+    const transactions = [involved({ f: LEDGER_F.probe, index }, 'was cancelled')];
+    const evidence = { ...IN_MEMORY_CONTROL, ...TRANSACTION_ENDED, transactions };
+    findings.add(completedAtUs, () => ({ cause, evidence, ops: [index] }));
   }
   return cancelled.length;
 }

@@ -1,19 +1,16 @@
-import type { ActionEvent, PickEvent, StatementEvent } from '../../cluster/tidb/index.ts';
+import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { Findings } from '../check.ts';
 import {
   amount,
   atLeast,
-  blame,
   cancelsWithoutPanic,
   type Episode,
   type Episodes,
   isBreach,
-  nameOf,
   percentOf,
-  type QuotaEvidence,
   shortSql,
-  unstoppable,
 } from './quota-evidence.ts';
+import { blame, type Problem } from './quota-problem.ts';
 
 /**
  * Errors of a cancelled statement. Their messages continue, and end with the connection id. `OLD`
@@ -59,27 +56,37 @@ export function checkCleanCancel(findings: Findings, { statements, version }: Ep
 }
 
 /**
- * What is wrong with the outcome of a cancelled statement; empty if nothing is. A statement that
+ * What is wrong with the outcome of a cancelled statement, if anything. A statement that
  * exceeds both its own quota and the server limit may report either.
  */
-export function cancelProblem(statement: StatementEvent, version: string): string {
+export function cancelProblem(statement: StatementEvent, version: string): Problem | undefined {
   const { errorCode, errorText = '', inTransaction } = statement;
+  const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
+  const errors = cancelsWithoutPanic(version) ? typed : [OLD];
+  const codes = errors.map(({ code }) => code).join(' or ');
+  const expected = `error ${codes}`;
   if (errorCode === undefined) {
-    const instead = errorText === '' ? 'it succeeded' : errorText;
-    return `cancelled, but no error was sent: ${instead}`;
+    const observed = errorText === '' ? 'it succeeded' : errorText;
+    return { text: `cancelled, but no error was sent: ${observed}`, expected, observed };
   }
   if (inTransaction.before && !inTransaction.after) {
-    return 'cancelling the statement also ended its transaction';
+    return { text: 'cancelling the statement also ended its transaction', ...TRANSACTION_ENDED };
   }
-  const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
-  const expected = cancelsWithoutPanic(version) ? typed : [OLD];
-  if (OTHERS.has(errorCode) || NO_SPACE.has(errorText)) return '';
+  if (OTHERS.has(errorCode) || NO_SPACE.has(errorText)) return undefined;
   const prefix = `cancelled with error ${errorCode}`;
-  const text = expected.find(({ code }) => code === errorCode)?.text;
-  if (!text) return `${prefix} instead of ${expected.map(({ code }) => code).join(' or ')}`;
-  if (errorText.startsWith(text) && errorText.endsWith(`=${statement.connection}]`)) return '';
-  return `${prefix}, but with the message of another error or connection: ${errorText}`;
+  const observed = `error ${errorCode}: ${errorText}`;
+  const message = errors.find(({ code }) => code === errorCode)?.text;
+  if (!message) return { text: `${prefix} instead of ${codes}`, expected, observed };
+  const ending = `=${statement.connection}]`;
+  if (errorText.startsWith(message) && errorText.endsWith(ending)) return undefined;
+  const text = `${prefix}, but with the message of another error or connection: ${errorText}`;
+  return { text, expected: `error ${errorCode}: ${message} …${ending}`, observed };
 }
+
+export const TRANSACTION_ENDED = {
+  expected: 'the transaction is still open after the cancellation',
+  observed: 'the transaction had ended',
+};
 
 /** Actions of the hard limit that are tried before a statement is cancelled. */
 const DEGRADING: ReadonlySet<string> = new Set(['rate-limit', 'delegate', 'spill', 'sort-spill']);
@@ -101,7 +108,7 @@ export function checkOrder(findings: Findings, { statements }: Episodes): number
       blame(findings, statement, statement.endedUs, lateAction(statement));
     let cancelled = false;
     for (const action of statement.steps) {
-      blame(findings, action, action.atUs, orderProblem(action, cancelled));
+      blame(findings, statement, action.atUs, orderProblem(action, cancelled));
       if (action.action === 'cancel') cancelled = true;
     }
   }
@@ -109,26 +116,45 @@ export function checkOrder(findings: Findings, { statements }: Episodes): number
 }
 
 /** Describes a statement that allocated above its quota while no action was in effect. */
-function lateAction({ maxConsumed, quota, cancel, sql }: Episode): string {
+function lateAction({ maxConsumed, quota, cancel, sql }: Episode): Problem {
   const reached = `a statement reached ${percentOf(maxConsumed, quota)} of its ${amount(quota)} quota`;
   const outcome =
     cancel === undefined ? 'with no quota action in effect' : 'before it was cancelled';
-  return `${reached} ${outcome}: ${shortSql(sql)}`;
+  return {
+    text: `${reached} ${outcome}: ${shortSql(sql)}`,
+    expected: `an action as soon as it holds ${amount(quota)}`,
+    observed: `allocations without any action, up to ${amount(maxConsumed)}`,
+    subRule: 'quota.order.no-action',
+  };
 }
 
-function orderProblem(event: ActionEvent, cancelled: boolean): string {
-  const { action, tokensLeft = 0, isIdle, forServer, untried } = event;
-  if (cancelled && DEGRADING.has(action)) return `${action} after the statement was cancelled`;
-  if (action === 'rate-limit' && isIdle)
-    return 'a table reader was throttled after it had finished';
-  if (action === 'rate-limit' && tokensLeft < 2)
-    return "the rate limit destroyed a table reader's last token";
-  if (action === 'delegate' && tokensLeft > 1) {
-    return `the rate limit delegated to the next action with ${tokensLeft} tokens left`;
+function orderProblem(event: ActionEvent, cancelled: boolean): Problem | undefined {
+  const { action, forServer, untried } = event;
+  if (cancelled && DEGRADING.has(action)) {
+    const text = `${action} after the statement was cancelled`;
+    const expected = 'no action after the cancellation';
+    return { text, expected, subRule: 'quota.order.after-cancel' };
   }
-  if (action !== 'cancel' || forServer) return '';
-  const left = untried.filter((other) => DEGRADING.has(other.action)).map((other) => other.action);
-  return left.length === 0 ? '' : `cancelled before trying ${[...new Set(left)].join(', ')}`;
+  if (action !== 'cancel') return rateLimitProblem(event);
+  const left = new Set(untried.map((other) => other.action).filter((name) => DEGRADING.has(name)));
+  if (forServer || left.size === 0) return undefined;
+  const milder = [...left].join(', ');
+  const text = `cancelled before trying ${milder}`;
+  return { text, expected: `${milder} first`, subRule: 'quota.order.cancel-last' };
+}
+
+function rateLimitProblem({ action, tokensLeft = 0, isIdle }: ActionEvent): Problem | undefined {
+  const subRule = 'quota.order.rate-limit';
+  const expected = 'the rate limit delegates to the next action';
+  if (action === 'rate-limit' && isIdle) {
+    return { text: 'a table reader was throttled after it had finished', expected, subRule };
+  }
+  if (action === 'rate-limit' && tokensLeft < 2) {
+    return { text: "the rate limit destroyed a table reader's last token", expected, subRule };
+  }
+  if (action !== 'delegate' || tokensLeft <= 1) return undefined;
+  const text = `the rate limit delegated to the next action with ${tokensLeft} tokens left`;
+  return { text, expected: 'the rate limit destroys a token', subRule };
 }
 
 /**
@@ -145,9 +171,15 @@ export function checkNoNeedlessCancel(
   { statements, version }: Episodes,
 ): number {
   const hardFirst = atLeast(version, [6, 4]);
-  for (const { cancel, sql } of statements) {
+  for (const statement of statements) {
+    const { cancel, sql } = statement;
     const needless = cancel && whyNeedless(cancel, hardFirst);
-    if (needless) blame(findings, cancel, cancel.atUs, `cancelled ${needless}: ${shortSql(sql)}`);
+    if (!needless) continue;
+    blame(findings, statement, cancel.atUs, {
+      text: `cancelled ${needless}: ${shortSql(sql)}`,
+      expected: 'a cancellation only above the quota, when no spill can help',
+      observed: `cancelled ${needless}`,
+    });
   }
   return statements.filter(({ cancel }) => cancel !== undefined).length;
 }
@@ -173,85 +205,4 @@ function whyNeedless(cancel: ActionEvent, hardFirst: boolean): string {
   if (consumed - bytes >= quota) return '';
   const by = [...new Set(untried.map(({ action }) => action))].join(', ');
   return `although ${by} could have released ${amount(bytes)} (${usage})`;
-}
-
-/** The server limit is checked every 100 ms, against statistics that may be 300 ms old. */
-const MAX_REACTION_US = 1_000_000;
-/** After this time, v8 stops waiting for a victim that does not end and selects another. */
-const GIVE_UP_US = 60_000_000;
-
-/**
- * A node above `tidb_server_memory_limit` kills sessions one at a time until it is below. Each
- * victim is the largest eligible session, stops growing, and receives the right error.
- */
-export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): number {
-  const { statements, picks, neglects, version } = evidence;
-  const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
-  const previous = new Map<string, PickEvent>();
-  for (const pick of picks) {
-    const problems = victimChoiceProblems(pick, version);
-    const before = previous.get(pick.node);
-    previous.set(pick.node, pick);
-    const isEnding = before && (ended.get(nameOf(before))?.endedUs ?? 0) > pick.atUs;
-    const gaveUp = before && pick.atUs - before.atUs >= GIVE_UP_US && atLeast(version, [8, 0]);
-    if (isEnding && !gaveUp) {
-      problems.push(
-        `killed by the server memory limit while connection ${before.connection} was still being killed`,
-      );
-    }
-    problems.push(...victimOutcomeProblems(pick, ended.get(nameOf(pick)), version));
-    for (const text of problems) blame(findings, pick, pick.atUs, text);
-  }
-  for (const { node, fromUs, untilUs, limit, heap } of neglects) {
-    if (untilUs - fromUs <= MAX_REACTION_US) continue;
-    const usage = `used up to ${amount(heap)} with a limit of ${amount(limit)}`;
-    const seconds = ((untilUs - fromUs) / 1_000_000).toFixed(1);
-    findings.addWithoutEvidence(
-      fromUs,
-      `${node}: ${usage}, but killed no session for ${seconds} s`,
-    );
-  }
-  return picks.length + neglects.length;
-}
-
-/** Problems with the choice of a victim. */
-function victimChoiceProblems(
-  { consumed, peak, exempt, least, rival }: PickEvent,
-  version: string,
-): string[] {
-  const problems: string[] = [];
-  if (exempt) problems.push('killed by the server memory limit although it is exempt');
-  if (peak < rival) {
-    const usage = `its peak was ${amount(peak)} and another's was ${amount(rival)}`;
-    problems.push(`killed by the server memory limit as the largest session, but ${usage}`);
-  }
-  if (consumed < least && atLeast(version, [8, 0])) {
-    const usage = `${amount(consumed)}, less than the minimum of ${amount(least)}`;
-    problems.push(`killed by the server memory limit although it used only ${usage}`);
-  }
-  return problems;
-}
-
-/** Problems with how a victim ended. A victim whose node was killed has none. */
-function victimOutcomeProblems(
-  pick: PickEvent,
-  victim: StatementEvent | undefined,
-  version: string,
-): string[] {
-  if (victim === undefined) return [];
-  const problems: string[] = [];
-  const allowed = Math.max(pick.peak, pick.consumed + unstoppable(victim));
-  if (victim.maxConsumed > allowed) {
-    const grown = `from ${amount(pick.consumed)} to ${amount(victim.maxConsumed)}`;
-    problems.push(`kept growing ${grown} after the server memory limit had killed it`);
-  }
-  if (victim.errorCode !== undefined || victim.errorText !== undefined) {
-    problems.push(cancelProblem(victim, version));
-  } else if (victim.grewPicked && cancelsWithoutPanic(version)) {
-    // Only a victim that allocates no more memory may still succeed.
-    problems.push(
-      'allocated memory after the server memory limit had killed it, and still succeeded',
-    );
-  }
-  return problems;
 }

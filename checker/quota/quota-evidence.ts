@@ -5,7 +5,6 @@ import type {
   StatementEvent,
   UnattendedEvent,
 } from '../../cluster/tidb/index.ts';
-import type { Findings } from '../check.ts';
 import { entryOf } from '../entry-of.ts';
 
 /**
@@ -29,7 +28,7 @@ export interface QuotaEvidence {
 }
 
 /** Identifies a statement: a connection runs one at a time. */
-type StatementName = Pick<StatementEvent, 'node' | 'connection' | 'beganUs'>;
+export type StatementName = Pick<StatementEvent, 'node' | 'connection' | 'beganUs'>;
 
 /** A statement with its quota actions, in order. */
 export interface Episode extends StatementEvent {
@@ -81,12 +80,6 @@ export function cancelsWithoutPanic(version: string): boolean {
 export function unstoppable({ inFlight }: StatementEvent): number {
   const { answers, largestAnswer, operators, largestCharge } = inFlight;
   return answers * largestAnswer + operators * largestCharge;
-}
-
-/** Reports a problem with a statement, unless `problem` is empty. */
-export function blame(findings: Findings, who: StatementName, atUs: number, problem: string): void {
-  if (problem !== '')
-    findings.addWithoutEvidence(atUs, `${who.node}, connection ${who.connection}: ${problem}`);
 }
 
 export function shortSql(sql: string): string {

@@ -7,24 +7,20 @@ import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Check, type CheckInfo, type Findings, runChecks } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { counted } from '../counted.ts';
-import {
-  checkCleanCancel,
-  checkNoNeedlessCancel,
-  checkOrder,
-  checkServerLimit,
-  NO_SPACE,
-} from './quota-cancel.ts';
+import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, NO_SPACE } from './quota-cancel.ts';
 import {
   amount,
-  blame,
   type Episodes,
   episodesOf,
   isBreach,
+  nameOf,
   percentOf,
   type QuotaEvidence,
   shortSql,
   unstoppable,
 } from './quota-evidence.ts';
+import { blame, type Problem } from './quota-problem.ts';
+import { checkServerLimit } from './server-limit.ts';
 
 export const NO_PANIC: CheckInfo = {
   name: 'quota.no-panic',
@@ -94,27 +90,42 @@ function checkNoLeak(findings: Findings, { statements, measured }: Episodes): nu
   for (const statement of statements) {
     const { left, endedUs, sql } = statement;
     if (Object.values(left).every((amount) => amount === 0)) continue;
-    blame(findings, statement, endedUs, `${describeLeaks(left)}: ${shortSql(sql)}`);
+    const leaks = leaksOf(left);
+    const observed = leaks.map(({ text }) => text).join(', ');
+    const text = `${observed}: ${shortSql(sql)}`;
+    blame(findings, statement, endedUs, leaks[0] && { ...leaks[0], text, observed });
   }
   return measured;
 }
 
-function describeLeaks({
+function leaksOf({
   requests,
   files,
   tokens,
   uncharged,
   unasked,
-}: StatementEvent['left']): string {
+}: StatementEvent['left']): Problem[] {
   const leaked: string[] = [];
   if (requests !== 0) leaked.push(counted(requests, 'request'));
   if (files !== 0) leaked.push(counted(files, 'temporary file'));
   if (tokens !== 0) leaked.push(counted(tokens, 'token'));
-  const problems: string[] = [];
-  if (leaked.length > 0) problems.push(`leaked ${leaked.join(' and ')}`);
-  if (uncharged !== 0) problems.push(`its tracked memory was off by ${amount(uncharged)}`);
-  if (unasked !== 0) problems.push(`spilled ${counted(unasked, 'row')} without a spill action`);
-  return problems.join(', ');
+  const problems: Problem[] = [];
+  if (leaked.length > 0) {
+    const text = `leaked ${leaked.join(' and ')}`;
+    const expected = 'no request, temporary file or token is left at its end';
+    problems.push({ text, expected, subRule: 'quota.no-leak.resources' });
+  }
+  if (uncharged !== 0) {
+    const text = `its tracked memory was off by ${amount(uncharged)}`;
+    const expected = 'its operators track exactly the bytes that they hold';
+    problems.push({ text, expected, subRule: 'quota.no-leak.tracking' });
+  }
+  if (unasked !== 0) {
+    const text = `spilled ${counted(unasked, 'row')} without a spill action`;
+    const expected = 'no row is spilled unless an action requests it';
+    problems.push({ text, expected, subRule: 'quota.no-leak.spill' });
+  }
+  return problems;
 }
 
 /**
@@ -125,7 +136,11 @@ function checkTmpStorage(findings: Findings, { statements }: Episodes): number {
   for (const statement of statements.filter(({ lateWrites }) => lateWrites !== 0)) {
     const wrote = `made ${counted(statement.lateWrites, 'more write')} to temporary files`;
     const text = `${wrote} after reaching tmp-storage-quota: ${shortSql(statement.sql)}`;
-    blame(findings, statement, statement.endedUs, text);
+    blame(findings, statement, statement.endedUs, {
+      text,
+      expected: 'the write that reaches tmp-storage-quota fails the statement',
+      observed: wrote,
+    });
   }
   return statements.filter(
     ({ errorText = '', lateWrites }) => NO_SPACE.has(errorText) || lateWrites > 0,
@@ -173,15 +188,19 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
   return examined;
 }
 
-function describeOvershoot(statement: StatementEvent, allowed: number): string {
+function describeOvershoot(statement: StatementEvent, allowed: number): Problem {
   const { quota, maxConsumed, inFlight } = statement;
   const { answers, largestAnswer, workers, largestCharge } = inFlight;
-  return (
+  const text =
     `reached ${amount(maxConsumed)}, ${percentOf(maxConsumed, quota)} of its quota of ` +
     `${amount(quota)}; work in flight accounts for at most ${percentOf(allowed, quota)} ` +
     `(pending responses: ${answers} of up to ${amount(largestAnswer)}; ` +
-    `workers: ${workers}, each allocating up to ${amount(largestCharge)})`
-  );
+    `workers: ${workers}, each allocating up to ${amount(largestCharge)})`;
+  return {
+    text,
+    expected: `a peak of at most ${amount(allowed)}`,
+    observed: `a peak of ${amount(maxConsumed)}`,
+  };
 }
 
 /** From v7.6, these errors say which memory limit cancelled a statement. */
@@ -199,19 +218,21 @@ export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
  * typed error that the client receives, and is an ordinary cancellation.
  */
 function checkNoPanic(findings: Findings, { statements, panics }: Episodes): number {
+  const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
+  const expected = 'error 8175 or 8176, and the session stays usable';
   for (const panic of panics.filter(isSessionPanic)) {
-    const { atUs, message } = panic;
-    blame(findings, panic, atUs, `exceeding the memory quota caused a panic: "${message}"`);
+    const { atUs, message, errorCode, errorText } = panic;
+    blame(findings, ended.get(nameOf(panic)) ?? panic, atUs, {
+      text: `exceeding the memory quota caused a panic: "${message}"`,
+      expected,
+      observed: `a recovered panic with error ${errorCode}: ${errorText}`,
+    });
   }
   for (const statement of statements) {
     const { cancel, errorCode, errorText, endedUs } = statement;
     if (cancel === undefined || errorCode !== undefined || errorText === undefined) continue;
-    blame(
-      findings,
-      statement,
-      endedUs,
-      `exceeding the memory quota closed the connection: ${errorText}`,
-    );
+    const text = `exceeding the memory quota closed the connection: ${errorText}`;
+    blame(findings, statement, endedUs, { text, expected, observed: 'the connection was closed' });
   }
   return statements.filter(isBreach).length;
 }

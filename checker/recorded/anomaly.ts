@@ -13,6 +13,8 @@ export interface CycleEdge {
   readonly kind: string;
   /** One sentence, with T1, T2, … for the transactions of the cycle. */
   readonly text: string;
+  /** The key of a `ww`, `wr` or `rw` edge. */
+  readonly key?: string;
 }
 
 /** Behaviour that some consistency model forbids, with the evidence for it. */
@@ -26,7 +28,14 @@ export interface Anomaly {
   readonly witnesses: readonly ShownOperation[];
   /** The edges of the cycle: the first leads from `witnesses[0]` to `witnesses[1]`, and so on. */
   readonly reasons: readonly CycleEdge[];
+  /** The keys of the first occurrence, if it is no cycle and they are known. */
+  readonly keys?: readonly string[];
+  /** The value that the operation should have seen, and the one that it saw, if they are known. */
+  readonly values?: readonly [expected: string, observed: string];
 }
+
+/** The first occurrence of an anomaly: its text, with or without further facts. */
+type Explanation = string | Pick<Anomaly, 'text' | 'keys' | 'values'>;
 
 /** The result of checking a history. */
 export interface Analysis {
@@ -60,14 +69,14 @@ export class AnomalyLog {
   add(
     name: string,
     evidence: readonly number[],
-    explain: (...names: string[]) => string,
+    explain: (...names: string[]) => Explanation,
     describe = this.describe,
   ): void {
     const known = this.found.get(name) ?? {
       name,
       count: 0,
       reasons: [],
-      text: explain(...evidence.map((each) => this.operations.name(each))),
+      ...withText(explain(...evidence.map((each) => this.operations.name(each)))),
       witnesses: evidence.map((each) => this.show(each, describe)),
     };
     this.found.set(name, { ...known, count: known.count + 1 });
@@ -90,4 +99,8 @@ export class AnomalyLog {
       notes: this.notes,
     };
   }
+}
+
+function withText(explanation: Explanation): Exclude<Explanation, string> {
+  return typeof explanation === 'string' ? { text: explanation } : explanation;
 }

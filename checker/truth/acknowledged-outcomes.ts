@@ -1,5 +1,6 @@
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import type { Check, Findings } from '../check.ts';
+import type { Check, Finding, Findings } from '../check.ts';
+import { involved } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 
 /**
@@ -28,6 +29,12 @@ interface Claim extends Pick<Op, 'index' | 'f' | 'outcome' | 'error'> {
   isOld: boolean;
 }
 
+/** A claim, and the fate that contradicts it. */
+interface Misreport {
+  readonly claim: Claim;
+  readonly fate: string;
+}
+
 /**
  * Compares the outcomes that clients received with the actual fates of their transactions, which
  * only a simulation knows. This finds a wrong outcome even if the case never reads the rows that
@@ -38,7 +45,7 @@ export class AcknowledgedOutcomes {
   private added = 0;
   private compared = 0;
   private tookEffect = 0;
-  private wrong: { readonly claim: Claim; readonly fate: string } | undefined = undefined;
+  private wrong: Misreport | undefined = undefined;
   private others = 0;
 
   constructor(private readonly truth: Truth) {}
@@ -64,17 +71,37 @@ export class AcknowledgedOutcomes {
       }
     }
     if (this.tookEffect > 0) findings.note = `${this.tookEffect} committed without a response`;
-    if (this.wrong === undefined) return this.compared;
-    const { claim, fate } = this.wrong;
-    const { index, f, outcome, error = '', atUs } = claim;
+    const { wrong } = this;
+    if (wrong !== undefined) findings.add(wrong.claim.atUs, () => this.describe(wrong));
+    return this.compared;
+  }
+
+  private describe({ claim, fate }: Misreport): Finding {
+    const { index, f, outcome, error = '', startTs } = claim;
     const why = error.replace(/^\d+ /, '');
     const reported = outcome === 'ok' ? 'committed' : `failed${why && ` (${why})`}`;
     const { others } = this;
     const more =
       others === 0 ? '' : `; ${others} more ${others === 1 ? 'was' : 'were'} misreported`;
-    const cause = `${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`;
-    findings.addWithoutEvidence(atUs, cause, [index]);
-    return this.compared;
+    const commitTs = this.truth.commitTsOf(startTs);
+    const transaction = involved(
+      claim,
+      `was reported as ${outcome === 'ok' ? 'committed' : 'failed'}`,
+    );
+    // Without any record, a false acknowledgement looks like a write that the stores lost.
+    const isLost = fate === 'lost';
+    return {
+      cause: `${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`,
+      ops: [index],
+      evidence: {
+        kind: isLost ? 'symptom' : 'cause',
+        component: isLost ? 'unknown' : 'client',
+        expected:
+          outcome === 'ok' ? 'success only after a commit' : 'success, or an unknown outcome',
+        observed: `reported as ${reported}; in the cluster it was ${fate}`,
+        transactions: [{ ...transaction, ...(commitTs !== undefined && { commitTs }) }],
+      },
+    };
   }
 
   /** Drops settled claims, and old failures without a known fate: they left no trace. */

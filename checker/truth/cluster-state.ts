@@ -2,6 +2,7 @@
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import { type Check, NO_TIME } from '../check.ts';
+import { evidenceOfReplicas } from './replica-rows.ts';
 
 export const ORDER_CHECK: Check<Truth> = {
   name: 'truth.order',
@@ -14,7 +15,18 @@ export const ORDER_CHECK: Check<Truth> = {
       const cause =
         `transaction ${startTs} committed at ${commitTs}, although PD had issued timestamp ` +
         `${issuedTs} before its COMMIT began`;
-      findings.addWithoutEvidence(askedUs, cause);
+      findings.add(askedUs, () => ({
+        cause,
+        evidence: {
+          kind: 'cause',
+          component: 'transaction',
+          expected: `commit_ts above ${issuedTs}`,
+          observed: `commit_ts ${commitTs}`,
+          transactions: [
+            { name: 'T1', role: 'committed at a timestamp from the past', startTs, commitTs },
+          ],
+        },
+      }));
     }
     return truth.commitsOrdered();
   },
@@ -36,7 +48,8 @@ export const REPLICA_CHECK: Check<Truth> = {
           const expected = digestOf(latest, columns, completeTs);
           if (digestOf(other, columns, completeTs) === expected) continue;
           const cause = `${store} and ${latest.store} have different rows of ${name} in region ${id}`;
-          findings.addWithoutEvidence(NO_TIME, cause);
+          const replicas = { region: id, latest, other, columns, readTs: completeTs };
+          findings.add(NO_TIME, () => ({ cause, evidence: evidenceOfReplicas(replicas) }));
           return compared;
         }
       }
@@ -59,10 +72,16 @@ export const AT_REST_CHECK: Check<Statements> = {
     const found = truth.stranded();
     if (found !== undefined) {
       const { workers, node } = found;
-      findings.addWithoutEvidence(
-        NO_TIME,
-        `${workers} workers of ${node} are still running after all statements ended`,
-      );
+      findings.add(NO_TIME, () => ({
+        cause: `${workers} workers of ${node} are still running after all statements ended`,
+        evidence: {
+          kind: 'symptom',
+          component: 'sql',
+          expected: 'no coprocessor worker without a running statement',
+          observed: `${workers} coprocessor workers`,
+          nodes: [node],
+        },
+      }));
     }
     return statements;
   },

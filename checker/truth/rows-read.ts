@@ -1,13 +1,17 @@
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
-import type { Check, Findings } from '../check.ts';
+import type { Check, Finding, Findings } from '../check.ts';
+import { counted } from '../counted.ts';
+import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 import { halvesOf } from '../int64-halves.ts';
 import { LEDGER_F, type ReadInteger, type ReadValue } from '../ledger/ledger-ops.ts';
+import { type DivergedReplicas, evidenceOfReplicas } from './replica-rows.ts';
 
 const TABLE = 'ledger_accounts';
 const COLUMNS = ['account_id', 'posting_group_id', 'causality_id', 'amount', 'balance'];
+const ACCOUNTS_SHOWN = 8;
 const TWO_32 = 4294967296;
 
 export const ROWS_CHECK: Check<RowsRead> = {
@@ -88,16 +92,16 @@ export class RowsRead {
     if (this.end === undefined) return 0;
     const { index, completedAtUs, readTs } = this.end;
     const held = new Accounts();
-    const cause = this.difference(held, readTs) ?? this.misread(held);
-    if (cause !== undefined) findings.addWithoutEvidence(completedAtUs, cause, [index]);
+    const found = this.difference(held, readTs) ?? this.misread(held, index);
+    if (found !== undefined) findings.add(completedAtUs, () => found);
     let rows = 0;
     for (const account of held.all.values()) rows += account.rows;
     return rows;
   }
 
   /** Adds up the rows of the stores, and compares the replicas of each region. */
-  private difference(held: Accounts, readTs: number): string | undefined {
-    let found: string | undefined;
+  private difference(held: Accounts, readTs: number): Finding | undefined {
+    let found: Finding | undefined;
     for (const { id, replicas } of this.truth.held(TABLE)) {
       const [latest, ...others] = replicas;
       const all = digestOf(latest, readTs, held);
@@ -106,17 +110,14 @@ export class RowsRead {
         const expected = completeTs < readTs ? digestOf(latest, completeTs) : all;
         const digest = digestOf(other, Math.min(completeTs, readTs));
         if (found !== undefined || digest.equals(expected)) continue;
-        const lost = firstLost(latest, other, Math.min(other.completeTs, readTs));
-        const what = lost === undefined ? 'has different rows' : `has lost ${lost}`;
-        found =
-          `${other.store} ${what}: ${digest.rows} rows in region ${id}, ` +
-          `${expected.rows} on ${latest.store}; it has applied log entry ${other.applied} of ${latest.applied}`;
+        const compared = { columns: COLUMNS, readTs: Math.min(completeTs, readTs) };
+        found = describeReplicas({ region: id, latest, other, ...compared });
       }
     }
     return found;
   }
 
-  private misread(held: Accounts): string | undefined {
+  private misread(held: Accounts, op: number): Finding | undefined {
     const { all: read } = this.accounts;
     const none = new Digest();
     const names = new Set([...held.all.keys(), ...read.keys()]);
@@ -132,20 +133,41 @@ export class RowsRead {
         ? `entries of ${account} that differ from those in the stores`
         : `${returned} ${returned === 1 ? 'entry' : 'entries'} of ${account}, but the stores hold ${stored}`;
     const more = wrong.length === 1 ? '' : ` (and ${wrong.length - 1} more accounts differ)`;
-    return `the final read returned ${difference}${more}`;
+    const shown = wrong.slice(0, ACCOUNTS_SHOWN);
+    const rowOf = (name: string, { rows, sum } = none): string[] => [
+      name,
+      String(rows),
+      (sum >>> 0).toString(16),
+    ];
+    const rows = {
+      title: 'Accounts in the stores (expected) and in the final read (observed)',
+      columns: ['account', 'entries', 'checksum'],
+      rows: shown.map((name) => ({
+        expected: rowOf(name, held.all.get(name)),
+        observed: rowOf(name, read.get(name)),
+      })),
+      total: wrong.length,
+    };
+    const observed = `${counted(wrong.length, 'account')} with other entries`;
+    return {
+      cause: `the final read returned ${difference}${more}`,
+      ops: [op],
+      evidence: { ...symptom('the rows that the stores hold', observed), keys: shown, rows },
+    };
   }
 }
 
-/** The first row of `latest` that `other` lacks. */
-function firstLost(latest: HeldRows, other: HeldRows, readTs: number): string | undefined {
-  const [theirs, all] = [other, latest].map((held) => {
-    const names = new Set<string>();
-    held.each(COLUMNS, readTs, ([account, , cid], row) => {
-      names.add(`entry ${cid?.get(row)} of ${account?.get(row)}`);
-    });
-    return names;
-  });
-  return [...(all ?? [])].find((name) => theirs?.has(name) === false);
+function describeReplicas(replicas: DivergedReplicas): Finding {
+  const { region, latest, other } = replicas;
+  const evidence = evidenceOfReplicas(replicas);
+  const { rows, total } = evidence.rows;
+  const [account, , entry] = rows.find(({ observed }) => observed === undefined)?.expected ?? [];
+  const what =
+    account === undefined ? 'has different rows' : `has lost entry ${entry} of ${account}`;
+  const cause =
+    `${other.store} ${what}: it differs from ${latest.store} in ${counted(total, 'row')} of ` +
+    `region ${region}, although it has applied log entry ${other.applied} of ${latest.applied}`;
+  return { cause, evidence };
 }
 
 /** The rows of a replica, added to `accounts` one by one. */

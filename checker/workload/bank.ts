@@ -35,8 +35,8 @@ export class BankChecker extends StreamingChecker {
       throw tape.unexpected(value, 'expected a read with a balance for each account');
     }
     this.reads++;
-    const add = (name: string, problem: string): void => {
-      const explain = (reader: string): string => `${reader} ${problem}`;
+    const add = (name: string, problem: string, ...values: [string, string]): void => {
+      const explain = (reader: string) => ({ text: `${reader} ${problem}`, values });
       this.log.add(name, [operation], explain, () => `read ${tape.textAt(value)}`);
     };
     let sum = 0;
@@ -46,7 +46,7 @@ export class BankChecker extends StreamingChecker {
       const balance = tape.numberAt(node);
       if (Number.isNaN(balance)) {
         if (tape.codeAt(node) !== NIL) throw tape.unexpected(node, 'expected a balance');
-        add('missing-balance', 'read an account without a balance');
+        add('missing-balance', 'read an account without a balance', 'a balance', 'NULL');
         return;
       }
       sum += balance;
@@ -54,8 +54,14 @@ export class BankChecker extends StreamingChecker {
     }
     this.sum ??= sum;
     if (sum !== this.sum)
-      add('wrong-total', `read balances that sum up to ${sum}, not ${this.sum}`);
-    if (lowest < 0) add('negative-balance', `read a balance of ${lowest}`);
+      add(
+        'wrong-total',
+        `read balances that sum up to ${sum}, not ${this.sum}`,
+        `total ${this.sum}`,
+        `total ${sum}`,
+      );
+    if (lowest < 0)
+      add('negative-balance', `read a balance of ${lowest}`, 'at least 0', `${lowest}`);
   }
 
   protected finish(): string {

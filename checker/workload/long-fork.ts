@@ -54,8 +54,12 @@ export class LongForkChecker extends StreamingChecker {
 
   private compare(one: GroupRead, other: GroupRead): void {
     if (!hasMore(one, other) || !hasMore(other, one)) return;
-    const explain = (a: string, b: string): string =>
-      `${a} and ${b} each saw a write that the other missed`;
+    const explain = (a: string, b: string) => ({
+      text: `${a} and ${b} each saw a write that the other missed`,
+      keys: [...one.written]
+        .filter(([key, written]) => other.written.get(key) !== written)
+        .map(([key]) => this.scalars.textOf(key)),
+    });
     const describe = (operation: number): string =>
       (operation === one.operation ? one : other).text;
     this.log.add('long-fork', [one.operation, other.operation], explain, describe);

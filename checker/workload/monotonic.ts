@@ -32,15 +32,19 @@ export class MonotonicChecker extends StreamingChecker {
       if (Number.isNaN(value)) continue;
       const name = this.operations.name(operation);
       const counter = `counter ${this.scalars.textOf(key)}`;
-      const add = (anomaly: string, other: Maximum, explain: () => string): void =>
-        this.log.add(anomaly, [other.operation, operation], explain, (each) =>
-          each === operation ? tape.textAt(found) : `{${tape.textAt(node)} ${other.value}}`,
+      const add = (anomaly: string, other: Maximum, least: number, explain: () => string): void =>
+        this.log.add(
+          anomaly,
+          [other.operation, operation],
+          () => ({ text: explain(), keys: [counter], values: [`at least ${least}`, `${value}`] }),
+          (each) =>
+            each === operation ? tape.textAt(found) : `{${tape.textAt(node)} ${other.value}}`,
         );
       if (f === this.increment) {
         const by = entryOf(this.increments, key, () => new Map());
         const other = by.get(value);
         if (other !== undefined) {
-          add('lost-update', { value, operation: other }, () => {
+          add('lost-update', { value, operation: other }, value + 1, () => {
             return `${this.operations.name(other)} and ${name} both incremented ${counter} to ${value}`;
           });
         }
@@ -54,7 +58,7 @@ export class MonotonicChecker extends StreamingChecker {
       if (before !== undefined && before.value > value) {
         const explain = (): string =>
           `${name} read ${value} from ${counter} after it had reached ${before.value}`;
-        add('stale-read', before, explain);
+        add('stale-read', before, before.value, explain);
       }
       if ((maxima.at(-1)?.value ?? Number.NEGATIVE_INFINITY) < value) {
         maxima.push({ value, operation });

@@ -29,9 +29,11 @@ export class SequentialChecker extends StreamingChecker {
     const last = [...found].reduce((one, other) => Math.max(one, other), Number.NEGATIVE_INFINITY);
     const missing = added.find((element) => element < last && !found.has(element));
     if (missing === undefined) return;
-    const where = `${last} in chain ${this.scalars.textOf(chain)}`;
-    const explain = (name: string) =>
-      `${name} saw ${where}, but not ${missing}, which was written earlier`;
+    const key = `chain ${this.scalars.textOf(chain)}`;
+    const explain = (name: string) => ({
+      text: `${name} saw ${last} in ${key}, but not ${missing}, which was written earlier`,
+      keys: [key],
+    });
     this.log.add('out-of-order', [operation], explain, () => `read ${tape.textAt(value)}`);
   }
 

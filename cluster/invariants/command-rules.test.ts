@@ -75,7 +75,7 @@ test('a transaction may prewrite a key only if it has no newer commit', () => {
   const locks = (startTs: number) => [{ kind: 'put-lock', lock: lockOf(startTs) }] as const;
   expect(decide(prewrite(20), { modifies: locks(20) })).not.toThrow();
   expect(decide(prewrite(5), { modifies: locks(5) })).toThrow(
-    /^txn\.decision: transaction 5 prewrote bank\(1\) despite a write conflict: the key has a newer commit at 10$/,
+    /^txn\.decision\.write-conflict: transaction 5 prewrote bank\(1\) despite a write conflict: the key has a newer commit at 10$/,
   );
 });
 
@@ -104,7 +104,7 @@ test('the primary key is committed first, and only what was prewritten', () => {
   );
   const kept = { modifies: [put] };
   expect(decide(body, kept, lockOf(20, { key: B, primary: B }))).toThrow(
-    /its lock was not released/,
+    /without releasing its lock$/,
   );
 });
 

@@ -47,18 +47,35 @@ export const INVARIANTS = {
 
 export type InvariantName = keyof typeof INVARIANTS;
 
-/** Ends the run because an invariant was violated. */
-export type Fail = (invariant: InvariantName, message: string) => never;
+/** The parts of the invariants that cover several rules. Each name extends that of its invariant. */
+export const SUB_RULES = {
+  'txn.decision.write-conflict': 'a key is locked or prewritten only if it has no newer commit',
+  'txn.decision.lost-lock':
+    'a prewrite without its lock succeeds only if the key has no newer record and no rollback',
+  'txn.decision.lock-ttl': 'a client requests a lock TTL between 3 s and 21 s',
+  'txn.decision.heartbeat': 'a running transaction keeps extending the TTL of its primary lock',
+  'txn.decision.lock-downgrade':
+    'a lock never loses TTL, min_commit_ts or its prewrite when it is replaced',
+  'txn.decision.prewrite-response':
+    'the response to a retried prewrite agrees with the locks and records that it finds',
+  'txn.decision.commit':
+    'a commit starts at the primary key, needs a prewrite, and releases the lock',
+  'txn.decision.rollback':
+    'only an expired or aborted transaction is rolled back, and it gets a rollback record',
+  'txn.decision.status':
+    'the status of a transaction is decided at its primary key, and a read bypasses only a lock that must commit above it',
+  'txn.lock.exclusive': 'a key has at most one lock',
+  'txn.lock.in-memory': 'in-memory pessimistic locks survive a leader transfer and a merge',
+  'txn.lock.write-record': 'every lock of a committed transaction becomes a write record',
+  'txn.lock.rollback': 'a protected rollback stays, and its transaction cannot lock the key again',
+  'txn.lock.min-commit-ts': 'a transaction commits at or above the min_commit_ts of its locks',
+  'txn.lock.resolved-ts': 'resolved_ts does not pass the start_ts of an existing lock',
+  'txn.snapshot.missed-write': 'a read returns every write committed at or below its timestamp',
+  'txn.snapshot.safe-ts': 'a replica advances safe_ts only after applying the matching entries',
+  'txn.max-ts.follower-read': 'a follower read advances the max_ts of the leader',
+  'txn.max-ts.sync': 'a new leader syncs max_ts with PD before it calculates a commit_ts',
+  'txn.max-ts.commit-ts':
+    'a calculated commit_ts is above all earlier reads, not ahead of PD, and within the lock TTL',
+} as const satisfies Record<`${InvariantName}.${string}`, string>;
 
-/** The error that ends a run when an invariant is violated. */
-export class InvariantViolation extends Error {
-  constructor(
-    readonly invariant: InvariantName,
-    /** Virtual time, µs. */
-    readonly atUs: number,
-    message: string,
-  ) {
-    super(message);
-    this.name = 'InvariantViolation';
-  }
-}
+export type SubRuleName = keyof typeof SUB_RULES;

@@ -39,9 +39,9 @@ test('a replica advances safe_ts only after applying what its leader had applied
   invariants.resolved({ region: REGION, applied: 7 }, 20);
   expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 7 }, 20)).not.toThrow();
   expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 6 }, 20)).toThrow(
-    /^a replica of region 1 advanced its safe_ts to 20, but it had applied only entry 6,/,
+    / advanced the safe_ts of region 1 to 20, but it had applied only entry 6,/,
   );
-  expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 7 }, 21)).toThrow(/^a replica/);
+  expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 7 }, 21)).toThrow(/safe_ts/);
 });
 
 test('resolved_ts does not pass the lock of an older transaction', () => {
@@ -71,6 +71,6 @@ test('a follower read must not be above the max_ts of the leader', () => {
   const invariants = new Invariants(() => 0, String);
   expect(() => invariants.followerRead(REGION, 20, 20)).not.toThrow();
   expect(() => invariants.followerRead(REGION, 20, 19)).toThrow(
-    /^a follower of region 1 served a read at ts 20, above the leader's max_ts 19;/,
+    /the leader of region 1, granted a follower read at ts 20 without advancing its max_ts;/,
   );
 });

@@ -6,23 +6,23 @@
 
 import { RegionCounters } from '../inspect/region-counters.ts';
 import { MAX_TS } from '../mvcc/engine.ts';
-import type { Lock } from '../mvcc/records.ts';
 import type { Key } from '../shared/key.ts';
 import { LogWindow } from '../shared/log-window.ts';
-import { physicalMs } from '../shared/timestamp.ts';
 import type { MemoryLeak } from '../tidb/index.ts';
 import type { RaftCommand } from '../tikv/command.ts';
 import type { Decision, PeerState, StoreObserver } from '../tikv/index.ts';
-import { isOlder, overlaps } from '../tikv/region/epoch.ts';
+import { isOlder } from '../tikv/region/epoch.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import { CommandRules } from './command-rules.ts';
-import { type InvariantName, InvariantViolation } from './invariant-names.ts';
-import { borderChange, duration, held, nameOfKey, newerThan, older } from './message-parts.ts';
+import { checkCalculatedTs } from './max-ts-rules.ts';
+import { borderChange, duration, held } from './message-parts.ts';
 import { PdRules } from './pd-rules.ts';
 import { RaftRules } from './raft-rules.ts';
 import { ReadRules, RegionReads } from './read-rules.ts';
+import { checkDisjoint, checkEpochs, checkMerge, checkPeers, sameRange } from './region-rules.ts';
 import { RowRules } from './row-rules.ts';
 import { TransactionRules } from './transaction-rules.ts';
+import { type Fail, InvariantViolation } from './violation.ts';
 
 /** Characters of a statement that a headline quotes. */
 const SQL_SHOWN = 120;
@@ -60,21 +60,33 @@ export class Invariants extends RegionCounters implements StoreObserver {
    */
   private readonly appliedIndex = new Map<number, number>();
   private readonly regions = new Map<number, RegionState>();
+  /** The region of the event that is being checked. */
+  private activeRegion = 0;
 
+  /** @param activeNode the node on which the current event happens; by default the violator */
   constructor(
     nowUs: () => number,
     readonly nameOf: (node: number) => string,
+    private readonly activeNode: () => number = () => 0,
   ) {
     super(nowUs);
-    const fail = (invariant: InvariantName, message: string) => this.fail(invariant, message);
+    const { fail, failInRegion } = this;
     this.raft = new RaftRules(nameOf, nowUs, fail, (region) => this.stateOf(region).appliedTerm);
     const leads = (node: number): void => this.onTrigger('pd-leader', node);
     this.pd = new PdRules(nameOf, nowUs, fail, leads);
-    this.transactions = new TransactionRules(fail);
-    this.rows = new RowRules(fail);
-    this.reads = new ReadRules(fail);
-    this.commands = new CommandRules(this, fail);
+    this.transactions = new TransactionRules(failInRegion);
+    this.rows = new RowRules(failInRegion);
+    this.reads = new ReadRules(failInRegion);
+    this.commands = new CommandRules(this, failInRegion);
   }
+
+  private readonly fail: Fail = (rule, message, facts) => {
+    const nodes = [this.nameOf(this.activeNode())];
+    throw new InvariantViolation(rule, this.nowUs(), message, { nodes, ...facts });
+  };
+
+  private readonly failInRegion: Fail = (rule, message, facts) =>
+    this.fail(rule, message, { region: this.activeRegion, ...facts });
 
   override elected(region: RegionInfo, term: number, store: number): void {
     super.elected(region, term, store);
@@ -84,10 +96,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
     const other = leaders.get(term);
     if (other !== undefined && other !== store) {
       const both = `${this.nameOf(other)} and ${this.nameOf(store)}`;
-      this.fail(
-        'raft.one-leader',
-        `${both} both became leader of region ${region.id} in term ${term}`,
-      );
+      const message = `${both} both became leader of region ${region.id} in term ${term}`;
+      this.failInRegion('raft.one-leader', message, {
+        kind: 'symptom',
+        expected: `one leader in term ${term}`,
+        observed: both,
+        nodes: [store, other].map(this.nameOf),
+      });
     }
     leaders.set(term, store);
     if (leaders.size > TERMS_KEPT) leaders.delete(Math.min(...leaders.keys()));
@@ -106,7 +121,11 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (known !== undefined && known !== term) {
       const entries = `an entry of term ${term}, but another peer applied one of term ${known}`;
       const where = `at index ${index} of region ${region.id}`;
-      this.fail('raft.same-log', `${where} ${this.nameOf(store)} applied ${entries}`);
+      this.failInRegion('raft.same-log', `${where} ${this.nameOf(store)} applied ${entries}`, {
+        kind: 'symptom',
+        expected: `entry ${index} of term ${known}`,
+        observed: `entry ${index} of term ${term}`,
+      });
     }
     if (known === undefined) state.log.applied(index, term);
     if (term > state.appliedTerm) state.appliedTerm = term;
@@ -121,7 +140,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
       } else if (command?.kind === 'gc' && command.safePoint > state.lockedTs) {
         const gc = `region ${region.id} ran GC at safe point ${command.safePoint}`;
         const scanned = `its locks had been scanned only up to ts ${state.lockedTs}`;
-        this.fail('txn.garbage', `${gc}, but ${scanned}`);
+        this.failInRegion('txn.garbage', `${gc}, but ${scanned}`, {
+          expected: `locks scanned up to ${command.safePoint}`,
+          observed: `locks scanned up to ${state.lockedTs}`,
+        });
       }
     }
     // A later leader may apply again an entry that an earlier one applied and others have read.
@@ -136,7 +158,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (appliedUs === undefined || appliedUs >= requestedUs) return;
     const read = `${this.nameOf(store)} served a read of region ${region.id}`;
     const earlier = `${duration(requestedUs - appliedUs)} before the read began`;
-    this.fail('raft.fresh-read', `${read} without entry ${next}, which was applied ${earlier}`);
+    const message = `${read} without entry ${next}, which was applied ${earlier}`;
+    this.failInRegion('raft.fresh-read', message, {
+      kind: 'symptom',
+      expected: `an applied index of at least ${next}`,
+      observed: `applied index ${applied}`,
+    });
   }
 
   scanned({ region, applied }: PeerState, start: string, end: string, readTs: number): void {
@@ -149,9 +176,15 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   followerRead({ id }: RegionInfo, readTs: number, maxTs: number): void {
     if (readTs <= maxTs || readTs === MAX_TS) return;
-    const read = `a follower of region ${id} served a read at ts ${readTs}`;
+    const leader = `${this.nameOf(this.activeNode())}, the leader of region ${id},`;
+    const read = `granted a follower read at ts ${readTs} without advancing its max_ts`;
     const risk = 'a later commit could land below that read';
-    this.fail('txn.max-ts', `${read}, above the leader's max_ts ${maxTs}; ${risk}`);
+    this.fail('txn.max-ts.follower-read', `${leader} ${read}; ${risk}`, {
+      expected: `max_ts of at least ${readTs}`,
+      observed: `max_ts ${maxTs}`,
+      region: id,
+      transactions: [{ readTs, role: 'read on a follower' }],
+    });
   }
 
   resolved({ region, applied }: PeerState, resolvedTs: number): void {
@@ -163,17 +196,22 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   safeTsAdvanced({ region, applied }: PeerState, ts: number): void {
     if (this.stateOf(region).reads.isResolved(applied, ts)) return;
-    const advanced = `a replica of region ${region.id} advanced its safe_ts to ${ts}`;
+    const replica = `${this.nameOf(this.activeNode())} advanced the safe_ts of region ${region.id}`;
     const early = `it had applied only entry ${applied}, less than the leader had for that timestamp`;
-    this.fail('txn.snapshot', `${advanced}, but ${early}`);
+    this.failInRegion('txn.snapshot.safe-ts', `${replica} to ${ts}, but ${early}`, {
+      expected: 'safe_ts waits for the applied index that the leader sent with it',
+      observed: `safe_ts ${ts} at applied index ${applied}`,
+    });
   }
 
   leaves({ id }: RegionInfo, locks: number): void {
     if (locks === 0) return;
-    this.fail(
-      'txn.lock',
-      `region ${id} lost ${locks} in-memory pessimistic locks in a leader transfer or a merge`,
-    );
+    const lost = `region ${id} lost ${locks} in-memory pessimistic locks`;
+    this.fail('txn.lock.in-memory', `${lost} in a leader transfer or a merge`, {
+      expected: 'all in-memory locks are proposed first',
+      observed: `${locks} were only in the memory of the old leader`,
+      region: id,
+    });
   }
 
   locksScanned(region: RegionInfo, maxVersion: number): void {
@@ -200,25 +238,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
     super.decided(region, decision);
     const { memoryLocks } = decision.executed;
     const { reads, electedTs } = this.stateOf(region);
-    const { readTs } = reads;
-    for (let i = 0; i < memoryLocks.length; i++) {
-      const { key, startTs, minCommitTs, ttlMs, secondaries } = memoryLocks[i] as Lock;
-      if (secondaries !== undefined && physicalMs(minCommitTs) > physicalMs(startTs) + ttlMs) {
-        const late = `min_commit_ts ${minCommitTs}, after the lock's TTL of ${ttlMs} ms had expired`;
-        this.fail('txn.max-ts', `transaction ${startTs} prewrote ${nameOfKey(key)} with ${late}`);
-      }
-      if (decision.maxTs <= electedTs) {
-        const unsynced = `a new leader that had not yet synced its max_ts (${decision.maxTs}) with PD`;
-        this.fail('txn.max-ts', `transaction ${startTs} prewrote ${nameOfKey(key)} on ${unsynced}`);
-      }
-      if (minCommitTs > readTs && physicalMs(minCommitTs) <= physicalMs(this.newestTs) + 1)
-        continue;
-      const wrong =
-        minCommitTs > readTs
-          ? `${newerThan(minCommitTs, this.newestTs)} PD's newest timestamp`
-          : `${older(minCommitTs, readTs)} an earlier read`;
-      const prewrote = `transaction ${startTs} prewrote ${nameOfKey(key)}`;
-      this.fail('txn.max-ts', `${prewrote} with a calculated commit_ts that is ${wrong}`);
+    if (memoryLocks.length > 0) {
+      const { maxTs } = decision;
+      const bounds = { maxTs, electedTs, newestTs: this.newestTs, readTs: reads.readTs };
+      for (const lock of memoryLocks) checkCalculatedTs(lock, bounds, this.failInRegion);
     }
     this.commands.decided(decision);
   }
@@ -240,13 +263,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override merged(target: RegionInfo, source: RegionInfo, leads: boolean, missing: number): void {
     super.merged(target, source, leads, missing);
-    if (missing > 0) {
-      const both = `region ${target.id} absorbed region ${source.id}`;
-      this.fail(
-        'region.merge',
-        `${both} on a store that had not applied ${missing} of its entries`,
-      );
-    }
+    checkMerge(target, source, missing, this.fail);
     const state = this.stateOf(target);
     const gone = this.regions.get(source.id);
     // Each peer of the target reports the same merge.
@@ -261,33 +278,20 @@ export class Invariants extends RegionCounters implements StoreObserver {
   override membersChanged(before: RegionInfo, after: RegionInfo, leads: boolean): void {
     super.membersChanged(before, after, leads);
     this.changed(after);
-    if (new Set(after.peers.map(({ store }) => store)).size === after.peers.length) return;
-    this.fail('region.members', `region ${after.id} has two peers on one store`);
+    checkPeers(after, this.fail);
   }
 
   private changed(region: RegionInfo): void {
     const state = this.stateOf(region);
     const was = state.region;
-    if (isOlder(region.epoch, was.epoch)) {
-      if (!isOlder(was.epoch, region.epoch)) return; // A lagging peer.
-      const both = `${epochOf(was)} and ${epochOf(region)}`;
-      this.fail('region.epoch', `region ${region.id} has two conflicting epochs: ${both}`);
-    }
+    checkEpochs(was, region, this.fail);
+    if (isOlder(region.epoch, was.epoch)) return; // A lagging peer.
     if (region.epoch.version !== was.epoch.version) state.reads.scanTs = 0;
     state.region = region;
     // Each peer of a region reports the same change.
     if (state.compared !== undefined && sameRange(state.compared, region)) return;
     state.compared = region;
-    for (const { region: other } of this.regions.values()) {
-      if (other.id === region.id || other.epoch.version !== region.epoch.version) continue;
-      if (overlaps(other, region)) {
-        const both = `region ${region.id} and region ${other.id}`;
-        this.fail(
-          'region.disjoint',
-          `${both} overlap, both at epoch version ${region.epoch.version}`,
-        );
-      }
-    }
+    for (const other of this.regions.values()) checkDisjoint(region, other.region, this.fail);
   }
 
   /** Checks that a write is applied in the epoch in which it was proposed. */
@@ -302,20 +306,30 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (command.kind !== 'write' || command.epoch.version === region.epoch.version) return;
     const since = this.leaders.bordersOf(region.id).at(-1)?.text ?? 'changed its key range';
     const applied = `${this.nameOf(store)} applied a write to region ${region.id}`;
-    this.fail('region.stale-write', `${applied}, which had ${since} since the write was proposed`);
+    const message = `${applied}, which had ${since} since the write was proposed`;
+    this.failInRegion('region.stale-write', message, {
+      expected: 'EpochNotMatch',
+      observed: `a write proposed at version ${command.epoch.version} was applied at version ${region.epoch.version}`,
+    });
   }
 
   /** A TiDB node found tracked memory or a file of a finished statement. */
-  leaked({ node, connection, sql, memory, disk, operators }: MemoryLeak): never {
+  leaked({ node, connection, sql, beganUs, memory, disk, operators }: MemoryLeak): never {
     const left = [held(memory, 'of memory', operators), held(disk, 'on disk', operators)].filter(
       (part) => part !== '',
     );
     const statement = sql.length > SQL_SHOWN ? `${sql.slice(0, SQL_SHOWN)}…` : sql;
     const ended = `after this statement of connection ${connection} had ended: ${statement}`;
-    this.fail('memory.baseline', `${node} still tracked ${left.join(' and ')} ${ended}`);
+    this.fail('memory.baseline', `${node} still tracked ${left.join(' and ')} ${ended}`, {
+      expected: '0 bytes tracked after the statement',
+      observed: left.join(' and '),
+      nodes: [node],
+      statement: { sql, node, connection, beganUs },
+    });
   }
 
   private stateOf(region: RegionInfo): RegionState {
+    this.activeRegion = region.id;
     let state = this.regions.get(region.id);
     if (state === undefined) {
       state = new RegionState(region);
@@ -323,17 +337,4 @@ export class Invariants extends RegionCounters implements StoreObserver {
     }
     return state;
   }
-
-  private fail(invariant: InvariantName, message: string): never {
-    throw new InvariantViolation(invariant, this.nowUs(), message);
-  }
-}
-
-function sameRange(a: RegionInfo, b: RegionInfo): boolean {
-  const sameVersion = a.epoch.version === b.epoch.version;
-  return sameVersion && a.startKey === b.startKey && a.endKey === b.endKey;
-}
-
-function epochOf({ epoch }: RegionInfo): string {
-  return `version ${epoch.version}, conf_ver ${epoch.confVer}`;
 }

@@ -3,8 +3,8 @@ import type { BasicCluster } from '../pd/inventory/basic-cluster.ts';
 import type { PdObserver } from '../pd/observer.ts';
 import { type Operator, OperatorKind } from '../pd/operators/operator.ts';
 import { physicalMs } from '../shared/timestamp.ts';
-import type { Fail } from './invariant-names.ts';
 import { duration, older } from './message-parts.ts';
+import type { Fail } from './violation.ts';
 
 /** Smaller differences are not clock jumps, because the oracle reads its clock only every 50 ms. */
 const JUMP_MS = 100;
@@ -32,29 +32,31 @@ export class PdRules implements PdObserver {
 
   granted(ts: number, count: number, savedMs: number, node: number): void {
     const first = ts - count + 1;
-    if (node !== this.pdLeader || this.nowUs() >= this.pdLeaseUntilUs) {
-      this.fail(
-        'pd.lease',
-        `${this.nameOf(node)} issued a timestamp after its leader lease had expired`,
-      );
-    }
+    if (node !== this.pdLeader || this.nowUs() >= this.pdLeaseUntilUs) this.withoutLease(node);
     if (node !== this.issuer && physicalMs(first) <= this.savedMs) {
-      const within = 'from the window of the previous leader';
-      this.fail('tso.saved', `${this.nameOf(node)} issued a timestamp ${within}`);
+      const issued = `${this.nameOf(node)} issued a timestamp`;
+      this.fail('tso.saved', `${issued} from the window of the previous leader`, {
+        expected: `a physical time above ${this.savedMs} ms, the end of that window`,
+        observed: `physical time ${physicalMs(first)} ms`,
+        nodes: [node, this.issuer].filter((id) => id >= 0).map(this.nameOf),
+      });
     }
     this.issuer = node;
     this.savedMs = savedMs;
     if (first <= this.newestTs) {
-      const age = older(first, this.newestTs);
-      this.fail(
-        'tso.increasing',
-        `${this.nameOf(node)} issued a timestamp ${age} one already issued`,
-      );
+      const issued = `${this.nameOf(node)} issued a timestamp ${older(first, this.newestTs)}`;
+      this.fail('tso.increasing', `${issued} one already issued`, {
+        expected: `a timestamp above ${this.newestTs}`,
+        observed: `timestamp ${first}`,
+      });
     }
     if (physicalMs(ts) > savedMs) {
       const beyond = duration((physicalMs(ts) - savedMs) * 1000);
       const issued = `${this.nameOf(node)} issued a timestamp ${beyond} beyond the window it had persisted`;
-      this.fail('tso.saved', `${issued}: the next leader may issue it again`);
+      this.fail('tso.saved', `${issued}: the next leader may issue it again`, {
+        expected: `a physical time of at most ${savedMs} ms, the end of the persisted window`,
+        observed: `physical time ${physicalMs(ts)} ms`,
+      });
     }
     this.newestTs = ts;
     const behindMs = this.nowUs() / 1000 - physicalMs(ts);
@@ -72,18 +74,29 @@ export class PdRules implements PdObserver {
     const lengthUs = untilUs - this.nowUs();
     if (lengthUs > LEASE_US) {
       const lease = `a lease of ${duration(lengthUs)} (expected at most ${duration(LEASE_US)})`;
-      this.fail('pd.lease', `${this.nameOf(node)} assumed ${lease}`);
+      this.fail('pd.lease', `${this.nameOf(node)} assumed ${lease}`, {
+        expected: `a lease of at most ${duration(LEASE_US)}`,
+        observed: `a lease of ${duration(lengthUs)}`,
+      });
     }
     const requestedUs = untilUs - LEASE_US;
     let agree = 1;
     for (const atUs of this.heardUs.get(node)?.values() ?? []) if (atUs > requestedUs) agree++;
     if (agree * 2 <= members) {
       const alone = `without a quorum: ${agree} of ${members} members had confirmed its leadership`;
-      this.fail('pd.lease', `${this.nameOf(node)} renewed its lease ${alone}`);
+      this.fail('pd.lease', `${this.nameOf(node)} renewed its lease ${alone}`, {
+        expected: `confirmation by at least ${Math.floor(members / 2) + 1} of ${members} members`,
+        observed: `confirmation by ${agree} of ${members}`,
+      });
     }
     if (node !== this.pdLeader && this.pdLeaseUntilUs > this.nowUs()) {
       const both = `${this.nameOf(this.pdLeader)} and ${this.nameOf(node)}`;
-      this.fail('pd.one-leader', `${both} held the PD leader lease at the same time`);
+      this.fail('pd.one-leader', `${both} held the PD leader lease at the same time`, {
+        kind: 'symptom',
+        expected: 'one lease at a time',
+        observed: `the earlier lease had ${duration(this.pdLeaseUntilUs - this.nowUs())} left`,
+        nodes: [node, this.pdLeader].map(this.nameOf),
+      });
     }
     if (node !== this.pdLeader) this.onLeader(node);
     this.pdLeader = node;
@@ -105,11 +118,23 @@ export class PdRules implements PdObserver {
       const problem = problemOf(operator, cluster);
       if (problem === undefined) continue;
       const { description, region } = operator;
-      this.fail(
-        'pd.operators',
-        `${description} of region ${region} kept running although ${problem}`,
-      );
+      const message = `${description} of region ${region} kept running although ${problem}`;
+      this.fail('pd.operators', message, {
+        expected: `${description} is cancelled or refused`,
+        observed: `it kept running although ${problem}`,
+        region,
+      });
     }
+  }
+
+  private withoutLease(node: number): never {
+    const [issuer, leader] = [this.nameOf(node), this.nameOf(this.pdLeader)];
+    const isReplaced = node !== this.pdLeader && this.pdLeader >= 0;
+    this.fail('pd.lease', `${issuer} issued a timestamp after its leader lease had expired`, {
+      expected: 'the request is rejected with "not leader"',
+      observed: `a timestamp was issued ${isReplaced ? `after ${leader} had taken over` : 'without a lease'}`,
+      nodes: isReplaced ? [issuer, leader] : [issuer],
+    });
   }
 }
 

@@ -3,8 +3,9 @@ import { cached } from '../shared/cached.ts';
 import type { ObservedPeer, RaftObserver, RaftStatus } from '../tikv/index.ts';
 import { LEASE_US } from '../tikv/lease.ts';
 import type { RegionInfo } from '../tikv/request.ts';
-import type { Fail, InvariantName } from './invariant-names.ts';
+import type { InvariantName } from './invariant-names.ts';
 import { duration } from './message-parts.ts';
+import type { Facts, Fail } from './violation.ts';
 
 /** Logs begin at this index, as in TiKV. */
 const INITIAL_INDEX = 5;
@@ -49,49 +50,80 @@ export class RaftRules implements RaftObserver {
     const { hardState, log } = peer.storage;
     if (kind === 'vote-response' && hardState.term <= term) {
       if (hardState.term === term && hardState.vote === to) return;
-      this.blame(peer, 'raft.durable', `granted a vote in term ${term} before persisting it`);
+      this.blame(peer, 'raft.durable', `granted a vote in term ${term} before persisting it`, {
+        expected: `term ${term} and the vote on disk before the response`,
+        observed: `on disk: term ${hardState.term}, ${hardState.vote === 0 ? 'no vote' : `a vote for peer ${hardState.vote}`}`,
+      });
     }
     if (kind === 'append-response' && hardState.term === term && index > log.lastIndex) {
-      this.blame(peer, 'raft.durable', `acknowledged entry ${index} before persisting it`);
+      this.blame(
+        peer,
+        'raft.durable',
+        `acknowledged entry ${index} before persisting it`,
+        notOnDisk(index, log.lastIndex),
+      );
     }
   }
 
   applies(peer: ObservedPeer, index: number): void {
-    if (index <= peer.storage.log.lastIndex) return;
-    this.blame(peer, 'raft.durable', `applied entry ${index} before persisting it`);
+    const { lastIndex } = peer.storage.log;
+    if (index <= lastIndex) return;
+    const what = `applied entry ${index} before persisting it`;
+    this.blame(peer, 'raft.durable', what, notOnDisk(index, lastIndex));
   }
 
   readConfirmed(peer: ObservedPeer, requestedUs: number): void {
     if (!peer.isLeader) return;
     if (!peer.raft.committedInTerm) {
-      this.blame(
-        peer,
-        'raft.fresh-read',
-        `served a read before committing an entry of its term ${peer.raft.term}`,
-      );
+      const { term, commit } = peer.raft;
+      const what = `served a read before committing an entry of its term ${term}`;
+      this.blame(peer, 'raft.fresh-read', what, {
+        expected: `the read waits for a committed entry of term ${term}`,
+        observed: `its commit index ${commit} is of an earlier term`,
+      });
     }
     if (this.isFollowed(peer, requestedUs)) return;
-    this.blame(peer, 'raft.lease', 'served a read without confirming its leadership with a quorum');
+    const what = 'served a read without confirming its leadership with a quorum';
+    this.blame(peer, 'raft.lease', what, {
+      expected: 'a quorum responds after the read was requested',
+      observed: this.lastResponse(peer),
+    });
   }
 
   readLocally(peer: ObservedPeer): void {
     const { raft, region } = peer;
     const read = 'served a lease read';
-    if (raft.transferee !== 0) this.blame(peer, 'raft.lease', `${read} during a leader transfer`);
+    if (raft.transferee !== 0) {
+      this.blame(peer, 'raft.lease', `${read} during a leader transfer`, {
+        expected: 'the lease is suspended when a leader transfer begins',
+        observed: `the lease was used while transferring to peer ${raft.transferee}`,
+      });
+    }
     const appliedTerm = this.appliedTermOf(region);
     if (appliedTerm > raft.term) {
       const after = `as leader of term ${raft.term}, after the leader of term ${appliedTerm} had committed`;
-      this.blame(peer, 'raft.lease', `${read} ${after}`);
+      this.blame(peer, 'raft.lease', `${read} ${after}`, {
+        expected: 'the lease ends before another leader is elected',
+        observed: `a lease of term ${raft.term} was used in term ${appliedTerm}`,
+      });
     }
     const nowUs = this.nowUs();
     if (peer.lease.isValid(nowUs) && this.isFollowed(peer, nowUs - LEASE_US)) return;
-    this.blame(peer, 'raft.lease', `${read} after its lease had expired`);
+    this.blame(peer, 'raft.lease', `${read} after its lease had expired`, {
+      expected: `a lease, confirmed by a quorum within the last ${duration(LEASE_US)}`,
+      observed: this.lastResponse(peer),
+    });
   }
 
   restores({ region, applied }: ObservedPeer['storage'], index: number): void {
     if (index >= applied) return;
     const rolledBack = `rolled its state back from entry ${applied} to entry ${index}`;
-    this.fail('raft', `a peer of region ${region.id} ${rolledBack} by installing a stale snapshot`);
+    const message = `a peer of region ${region.id} ${rolledBack} by installing a stale snapshot`;
+    this.fail('raft', message, {
+      expected: `a snapshot below applied index ${applied} is ignored`,
+      observed: `the snapshot at index ${index} was installed`,
+      region: region.id,
+    });
   }
 
   stepped(peer: ObservedPeer, before: RaftStatus, message: RaftMessage<unknown>): void {
@@ -112,7 +144,10 @@ export class RaftRules implements RaftObserver {
         break;
       case 'pre-vote':
         if (raft.term === before.term) return;
-        this.blame(peer, 'raft.term', `moved to term ${raft.term} on a pre-vote request`);
+        this.blame(peer, 'raft.term', `moved to term ${raft.term} on a pre-vote request`, {
+          expected: `term ${before.term} is kept`,
+          observed: `term ${raft.term}`,
+        });
         break;
       case 'vote':
         if (raft.vote === message.from) this.voted(peer, before, message);
@@ -124,18 +159,28 @@ export class RaftRules implements RaftObserver {
     for (let at = applied + 1; at < index; at++) {
       if (log.at(at)?.kind !== 'conf-change') continue;
       const changes = `at index ${index} before applying the one at index ${at}`;
-      this.blame(peer, 'raft.members', `proposed a membership change ${changes}`);
+      this.blame(peer, 'raft.members', `proposed a membership change ${changes}`, {
+        expected: `entry ${at} is applied first`,
+        observed: `applied index ${applied}`,
+      });
     }
   }
 
   changedMembers(peer: ObservedPeer): void {
     const passing = peer.region.peers.some(({ role }) => role === 'incoming-voter');
     if (!passing || peer.raft.conf.outgoing.length > 0) return;
-    this.blame(
-      peer,
-      'raft.members',
-      'replaced several voters in one step, without joint consensus',
-    );
+    const what = 'replaced several voters in one step, without joint consensus';
+    this.blame(peer, 'raft.members', what, {
+      expected: 'a joint configuration of the old and the new voters',
+      observed: `only the new voters: peers ${peer.raft.conf.voters.join(', ')}`,
+    });
+  }
+
+  private lastResponse({ id, raft }: ObservedPeer): string {
+    const followers = raft.conf.voters.filter((voter) => voter !== id);
+    const lastUs = Math.max(...followers.map((voter) => this.of(voter).respondedUs));
+    if (lastUs === NEVER) return 'no follower had responded';
+    return `the last response of a follower was ${duration(this.nowUs() - lastUs)} old`;
   }
 
   /** Whether a quorum has responded to the leader since then. */
@@ -163,15 +208,18 @@ export class RaftRules implements RaftObserver {
     const { log } = raft;
     if (lastTerm === term && log.lastIndex < lastIndex) {
       const dropped = 'dropping entries from the current leader';
-      this.blame(
-        peer,
-        'raft.append',
-        `truncated its Raft log after index ${log.lastIndex}, ${dropped}`,
-      );
+      const what = `truncated its Raft log after index ${log.lastIndex}, ${dropped}`;
+      this.blame(peer, 'raft.append', what, {
+        expected: `the log keeps its entries up to ${lastIndex}`,
+        observed: `an append that ends at entry ${last.index} cut it to ${log.lastIndex}`,
+      });
     }
     if (log.term(last.index) !== last.term || log.term(index) === logTerm) return;
     const terms = `term ${log.term(index)} in its log, but term ${logTerm} in the leader's`;
-    this.blame(peer, 'raft.append', `appended entries after index ${index}, which has ${terms}`);
+    this.blame(peer, 'raft.append', `appended entries after index ${index}, which has ${terms}`, {
+      expected: 'the append is rejected',
+      observed: `it was accepted although entry ${index} has ${terms}`,
+    });
   }
 
   /** A hibernate message may be a late duplicate, so it does not count as a sign of life. */
@@ -182,7 +230,10 @@ export class RaftRules implements RaftObserver {
   private hibernated(peer: ObservedPeer, { term, context }: RaftMessage<unknown>): void {
     const hibernation = `${term} ${context}`;
     if (this.hibernations.get(peer) === hibernation) {
-      this.blame(peer, 'raft.sleep', 'hibernated on a stale message from before it was woken');
+      this.blame(peer, 'raft.sleep', 'hibernated on a stale message from before it was woken', {
+        expected: 'a repeated hibernate message is ignored',
+        observed: `it hibernated twice on message ${context} of term ${term}`,
+      });
     }
     this.hibernations.set(peer, hibernation);
   }
@@ -192,34 +243,46 @@ export class RaftRules implements RaftObserver {
     const sameTerm = raft.term === before.term;
     if (sameTerm && before.vote === message.from) return;
     if (sameTerm && before.vote !== 0) {
-      this.blame(peer, 'raft.vote', `voted twice in term ${raft.term}`);
+      this.blame(peer, 'raft.vote', `voted twice in term ${raft.term}`, {
+        expected: `one vote in term ${raft.term}, for peer ${before.vote}`,
+        observed: `a second vote, for peer ${message.from}`,
+      });
     }
     if (!raft.log.isUpToDate(message.index, message.logTerm)) {
       const log = `(last index ${message.index}, term ${message.logTerm})`;
-      this.blame(peer, 'raft.vote', `voted for a candidate whose log ${log} is behind its own`);
+      this.blame(peer, 'raft.vote', `voted for a candidate whose log ${log} is behind its own`, {
+        expected: `a candidate with at least index ${before.lastIndex}, term ${before.lastTerm}`,
+        observed: `a vote for one with index ${message.index}, term ${message.logTerm}`,
+      });
     }
     const silentUs = this.nowUs() - this.of(peer.id).ledUs;
     if (message.mark === 'transfer' || before.leader === 0 || silentUs >= VOTE_LEASE_US) return;
     const heard = `only ${duration(silentUs)} after hearing from its leader`;
-    this.blame(peer, 'raft.vote', `voted for another candidate ${heard}`);
+    this.blame(peer, 'raft.vote', `voted for another candidate ${heard}`, {
+      expected: `no vote within ${duration(VOTE_LEASE_US)} of hearing from the leader`,
+      observed: `a vote after ${duration(silentUs)}`,
+    });
   }
 
   /** Checks a commit index that a leader advanced by counting responses. */
   private committed(peer: ObservedPeer): void {
     const { commit, term, log, conf } = peer.raft;
     if (log.term(commit) !== term) {
-      this.blame(
-        peer,
-        'raft.quorum',
-        `committed entry ${commit} of an earlier term by counting replicas`,
-      );
+      const what = `committed entry ${commit} of an earlier term by counting replicas`;
+      this.blame(peer, 'raft.quorum', what, {
+        expected: `only an entry of term ${term} is committed by counting`,
+        observed: `entry ${commit} is of term ${log.term(commit)}`,
+      });
     }
     for (const half of [conf.voters, conf.outgoing]) {
       let count = 0;
       for (const id of half) if (this.of(id).lastOnDisk >= commit) count++;
       if (half.length === 0 || count * 2 > half.length) continue;
       const on = `only ${count} of ${half.length} voters had persisted`;
-      this.blame(peer, 'raft.quorum', `committed entry ${commit}, which ${on}`);
+      this.blame(peer, 'raft.quorum', `committed entry ${commit}, which ${on}`, {
+        expected: `entry ${commit} on the disks of ${Math.floor(half.length / 2) + 1} voters`,
+        observed: `on the disks of ${count}`,
+      });
     }
   }
 
@@ -227,7 +290,15 @@ export class RaftRules implements RaftObserver {
     return cached(this.peers, peer, () => new PeerRecord());
   }
 
-  private blame({ store, region }: ObservedPeer, invariant: InvariantName, what: string): never {
-    this.fail(invariant, `${this.nameOf(store.node)} ${what} (region ${region.id})`);
+  private blame(peer: ObservedPeer, invariant: InvariantName, what: string, facts: Facts): never {
+    const [node, region] = [this.nameOf(peer.store.node), peer.region.id];
+    this.fail(invariant, `${node} ${what} (region ${region})`, { ...facts, nodes: [node], region });
   }
+}
+
+function notOnDisk(index: number, lastIndex: number): Facts {
+  return {
+    expected: `entry ${index} is on its disk first`,
+    observed: `its log on disk ends at entry ${lastIndex}`,
+  };
 }

@@ -2,8 +2,8 @@ import { MAX_TS, type Modify } from '../mvcc/engine.ts';
 import { WRITE_DELETE, WRITE_PUT, type WriteRecord } from '../mvcc/records.ts';
 import type { Key } from '../shared/key.ts';
 import { RowTimes } from '../shared/latest.ts';
-import type { Fail } from './invariant-names.ts';
 import { nameOfKey } from './message-parts.ts';
+import type { Facts, Fail } from './violation.ts';
 
 /** Changes remembered per region, to check reads on lagging replicas. */
 const CHANGES_KEPT = 256;
@@ -97,9 +97,9 @@ export class ReadRules {
       const { key, write } = modify;
       const { scanTs, scanStart, scanEnd } = reads;
       if (write.commitTs <= scanTs && key.encoded >= scanStart && key.encoded < scanEnd)
-        this.missed(scanTs, write, key);
+        this.missed(scanTs, write, key, COMMITTED_LATER);
       const readTs = this.rowReadAt.since(key, write.commitTs);
-      if (readTs > 0) this.missed(readTs, write, key);
+      if (readTs > 0) this.missed(readTs, write, key, COMMITTED_LATER);
     }
   }
 
@@ -117,16 +117,30 @@ export class ReadRules {
       const { index, write, key } = changes[i] as Change;
       if (index <= applied) break;
       if (write.commitTs > readTs || key.encoded < start || key.encoded >= end) continue;
-      this.missed(readTs, write, key);
+      const observed = `the replica had applied entry ${applied}, but the write is entry ${index}`;
+      this.missed(readTs, write, key, { component: 'region', observed });
     }
   }
 
-  private missed(readTs: number, { startTs, commitTs }: WriteRecord, key: Key): never {
+  private missed(readTs: number, { startTs, commitTs }: WriteRecord, key: Key, how: Miss): never {
     const write = `the write of transaction ${startTs} to ${nameOfKey(key)}`;
-    const visible = `which has commit_ts ${commitTs}`;
-    this.fail('txn.snapshot', `a read at ts ${readTs} missed ${write}, ${visible}`);
+    const message = `a read at ts ${readTs} missed ${write}, which has commit_ts ${commitTs}`;
+    this.fail('txn.snapshot.missed-write', message, {
+      ...how,
+      kind: 'symptom',
+      expected: 'the read returns the write, or waits for its lock',
+      keys: [key],
+      transactions: [
+        { readTs, role: 'read without the write' },
+        { startTs, commitTs, role: 'committed at or below the timestamp of the read' },
+      ],
+    });
   }
 }
+
+type Miss = Pick<Facts, 'component' | 'observed'>;
+
+const COMMITTED_LATER: Miss = { observed: 'the write was committed below a read already served' };
 
 /** Setting the overlapped-rollback flag on an existing record does not change its row. */
 function changesRow({ type, overlappedRollback }: WriteRecord): boolean {

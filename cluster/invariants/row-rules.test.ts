@@ -60,12 +60,12 @@ describe('it is detected at once', () => {
     [
       'that a transaction locks a row after its rollback',
       [[record(WRITE_ROLLBACK, 4, 4, true)], [lock(4)]],
-      /^txn\.lock: transaction 4 had been rolled back, but acquired a lock again on bank\(\)$/,
+      /^txn\.lock\.rollback: transaction 4 had been rolled back, but acquired a lock again on bank\(\)$/,
     ],
     [
       'that a protected rollback is collapsed',
       [[record(WRITE_ROLLBACK, 4, 4, true)], [{ kind: 'delete-write', key: KEY, commitTs: 4 }]],
-      /was deleted from bank/,
+      /on bank\(\) was deleted$/,
     ],
     [
       'that a commit is below min_commit_ts',
@@ -75,7 +75,7 @@ describe('it is detected at once', () => {
     [
       'that a commit overwrites a rollback that its lock recorded',
       [[lock(1, { rollbackTs: [8] })], [record(WRITE_PUT, 1, 8), RELEASE]],
-      /overwrote a protected rollback/,
+      /protected rollback .* was overwritten by a commit/,
     ],
   ])('%s', (_, commands, cause) => {
     expect(checked(...commands)).toThrow(cause);

@@ -4,8 +4,8 @@ import type { Key } from '../shared/key.ts';
 import { KeyMap } from '../shared/key-map.ts';
 import { Latest } from '../shared/latest.ts';
 import type { RegionInfo } from '../tikv/request.ts';
-import type { Fail } from './invariant-names.ts';
 import { nameOfKey, older } from './message-parts.ts';
+import type { Fail } from './violation.ts';
 
 const ROLLBACKS_KEPT = 20_000;
 
@@ -37,11 +37,8 @@ export class RowRules {
           this.released(modify.key, at, modifies);
           break;
         case 'delete-write':
-          if (!this.isRolledBack(modify.key, modify.commitTs)) break;
-          this.blame(
-            `the protected rollback of transaction ${modify.commitTs} was deleted from`,
-            modify.key,
-          );
+          if (this.isRolledBack(modify.key, modify.commitTs))
+            this.lostRollback(modify.key, modify.commitTs, 'was deleted');
       }
     }
   }
@@ -54,10 +51,14 @@ export class RowRules {
       const { encoded } = key;
       const isInside = encoded >= startKey && (endKey === '' || encoded < endKey);
       if (!isInside || type === 'pessimistic' || startTs >= ts) continue;
-      this.blame(
-        `region ${id} advanced its resolved_ts to ${ts} past the lock of transaction ${startTs} on`,
-        key,
-      );
+      const lock = `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
+      const message = `region ${id} advanced its resolved_ts to ${ts} past ${lock}`;
+      this.fail('txn.lock.resolved-ts', message, {
+        expected: `resolved_ts at most ${startTs}`,
+        observed: `resolved_ts ${ts}`,
+        keys: [key],
+        transactions: [{ startTs, role: 'holds the lock' }],
+      });
     }
   }
 
@@ -65,14 +66,25 @@ export class RowRules {
     const { key, startTs } = lock;
     const existing = this.locks.set(key, lock);
     if (existing !== undefined && existing.startTs !== startTs) {
-      this.blame(
-        `transaction ${startTs} overwrote the lock of transaction ${existing.startTs} on`,
-        key,
-      );
+      const other = `the lock of transaction ${existing.startTs} on ${nameOfKey(key)}`;
+      this.fail('txn.lock.exclusive', `transaction ${startTs} overwrote ${other}`, {
+        expected: 'KeyIsLocked',
+        observed: 'the existing lock was replaced',
+        keys: [key],
+        transactions: [
+          { startTs, role: 'overwrote the lock' },
+          { startTs: existing.startTs, role: 'held the lock' },
+        ],
+      });
     }
-    if (this.isRolledBack(key, startTs)) {
-      this.blame(`transaction ${startTs} had been rolled back, but acquired a lock again on`, key);
-    }
+    if (!this.isRolledBack(key, startTs)) return;
+    const again = `acquired a lock again on ${nameOfKey(key)}`;
+    this.fail('txn.lock.rollback', `transaction ${startTs} had been rolled back, but ${again}`, {
+      expected: 'the rollback record rejects the lock',
+      observed: 'the lock was written',
+      keys: [key],
+      transactions: [{ startTs, role: 'locked the key after its rollback' }],
+    });
   }
 
   private written(key: Key, write: WriteRecord): void {
@@ -88,14 +100,17 @@ export class RowRules {
     const lock = this.locks.get(key);
     if (lock?.startTs !== startTs) return;
     if (commitTs < lock.minCommitTs) {
-      const below = `${older(commitTs, lock.minCommitTs)} the min_commit_ts of its lock on`;
-      this.blame(`transaction ${startTs} has a commit_ts that is ${below}`, key);
+      const below = `${older(commitTs, lock.minCommitTs)} the min_commit_ts of its lock`;
+      const message = `transaction ${startTs} has a commit_ts that is ${below} on ${nameOfKey(key)}`;
+      this.fail('txn.lock.min-commit-ts', message, {
+        expected: `commit_ts at least ${lock.minCommitTs}`,
+        observed: `commit_ts ${commitTs}`,
+        keys: [key],
+        transactions: [{ startTs, commitTs, role: 'committed below its min_commit_ts' }],
+      });
     }
     if (overlappedRollback || lock.rollbackTs?.includes(commitTs) !== true) return;
-    this.blame(
-      `a commit at ${commitTs} overwrote a protected rollback with the same timestamp on`,
-      key,
-    );
+    this.lostRollback(key, commitTs, 'was overwritten by a commit with the same timestamp');
   }
 
   /** The lock of a committed transaction must become a record, even if the row is unchanged. */
@@ -111,7 +126,14 @@ export class RowRules {
         one.write.type !== WRITE_ROLLBACK,
     );
     if (!isCommitted) return;
-    this.blame(`the commit of transaction ${lock.startTs} left no write record on`, key);
+    const { startTs } = lock;
+    const message = `the commit of transaction ${startTs} left no write record on ${nameOfKey(key)}`;
+    this.fail('txn.lock.write-record', message, {
+      expected: 'a write record in place of the lock',
+      observed: `the lock of type "${lock.type}" was deleted without a record`,
+      keys: [key],
+      transactions: [{ startTs, role: 'locked the key and committed' }],
+    });
   }
 
   private isRolledBack(key: Key, startTs: number): boolean {
@@ -119,7 +141,13 @@ export class RowRules {
     return rows?.some(({ encoded }) => encoded === key.encoded) === true;
   }
 
-  private blame(what: string, key: Key): never {
-    this.fail('txn.lock', `${what} ${nameOfKey(key)}`);
+  private lostRollback(key: Key, startTs: number, how: string): never {
+    const rollback = `the protected rollback of transaction ${startTs} on ${nameOfKey(key)}`;
+    this.fail('txn.lock.rollback', `${rollback} ${how}`, {
+      expected: 'the rollback record stays',
+      observed: `it ${how}`,
+      keys: [key],
+      transactions: [{ startTs, role: 'was rolled back' }],
+    });
   }
 }

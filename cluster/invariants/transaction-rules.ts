@@ -1,8 +1,9 @@
 import type { Modify } from '../mvcc/engine.ts';
-import { WRITE_ROLLBACK } from '../mvcc/records.ts';
+import { WRITE_ROLLBACK, type WriteRecord } from '../mvcc/records.ts';
+import type { Key } from '../shared/key.ts';
 import { Latest } from '../shared/latest.ts';
-import type { Fail } from './invariant-names.ts';
 import { nameOfKey, older } from './message-parts.ts';
+import type { Fail } from './violation.ts';
 
 /** Outcome of a transaction. */
 export type Fate = 'committed' | 'rolled back';
@@ -29,16 +30,10 @@ export class TransactionRules {
       if (startTs === lastTs && fate === lastFate) continue;
       lastTs = startTs;
       lastFate = fate;
-      if (fate !== ROLLED_BACK && commitTs <= startTs) {
-        const committed = `transaction ${startTs} was committed at ${commitTs}`;
-        this.fail('txn.order', `${committed}, which is ${older(commitTs, startTs)} its start_ts`);
-      }
+      if (fate !== ROLLED_BACK && commitTs <= startTs) this.misordered(modify.key, modify.write);
       const known = this.fates.get(startTs);
       if (known === undefined) this.fates.set(startTs, fate);
-      else if (known !== fate) {
-        const fates = `${describeOutcome(known)} for one row, but ${describeOutcome(fate)} for ${nameOfKey(modify.key)}`;
-        this.fail('txn.atomic', `transaction ${startTs} was ${fates}`);
-      }
+      else if (known !== fate) this.torn(startTs, modify.key, known, fate);
     }
   }
 
@@ -51,6 +46,28 @@ export class TransactionRules {
   commitTsOf(startTs: number): number | undefined {
     const fate = this.fates.get(startTs);
     return fate === ROLLED_BACK ? undefined : fate;
+  }
+
+  private misordered(key: Key, { startTs, commitTs }: WriteRecord): never {
+    const committed = `transaction ${startTs} was committed at ${commitTs}`;
+    this.fail('txn.order', `${committed}, which is ${older(commitTs, startTs)} its start_ts`, {
+      expected: `commit_ts above start_ts ${startTs}`,
+      observed: `commit_ts ${commitTs}`,
+      keys: [key],
+      transactions: [{ startTs, commitTs, role: 'committed at or below its start_ts' }],
+    });
+  }
+
+  private torn(startTs: number, key: Key, known: number, fate: number): never {
+    const [first, second] = [describeOutcome(known), describeOutcome(fate)];
+    const fates = `${first} for one row, but ${second} for ${nameOfKey(key)}`;
+    this.fail('txn.atomic', `transaction ${startTs} was ${fates}`, {
+      kind: 'symptom',
+      expected: `${first}, like its other row`,
+      observed: second,
+      keys: [key],
+      transactions: [{ startTs, role: 'has two outcomes' }],
+    });
   }
 }
 

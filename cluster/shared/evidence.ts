@@ -45,14 +45,16 @@ export interface Evidence {
   readonly wait?: readonly WaitLink[];
 }
 
-/** A transaction of a violation. It has a start timestamp, an operation, or both. */
+/** A transaction of a violation. It has a timestamp, an operation, or both. */
 export interface InvolvedTransaction {
-  /** Its name in the headline and in the sequence diagram: `transfer #12`, `transaction 2621`. */
+  /** Its name in the headline and in the sequence diagram: `transfer #12`, `T1`. */
   readonly name: string;
   /** Its part in the violation, as a clause: `overwrote the balance`. */
   readonly role: string;
   /** Its start timestamp. */
   readonly startTs?: number;
+  /** The timestamp at which it read, if only that is known. */
+  readonly readTs?: number;
   /** Its commit timestamp, if it committed and that is known. */
   readonly commitTs?: number;
   /** Index of its operation in the history. */

@@ -44,6 +44,8 @@ export class Scheduler {
   userWork = false;
   /** Number of pending events. */
   pending = 0;
+  /** The node of the latest event. */
+  activeNode = 0;
 
   private sequence = 0;
   private soon: Event | undefined = undefined;
@@ -117,6 +119,7 @@ export class Scheduler {
       if (missed !== undefined) missed.push(event);
       else {
         this.trace.add(this.time.nowUs, event.kind, event.node, event.digest);
+        this.activeNode = event.node;
         event.target.fire(event.kind, event.payload);
       }
       if (this.userWork) {

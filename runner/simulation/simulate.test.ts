@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Case } from '../../cases/case.ts';
 import type { Op } from '../../checker/history.ts';
-import { InvariantViolation } from '../../cluster/invariants/invariant-names.ts';
+import { InvariantViolation } from '../../cluster/invariants/violation.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
@@ -166,7 +166,10 @@ describe('a simulation', () => {
   test('an invariant violation ends the run immediately and decides its verdict', async () => {
     const world = new EmptyWorld();
     world.at(5 * SECOND_US, () => {
-      throw new InvariantViolation('raft.lease', 5 * SECOND_US, 'region 7: seen');
+      throw new InvariantViolation('raft.lease', 5 * SECOND_US, 'region 7: seen', {
+        expected: 'a lease',
+        observed: 'none',
+      });
     });
     const { phases, result } = await watched(world, new Clockwork(world));
     expect([...phases]).not.toContain('liveness');

@@ -1,5 +1,6 @@
 import { INVARIANT_CHECK, type Violation } from '../../checker/run-checks.ts';
-import { InvariantViolation } from '../../cluster/invariants/invariant-names.ts';
+import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
+import { InvariantViolation } from '../../cluster/invariants/violation.ts';
 import { RaftInvariantError } from '../../cluster/raft/index.ts';
 
 export type { Violation };
@@ -10,10 +11,18 @@ export function ruleIn(check: string, cause: string): string {
 }
 
 /** The invariant violation that an error represents, if any. */
-export function violationIn(error: unknown, nowUs: number): Violation | undefined {
+export function violationIn(error: unknown, atUs: number): Violation | undefined {
   if (error instanceof InvariantViolation) {
-    return { rule: error.invariant, message: error.message, atUs: error.atUs };
+    const { invariant: rule, message, evidence } = error;
+    return { rule, message, atUs: error.atUs, evidence };
   }
   if (!(error instanceof RaftInvariantError)) return undefined;
-  return { rule: 'raft', message: error.message, atUs: nowUs };
+  // Raft's own assertions notice a broken state, not the step that broke it.
+  const evidence = {
+    kind: 'symptom',
+    component: 'raft',
+    expected: INVARIANTS.raft,
+    observed: error.message,
+  } as const;
+  return { rule: 'raft', message: error.message, atUs, evidence };
 }

@@ -1,3 +1,5 @@
+import type { Crash } from '../../checker/run-checks.ts';
+
 /** The prefix that a log collector adds: `db-1  | `, `host tidb[7]: `, a timestamp. */
 const PREFIX = String.raw`(?:^|\| |\[\d+\]: |^\S+Z )`;
 
@@ -31,13 +33,13 @@ export function isCrashLine(line: string): boolean {
 const QUOTED_CHARACTERS = 300;
 
 /**
- * The cause of a finding, from what is known of a crash.
+ * Describes a crash from what is known of it.
  *
  * @param exit how the process ended: `exit code 1`
  */
-export function describeCrash(node: string, line: string | undefined, exit?: string): string {
+export function describeCrash(node: string, line: string | undefined, exit?: string): Crash {
   const crashed = exit === undefined ? `${node} crashed` : `${node} crashed: ${exit}`;
-  if (line === undefined) return crashed;
+  if (line === undefined) return { node, description: crashed };
   const quote = line.length > QUOTED_CHARACTERS ? `${line.slice(0, QUOTED_CHARACTERS)}…` : line;
-  return `${crashed}; its log says: ${quote}`;
+  return { node, description: `${crashed}; its log says: ${quote}` };
 }

@@ -1,6 +1,6 @@
 import { runCheck } from '../../../checker/check.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
-import { UPTIME_CHECK } from '../../../checker/run-checks.ts';
+import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import { describeCrash, isCrashLine } from '../crash-line.ts';
 import { type Diagnosis, failed, ok, skipped } from '../diagnosis.ts';
 import { ServerLog } from './server-log.ts';
@@ -14,7 +14,7 @@ const LOG_LIMIT_MS = 30_000;
 export class LogCollector {
   private readonly logs = new Map<string, ServerLog>();
   private readonly notes: string[] = [];
-  private crash: string | undefined = undefined;
+  private crash: Crash | undefined = undefined;
   private blindSpot: string | undefined = undefined;
 
   constructor(

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runCheck } from '../../../checker/check.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
-import { UPTIME_CHECK } from '../../../checker/run-checks.ts';
+import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
@@ -282,7 +282,7 @@ export class KubernetesServers implements Servers {
   }
 
   /** The log also shows a crash whose pod was replaced between two polls. */
-  private firstCrash(): string | undefined {
+  private firstCrash(): Crash | undefined {
     const [exit] = this.states.crashes;
     const [firstLogged] = this.crashLines.keys();
     const node = exit?.node ?? firstLogged;

@@ -7,7 +7,7 @@ import type { LedgerLog, LedgerTable, PostingLog } from './ledger-log.ts';
  * A ledger log with the joins that its checks share, computed once in linear time: rows ordered by
  * (account, causality id), rows by posting group, and the posting of each group.
  */
-export class LedgerEvidence {
+export class JoinedLedger {
   readonly postings: PostingLog;
   readonly table: LedgerTable;
   /** Row numbers by account, then causality id. */

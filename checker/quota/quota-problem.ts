@@ -1,0 +1,49 @@
+import type { Evidence } from '../../cluster/shared/evidence.ts';
+import type { Findings } from '../check.ts';
+import type { StatementName } from './quota-evidence.ts';
+
+/** The parts of the quota checks that cover several rules. */
+export const QUOTA_SUB_RULES = {
+  'quota.order.no-action': 'an action is in effect whenever a statement allocates above its quota',
+  'quota.order.after-cancel': 'a cancelled statement is not throttled or spilled again',
+  'quota.order.rate-limit':
+    'the rate limit throttles only active readers, and delegates at their last token',
+  'quota.order.cancel-last': 'a statement is cancelled only after the milder actions were tried',
+  'quota.no-leak.resources': 'a finished statement leaves no file, request or token',
+  'quota.no-leak.tracking': 'the bytes that an operator tracks are the bytes that it holds',
+  'quota.no-leak.spill': 'rows are spilled only while a spill action is in effect',
+  'quota.server-limit.reaction': 'a node above its memory limit kills a session within 1 s',
+  'quota.server-limit.victim': 'the victim is the largest eligible session, one at a time',
+  'quota.server-limit.kill': 'a killed session stops growing and receives the right error',
+} as const;
+
+/** What a statement did wrong. */
+export interface Problem extends Pick<Evidence, 'expected'> {
+  /** A clause about the statement. */
+  readonly text: string;
+  /** Absent: the text. */
+  readonly observed?: string;
+  readonly subRule?: keyof typeof QUOTA_SUB_RULES;
+}
+
+/** Reports a problem with a statement, if there is one. The SQL of one that never ended is unknown. */
+export function blame(
+  findings: Findings,
+  { node, connection, beganUs, sql }: StatementName & { readonly sql?: string },
+  atUs: number,
+  problem: Problem | undefined,
+): void {
+  if (problem === undefined) return;
+  const { text, observed = text, ...facts } = problem;
+  findings.add(atUs, () => ({
+    cause: `${node}, connection ${connection}: ${text}`,
+    evidence: {
+      kind: 'cause',
+      component: 'memory',
+      ...facts,
+      observed,
+      nodes: [node],
+      ...(sql !== undefined && { statement: { sql, node, connection, beganUs } }),
+    },
+  }));
+}

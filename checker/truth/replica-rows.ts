@@ -1,0 +1,39 @@
+import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { DifferingRows, Evidence } from '../../cluster/shared/evidence.ts';
+import { counted } from '../counted.ts';
+import { differingRows } from '../evidence-parts.ts';
+
+/** Two replicas of a region that hold different rows at a timestamp. */
+export interface DivergedReplicas {
+  readonly region: number;
+  /** The replica that has applied the most; its rows count as the expected ones. */
+  readonly latest: HeldRows;
+  readonly other: HeldRows;
+  readonly columns: readonly string[];
+  readonly readTs: number;
+}
+
+export function evidenceOfReplicas(
+  replicas: DivergedReplicas,
+): Evidence & { readonly rows: DifferingRows } {
+  const { region, latest, other, columns, readTs } = replicas;
+  const [expected = [], observed = []] = [latest, other].map((held) => {
+    const rows: string[][] = [];
+    held.each(columns, readTs, (values, row) => {
+      rows.push(values.map((column) => String(column.get(row) ?? 'NULL')));
+    });
+    return rows;
+  });
+  const title = `Rows on ${latest.store} (expected) and on ${other.store} (observed)`;
+  const holds = ({ store, applied }: HeldRows, rows: number): string =>
+    `${counted(rows, 'row')} on ${store}, at applied index ${applied}`;
+  return {
+    kind: 'symptom',
+    component: 'region',
+    expected: holds(latest, expected.length),
+    observed: holds(other, observed.length),
+    nodes: [other.store, latest.store],
+    region,
+    rows: differingRows({ title, columns }, expected, observed),
+  };
+}

@@ -1,0 +1,61 @@
+import { isOlder, overlaps } from '../tikv/region/epoch.ts';
+import type { RegionInfo } from '../tikv/request.ts';
+import type { Fail } from './violation.ts';
+
+/** Two epochs of one region must be ordered. */
+export function checkEpochs(was: RegionInfo, region: RegionInfo, fail: Fail): void {
+  if (!isOlder(region.epoch, was.epoch) || !isOlder(was.epoch, region.epoch)) return;
+  const both = `${epochOf(was)} and ${epochOf(region)}`;
+  fail('region.epoch', `region ${region.id} has two conflicting epochs: ${both}`, {
+    expected: `an epoch of at least ${epochOf(was)}`,
+    observed: epochOf(region),
+    region: region.id,
+  });
+}
+
+/** Two regions of one epoch version must not overlap. */
+export function checkDisjoint(region: RegionInfo, other: RegionInfo, fail: Fail): void {
+  const { id, epoch } = region;
+  if (other.id === id || other.epoch.version !== epoch.version || !overlaps(other, region)) return;
+  const both = `region ${id} and region ${other.id}`;
+  fail('region.disjoint', `${both} overlap, both at epoch version ${epoch.version}`, {
+    expected: 'disjoint key ranges',
+    observed: `${both} have keys in common`,
+    region: id,
+  });
+}
+
+export function checkPeers({ id, peers }: RegionInfo, fail: Fail): void {
+  const stores = new Set(peers.map(({ store }) => store)).size;
+  if (stores === peers.length) return;
+  fail('region.members', `region ${id} has two peers on one store`, {
+    expected: 'one peer per store',
+    observed: `${peers.length} peers on ${stores} stores`,
+    region: id,
+  });
+}
+
+/** @param missing entries of the source that the merging store has not applied */
+export function checkMerge(
+  target: RegionInfo,
+  source: RegionInfo,
+  missing: number,
+  fail: Fail,
+): void {
+  if (missing <= 0) return;
+  const both = `region ${target.id} absorbed region ${source.id}`;
+  fail('region.merge', `${both} on a store that had not applied ${missing} of its entries`, {
+    expected: `all entries of region ${source.id} are applied first`,
+    observed: `${missing} were not applied`,
+    region: target.id,
+  });
+}
+
+export function sameRange(a: RegionInfo, b: RegionInfo): boolean {
+  const sameVersion = a.epoch.version === b.epoch.version;
+  return sameVersion && a.startKey === b.startKey && a.endKey === b.endKey;
+}
+
+function epochOf({ epoch }: RegionInfo): string {
+  return `version ${epoch.version}, conf_ver ${epoch.confVer}`;
+}
