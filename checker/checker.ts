@@ -78,6 +78,14 @@ export function compose(results: readonly Ranked[]): Verdict {
   return { verdict: deciding.verdict, cause: deciding.cause, check: deciding.name };
 }
 
+/** The result that decides the verdict; undefined if that is valid. */
+export function decidingCheck<Result extends Ranked>(
+  results: readonly Result[],
+): Result | undefined {
+  const { check } = compose(results);
+  return results.find(({ name }) => name === check);
+}
+
 function takesPrecedence(a: Ranked, b: Ranked): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
   if (a.atUs === b.atUs) return a.evidence?.kind === 'cause' && b.evidence?.kind === 'symptom';

@@ -29,7 +29,15 @@ export interface Op {
 /** An operation whose value has a known type. A failed one may have no value. */
 export type OpWith<Value> = Op & { readonly value: Value | null | undefined };
 
+/** Where an operation came from. It is not stored; the replay of a failure finds its statements by it. */
+export interface Origin {
+  /** Number of the client. Unlike a process number, it never changes. */
+  readonly client: number;
+  /** Id of its session, if it has one. */
+  readonly connection: number | undefined;
+}
+
 /** Receives the operations of a history. The runner streams them to disk; tests keep them. */
 export interface HistorySink {
-  record(op: Omit<Op, 'index'>): void;
+  record(op: Omit<Op, 'index'>, origin?: Origin): void;
 }

@@ -6,6 +6,7 @@ import type { Settings } from '../runner/settings/settings.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
 import { simulate } from '../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../runner/simulation/simulation.ts';
+import type { StoreRequest } from './inspect/traffic.ts';
 import { SECOND_US } from './shared/time-units.ts';
 
 /** A nonclustered table has a hidden row id, and this many accounts are imported quickly. */
@@ -23,11 +24,14 @@ async function runLedger(fastPath: boolean) {
   const options = resolveOptions('ledger', SETTINGS, () => '1');
   const input = assemble({ ...options, fastPath }, UNWATCHED, async () => setImmediate());
   const sharedColumns = { import: 0, 'flat-copy': 0, aggregation: 0 };
-  input.cluster.onServed(0, ({ reply: { body } }) => {
-    if (body?.kind !== 'cop') return;
-    for (const { shared } of body.columns) if (shared !== undefined) sharedColumns[shared.origin]++;
-  });
+  const requests: StoreRequest[] = [];
+  const ignored = { messagesFromUs: Infinity, statement() {}, pdCall() {}, message() {} };
+  input.cluster.watchTraffic({ ...ignored, storeRequest: (request) => requests.push(request) });
   const { hash, checks } = await simulate(input);
+  for (const body of requests.map(({ response }) => response?.reply.body)) {
+    if (body?.kind !== 'cop') continue;
+    for (const { shared } of body.columns) if (shared !== undefined) sharedColumns[shared.origin]++;
+  }
   return { hash, verdict: compose(checks).verdict, sharedColumns };
 }
 

@@ -13,7 +13,6 @@ export const NOTHING_KNOWN: Truth = {
   fateOf: () => undefined,
   commitTsOf: () => undefined,
   undecided: () => new Set(),
-  oldestLock: () => undefined,
   unanswered: () => new Set(),
   commitsOrdered: () => 0,
   misorder: () => undefined,

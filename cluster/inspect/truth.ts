@@ -1,19 +1,18 @@
 import { CommitOrder, type Misorder } from '../invariants/commit-order.ts';
 import type { Invariants } from '../invariants/invariants.ts';
-import { nameOfKey } from '../invariants/message-parts.ts';
 import type { Fate } from '../invariants/transaction-rules.ts';
-import type { Lock } from '../mvcc/records.ts';
 import type { Key } from '../shared/key.ts';
-import { virtualUs } from '../shared/timestamp.ts';
 import type { TidbShared } from '../tidb/index.ts';
 import type { StoreStorage } from '../tikv/index.ts';
 import { type HeldRegion, heldRows } from './held-rows.ts';
 import { rowAt } from './row-at.ts';
 
-/** A locked row, and when the transaction that locks it began; virtual µs. */
-export interface LockedRow {
-  readonly row: string;
-  readonly beganUs: number;
+/** A table of the clients' database. */
+export interface TableShape {
+  readonly name: string;
+  readonly columns: readonly string[];
+  /** Names of the key spaces of its indexes. */
+  readonly indexes: readonly string[];
 }
 
 /** The true outcome of transactions, which no client can see. */
@@ -26,15 +25,13 @@ export interface Truth {
   undecided(): ReadonlySet<number>;
   /** A TiDB node whose workers are still running although no statement is, if there is one. */
   stranded(): { readonly node: string; readonly workers: number } | undefined;
-  /** The first row of the oldest transaction that still has locks on disk, if there is one. */
-  oldestLock(): LockedRow | undefined;
   /** Start timestamps of transactions whose COMMIT got no response. */
   unanswered(): ReadonlySet<number>;
   /** The first transaction whose commit_ts was issued before it requested the commit. */
   misorder(): Misorder | undefined;
   /** Commits whose timestamps `misorder` has compared with real time. */
   commitsOrdered(): number;
-  tables(): readonly { readonly name: string; readonly columns: readonly string[] }[];
+  tables(): readonly TableShape[];
   /** A table of the clients' database as the stores hold it; see {@link heldRows}. */
   held(table: string): readonly HeldRegion[];
   /** A row at a timestamp, from the stores that have it; see {@link rowAt}. */
@@ -81,16 +78,6 @@ export class ClusterTruth implements Truth {
     return undefined;
   }
 
-  oldestLock(): LockedRow | undefined {
-    let oldest: Lock | undefined;
-    for (const { engine } of this.stores.values()) {
-      for (const lock of engine.locks.inRange('', '')) {
-        if (oldest === undefined || lock.startTs < oldest.startTs) oldest = lock;
-      }
-    }
-    return oldest && { row: nameOfKey(oldest.primary), beganUs: virtualUs(oldest.startTs) };
-  }
-
   unanswered(): ReadonlySet<number> {
     return this.order.unanswered;
   }
@@ -103,9 +90,13 @@ export class ClusterTruth implements Truth {
     return this.order.compared;
   }
 
-  tables(): ReturnType<Truth['tables']> {
+  tables(): readonly TableShape[] {
     const tables = this.shared().schema.tablesOf('test');
-    return tables.map(({ name, columns }) => ({ name, columns: columns.map((one) => one.name) }));
+    return tables.map(({ name, columns, indexes }) => ({
+      name,
+      columns: columns.map((one) => one.name),
+      indexes: indexes.map(({ space }) => space.name),
+    }));
   }
 
   held(table: string): readonly HeldRegion[] {

@@ -19,7 +19,14 @@ import { borderChange, duration, held } from './message-parts.ts';
 import { PdRules } from './pd-rules.ts';
 import { RaftRules } from './raft-rules.ts';
 import { ReadRules, RegionReads } from './read-rules.ts';
-import { checkDisjoint, checkEpochs, checkMerge, checkPeers, sameRange } from './region-rules.ts';
+import {
+  checkDisjoint,
+  checkEpochs,
+  checkMerge,
+  checkPeers,
+  type RegionChange,
+  sameRange,
+} from './region-rules.ts';
 import { RowRules } from './row-rules.ts';
 import { TransactionRules } from './transaction-rules.ts';
 import { type Fail, InvariantViolation } from './violation.ts';
@@ -254,7 +261,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
     super.split(before, after, leads);
     const { reads, lockedTs } = this.stateOf(before);
     for (const region of after) {
-      this.changed(region);
+      this.changed(region, 'a split');
       const state = this.stateOf(region);
       state.reads.readUpTo(reads.readTs);
       state.lockedTs = Math.max(state.lockedTs, lockedTs);
@@ -272,26 +279,27 @@ export class Invariants extends RegionCounters implements StoreObserver {
       state.lockedTs = Math.min(state.lockedTs, gone.lockedTs);
     }
     this.regions.delete(source.id);
-    this.changed(target);
+    this.changed(target, 'a merge');
   }
 
   override membersChanged(before: RegionInfo, after: RegionInfo, leads: boolean): void {
     super.membersChanged(before, after, leads);
-    this.changed(after);
+    this.changed(after, 'a membership change');
     checkPeers(after, this.fail);
   }
 
-  private changed(region: RegionInfo): void {
+  private changed(region: RegionInfo, change: RegionChange): void {
     const state = this.stateOf(region);
     const was = state.region;
-    checkEpochs(was, region, this.fail);
+    checkEpochs(was, region, change, this.fail);
     if (isOlder(region.epoch, was.epoch)) return; // A lagging peer.
     if (region.epoch.version !== was.epoch.version) state.reads.scanTs = 0;
     state.region = region;
     // Each peer of a region reports the same change.
     if (state.compared !== undefined && sameRange(state.compared, region)) return;
     state.compared = region;
-    for (const other of this.regions.values()) checkDisjoint(region, other.region, this.fail);
+    for (const other of this.regions.values())
+      checkDisjoint(region, other.region, change, this.fail);
   }
 
   /** Checks that a write is applied in the epoch in which it was proposed. */

@@ -2,11 +2,19 @@ import { isOlder, overlaps } from '../tikv/region/epoch.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import type { Fail } from './violation.ts';
 
+/** The step that gave a region its new epoch. */
+export type RegionChange = 'a split' | 'a merge' | 'a membership change';
+
 /** Two epochs of one region must be ordered. */
-export function checkEpochs(was: RegionInfo, region: RegionInfo, fail: Fail): void {
+export function checkEpochs(
+  was: RegionInfo,
+  region: RegionInfo,
+  change: RegionChange,
+  fail: Fail,
+): void {
   if (!isOlder(region.epoch, was.epoch) || !isOlder(was.epoch, region.epoch)) return;
-  const both = `${epochOf(was)} and ${epochOf(region)}`;
-  fail('region.epoch', `region ${region.id} has two conflicting epochs: ${both}`, {
+  const epochs = `from (${epochOf(was)}) to (${epochOf(region)})`;
+  fail('region.epoch', `${change} moved part of the epoch of region ${region.id} back: ${epochs}`, {
     expected: `an epoch of at least ${epochOf(was)}`,
     observed: epochOf(region),
     region: region.id,
@@ -14,15 +22,24 @@ export function checkEpochs(was: RegionInfo, region: RegionInfo, fail: Fail): vo
 }
 
 /** Two regions of one epoch version must not overlap. */
-export function checkDisjoint(region: RegionInfo, other: RegionInfo, fail: Fail): void {
+export function checkDisjoint(
+  region: RegionInfo,
+  other: RegionInfo,
+  change: RegionChange,
+  fail: Fail,
+): void {
   const { id, epoch } = region;
   if (other.id === id || other.epoch.version !== epoch.version || !overlaps(other, region)) return;
   const both = `region ${id} and region ${other.id}`;
-  fail('region.disjoint', `${both} overlap, both at epoch version ${epoch.version}`, {
-    expected: 'disjoint key ranges',
-    observed: `${both} have keys in common`,
-    region: id,
-  });
+  fail(
+    'region.disjoint',
+    `after ${change}, ${both} overlap, both at epoch version ${epoch.version}`,
+    {
+      expected: 'disjoint key ranges',
+      observed: `${both} have keys in common`,
+      region: id,
+    },
+  );
 }
 
 export function checkPeers({ id, peers }: RegionInfo, fail: Fail): void {

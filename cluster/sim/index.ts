@@ -54,6 +54,7 @@ export { type Handler, Process } from './process.ts';
 export { hashText, Rng } from './rng.ts';
 export { type Call, isRpcError, type RpcError } from './rpc.ts';
 export { EVENT_HARNESS, type EventTarget } from './scheduler.ts';
+export type { Tap } from './tap.ts';
 export { Gate, type Settled, settleAll, sleep, type Task, type Wait } from './task.ts';
 export type { Checkpoint } from './trace.ts';
 export { withItem } from './with-item.ts';

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
+import type { Headline } from '../../reports/model/run-report.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { AppendFile } from '../../runner/store/append-file.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
@@ -30,6 +31,8 @@ export interface SeedResult {
   readonly check: string;
   /** Reason for the outcome, in one sentence. */
   readonly cause: string;
+  /** The violation with its evidence; absent without one, and in soaks of 0.2.0 and earlier. */
+  readonly headline?: Headline;
   /** Signatures of the other failed checks; absent if there are none, and in soaks of 0.1.0. */
   readonly also?: readonly string[];
   /** Shell command that runs this seed again. */

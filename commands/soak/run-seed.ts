@@ -19,7 +19,7 @@ import { signaturesOf } from './soak-signature.ts';
 export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
 
 /** The outcome of a run or of its replay. */
-type Finding = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'also'>;
+type Finding = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'also' | 'headline'>;
 
 /** A request to run one seed of a soak. */
 export interface SeedRequest {
@@ -173,10 +173,16 @@ async function replayed(
 
 function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Finding {
   if (end.kind !== 'verdict') return { outcome: end.kind, check: 'worker', cause: end.cause };
-  const { cause, checks } = end.summary;
+  const { cause, checks, headline } = end.summary;
   const outcome = outcomeOfRun(end.summary);
   if (outcome === 'valid') return { outcome, check: '', cause };
   const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
   const { also } = signaturesOf(end.summary);
-  return { outcome, check: culprit?.name ?? 'run', cause, ...(also && { also }) };
+  return {
+    outcome,
+    check: culprit?.name ?? 'run',
+    cause,
+    ...(also && { also }),
+    ...(headline?.evidence && { headline }),
+  };
 }

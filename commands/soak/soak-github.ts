@@ -1,5 +1,6 @@
 import {
   annotation,
+  evidenceBlocks,
   type GithubNote,
   jobSummary,
   markdown,
@@ -37,6 +38,7 @@ function failureBlocks(group: FailureGroup): string[] {
   const where = report === undefined ? 'no report was saved' : `report: ${report}`;
   return [
     `**${times}** ${markdown(`${check}: ${shortened(cause)}`)}`,
+    ...evidenceBlocks(group.headline),
     markdown(`Seed ${seeds[0]}, ${where}`),
     `<details><summary>Reproduce</summary>\n\n${shellBlock(command)}\n\n</details>`,
   ];

@@ -1,4 +1,5 @@
 import { renderSuite } from '../../reports/ci/junit.ts';
+import { headlineLines } from '../../reports/text/evidence-text.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakReport } from './soak-report.ts';
 
@@ -7,13 +8,17 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
   const tolerated = new Set(report.tolerance?.exceeded === false ? report.tolerance.seeds : []);
   return renderSuite(
     `wavetank.soak.${report.case}`,
-    results.map(({ seed, verdict, outcome, check, cause, command, runDir, wallSeconds: time }) => ({
+    results.map(({ seed, verdict, outcome, check, cause, command, runDir, ...result }) => ({
       name: `seed ${seed}`,
       verdict,
       type: outcome,
       message: `${check}: ${cause}`,
-      time,
-      details: [`run it again: ${command}`, runDir && `saved run: ${runDir}`],
+      time: result.wallSeconds,
+      details: [
+        ...headlineLines(result.headline),
+        `run it again: ${command}`,
+        runDir && `saved run: ${runDir}`,
+      ],
       // An error would turn the build red in CI systems that read this file.
       ...(tolerated.has(seed) && { verdict: 'valid', skipped: `inconclusive: ${check}: ${cause}` }),
     })),

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { defectsOf } from '../../reports/causes.ts';
+import type { Headline } from '../../reports/model/run-report.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { count, counted } from '../../reports/wording.ts';
@@ -110,6 +111,8 @@ export interface FailureGroup {
   readonly check: string;
   /** The cause for the first seed. */
   readonly cause: string;
+  /** The violation of the first seed, with its evidence; absent if it has none. */
+  readonly headline?: Headline;
   /** Signatures of the other seeds, where they differ from the first. */
   readonly also?: readonly string[];
   /** Shell command that reproduces the first seed. */
@@ -294,7 +297,7 @@ function failureGroup(
   group: readonly [SeedResult, ...SeedResult[]],
   { path, record }: SoakReportInput['folder'],
 ): FailureGroup {
-  const [{ check, cause, outcome, verdict, command, runDir }] = group;
+  const [{ check, cause, outcome, verdict, command, runDir, headline }] = group;
   const { swarm } = record.plan;
   const signature = signatureIn(group[0], swarm);
   const ways = new Set(group.map((result) => signatureOf(result.check, result.cause)));
@@ -310,6 +313,7 @@ function failureGroup(
     seeds: group.slice(0, SEEDS_LISTED).map(({ seed }) => seed),
     check,
     cause,
+    ...(headline && { headline }),
     command,
     runDir,
     ...(ways.size === 0 ? {} : { also: [...ways] }),

@@ -1,4 +1,5 @@
 import { describeCoverage } from '../../reports/coverage.ts';
+import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
   joined,
@@ -143,6 +144,7 @@ function failure(group: FailureGroup, options: TextOptions): string {
   const seeds = others.length === 0 ? '' : ` (also ${others.slice(0, 5).join(', ')}${more})`;
   const lines = [
     `${head}  ${oneLine(check)}: ${shortened(oneLine(cause))}`,
+    ...headlineLines(group.headline),
     seededDefects && `seeded defect: ${seededDefects.join(', ')}`,
     smallest && `smallest, ${formatRunSize(smallest.after)}: ${smallest.command}`,
     ...(smallest ? describeNoReturn(smallest) : []),

@@ -1,5 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { RunReport } from '../model/run-report.ts';
+import type { Headline, RunReport } from '../model/run-report.ts';
+import { headlineLines } from '../text/evidence-text.ts';
 import { printable } from '../text/printable.ts';
 import { oneLine } from '../text/terminal.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
@@ -25,6 +26,7 @@ export function githubNoteOfRun(report: RunReport): GithubNote {
   const blocks = [
     `**${markdown(sentence)}**`,
     ...details.map(markdown),
+    ...evidenceBlocks(headline),
     shellBlock(report.replayCommand),
   ];
   return {
@@ -51,11 +53,20 @@ export function markdown(text: string): string {
     .replace(/\s+/g, ' ');
 }
 
-/** A code block whose fence is longer than any run of backticks in the command. */
+export function evidenceBlocks(headline: Headline | undefined): string[] {
+  const lines = headlineLines(headline);
+  return lines.length === 0 ? [] : [codeBlock('text', lines.join('\n'))];
+}
+
 export function shellBlock(command: string): string {
-  const longest = Math.max(2, ...(command.match(/`+/g) ?? []).map(({ length }) => length));
+  return codeBlock('sh', command);
+}
+
+/** The fence is longer than any run of backticks in the text. */
+function codeBlock(language: string, text: string): string {
+  const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);
-  return `${fence}sh\n${printable(command)}\n${fence}`;
+  return `${fence}${language}\n${printable(text)}\n${fence}`;
 }
 
 /** A workflow command ends at the end of its line. */

@@ -1,7 +1,8 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
-import type { RunReport } from '../model/run-report.ts';
+import type { Headline, ReportedCheck, RunReport } from '../model/run-report.ts';
 import { escapeHtml } from '../template.ts';
+import { evidenceLines, headlineLines } from '../text/evidence-text.ts';
 import { clockMs } from '../virtual-time.ts';
 import { seededDefects } from '../wording.ts';
 
@@ -9,10 +10,13 @@ import { seededDefects } from '../wording.ts';
  * The run as JUnit XML, with one test case per check. A verdict that no check accounts for (the run
  * crashed or was stopped) gets an extra test case named `run`.
  */
-export function renderJunit({ checks, rules, summary, replayCommand }: RunReport): string {
+export function renderJunit(run: RunReport): string {
+  const { checks, rules, summary, replayCommand, headline, firstViolation } = run;
   const { verdict, cause, seed, hash, profile, scale, preset, report } = summary;
   const isExplained = checks.some((check) => check.verdict === verdict);
-  const cases = isExplained ? checks : [{ name: 'run', verdict, cause, ops: [] }, ...checks];
+  const cases: readonly ReportedCheck[] = isExplained
+    ? checks
+    : [{ name: 'run', verdict, cause, ops: [] }, ...checks];
   return renderSuite(
     `wavetank.${summary.case}`,
     cases.map((check) => ({
@@ -24,6 +28,7 @@ export function renderJunit({ checks, rules, summary, replayCommand }: RunReport
       details: [
         check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
         rules[check.name] ? `rule: ${rules[check.name]}` : '',
+        ...findingLines(check.name === firstViolation?.check ? headline : undefined, check),
         seededDefects(summary),
         `run it again: ${replayCommand}`,
       ],
@@ -37,6 +42,12 @@ export function renderJunit({ checks, rules, summary, replayCommand }: RunReport
       ...Object.entries({ report, replay: replayCommand }),
     ],
   );
+}
+
+/** The headline of the deciding check may have more precise evidence than the check itself. */
+function findingLines(headline: Headline | undefined, { evidence }: ReportedCheck): string[] {
+  if (headline?.evidence !== undefined) return headlineLines(headline);
+  return evidence === undefined ? [] : evidenceLines(evidence);
 }
 
 /** A test case of JUnit XML. */

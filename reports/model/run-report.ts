@@ -34,7 +34,7 @@ export interface RunReport {
   readonly checks: readonly ReportedCheck[];
   /** The main finding; absent if the run is valid. */
   readonly headline?: Headline;
-  /** The one-line rule of each check that did not pass, by check name. */
+  /** The one-line rule of each check, by check name. */
   readonly rules: Readonly<Record<string, string>>;
   readonly firstViolation?: Violation;
   /** The transactions that the headline is about, if the run could be replayed up to them. */
@@ -75,13 +75,15 @@ export interface Outage {
   readonly fault?: string;
 }
 
+/** The main finding of a run. */
 export interface Headline {
+  /** The cause in one sentence, or the symptom if only that is known. */
   readonly sentence: string;
-  /** The violated invariant (`raft.one-leader`) or check. */
+  /** The violated check, invariant (`raft.one-leader`) or sub-rule. */
   readonly violated: string;
   /** Its rule in one line; empty if it has none. */
   readonly rule: string;
-  /** Absent if the verdict is unknown, and in reports of release 0.2.0 and earlier. */
+  /** The facts that show it; absent if the verdict is unknown, and in reports of release 0.2.0 and earlier. */
   readonly evidence?: Evidence;
   /** The check's own finding, if the sentence states a cause that was traced from it. */
   readonly symptom?: string;
@@ -114,6 +116,8 @@ export interface RunSummary {
   readonly seed: string;
   /** Seeded defects that were enabled, so that a failure is expected; absent if there are none. */
   readonly seededDefects?: readonly SeededDefect[];
+  /** The main finding with its evidence; absent if the run is valid, and in 0.2.0 and earlier. */
+  readonly headline?: Headline;
   /** Trace hash at the end of the run: 16 hexadecimal digits; empty on real servers. */
   readonly hash: string;
   /** Duration of the run in virtual time; wall time on real servers. */
@@ -377,7 +381,7 @@ export interface Retraced {
 }
 
 export interface RetracedStep {
-  /** The operation and its client: `#12, client 3`. */
+  /** The operation and its client: `transfer #12, client 3`. */
   readonly who: string;
   readonly node: string;
   readonly atUs: number;
@@ -409,7 +413,7 @@ export interface RetracedRow {
   readonly row: string;
   /** Stores that have a different value although they have applied the same log entries. */
   readonly differs?: readonly string[];
-  /** The operation whose transaction holds its lock: `#12, client 3`. */
+  /** The operation whose transaction holds its lock: `transfer #12, client 3`. */
   readonly lockedBy?: string;
 }
 

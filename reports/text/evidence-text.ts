@@ -5,6 +5,7 @@ import type {
   InvolvedTransaction,
   WaitLink,
 } from '../../cluster/shared/evidence.ts';
+import type { Headline } from '../model/run-report.ts';
 import { clockMs } from '../virtual-time.ts';
 import { count, counted } from '../wording.ts';
 import { oneLine, shortened } from './terminal.ts';
@@ -33,6 +34,15 @@ export function locationOf({ kind, component, nodes = [], region }: Evidence): s
   return `${kind} in ${COMPONENT_NAMES[component]}${where}`;
 }
 
+/** The evidence of a headline, after the cause that was traced from a check's finding, if any. */
+export function headlineLines(headline: Headline | undefined): string[] {
+  if (headline?.evidence === undefined) return [];
+  const { sentence, symptom, evidence } = headline;
+  const traced =
+    symptom === undefined ? [] : [`${'traced to'.padEnd(LABEL_COLUMNS)}${oneLine(sentence)}`];
+  return [...traced, ...evidenceLines(evidence)];
+}
+
 /** The evidence as labelled lines, for a terminal, JUnit and the summary of a soak. */
 export function evidenceLines(evidence: Evidence): string[] {
   const { expected, observed, subRule, keys = [], statement, rows } = evidence;
@@ -53,8 +63,17 @@ export function evidenceLines(evidence: Evidence): string[] {
   );
 }
 
-function describeTransaction({ name, role }: InvolvedTransaction): string {
-  return `${name} ${role}`;
+function describeTransaction({
+  name,
+  role,
+  startTs,
+  readTs,
+  commitTs,
+}: InvolvedTransaction): string {
+  const times = Object.entries({ start_ts: startTs, 'read at': readTs, commit_ts: commitTs })
+    .flatMap(([label, ts]) => (ts === undefined ? [] : `${label} ${ts}`))
+    .join(', ');
+  return `${name} ${shortened(role)}${times === '' ? '' : ` (${times})`}`;
 }
 
 /** `tidb-0 has waited for a timestamp from pd-1 since 0:00:31.002 (12 attempts; latest: …)`. */

@@ -15,7 +15,7 @@ import {
   VERDICT_SIGN,
   verificationRows,
 } from '../wording.ts';
-import { evidenceLines } from './evidence-text.ts';
+import { headlineLines } from './evidence-text.ts';
 import { faultsAround } from './plan-outcome.ts';
 import { statementLines } from './statements-text.ts';
 import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
@@ -34,7 +34,7 @@ export function renderText(report: RunReport, options: TextOptions): string {
   const around = first && faultsAround(report.faults, first.atUs, first.beganUs);
   const violation =
     first && `First seen at ${clockMs(first.atUs)} by ${oneLine(first.check)}. ${around}`;
-  const evidence = report.headline?.evidence && joined(evidenceLines(report.headline.evidence));
+  const evidence = joined(headlineLines(report.headline));
   const isApplication = report.headline?.evidence?.component === 'application';
   const statements =
     isApplication && report.sequence ? joined(statementLines(report.sequence)) : '';

@@ -2,8 +2,8 @@ import type { Sequence, SequenceEvent, SequenceLane } from '../../reports/model/
 
 /** Maximum number of events in a diagram. */
 const EVENTS_MAX = 48;
-/** Of those, the most that may follow the violating event. */
-const AFTER_MAX = 12;
+/** Of those, the number that is reserved for events after the violating one. */
+const AFTER = 12;
 
 const LANE_ORDER: readonly SequenceLane['kind'][] = ['client', 'server', 'tidb', 'tikv', 'pd'];
 
@@ -48,7 +48,7 @@ function identityOf(event: SequenceEvent): string {
 /** Faults and leader changes explain the other events, so they are left out last. */
 function aroundViolation(events: readonly SequenceEvent[]): SequenceEvent[] {
   const at = events.findLastIndex(({ violating }) => violating);
-  const candidates = events.slice(0, at + 1 + AFTER_MAX);
+  const candidates = events.slice(0, Math.max(EVENTS_MAX, at + 1 + AFTER));
   const context = candidates.filter(({ kind }) => kind === 'fault' || kind === 'leader');
   const kept = new Set(context.slice(-EVENTS_MAX / 4));
   for (const event of candidates.toReversed()) if (kept.size < EVENTS_MAX) kept.add(event);

@@ -1,45 +1,49 @@
-import { ruleOfCheck } from '../../checker/check-rules.ts';
-import { type CheckResult, compose } from '../../checker/checker.ts';
+import { CHECK_SUB_RULES, ruleOfCheck } from '../../checker/check-rules.ts';
+import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import { INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
-import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
+import { INVARIANTS, SUB_RULES } from '../../cluster/invariants/invariant-names.ts';
+import type { Evidence } from '../../cluster/shared/evidence.ts';
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Headline } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { count } from '../../reports/wording.ts';
 
-const RULES: Readonly<Record<string, string>> = INVARIANTS;
+const RULES: Readonly<Record<string, string>> = { ...INVARIANTS, ...SUB_RULES, ...CHECK_SUB_RULES };
 
 /** The headline of a run's report; undefined if the run is valid. */
 export function composeHeadline(checks: readonly CheckResult[]): Headline | undefined {
   const { verdict, check, cause } = compose(checks);
   if (verdict === 'valid') return undefined;
-  const violated = violatedBy({ name: check, cause });
-  const sentence = violated === check ? cause : cause.slice(violated.length + 2);
+  const { evidence } = decidingCheck(checks) ?? {};
+  const prefix = violatedBy({ name: check, cause });
+  const sentence = prefix === check ? cause : cause.slice(prefix.length + 2);
   // The number of occurrences is shown in the list of checks.
   const once = sentence.replace(/ \(and \d+ more\)$/, '').replace(ANOMALY_COUNTS, '');
-  const { evidence } = checks.find(({ name }) => name === check) ?? {};
+  const violated = evidence?.subRule ?? prefix;
   return {
-    sentence: readable(once),
+    sentence: readable(once, evidence),
     violated,
     rule: ruleOf(violated),
     ...(evidence && { evidence }),
   };
 }
 
-/** Replaces TSO timestamps with clock times, and adds thousands separators to row counts. */
-function readable(sentence: string): string {
-  const timeOf = (ts: string): string => clockMs(virtualUs(Number(ts)));
+/** Names transactions as the evidence does, shows commits as clock times, and separates thousands. */
+function readable(sentence: string, evidence: Evidence | undefined): string {
+  const nameOf = (ts: string): string =>
+    evidence?.transactions?.find(({ startTs }) => startTs === Number(ts))?.name ?? ts;
   return sentence
-    .replace(/\btransaction (\d+)/g, (_, ts) => `the transaction started at ${timeOf(ts)}`)
+    .replace(/(?<=\btransaction )\d+/g, nameOf)
     .replace(/\b\d{4,}(?= rows)|(?<=rows instead of )\d{4,}/g, (rows) => count(Number(rows)))
-    .replace(/\b(commit(?:ted)? at) (\d+)/g, (_, words, ts) => `${words} ${timeOf(ts)}`);
+    .replace(/(?<=\bcommit(?:ted)? at )\d+/g, (ts) => clockMs(virtualUs(Number(ts))));
 }
 
-/** The rule of each check that did not pass, by check name. */
+/** The rule of each check, by check name; of one that failed, the part that was violated. */
 export function rulesOf(checks: readonly CheckResult[]): Readonly<Record<string, string>> {
-  const failed = checks.filter(({ verdict }) => verdict !== 'valid');
-  return Object.fromEntries(failed.map((check) => [check.name, ruleOf(violatedBy(check))]));
+  const ruleNameOf = (check: CheckResult): string =>
+    check.evidence?.subRule ?? (check.verdict === 'invalid' ? violatedBy(check) : check.name);
+  return Object.fromEntries(checks.map((check) => [check.name, ruleOf(ruleNameOf(check))]));
 }
 
 /** The invariant named at the start of the cause, or else the name of the check. */

@@ -1,12 +1,11 @@
-import { READ_QUERIES, type ReadKind, WHOLE_TABLE } from '../../cases/ledger/memory-mix.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F, type ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
+import { withoutHash } from '../../checker/ledger/same-result.ts';
 import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
 import type { MemoryReport, TrackedBytes, WorstStatement } from '../../reports/model/run-report.ts';
-import { counted } from '../../reports/wording.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { fairSample } from './fair-sample.ts';
@@ -123,39 +122,20 @@ function namedTree(
   return { name, consumed, children: below.sort((a, b) => b.consumed - a.consumed) };
 }
 
-/** Findings about a statement's memory begin with the node and the connection of the statement. */
-const WHOSE = /^(\S+), connection (\d+)/;
-
-/**
- * The SQL statement that a failed check is about; undefined if it is about none.
- *
- * @param ops the operations that the check points at
- */
+/** The statement that the evidence of a check names, if its memory was recorded. */
 export function findCulprit(
   { statements }: MemoryUsage,
-  { cause, atUs = Number.POSITIVE_INFINITY }: CheckResult,
-  ops: readonly Op[],
+  { evidence, atUs = Number.POSITIVE_INFINITY }: CheckResult,
 ): StatementEvent | undefined {
-  const [, node, connection] = WHOSE.exec(cause) ?? [];
-  if (node !== undefined) {
-    const own = statements.filter(
-      (statement) => statement.node === node && statement.connection === Number(connection),
-    );
-    return own.find(({ beganUs, endedUs }) => beganUs <= atUs && atUs <= endedUs) ?? own[0];
-  }
-  const query = ops.find(isQueryUnderQuota);
-  if (query === undefined) return undefined;
-  const { quota, kind } = query.value as ReaderQueryValue;
-  const sql = READ_QUERIES[kind as ReadKind](WHOLE_TABLE);
-  const candidates = statements.filter(
-    (statement) =>
-      (query.f === LEDGER_F.probe || statement.sql === sql) &&
-      statement.beganUs >= query.invokedAtUs &&
-      statement.endedUs <= query.completedAtUs &&
-      (quota === null || statement.quota === quota),
+  // A client knows when it sent the statement, which is before the server began it.
+  const { connection, sql, beganUs: sentUs = 0 } = evidence?.statement ?? {};
+  return statements.find(
+    (one) =>
+      one.connection === connection &&
+      one.sql === sql &&
+      one.beganUs >= sentUs &&
+      one.beganUs <= atUs,
   );
-  // Another reader may have run the same query concurrently.
-  return candidates.length === 1 ? candidates[0] : undefined;
 }
 
 function isQueryUnderQuota({ f }: Op): boolean {
@@ -167,8 +147,5 @@ export function comparedResults(ops: readonly Op[]): WorstStatement['answers'] {
   const query = ops.find(isQueryUnderQuota);
   const { answer, unlimited } = (query?.value ?? {}) as Partial<ReaderQueryValue>;
   if (answer === undefined || unlimited === undefined) return undefined;
-  // The digest of a long result is its row count followed by a hash.
-  const abbreviate = (text: string): string =>
-    text.replace(/^(\d+) rows, .*/, (_, rows) => counted(Number(rows), 'row'));
-  return [abbreviate(answer), abbreviate(unlimited)];
+  return [withoutHash(answer), withoutHash(unlimited)];
 }

@@ -1,5 +1,5 @@
 import { type Case, kindNamed } from '../../cases/index.ts';
-import { type CheckResult, compose } from '../../checker/checker.ts';
+import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
@@ -12,6 +12,7 @@ import type {
   RunReport,
   RunSummary,
   Violation,
+  WorstStatement,
 } from '../../reports/model/run-report.ts';
 import { isInProgram, labelOf } from '../settings/case-name.ts';
 import { SECOND_US } from '../settings/duration.ts';
@@ -26,8 +27,8 @@ import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
+import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { sampleLogs } from './sample-logs.ts';
-import { suspectTransfers } from './suspect-transfers.ts';
 
 /** Matches an absolute path to a plan, or to a user-defined case or nemesis. */
 const NAMES_A_FILE = /(?:[ =,]|processes:)'?\//;
@@ -89,22 +90,21 @@ export interface ReportInput {
 /** Builds the report that every output format is rendered from. */
 export async function composeReport(input: ReportInput): Promise<RunReport> {
   const { options, result, versions, paths } = input;
-  const { check } = compose(result.checks);
-  const deciding = result.checks.find(({ name }) => name === check);
+  const deciding = decidingCheck(result.checks);
   const operations = await keyOperations(input, deciding);
   const violation = firstViolation(input, operations);
   const headline = composeHeadline(result.checks);
   const suspects = await input.find(deciding?.ops ?? []);
-  const culprit = result.memory && deciding && findCulprit(result.memory, deciding, suspects);
+  const culprit = result.memory && deciding && findCulprit(result.memory, deciding);
   const answers = culprit && comparedResults(suspects);
   const memory = result.memory && composeMemory(result.memory, input.logs, culprit, answers);
-  const sequence = composeApplicationSequence(
-    result.embedding?.eventsOf(check) ?? [],
-    result.faults,
-  );
+  const requests = result.embedding?.eventsOf(deciding?.name ?? '') ?? [];
+  const sequence =
+    composeApplicationSequence(requests, result.faults) ??
+    (deciding && sequenceOf(result, deciding, suspects, memory?.worst));
   const replay = replayCommand(options, paths.plan);
   return {
-    summary: summarize(input),
+    summary: summarize(input, headline),
     configuration: configuration(input),
     versions,
     nodes: result.nodes,
@@ -131,13 +131,25 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   };
 }
 
+/** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */
+function sequenceOf(
+  { nodes, faults, simulatedUs }: SimulationResult,
+  { evidence, atUs = simulatedUs }: CheckResult,
+  ops: readonly Op[],
+  worst: WorstStatement | undefined,
+): RunReport['sequence'] {
+  if (evidence === undefined) return undefined;
+  const events = worst?.isCulprit ? memoryEvents(worst) : operationEvents(ops, evidence, nodes);
+  return composeSequence({ nodes, faults, evidence, atUs, events });
+}
+
 /** The page can repeat a failed run without some faults, but it bundles only the built-in cases. */
 function canRunInPage({ result, options, plan }: ReportInput): boolean {
   const isBundled = options.target === undefined && kindNamed(options.case) !== undefined;
   return isBundled && plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
 }
 
-function summarize(input: ReportInput): RunSummary {
+function summarize(input: ReportInput, headline: RunReport['headline']): RunSummary {
   const { options, result, paths } = input;
   const { verdict, cause } = compose(result.checks);
   const seededDefects = options.bugs.map((name) => ({ name, effect: BUGS[name as BugName] }));
@@ -155,6 +167,7 @@ function summarize(input: ReportInput): RunSummary {
     preset: options.preset,
     seed: options.seed,
     ...(options.bugs.length === 0 ? {} : { seededDefects }),
+    ...(headline && { headline }),
     hash: result.hash,
     simulatedSeconds: result.simulatedUs / SECOND_US,
     wallSeconds: input.wallSeconds,
@@ -216,39 +229,25 @@ function configuration({ options, case: workload }: ReportInput): RunReport['con
   return [...own.filter(({ name }) => !names.has(name)), ...ofCase];
 }
 
-/** Checks whose findings are about the leaders of a region or of PD. */
-const SCENES: readonly string[] = ['cluster.invariants', 'truth.rows'];
-
 /** The earliest violation that any check found, with the log lines around it. */
 function firstViolation(input: ReportInput, operations: KeyOperation[]): Violation | undefined {
   const { checks, scene } = input.result;
-  const [first] = checks
-    .flatMap(({ name, verdict, atUs }) =>
-      verdict === 'invalid' && atUs !== undefined ? { check: name, atUs } : [],
-    )
-    .sort((a, b) => a.atUs - b.atUs);
-  if (first === undefined) return undefined;
-  const { check, atUs } = first;
+  const { name: check = '', verdict, atUs } = decidingCheck(checks) ?? {};
+  if (verdict !== 'invalid' || atUs === undefined) return undefined;
   const fromUs = Math.max(0, atUs - LOG_BEFORE_US);
   const untilUs = atUs + LOG_AFTER_US;
   const about = operations.find(({ why, op }) => why === check && op.completedAtUs === atUs);
   const began = about && { beganUs: about.op.invokedAtUs };
   const logs = input.logs.window(fromUs, untilUs, LOG_LINES);
-  const violation = { ...began, check, atUs, fromUs, untilUs, ...logs };
-  // The leader history explains an invariant violation, but not an earlier finding of another
-  // check.
-  return scene !== undefined && SCENES.includes(check) ? { ...violation, scene } : violation;
+  return { ...began, check, atUs, fromUs, untilUs, ...logs, ...(scene && { scene }) };
 }
 
 async function keyOperations({ result, find }: ReportInput, deciding: CheckResult | undefined) {
   const { checks, truth } = result;
   const why = new Map<number, string>();
-  for (const { name, verdict, ops } of checks) {
+  for (const { name, verdict, ops } of deciding ? [deciding, ...checks] : checks) {
     if (verdict === 'valid') continue;
     for (const index of ops) if (!why.has(index) && why.size < KEY_OPERATIONS) why.set(index, name);
-  }
-  if (deciding !== undefined) {
-    for (const { index } of await suspectTransfers(deciding, find)) why.set(index, deciding.name);
   }
   const found = await find([...why.keys()]);
   return found.map((op): KeyOperation => {

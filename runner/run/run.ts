@@ -3,7 +3,7 @@ import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
-import { retrace, suspectsOf } from '../report/retrace.ts';
+import { failureOf, retrace } from '../report/retrace/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';
@@ -38,8 +38,10 @@ import type { Progress } from './progress.ts';
  * 5. `replay.ts` repeats a run without saving anything, and compares the traces.
  */
 
-/** Time limit for repeating a failure to trace its transactions; wall ms. */
+/** Time limit for the replay of a failure; wall ms. */
 const RETRACE_MS = 60_000;
+/** The replay of a symptom may take this many times as long as the run, to find its cause. */
+const SYMPTOM_FACTOR = 3;
 
 /** Time between two flushes of buffered output to the operating system; wall ms. */
 const FLUSH_MS = 100;
@@ -130,31 +132,34 @@ export async function run(request: RunRequest): Promise<RunReport> {
   const save = async (draft: RunReport): Promise<RunReport> =>
     (await write(() => render(folder, draft))) ?? withExistingPage(folder, draft);
   const saved = await save(report);
-  const retraced = await retraceFailure(report, loaded, request);
-  return retraced === undefined ? saved : save({ ...report, retraced });
+  const traced = await retraceFailure(report, loaded, request);
+  if (traced === undefined) return saved;
+  const summary = { ...report.summary, ...(traced.headline && { headline: traced.headline }) };
+  await write(() => folder.writeJson(FILES.run, { ...record, summary }));
+  return save({ ...report, ...traced, summary });
 }
 
-/** Repeats a failed run to trace its transactions, if that takes no longer than a minute. */
+/** Replays a failed run to trace the events that led to its violation, within a time limit. */
 async function retraceFailure(
   report: RunReport,
   { options, kind }: Loaded,
   { progress, stopping, isBrief = false }: RunRequest,
-): Promise<RunReport['retraced']> {
-  const { worst } = report.memory ?? {};
-  const statement = worst?.isCulprit === true ? worst : undefined;
-  const ops = statement === undefined ? suspectsOf(report) : [];
-  const hasSuspect = ops.length > 0 || statement !== undefined;
+): ReturnType<typeof retrace> {
+  const failure = failureOf(report);
+  if (isBrief || failure === undefined || options.target !== undefined || stopping())
+    return undefined;
   // An application records its statements as it runs.
   if (options.application !== undefined) return undefined;
-  if (isBrief || !hasSuspect || options.target !== undefined || stopping()) return undefined;
   // A second cluster doubles the memory, so none is built for a failure that is out of reach.
   const { wallSeconds, simulatedSeconds } = report.summary;
-  const virtualMs = (statement?.endedUs ?? ops[0]?.completedAtUs ?? 0) / 1000;
-  if (virtualMs * (wallSeconds / simulatedSeconds) > 5 * RETRACE_MS) return undefined;
+  const neededMs = (failure.atUs / 1000) * (wallSeconds / simulatedSeconds);
+  if (neededMs > 5 * RETRACE_MS) return undefined;
   progress.say('repeating the run up to the failure, to trace it step by step');
-  const untilMs = performance.now() + RETRACE_MS;
+  const isSymptom = failure.headline.evidence.kind === 'symptom';
+  const untilMs =
+    performance.now() + Math.max(RETRACE_MS, isSymptom ? SYMPTOM_FACTOR * neededMs : 0);
   const isOver = (): boolean => stopping() || performance.now() > untilMs;
-  return retrace({ options, kind, ops, statement, stopping: isOver }, drain);
+  return retrace({ options, kind, failure, stopping: isOver }, drain);
 }
 
 /** The report of a run whose history filled the disk; throws if it has no violation. */

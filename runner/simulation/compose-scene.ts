@@ -1,32 +1,29 @@
-import type { Leadership, LeaderTerm, TimestampRun } from '../../cluster/inspect/leadership.ts';
+import { type CheckResult, decidingCheck } from '../../checker/checker.ts';
+import type { LeaderTerm, TimestampRun } from '../../cluster/inspect/leadership.ts';
+import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { LeaderPeriod, Scene, SceneStep } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
-import type { Violation } from './violation.ts';
 
 /** Label for a period of PD leadership, which has no Raft term here. */
 const PD_LEADER = 'leader';
 /** Maximum number of events shown. */
 const STEPS = 12;
 
-/** The region that a violated invariant names; 0 for none. */
-export function regionOf({ message }: Violation): number {
-  return Number(/\bregion (\d+)/.exec(message)?.[1] ?? 0);
-}
-
-/**
- * The leader history up to the violation of a region or PD invariant. Undefined for other
- * invariants; those about transactions are retraced statement by statement instead.
- */
-export function composeScene(violation: Violation, leadership: Leadership): Scene | undefined {
-  const { leaders, borders, leases, issues } = leadership;
-  const { atUs, rule } = violation;
-  if (rule.startsWith('txn.')) return undefined;
-  if (/^(pd|tso)\./.test(rule)) {
+/** The leader history up to a violation in PD, Raft or a region; undefined for any other. */
+export function composeScene(
+  checks: readonly CheckResult[],
+  cluster: Pick<SimulatedCluster, 'leadership'>,
+): Scene | undefined {
+  const { evidence, atUs } = decidingCheck(checks) ?? {};
+  if (evidence === undefined || atUs === undefined) return undefined;
+  const { component, region = 0 } = evidence;
+  const { leaders, borders, leases, issues } = cluster.leadership(region);
+  if (component === 'pd') {
     const reigns = leases.map((lease) => periodOf(lease, atUs, PD_LEADER));
     return sceneOf('PD', reigns, issues.map(issued));
   }
-  if (leaders.length === 0) return undefined;
-  const subject = `region ${regionOf(violation)}`;
+  if ((component !== 'raft' && component !== 'region') || leaders.length === 0) return undefined;
+  const subject = `region ${region}`;
   const changes = borders.map((change) => ({
     atUs: change.atUs,
     node: '',

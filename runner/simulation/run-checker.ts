@@ -16,7 +16,6 @@ import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import type { Evidence } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
-import { BlockingLock } from './blocking-lock.ts';
 import { withCircumstance } from './circumstance.ts';
 import type { SimulationInput } from './simulation.ts';
 
@@ -39,7 +38,6 @@ interface TruthObservers {
   readonly evidence: Evidence;
   readonly outcomes: AcknowledgedOutcomes;
   readonly rows: RowsRead;
-  readonly lock: BlockingLock;
 }
 
 /** Selects the checks that apply to a run, passes them its operations and logs, and runs them. */
@@ -57,7 +55,6 @@ export class RunChecker {
       evidence,
       outcomes: new AcknowledgedOutcomes(evidence.truth),
       rows: new RowsRead(evidence.truth),
-      lock: new BlockingLock(evidence.truth),
     };
     const isRealTidb = evidence === undefined && version.startsWith('TiDB');
     this.clientQuota = isRealTidb ? new ClientQuotaView() : undefined;
@@ -65,7 +62,6 @@ export class RunChecker {
 
   observe(op: Op): void {
     this.truth?.outcomes.add(op);
-    this.truth?.lock.add(op);
     this.truth?.rows.add(op);
     this.clientQuota?.observe(op);
     this.history.observe(op);
@@ -101,7 +97,7 @@ export class RunChecker {
       ...runChecks(FAULT_CHECKS, end.faults),
       ...(this.input.cluster.findings?.() ?? []),
       ...quota.checks,
-      ...this.history.conclude().map((check) => this.truth?.lock.explain(check) ?? check),
+      ...this.history.conclude(),
     ];
     return { checks, breaches: quota.breaches };
   }

@@ -1,13 +1,12 @@
 import type { CaseContext } from '../../cases/case.ts';
-import type { CheckResult } from '../../checker/checker.ts';
 import { messageOf } from '../../checker/error-message.ts';
-import type { Op } from '../../checker/history.ts';
+import type { Op, Origin } from '../../checker/history.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
-import type { Phase, PhaseName, Scene } from '../../reports/model/run-report.ts';
+import type { Phase, PhaseName } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { SECOND_US } from '../settings/duration.ts';
-import { composeScene, regionOf } from './compose-scene.ts';
+import { composeScene } from './compose-scene.ts';
 import { explainOutages, Waits } from './outages.ts';
 import { RunChecker } from './run-checker.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
@@ -111,7 +110,6 @@ class Simulation {
       embedding: this.input.embedding,
     };
     const compared = this.checker.compareWithCluster(ending.why === '');
-    const scene = this.scene(compared);
     await cluster.stop();
     // Real servers may log more while the remaining faults are healed.
     if (evidence === undefined) this.drainLogs();
@@ -123,19 +121,8 @@ class Simulation {
       faults,
       events: outcome.events,
     });
-    return { ...outcome, scene, breaches, checks: [...checks, ...compared] };
-  }
-
-  /** The leader history, if an invariant was violated or the replicas of a region differ. */
-  private scene(compared: readonly CheckResult[]): Scene | undefined {
-    const violations = compared.flatMap((result): Violation[] => {
-      const { name: rule, cause: message, atUs = 0 } = result;
-      const violation = { rule, message, atUs };
-      return regionOf(violation) === 0 ? [] : [violation];
-    });
-    const violation = this.violation ?? violations[0];
-    const leadership = violation && this.input.evidence?.leadership(regionOf(violation));
-    return leadership && composeScene(violation, leadership);
+    const all = [...checks, ...compared];
+    return { ...outcome, scene: evidence && composeScene(all, evidence), breaches, checks: all };
   }
 
   private async allPhases(): Promise<Ending> {
@@ -245,7 +232,7 @@ class Simulation {
     const { cluster, evidence, observer, random, source = cluster.source } = this.input;
     return {
       source,
-      history: { record: (op) => this.record({ index: this.operations++, ...op }) },
+      history: { record: (op, origin) => this.record({ index: this.operations++, ...op }, origin) },
       sleepUs: (us) => cluster.sleep(us),
       nowUs: () => cluster.nowUs(),
       isVirtual: evidence !== undefined,
@@ -260,9 +247,9 @@ class Simulation {
   /**
    * Called by the case. Observer errors must not reach it, so they are rethrown at the next step.
    */
-  private record(op: Op): void {
+  private record(op: Op, origin: Origin | undefined): void {
     try {
-      this.input.observer.operation(op);
+      this.input.observer.operation(op, origin);
     } catch (error) {
       this.observerError ??= { error };
     }

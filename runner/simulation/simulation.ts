@@ -1,7 +1,7 @@
 import type { Case } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import type { Op } from '../../checker/history.ts';
+import type { Op, Origin } from '../../checker/history.ts';
 import type { QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
@@ -59,7 +59,7 @@ export interface SimulationInput {
 
 /** Receives the events of a run, synchronously. An observer that throws ends the run. */
 export interface Observer {
-  operation(op: Op): void;
+  operation(op: Op, origin?: Origin): void;
   log(line: LogLine): void;
   /** A message from the case to the user. */
   say(text: string): void;

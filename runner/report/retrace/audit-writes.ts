@@ -1,0 +1,179 @@
+/** The rules of `audit.ts` that compare the statements of a transaction with its mutations. */
+import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
+import type { TableShape, Truth } from '../../../cluster/inspect/truth.ts';
+import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
+import type { Mutation, PrewriteRequest } from '../../../cluster/mvcc/request.ts';
+import { counted } from '../../../reports/wording.ts';
+import type { Flaw, Setting } from './audit-reads.ts';
+import { resultOf } from './statements.ts';
+
+/** An INSERT of literal rows, each of which becomes a new row. */
+const PLAIN_INSERT = /^\s*insert\s+into\s+`?(\w+)`?\s*(?:\([^)]*\))?\s*values\s*\(/i;
+const PLAIN_UPDATE = /^\s*update\s+`?(\w+)`?\s+set\b/i;
+const NO_WRITE = /^\s*(select|begin|start|commit|set)\b/i;
+
+/** What a transaction did to one table. */
+interface Written {
+  readonly table: TableShape;
+  readonly inserts: readonly SentStatement[];
+  readonly updates: readonly SentStatement[];
+  /** Rows in the VALUES of the inserts. */
+  readonly inserted: number;
+  readonly mutations: readonly Mutation[];
+}
+
+/** Examines only a committed transaction whose writes are plain INSERT and UPDATE statements. */
+export function flawOfWrites(
+  statements: readonly SentStatement[],
+  truth: Truth,
+  settings: ReadonlySet<Setting>,
+): Flaw | undefined {
+  const last = statements.at(-1);
+  const reply = last?.response?.reply;
+  if (last === undefined || reply?.kind !== 'result' || reply.state.inTransaction) return undefined;
+  const prewrites = last.requests.flatMap(({ request: { body } }) =>
+    body.kind === 'prewrite' ? body : [],
+  );
+  const isCommit = /^\s*commit/i.test(last.sql);
+  const startTimes = [...new Set(prewrites.map(({ startTs }) => startTs))];
+  if (startTimes.length > 1) return isCommit ? blindRetry(last, prewrites, startTimes) : undefined;
+  const writes = statements.filter(({ sql }) => !NO_WRITE.test(sql));
+  const isWhole = !isCommit || /^\s*(begin|start)/i.test(statements[0]?.sql ?? '');
+  if (!isWhole || !writes.every(isPlainWrite) || settings.has('schema changes')) return undefined;
+  const all = prewrites.flatMap(({ mutations }) => mutations);
+  const mutations = [...new Map(all.map((one) => [one.key.encoded, one])).values()];
+  const seenTs = Math.max(
+    0,
+    ...prewrites.flatMap(({ startTs, forUpdateTs }) => [startTs, forUpdateTs]),
+  );
+  for (const table of writes.length === 0 ? [] : truth.tables()) {
+    const of = (pattern: RegExp): SentStatement[] =>
+      writes.filter(
+        ({ sql }) => pattern.exec(sql)?.[1]?.toLowerCase() === table.name.toLowerCase(),
+      );
+    const inserts = of(PLAIN_INSERT);
+    const inserted = inserts.reduce((sum, one) => sum + rowsIn(one), 0);
+    const written = { table, inserts, updates: of(PLAIN_UPDATE), inserted, mutations };
+    const flaw = lostRows(written) ?? overwrittenRow(written, truth, seenTs) ?? wrongIndex(written);
+    if (flaw !== undefined) return flaw;
+  }
+  return undefined;
+}
+
+function isPlainWrite(statement: SentStatement): boolean {
+  const { sql } = statement;
+  const isInsert = PLAIN_INSERT.test(sql) && !/\bon\s+duplicate\b/i.test(sql);
+  return (isInsert || PLAIN_UPDATE.test(sql)) && resultOf(statement) !== undefined;
+}
+
+/** Counts the tuples in the text, because the node that is audited also counts the affected rows. */
+function rowsIn({ sql }: SentStatement): number {
+  const values = sql.slice((PLAIN_INSERT.exec(sql)?.[0].length ?? 1) - 1);
+  const bare = values.replace(
+    /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|(?:--\s|#).*|\/\*[\s\S]*?\*\//g,
+    '',
+  );
+  let [depth, rows] = [0, 0];
+  for (const character of bare) {
+    if (character === '(' && depth++ === 0) rows++;
+    else if (character === ')') depth--;
+  }
+  return rows;
+}
+
+function blindRetry(
+  statement: SentStatement,
+  prewrites: readonly PrewriteRequest[],
+  [first, second]: readonly number[],
+): Flaw {
+  return {
+    statement,
+    component: 'transaction',
+    text: 'committed the writes of {} in a new transaction, without repeating its reads',
+    expected: `COMMIT fails when start_ts ${first} cannot commit`,
+    observed: `the writes were prewritten again with start_ts ${second}`,
+    keys: prewrites[0]?.mutations.map(({ key }) => key) ?? [],
+  };
+}
+
+function putsIn({ mutations }: Written, space: string): Mutation[] {
+  return mutations.filter(
+    ({ key, op }) => key.space.name === space && (op === 'put' || op === 'insert'),
+  );
+}
+
+function lostRows(written: Written): Flaw | undefined {
+  const {
+    table,
+    inserts: [statement],
+    inserted,
+  } = written;
+  const sent = putsIn(written, table.name).length;
+  if (statement === undefined || sent >= inserted) return undefined;
+  const rows = counted(inserted, 'row');
+  return {
+    statement,
+    component: 'sql',
+    text: `acknowledged the INSERT of ${rows} into ${table.name} by {}, but sent ${sent || 'none'} of them to the stores`,
+    expected: `a prewrite of ${rows}`,
+    observed: sent === 0 ? 'no row was prewritten' : `a prewrite of ${counted(sent, 'row')}`,
+    keys: [],
+  };
+}
+
+function overwrittenRow(written: Written, truth: Truth, seenTs: number): Flaw | undefined {
+  const {
+    table,
+    inserts: [statement],
+    updates,
+  } = written;
+  if (statement === undefined || updates.length > 0) return undefined;
+  // The store itself checks that the key of an `insert` is absent.
+  for (const { key } of putsIn(written, table.name).filter(({ op }) => op === 'put')) {
+    const [{ row = '' } = {}] = truth.rowAt(key, seenTs);
+    if (row === '') continue;
+    return {
+      statement,
+      component: 'sql',
+      text: `overwrote the existing row ${nameOfKey(key)} with the INSERT of {}`,
+      expected: 'a new row under an unused key',
+      observed: `the key already held (${row})`,
+      keys: [key],
+    };
+  }
+  return undefined;
+}
+
+function wrongIndex(written: Written): Flaw | undefined {
+  const {
+    table,
+    inserts: [insert],
+    updates: [update],
+    inserted,
+    mutations,
+  } = written;
+  for (const index of table.indexes) {
+    const puts = putsIn(written, index);
+    const deletes = mutations.filter(({ key, op }) => key.space.name === index && op === 'delete');
+    if (insert !== undefined && puts.length < inserted) {
+      return {
+        statement: insert,
+        component: 'sql',
+        text: `inserted ${counted(inserted, 'row')} for {} without their entries in the index ${index}`,
+        expected: `one entry in ${index} for each of the ${inserted}`,
+        observed: `the prewrites had ${puts.length}`,
+        keys: putsIn(written, table.name).map(({ key }) => key),
+      };
+    }
+    if (update === undefined || puts.length - deletes.length <= inserted) continue;
+    return {
+      statement: update,
+      component: 'sql',
+      text: `added entries to the index ${index} for the UPDATE of {}, but did not delete the old ones`,
+      expected: 'one deleted index entry for each added one',
+      observed: `${puts.length - inserted} added, ${deletes.length} deleted`,
+      keys: puts.map(({ key }) => key),
+    };
+  }
+  return undefined;
+}

@@ -1,0 +1,112 @@
+/** The traffic and the leader changes of the node that violated a rule, for a sequence diagram. */
+import type { PdCall, PeerMessage } from '../../../cluster/inspect/traffic.ts';
+import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import type { SimulatedCluster } from '../../../cluster/surface.ts';
+import type {
+  SequenceArrow,
+  SequenceEvent,
+  SequenceNote,
+} from '../../../reports/model/sequence.ts';
+import { span } from '../../../reports/virtual-time.ts';
+import type { Recorder } from './recorder.ts';
+import { requestArrow } from './transaction-events.ts';
+import { errorOfCall } from './wait-for-leader.ts';
+
+/** The latest events of each kind that are shown. */
+const MESSAGES = 8;
+const REQUESTS = 2;
+const LEADERS = 3;
+/** A message that took longer than this is pointed out; µs. */
+const DELAYED_US = 5000;
+
+/** The Raft messages and the requests that the first node of the evidence got just before. */
+export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number): SequenceEvent[] {
+  const { nodes: [node] = [], component, transactions = [], wait } = evidence;
+  const hasArrived = ({ acceptedUs = Infinity }): boolean => acceptedUs <= atUs;
+  const calls = [...recorder.pdCalls.values()].flat().sort((a, b) => a.atUs - b.atUs);
+  const isRelevant = (call: PdCall): boolean =>
+    hasArrived(call) &&
+    (wait ? call.from === wait.at(-1)?.waiter : call.to === node && call.request.kind === 'tso');
+  // Without a transaction, the requests that were open show what the node was serving.
+  const open = recorder.received.filter((one) => hasArrived(one) && one.response === undefined);
+  const messages = recorder.messages.flatMap(messageArrows).filter((one) => one.atUs <= atUs);
+  return [
+    ...messages.sort((a, b) => a.atUs - b.atUs).slice(-MESSAGES),
+    ...(component === 'pd' ? calls.filter(isRelevant).slice(-REQUESTS).map(callArrow) : []),
+    ...(transactions.length === 0 ? open.slice(-REQUESTS).map((one) => requestArrow(one)) : []),
+  ];
+}
+
+/** A message is shown when it arrived, because the receiver's order is what matters. */
+function messageArrows(sent: PeerMessage): SequenceArrow[] {
+  const { from: lane, to, atUs, arrivalsUs, message } = sent;
+  const arrow = {
+    kind: 'message',
+    lane,
+    to,
+    detail: `term ${message.term}, commit index ${message.commit}`,
+  } as const;
+  const text = messageText(sent);
+  if (arrivalsUs.length === 0) return [{ ...arrow, atUs, text: `${text} (not delivered)` }];
+  return arrivalsUs.map((arrivalUs, copy) => {
+    const delay = arrivalUs - atUs > DELAYED_US && `sent ${span(arrivalUs - atUs)} earlier`;
+    const remarks = [copy > 0 && 'duplicate', delay].filter(Boolean).join(', ');
+    return { ...arrow, atUs: arrivalUs, text: remarks === '' ? text : `${text} (${remarks})` };
+  });
+}
+
+function messageText({
+  message: { kind, term, index, entries, reject, mark },
+}: PeerMessage): string {
+  if (reject) return `${kind}: rejected`;
+  const [first, last] = [entries[0]?.index, entries.at(-1)?.index];
+  if (kind === 'append' && first !== undefined) {
+    return first === last ? `append entry ${first}` : `append entries ${first} to ${last}`;
+  }
+  if (kind === 'append-response') return `acknowledge entry ${index}`;
+  if (kind === 'vote' || kind === 'pre-vote')
+    return `request ${kind} for term ${term}, last index ${index}`;
+  if (kind === 'vote-response' || kind === 'pre-vote-response')
+    return `${kind}: granted for term ${term}`;
+  return mark === 'none' ? kind : `${kind} (${mark})`;
+}
+
+function callArrow(call: PdCall): SequenceArrow {
+  const { from: lane, to, atUs, request, response, end } = call;
+  const arrow = {
+    kind: 'rpc',
+    lane,
+    to,
+    atUs,
+    text: request.kind === 'tso' ? 'request a timestamp' : request.kind,
+  } as const;
+  if (end === undefined) return arrow;
+  const error = errorOfCall(call);
+  const failure = end.error === undefined ? 'error' : 'lost';
+  const text = error || (response?.reply.kind === 'tso' ? `ts ${response.reply.ts}` : 'ok');
+  return { ...arrow, response: { atUs: end.atUs, outcome: error === '' ? 'ok' : failure, text } };
+}
+
+/** The latest elections, splits and merges of the evidence's region or of PD, within a period. */
+export function leaderEvents(
+  cluster: Pick<SimulatedCluster, 'leadership'>,
+  { component, region }: Evidence,
+  fromUs: number,
+  untilUs: number,
+): SequenceNote[] {
+  const { leaders, leases, borders } = cluster.leadership(region ?? 0);
+  const terms = (component === 'pd' ? leases : leaders).filter((term) => term.fromUs <= untilUs);
+  const elections = terms.map(({ node: lane, fromUs: atUs, term }): SequenceNote => {
+    const of = term === undefined ? 'PD' : `region ${region} in term ${term}`;
+    return { kind: 'leader', atUs, lane, text: `became leader of ${of}` };
+  });
+  const changes = borders.flatMap(({ atUs, text }): SequenceNote[] => {
+    const lane = terms.findLast((term) => term.fromUs <= atUs)?.node;
+    const isShown = lane !== undefined && atUs >= fromUs && atUs <= untilUs;
+    return isShown ? [{ kind: 'region', atUs, lane, text: `region ${region} has ${text}` }] : [];
+  });
+  // Leadership is the subject of these components, however old the last election is.
+  const isSubject = ['raft', 'region', 'pd'].includes(component);
+  const shown = elections.filter(({ atUs }) => isSubject || atUs >= fromUs);
+  return [...shown.slice(-LEADERS), ...changes.slice(-LEADERS)];
+}

@@ -1,0 +1,152 @@
+import { entryOf } from '../../../checker/entry-of.ts';
+import type { Op, Origin } from '../../../checker/history.ts';
+import type {
+  PdCall,
+  PeerMessage,
+  SentStatement,
+  StoreRequest,
+  TrafficListener,
+} from '../../../cluster/inspect/traffic.ts';
+import type { Evidence, InvolvedTransaction } from '../../../cluster/shared/evidence.ts';
+import { isResolving, readTsOf, startTsOf } from './store-requests.ts';
+
+/** Raft messages are recorded for this long before the violation; µs. */
+const MESSAGES_US = 30_000_000;
+/** Recent entries that are kept of each kind of traffic. */
+const KEPT = 2000;
+/** Recent operations that are kept of each client. */
+const OPERATIONS_KEPT = 4;
+
+/** The statements of one operation. */
+export interface Trace {
+  /** Undefined for an operation that has not completed. */
+  readonly op: Op | undefined;
+  /** `client 3`, or `connection 7` for one that has not completed an operation. */
+  readonly client: string;
+  readonly statements: readonly SentStatement[];
+}
+
+/** An operation of the violation, under the name that the evidence gives it. */
+export interface NamedTrace extends Trace {
+  readonly name: string;
+}
+
+interface Connection {
+  client: string;
+  /** Since its latest operation. */
+  statements: SentStatement[];
+}
+
+/**
+ * Keeps the part of a replay's traffic that concerns a violation: the operations that its evidence
+ * names, and the latest requests and messages of its node. Its memory does not grow with the run.
+ */
+export class Recorder implements TrafficListener {
+  readonly messagesFromUs: number;
+  /** Requests about the locks of the evidence's transactions, from any sender. */
+  readonly related: StoreRequest[] = [];
+  /** The latest requests to the first node of the evidence, and its latest Raft messages. */
+  readonly received: StoreRequest[] = [];
+  readonly messages: PeerMessage[] = [];
+  /** The latest calls to PD, by caller. */
+  readonly pdCalls = new Map<string, PdCall[]>();
+  private readonly connections = new Map<number, Connection>();
+  private readonly byClient = new Map<number, Trace[]>();
+  private readonly named = new Map<string, NamedTrace>();
+
+  constructor(
+    private readonly evidence: Evidence,
+    atUs: number,
+  ) {
+    const isOfPeers = ['raft', 'region', 'pd'].includes(evidence.component);
+    this.messagesFromUs = isOfPeers ? atUs - MESSAGES_US : Number.POSITIVE_INFINITY;
+  }
+
+  statement(statement: SentStatement): void {
+    const { connection: id } = statement;
+    const connection = entryOf(this.connections, id, () => ({
+      client: `connection ${id}`,
+      statements: [],
+    }));
+    keep(connection.statements, statement);
+  }
+
+  storeRequest(request: StoreRequest): void {
+    const { transactions = [], nodes = [], region } = this.evidence;
+    const ts = startTsOf(request);
+    if (ts !== undefined && transactions.some(({ startTs }) => startTs === ts))
+      keep(this.related, request);
+    if (request.to === nodes[0] && request.request.region === region) keep(this.received, request);
+  }
+
+  pdCall(call: PdCall): void {
+    keep(
+      entryOf(this.pdCalls, call.from, () => []),
+      call,
+    );
+  }
+
+  message(message: PeerMessage): void {
+    const { nodes: [node] = [], region } = this.evidence;
+    const isOwn = message.from === node || message.to === node;
+    if (isOwn && message.region === region) keep(this.messages, message);
+  }
+
+  /** An operation has completed: it takes the statements that its connection sent meanwhile. */
+  completed(op: Op, origin: Origin | undefined): Trace {
+    const client = `client ${op.process}`;
+    const connection = this.connections.get(origin?.connection ?? -1);
+    const statements = connection?.statements.filter(({ atUs }) => atUs >= op.invokedAtUs) ?? [];
+    if (connection !== undefined) Object.assign(connection, { client, statements: [] });
+    const trace = { op, client, statements };
+    this.match(trace);
+    if (origin !== undefined && statements.length > 0) {
+      const latest = [...this.latestOf(origin.client), trace];
+      this.byClient.set(origin.client, latest.slice(-OPERATIONS_KEPT));
+    }
+    return trace;
+  }
+
+  /** The latest operations of a client that sent statements, oldest first. */
+  latestOf(client: number): readonly Trace[] {
+    return this.byClient.get(client) ?? [];
+  }
+
+  /** The operation, in progress or recent, that has sent a request of a transaction. */
+  traceOf(startTs: number): Trace | undefined {
+    const traces = [...this.inProgress(), ...[...this.byClient.values()].flat()];
+    return traces.find((trace) => isTraceOf(trace, { startTs }));
+  }
+
+  /** The operations that the evidence names, in its order. */
+  involved(): NamedTrace[] {
+    for (const trace of this.inProgress()) this.match(trace);
+    const { transactions = [] } = this.evidence;
+    return transactions.flatMap(({ name }) => this.named.get(name) ?? []);
+  }
+
+  private inProgress(): Trace[] {
+    return [...this.connections.values()].map((connection) => ({ ...connection, op: undefined }));
+  }
+
+  private match(trace: Trace): void {
+    for (const transaction of this.evidence.transactions ?? []) {
+      const { name } = transaction;
+      if (isTraceOf(trace, transaction) && !this.named.has(name))
+        this.named.set(name, { ...trace, name });
+    }
+  }
+}
+
+function isTraceOf({ op, statements }: Trace, wanted: Partial<InvolvedTransaction>): boolean {
+  if (wanted.op !== undefined) return op?.index === wanted.op;
+  const isOwn = (request: StoreRequest): boolean =>
+    wanted.startTs === undefined
+      ? readTsOf(request) === wanted.readTs
+      : startTsOf(request) === wanted.startTs && !isResolving(request);
+  return statements.some(({ requests }) => requests.some(isOwn));
+}
+
+function keep<T>(latest: T[], item: T): void {
+  if (latest.push(item) > 2 * KEPT) latest.splice(0, KEPT);
+}

@@ -1,0 +1,187 @@
+/**
+ * Replays a failed run with a tap on its traffic. The replay is deterministic, so runs that pass
+ * never pay for the recording.
+ *
+ *     evidence ─▶ recorder ─▶ statements and requests ─┬▶ audit, follow-wait ─▶ headline
+ *                                                      └▶ steps and sequence diagram
+ */
+import type { CaseKind } from '../../../cases/index.ts';
+import type { Op, Origin } from '../../../checker/history.ts';
+import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import type { LoadableCluster } from '../../../cluster/surface.ts';
+import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
+import { SECOND_US } from '../../settings/duration.ts';
+import type { RunOptions } from '../../settings/options.ts';
+import { assemble } from '../../simulation/assemble.ts';
+import { withCircumstance } from '../../simulation/circumstance.ts';
+import { Halted, simulate } from '../../simulation/simulate.ts';
+import { UNWATCHED } from '../../simulation/simulation.ts';
+import { composeSequence } from '../compose-sequence.ts';
+import { Audit } from './audit.ts';
+import { composeSteps } from './compose-steps.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import { explain } from './explain.ts';
+import { FlawFinder } from './find-flaw.ts';
+import { followWait } from './follow-wait.ts';
+import { leaderEvents, nodeEvents } from './node-events.ts';
+import { type NamedTrace, Recorder } from './recorder.ts';
+import { transactionEvents } from './transaction-events.ts';
+
+/** Extra time to simulate, because a commit is acknowledged before all stores apply it; µs. */
+const AFTER_US = 200_000;
+/** Leader changes are shown from this long before the first event of the transactions; µs. */
+const BEFORE_US = 20 * SECOND_US;
+
+/** The part of a report that a replay starts from. */
+export type Failure = Pick<RunReport, 'nodes' | 'faults' | 'keyOperations' | 'memory'> & {
+  readonly headline: Headline & { readonly evidence: Evidence };
+  /** When the violation was seen. */
+  readonly atUs: number;
+};
+
+/** Undefined unless the run has a violation whose time is known. */
+export function failureOf(report: RunReport): Failure | undefined {
+  const { headline, firstViolation } = report;
+  if (headline?.evidence === undefined || firstViolation === undefined) return undefined;
+  return {
+    ...report,
+    headline: { ...headline, evidence: headline.evidence },
+    atUs: firstViolation.atUs,
+  };
+}
+
+export interface RetraceRequest {
+  readonly options: RunOptions;
+  readonly kind: CaseKind;
+  readonly failure: Failure;
+  /** Whether the time budget is used up. */
+  stopping(): boolean;
+}
+
+/** The parts of the report that the replay adds or replaces; undefined if it was stopped. */
+export async function retrace(
+  { options, kind, failure, stopping }: RetraceRequest,
+  drain: () => Promise<void>,
+): Promise<Pick<RunReport, 'headline' | 'retraced' | 'sequence'> | undefined> {
+  const { worst } = failure.memory ?? {};
+  const culprit = worst?.isCulprit === true ? worst : undefined;
+  const { cluster, ...input } = assemble(options, UNWATCHED, drain, kind);
+  // The memory trackers have already recorded such a statement; only its plan is missing.
+  const tracer = culprit === undefined ? new Tracer(cluster, failure) : undefined;
+  const operation = (op: Op, origin?: Origin): void => tracer?.completed(op, origin);
+  const ends = failure.keyOperations
+    .filter(({ op }) => isNamed(op, failure))
+    .map(({ op }) => op.completedAtUs);
+  const haltUs = (culprit?.endedUs ?? Math.max(failure.atUs, ...ends)) + AFTER_US;
+  const observer = { ...UNWATCHED, operation, stopping };
+  await simulate({ ...input, cluster, observer, haltUs }).catch((error) => {
+    if (!(error instanceof Halted)) throw error;
+  });
+  if (stopping()) return undefined;
+  const plan = culprit && (await explain(cluster, culprit));
+  const found = tracer?.conclude() ?? {
+    retraced: { ops: [], steps: [], rows: [], ...(plan && { plan }) },
+  };
+  cluster.stop();
+  return found;
+}
+
+function isNamed({ index }: Op, { headline }: Failure): boolean {
+  return headline.evidence.transactions?.some(({ op }) => op === index) === true;
+}
+
+/** Watches the replay of a failure, and draws the conclusions. */
+class Tracer {
+  private readonly recorder: Recorder;
+  private readonly flaws: FlawFinder;
+  private wait: Diagnosis | undefined = undefined;
+
+  constructor(
+    private readonly cluster: LoadableCluster,
+    private readonly failure: Failure,
+  ) {
+    const {
+      headline: { evidence },
+      atUs,
+    } = failure;
+    const recorder = new Recorder(evidence, atUs);
+    const audit = new Audit(cluster.truth);
+    cluster.watchTraffic({
+      messagesFromUs: recorder.messagesFromUs,
+      statement(statement) {
+        recorder.statement(statement);
+        audit.observe(statement);
+      },
+      storeRequest: (request) => recorder.storeRequest(request),
+      pdCall: (call) => recorder.pdCall(call),
+      message: (message) => recorder.message(message),
+    });
+    this.recorder = recorder;
+    this.flaws = new FlawFinder(audit, evidence, atUs);
+  }
+
+  completed(op: Op, origin: Origin | undefined): void {
+    const {
+      headline: { evidence, violated },
+      keyOperations,
+    } = this.failure;
+    const trace = this.recorder.completed(op, origin);
+    const [link] = evidence.wait ?? [];
+    if (link === undefined) this.flaws.completed(op, trace);
+    else if (
+      origin &&
+      keyOperations.some((one) => one.why === violated && one.op.index === op.index)
+    ) {
+      this.wait = followWait(link, origin.client, {
+        recorder: this.recorder,
+        cluster: this.cluster,
+      });
+    }
+  }
+
+  conclude(): Pick<RunReport, 'headline' | 'retraced' | 'sequence'> {
+    const { cluster, recorder, failure } = this;
+    const involved = recorder.involved();
+    const diagnosis = this.wait ?? this.flaws.diagnosis(involved);
+    const traces = diagnosis?.traces ?? involved;
+    const headline = diagnosis
+      ? diagnosed(failure.headline, diagnosis)
+      : withServer(failure, traces);
+    const { evidence } = headline;
+    const recording = {
+      traces,
+      related: recorder.related,
+      truth: cluster.truth,
+      endUs: cluster.nowUs(),
+    };
+    const own = transactionEvents(recording, evidence);
+    const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs)) - BEFORE_US;
+    const events = [
+      ...leaderEvents(cluster, evidence, fromUs, failure.atUs),
+      ...own,
+      ...nodeEvents(recorder, evidence, failure.atUs),
+    ];
+    const sequence = composeSequence({ ...failure, evidence, events });
+    return { headline, retraced: composeSteps(recording), sequence };
+  }
+}
+
+function diagnosed(headline: Headline, { sentence, evidence }: Diagnosis): Failure['headline'] {
+  return { ...headline, sentence, evidence, symptom: headline.sentence };
+}
+
+/** A store does not know which TiDB node sent a request. If the sender is at fault, names it. */
+function withServer(
+  { headline, faults, atUs }: Failure,
+  [first]: readonly NamedTrace[],
+): Failure['headline'] {
+  const { sentence, evidence } = headline;
+  const server = first?.statements.at(-1)?.to;
+  if (first === undefined || server === undefined || evidence.nodes?.length !== 0) return headline;
+  const named = sentence.replace(first.name, `${first.name} on ${server}`);
+  return {
+    ...headline,
+    sentence: withCircumstance(named, faults, atUs),
+    evidence: { ...evidence, nodes: [server] },
+  };
+}

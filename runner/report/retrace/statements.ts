@@ -1,0 +1,61 @@
+/** What a recorded statement was and how it ended. */
+import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
+import type { InvolvedStatement } from '../../../cluster/shared/evidence.ts';
+import type { QueryResult } from '../../../cluster/shared/session.ts';
+import { textOf } from '../../../cluster/tidb/language.ts';
+import { counted } from '../../../reports/wording.ts';
+
+/** Maximum number of characters shown of a result's rows. */
+const RESULT_CHARS = 160;
+/** Maximum number of characters shown of a statement. */
+const SQL_CHARS = 600;
+
+/** On one line, without comments. */
+export function sqlOf({ sql }: Pick<SentStatement, 'sql'>): string {
+  const line = sql
+    .replace(/--\s.*$/gm, '')
+    .replace(/\s+/g, ' ')
+    .trim();
+  return line.length > SQL_CHARS ? `${line.slice(0, SQL_CHARS)}…` : line;
+}
+
+export function involvedStatement(statement: SentStatement): InvolvedStatement {
+  const { to: node, connection, atUs: beganUs } = statement;
+  return { sql: sqlOf(statement), node, connection, beganUs };
+}
+
+/** The result that reached the client, if the statement succeeded. */
+export function resultOf({ response, end }: SentStatement): QueryResult | undefined {
+  const hasArrived = end !== undefined && end.error === undefined;
+  return hasArrived && response?.reply.kind === 'result' ? response.reply.result : undefined;
+}
+
+/** What the client received; undefined while it waits. */
+export function endOf(statement: SentStatement) {
+  const { response, end } = statement;
+  if (end === undefined) return undefined;
+  const { atUs } = end;
+  const result = resultOf(statement);
+  if (result !== undefined) return { atUs, outcome: 'ok', text: resultText(result) } as const;
+  if (end.error !== undefined || response?.reply.kind !== 'error') {
+    return { atUs, outcome: 'lost', text: 'the connection was lost' } as const;
+  }
+  const { code, message } = response.reply.error;
+  return { atUs, outcome: 'error', text: `${code} ${message}` } as const;
+}
+
+function resultText({ columns, rows, affectedRows }: QueryResult): string {
+  if (columns.length === 0)
+    return affectedRows === 0 ? 'ok' : `${counted(affectedRows, 'row')} changed`;
+  if (rows.length === 0) return 'no rows';
+  const texts: string[] = [];
+  let chars = 0;
+  for (const row of rows) {
+    const text = `(${row.map((datum) => (datum === null ? 'NULL' : textOf(datum))).join(', ')})`;
+    chars += text.length;
+    if (texts.length > 0 && chars > RESULT_CHARS) break;
+    texts.push(text);
+  }
+  const left = rows.length - texts.length;
+  return `${columns.join(', ')}: ${texts.join(' ')}${left === 0 ? '' : ` and ${counted(left, 'more row')}`}`;
+}
