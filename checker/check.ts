@@ -42,8 +42,8 @@ export class Findings {
   private doubt: Outcome | undefined = undefined;
 
   /**
-   * Reports a violation. `atUs` is {@link NO_TIME} if its time is not known. `describe` is called at
-   * once, but only if the violation is the earliest so far.
+   * Reports a violation. `atUs` is {@link NO_TIME} if its time is not known. `describe` is called
+   * at once, but only if the violation is the earliest so far.
    */
   add(atUs: number, describe: () => Finding): void {
     this.count++;

@@ -81,6 +81,19 @@ jobs:
       - run: npm ci
       - run: npm run test:libraries --if-present
 
+  # The evidence of every seeded defect that has a recipe. A project can delete this job, too.
+  evidence:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci
+      - run: npm run test:evidence --if-present
+
   result:
     needs: soak
     if: always()

@@ -49,7 +49,8 @@ export class ConflictRules {
       const follows = forUpdateTs > 0 && !pessimisticLock && op !== 'insert';
       if (isHeld ? changedTs <= forUpdateTs : follows) continue;
       const prewrote = `transaction ${startTs} prewrote ${nameOfKey(key)}`;
-      const conflict = `the key has a newer commit at ${changedTs}`;
+      const facts = rivals({ startTs, role: 'prewrote the key' }, key, changedTs, reader);
+      const conflict = newerCommit(facts, changedTs);
       const bound = isHeld ? `for_update_ts ${forUpdateTs}` : `start_ts ${startTs}`;
       this.fail(
         'txn.decision.write-conflict',
@@ -57,7 +58,7 @@ export class ConflictRules {
         {
           expected: `WriteConflict, because commit_ts ${changedTs} is above ${bound}`,
           observed: 'the prewrite succeeded',
-          ...rivals({ startTs, role: 'prewrote the key' }, key, changedTs, reader),
+          ...facts,
         },
       );
     }
@@ -71,11 +72,12 @@ export class ConflictRules {
       if (changedTs === 0) continue;
       if (reader.lock(key) !== undefined) continue;
       const locked = `transaction ${startTs} locked ${nameOfKey(key)}`;
-      const newer = `the row has a newer commit at ${changedTs}`;
-      this.fail('txn.decision.write-conflict', `${locked} with a stale for_update_ts: ${newer}`, {
+      const facts = rivals({ startTs, role: 'locked the row' }, key, changedTs, reader);
+      const message = `${locked} with a stale for_update_ts: ${newerCommit(facts, changedTs)}`;
+      this.fail('txn.decision.write-conflict', message, {
         expected: `WriteConflict, because commit_ts ${changedTs} is above for_update_ts ${forUpdateTs}`,
         observed: 'the lock was granted',
-        ...rivals({ startTs, role: 'locked the row' }, key, changedTs, reader),
+        ...facts,
       });
     }
   }
@@ -155,4 +157,9 @@ function rivals(
       ? { startTs, role: 'left a newer rollback record on the key' }
       : { startTs, commitTs, role: 'committed the newer record' };
   return { keys: [key], transactions: [violator, rival] };
+}
+
+function newerCommit({ transactions: [, rival] = [] }: Partial<Facts>, commitTs: number): string {
+  if (rival === undefined) return `the key has a newer commit at ${commitTs}`;
+  return `transaction ${rival.startTs} had committed a newer record`;
 }

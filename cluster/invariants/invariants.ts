@@ -188,7 +188,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
     const risk = 'a later commit could land below that read';
     this.fail('txn.max-ts.follower-read', `${leader} ${read}; ${risk}`, {
       expected: `max_ts of at least ${readTs}`,
-      observed: `max_ts ${maxTs}`,
+      observed: `the read was granted, but max_ts stayed at ${maxTs}`,
       region: id,
       transactions: [{ readTs, role: 'read on a follower' }],
     });
@@ -213,10 +213,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   leaves({ id }: RegionInfo, locks: number): void {
     if (locks === 0) return;
-    const lost = `region ${id} lost ${locks} in-memory pessimistic locks`;
+    const lost = `region ${id} lost ${locks} in-memory pessimistic lock${locks === 1 ? '' : 's'}`;
     this.fail('txn.lock.in-memory', `${lost} in a leader transfer or a merge`, {
       expected: 'all in-memory locks are proposed first',
-      observed: `${locks} were only in the memory of the old leader`,
+      observed: `${locks} remained only in the memory of the old leader`,
       region: id,
     });
   }

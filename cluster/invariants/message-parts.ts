@@ -27,7 +27,7 @@ export function newerThan(timestamp: number, olderTs: number): string {
 
 /** A row or index entry: `ledger_accounts(7)`. */
 export function nameOfKey(key: Key): string {
-  return `${key.space.name}(${key.values.join(', ')})`;
+  return `${key.space.name}(${key.values.map((value) => value ?? 'NULL').join(', ')})`;
 }
 
 /** The change that a command makes to a region's key range; undefined if it makes none. */

@@ -20,7 +20,7 @@ function peer(raft: object = {}): ObservedPeer {
   const log = { lastIndex: 8, term: (index: number) => (index === 8 ? 6 : 5) };
   const lease = { isValid: () => true };
   const standing = { ...BEFORE, conf, log, transferee: 0, committedInTerm: true, ...raft };
-  const region = { id: 1 };
+  const region = { id: 1, peers: [] };
   return { id: 2, isLeader: true, region, store: { node: 2 }, lease, raft: standing } as never;
 }
 

@@ -52,7 +52,7 @@ export class RaftRules implements RaftObserver {
       if (hardState.term === term && hardState.vote === to) return;
       this.blame(peer, 'raft.durable', `granted a vote in term ${term} before persisting it`, {
         expected: `term ${term} and the vote on disk before the response`,
-        observed: `on disk: term ${hardState.term}, ${hardState.vote === 0 ? 'no vote' : `a vote for peer ${hardState.vote}`}`,
+        observed: `on disk: term ${hardState.term}, ${hardState.vote === 0 ? 'no vote' : `a vote for ${this.nameOfPeer(peer, hardState.vote)}`}`,
       });
     }
     if (kind === 'append-response' && hardState.term === term && index > log.lastIndex) {
@@ -86,7 +86,7 @@ export class RaftRules implements RaftObserver {
     const what = 'served a read without confirming its leadership with a quorum';
     this.blame(peer, 'raft.lease', what, {
       expected: 'a quorum responds after the read was requested',
-      observed: this.lastResponse(peer),
+      observed: 'the read was served before a quorum had responded',
     });
   }
 
@@ -96,7 +96,7 @@ export class RaftRules implements RaftObserver {
     if (raft.transferee !== 0) {
       this.blame(peer, 'raft.lease', `${read} during a leader transfer`, {
         expected: 'the lease is suspended when a leader transfer begins',
-        observed: `the lease was used while transferring to peer ${raft.transferee}`,
+        observed: `the lease was used while transferring to ${this.nameOfPeer(peer, raft.transferee)}`,
       });
     }
     const appliedTerm = this.appliedTermOf(region);
@@ -172,7 +172,7 @@ export class RaftRules implements RaftObserver {
     const what = 'replaced several voters in one step, without joint consensus';
     this.blame(peer, 'raft.members', what, {
       expected: 'a joint configuration of the old and the new voters',
-      observed: `only the new voters: peers ${peer.raft.conf.voters.join(', ')}`,
+      observed: `only the new voters: ${peer.raft.conf.voters.map((id) => this.nameOfPeer(peer, id)).join(', ')}`,
     });
   }
 
@@ -180,7 +180,7 @@ export class RaftRules implements RaftObserver {
     const followers = raft.conf.voters.filter((voter) => voter !== id);
     const lastUs = Math.max(...followers.map((voter) => this.of(voter).respondedUs));
     if (lastUs === NEVER) return 'no follower had responded';
-    return `the last response of a follower was ${duration(this.nowUs() - lastUs)} old`;
+    return `no follower had responded for ${duration(this.nowUs() - lastUs)}`;
   }
 
   /** Whether a quorum has responded to the leader since then. */
@@ -244,8 +244,8 @@ export class RaftRules implements RaftObserver {
     if (sameTerm && before.vote === message.from) return;
     if (sameTerm && before.vote !== 0) {
       this.blame(peer, 'raft.vote', `voted twice in term ${raft.term}`, {
-        expected: `one vote in term ${raft.term}, for peer ${before.vote}`,
-        observed: `a second vote, for peer ${message.from}`,
+        expected: `one vote in term ${raft.term}, for ${this.nameOfPeer(peer, before.vote)}`,
+        observed: `a second vote, for ${this.nameOfPeer(peer, message.from)}`,
       });
     }
     if (!raft.log.isUpToDate(message.index, message.logTerm)) {
@@ -281,9 +281,14 @@ export class RaftRules implements RaftObserver {
       const on = `only ${count} of ${half.length} voters had persisted`;
       this.blame(peer, 'raft.quorum', `committed entry ${commit}, which ${on}`, {
         expected: `entry ${commit} on the disks of ${Math.floor(half.length / 2) + 1} voters`,
-        observed: `on the disks of ${count}`,
+        observed: `entry ${commit} on the disks of only ${count}`,
       });
     }
+  }
+
+  private nameOfPeer({ region }: ObservedPeer, id: number): string {
+    const store = region.peers.find((peer) => peer.id === id)?.store;
+    return store === undefined ? `peer ${id}` : this.nameOf(store);
   }
 
   private of(peer: number): PeerRecord {

@@ -41,23 +41,24 @@ export function composeSequence({
     ...new Set(marked.flatMap((one) => ('to' in one ? [one.lane, one.to] : [one.lane]))),
   ];
   const times = marked.filter(({ kind }) => kind !== 'leader').map((event) => event.atUs);
-  const [fromUs, untilUs] = [Math.min(...times), Math.max(...times)];
+  const waits = (evidence.wait ?? []).map(({ sinceUs }) => sinceUs);
+  const [fromUs, untilUs] = [Math.min(...times, ...waits), Math.max(...times)];
+  const home = marked.find(({ violating }) => violating)?.lane ?? DATABASE;
+  const isNode = (name: string): boolean => nodes.some((node) => node.name === name);
   const notes = faults
-    .filter(
-      (fault) => fault.tookEffect && fault.atUs <= untilUs && fault.untilUs >= fromUs - RECENT_US,
-    )
-    .flatMap((fault) => faultNotes(fault, names, fault.untilUs >= fromUs));
-  const others = [...names, ...notes.map(({ lane }) => lane)].filter(
-    (name) => !nodes.some((node) => node.name === name),
-  );
+    .filter((fault) => fault.tookEffect && fault.atUs <= untilUs)
+    .flatMap((fault) => {
+      const targets = fault.hit.split(',');
+      const own = targets.find((name) => names.includes(name));
+      // A fault that has ended is shown only on a node that takes part in the events.
+      if (fault.untilUs < fromUs - (own === undefined ? 0 : RECENT_US)) return [];
+      return faultNote(fault, own ?? targets.find(isNode) ?? home);
+    });
   const lanes = [
     ...nodes.map(({ name, kind }): SequenceLane => ({ name, kind: laneKindOf(kind) })),
-    ...others.map(
-      (name): SequenceLane => ({
-        name,
-        kind: /^(client|connection) /.test(name) ? 'client' : 'server',
-      }),
-    ),
+    ...names
+      .filter((name) => !isNode(name))
+      .map((name): SequenceLane => ({ name, kind: name === DATABASE ? 'server' : 'client' })),
   ];
   return arrangeSequence(lanes, [...notes, ...marked]);
 }
@@ -81,26 +82,9 @@ function markOf(evidence: Evidence, atUs: number, events: readonly SequenceEvent
   };
 }
 
-/** A fault that has ended is shown only on a node that takes part in the events. */
-function faultNotes(
-  record: FaultRecord,
-  lanes: readonly string[],
-  isActive: boolean,
-): SequenceNote[] {
-  const { fault, hit, atUs, untilUs, effect } = record;
-  const targets = hit.split(',');
-  const lane = targets.find((name) => lanes.includes(name)) ?? (isActive ? targets[0] : undefined);
-  if (!lane) return [];
-  return [
-    {
-      kind: 'fault',
-      atUs,
-      untilUs,
-      lane,
-      text: `${fault} ${hit}`,
-      ...(effect && { detail: effect }),
-    },
-  ];
+function faultNote({ fault, hit, atUs, untilUs, effect }: FaultRecord, lane: string): SequenceNote {
+  const text = `${fault} ${hit}`;
+  return { kind: 'fault', atUs, untilUs, lane, text, ...(effect && { detail: effect }) };
 }
 
 const OUTCOMES = { ok: 'ok', fail: 'error', info: 'lost' } as const;

@@ -1,101 +1,76 @@
 import { expect, test } from 'vitest';
-import type { BugName } from '../../cluster/shared/bugs.ts';
-import { planOf } from '../../commands/mutants/mutant-recipe.ts';
+import { symptom } from '../../checker/evidence-parts.ts';
+import { type MutantRecipe, optionsOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
-import { signatureOf } from '../../commands/soak/soak-signature.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import { invalid } from '../../testing/check-results.ts';
+import { DEFECT_EVIDENCE, QUICK_DEFECTS } from '../../testing/defect-evidence.ts';
+import { reportInMemory, retracedInMemory } from '../../testing/failure-in-memory.ts';
 import { checkScript } from '../../testing/ledger-notation.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
-import { drain } from '../run/run.ts';
-import type { Settings } from '../settings/settings.ts';
 import { composeHeadline } from './compose-headline.ts';
 
-/** The expected headline for one seeded defect of each group, with its numbers masked. */
-const HEADLINES: readonly (readonly [BugName, Settings, string])[] = [
-  [
-    'txn.staleForUpdateTs',
-    { runTimeUs: 100_000 },
-    'txn.decision: the transaction started at T locked ledger_accounts(accN, …) with a stale ' +
-      'for_update_ts: the row has a newer commit at T',
-  ],
-  [
-    'raft.read-index-without-quorum',
-    {},
-    'raft.lease: tikv-N served a read without confirming its leadership with a quorum (region N)',
-  ],
-  [
-    'raft.applySkipsEpochCheck',
-    { seed: '2' },
-    'region.stale-write: tikv-N applied a write to region N, which had started to merge into ' +
-      'region N since the write was proposed',
-  ],
-  [
-    'tso.twoLeaders',
-    { intervalUs: 1_000_000 },
-    'pd.lease: pd-N issued a timestamp after its leader lease had expired',
-  ],
-  [
-    'raft.ack-before-persist',
-    {},
-    'raft.durable: tikv-N acknowledged entry N before persisting it (region N)',
-  ],
-  [
-    'clock.ttlFromLocalClock',
-    {},
-    'txn.decision: the transaction started at T requested a lock TTL of N s from now (expected at most N s)',
-  ],
-  [
-    'mem.trackerLeak',
-    {},
-    'memory.baseline: tidb-N still tracked N KB of memory for its TableReader_N after this ' +
-      'statement of connection N had ended: SELECT balance, posting_group_id, account_id FROM led…',
-  ],
-  [
-    'client.unknownAsFail',
-    {},
-    'truth.outcomes: transfer #N was reported as failed (Lost connection to MySQL server during ' +
-      'query), but its transaction was left undetermined: its commit request got no respons…',
-  ],
-  ['sql.indexEntryLeft', {}, 'pbank.balances: operation N read balances that sum up to N, not N'],
-  [
-    'txn.blindAutoRetry',
-    {},
-    'truth.outcomes: transfer #N was reported as committed, but its transaction was rolled back; ' +
-      'N more were misreported',
-  ],
-  ['pd.leaseTooLong', {}, 'pd.lease: pd-N assumed a lease of N s (expected at most N s)'],
-  [
-    'txn.memLockInvisible',
-    { seed: '3' },
-    'txn.snapshot: a read at ts N missed the write of the transaction started at T to ' +
-      'ledger_accounts(accN, …), which has commit_ts N',
-  ],
-  [
-    'raft.followerSkipsWrite',
-    {},
-    'truth.rows: tikv-N has lost entry N of accN: N rows in region N, … on tikv-N; ' +
-      'it has applied log entry N of N',
-  ],
-];
+/** `npm run test:evidence` runs every recipe in full. */
+const { ALL_DEFECTS } = process.env;
+const RECIPES = MUTANT_RECIPES.filter(({ bugs: [bug] }) => ALL_DEFECTS || bug in QUICK_DEFECTS);
 
-test.each(HEADLINES)('the headline of %s states its cause', async (bug, shorter, headline) => {
-  const recipe = MUTANT_RECIPES.find(({ bugs }) => bugs.length === 1 && bugs[0] === bug);
-  if (recipe === undefined) throw new Error(`no recipe for ${bug}`);
-  const settings: Settings = {
-    quotaProbe: 'off',
-    ...recipe.settings,
-    seed: recipe.seeds[0],
-    bugs: [bug],
-    ...shorter,
-  };
-  const { result } = await runInMemory(settings, drain, planOf(recipe), undefined, recipe.case);
-  const { violated = '', sentence = '' } = composeHeadline(result.checks) ?? {};
-  expect(signatureOf(violated, sentence)).toBe(headline);
+/** The report of the first seed that fails. */
+async function reportOf(recipe: MutantRecipe): Promise<RunReport> {
+  const shorter = ALL_DEFECTS ? {} : QUICK_DEFECTS[recipe.bugs[0]];
+  const settings = { ...recipe.settings, ...shorter };
+  for (const seed of shorter?.seed === undefined ? recipe.seeds : [shorter.seed]) {
+    const options = optionsOf({ ...recipe, settings }, seed, recipe.bugs);
+    const report = await reportInMemory(options);
+    if (report.summary.verdict !== 'invalid') continue;
+    // For a statement over its quota, a replay adds only the plan.
+    return report.memory?.worst?.isCulprit ? report : retracedInMemory(options, report);
+  }
+  throw new Error('no seed failed');
+}
+
+/** The values that identify a key: `bank(3)`, `account 3` and `3` all have `3`. */
+function valuesOf(key: string): string[] {
+  const values = /\((.*)\)$/.exec(key)?.[1]?.split(', ') ?? key.split(' ').slice(-1);
+  return values.filter((value) => value !== 'NULL');
+}
+
+test('the evidence of every recipe is specified', () => {
+  expect(Object.keys(DEFECT_EVIDENCE).sort()).toEqual(
+    MUTANT_RECIPES.map(({ bugs }) => bugs[0]).sort(),
+  );
 });
+
+test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
+  'the evidence of %s names its component, and only its keys and transactions',
+  async (bug, recipe) => {
+    const { headline, sequence, retraced } = await reportOf(recipe);
+    const { component, keys = [], transactions = [] } = headline?.evidence ?? {};
+    const says = DEFECT_EVIDENCE[bug]?.[3] ?? '';
+    expect([component, keys.length, transactions.length, says]).toEqual(DEFECT_EVIDENCE[bug]);
+    expect(headline?.sentence).toContain(says);
+    expect(JSON.stringify([headline, sequence])).not.toContain(bug);
+    expect(sequence?.events.filter(({ violating }) => violating)).toHaveLength(1);
+    if (retraced === undefined) return;
+    // The replay is an independent witness: it finds these transactions, and they use these keys.
+    const names = transactions.map(({ name }) => name).sort();
+    const traced = new Set(retraced.steps.map(({ who }) => who.split(', ')[0]));
+    expect([...traced].sort()).toEqual(names);
+    const drawn = sequence?.events.flatMap(({ transaction }) => transaction ?? []) ?? [];
+    expect([...new Set(drawn)].sort()).toEqual(names);
+    const used = JSON.stringify([
+      retraced.rows,
+      retraced.steps.map(({ sql, answer }) => [sql, answer]),
+    ]);
+    const words = new Set(used.split(/\W+/));
+    // The statement that loads a hundred accounts is shortened.
+    const isShortened = retraced.steps.some(({ sql }) => sql.endsWith('…'));
+    expect(keys.flatMap(valuesOf).filter((value) => !words.has(value) && !isShortened)).toEqual([]);
+  },
+);
 
 test('the headline of a committed transfer that was reported as failed states its cause', () => {
   const checks = checkScript(2, 'verify 0\ng1 fail 1+5 2-5 seen\nadmin ok\nprogress verifier ok');
-  expect(composeHeadline([...checks.values()])).toEqual({
+  expect(composeHeadline([...checks.values()])).toMatchObject({
+    evidence: { kind: 'symptom', keys: ['acc1', 'acc2'], transactions: [{ op: 1 }] },
     violated: 'ledger.no-phantom',
     rule: 'a transfer that was reported as failed is not in the table',
     sentence:
@@ -110,13 +85,15 @@ test('a headline leaves the number of anomalies to the list of checks', () => {
   expect(headline?.sentence).toBe('operation 9 saw 3');
 });
 
-test('a headline formats row counts with separators, and timestamps as times', () => {
-  const sentenceOf = (name: string, cause: string): string | undefined =>
-    composeHeadline([invalid(name, cause)])?.sentence;
-  expect(sentenceOf('a.b', 'the sort query returned 8064 rows instead of 19146')).toBe(
+test('a headline names transactions as its evidence does, and formats counts and commits', () => {
+  const transactions = [{ name: 'T1', role: 'committed', startTs: 7143686147 }];
+  const evidence = { ...symptom('', ''), transactions };
+  const sentenceOf = (cause: string): string | undefined =>
+    composeHeadline([invalid('a.b', cause, { evidence })])?.sentence;
+  expect(sentenceOf('the sort query returned 8064 rows instead of 19146')).toBe(
     'the sort query returned 8,064 rows instead of 19,146',
   );
-  expect(sentenceOf('a.b', 'transaction 7143686147 was committed at 7235436551')).toBe(
-    'the transaction started at 0:00:26.251 was committed at 0:00:26.601',
+  expect(sentenceOf('transaction 7143686147 was committed at 7235436551')).toBe(
+    'transaction T1 was committed at 0:00:26.601',
   );
 });

@@ -32,7 +32,7 @@ describe('a sentence about a node', () => {
   test('prefers an active fault to one that has ended', () => {
     const faults = [fault('skew', 'pd-0', 10, 20), fault('pause', 'pd-0', 5, 9)];
     expect(withCircumstance(issued, faults, 12 * SECOND_US)).toContain(
-      'pd-0, with a skewed clock for 2 s, issued',
+      'pd-0, whose clock had been skewed for the last 2 s, issued',
     );
   });
 

@@ -3,6 +3,7 @@ import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traff
 import { nameOfKey, older } from '../../../cluster/invariants/message-parts.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { Key } from '../../../cluster/shared/key.ts';
+import { MAX_TS } from '../../../cluster/shared/timestamp.ts';
 import { resultOf } from './statements.ts';
 import { isRow, keysOf, readTsOf, subjectOf, wasExecuted } from './store-requests.ts';
 
@@ -24,9 +25,9 @@ interface Audited {
 }
 
 export const READ_RULES: readonly ((audited: Audited) => Flaw | undefined)[] = [
+  freshSnapshot,
   oneSnapshotPerStatement,
   oneSnapshotPerTransaction,
-  freshSnapshot,
   lockingReadLocks,
   lockingReadIsCurrent,
   ownWritesAreRead,
@@ -56,7 +57,8 @@ function oneSnapshotPerTransaction({ statement, earlier, settings }: Audited): F
     component: 'transaction',
     text: `read ${subjectOf(read)} outside the snapshot of {}, although its isolation level is REPEATABLE READ`,
     expected: `a read at the transaction's snapshot, ts ${snapshot}`,
-    observed: `a read at ts ${readTsOf(read)}`,
+    observed:
+      readTsOf(read) === MAX_TS ? 'a read of the latest version' : `a read at ts ${readTsOf(read)}`,
     keys: keysOf(read),
   };
 }

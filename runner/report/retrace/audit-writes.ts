@@ -2,7 +2,7 @@
 import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
 import type { TableShape, Truth } from '../../../cluster/inspect/truth.ts';
 import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
-import type { Mutation, PrewriteRequest } from '../../../cluster/mvcc/request.ts';
+import type { Mutation } from '../../../cluster/mvcc/request.ts';
 import { counted } from '../../../reports/wording.ts';
 import type { Flaw, Setting } from './audit-reads.ts';
 import { resultOf } from './statements.ts';
@@ -35,11 +35,11 @@ export function flawOfWrites(
     body.kind === 'prewrite' ? body : [],
   );
   const isCommit = /^\s*commit/i.test(last.sql);
-  const startTimes = [...new Set(prewrites.map(({ startTs }) => startTs))];
-  if (startTimes.length > 1) return isCommit ? blindRetry(last, prewrites, startTimes) : undefined;
   const writes = statements.filter(({ sql }) => !NO_WRITE.test(sql));
   const isWhole = !isCommit || /^\s*(begin|start)/i.test(statements[0]?.sql ?? '');
   if (!isWhole || !writes.every(isPlainWrite) || settings.has('schema changes')) return undefined;
+  // An autocommit statement may have been retried, with other keys.
+  if (new Set(prewrites.map(({ startTs }) => startTs)).size > 1) return undefined;
   const all = prewrites.flatMap(({ mutations }) => mutations);
   const mutations = [...new Map(all.map((one) => [one.key.encoded, one])).values()];
   const seenTs = Math.max(
@@ -79,21 +79,6 @@ function rowsIn({ sql }: SentStatement): number {
     else if (character === ')') depth--;
   }
   return rows;
-}
-
-function blindRetry(
-  statement: SentStatement,
-  prewrites: readonly PrewriteRequest[],
-  [first, second]: readonly number[],
-): Flaw {
-  return {
-    statement,
-    component: 'transaction',
-    text: 'committed the writes of {} in a new transaction, without repeating its reads',
-    expected: `COMMIT fails when start_ts ${first} cannot commit`,
-    observed: `the writes were prewritten again with start_ts ${second}`,
-    keys: prewrites[0]?.mutations.map(({ key }) => key) ?? [],
-  };
 }
 
 function putsIn({ mutations }: Written, space: string): Mutation[] {

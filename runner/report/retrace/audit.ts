@@ -5,6 +5,7 @@
  */
 import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
+import { flawOfCommit } from './audit-commit.ts';
 import { type Flaw, READ_RULES, type Setting } from './audit-reads.ts';
 import { flawOfWrites } from './audit-writes.ts';
 
@@ -37,7 +38,8 @@ export class Audit {
           if (flaw !== undefined) return flaw;
         }
       }
-      const flaw = flawOfWrites(transaction, this.truth, this.settings);
+      const flaw =
+        flawOfCommit(transaction) ?? flawOfWrites(transaction, this.truth, this.settings);
       if (flaw !== undefined) return flaw;
     }
     return undefined;

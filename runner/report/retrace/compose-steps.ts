@@ -68,7 +68,7 @@ export function composeSteps(recording: Recording): Retraced {
 }
 
 function whoOf({ name, client }: NamedTrace): string {
-  return `${name}, ${client}`;
+  return name === client ? name : `${name}, ${client}`;
 }
 
 function requestsOf({ statements }: NamedTrace): StoreRequest[] {

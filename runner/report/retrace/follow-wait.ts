@@ -41,8 +41,9 @@ export function followWait(first: WaitLink, client: number, scene: Scene): Diagn
   // An error from before the heal explains nothing.
   if (!trace || !statement || (statement.end?.atUs ?? nowUs) < first.sinceUs) return undefined;
   const { text, wait, traces: holders = [], ...evidence } = blockerOf(statement, scene, 0);
-  const link = { ...first, waitsFor: shortened(sqlOf(statement), SQL_SHOWN), on: statement.to };
   const name = first.waiter;
+  const waitsFor = `the result of ${shortened(sqlOf(statement), SQL_SHOWN)}`;
+  const link = { ...first, waitsFor, on: statement.to };
   const blocked = { name, role: 'made no progress', ...(trace.op && { op: trace.op.index }) };
   return {
     sentence: `${name} is blocked: ${text}`,
@@ -52,7 +53,7 @@ export function followWait(first: WaitLink, client: number, scene: Scene): Diagn
       statement: involvedStatement(statement),
       wait: [link, ...wait],
     },
-    traces: [{ ...trace, name }, ...holders],
+    traces: [{ ...trace, name, client: name }, ...holders],
   };
 }
 
@@ -96,7 +97,7 @@ function blockedByLock(lock: Lock, scene: Scene, depth: number): Blocker {
   const running = trace?.statements.find(({ end }) => end === undefined);
   if (running !== undefined && depth < HOLDERS_MAX) {
     const next = blockerOf(running, scene, depth + 1);
-    const waitsFor = shortened(sqlOf(running), SQL_SHOWN);
+    const waitsFor = `the result of ${shortened(sqlOf(running), SQL_SHOWN)}`;
     return {
       ...next,
       transactions: [...transactions, ...(next.transactions ?? [])],

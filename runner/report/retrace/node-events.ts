@@ -1,5 +1,5 @@
 /** The traffic and the leader changes of the node that violated a rule, for a sequence diagram. */
-import type { PdCall, PeerMessage } from '../../../cluster/inspect/traffic.ts';
+import type { PdCall, PeerMessage, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { SimulatedCluster } from '../../../cluster/surface.ts';
 import type {
@@ -18,6 +18,8 @@ const REQUESTS = 2;
 const LEADERS = 3;
 /** A message that took longer than this is pointed out; µs. */
 const DELAYED_US = 5000;
+/** An election this long before a transaction may still have affected it; µs. */
+const RECENT_US = 100_000;
 
 /** The Raft messages and the requests that the first node of the evidence got just before. */
 export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number): SequenceEvent[] {
@@ -27,13 +29,18 @@ export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number)
   const isRelevant = (call: PdCall): boolean =>
     hasArrived(call) &&
     (wait ? call.from === wait.at(-1)?.waiter : call.to === node && call.request.kind === 'tso');
-  // Without a transaction, the requests that were open show what the node was serving.
+  // The open requests show what the node was serving. Those of a transaction are shown with it.
+  const isShown = ({ request }: StoreRequest): boolean =>
+    transactions.length === 0 || request.body.kind === 'read-index';
   const open = recorder.received.filter((one) => hasArrived(one) && one.response === undefined);
   const messages = recorder.messages.flatMap(messageArrows).filter((one) => one.atUs <= atUs);
   return [
     ...messages.sort((a, b) => a.atUs - b.atUs).slice(-MESSAGES),
     ...(component === 'pd' ? calls.filter(isRelevant).slice(-REQUESTS).map(callArrow) : []),
-    ...(transactions.length === 0 ? open.slice(-REQUESTS).map((one) => requestArrow(one)) : []),
+    ...open
+      .filter(isShown)
+      .slice(-REQUESTS)
+      .map((one) => requestArrow(one)),
   ];
 }
 
@@ -47,7 +54,7 @@ function messageArrows(sent: PeerMessage): SequenceArrow[] {
     detail: `term ${message.term}, commit index ${message.commit}`,
   } as const;
   const text = messageText(sent);
-  if (arrivalsUs.length === 0) return [{ ...arrow, atUs, text: `${text} (not delivered)` }];
+  if (arrivalsUs.length === 0) return [{ ...arrow, atUs, text, lost: true }];
   return arrivalsUs.map((arrivalUs, copy) => {
     const delay = arrivalUs - atUs > DELAYED_US && `sent ${span(arrivalUs - atUs)} earlier`;
     const remarks = [copy > 0 && 'duplicate', delay].filter(Boolean).join(', ');
@@ -102,11 +109,12 @@ export function leaderEvents(
   });
   const changes = borders.flatMap(({ atUs, text }): SequenceNote[] => {
     const lane = terms.findLast((term) => term.fromUs <= atUs)?.node;
-    const isShown = lane !== undefined && atUs >= fromUs && atUs <= untilUs;
+    const isShown =
+      lane !== undefined && atUs <= untilUs && (atUs >= fromUs || component === 'region');
     return isShown ? [{ kind: 'region', atUs, lane, text: `region ${region} has ${text}` }] : [];
   });
   // Leadership is the subject of these components, however old the last election is.
   const isSubject = ['raft', 'region', 'pd'].includes(component);
-  const shown = elections.filter(({ atUs }) => isSubject || atUs >= fromUs);
+  const shown = elections.filter(({ atUs }) => isSubject || atUs >= fromUs - RECENT_US);
   return [...shown.slice(-LEADERS), ...changes.slice(-LEADERS)];
 }

@@ -57,6 +57,7 @@ export class Recorder implements TrafficListener {
   constructor(
     private readonly evidence: Evidence,
     atUs: number,
+    private readonly onStatement: (statement: SentStatement) => void = () => {},
   ) {
     const isOfPeers = ['raft', 'region', 'pd'].includes(evidence.component);
     this.messagesFromUs = isOfPeers ? atUs - MESSAGES_US : Number.POSITIVE_INFINITY;
@@ -69,6 +70,7 @@ export class Recorder implements TrafficListener {
       statements: [],
     }));
     keep(connection.statements, statement);
+    this.onStatement(statement);
   }
 
   storeRequest(request: StoreRequest): void {

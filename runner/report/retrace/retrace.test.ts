@@ -1,116 +1,73 @@
 import { expect, test } from 'vitest';
-import { type CaseKind, kindNamed } from '../../cases/index.ts';
-import { compose } from '../../checker/checker.ts';
-import type { Truth } from '../../cluster/inspect/truth.ts';
-import type { BugName } from '../../cluster/shared/bugs.ts';
-import type { QueryResult, Session } from '../../cluster/shared/session.ts';
-import type { Served } from '../../cluster/surface.ts';
-import { planOf } from '../../commands/mutants/mutant-recipe.ts';
-import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
-import type { Retraced } from '../../reports/model/run-report.ts';
-import { clockMs } from '../../reports/virtual-time.ts';
-import { runInMemory } from '../../testing/run-in-memory.ts';
-import { drain } from '../run/run.ts';
-import { SECOND_US } from '../settings/duration.ts';
-import { resolveOptions } from '../settings/options.ts';
+import { type CaseKind, kindNamed } from '../../../cases/index.ts';
+import { createCluster } from '../../../cluster/cluster.ts';
+import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
+import type { Truth } from '../../../cluster/inspect/truth.ts';
+import { renderJunit } from '../../../reports/ci/junit.ts';
+import { renderText } from '../../../reports/text/text.ts';
+import { reportInMemory, retracedInMemory } from '../../../testing/failure-in-memory.ts';
+import { drain } from '../../run/run.ts';
+import { resolveOptions } from '../../settings/options.ts';
 import { composeSteps } from './compose-steps.ts';
-import { retrace } from './retrace.ts';
+import { explain } from './explain.ts';
+import { failureOf, retrace } from './retrace.ts';
 
-const LEDGER = kindNamed('ledger') as CaseKind;
-const OP = { index: 3, process: 1, f: 'verify', value: null, outcome: 'ok' } as const;
+const LOST_UPDATE = resolveOptions(
+  'bank',
+  { preset: 'hot', nemeses: [], runTimeUs: 50_000, bugs: ['txn.pointGetSkipsLock'] },
+  () => '1',
+);
 
-/** The transactions that decide the verdict of a run with a seeded defect. */
-async function retraced(bug: BugName): Promise<Retraced> {
-  const recipe = MUTANT_RECIPES.find(({ bugs }) => bugs[0] === bug && bugs.length === 1);
-  const settings = { ...recipe?.settings, seed: recipe?.seeds[0] ?? '', bugs: [bug] };
-  const plan = recipe && planOf(recipe);
-  const { options, result, ops } = await runInMemory(
-    settings,
-    drain,
-    plan,
-    undefined,
-    recipe?.case,
-  );
-  const { check } = compose(result.checks);
-  const deciding = result.checks.find(({ name }) => name === check)?.ops ?? [];
-  const found = await retrace(
-    {
-      options,
-      kind: kindNamed(options.case) as CaseKind,
-      ops: ops.filter(({ index }) => deciding.includes(index)),
-      statement: result.memory?.worst,
-      stopping: () => false,
-    },
-    drain,
-  );
-  if (found === undefined) throw new Error('the run was not replayed');
-  return found;
-}
-
-test('a transfer that was reported as failed is shown with its commit on the store', async () => {
-  const { steps, rows } = await retraced('client.unknownAsFail');
-  expect(rows).toEqual(['bank(191)', 'bank(149)']);
-  expect(steps.map(({ who, node, sql, answer }) => `${who}, ${node}: ${sql} → ${answer}`)).toEqual([
-    '#68, client 2, tidb-0: BEGIN PESSIMISTIC → ok',
-    '#68, client 2, tidb-0: SELECT balance FROM bank WHERE id = 191 FOR UPDATE → balance: (100)',
-    '#68, client 2, tidb-0: SELECT balance FROM bank WHERE id = 149 FOR UPDATE → balance: (100)',
-    '#68, client 2, tidb-0: UPDATE bank SET balance = 95 WHERE id = 191 → 1 row changed',
-    '#68, client 2, tidb-0: UPDATE bank SET balance = 105 WHERE id = 149 → 1 row changed',
-    '#68, client 2, tidb-0: COMMIT → Lost connection to MySQL server during query',
-  ]);
-  const [first, commit] = [steps[0], steps.at(-1)];
-  expect(first?.data).toEqual([{ row: 'id=191, balance=100' }, { row: 'id=149, balance=100' }]);
-  expect(commit?.data[0]).toEqual({ row: 'id=191, balance=100', lockedBy: '#68, client 2' });
-  expect(clockMs(commit?.untilUs ?? 0)).toBe('0:00:10.900');
-  expect(commit?.requests.map(({ atUs, store, text }) => [clockMs(atUs), store, text])).toEqual([
-    ['0:00:10.950', 'tikv-1', 'committed bank(149), bank(191)'],
-  ]);
+test('a wrong total is traced to the lost update, and that to the missing lock', async () => {
+  const checked = await reportInMemory(LOST_UPDATE);
+  expect(checked.headline?.sentence).toMatch(/^transfer #\d+ overwrote the update of transfer #/);
+  const report = await retracedInMemory(LOST_UPDATE, checked);
+  const { headline, sequence, retraced } = report;
+  expect(headline?.symptom).toBe(checked.headline?.sentence);
+  expect(headline?.sentence).toMatch(/^tidb-\d did not lock bank\(\d\) for the SELECT/);
+  expect(sequence?.events.find(({ violating }) => violating)?.text).toMatch(/FOR UPDATE$/);
+  // The row that the statement did not lock is shown before and after the commits.
+  const row = retraced?.rows.indexOf(headline?.evidence?.keys?.[0] ?? '') ?? -1;
+  const values = new Set(retraced?.steps.map(({ data }) => data[row]?.row));
+  expect(values.size).toBeGreaterThan(1);
+  for (const text of [renderText(report, { colour: false }), renderJunit(report)]) {
+    expect(text).toContain(`traced to     ${headline?.sentence}`);
+    expect(text).toContain('expected      a pessimistic lock request');
+    expect(text).toMatch(/rows {10}Balances in read #\d+/);
+  }
 });
 
-test('a statement that exceeds its quota is shown with its plan', async () => {
-  const calm = { accounts: 3, concurrency: 1, nemeses: [], runTimeUs: SECOND_US };
-  const options = resolveOptions('ledger', { ...calm, scaleDenominator: 1024 }, () => '1');
-  const columns = 'balance, posting_group_id, account_id';
-  const statement = {
-    node: 'tidb-0',
-    beganUs: 10.5 * SECOND_US,
-    endedUs: 10.6 * SECOND_US,
-    sql: `SELECT ${columns} FROM ledger_accounts ORDER BY ${columns}`,
+test('a replay that is stopped adds nothing', async () => {
+  const failure = failureOf(await reportInMemory(LOST_UPDATE));
+  const request = {
+    options: LOST_UPDATE,
+    kind: kindNamed('bank') as CaseKind,
+    stopping: () => true,
   };
-  const request = { options, kind: LEDGER, ops: [], statement, stopping: () => false };
-  const { plan } = (await retrace(request, drain)) ?? {};
+  expect(failure && (await retrace({ ...request, failure }, drain))).toBeUndefined();
+  expect(failure).toBeDefined();
+});
+
+test('a statement is shown with its plan', async () => {
+  const shape = { tidb: 1, tikv: 1, pd: 1, profile: 'v8.5.0', scaleDenominator: 64 } as const;
+  const cluster = createCluster({ ...shape, seed: '1', bugs: [], drain });
+  void cluster.source.connect().then((session) => session.execute('CREATE TABLE t (a INT)'));
+  await cluster.advanceTo(30_000_000);
+  const plan = await explain(cluster, { node: 'tidb-0', sql: 'SELECT a FROM t ORDER BY a' });
   expect(plan?.columns).toEqual(['id', 'estRows', 'task', 'access object', 'operator info']);
-  expect(plan?.rows.map(([operator]) => operator)).toEqual([
-    'Projection_1',
-    '└─Sort_2',
-    '  └─TableReader_4',
-    '    └─TableFullScan_3',
-  ]);
+  expect(plan?.rows.join()).toMatch(/Sort_.*TableReader_.*TableFullScan_/);
 });
 
 test('a replica read is shown with how far the replica lagged', () => {
-  const session = { id: 1 } as Session;
-  const answer = {
-    columns: ['total'],
-    rows: [[154]],
-    affectedRows: 0,
-    lastInsertId: 0,
-    warnings: 0,
-  };
-  const statement = { session, server: 0, sql: 'SELECT 1', params: [], end: answer as QueryResult };
-  const request = { region: 7, staleRead: true, body: { kind: 'cop', readTs: 5 } };
-  const read = { atUs: 20, store: 'tikv-2', request, reply: {}, applied: 940, latest: 959 };
-  const { steps } = composeSteps({
-    ops: [{ ...OP, invokedAtUs: 10, completedAtUs: 30 }],
-    statements: [
-      { ...statement, atUs: 10, untilUs: 30, transaction: undefined, snapshot: undefined },
-    ],
-    served: [
-      { ...read, leader: { node: 'tikv-0', fromUs: 0, untilUs: 30, term: 6 } } as unknown as Served,
-    ],
-    truth: {} as Truth,
-    servers: ['tidb-0'],
-  });
+  const read = {
+    to: 'tikv-2',
+    request: { region: 7, staleRead: true, body: { kind: 'cop', readTs: 5 } },
+    response: { atUs: 20, reply: {} },
+    replica: { applied: 940, latest: 959, leader: { node: 'tikv-0', fromUs: 0, term: 6 } },
+  } as unknown as StoreRequest;
+  const statement = { to: 'tidb-0', atUs: 10, sql: 'SELECT 1', requests: [read] } as SentStatement;
+  const traces = [{ name: 'T1', client: 'client 1', op: undefined, statements: [statement] }];
+  const { steps } = composeSteps({ traces, related: [], truth: {} as Truth, endUs: 30 });
   expect(steps[0]?.requests).toEqual([
     {
       atUs: 20,

@@ -29,8 +29,6 @@ import { transactionEvents } from './transaction-events.ts';
 
 /** Extra time to simulate, because a commit is acknowledged before all stores apply it; µs. */
 const AFTER_US = 200_000;
-/** Leader changes are shown from this long before the first event of the transactions; µs. */
-const BEFORE_US = 20 * SECOND_US;
 
 /** The part of a report that a replay starts from. */
 export type Failure = Pick<RunReport, 'nodes' | 'faults' | 'keyOperations' | 'memory'> & {
@@ -104,19 +102,9 @@ class Tracer {
       headline: { evidence },
       atUs,
     } = failure;
-    const recorder = new Recorder(evidence, atUs);
     const audit = new Audit(cluster.truth);
-    cluster.watchTraffic({
-      messagesFromUs: recorder.messagesFromUs,
-      statement(statement) {
-        recorder.statement(statement);
-        audit.observe(statement);
-      },
-      storeRequest: (request) => recorder.storeRequest(request),
-      pdCall: (call) => recorder.pdCall(call),
-      message: (message) => recorder.message(message),
-    });
-    this.recorder = recorder;
+    this.recorder = new Recorder(evidence, atUs, (statement) => audit.observe(statement));
+    cluster.watchTraffic(this.recorder);
     this.flaws = new FlawFinder(audit, evidence, atUs);
   }
 
@@ -154,15 +142,16 @@ class Tracer {
       truth: cluster.truth,
       endUs: cluster.nowUs(),
     };
-    const own = transactionEvents(recording, evidence);
-    const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs)) - BEFORE_US;
+    const { events: own, omitted } = transactionEvents(recording, evidence);
+    const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs));
     const events = [
       ...leaderEvents(cluster, evidence, fromUs, failure.atUs),
       ...own,
       ...nodeEvents(recorder, evidence, failure.atUs),
     ];
     const sequence = composeSequence({ ...failure, evidence, events });
-    return { headline, retraced: composeSteps(recording), sequence };
+    const retraced = composeSteps(recording);
+    return { headline, retraced, sequence: { ...sequence, omitted: sequence.omitted + omitted } };
   }
 }
 

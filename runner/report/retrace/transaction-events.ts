@@ -15,9 +15,11 @@ import type { NamedTrace } from './recorder.ts';
 import { endOf, sqlOf } from './statements.ts';
 import {
   commitTsOf,
+  isReplicaRead,
   isRow,
   keysOf,
   lagOf,
+  readTsOf,
   rejectionOf,
   startTsOf,
   subjectOf,
@@ -26,28 +28,40 @@ import {
 
 /** Of the requests of one kind that a statement made, only the first and the last few are shown. */
 const LAST_SHOWN = 2;
+const ROUTINE = /^\s*(set|begin|start|rollback)\b/i;
 
-export function transactionEvents(recording: Recording, evidence: Evidence): SequenceEvent[] {
+/** The events that concern the evidence, and the number of those that were left out. */
+export function transactionEvents(recording: Recording, evidence: Evidence) {
   const { traces, related, truth } = recording;
-  const own = new Set(
-    traces.flatMap(({ statements }) => statements.flatMap((one) => one.requests)),
-  );
-  const foreign = sample(
-    related.filter((one) => !own.has(one)),
-    evidence,
-  );
+  const statements = traces.flatMap((trace) => trace.statements);
+  const own = new Set(statements.flatMap(({ requests }) => requests));
+  const foreign = sample(related.filter((one) => !own.has(one)));
   const nameOf = (one: StoreRequest): string | undefined =>
     evidence.transactions?.find(({ startTs }) => startTs === startTsOf(one))?.name;
-  return [
-    ...traces.flatMap((trace) => eventsOf(trace, evidence, truth)),
-    ...foreign.map((one) => requestArrow(one, nameOf(one))),
-  ];
+  const events = traces.flatMap((trace) => eventsOf(trace, evidence, truth));
+  const omitted = statements.length + own.size - events.filter((event) => 'to' in event).length;
+  return { events: [...events, ...foreign.map((one) => requestArrow(one, nameOf(one)))], omitted };
 }
 
 function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): SequenceEvent[] {
   const { name, statements } = trace;
-  const shown = statements.filter(({ sql }) => !/^\s*set\b/i.test(sql));
   const requests = statements.flatMap((one) => one.requests);
+  const { readTs } = evidence.transactions?.find((one) => one.name === name) ?? {};
+  const isNotable = (one: StoreRequest): boolean =>
+    !wentWell(one) ||
+    isAbout(one, evidence) ||
+    (readTs !== undefined && readTsOf(one) === readTs) ||
+    (one.request.body.kind === 'prewrite' && keysOf(one).some(isRow));
+  // If an invariant names a key, statements on other keys are beside the point.
+  const isFocused =
+    evidence.statement === undefined && requests.some((one) => isAbout(one, evidence));
+  const shown = statements.filter(
+    (one) =>
+      isNamed(one, evidence) ||
+      one.requests.some(isNotable) ||
+      endOf(one)?.outcome !== 'ok' ||
+      (!isFocused && !ROUTINE.test(one.sql)),
+  );
   const commit = requests.find((one) => commitTsOf(one, truth) !== undefined);
   const lock = requests.find(
     (one) =>
@@ -75,7 +89,9 @@ function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): Sequence
   return [
     ...shown.flatMap((statement) => [
       statementArrow(statement, trace, evidence),
-      ...sample(statement.requests, evidence).map((one) => requestArrow(one, name)),
+      ...sample(
+        statement.requests.filter((one) => isNamed(statement, evidence) || isNotable(one)),
+      ).map((one) => requestArrow(one, name)),
     ]),
     ...note('lock', lock, (one) => `holds the lock on ${subjectOf(one)}`),
     ...note('commit', commit, (one) => `commits at ts ${commitTsOf(one, truth)}`),
@@ -88,10 +104,9 @@ function statementArrow(
   { name, client }: NamedTrace,
   evidence: Evidence,
 ): SequenceArrow {
-  const { atUs, to, connection } = statement;
+  const { atUs, to } = statement;
   const response = endOf(statement);
-  const named = evidence.statement;
-  const isViolating = named?.connection === connection && named.beganUs === atUs && !evidence.wait;
+  const isViolating = isNamed(statement, evidence) && evidence.wait === undefined;
   return {
     kind: 'statement',
     atUs,
@@ -108,19 +123,26 @@ function isAbout(request: StoreRequest, { keys = [] }: Evidence): boolean {
   return keysOf(request).some((key) => keys.includes(nameOfKey(key)));
 }
 
-/** Leaves out routine: successful requests for index entries only, and long runs of one kind. */
-function sample(requests: readonly StoreRequest[], evidence: Evidence): StoreRequest[] {
-  const isRoutine = (one: StoreRequest): boolean => {
-    const keys = keysOf(one);
-    return keys.length > 0 && !keys.some(isRow) && wasExecuted(one) && !isAbout(one, evidence);
-  };
-  const notable = requests.filter((one) => !isRoutine(one));
-  const kinds = new Set(notable.map(({ request }) => request.body.kind));
+function isNamed({ connection, atUs }: SentStatement, { statement }: Evidence): boolean {
+  return statement?.connection === connection && statement.beganUs === atUs;
+}
+
+/** Whether the sender got a success from a store that was entitled to serve the request. */
+function wentWell(one: StoreRequest): boolean {
+  const isServedByLeader = isReplicaRead(one) || one.replica?.leader?.node === one.to;
+  return (
+    wasExecuted(one) && one.end !== undefined && one.end.error === undefined && isServedByLeader
+  );
+}
+
+/** Shortens long runs of one kind of request. */
+function sample(requests: readonly StoreRequest[]): StoreRequest[] {
+  const kinds = new Set(requests.map(({ request }) => request.body.kind));
   const shown = [...kinds].flatMap((kind) => {
-    const [first, ...others] = notable.filter(({ request }) => request.body.kind === kind);
+    const [first, ...others] = requests.filter(({ request }) => request.body.kind === kind);
     return first === undefined ? [] : [first, ...others.slice(-LAST_SHOWN)];
   });
-  return notable.filter((one) => shown.includes(one));
+  return requests.filter((one) => shown.includes(one));
 }
 
 export function requestArrow(one: StoreRequest, transaction?: string): SequenceArrow {

@@ -85,7 +85,7 @@ function judge(
   nowUs: number,
 ): Omit<Blocker, 'component'> {
   const { waiter, waitsFor, lastError, sinceUs } = link;
-  const failing = `${waiter} has not got ${waitsFor} for ${span(nowUs - sinceUs)}`;
+  const failing = `${waiter} has waited ${span(nowUs - sinceUs)} for ${waitsFor}`;
   const symptom = { kind: 'symptom', wait: [link] } as const;
   if (leader === undefined) {
     const observed = `${group} has no leader`;
