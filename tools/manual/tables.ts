@@ -1,8 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CASES } from '../../cases/index.ts';
-import { CHECK_RULES, RUN_CHECKS, SHARED_RULES } from '../../checker/check-rules.ts';
-import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
+import {
+  CHECK_RULES,
+  CHECK_SUB_RULES,
+  RUN_CHECKS,
+  SHARED_RULES,
+} from '../../checker/check-rules.ts';
+import { INVARIANTS, SUB_RULES } from '../../cluster/invariants/invariant-names.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
@@ -30,6 +35,7 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   'run-checks': () => namedTable(['check', 'rule'], RUN_CHECKS),
   'case-checks': caseCheckTable,
   invariants: () => namedTable(['invariant', 'rule'], INVARIANTS),
+  'sub-rules': () => namedTable(['sub-rule', 'rule'], { ...SUB_RULES, ...CHECK_SUB_RULES }),
   defects: () => namedTable(['defect', 'effect'], BUGS),
   profiles: profileTable,
   /** The fields of an interface, which is the shape of a JSON object. */

@@ -29,11 +29,10 @@ async function audited(name: CaseName, settings: Settings, isTapped = true) {
   return { flaws, statements, hash };
 }
 
+const OTHER_CASES = Object.keys(CASES).filter((name) => name !== 'ledger') as CaseName[];
 const RUNS: readonly (readonly [CaseName, Settings])[] = [
-  ...Object.keys(CASES).map(
-    (name) =>
-      [name as CaseName, name === 'ledger' ? { accounts: 10, quotaProbe: 'off' } : {}] as const,
-  ),
+  ['ledger', { accounts: 10, concurrency: 2, quotaProbe: 'off' }],
+  ...OTHER_CASES.map((name) => [name, {}] as const),
   ['list-append', { isolation: 'read-committed' }],
   ['pbank', { txnMode: 'optimistic' }],
 ];

@@ -10,7 +10,6 @@ import type { Op, Origin } from '../../../checker/history.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { LoadableCluster } from '../../../cluster/surface.ts';
 import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
-import { SECOND_US } from '../../settings/duration.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { assemble } from '../../simulation/assemble.ts';
 import { withCircumstance } from '../../simulation/circumstance.ts';
