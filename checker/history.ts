@@ -29,7 +29,7 @@ export interface Op {
 /** An operation whose value has a known type. A failed one may have no value. */
 export type OpWith<Value> = Op & { readonly value: Value | null | undefined };
 
-/** Where an operation came from. It is not stored; the replay of a failure finds its statements by it. */
+/** The sender of an operation. It is not stored; a replay finds the statements by it. */
 export interface Origin {
   /** Number of the client. Unlike a process number, it never changes. */
   readonly client: number;

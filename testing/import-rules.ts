@@ -63,7 +63,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   cases: {
     from: CASES,
     may: [CHECKER, '^cluster/shared/(session|errors|datum|time-units)\\.ts$'],
-    mayKnow: [],
+    mayKnow: ['^cluster/shared/evidence\\.ts$'],
   },
   nemesis: { from: NEMESIS, may: [], mayKnow: [CLUSTER] },
   reports: {

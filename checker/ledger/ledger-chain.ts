@@ -136,8 +136,9 @@ function describeBalance(ledger: JoinedLedger, row: number, link: number | undef
   const previous = link === undefined ? 0 : table.balance.at(link);
   const [amount, balance] = [table.amount.at(row), table.balance.at(row)];
   const cause =
-    `${ledger.authorOf(row)} added ${shown(amount)} to account ${accountOf(ledger, row)}, but its ` +
-    `balance went from ${shown(previous)} to ${shown(balance)} (entry ${shown(table.cid.at(row))})`;
+    `${ledger.authorOf(row)} added ${shown(amount)} to account ${accountOf(ledger, row)}, ` +
+    `but its balance went from ${shown(previous)} to ${shown(balance)} ` +
+    `(entry ${shown(table.cid.at(row))})`;
   const evidence = entryEvidence(ledger, {
     expected: `balance ${shown(previous + amount)}`,
     observed: `balance ${shown(balance)}`,

@@ -17,7 +17,7 @@ export const QUOTA_SUB_RULES = {
   'quota.server-limit.kill': 'a killed session stops growing and receives the right error',
 } as const;
 
-/** What a statement did wrong. */
+/** A rule that a statement violated. */
 export interface Problem extends Pick<Evidence, 'expected'> {
   /** A clause about the statement. */
   readonly text: string;
@@ -26,7 +26,7 @@ export interface Problem extends Pick<Evidence, 'expected'> {
   readonly subRule?: keyof typeof QUOTA_SUB_RULES;
 }
 
-/** Reports a problem with a statement, if there is one. The SQL of one that never ended is unknown. */
+/** Reports a problem with a statement, if there is one. Without an end, its SQL is unknown. */
 export function blame(
   findings: Findings,
   { node, connection, beganUs, sql }: StatementName & { readonly sql?: string },

@@ -61,8 +61,9 @@ test.each([
     'entries of acc1 that differ from those in the stores',
   ],
 ])('a read %s is invalid', (_title, read, difference) => {
-  expect(check(read, [replica('tikv-0', ROWS)])).toEqual({
+  expect(check(read, [replica('tikv-0', ROWS)])).toMatchObject({
     name: 'truth.rows',
+    evidence: { keys: ['acc1'], rows: { total: 1 } },
     examined: ROWS.length,
     unit: 'row',
     verdict: 'invalid',
@@ -75,8 +76,8 @@ test.each([
 test('a replica that has lost a row is found, although no client read from it', () => {
   const replicas = [replica('tikv-0', ROWS), replica('tikv-1', ROWS.slice(1))] as const;
   expect(check(ROWS, replicas)?.cause).toBe(
-    'tikv-1 has lost entry 0 of acc1: 3 rows in region 4, 4 on tikv-0; ' +
-      'it has applied log entry 9 of 9',
+    'tikv-1 has lost entry 0 of acc1: it differs from tikv-0 in 1 row of region 4, ' +
+      'although it has applied log entry 9 of 9',
   );
 });
 

@@ -17,7 +17,7 @@ function transfer(from: number, to: number, amount: number, ...balances: number[
   return { from, to, amount, balances };
 }
 
-test('a wrong total points at the two transfers that updated one account from the same balance', () => {
+test('a wrong total points at two transfers that started from the same balance', () => {
   const found = explained(
     [0, 5, transfer(1, 2, 1, 100, 100)],
     [10, 20, transfer(0, 1, 4, 100, 99)],
@@ -36,7 +36,7 @@ test('a wrong total points at the two transfers that updated one account from th
   });
 });
 
-test('a read that saw half of a transfer is a symptom, even if the transfer completes later', () => {
+test('a read that saw half of a transfer is a symptom, even if that completes later', () => {
   const found = explained(
     [11, 15, { 0: 96, 1: 100, 2: 100 }],
     [10, 20, transfer(0, 1, 4, 100, 100)],

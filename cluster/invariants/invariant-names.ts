@@ -47,7 +47,7 @@ export const INVARIANTS = {
 
 export type InvariantName = keyof typeof INVARIANTS;
 
-/** The parts of the invariants that cover several rules. Each name extends that of its invariant. */
+/** The parts of invariants that cover several rules. Each name extends that of its invariant. */
 export const SUB_RULES = {
   'txn.decision.write-conflict': 'a key is locked or prewritten only if it has no newer commit',
   'txn.decision.lost-lock':

@@ -17,7 +17,7 @@ const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
   [/\b((?:tikv|tidb|pd)-\d+), [a-z ]+ \d[^,]*,/g, '$1'],
   [/\b(no answer|no response) within .*/, '$1'],
   [/ on key .* (cannot be linearized)\b.*/, ' $1'],
-  [/\b(saw only part|dependency cycle)\b.*/, '$1'],
+  [/\b(saw only part|dependency cycle|overwrote the update|only half of transfer)\b.*/, '$1'],
   [/"[^"]*"/g, '"…"'],
   [/(?:file:\/\/)?(?:\/[\w.@+-]+)+\/([\w.-]+)/g, '$1'],
   [/\b(tikv|tidb|pd|acc|conn|client|worker|region|store)([-_ #]?)\d+\b/gi, '$1$2N'],

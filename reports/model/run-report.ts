@@ -83,7 +83,7 @@ export interface Headline {
   readonly violated: string;
   /** Its rule in one line; empty if it has none. */
   readonly rule: string;
-  /** The facts that show it; absent if the verdict is unknown, and in reports of release 0.2.0 and earlier. */
+  /** The facts that show it; absent if the verdict is unknown, and in 0.2.0 and earlier. */
   readonly evidence?: Evidence;
   /** The check's own finding, if the sentence states a cause that was traced from it. */
   readonly symptom?: string;

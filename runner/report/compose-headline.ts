@@ -29,7 +29,7 @@ export function composeHeadline(checks: readonly CheckResult[]): Headline | unde
   };
 }
 
-/** Names transactions as the evidence does, shows commits as clock times, and separates thousands. */
+/** Names transactions as the evidence does, and formats commit times and row counts. */
 function readable(sentence: string, evidence: Evidence | undefined): string {
   const nameOf = (ts: string): string =>
     evidence?.transactions?.find(({ startTs }) => startTs === Number(ts))?.name ?? ts;

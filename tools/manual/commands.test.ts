@@ -65,11 +65,7 @@ describe('commands in the manual', () => {
   });
 
   test.each([
-    [
-      'README.md',
-      'npx wavetank run bank',
-      /\n✗ invalid\noperation \d+ read balances that sum up to/,
-    ],
+    ['README.md', 'npx wavetank run bank', /\n✗ invalid\ntidb-\d did not lock bank/],
     ['README.md', 'npx wavetank replay last', /^same: hash .* \(invalid\)$/],
     ['README.md', 'npx wavetank shrink last', /^bank\.balances still fails\nbefore: .*\nnow: /],
     ['docs/memory.md', 'npx wavetank run ledger', /\n✓ valid\n/],

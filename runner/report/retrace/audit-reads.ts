@@ -10,7 +10,7 @@ import { isRow, keysOf, readTsOf, subjectOf, wasExecuted } from './store-request
 /** A violated rule. */
 export interface Flaw extends Pick<Evidence, 'component' | 'expected' | 'observed'> {
   readonly statement: SentStatement;
-  /** What the statement's node did, as a clause with `{}` for the name of the operation. */
+  /** A clause about the statement's node, with `{}` for the name of the operation. */
   readonly text: string;
   readonly keys: readonly Key[];
 }

@@ -12,7 +12,7 @@ const PLAIN_INSERT = /^\s*insert\s+into\s+`?(\w+)`?\s*(?:\([^)]*\))?\s*values\s*
 const PLAIN_UPDATE = /^\s*update\s+`?(\w+)`?\s+set\b/i;
 const NO_WRITE = /^\s*(select|begin|start|commit|set)\b/i;
 
-/** What a transaction did to one table. */
+/** The writes of a transaction to one table. */
 interface Written {
   readonly table: TableShape;
   readonly inserts: readonly SentStatement[];
@@ -66,7 +66,7 @@ function isPlainWrite(statement: SentStatement): boolean {
   return (isInsert || PLAIN_UPDATE.test(sql)) && resultOf(statement) !== undefined;
 }
 
-/** Counts the tuples in the text, because the node that is audited also counts the affected rows. */
+/** Counts the tuples in the text, because the affected rows are the audited node's own claim. */
 function rowsIn({ sql }: SentStatement): number {
   const values = sql.slice((PLAIN_INSERT.exec(sql)?.[0].length ?? 1) - 1);
   const bare = values.replace(

@@ -1,7 +1,7 @@
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { NamedTrace } from './recorder.ts';
 
-/** What a replay found behind the finding of a check. */
+/** The cause or blocker that a replay found behind the finding of a check. */
 export interface Diagnosis {
   /** It replaces the headline. */
   readonly sentence: string;

@@ -51,7 +51,7 @@ async function started() {
   return { send, kill, follow };
 }
 
-test('a wait for a lock is followed through its holder to the transaction that is idle', async () => {
+test('a wait for a lock is followed through its holder to an idle transaction', async () => {
   const { send, follow } = await started();
   await send(1, 'BEGIN PESSIMISTIC', UPDATE(2));
   await send(1, 'BEGIN PESSIMISTIC', UPDATE(1), UPDATE(2));

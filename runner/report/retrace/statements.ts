@@ -1,4 +1,4 @@
-/** What a recorded statement was and how it ended. */
+/** The text and the outcome of a recorded statement. */
 import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
 import type { InvolvedStatement } from '../../../cluster/shared/evidence.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
@@ -30,7 +30,7 @@ export function resultOf({ response, end }: SentStatement): QueryResult | undefi
   return hasArrived && response?.reply.kind === 'result' ? response.reply.result : undefined;
 }
 
-/** What the client received; undefined while it waits. */
+/** The outcome that the client received; undefined while it waits. */
 export function endOf(statement: SentStatement) {
   const { response, end } = statement;
   if (end === undefined) return undefined;

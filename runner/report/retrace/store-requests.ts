@@ -1,4 +1,4 @@
-/** What a recorded store request asked for and how it ended, in facts and in words. */
+/** The keys and the outcome of a recorded store request, in facts and in words. */
 import type { StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
 import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
