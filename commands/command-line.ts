@@ -29,6 +29,7 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   check: async () => (await import('./check/check-command.ts')).checkCommand,
   mutants: async () => (await import('./mutants/mutants-command.ts')).mutantsCommand,
   reproduce: async () => (await import('./reproduce/reproduce-command.ts')).reproduceCommand,
+  quota: async () => (await import('./quota/quota-command.ts')).quotaCommand,
   serve: async () => (await import('./serve/serve-command.ts')).serveCommand,
   explain: async () => (await import('./explain/explain-command.ts')).explainCommand,
   export: async () => (await import('./export/export-command.ts')).exportCommand,

@@ -6,6 +6,7 @@ import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
 import { withOut, withOutput, withSettings } from './flags/setting-options.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
+import { withQuotaOptions } from './quota/quota-options.ts';
 import { withReportOptions } from './report/report-options.ts';
 import { withReproduceOptions } from './reproduce/reproduce-options.ts';
 import { withServeOptions } from './serve/serve-options.ts';
@@ -79,6 +80,7 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   withCheckOptions(add(CHECK, 'check <files...>'));
   withMutantsOptions(add(OTHER, 'mutants [names...]'));
   withReproduceOptions(add(TEST, 'reproduce <issue>'));
+  withQuotaOptions(add(TEST, 'quota <query.sql>'));
   withServeOptions(add(INVESTIGATE, 'serve'));
   add(OTHER, 'list <kind>').description('list cases, nemeses, checkers, mutants or profiles');
   add(CHECK, 'explain <tidb.log...>')

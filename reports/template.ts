@@ -22,6 +22,7 @@ export const PAGES = {
   report: { entry: 'index.tsx', file: 'page.html' },
   store: { entry: 'store.tsx', file: 'store.html' },
   reproduction: { entry: 'reproduction.tsx', file: 'reproduction.html' },
+  quota: { entry: 'quota.tsx', file: 'quota.html' },
 } as const;
 
 export type PageName = keyof typeof PAGES;

@@ -9,7 +9,6 @@
  * The probe changes only session variables and needs no privilege, so it also runs on real servers.
  */
 import { LEDGER_F, type ProbeValue } from '../../checker/ledger/ledger-ops.ts';
-import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { CaseClient } from '../case-client.ts';
@@ -19,7 +18,14 @@ import { failureText, numberOf, rollBack } from '../responses.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
 import { READ_QUERIES, type ReadKind } from './memory-mix.ts';
 import { compareResults, type DigestedResult, digested } from './result-digest.ts';
-import { isCancellation, NO_QUOTA, setQuota } from './session-quota.ts';
+import {
+  currentTs,
+  inspect,
+  isCancellation,
+  NO_QUOTA,
+  setQuota,
+  transactionState,
+} from './session-quota.ts';
 
 /** The queries whose operators can spill. Rounds use them in turn. */
 const KINDS: readonly ReadKind[] = ['sort', 'join', 'aggregate'];
@@ -176,23 +182,4 @@ function usageOf(session: Session, tag: string): Promise<Usage | undefined> {
     const [memory, disk] = rows[0] ?? [];
     return memory === undefined ? undefined : { memory: numberOf(memory), disk: numberOf(disk) };
   });
-}
-
-function transactionState(session: Session, startTs: string): Promise<ProbeValue['transaction']> {
-  return inspect(session, async () => ((await currentTs(session)) === startTs ? 'open' : 'ended'));
-}
-
-/** Runs a diagnostic query without a quota. Its failure must not lose the result of the step. */
-async function inspect<T>(session: Session, query: () => Promise<T>): Promise<T | undefined> {
-  try {
-    await setQuota(session, NO_QUOTA);
-    return await query();
-  } catch (error) {
-    if (error instanceof SqlError || error instanceof ConnectionLost) return undefined;
-    throw error;
-  }
-}
-
-async function currentTs(session: Session): Promise<string> {
-  return String((await session.execute('SELECT @@tidb_current_ts')).rows[0]?.[0]);
 }

@@ -33,6 +33,23 @@ export function compareResults(
   return { ...digests, mismatch: { statement, rows } };
 }
 
+/** A 64-bit hash of a sequence of 32-bit words. */
+export class Hash64 {
+  low = FNV_OFFSET;
+  high = ~FNV_OFFSET;
+
+  add(word: number): void {
+    const mixed = Math.imul(this.low ^ word, FNV_PRIME);
+    this.low = mixed ^ (mixed >>> 15);
+    this.high = Math.imul(this.high ^ this.low, FNV_PRIME) + 1;
+  }
+
+  hex(): string {
+    const hex = (word: number): string => (word >>> 0).toString(16).padStart(8, '0');
+    return `${hex(this.high)}${hex(this.low)}`;
+  }
+}
+
 /**
  * A short form of a query result: its rows if there are few, or else the row count and an
  * order-dependent 64-bit hash.
@@ -41,36 +58,29 @@ export function resultDigest(rows: readonly (readonly Datum[])[]): string {
   if (rows.length <= ROWS_SHOWN) {
     return rows.map((row) => `(${row.map(datumText).join(', ')})`).join(' ');
   }
-  let low = FNV_OFFSET;
-  let high = ~FNV_OFFSET;
-  const add = (word: number): void => {
-    const mixed = Math.imul(low ^ word, FNV_PRIME);
-    low = mixed ^ (mixed >>> 15);
-    high = Math.imul(high ^ low, FNV_PRIME) + 1;
-  };
+  const hash = new Hash64();
   // Integers are hashed as two 32-bit halves whatever their type; formatting them would be slow.
   const whole = new BigInt64Array(1);
   const halves = new Int32Array(whole.buffer);
   for (const row of rows) {
     for (const datum of row) {
       const value = typeof datum === 'string' ? datum : integerOrNull(datum);
-      if (value === null) add(NULL);
+      if (value === null) hash.add(NULL);
       else if (typeof value === 'string') {
-        add(value.length);
-        for (let i = 0; i < value.length; i++) add(value.charCodeAt(i));
+        hash.add(value.length);
+        for (let i = 0; i < value.length; i++) hash.add(value.charCodeAt(i));
       } else if (typeof value === 'number') {
-        add(value | 0);
-        add(Math.floor(value / TWO_32));
+        hash.add(value | 0);
+        hash.add(Math.floor(value / TWO_32));
       } else {
         whole[0] = value;
-        add(halves[0] as number);
-        add(halves[1] as number);
+        hash.add(halves[0] as number);
+        hash.add(halves[1] as number);
       }
     }
-    add(END_OF_ROW);
+    hash.add(END_OF_ROW);
   }
-  const hex = (word: number): string => (word >>> 0).toString(16).padStart(8, '0');
-  return `${rows.length} rows, ${hex(high)}${hex(low)}`;
+  return `${rows.length} rows, ${hash.hex()}`;
 }
 
 /** Bytes that stand for the end of a row and for NULL in a digest. */

@@ -12,24 +12,18 @@ import { LEDGER_F, type ProbeValue } from '../ledger/ledger-ops.ts';
 import type { QuotaBreach } from './breaches.ts';
 import { CLEAN_CANCEL, NO_PANIC, QUOTA_CHECKS } from './quota.ts';
 import { TRANSACTION_ENDED } from './quota-cancel.ts';
+import { logsQuotaPanic, quotaEnding, SUSPICIOUS_LOSSES } from './quota-errors.ts';
 import { amount } from './quota-evidence.ts';
 
-/** Errors as a history records them: the code, then the message. */
-const PANIC_ERROR = /^1105 .*Out Of Memory Quota!/;
-const CANCEL_ERROR = /^(817[56] |1105 .*cancelled due to exceeding|1105 Out Of )/;
-const RUNTIME_ERROR = /^1105 .*runtime error/;
+/** As a history records the error. */
 const CONNECTION_LOST = /^2013 /;
 
 /** A line in the unified log format that Go code wrote. TiKV's lines name a Rust file. */
 const GO_LOG_LINE = /^\[\d{4}\/\d\d\/\d\d [^\]]*\] \[\w+\] \[[\w-]+\.go:\d+\]/;
-/** From v7.6 workers also log a cancellation as a panic, but with a typed error. */
-const PANIC_LOG_LINE = /Out Of Memory Quota!|^panic: .*exceeding the allowed memory limit/;
 const LOG_EXCERPT = 200;
 
 /** A client may notice a broken connection this long after the fault that broke it, µs. */
 const FAULT_AFTERMATH_US = 120_000_000;
-/** A single lost connection may have any cause. */
-const SUSPICIOUS_LOSSES = 2;
 
 interface LoggedPanic {
   readonly atUs: number;
@@ -59,7 +53,7 @@ export class ClientQuotaView {
   /** A log line of a server that may be TiDB; the caller filters out TiKV and PD nodes. */
   observeLog(atUs: number, node: string, line: string): void {
     this.hasTidbLog ||= GO_LOG_LINE.test(line);
-    if (PANIC_LOG_LINE.test(line)) this.loggedPanic ??= { atUs, node, line };
+    if (logsQuotaPanic(line)) this.loggedPanic ??= { atUs, node, line };
   }
 
   /** The results of all quota checks, in the same order as for a simulated run. */
@@ -78,9 +72,8 @@ function outcomeOf(
   { error = '' }: Op,
   probe: ProbeValue | null | undefined,
 ): QuotaBreach['outcome'] | undefined {
-  if (PANIC_ERROR.test(error) || (probe && RUNTIME_ERROR.test(error))) return 'panicked';
-  if (CANCEL_ERROR.test(error)) return 'cancelled';
-  return (probe?.diskBytes ?? 0) > 0 ? 'spilled' : undefined;
+  const hasSpilled = (probe?.diskBytes ?? 0) > 0;
+  return quotaEnding(error, Boolean(probe)) ?? (hasSpilled ? 'spilled' : undefined);
 }
 
 interface Seen {

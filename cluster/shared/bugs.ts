@@ -88,6 +88,7 @@ const OWN_BUGS = {
     'a cancelled worker panics with a plain string, which looks like a crash',
   'mem.cancelUntyped': 'recovering from a cancellation loses the type of its error',
   'mem.cancelEndsTransaction': 'cancelling a statement also aborts its transaction',
+  'mem.cancelHangs': 'a cancelled statement never ends, and KILL does not end it',
   'mem.quotaDropsConnection': 'cancelling a statement also closes its connection',
   'mem.trackerLeak': 'a closed reader does not release the bytes of its unread responses',
   'mem.hashAggSpill.wrongResult': 'a spilled partial result of a group is not read back',

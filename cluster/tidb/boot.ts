@@ -96,6 +96,7 @@ export class ClusterFiles {
     const isOld = profile.memory.serverLimit === 'none';
     const logRecords = folder === undefined ? 'oom_record' : `${folder}/oom_record`;
     const records = isOld ? `${configuration.tmpStoragePath}/record` : logRecords;
-    return { configuration, files: new RecordFiles(records) };
+    const spills = folder === undefined ? undefined : `${folder}/tmp-storage`;
+    return { configuration, files: new RecordFiles(records, spills) };
   }
 }

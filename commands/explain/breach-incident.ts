@@ -228,7 +228,8 @@ function advice(breach: Breach, ending: Ending): string[] {
   const mayLackSpill = !breach.canSpill && breach.progress && breach.failure;
   const lowerBound = `the ${bytes(peak)} that it held when it was stopped is only a lower bound`;
   return [
-    peak > 0 && `a higher tidb_mem_quota_query: ${lowerBound}, and it may need several times that`,
+    peak > 0 && `a higher tidb_mem_quota_query: ${lowerBound}`,
+    'npx wavetank quota query.sql --target=mysql://… measures the quota that a SELECT needs',
     isGrouped && 'tidb_executor_concurrency = 1: before v8.0, only a serial HashAgg spills',
     mayLackSpill && 'tidb_enable_tmp_storage_on_oom = ON, if it is off: no spill was logged',
   ].filter((text) => typeof text === 'string');

@@ -47,6 +47,7 @@ test('a panic is reported with its statement, timeline, end and remedies', () =>
     ['note', expect.stringContaining('matched by time and quota')],
     ['end', 'the client received: Out Of Memory Quota![conn_id=7]'],
     ['try', expect.stringMatching(/the 66.8 MiB that it held .* is only a lower bound/)],
+    ['try', expect.stringContaining('npx wavetank quota')],
     ['try', expect.stringContaining('tidb_executor_concurrency = 1')],
   ]);
 });
@@ -303,6 +304,7 @@ test('figures that the log lacks are omitted, and so is advice based on them', (
   expect(incident?.story).toEqual([
     ['statement', 'select 1'],
     ['end', 'the client received: Out Of Memory Quota![conn_id=1]'],
+    ['try', expect.stringContaining('npx wavetank quota')],
   ]);
 });
 

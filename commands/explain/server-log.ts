@@ -16,7 +16,7 @@ const STARTUP_MS = 10_000;
 const SHORTAGE_MS = 3_600_000;
 const MAX_REMEMBERED = 10_000;
 
-const CONNECTION_FIELDS = ['conn', 'conn_id', 'connID', 'connection ID', 'uid'] as const;
+export const CONNECTION_FIELDS = ['conn', 'conn_id', 'connID', 'connection ID', 'uid'] as const;
 
 /** Receives what a server's log shows. */
 export interface Findings {

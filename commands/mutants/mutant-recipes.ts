@@ -42,6 +42,7 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'txn.staleForceLockCommitted': OF_MVCC,
   'gc.ignoresRunningTransactions': OF_GC,
   'gc.leavesLocks': OF_GC,
+  'mem.cancelHangs': '`commands/quota/quota-command.test.ts`',
   'mem.goroutineStuckInSend': OF_COPR,
   'mem.rateLimit.suspendAll': OF_COPR,
   'mem.rateLimit.tokenNotReturned': OF_COPR,

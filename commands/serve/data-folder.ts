@@ -4,8 +4,8 @@ import { newFolder } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
 /**
- * Files of the TiDB nodes of a served cluster: `<node>/tidb.log`, and the records of their alarms.
- * If they cannot be written, the server warns once and continues.
+ * Files of the TiDB nodes of a served cluster: `<node>/tidb.log`, the records of their alarms, and
+ * their spill files. If they cannot be written, the server warns once and continues.
  */
 export class DataFolder {
   /** Undefined before `open`, and when nothing can be written. */
@@ -26,6 +26,8 @@ export class DataFolder {
 
   /** Writes a file. Without text, removes it, and its folder if that is then empty. */
   record(node: string, file: string, text: string | undefined): void {
+    // A node writes its first file at startup. From then on its log can be followed, even if empty.
+    this.inside(node, 'tidb.log', (path) => appendFileSync(path, ''));
     this.inside(node, file, (path) => {
       if (text !== undefined) return writeFileSync(path, text);
       rmSync(path, { force: true });

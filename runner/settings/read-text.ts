@@ -34,6 +34,11 @@ export function readExactly(flag: string, file: string, maxBytes = FILE_LIMITS.s
   } catch (error) {
     throw new UsageError(`${flag}: ${whyUnread(file, error)}`);
   }
+  return decodeAtMost(flag, file, bytes, maxBytes);
+}
+
+/** Decodes the content of a file. Throws a `UsageError` if it is larger than `maxBytes`. */
+export function decodeAtMost(flag: string, file: string, bytes: Uint8Array, maxBytes: number) {
   if (bytes.length > maxBytes) {
     const limit = maxBytes < MIB ? `${maxBytes / KIB} KiB` : `${maxBytes / MIB} MiB`;
     throw new UsageError(

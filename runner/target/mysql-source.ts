@@ -29,7 +29,7 @@ export class MysqlSource implements SessionSource {
   /** The default database of new sessions. */
   database: string | undefined = undefined;
   private initialSql: string | undefined = undefined;
-  private readonly optionsFor: (server: ServerAddress) => SessionOptions;
+  readonly optionsFor: (server: ServerAddress) => SessionOptions;
   private readonly servers: readonly SessionOptions[];
   private readonly sessions = new Set<Session>();
   /** When connections began to fail; undefined while they succeed. */

@@ -104,6 +104,15 @@ export class TestDatabase {
     );
   }
 
+  /** Drops the tables that earlier runs have left. */
+  async dropTables(session: Session): Promise<void> {
+    const { name } = this;
+    for (const table of (await tablesIn(session, name)).ours) {
+      if (table === OWNER_TABLE) continue;
+      await session.execute(`DROP TABLE \`${name}\`.\`${table.replaceAll('`', '``')}\``);
+    }
+  }
+
   /** Resolves to whether the cleanup succeeded within its time limit. */
   async release(cleanup: Cleanup): Promise<boolean> {
     clearInterval(this.timer);
@@ -184,14 +193,12 @@ export class TestDatabase {
       await session.execute(`DELETE FROM ${ownerTable} WHERE id = '${id}'`);
       return;
     }
-    const { ours, foreign } = await tablesIn(session, name);
+    const { foreign } = await tablesIn(session, name);
     let wasCreated = created === 'database';
     if (cleanup === 'everything') {
       const mark = `SELECT 1 FROM ${ownerTable} WHERE place = ${CREATED_ROW}`;
       wasCreated ||= (await session.execute(mark)).rows.length > 0;
-      for (const table of ours) {
-        if (table !== OWNER_TABLE) await session.execute(`DROP TABLE \`${name}\`.\`${table}\``);
-      }
+      await this.dropTables(session);
     }
     const dropsDatabase = wasCreated && foreign.length === 0;
     await session.execute(dropsDatabase ? `DROP DATABASE \`${name}\`` : `DROP TABLE ${ownerTable}`);

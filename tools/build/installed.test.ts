@@ -45,6 +45,8 @@ beforeAll(async () => {
   const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
   writeFileSync(join(home, 'package.json'), '{}');
   await execa('npm', ['install', '--offline', '--no-audit', `./${filename}`], { cwd: home });
+  const table = "CREATE TABLE t (a TEXT); INSERT INTO t VALUES (REPEAT('a', 9999))";
+  writeFileSync(join(home, 'query.sql'), `${table}; SELECT a FROM t ORDER BY a`);
   writeFileSync(join(home, 'tidb.log'), BREACH_LOG.join('\n'));
   writeFileSync(
     join(home, 'plan.yaml'),
@@ -66,6 +68,7 @@ const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   [`${SOAK} --out=night`, 1, /report: night\/soak\/\S+report\.html/],
   ['soak merge NIGHT --out=merged', 1, 'report: merged/index.html'],
   ['mutants txn.pointGetSkipsLock --jobs=1', 0, 'killed'],
+  ['quota query.sql --from=1KB --quiet', 0, /cancelled.*report: \S+report\.html/s],
   ['explain tidb.log', 0, 'quota'],
   ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],
   ['list cases', 0, 'ledger'],

@@ -7,6 +7,7 @@ import {
   RUN_CHECKS,
   SHARED_RULES,
 } from '../../checker/check-rules.ts';
+import { SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import { INVARIANTS, SUB_RULES } from '../../cluster/invariants/invariant-names.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
@@ -34,6 +35,11 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   faults: () => namedTable(['fault', 'effect', 'target', 'parameters'], FAULT_KINDS, faultCells),
   'run-checks': () => namedTable(['check', 'rule'], RUN_CHECKS),
   'case-checks': caseCheckTable,
+  'sweep-checks': () =>
+    table(
+      ['check', 'rule'],
+      SWEEP_CHECKS.map(({ name, rule }) => [code(name), rule]),
+    ),
   invariants: () => namedTable(['invariant', 'rule'], INVARIANTS),
   'sub-rules': () => namedTable(['sub-rule', 'rule'], { ...SUB_RULES, ...CHECK_SUB_RULES }),
   defects: () => namedTable(['defect', 'effect'], BUGS),

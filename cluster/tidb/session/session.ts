@@ -4,7 +4,7 @@ import type { Datum, Parameter } from '../../shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
 import type { Peer, QueryResult, Warning } from '../../shared/session.ts';
-import { Rng, type Wait } from '../../sim/index.ts';
+import { Rng, sleep, type Wait } from '../../sim/index.ts';
 import type { StatementContext } from '../executor/context.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { Value } from '../executor/expression/value.ts';
@@ -293,6 +293,8 @@ export class SqlSession implements StatementSession {
       if (returnsRows) this.foundRows = result.rows.length;
       return result;
     } catch (error) {
+      const hangs = isCancel(errorOf(error)) && bugs.has('mem.cancelHangs');
+      while (hangs) yield* sleep(node.parts.process, 60_000_000);
       const ends = isCancel(errorOf(error)) && bugs.has('mem.cancelEndsTransaction');
       if (ends || (error instanceof SqlError && error.code === 1213)) this.txn.rollback();
       const site = WITH_ROWS.has(bound.statement.kind) ? RECORD_SET_NEXT : EXEC_STATEMENT;

@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest';
+import { runChecks } from '../check.ts';
+import type { Execution, SweepEvidence } from './sweep.ts';
+import { SWEEP_CHECKS } from './sweep-checks.ts';
+
+const MIB = 2 ** 20;
+const FIRST: Execution = {
+  quotaBytes: 64 * MIB,
+  seconds: 1,
+  ending: 'completed',
+  rows: 10,
+  result: 'reference',
+};
+const SPILL: Execution = { ...FIRST, quotaBytes: 8 * MIB, ending: 'spilled', result: 'same' };
+const CANCEL: Execution = { quotaBytes: MIB, seconds: 1, ending: 'cancelled', session: 'usable' };
+const LOST: Execution = { quotaBytes: MIB, seconds: 1, ending: 'disconnected' };
+const WRONG: Execution = { ...SPILL, result: 'different' };
+const WITH_LIMIT = { nondeterminism: { constructs: ['LIMIT'], affectsRowCount: false } };
+const DOUBTFUL = { state: 'doubtful', remark: 'another server' } as const;
+
+/** The checks that did not pass, after a first execution that completed. */
+function failures(executions: readonly Execution[], more: Partial<SweepEvidence> = {}): string[] {
+  const results = runChecks(SWEEP_CHECKS, {
+    server: 'db:4000',
+    sql: 'SELECT 1',
+    executions: [FIRST, ...executions],
+    nondeterminism: { constructs: [], affectsRowCount: false },
+    log: { state: 'examined' },
+    tmpStorage: { state: 'examined' },
+    ...more,
+  });
+  return results.flatMap(({ name, verdict }) => (verdict === 'valid' ? [] : `${name} ${verdict}`));
+}
+
+test('a spill with the same result and a clean cancellation pass every check', () => {
+  expect(failures([SPILL, CANCEL])).toEqual([]);
+});
+
+test('a sweep in which no quota was exceeded is unknown', () => {
+  expect(failures([{ ...SPILL, ending: 'completed' }])).toEqual(['quota.sweep-complete unknown']);
+});
+
+test('a statement that KILL ends is only slow; one that survives it violates the contract', () => {
+  expect(failures([SPILL, { ...LOST, ending: 'timed out' }])).toEqual(['quota.ends unknown']);
+  expect(failures([SPILL, { ...LOST, ending: 'hung' }])).toEqual(['quota.ends invalid']);
+});
+
+test('a different result is invalid only if no correct server could return it', () => {
+  const [invalid, unknown] = [['quota.same-answer invalid'], ['quota.same-answer unknown']];
+  expect(failures([WRONG])).toEqual(invalid);
+  expect(failures([WRONG], WITH_LIMIT)).toEqual(unknown);
+  expect(failures([{ ...WRONG, rows: 9 }], WITH_LIMIT)).toEqual(invalid);
+  expect(failures([{ ...FIRST, result: 'different' }, WRONG])).toEqual(unknown);
+  expect(failures([{ ...SPILL, result: 'approximate' }])).toEqual(unknown);
+});
+
+test('a runtime error in the log is invalid, though the client saw a cancellation', () => {
+  const loggedPanic = 'runtime error: invalid memory address or nil pointer dereference';
+  expect(failures([{ ...CANCEL, loggedPanic }])).toEqual(['quota.no-panic invalid']);
+});
+
+test('one lost connection is unknown, and a second one invalid', () => {
+  expect(failures([SPILL, LOST])).toEqual(['quota.clean-cancel unknown']);
+  expect(failures([SPILL, LOST, LOST])).toEqual(['quota.clean-cancel invalid']);
+});
+
+test('a log or folder that may be of another server confirms nothing and proves nothing', () => {
+  expect(
+    failures([{ ...CANCEL, leakedFiles: 1 }], { log: DOUBTFUL, tmpStorage: DOUBTFUL }),
+  ).toEqual(['quota.no-panic unknown', 'quota.no-leak unknown']);
+});

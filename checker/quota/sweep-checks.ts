@@ -1,0 +1,185 @@
+/** The quota contract, checked against the executions of one query under falling quotas. */
+import type { Evidence } from '../../cluster/shared/evidence.ts';
+import { type Check, type Findings, NO_TIME } from '../check.ts';
+import { counted } from '../counted.ts';
+import { CLEAN_CANCEL, NO_PANIC } from './quota.ts';
+import { SUSPICIOUS_LOSSES } from './quota-errors.ts';
+import { amount } from './quota-evidence.ts';
+import {
+  type Execution,
+  hasResult,
+  isBreaching,
+  type Source,
+  type SweepEvidence,
+} from './sweep.ts';
+
+export const SWEEP_CHECKS: readonly Check<SweepEvidence>[] = [
+  {
+    name: 'quota.ends',
+    rule: 'a statement ends within its time limit, or at the latest after KILL',
+    unit: 'execution',
+    run: checkEnds,
+  },
+  {
+    name: 'quota.same-answer',
+    rule: 'a query returns the same rows under every quota at which it completes',
+    unit: 'result',
+    run: checkSameAnswer,
+  },
+  { ...NO_PANIC, run: checkNoPanic },
+  { ...CLEAN_CANCEL, run: checkCleanCancel },
+  {
+    name: 'quota.no-leak',
+    rule: 'a statement leaves no temporary file behind',
+    unit: 'quota breach',
+    run: checkNoLeak,
+  },
+  {
+    name: 'quota.sweep-complete',
+    rule: 'the sweep exceeded a quota, and did not end early',
+    unit: 'quota breach',
+    run: checkComplete,
+  },
+];
+
+type Facts = Pick<Evidence, 'expected' | 'observed'>;
+
+/** Reports that an execution violated a rule. `observed` continues the sentence "the query …". */
+function blame(findings: Findings, sweep: SweepEvidence, execution: Execution, facts: Facts): void {
+  findings.add(NO_TIME, () => ({
+    cause: `${circumstances(execution)}, the query ${facts.observed}`,
+    evidence: {
+      kind: 'symptom',
+      component: 'memory',
+      ...facts,
+      nodes: [sweep.server],
+      statement: { sql: sweep.sql },
+    },
+  }));
+}
+
+function circumstances({ quotaBytes, remedy }: Execution): string {
+  const quota = quotaBytes > 0 ? `under a quota of ${amount(quotaBytes)}` : 'without a quota';
+  return remedy === undefined ? quota : `${quota} with ${remedy}`;
+}
+
+function checkEnds(findings: Findings, sweep: SweepEvidence): number {
+  const executions = sweep.executions.filter(({ ending }) => ending !== 'interrupted');
+  for (const execution of executions) {
+    const { ending, error } = execution;
+    if (ending === 'timed out') {
+      findings.inconclusive(`${circumstances(execution)}, the query timed out: ${error}`);
+    } else if (ending === 'hung') {
+      const expected = 'a result, a cancellation, or an end after KILL';
+      blame(findings, sweep, execution, { expected, observed: `never ended: ${error}` });
+    }
+  }
+  return executions.length;
+}
+
+function checkSameAnswer(findings: Findings, sweep: SweepEvidence): number {
+  const [reference, ...others] = sweep.executions.filter(({ result }) => result !== undefined);
+  if (reference === undefined) return 0;
+  const isRepeat = ({ quotaBytes, remedy }: Execution): boolean =>
+    quotaBytes === reference.quotaBytes && remedy === reference.remedy;
+  const differing = others.filter(
+    ({ result }) => result === 'different' || result === 'approximate',
+  );
+  const isUnstable = differing.some((one) => isRepeat(one) && one.result === 'different');
+  for (const execution of differing) {
+    const doubt = isUnstable
+      ? `its results also differ between two executions ${circumstances(reference)}`
+      : whyMayDiffer(execution, reference, sweep);
+    const rows = counted(execution.rows ?? 0, 'row');
+    const expected = `the ${counted(reference.rows ?? 0, 'row')} that it returned first`;
+    const observed = `returned a different result: ${rows} instead of ${expected}`;
+    if (doubt === undefined) blame(findings, sweep, execution, { expected, observed });
+    else findings.inconclusive(`${circumstances(execution)} the result differs, but ${doubt}`);
+  }
+  const compared = others.filter((execution) => !isRepeat(execution));
+  const remarks = [
+    compared.length === 0 && 'the query completed under only one quota',
+    reference.ending === 'spilled' && 'the first result also came from a spill',
+    others.some(({ result }) => result === 'reordered') &&
+      'the order of the rows varied, which is correct only if ORDER BY has ties',
+  ];
+  findings.note = remarks.filter(Boolean).join('; ');
+  return compared.length;
+}
+
+/** Why a correct server could have returned this other result; undefined if it could not. */
+function whyMayDiffer(execution: Execution, reference: Execution, sweep: SweepEvidence) {
+  if (execution.result === 'approximate') {
+    return 'only in floating-point columns, letter case or trailing spaces, which can be correct';
+  }
+  const { constructs, affectsRowCount } = sweep.nondeterminism;
+  if (constructs.length === 0) return undefined;
+  if (execution.rows !== reference.rows && !affectsRowCount) return undefined;
+  const remedy = 'add --deterministic if the query has only one correct result';
+  return `that can be correct with ${constructs.join(', ')}: ${remedy}`;
+}
+
+function checkNoPanic(findings: Findings, sweep: SweepEvidence): number {
+  const expected = 'a result, or a cancellation with error 8175';
+  for (const execution of sweep.executions) {
+    const { ending, error, loggedPanic } = execution;
+    if (ending === 'panicked') {
+      blame(findings, sweep, execution, { expected, observed: `panicked: error ${error}` });
+    } else if (loggedPanic !== undefined) {
+      const observed = `${ending === 'cancelled' ? 'was cancelled' : 'ran'}, and the server logged`;
+      blame(findings, sweep, execution, { expected, observed: `${observed}: ${loggedPanic}` });
+    }
+  }
+  const { state, remark } = sweep.log;
+  if (state === 'doubtful') findings.inconclusive(remark ?? '');
+  findings.note =
+    state === 'examined'
+      ? "checked from client errors and TiDB's log"
+      : `checked from client errors only: ${remark}`;
+  return sweep.executions.filter(isBreaching).length;
+}
+
+function checkCleanCancel(findings: Findings, sweep: SweepEvidence): number {
+  const expected = 'a cancellation that leaves the connection and its transaction usable';
+  const lost = sweep.executions.filter(({ ending }) => ending === 'disconnected');
+  // A query that never completed may lose its connection for any reason, such as a proxy's timeout.
+  const isRepeatable = lost.length >= SUSPICIOUS_LOSSES && sweep.executions.some(hasResult);
+  for (const execution of sweep.executions) {
+    const { ending, session, error } = execution;
+    const report = (observed: string) => blame(findings, sweep, execution, { expected, observed });
+    const doubt = (text: string) => findings.inconclusive(`${circumstances(execution)}, ${text}`);
+    if (ending === 'failed') doubt(`the query failed with an unexpected error: ${error}`);
+    else if (ending === 'disconnected' && isRepeatable) report('lost its connection');
+    else if (ending === 'disconnected') doubt("the connection was lost: see TiDB's log");
+    else if (session === 'unusable') report('was cancelled, and its connection became unusable');
+    else if (session === 'transaction ended') report('was cancelled, and its transaction ended');
+  }
+  return lost.length + sweep.executions.filter(({ session }) => session !== undefined).length;
+}
+
+function checkNoLeak(findings: Findings, sweep: SweepEvidence): number {
+  if (!isExamined(findings, sweep.tmpStorage)) return 0;
+  for (const execution of sweep.executions) {
+    const { leakedFiles = 0, ending } = execution;
+    if (leakedFiles === 0) continue;
+    const ended = ending === 'cancelled' ? 'was cancelled' : 'ended';
+    const observed = `${ended} and left ${counted(leakedFiles, 'temporary file')} behind`;
+    blame(findings, sweep, execution, { expected: 'no new file in tmp-storage-path', observed });
+  }
+  return sweep.executions.filter(isBreaching).length;
+}
+
+function isExamined(findings: Findings, { state, remark = '' }: Source): boolean {
+  if (state === 'doubtful') findings.inconclusive(remark);
+  findings.note = remark;
+  return state === 'examined';
+}
+
+function checkComplete(findings: Findings, { executions, abortReason }: SweepEvidence): number {
+  const breaches = executions.filter(isBreaching).length;
+  if (abortReason !== undefined) findings.inconclusive(abortReason);
+  else if (breaches === 0) {
+    findings.inconclusive('the query was not seen to exceed any quota, so nothing was tested');
+  }
+  return breaches;
+}

@@ -1,0 +1,56 @@
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { LogWatch } from './log-watch.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'wavetank-log-watch-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const line = (rest: string): string =>
+  `[2026/01/02 03:04:05.678 +00:00] [ERROR] [agg_util.go:93] ${rest}\n`;
+const PANICKED = '["parallel hash aggregation panicked"]';
+const NIL_POINTER = '[error="runtime error: invalid memory address or nil pointer dereference"]';
+
+/** Watches a log that already has a runtime error, and then grows by some text. */
+function watchAfter(text: string): LogWatch {
+  const path = join(folder, 'tidb.log');
+  writeFileSync(path, line(`${PANICKED} ${NIL_POINTER}`));
+  const watch = new LogWatch(path);
+  watch.follow('7');
+  appendFileSync(path, text);
+  return watch;
+}
+
+test('a runtime error of a worker is found once, in a text or JSON log', () => {
+  const json = {
+    level: 'ERROR',
+    time: '2026/01/02 03:04:05.678 +00:00',
+    caller: 'a.go:1',
+    message: 'panicked',
+    error: 'runtime error: index out of range',
+  };
+  for (const text of [line(`${PANICKED} ${NIL_POINTER}`), `${JSON.stringify(json)}\n`]) {
+    const watch = watchAfter(text);
+    expect(watch.newPanic()).toContain('panicked: runtime error: in');
+    expect(watch.newPanic()).toBeUndefined();
+  }
+});
+
+test.each([
+  ['an entry from before the sweep', ''],
+  ['the typed panic with which v8 cancels', `${PANICKED} [error="[executor:8175]Your query has"]`],
+  ['a runtime error of another connection', `${PANICKED} [conn=8] ${NIL_POINTER}`],
+  ['those words in a statement', `["command dispatched failed"] [sql="SELECT 'runtime error: x'"]`],
+])('%s is no finding', (_, rest) => {
+  expect(watchAfter(rest && line(rest)).newPanic()).toBeUndefined();
+});
+
+test("a log counts as examined only if it names the sweep's connection", () => {
+  const stateAfter = (connection: number): string => {
+    const watch = watchAfter(line(`["command dispatched failed"] [conn=${connection}]`));
+    watch.newPanic();
+    return watch.source(true).state;
+  };
+  expect([stateAfter(7), stateAfter(77)]).toEqual(['examined', 'doubtful']);
+});

@@ -1,0 +1,148 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  currentTs,
+  inspect,
+  NO_QUOTA,
+  setQuota,
+  transactionState,
+} from '../../cases/ledger/session-quota.ts';
+import { failureText } from '../../cases/responses.ts';
+import { quotaEnding } from '../../checker/quota/quota-errors.ts';
+import type { Ending, Execution } from '../../checker/quota/sweep.ts';
+import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
+import { shortened } from '../../reports/text/terminal.ts';
+import { Connection, type Limits, rowsOrNone } from './connection.ts';
+import { isOrdered } from './guard/nondeterminism.ts';
+import type { QueryFile } from './guard/query-file.ts';
+import { hasKeywords } from './guard/tokens.ts';
+import { ResultChecksum } from './observe/result-checksum.ts';
+import { StatementUsage } from './observe/statement-usage.ts';
+import { runAll } from './setup.ts';
+import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
+import type { Target } from './target.ts';
+
+/** `max_execution_time` has expired. */
+const TIME_LIMIT_EXCEEDED = 3024;
+const ERROR_CHARACTERS = 300;
+/** A worker passes its error to the client first, and logs it afterwards. */
+const LOG_DELAY_MS = 100;
+
+/** A session variable with a value. */
+export type Remedy = readonly [variable: string, value: string];
+
+type Observed = Omit<Execution, 'quotaBytes' | 'seconds'>;
+
+/**
+ * Executes the query on one connection and in one transaction, so that all results come from the
+ * same snapshot. The transaction is optimistic and never committed: it could neither lock nor
+ * change a row even if the guards had missed a way to do so.
+ */
+export class QueryRunner {
+  private reference: { readonly checksum: ResultChecksum; readonly ms: number } | undefined;
+
+  private constructor(
+    private readonly target: Target,
+    private readonly file: QueryFile,
+    private readonly settings: SweepSettings,
+    private readonly stop: AbortSignal,
+    private readonly connection: Connection,
+    private readonly usage: StatementUsage,
+    private readonly startTs: string,
+  ) {}
+
+  static async open(target: Target, file: QueryFile, settings: SweepSettings, stop: AbortSignal) {
+    const connection = await Connection.open(target.options);
+    const { session } = connection;
+    try {
+      // The query may use the variables of its setup.
+      const assignments = file.setup.filter(({ tokens }) => hasKeywords(tokens, 0, 'set'));
+      const limits = { ...settings, timeoutMs: timeLimitMs(settings), stop };
+      await runAll(target, connection, assignments, limits);
+      const usage = await StatementUsage.of(session, file.query.sql);
+      await session.execute('BEGIN OPTIMISTIC');
+      const startTs = await currentTs(session);
+      target.log?.follow(connection.id);
+      return new QueryRunner(target, file, settings, stop, connection, usage, startTs);
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  }
+
+  /** Runs `work` with a remedy in effect, unless the server lacks it or already has that value. */
+  async withRemedy([variable, value]: Remedy, work: () => Promise<void>): Promise<void> {
+    const { session } = this.connection;
+    const [[before] = []] = await rowsOrNone(session, `SELECT @@SESSION.${variable}`);
+    if (before === undefined || String(before) === value) return;
+    try {
+      await session.execute(`SET SESSION ${variable} = ${value}`);
+    } catch (error) {
+      if (error instanceof SqlError) return;
+      throw error;
+    }
+    await work();
+    await session.execute(`SET SESSION ${variable} = ${Number(before)}`);
+  }
+
+  /** Rejects only if the server fails before the query is sent. */
+  async execute(quotaBytes: number): Promise<Execution> {
+    const { connection, settings, stop, target } = this;
+    const { session } = connection;
+    const limits = { ...settings, timeoutMs: timeLimitMs(settings, this.reference?.ms), stop };
+    await connection.limitOnServer(limits);
+    await inspect(session, () => this.usage.before(session));
+    await setQuota(session, quotaBytes || NO_QUOTA);
+    target.spills?.beforeExecution();
+    const startedMs = performance.now();
+    const observed = await this.observe(limits, startedMs);
+    const seconds = Math.round(performance.now() - startedMs) / 1000;
+    const usage = await inspect(session, () => this.usage.after(session));
+    const hasSpilled = observed.ending === 'completed' && (usage?.diskBytes ?? 0) > 0;
+    target.spills?.afterExecution();
+    if (target.log !== undefined && observed.error !== undefined) await sleep(LOG_DELAY_MS);
+    const loggedPanic = target.log?.newPanic();
+    return {
+      quotaBytes,
+      seconds,
+      ...observed,
+      ...usage,
+      ...(hasSpilled && { ending: 'spilled' }),
+      ...(loggedPanic && { loggedPanic }),
+    };
+  }
+
+  /** After a lost connection: kills the query if it still runs, and returns whether it did. */
+  killLeftover(): Promise<boolean> {
+    return this.connection.killConnection();
+  }
+
+  /** Ends the transaction without a commit. */
+  close(): void {
+    this.connection.session.close();
+  }
+
+  private async observe(limits: Limits, startedMs: number): Promise<Observed> {
+    const { sql, tokens } = this.file.query;
+    const checksum = new ResultChecksum();
+    const outcome = await this.connection.run(sql, limits, checksum);
+    if (outcome.kind !== 'response') return { ending: outcome.kind, error: outcome.detail };
+    if (outcome.error === undefined) {
+      this.reference ??= { checksum, ms: performance.now() - startedMs };
+      const result = checksum.comparedWith(this.reference.checksum, isOrdered(tokens));
+      return { ending: 'completed', rows: checksum.rows, result };
+    }
+    const ending = endingOf(outcome.error);
+    const error = shortened(failureText(outcome.error), ERROR_CHARACTERS);
+    if (ending !== 'cancelled' && ending !== 'panicked') return { ending, error };
+    const state = await transactionState(this.connection.session, this.startTs);
+    return { ending, error, session: state === undefined ? 'unusable' : SESSION_STATES[state] };
+  }
+}
+
+const SESSION_STATES = { open: 'usable', ended: 'transaction ended' } as const;
+
+function endingOf(error: SqlError | ConnectionLost): Ending {
+  if (error instanceof ConnectionLost) return 'disconnected';
+  if (error.code === TIME_LIMIT_EXCEEDED) return 'timed out';
+  return quotaEnding(failureText(error), true) ?? 'failed';
+}

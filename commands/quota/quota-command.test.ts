@@ -1,0 +1,213 @@
+/** `wavetank quota` over `mysql://`, with a served cluster in the role of the user's server. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import type { ProfileName } from '../../cluster/shared/profiles.ts';
+import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
+import { MysqlSession } from '../../runner/target/mysql-session.ts';
+import { withPage } from '../../testing/browser.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { startExistingMariaDb } from '../../testing/servers/existing-mariadb.ts';
+import { DataFolder } from '../serve/data-folder.ts';
+import { HURRY_US } from '../serve/hurry.ts';
+import { liveWorld, serve } from '../serve/serve.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'wavetank-quota-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const stops: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const stop of stops.splice(0)) await stop();
+});
+
+const SETUP = `
+  CREATE TABLE digit (d INT PRIMARY KEY);
+  INSERT INTO digit VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);
+  CREATE TABLE visit (id INT PRIMARY KEY, device CHAR(32) NOT NULL);
+  INSERT INTO visit SELECT id, MD5(id) FROM (
+    SELECT a.d + 10 * b.d + 100 * c.d + 1000 * d.d AS id
+    FROM digit a, digit b, digit c, digit d WHERE d.d < 6) ids;`;
+const SORT = 'SELECT device FROM visit ORDER BY device';
+/** MD5(0), a value in the result. */
+const DEVICE = 'cfcd208495d565ef66e7dff9f98764da';
+
+/** A server whose database `test` has the tables of `SETUP`. */
+async function server(bugs: string[] = [], profile: ProfileName = 'v8.5.0') {
+  const data = new DataFolder(expect.unreachable);
+  data.open(folder, '1');
+  const cluster = { seed: '1', tidb: 1, tikv: 1, pd: 1, scaleDenominator: 1, onBroken() {} };
+  const serving = await serve({
+    world: () => liveWorld({ ...cluster, profile, bugs, dataFolder: data.path }),
+    host: '127.0.0.1',
+    port: 0,
+    hurryUs: HURRY_US,
+    account: { user: 'root', password: '', plugin: 'mysql_native_password' },
+    log: (node, line) => data.log(node, line),
+    record: (...file) => data.record(...file),
+    say() {},
+  });
+  const { port } = serving;
+  const session = await MysqlSession.open({
+    host: '127.0.0.1',
+    port,
+    user: 'root',
+    connectTimeout: 0,
+  });
+  stops.push(
+    () => session.close(),
+    () => serving.stop(),
+  );
+  await session.execute(SETUP);
+  const target = `--target=mysql://root@127.0.0.1:${port}/test`;
+  const files = [
+    `--log=${data.path}/tidb-0/tidb.log`,
+    `--tmp-storage-path=${data.path}/tidb-0/tmp-storage`,
+  ];
+  const valuesOf = async (sql: string) => (await session.execute(sql)).rows.flat();
+  return { target, flags: [target, ...files, '--yes'], valuesOf };
+}
+
+function quota(sql: string, ...flags: readonly string[]) {
+  writeFileSync(join(folder, 'query.sql'), sql);
+  return wavetankIn(folder, 'quota', 'query.sql', ...flags);
+}
+
+async function sweep(sql: string, ...flags: readonly string[]) {
+  const { stdout, stderr, exitCode } = await quota(sql, ...flags, '--json');
+  expect(stdout, stderr).not.toBe('');
+  const report: QuotaReport = JSON.parse(stdout);
+  expect(report.exitCode).toBe(exitCode);
+  const executions = report.targets.flatMap((target) => target.executions);
+  const checks = report.targets.flatMap((target) => target.checks);
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name);
+  return { ...report, stdout, executions, checks, invalid };
+}
+
+test('on v8.5.0 the query spills, is cancelled, and passes every check', async () => {
+  const { flags, valuesOf } = await server();
+  const { exitCode, executions, checks, targets, stdout } = await sweep(SORT, ...flags);
+  expect(exitCode).toBe(0);
+  expect(new Set(executions.map(({ ending }) => ending))).toEqual(
+    new Set(['completed', 'spilled', 'cancelled']),
+  );
+  expect(checks.filter(({ examined }) => examined === 0)).toEqual([]);
+  expect(targets[0]?.notExamined).toEqual([]);
+  expect(stdout).not.toContain(DEVICE);
+  expect(await valuesOf('SELECT @@global.tidb_mem_quota_query')).toEqual([String(2 ** 30)]);
+});
+
+test('each target has a column, and v5.5.0-nightly is invalid for its panic', async () => {
+  const targets = [(await server([], 'v5.5.0-nightly')).target, (await server()).target];
+  const sql = `${SORT} /* </script><b> */ LIMIT 100000`;
+  const { exitCode, stdout, stderr } = await quota(sql, ...targets, '--yes', '--no-remedies');
+  expect(exitCode).toBe(1);
+  expect(stderr).toContain('Use a staging server');
+  expect(stdout).toMatch(/│ TiDB v5\.5\.0-nightly +│ TiDB v8\.5\.0 +│/);
+  expect(stdout).toMatch(/│ panicked \(1105\) +│ spilled; result: same +│/);
+  expect(stdout).toContain('not examined: runtime errors in the log: add --log');
+  await withPage(async (page) => {
+    await page.goto(pathToFileURL(join(folder, /^report: (.*)/m.exec(stdout)?.[1] ?? '')).href);
+    expect(await page.locator('#verdict').textContent()).toContain('invalid');
+    expect(await page.locator('figure svg').count()).toBe(2);
+    expect(await page.locator('#query pre').textContent()).toBe(sql);
+  });
+});
+
+test.each([
+  ['mem.sortPartitionLost', 'quota.same-answer'],
+  ['mem.tmpFileKept', 'quota.no-leak'],
+  ['mem.cancelEndsTransaction', 'quota.clean-cancel'],
+  ['mem.quotaDropsConnection', 'quota.clean-cancel'],
+])('the seeded defect %s violates %s', async (bug, check) => {
+  const { invalid } = await sweep(
+    SORT,
+    ...(await server([bug])).flags,
+    '--rounds=1',
+    '--no-remedies',
+  );
+  expect(invalid).toEqual([check]);
+});
+
+test('the seeded defect mem.cancelHangs violates quota.ends, and nothing runs after it', async () => {
+  const { flags } = await server(['mem.cancelHangs']);
+  const limits = ['--from=1KB', '--timeout=1s', '--kill-timeout=200ms'];
+  const { invalid, executions } = await sweep(SORT, ...flags, ...limits);
+  expect(invalid).toEqual(['quota.ends']);
+  expect(executions.map(({ ending }) => ending)).toEqual(['hung']);
+});
+
+test('a remedy is named only if every round completed with it', async () => {
+  const { flags } = await server();
+  const sql = 'SELECT /*+ HASH_AGG() */ device, MAX(device), COUNT(*) FROM visit GROUP BY device';
+  const { targets, executions } = await sweep(sql, ...flags);
+  const tried = executions.filter(({ remedy }) => remedy !== undefined);
+  const failed = tried.filter(({ ending }) => ending === 'cancelled').map(({ remedy }) => remedy);
+  expect(targets[0]?.remedies.map(({ setting }) => setting)).toEqual([
+    'tidb_executor_concurrency=1',
+  ]);
+  expect(failed).toContain('tidb_distsql_scan_concurrency=1');
+});
+
+test('Ctrl-C kills the running statement, and the result is still printed', async () => {
+  const { flags, valuesOf } = await server();
+  const running = () =>
+    valuesOf("SELECT id FROM information_schema.processlist WHERE info LIKE '/* wavetank%'");
+  const endless = 'SELECT COUNT(*) FROM visit a, visit b, visit c WHERE a.id + b.id > c.id';
+  const others = process.listeners('SIGINT');
+  const swept = sweep(endless, ...flags);
+  await vi.waitUntil(async () => (await running()).length > 0, { timeout: 60_000 });
+  for (const listener of process.listeners('SIGINT'))
+    if (!others.includes(listener)) listener('SIGINT');
+  expect(await swept).toMatchObject({
+    exitCode: 3,
+    interrupted: true,
+    executions: [{ ending: 'interrupted' }],
+  });
+  await vi.waitUntil(async () => (await running()).length === 0, { timeout: 60_000 });
+});
+
+test("setup runs in Wavetank's own database, which is dropped, and nothing runs unconfirmed", async () => {
+  const { target, valuesOf } = await server();
+  const setup = 'CREATE TABLE visit (device INT); INSERT INTO visit VALUES (1);';
+  expect(await quota(setup + SORT, target)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('add --yes'),
+  });
+  const outside = await quota(`${setup} DELETE FROM test.visit; ${SORT}`, target, '--yes');
+  expect(outside.stderr).toContain('test is another database');
+  expect(
+    await valuesOf(
+      "SELECT 1 FROM information_schema.statements_summary WHERE query_sample_text LIKE '/* wave%'",
+    ),
+  ).toEqual([]);
+  const { executions } = await sweep(setup + SORT, target, '--yes', '--no-remedies');
+  expect(executions[0]?.rows).toBe(1);
+  expect(await valuesOf('SELECT COUNT(*) FROM test.visit')).toEqual([6000]);
+  expect(await valuesOf('SHOW DATABASES')).not.toContain('wavetank_quota');
+  const misspelt = await quota('SELECT * FROM visits', target, '--yes');
+  expect(misspelt).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(/query\.sql:1: .* 1146 /),
+  });
+});
+
+test('MariaDB is refused, because it has no such quota', async () => {
+  const mariadb = await startExistingMariaDb();
+  stops.push(() => mariadb.stop());
+  const { exitCode, stderr } = await quota(
+    SORT,
+    `--target=mysql://root@127.0.0.1:${mariadb.port}`,
+    '--yes',
+  );
+  expect(exitCode).toBe(2);
+  expect(stderr).toMatch(/is MariaDB [\d.]+, which has no memory quota for a query/);
+});
+
+test('without a target it is an estimate, and gives no advice on settings', async () => {
+  const { exitCode, stdout } = await quota(SETUP + SORT, '--rounds=1');
+  expect(exitCode).toBe(0);
+  expect(stdout).toMatch(/^This is an estimate.*spilled.*cancelled.*valid \(estimate\)/s);
+  expect(stdout).not.toMatch(/tidb_|remed/);
+  expect((await quota(SORT)).stderr).toContain('the simulation has no tables');
+});

@@ -1,0 +1,140 @@
+import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
+import { labelOf, summaryOf } from '../../reports/quota-table.ts';
+import { renderQuotaText } from '../../reports/text/quota-text.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { decodeAtMost, readExactly } from '../../runner/settings/read-text.ts';
+import { SETTINGS } from '../../runner/settings/settings.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { Interrupted } from '../../runner/simulation/interrupted.ts';
+import { readPassword } from '../../runner/target/password.ts';
+import { camelCased, parseFlag } from '../flags/parse-flags.ts';
+import { outOf } from '../flags/resolve.ts';
+import { LongWork } from '../shared/long-work.ts';
+import { printResult } from '../shared/output.ts';
+import { confirm } from './confirm.ts';
+import { isServerFailure } from './connection.ts';
+import { QueryFile } from './guard/query-file.ts';
+import { judgeSweep } from './judge-sweep.ts';
+import type { QuotaFlags } from './quota-options.ts';
+import { composeQuotaReport, saveQuotaReport } from './quota-report.ts';
+import { withSetup } from './setup.ts';
+import { Sweep, type SweepRequest } from './sweep.ts';
+import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settings.ts';
+import { inspectTarget, type Target, targetRequests } from './target.ts';
+
+/** The guards hold a token for each value of an INSERT. */
+const MAX_FILE_BYTES = 4 * 2 ** 20;
+
+/** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
+export async function quotaCommand(name: string, flags: QuotaFlags): Promise<number> {
+  const settings = sweepSettingsOf(flags);
+  // Here these two are not the settings of a run.
+  const { target: _target, tidbVersion: _version, ...others } = flags;
+  const out = await outOf(others);
+  const file = await readQueryFile(name);
+  const startedAt = new Date().toISOString();
+  const isEstimate = flags.target === undefined;
+  const result = await (isEstimate ? estimate : measure)(file, settings, flags);
+  const facts = { isEstimate, file: file.name, sql: file.query.sql, startedAt, ...result };
+  const report = saveQuotaReport(out, composeQuotaReport(facts));
+  printResult(flags, report, (look) => renderQuotaText(report, look));
+  return report.exitCode;
+}
+
+async function readQueryFile(name: string): Promise<QueryFile> {
+  if (name !== '-') return new QueryFile(name, readExactly('quota', name, MAX_FILE_BYTES));
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of process.stdin) {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length > MAX_FILE_BYTES) break;
+  }
+  const text = decodeAtMost('quota', 'standard input', Buffer.concat(chunks), MAX_FILE_BYTES);
+  return new QueryFile('stdin', text);
+}
+
+async function measure(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
+  if (flags.tidbVersion !== undefined) {
+    throw new UsageError('--tidb-version: only for the simulation, not with --target');
+  }
+  const targets: Target[] = [];
+  for (const request of targetRequests(flags, readPassword(flags.passwordFile))) {
+    targets.push(await inspectTarget(request, file));
+  }
+  await confirm(targets, file, flags);
+  return sweepAll(targets, file, settings, flags);
+}
+
+async function estimate(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
+  const given: Readonly<Record<string, unknown>> = { ...flags };
+  const misplaced = ['log', 'tmp-storage-path', 'password-file'].find(
+    (flag) => given[camelCased(flag)] !== undefined,
+  );
+  if (misplaced !== undefined) throw new UsageError(`--${misplaced} works only with --target`);
+  if (file.setup.length === 0) {
+    throw new UsageError(
+      `${file.name}: the simulation has no tables: add --target=mysql://user@host:port/database, ` +
+        'or put CREATE TABLE and INSERT statements before the query',
+    );
+  }
+  const profile = parseFlag('tidb-version', SETTINGS.profile.scalar, flags.tidbVersion);
+  const { withSimulatedTarget } = await import('./simulated-target.ts');
+  // The simulation agrees with real servers on remedies no more often than chance.
+  const withoutRemedies = { ...settings, triesRemedies: false };
+  return withSimulatedTarget(profile ?? DEFAULTS.profile, async (request) =>
+    sweepAll([await inspectTarget(request, file)], file, withoutRemedies, flags),
+  );
+}
+
+/** One target after the other, so that only one statement runs at a time. */
+async function sweepAll(
+  targets: readonly Target[],
+  file: QueryFile,
+  settings: SweepSettings,
+  flags: QuotaFlags,
+) {
+  let running = 'setup';
+  const stopping = 'killing the statement (press Ctrl-C again to exit without waiting)';
+  const work = new LongWork(flags, () => ({ parts: [running], done: 0 }), stopping);
+  const progress: SweepRequest['progress'] = ({ name }, execution) => {
+    running = `${name} · ${labelOf(execution)}`;
+    if ('ending' in execution) work.say(`${running}: ${summaryOf([execution]).ending}`);
+  };
+  const request = { file, settings, stop: work.stop, progress };
+  const sweeps: TargetSweep[] = [];
+  try {
+    for (const target of targets) {
+      running = `${target.name} · setup`;
+      const sweep = new Sweep(target, request);
+      if (sweeps.some(hasHung)) sweep.abortReason = 'not run, because a statement hangs elsewhere';
+      else if (work.stop.aborted) sweep.abortReason = 'interrupted';
+      else await runWithSetup(sweep, sweeps.length === 0);
+      sweeps.push(await judgeSweep(sweep));
+    }
+  } finally {
+    work.end();
+  }
+  return { targets: sweeps, interrupted: work.stop.aborted };
+}
+
+function hasHung({ executions }: TargetSweep): boolean {
+  return executions.some(({ ending }) => ending === 'hung');
+}
+
+/** After the first target an obstacle is only recorded, so that no finding is lost. */
+async function runWithSetup(sweep: Sweep, isFirst: boolean): Promise<void> {
+  const { target, request } = sweep;
+  const { file, settings, stop } = request;
+  const limits = { ...settings, timeoutMs: timeLimitMs(settings), stop };
+  try {
+    await withSetup(target, file.setup, limits, () => sweep.run());
+  } catch (thrown) {
+    const error = isServerFailure(thrown)
+      ? new UsageError(`--target: ${target.name}: ${thrown.message}`)
+      : thrown;
+    const isRecorded = error instanceof Interrupted || (error instanceof UsageError && !isFirst);
+    if (!isRecorded) throw error;
+    sweep.abortReason = error.message;
+  }
+}

@@ -1,0 +1,67 @@
+import type { Command } from 'commander';
+import { formatDuration } from '../../runner/settings/duration.ts';
+import { SETTINGS } from '../../runner/settings/settings.ts';
+import type { OutputFlags } from '../flags/common-flags.ts';
+import type { Texts } from '../flags/parse-flags.ts';
+import type { OutFlags } from '../flags/resolve.ts';
+import { defaultOf, settingOption, withOut, withOutput } from '../flags/setting-options.ts';
+
+export type QuotaFlags = OutputFlags &
+  OutFlags &
+  Texts<'target' | 'passwordFile' | 'log' | 'tmpStoragePath' | 'tidbVersion'> &
+  Texts<'from' | 'upTo' | 'downTo' | 'rounds' | 'timeout' | 'killTimeout'> & {
+    readonly yes?: true;
+    readonly deterministic?: true;
+    readonly remedies: boolean;
+  };
+
+export const QUOTA_DEFAULTS = {
+  rounds: 2,
+  timeoutMs: 600_000,
+  /** Once the query has completed, its time limit is this multiple of its time, or the minimum. */
+  slowdown: 30,
+  minTimeoutMs: 60_000,
+  killTimeoutMs: 30_000,
+} as const;
+
+const HELP = `
+The file, or - for standard input, contains one read-only SELECT. If statements that create and
+fill tables precede it, everything runs in a database of Wavetank's own.
+
+Examples:
+  npx wavetank quota report.sql --target=mysql://app@staging:4000/shop
+  npx wavetank quota report.sql --target=mysql://app@old/shop --target=mysql://app@new/shop --yes
+  npx wavetank quota tables-and-query.sql          an estimate from the simulation`;
+
+const duration = (ms: number): string => formatDuration(ms * 1000);
+
+export function withQuotaOptions(command: Command): Command {
+  const { rounds, timeoutMs, slowdown, minTimeoutMs, killTimeoutMs } = QUOTA_DEFAULTS;
+  const adaptive = `${slowdown} times the first execution, from ${duration(minTimeoutMs)} to ${duration(timeoutMs)}`;
+  command
+    .description('run your query under falling memory quotas, and check that it degrades cleanly')
+    .option('--target <address,…>', 'mysql://user@host:port/database; each one gets a column')
+    .addOption(settingOption(SETTINGS.passwordFile))
+    .option('--yes', 'do not ask for confirmation; required without a terminal')
+    .option('--log <file,…>', 'tidb.log of each target, to check for runtime errors')
+    .option(
+      '--tmp-storage-path <folder,…>',
+      'that folder of each target, to check for leaked files',
+    )
+    .option('--from <size>', "first quota (default: the server's tidb_mem_quota_query)")
+    .option('--up-to <size>', 'if the first quota is too small, double it up to this size')
+    .option('--down-to <size>', 'last quota (default: the second in a row that always fails)')
+    .option('--rounds <n>', `executions under each quota (default: ${rounds})`)
+    .option('--no-remedies', 'try no session variables that may save the query')
+    .option('--deterministic', 'the query has one correct result, despite LIMIT or the like')
+    .option('--timeout <duration>', `time limit of each statement (default: ${adaptive})`)
+    .option(
+      '--kill-timeout <duration>',
+      `a statement that runs this long after KILL hangs (default: ${duration(killTimeoutMs)})`,
+    )
+    .option(
+      '--tidb-version <version>',
+      `without --target: the simulated version (default: ${defaultOf('profile')})`,
+    );
+  return withOutput(withOut(command)).addHelpText('after', HELP);
+}

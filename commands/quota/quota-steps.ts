@@ -1,0 +1,76 @@
+/** Chooses the quotas of a sweep, from the executions so far. */
+import { SERVER_LIMIT_EXCEEDED } from '../../cases/ledger/session-quota.ts';
+import { type Execution, hasResult } from '../../checker/quota/sweep.ts';
+import type { SweepSettings } from './sweep-settings.ts';
+
+const MIN_QUOTA_BYTES = 1024;
+/** Where halving starts on a server that has no quota and reports no memory usage. */
+const DEFAULT_QUOTA_BYTES = 2 ** 30;
+/** Operators spill from 80 % of the quota on, so a quota this far above the peak has no effect. */
+const UNAFFECTED = 1.25;
+/** One failing quota may be chance: a smaller one can make an operator spill in time. */
+const FAILING_STEPS = 2;
+/** A server that only logs never cancels, so the sweep ends at this fraction of the peak. */
+const LOGGED_FRACTION = 1 / 8;
+
+/** The executions under one quota. */
+export type Step = readonly [Execution, ...Execution[]];
+
+type Bounds = Pick<SweepSettings, 'from' | 'upTo' | 'downTo'>;
+
+/** The next larger quota while none has been enough; undefined if it may not rise further. */
+export function nextHigher(steps: readonly Step[], { upTo = 0 }: Bounds): number | undefined {
+  const last = steps.at(-1);
+  if (last === undefined || last.every(hasResult)) return undefined;
+  const { quotaBytes } = last[0];
+  const isServerLimit = last.some(({ error }) => error?.startsWith(`${SERVER_LIMIT_EXCEEDED} `));
+  if (isServerLimit || quotaBytes === 0 || quotaBytes >= upTo) return undefined;
+  return Math.min(2 * quotaBytes, upTo);
+}
+
+/**
+ * The next smaller quota; undefined if the sweep is complete.
+ *
+ * @param steps the first step and those below it
+ */
+export function nextLower(
+  steps: readonly Step[],
+  { from, downTo }: Bounds,
+  onlyLogs: boolean,
+): number | undefined {
+  const [first] = steps;
+  const last = steps.at(-1);
+  if (first === undefined || last === undefined) return undefined;
+  const peak = Math.max(...first.map(({ memoryBytes = 0 }) => memoryBytes));
+  const unlimited = 2 ** Math.ceil(Math.log2(Math.max(4 * peak, DEFAULT_QUOTA_BYTES)));
+  let quota = Math.floor((last[0].quotaBytes || unlimited) / 2);
+  const least = downTo ?? Math.max(MIN_QUOTA_BYTES, onlyLogs ? peak * LOGGED_FRACTION : 0);
+  const isUnaffected = first.every(({ ending }) => ending === 'completed') && peak > 0;
+  if (from === undefined && isUnaffected) {
+    while (quota / 2 >= Math.max(UNAFFECTED * peak, least)) quota = Math.floor(quota / 2);
+  }
+  if (quota < least) return undefined;
+  if (downTo !== undefined) return quota;
+  const failing = steps.slice(-FAILING_STEPS).filter((step) => !step.some(hasResult));
+  return failing.length === FAILING_STEPS || !first.some(hasResult) ? undefined : quota;
+}
+
+/** The smallest quota at and above which every execution completed. */
+export function sufficientQuota(steps: readonly Step[]): number | undefined {
+  const failed = steps.filter((step) => !step.every(hasResult)).map(quotaOf);
+  const largestFailed = failed.includes(0) ? Infinity : Math.max(0, ...failed);
+  const sufficient = steps.map(quotaOf).filter((quota) => quota > largestFailed);
+  return sufficient.length === 0 ? undefined : Math.min(...sufficient);
+}
+
+/** The largest quota under which no execution completed: a success there is not chance. */
+export function quotaForRemedies(steps: readonly Step[]): number | undefined {
+  const cancelled = steps.filter((step) =>
+    step.every(({ ending }) => ending === 'cancelled' || ending === 'panicked'),
+  );
+  return cancelled.length === 0 ? undefined : Math.max(...cancelled.map(quotaOf));
+}
+
+function quotaOf([{ quotaBytes }]: Step): number {
+  return quotaBytes;
+}

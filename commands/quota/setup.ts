@@ -1,0 +1,65 @@
+import { failureText } from '../../cases/responses.ts';
+import { UsageError } from '../../runner/settings/usage-error.ts';
+import { Interrupted } from '../../runner/simulation/interrupted.ts';
+import { withMarks } from '../../runner/target/table-marks.ts';
+import { TestDatabase } from '../../runner/target/test-database.ts';
+import { warn } from '../shared/output.ts';
+import { Connection, type Limits } from './connection.ts';
+import type { Statement } from './guard/query-file.ts';
+import type { Target } from './target.ts';
+
+/** The error of the simulation for SQL that it lacks. */
+const NOT_SIMULATED = /^1235 /;
+
+/** Runs the setup statements in Wavetank's own database, then `work`, and drops the tables. */
+export async function withSetup<T>(
+  target: Target,
+  setup: readonly Statement[],
+  limits: Limits,
+  work: () => Promise<T>,
+): Promise<T> {
+  const { source, database: name } = target;
+  if (setup.length === 0 || name === undefined) return work();
+  let database: TestDatabase | undefined;
+  try {
+    const session = await source.connect();
+    database = await TestDatabase.acquire(source, session, name);
+    await database.dropTables(session);
+    session.close();
+    const marked = setup.map((statement) => ({
+      ...statement,
+      sql: withMarks(statement.sql, name),
+    }));
+    const connection = await Connection.open(target.options);
+    await connection.session.execute('SET SESSION autocommit = 1');
+    await runAll(target, connection, marked, limits).finally(() => connection.session.close());
+    return await work();
+  } finally {
+    const isClean = (await database?.release('everything')) ?? true;
+    if (!isClean) warn(`could not remove database ${name} from ${target.name}: drop it yourself`);
+    source.close();
+  }
+}
+
+/** Throws a `UsageError` for the first statement that does not succeed. */
+export async function runAll(
+  target: Target,
+  connection: Connection,
+  statements: readonly Statement[],
+  limits: Limits,
+): Promise<void> {
+  for (const statement of statements) {
+    const outcome = await connection.run(statement.sql, limits);
+    if (outcome.kind === 'interrupted')
+      throw new Interrupted(`interrupted in the setup: ${outcome.detail}`);
+    if (outcome.kind !== 'response') throw failureOf(target, statement, outcome.detail);
+    if (outcome.error !== undefined) throw failureOf(target, statement, failureText(outcome.error));
+  }
+}
+
+/** A statement of the file that cannot run on a target, whatever its quota. */
+export function failureOf(target: Target, { place }: Statement, error: string): UsageError {
+  const isLacking = target.isSimulated === true && NOT_SIMULATED.test(error);
+  const remedy = isLacking ? ': add --target=mysql://… to use a real TiDB' : '';
+  return new UsageError(`${place}: failed on ${target.name}: ${error}${remedy}`);
+}

@@ -1,0 +1,40 @@
+import { randomUUID } from 'node:crypto';
+import type { ProfileName } from '../../cluster/shared/profiles.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import { liveWorld, serve } from '../serve/serve.ts';
+import { SERVE_DEFAULTS } from '../serve/serve-options.ts';
+import type { TargetRequest } from './target.ts';
+
+/** Only one session works, so no statement has to wait for wall time to pass. */
+const FAST_FORWARD_US = 3600 * SECOND_US;
+
+/** Serves a simulated cluster on a private port during `work`, so that one code sweeps both. */
+export async function withSimulatedTarget<T>(
+  profile: ProfileName,
+  work: (target: TargetRequest) => Promise<T>,
+): Promise<T> {
+  const { host, user, plugin, scaleDenominator } = SERVE_DEFAULTS;
+  const password = randomUUID();
+  const nodes = { tidb: 1, tikv: 3, pd: 1 };
+  const serving = await serve({
+    world: () =>
+      liveWorld({ seed: '1', ...nodes, profile, scaleDenominator, bugs: [], onBroken() {} }),
+    host,
+    port: 0,
+    account: { user, password, plugin },
+    hurryUs: FAST_FORWARD_US,
+    log() {},
+    say() {},
+    record() {},
+  });
+  const address = { user, servers: [{ host, port: serving.port }], tls: 'off' } as const;
+  const failed = serving.ended.then(() => new Promise<never>(() => {}));
+  try {
+    return await Promise.race([
+      work({ name: 'simulation', address, password, isSimulated: true }),
+      failed,
+    ]);
+  } finally {
+    await serving.stop();
+  }
+}

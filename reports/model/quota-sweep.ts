@@ -1,0 +1,50 @@
+import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
+import type { Execution } from '../../checker/quota/sweep.ts';
+
+/** The result of `wavetank quota`. */
+export interface QuotaReport {
+  /** Name and version of this format. */
+  readonly schema: 'wavetank.quota/1';
+  /** The worst verdict of all targets. */
+  readonly verdict: VerdictKind;
+  /** The exit code of the process. */
+  readonly exitCode: number;
+  /** Reason for the verdict, in one sentence. */
+  readonly cause: string;
+  /** Whether it ran on the simulation, whose figures are only an estimate. */
+  readonly isEstimate: boolean;
+  /** Whether the user interrupted it. */
+  readonly interrupted: boolean;
+  /** The file with the query. */
+  readonly file: string;
+  /** The query. */
+  readonly sql: string;
+  /** When it started, in ISO 8601. */
+  readonly startedAt: string;
+  /** One sweep for each server. */
+  readonly targets: readonly TargetSweep[];
+  /** The rule of each check, by name. */
+  readonly rules: Readonly<Record<string, string>>;
+  /** Path of the HTML page; empty if it could not be written. */
+  readonly report: string;
+}
+
+/** The sweep of one server. */
+export interface TargetSweep {
+  /** Its host and port, or `simulation`. */
+  readonly server: string;
+  /** Its product and version, such as `TiDB v8.5.0`. */
+  readonly version: string;
+  /** The worst verdict of its checks. */
+  readonly verdict: VerdictKind;
+  /** Every execution of the query, in order. */
+  readonly executions: readonly Execution[];
+  /** The smallest quota at and above which every execution completed; absent if none did. */
+  readonly sufficientQuotaBytes?: number;
+  /** The remedies under which every execution completed, at a quota where the query had failed. */
+  readonly remedies: readonly { readonly setting: string; readonly quotaBytes: number }[];
+  /** The results of its checks. */
+  readonly checks: readonly CheckResult[];
+  /** Each kind of evidence that could not be examined, with the reason. */
+  readonly notExamined: readonly string[];
+}

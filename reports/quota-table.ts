@@ -1,0 +1,137 @@
+/** The table and the conclusions of `wavetank quota`, for the terminal and the page. */
+import type { Comparison, Execution } from '../checker/quota/sweep.ts';
+import { groupBy } from './group-by.ts';
+import type { QuotaReport, TargetSweep } from './model/quota-sweep.ts';
+import { span } from './virtual-time.ts';
+import { bytes, counted } from './wording.ts';
+
+export const ESTIMATE_NOTICE =
+  'This is an estimate from the simulation. A real server may need another quota, and may spill, ' +
+  'hang or fail where the simulation does not. Add --target=mysql://… to measure one.';
+
+export function verdictLabel({ verdict, isEstimate }: QuotaReport): string {
+  return isEstimate ? `${verdict} (estimate)` : verdict;
+}
+
+/** One quota, with or without a remedy. */
+export interface QuotaRow {
+  readonly quotaBytes: number;
+  readonly remedy?: string;
+  /** The executions on each target. */
+  readonly cells: readonly (readonly Execution[])[];
+}
+
+/** From the largest quota down. A remedy has a row only if it worked, or revealed a problem. */
+export function quotaRows(targets: readonly TargetSweep[]): QuotaRow[] {
+  const isShown = (execution: Execution, { remedies }: TargetSweep): boolean =>
+    execution.remedy === undefined ||
+    remedies.some(({ setting }) => setting === execution.remedy) ||
+    execution.result === 'different' ||
+    !['completed', 'spilled', 'cancelled', 'panicked'].includes(execution.ending) ||
+    (execution.ending === 'cancelled' && remarksOn([execution]).length > 0);
+  const keyOf = ({ quotaBytes, remedy }: Execution): string => `${quotaBytes} ${remedy}`;
+  const shown = targets.flatMap((target) =>
+    target.executions.filter((one) => isShown(one, target)),
+  );
+  const rows = [...groupBy(shown, keyOf)].map(([key, [first]]): QuotaRow => {
+    const { quotaBytes = 0, remedy } = first ?? {};
+    const cells = targets.map(({ executions }) => executions.filter((one) => keyOf(one) === key));
+    return { quotaBytes, ...(remedy && { remedy }), cells };
+  });
+  const rank = ({ quotaBytes }: QuotaRow): number => quotaBytes || Number.MAX_SAFE_INTEGER;
+  const isRemedy = ({ remedy }: QuotaRow): number => Number(remedy !== undefined);
+  return rows.sort((a, b) => isRemedy(a) - isRemedy(b) || rank(b) - rank(a));
+}
+
+/** `16 MiB`, or `16 MiB with tidb_executor_concurrency=1`. */
+export function labelOf({ quotaBytes, remedy }: Pick<Execution, 'quotaBytes' | 'remedy'>): string {
+  const quota = quotaBytes > 0 ? bytes(quotaBytes) : 'no quota';
+  return remedy === undefined ? quota : `${quota} with ${remedy}`;
+}
+
+const RESULTS: Readonly<Record<Comparison, string>> = {
+  reference: 'reference',
+  same: 'same',
+  reordered: 'same rows, reordered',
+  approximate: 'nearly the same',
+  different: 'different',
+};
+/** The worst comparison of a row is shown. */
+const WORST_FIRST: readonly Comparison[] = [
+  'different',
+  'approximate',
+  'reference',
+  'reordered',
+  'same',
+];
+
+/** The cells of the executions under one quota. Figures are the largest of any round. */
+export function summaryOf(executions: readonly Execution[]) {
+  const endings = [...groupBy(executions, endingOf)].map(([ending, { length }]) =>
+    length === executions.length ? ending : `${length}× ${ending}`,
+  );
+  const memory = peakOf(executions, 'memoryBytes');
+  const disk = peakOf(executions, 'diskBytes');
+  const result = WORST_FIRST.find((kind) => executions.some(({ result }) => result === kind));
+  const seconds = peakOf(executions, 'seconds');
+  return {
+    ending: [...endings, ...remarksOn(executions)].join(', '),
+    memory: memory === undefined ? '' : bytes(memory),
+    disk: disk ? bytes(disk) : '',
+    time: seconds === undefined ? '' : span(Math.max(seconds, 0.001) * 1e6),
+    result: result === undefined ? '' : RESULTS[result],
+  };
+}
+
+export function peakOf(
+  executions: readonly Execution[],
+  figure: 'memoryBytes' | 'diskBytes' | 'seconds',
+): number | undefined {
+  const values = executions.flatMap((execution) => execution[figure] ?? []);
+  return values.length === 0 ? undefined : Math.max(...values);
+}
+
+function endingOf({ ending, error = '' }: Execution): string {
+  const [code] = (ending !== 'disconnected' && /^\d+/.exec(error)) || [];
+  return code === undefined ? ending : `${ending} (${code})`;
+}
+
+function remarksOn(executions: readonly Execution[]): string[] {
+  const files = executions.reduce((sum, { leakedFiles = 0 }) => sum + leakedFiles, 0);
+  const logged = executions.some(({ loggedPanic, ending }) => loggedPanic && ending !== 'panicked');
+  const lost = executions.some(({ session = 'usable' }) => session !== 'usable');
+  return [
+    logged && 'panic in the log',
+    lost && 'transaction lost',
+    files > 0 && `${counted(files, 'file')} left`,
+  ].filter((remark) => remark !== false);
+}
+
+/** The answer to "which quota does it need, and what helps?", in sentences. */
+export function conclusionsOf(target: TargetSweep): string[] {
+  const { executions, sufficientQuotaBytes: sufficient, remedies } = target;
+  const plain = executions.filter(({ remedy }) => remedy === undefined);
+  const largest = (...endings: readonly string[]): number =>
+    Math.max(
+      0,
+      ...plain.filter((one) => endings.includes(one.ending)).map((one) => one.quotaBytes),
+    );
+  const rows = executions.find(({ result }) => result === 'reference')?.rows;
+  const spilled = largest('spilled');
+  const cancelled = largest('cancelled', 'panicked');
+  const tried = new Set(executions.flatMap(({ remedy }) => remedy ?? [])).size;
+  const returns = rows === undefined ? '' : ` It returns ${counted(rows, 'row')}.`;
+  const needsMore = sufficient === undefined && cancelled > 0;
+  return [
+    sufficient !== undefined &&
+      `The query completed in every round with a quota of ${bytes(sufficient)} or more.${returns}`,
+    needsMore &&
+      `No quota that was tried is enough: add --up-to=${bytes(8 * cancelled).replace(' ', '')} to try larger ones.`,
+    spilled > 0 && `It first spilled to disk at ${bytes(spilled)}.`,
+    cancelled > 0 && `It first ran out of memory at ${bytes(cancelled)}.`,
+    ...remedies.map(
+      ({ setting, quotaBytes }) => `With ${setting}, ${bytes(quotaBytes)} was enough.`,
+    ),
+    tried > 0 && remedies.length === 0 && `No remedy helped (${tried} tried).`,
+  ].filter((sentence) => sentence !== false);
+}

@@ -1,0 +1,86 @@
+import { checkCounts, isNotExercised, whyNotExercised } from '../check-counts.ts';
+import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
+import {
+  conclusionsOf,
+  ESTIMATE_NOTICE,
+  labelOf,
+  quotaRows,
+  summaryOf,
+  verdictLabel,
+} from '../quota-table.ts';
+import { failedLines, nameOfLine, signed, VERDICT_SIGN } from '../wording.ts';
+import { framed } from './framed.ts';
+import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
+import { wrap } from './wrap.ts';
+
+/** The table of quotas, the conclusions and findings of each target, and the verdict. */
+export function renderQuotaText(report: QuotaReport, options: TextOptions): string {
+  const { verdict, targets, isEstimate } = report;
+  const last = [
+    painted(options, verdict, signed(verdict, verdictLabel(report))),
+    wrap(oneLine(report.cause)),
+    report.report !== '' && `report: ${report.report}`,
+  ];
+  const parts = [
+    isEstimate && wrap(ESTIMATE_NOTICE),
+    table(report),
+    ...targets.map((target) => findings(target, options)),
+    joined(last),
+  ];
+  return `${joined(parts, '\n\n')}\n`;
+}
+
+function table({ targets, isEstimate }: QuotaReport): string {
+  const rows = quotaRows(targets);
+  if (rows.length === 0) return '';
+  const labels = rows.map((row) => labelOf(row).replace(' with ', ' with\n'));
+  if (targets.length === 1) {
+    // The time that a simulation takes says nothing about a server.
+    const ifMeasured = (cell: string): string[] => (isEstimate ? [] : [cell]);
+    const body = rows.map(({ cells: [executions = []] }, i) => {
+      const { ending, memory, disk, time, result } = summaryOf(executions);
+      return [
+        labels[i] ?? '',
+        ending.replaceAll(', ', '\n'),
+        memory,
+        disk,
+        ...ifMeasured(time),
+        result,
+      ];
+    });
+    return framed(['quota', 'ending', 'memory', 'disk', ...ifMeasured('time'), 'result'], body);
+  }
+  const body = rows.map(({ cells }, i) => [
+    labels[i] ?? '',
+    ...cells.map(summaryOf).map(({ ending, memory, disk, result }) => {
+      const figures = joined([memory, disk && `disk ${disk}`], ', ');
+      return joined([
+        joined([ending, result && `result: ${result}`], '; '),
+        figures && `  ${figures}`,
+      ]);
+    }),
+  ]);
+  const head = targets.map(({ version, server }) => `${oneLine(version)}\n${oneLine(server)}`);
+  return framed(['quota', ...head], body);
+}
+
+function findings(target: TargetSweep, options: TextOptions): string {
+  const { version, server, checks, notExamined } = target;
+  const failed = failedLines(checks).map((line) => {
+    const sign = painted(options, line.verdict, VERDICT_SIGN[line.verdict]);
+    return `${sign} ${nameOfLine(line)}: ${oneLine(line.cause)}`;
+  });
+  const isRepeated = (note = ''): boolean => notExamined.some((text) => text.endsWith(note));
+  const unexercised = checks
+    .filter((check) => isNotExercised(check) && !isRepeated(whyNotExercised(check)))
+    .map((check) => `not exercised: ${check.name}: ${oneLine(whyNotExercised(check))}`);
+  const lines = [
+    ...conclusionsOf(target),
+    `checks: ${checkCounts(checks)}`,
+    ...failed,
+    ...unexercised,
+    ...notExamined.map((text) => `not examined: ${oneLine(text)}`),
+  ];
+  const title = painted(options, 'plain', oneLine(`${version}, ${server}`));
+  return joined([title, wrap(lines.map((line) => `  ${line}`).join('\n'))]);
+}
