@@ -101,7 +101,8 @@ function labelOf({ event, part }: SequenceRow): JSX.Element {
   const text = event.text.slice(isNamed ? transaction?.length : 0);
   const response = isArrow(event) && part !== 'request' ? event.response : undefined;
   // The first word is enough to tell which request a response belongs to.
-  const request = part === 'response' ? (text.trim().split(/\s/)[0] ?? '') : short(text);
+  const isAbbreviated = part === 'response' && !event.violating;
+  const request = isAbbreviated ? (text.trim().split(/\s/)[0] ?? '') : short(text);
   return (
     <>
       <span class={request.length <= BRIEF ? 'text brief' : 'text'}>{request}</span>

@@ -17,6 +17,11 @@ export function Pictures(run: Run): JSX.Element {
   const { chain } = checks.find(({ name }) => name === headline?.violated) ?? {};
   const culprit = memory?.worst?.isCulprit === true ? memory.worst : undefined;
   const hasSteps = (retraced?.steps.length ?? 0) > 0;
+  const diagram = sequence && run.rows.length > 0 && (
+    <SequenceDiagram {...run} sequence={sequence} />
+  );
+  // If a cause was traced from a symptom, the diagram shows the cause and the rows the symptom.
+  const isTraced = headline?.symptom !== undefined && culprit === undefined;
   return (
     <>
       {wait.length > 0 && (
@@ -27,7 +32,8 @@ export function Pictures(run: Run): JSX.Element {
           nowUs={first?.atUs}
         />
       )}
-      {rows && <RowDifferences {...rows} sql={statement?.sql} />}
+      {isTraced && diagram}
+      {rows && <RowDifferences {...rows} sql={isTraced ? undefined : statement?.sql} />}
       {!rows && chain && <AccountEntries {...chain} />}
       {culprit && (
         <MemoryCloseUp
@@ -37,7 +43,7 @@ export function Pictures(run: Run): JSX.Element {
           isCompared={rows !== undefined}
         />
       )}
-      {sequence && run.rows.length > 0 && <SequenceDiagram {...run} sequence={sequence} />}
+      {!isTraced && diagram}
       {first?.scene && <Leaders {...run} scene={first.scene} atUs={first.atUs} />}
       <Statements {...run} />
       {!sequence && !first?.scene && !culprit && !hasSteps && <Operations {...run} />}
