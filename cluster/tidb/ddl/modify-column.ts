@@ -2,10 +2,12 @@
  * MODIFY COLUMN and CHANGE COLUMN: which changes are allowed, and how values are converted. Source:
  * TiDB `ddl/modify_column.go`, `types/field_type.go`.
  */
+
 import { trimEnd } from '../../shared/collations/sort-key.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Stored } from '../../shared/key.ts';
 import { isDated, isTemporal, toText } from '../executor/expression/coerce.ts';
+import { localType, nowFor, toSessionZone } from '../executor/expression/dates/zoned.ts';
 import { fromStored, toStored } from '../executor/expression/value.ts';
 import { applySqlMode } from '../executor/write/assign.ts';
 import { type ConversionIssue, convert } from '../executor/write/fit.ts';
@@ -138,20 +140,28 @@ export function converterOf(
   applySqlMode(ctx, false);
   return (stored) => {
     if (stored === null && !next.nullable) {
+      if (to.utc === true && from.utc !== true) return nowFor(to, ctx);
       throw new SqlError(1265, `Data truncated for column '${next.name}' at row 1`);
     }
     if (isKept) return typeof stored === 'string' && to.name === 'CHAR' ? trimEnd(stored) : stored;
-    const value = fromStored(stored, from);
+    const value = toSessionZone(fromStored(stored, from), from, session.settings.zone);
     if (value === null) return null;
     const issues: ConversionIssue[] = [];
-    const converted = convert(value, from, to, ctx, issues);
+    const converted = convert(value, localType(from), to, ctx, issues);
     for (const issue of issues) {
-      const isCut = issue.kind === 'too-long' || issue.kind === 'cut';
-      const cut = `Data truncated for column '${old.name}', value is '${toText(value, from)}'`;
-      const { code, message } = isCut ? { code: 1265, message: cut } : issue;
+      const { code, message } = reworded(issue, old.name, toText(value, from), to);
       if (ctx.strict && issue.harmless !== true) throw new SqlError(code, message);
       ctx.warn(code, message);
     }
     return toStored(converted, to);
   };
+}
+
+function reworded(issue: ConversionIssue, column: string, value: string, { name }: SqlType) {
+  if (issue.kind === 'too-long' || issue.kind === 'cut') {
+    return { code: 1265, message: `Data truncated for column '${column}', value is '${value}'` };
+  }
+  if (issue.kind !== 'out-of-range' || name !== 'YEAR') return issue;
+  const message = `Out of range value for column '${column}', the value is '${value}'`;
+  return { code: 1264, message };
 }

@@ -32,7 +32,7 @@ export function unary(build: (arg: Compiled) => Compiled): FunctionTable[string]
   return [1, 1, ([arg]) => build(arg as Compiled)];
 }
 
-function isBinary({ bytes, name }: SqlType): boolean {
+export function isBinary({ bytes, name }: SqlType): boolean {
   return bytes === true || name === 'BIT';
 }
 

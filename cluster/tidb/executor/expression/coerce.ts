@@ -30,7 +30,7 @@ import {
 import { localType, toSessionZone, toStoredZone } from './dates/zoned.ts';
 import { decimal, decimalToBigInt, formatDecimal, parseDecimal, rescale } from './decimal.ts';
 import { fromJson, toDocument } from './json/json-conversion.ts';
-import { storedJson } from './json/json-document.ts';
+import { jsonText, storedJson } from './json/json-document.ts';
 import { castReal, type Value, valueText } from './value.ts';
 
 export type NotNull = Exclude<Value, null>;
@@ -170,7 +170,7 @@ function parseInSessionZone(text: string, ctx: StatementContext): number | bigin
 /** Converts to a DATETIME; null, with a warning, if the value is invalid. */
 export function toDatetime(value: NotNull, type: SqlType, ctx: StatementContext): Datetime | null {
   if (isDated(type)) return value as number | bigint;
-  if (type.json === true) return toDatetime(...fromJson(value as string), ctx);
+  if (type.json === true) return temporalOfJson(value as string, 'datetime', toDatetime, ctx);
   if (type.kind === 'time') {
     return datetimeUs(splitDatetime(ctx.nowUs).days, Number(value));
   }
@@ -214,13 +214,26 @@ export function dateInError(text: string): string {
  */
 export function toTime(value: NotNull, type: SqlType, ctx: StatementContext): number | null {
   if (type.kind === 'time') return Number(value);
-  if (type.json === true) return toTime(...fromJson(value as string), ctx);
+  if (type.json === true) return temporalOfJson(value as string, 'time', toTime, ctx);
   if (isDated(type)) return splitDatetime(value as number).us;
   const text = toText(value, type);
   const isDatetime = typeof value !== 'string' && Number(text) >= 1e10;
   const { us = null, whole } = parseTime(isDatetime ? datetimeDigits(text) : text);
   if (!whole) warnOrThrow(ctx, 1292, `Truncated incorrect time value: '${text}'`);
   return whole || typeof value === 'string' ? us : null;
+}
+
+/** Unlike an SQL number, a JSON number is never read as a date or a time. */
+function temporalOfJson<T>(
+  stored: string,
+  target: string,
+  convert: (value: NotNull, type: SqlType, ctx: StatementContext) => T,
+  ctx: StatementContext,
+): T | null {
+  const [value, type] = fromJson(stored);
+  if (type.kind === 'string') return convert(value, type, ctx);
+  warnTruncated(ctx, target, jsonText(stored));
+  return null;
 }
 
 /** Whether a value counts as true; NULL stays NULL. */

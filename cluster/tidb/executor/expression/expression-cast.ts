@@ -91,6 +91,7 @@ export function ofConnection(given: Compiled, session: SessionView): Compiled {
 /** `text COLLATE name`. Throws 1235, 1253, 1273. */
 export function collate(text: Compiled, name: string, version: ProfileName): Compiled {
   const { type } = text;
+  if (type.json === true) return collate(castTo(text, TEXT), name, version);
   const own = charsetName(derivationOf(type).collation);
   const { name: collation, charset } = collationOf(name, version);
   checkCharset(charset);

@@ -6,6 +6,7 @@ import { notSimulated } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/profiles.ts';
 import {
   BIGINT,
+  BYTES,
   Coercibility,
   DATE,
   DATETIME,
@@ -17,8 +18,8 @@ import {
 import type { Trim } from '../../sql/ast/ast.ts';
 import { missingFunction } from '../../sql/not-simulated.ts';
 import type { Compiled, Evaluate, SessionView, StatementContext } from '../context.ts';
-import { type FunctionTable, of, unary, wrongCount } from './call.ts';
-import { toDatetime, toInteger, toText, truth } from './coerce.ts';
+import { type FunctionTable, isBinary, of, unary, wrongCount } from './call.ts';
+import { toBytes, toDatetime, toInteger, toText, truth } from './coerce.ts';
 import { derivationOf, inOneCollation, literalIn, withDerivedCollation } from './collation.ts';
 import { comparer, comparison, withComparisonType } from './comparison.ts';
 import { DATE_FUNCTIONS } from './dates/date-functions.ts';
@@ -175,15 +176,17 @@ function normalizedDate(arg: Compiled, type: SqlType): Compiled {
 
 function concatWithSeparator(args: readonly Compiled[]): Compiled {
   const [separator, ...rest] = args as readonly [Compiled, ...Compiled[]];
-  return computed(TEXT, args, (ctx, chunk, row) => {
+  const binary = args.some(({ type }) => isBinary(type));
+  const read = binary ? toBytes : toText;
+  return computed(binary ? BYTES : TEXT, args, (ctx, chunk, row) => {
     const between = separator.evaluate(ctx, chunk, row);
     if (between === null) return null;
     const strings: string[] = [];
     for (const part of rest) {
       const value = part.evaluate(ctx, chunk, row);
-      if (value !== null) strings.push(toText(value, part.type));
+      if (value !== null) strings.push(read(value, part.type));
     }
-    return strings.join(toText(between, separator.type));
+    return strings.join(read(between, separator.type));
   });
 }
 

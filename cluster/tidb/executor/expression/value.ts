@@ -78,7 +78,7 @@ function realOf(value: number | bigint, { name }: SqlType): number {
   if (name !== 'FLOAT') return Number(value);
   const real = Math.fround(Number(value));
   if (!Number.isFinite(real)) return Number(value);
-  for (let digits = 1; digits < 9; digits++) {
+  for (let digits = 1; digits <= 9; digits++) {
     const short = Number(real.toPrecision(digits));
     if (Math.fround(short) === real) return short;
   }

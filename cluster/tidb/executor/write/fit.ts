@@ -2,12 +2,13 @@ import { trimEnd } from '../../../shared/collations/sort-key.ts';
 import { toInt } from '../../../shared/datum.ts';
 import { notSimulated } from '../../../shared/errors.ts';
 import { memberOf } from '../../schema/catalog-keys.ts';
-import { integerRange, type SqlType, typeText } from '../../schema/catalog-type.ts';
+import { integerRange, type SqlType, TEXT, typeText } from '../../schema/catalog-type.ts';
 import type { StatementContext } from '../context.ts';
 import { bytesNumber, decodeBytes, encodeBytes, readUtf8 } from '../expression/bytes.ts';
 import {
   cast,
   expandYear,
+  isTemporal,
   type NotNull,
   NUMBER_PREFIX,
   toBytes,
@@ -55,7 +56,10 @@ type Fit = (
 export const convert: Fit = (value, from, type, ctx, issues) => {
   if (type.json === true) return fitJson(value, from);
   if (from.json === true && type.kind !== 'string') {
-    return convert(...fromJson(value as string), type, ctx, issues);
+    const [scalar, scalarType] = fromJson(value as string);
+    const asText = isTemporal(type) && scalarType.kind !== 'string';
+    if (asText) return convert(valueText(value, from), TEXT, type, ctx, issues);
+    return convert(scalar, scalarType, type, ctx, issues);
   }
   if (type.name === 'BIT') return fitBits(value, from, type, ctx, issues);
   if (type.kind === 'int') return fitInteger(value, from, type, ctx, issues);
@@ -188,13 +192,9 @@ function fitString(
   type: SqlType,
   issues: ConversionIssue[],
 ): string {
-  const given = valueText(value, from);
+  const given = from.name === 'BIT' ? String(value) : valueText(value, from);
   if (type.bytes === true)
-    return fitBytes(
-      from.name === 'BIT' || from.bytes === true ? given : encodeBytes(given),
-      type,
-      issues,
-    );
+    return fitBytes(from.bytes === true ? given : encodeBytes(given), type, issues);
   const { text, whole } = from.bytes === true ? readUtf8(given) : { text: given, whole: true };
   if (!whole) {
     const wrong = given.charCodeAt(encodeBytes(text).length);

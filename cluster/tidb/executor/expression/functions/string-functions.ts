@@ -6,7 +6,7 @@ import type { Trim } from '../../../sql/ast/ast.ts';
 import { missingFunction } from '../../../sql/not-simulated.ts';
 import type { Compiled, SessionView, StatementContext } from '../../context.ts';
 import { bytesNumber, decodeBytes, encodeBytes, fromHex, toHex } from '../bytes.ts';
-import { type Build, type FunctionTable, of, unary } from '../call.ts';
+import { type Build, type FunctionTable, isBinary, of, unary } from '../call.ts';
 import { toBytes, toDecimal, toInteger, toText, warnOrThrow } from '../coerce.ts';
 import { comparisonCollation, ignoresCase } from '../collation.ts';
 import { compareStrings } from '../compare.ts';
@@ -20,6 +20,12 @@ import { base64, fromBase64 } from './base64.ts';
 const BLANK = constant(TEXT, () => ' ');
 const firstByte = of(['bytes'], BIGINT, (a) => (a === '' ? 0 : a.charCodeAt(0)));
 const firstCharacter = of(['text'], BIGINT, ordinal);
+const octalBits = of(['whole'], TEXT, (a) => a.toString(8));
+const convertText = of(['text', 'count', 'count'], TEXT, convert);
+const convertBits = of(['whole', 'count', 'count'], TEXT, (bits, from, to) => {
+  const digits = convert(String(bits), 10, from);
+  return digits === null ? null : convert(digits, from, to);
+});
 
 /** String functions. Positions and lengths count characters. */
 export const STRING_FUNCTIONS: FunctionTable = {
@@ -29,7 +35,7 @@ export const STRING_FUNCTIONS: FunctionTable = {
   CHAR_LENGTH: [1, 1, of(['text'], BIGINT, (a) => [...a].length)],
   CHARACTER_LENGTH: [1, 1, of(['text'], BIGINT, (a) => [...a].length)],
   CONCAT: [1, 255, of(['text'], TEXT, (...strings: string[]) => strings.join(''))],
-  CONV: [3, 3, of(['text', 'count', 'count'], TEXT, convert)],
+  CONV: [3, 3, forBits(convertBits, convertText)],
   ELT: [2, 255, elt],
   FIND_IN_SET: [2, 2, collated('find_in_set', findInSet)],
   FORMAT: [2, 3, grouped],
@@ -44,7 +50,7 @@ export const STRING_FUNCTIONS: FunctionTable = {
   LOWER: [1, 1, inCase((a) => a.toLowerCase())],
   LPAD: [3, 3, (args) => padString(args, true)],
   LTRIM: [1, 1, of(['text'], TEXT, (a) => trimString(a, ' ', 'LEADING'))],
-  OCT: [1, 1, of(['text'], TEXT, octal)],
+  OCT: [1, 1, forBits(octalBits, of(['text'], TEXT, octal))],
   OCTET_LENGTH: [1, 1, of(['bytes'], BIGINT, (a) => a.length)],
   ORD: unary((arg) => (arg.type.bytes === true ? firstByte : firstCharacter)([arg])),
   QUOTE: unary(quote),
@@ -149,6 +155,11 @@ function substringIndex(text: string, separator: string, count: number): string 
   return (count > 0 ? parts.slice(0, count) : parts.slice(count)).join(separator);
 }
 
+/** Chooses by the first argument, for functions that read a BIT as a number and not as bytes. */
+function forBits(ofBits: ReturnType<typeof of>, ofText: ReturnType<typeof of>): Build {
+  return (args) => (args[0]?.type.name === 'BIT' ? ofBits : ofText)(args);
+}
+
 /** OCT of a string's integer prefix, clamped to 64 bits. */
 function octal(text: string): string {
   const whole = BigInt(/^\s*-?\d+/.exec(text)?.[0] ?? 0);
@@ -187,11 +198,13 @@ function convert(text: string, from: number, to: number): string | null {
 function elt(args: readonly Compiled[]): Compiled {
   const [number, ...strings] = args as [Compiled, ...Compiled[]];
   const types = strings.map((text) => text.type);
-  return computed(withNumbers(TEXT, types), args, (ctx, chunk, row) => {
+  const binary = types.some(isBinary);
+  const read = binary ? toBytes : toText;
+  return computed(binary ? BYTES : withNumbers(TEXT, types), args, (ctx, chunk, row) => {
     const at = number.evaluate(ctx, chunk, row);
     const chosen = at === null ? undefined : strings[Number(toInteger(at, number.type, ctx)) - 1];
     const value = chosen?.evaluate(ctx, chunk, row) ?? null;
-    return chosen === undefined || value === null ? null : toText(value, chosen.type);
+    return chosen === undefined || value === null ? null : read(value, chosen.type);
   });
 }
 
