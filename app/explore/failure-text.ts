@@ -11,6 +11,7 @@ import { oneLine } from '../../reports/text/terminal.ts';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { changedSettings } from '../../runner/settings/replay-command.ts';
+import { SUSPECTS_SHOWN } from '../workload/suspects.ts';
 import type { PinnedFault } from './request.ts';
 import type { SeedRun } from './seed-runner.ts';
 import type { Shrunk } from './shrink-here.ts';
@@ -38,12 +39,9 @@ export function storyLines({ sequence, headline, checks }: RunReport): string[] 
   const others = checks.filter(
     ({ name, verdict }) => verdict === 'invalid' && name !== headline?.violated,
   );
-  const { wait = [], kind, expected = '' } = headline?.evidence ?? {};
-  const isGuess = kind === 'symptom' && expected.includes('suspects');
+  const { wait = [], expected = '' } = headline?.evidence ?? {};
   return [
-    ...(isGuess
-      ? ['The check names no request (return { cause, ops }), so these are suspects:']
-      : []),
+    ...(expected.endsWith(SUSPECTS_SHOWN) ? [`${SUSPECTS_SHOWN}:`] : []),
     ...(sequence === undefined ? [] : statementLines(sequence)),
     ...wait.map((link) => oneLine(describeWait(link))),
     ...others.map(({ name, cause }) => `Also ${name}: ${oneLine(cause)}`),

@@ -43,14 +43,14 @@ const shared = new Map<string, Namespace>();
 /** The application's modules in one process. */
 export class ModuleRegistry {
   private readonly modules = new Map<string, OwnModule>();
-  private readonly reloaded: readonly string[];
+  private readonly reloaded: Set<string>;
 
   /** @param reload packages that are treated like the application's own files */
   constructor(
     private readonly process: SimulatedProcess,
     reload: readonly string[],
   ) {
-    this.reloaded = [...ALWAYS_RELOADED, ...reload];
+    this.reloaded = new Set([...ALWAYS_RELOADED, ...reload]);
   }
 
   /** Like `import()`. Virtual time stands still while files load, but not while they run. */
@@ -69,6 +69,8 @@ export class ModuleRegistry {
     compiler ??= await import('./project.ts');
     const project = compiler;
     const url = project.resolve(specifier, parentUrl, 'import');
+    // A file that is named by its path is the application's, even inside a package.
+    if (seen.size === 0 && /^(?:\.|file:)/.test(specifier)) this.reloaded.add(packageOf(url));
     if (!this.isOwn(url, specifier)) {
       if (!shared.has(url)) shared.set(url, await importShared(url));
     } else if (!seen.has(url) && !this.modules.has(url)) {
@@ -81,8 +83,8 @@ export class ModuleRegistry {
   private isOwn(url: string, specifier: string): boolean {
     if (!url.startsWith('file:') || url.endsWith('.node')) return false;
     if (/^wavetank(?:\/|$)/.test(specifier)) return false;
-    const [, name] = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(url) ?? [];
-    return name === undefined || this.reloaded.includes(name);
+    const name = packageOf(url);
+    return name === '' || this.reloaded.has(name);
   }
 
   /** Creates a module and those that it imports, without running them. */
@@ -170,6 +172,11 @@ export class ModuleRegistry {
     };
     return Object.assign(require, native);
   }
+}
+
+/** Empty for a file outside of `node_modules`. */
+function packageOf(url: string): string {
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(url)?.[1] ?? '';
 }
 
 function importShared(url: string): Promise<Namespace> {

@@ -12,7 +12,7 @@ import {
 import { counted } from '../../reports/wording.ts';
 import { addToTrace, type Machine } from '../runtime/machine.ts';
 import type { DatabaseConnection } from './database-connection.ts';
-import { kindOf, parameterText, type Statement, shapeOf } from './statement.ts';
+import { kindOf, parameterText, type Statement, shapeOf, touchesRows } from './statement.ts';
 
 const DEADLOCK = 'Deadlock found when trying to get lock; try restarting transaction';
 const ROLLBACK: TextToRun = { sql: 'ROLLBACK', params: [], single: true };
@@ -61,13 +61,13 @@ export class ObservedSession implements Backend {
     if (faults.hits('cut')) {
       statement.effect = 'not sent';
       later(LOST);
-    } else if (kind === 'locking' && faults.hits('deadlock')) {
+    } else if ((kind === 'write' || kind === 'locking read') && faults.hits('deadlock')) {
       statement.effect = 'failed';
       const failure = new SqlError(1213, DEADLOCK);
       this.backend.execute(ROLLBACK, (reply) =>
         respond(reply.kind === 'lost' ? reply : this.failed(failure)),
       );
-    } else if ((kind === 'locking' || kind === 'query') && faults.hits('quota_cancel')) {
+    } else if (statement.inTransaction && touchesRows(text.sql) && faults.hits('quota_cancel')) {
       statement.effect = 'failed';
       later(this.failed(quotaError(this.machine.profile, this.id, 'query')));
     } else {
@@ -111,7 +111,7 @@ export class ObservedSession implements Backend {
     const { machine, connection } = this;
     const { inTransaction, transaction } = this.session.state;
     const { name: instance } = connection.process;
-    const background = { name: `background work of ${instance}`, statements: [] };
+    const background = { name: `background work on connection ${this.id}`, statements: [] };
     const statement: Statement = {
       atUs: machine.cluster.nowUs(),
       instance,
@@ -137,10 +137,9 @@ export class ObservedSession implements Backend {
     statement.effect = failure !== undefined ? 'failed' : hasWritten ? 'wrote' : 'read';
     const clause = failure && refusedClause(failure);
     if (clause !== undefined) this.machine.observer.refused(statement.sql, clause);
-    const kind = kindOf(statement.sql);
-    if (kind === 'begin' && failure === undefined) this.begin = statement;
-    const isData = kind === 'locking' || kind === 'query';
-    if (isData && this.shapes.size < SHAPES_MAX) this.shapes.add(shapeOf(statement.sql));
+    const { sql } = statement;
+    if (kindOf(sql) === 'begin' && failure === undefined) this.begin = statement;
+    if (touchesRows(sql) && this.shapes.size < SHAPES_MAX) this.shapes.add(shapeOf(sql));
   }
 
   private respond(statement: Statement, reply: Reply, done: Done): void {

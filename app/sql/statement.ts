@@ -4,7 +4,7 @@ import type { SequenceResponse } from '../../reports/model/sequence.ts';
 
 /** A request, or one transaction or statement of background work. */
 export interface Activity {
-  /** `pay #12` once it is in the history; `background work of app-0`. */
+  /** `pay #12` once it is in the history; `background work on connection 4`. */
   name: string;
   /** Its index in the history. */
   op?: number;
@@ -33,16 +33,29 @@ export interface Statement {
 /** Comments that tracing libraries put before a statement. */
 const COMMENTS = /^(?:\s|\(|\/\*.*?\*\/|(?:--|#)[^\n]*\n)*/s;
 
-export type StatementKind = 'begin' | 'commit' | 'rollback' | 'locking' | 'query' | 'other';
+export type StatementKind =
+  | 'begin'
+  | 'commit'
+  | 'rollback'
+  | 'write'
+  | 'locking read'
+  | 'read'
+  | 'other';
 
 export function kindOf(sql: string): StatementKind {
   const text = sql.replace(COMMENTS, '');
   if (/^(?:begin|start\s+transaction)\b/i.test(text)) return 'begin';
   if (/^commit\b/i.test(text)) return 'commit';
   if (/^rollback\b(?!\s+(?:work\s+)?to\b)/i.test(text)) return 'rollback';
-  if (/^(?:insert|update|delete|replace)\b/i.test(text)) return 'locking';
+  if (/^(?:insert|update|delete|replace)\b/i.test(text)) return 'write';
   if (!/^(?:select|with)\b/i.test(text) || !/\bfrom\b/i.test(text)) return 'other';
-  return /\bfor\s+update\b(?!.*\b(?:nowait|skip\s+locked)\b)/is.test(text) ? 'locking' : 'query';
+  return /\bfor\s+update\b(?!.*\b(?:nowait|skip\s+locked)\b)/is.test(text)
+    ? 'locking read'
+    : 'read';
+}
+
+export function touchesRows(sql: string): boolean {
+  return ['write', 'locking read', 'read'].includes(kindOf(sql));
 }
 
 /** The statement without its values, by which two executions are recognized as the same. */

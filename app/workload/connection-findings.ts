@@ -28,7 +28,7 @@ export function openTransaction(begin: Statement, last: Statement, nowUs: number
   return {
     kind: 'cause',
     atUs: statement.atUs,
-    cause: `${activity.name} left a transaction open on connection ${connection} of ${instance}, after ${summaryOf(statement)}`,
+    cause: `${activity.name} left a transaction open (${instance}, connection ${connection}) after ${summaryOf(statement)}`,
     expected: 'COMMIT or ROLLBACK on every path',
     observed: `the transaction was still open ${span(nowUs - atUs)} after it began`,
     activities: [...new Set([activity, last.activity])],

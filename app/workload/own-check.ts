@@ -9,8 +9,8 @@ import { datumText } from '../../cluster/wire/rows.ts';
 import type { AppDefinition, Query } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
-import type { Activity, Statement } from '../sql/statement.ts';
 import type { Observations } from './observations.ts';
+import { SUSPECTS_SHOWN, suspectsIn } from './suspects.ts';
 import { roleOf, turningPoint, type Violation } from './violation.ts';
 
 /** Requests whose statements are shown. */
@@ -84,8 +84,8 @@ function violationOf(
     observed: cause,
   } as const;
   if (named.length === 0) {
-    const expected = `${base.expected}; it names no request, so the latest suspects are shown`;
-    const activities = suspects(observations.statements);
+    const expected = `${base.expected}. ${SUSPECTS_SHOWN}`;
+    const activities = suspectsIn(observations.statements, truth).slice(-ACTIVITIES_MAX);
     return { ...base, expected, cause, atUs: cluster.nowUs(), activities };
   }
   const activities = named.slice(0, ACTIVITIES_MAX);
@@ -94,29 +94,4 @@ function violationOf(
   const last = observations.history.findLast(({ index }) => ops.includes(index));
   const atUs = last?.completedAtUs ?? cluster.nowUs();
   return { ...base, cause: cause + (course ?? ''), atUs, activities, statement };
-}
-
-/** The latest writers that met a failure or overlapped with another; or else the latest ones. */
-function suspects(statements: readonly Statement[]): Activity[] {
-  const writes = statements.filter(
-    ({ effect, instance }) => effect === 'wrote' && instance !== 'setup',
-  );
-  const writers = [...new Set(writes.map(({ activity }) => activity))];
-  writers.sort((a, b) => startOf(a) - startOf(b));
-  const disturbed = writers.filter(
-    (activity, i) =>
-      activity.statements.some(({ response }) => response?.outcome !== 'ok') ||
-      overlap(writers[i - 1], activity) ||
-      overlap(activity, writers[i + 1]),
-  );
-  return (disturbed.length > 0 ? disturbed : writers).slice(-ACTIVITIES_MAX);
-}
-
-function startOf({ statements: [first] }: Activity): number {
-  return first?.atUs ?? 0;
-}
-
-function overlap(earlier: Activity | undefined, later: Activity | undefined): boolean {
-  const endUs = earlier?.statements.at(-1)?.response?.atUs;
-  return later !== undefined && endUs !== undefined && startOf(later) < endUs;
 }

@@ -94,6 +94,10 @@ function fateOf(statement: Statement, truth: Truth): string {
   return isCommit || (effect === 'wrote' && !inTransaction) ? COMMITTED : 'it had run';
 }
 
+export function hasCommittedUnseen({ statements }: Activity, truth: Truth): boolean {
+  return statements.some((statement) => fateOf(statement, truth) === COMMITTED);
+}
+
 /** The statement that took effect although its client saw a failure, or else the first failure. */
 export function turningPoint({ statements }: Activity, truth: Truth): Statement | undefined {
   const failures = statements.filter(({ response }) => response?.outcome !== 'ok');

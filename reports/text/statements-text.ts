@@ -19,7 +19,7 @@ export function statementLines({ events, omitted }: Sequence): string[] {
 
 function labelOf(event: SequenceEvent): string {
   if (!('to' in event)) return event.lane;
-  const name = event.transaction?.replace(/ work of .*/, '') ?? '';
+  const name = event.transaction?.replace(/ work on .*/, '') ?? '';
   return oneLine(
     `${name}, ${event.lane} → ${event.to} ${event.detail?.replace('connection ', '#')}`,
   );

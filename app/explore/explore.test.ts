@@ -1,0 +1,123 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Pool } from 'mysql2/promise';
+import { afterAll, describe, expect, test } from 'vitest';
+import { simulate } from '../../library/index.ts';
+import { createTable, faultOnApp, ONE_CLIENT, poolOf, SMALL } from '../../testing/application.ts';
+import {
+  type AppDefinition,
+  defineApp,
+  ExploreError,
+  type ExploreRequest,
+  explore,
+} from '../index.ts';
+
+const out = mkdtempSync(join(tmpdir(), 'wavetank-explore-'));
+afterAll(() => rmSync(out, { recursive: true }));
+
+const IDLE = { ...ONE_CLIENT, start() {}, request: () => ({ f: 'nothing', perform() {} }) };
+
+function adding(add: (pool: Pool, id: number) => Promise<unknown>): AppDefinition<Pool> {
+  return {
+    ...ONE_CLIENT,
+    setup: createTable,
+    start: (host) => poolOf(host),
+    request: (_, id) => ({ f: 'add', value: id, perform: (pool) => add(pool, id).then(() => {}) }),
+  };
+}
+
+async function failureOf(request: ExploreRequest): Promise<ExploreError> {
+  const error = await explore({ ...SMALL, out, confirm: false, ...request }).catch(
+    (thrown) => thrown,
+  );
+  if (error instanceof ExploreError) return error;
+  throw error;
+}
+
+test('a failure is shrunk and shown with its SQL, and the printed test repeats it', async () => {
+  const insert = (pool: Pool, id: number) => pool.query('INSERT INTO t (n) VALUES (?)', [id]);
+  const sample = defineApp({
+    ...adding((pool, id) => insert(pool, id).catch(() => insert(pool, id))),
+    skip: ['no-leaked-connection'],
+    async check(query, history) {
+      const [twice] = await query<{ n: number }>('SELECT n FROM t GROUP BY n HAVING COUNT(*) > 1');
+      const op = history.find(({ request }) => request === twice?.n);
+      return op && { cause: 'added twice', ops: [op.index] };
+    },
+  });
+  const plan = [faultOnApp('cut', 30), faultOnApp('deadlock', 50)];
+  const { message, failure } = await failureOf({ case: sample, plan, shrink: '1h' });
+  expect(message).toMatch(/^seed \d+ is invalid \(app\.check\): added twice; add #\d+ lost its/);
+  expect(message).toMatch(/Shrunk from 2 faults.*\n +to 1 fault/);
+  expect(message).toMatch(/^> .* INSERT INTO t .* → connection lost; it had committed$/m);
+  expect(message).toContain('Not confirmed in a fresh process: confirm is false.');
+  expect(existsSync(failure.report)).toBe(true);
+  const [, pinned] = /await explore\((\{.*\})\);/s.exec(message) ?? [];
+  const request: ExploreRequest = new Function('sample', `return ${pinned}`)(sample);
+  const again = await failureOf({ ...request, seeds: 1, shrink: false });
+  const sqlOf = (text: string) => text.match(/^[> ] 0:.*$/gm);
+  expect(sqlOf(again.message)).toEqual(sqlOf(message));
+});
+
+test('state that outlives a run is reported with the first statement that differs', async () => {
+  let counter = 0;
+  const application = defineApp(adding((pool) => pool.execute('SELECT ?', [++counter])));
+  const { message, failure } = await failureOf({ case: application });
+  expect(failure).toMatchObject({ verdict: 'unknown', check: 'app.repeatable' });
+  expect(message).toMatch(/first run: .* SELECT 1\n +second run: .* SELECT \d\d?\n/);
+});
+
+test('valid seeds return what they exercised', async () => {
+  const explored = await explore({
+    ...SMALL,
+    case: defineApp(IDLE),
+    seeds: 2,
+    plan: [faultOnApp('kill')],
+  });
+  expect(explored).toMatchObject({
+    seeds: 2,
+    faults: { kill: 2 },
+    examined: { 'app.no-crash': 4, 'app.sql': 0 },
+  });
+});
+
+test('killEveryMs adds kills to the plan, unless there are no faults at all', async () => {
+  const { plan: _, ...small } = SMALL;
+  const request = { ...small, case: defineApp({ ...IDLE, killEveryMs: 100 }), seed: 1 };
+  const { plan } = await simulate({ ...request, nemesis: 'sql_errors' });
+  expect(plan).toContainEqual(expect.objectContaining({ fault: 'kill', target: 'app-0' }));
+  expect((await simulate({ ...request, nemesis: [] })).plan).toEqual([]);
+});
+
+describe('a mistake is refused:', () => {
+  test.each([
+    [{ name: 'My App' }, '"name" must be lower case'],
+    [{ start: undefined }, '"start" must be a function'],
+    [{ instances: 0 }, '"instances" must be an integer from 1 to 64'],
+    [
+      { stubs: { 'pay.example': () => {} } },
+      '"stubs" must be an object with a function for each origin',
+    ],
+    [{ skip: ['sql'] }, '"skip" must be a list of no-crash'],
+    [{ instance: 2 }, 'instances'],
+  ])('the definition %j', (change, message) => {
+    expect(() => defineApp({ ...IDLE, ...change } as typeof IDLE)).toThrow(message);
+  });
+
+  test.each([
+    [{ case: 'bank' }, 'must be the result of defineApp'],
+    [{ seeds: 0 }, 'seeds: expected'],
+    [{ isolation: 'read-committed' }, 'an application does not have this option'],
+    [{ target: 'mysql://root@127.0.0.1/test' }, 'only on the simulated cluster'],
+    [{ plan: [{ ...faultOnApp('kill'), target: 'app-1' }] }, 'no node "app-1"'],
+  ])('the request %j', async (change, message) => {
+    await expect(explore({ case: defineApp(IDLE), ...change })).rejects.toThrow(message);
+  });
+
+  test('a nemesis of applications for another case', async () => {
+    await expect(simulate({ case: 'bank', nemesis: 'flaky_sql' })).rejects.toThrow(
+      'needs an application',
+    );
+  });
+});

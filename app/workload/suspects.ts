@@ -1,0 +1,36 @@
+import type { Truth } from '../../cluster/inspect/truth.ts';
+import { type Activity, kindOf, type Statement, textOf, touchesRows } from '../sql/statement.ts';
+import { hasCommittedUnseen } from './violation.ts';
+
+export const SUSPECTS_SHOWN = 'The check names no request in "ops", so these are only suspects';
+
+/**
+ * The writers that most often explain a wrong result, in order of time: those that committed
+ * unseen; or else those that sent the same statement concurrently; or else those that met an error.
+ */
+export function suspectsIn(statements: readonly Statement[], truth: Truth): Activity[] {
+  const writes = statements.filter(({ sql, instance }) => instance !== 'setup' && isWrite(sql));
+  const writers = [...new Set(writes.map(({ activity }) => activity))];
+  writers.sort((a, b) => startOf(a) - startOf(b));
+  const groups = [
+    writers.filter((activity) => hasCommittedUnseen(activity, truth)),
+    writers.filter((one, i) => conflict(writers[i - 1], one) || conflict(one, writers[i + 1])),
+    writers.filter((one) => one.statements.some(({ response }) => response?.outcome !== 'ok')),
+  ];
+  return groups.find(({ length }) => length > 0) ?? writers;
+}
+
+function isWrite(sql: string): boolean {
+  return kindOf(sql) === 'write';
+}
+
+function startOf({ statements: [first] }: Activity): number {
+  return first?.atUs ?? 0;
+}
+
+function conflict(earlier: Activity | undefined, later: Activity | undefined): boolean {
+  if (earlier === undefined || later === undefined) return false;
+  if (startOf(later) >= (earlier.statements.at(-1)?.response?.atUs ?? 0)) return false;
+  const texts = earlier.statements.filter(({ sql }) => touchesRows(sql)).map(textOf);
+  return later.statements.some((statement) => texts.includes(textOf(statement)));
+}
