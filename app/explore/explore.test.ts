@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Pool } from 'mysql2/promise';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 import { simulate } from '../../library/index.ts';
 import { createTable, faultOnApp, ONE_CLIENT, poolOf, SMALL } from '../../testing/application.ts';
 import {
@@ -12,6 +12,9 @@ import {
   type ExploreRequest,
   explore,
 } from '../index.ts';
+import { readExploration } from './read-exploration.ts';
+import { runSeed } from './seed-runner.ts';
+import { shrinkHere } from './shrink-here.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'wavetank-explore-'));
 afterAll(() => rmSync(out, { recursive: true }));
@@ -35,21 +38,22 @@ async function failureOf(request: ExploreRequest): Promise<ExploreError> {
   throw error;
 }
 
-test('a failure is shrunk and shown with its SQL, and the printed test repeats it', async () => {
-  const insert = (pool: Pool, id: number) => pool.query('INSERT INTO t (n) VALUES (?)', [id]);
-  const sample = defineApp({
-    ...adding((pool, id) => insert(pool, id).catch(() => insert(pool, id))),
-    skip: ['no-leaked-connection'],
-    async check(query, history) {
-      const [twice] = await query<{ n: number }>('SELECT n FROM t GROUP BY n HAVING COUNT(*) > 1');
-      const op = history.find(({ request }) => request === twice?.n);
-      return op && { cause: 'added twice', ops: [op.index] };
-    },
-  });
-  const plan = [faultOnApp('cut', 30), faultOnApp('deadlock', 50)];
-  const { message, failure } = await failureOf({ case: sample, plan, shrink: '1h' });
+const insert = (pool: Pool, id: number) => pool.query('INSERT INTO t (n) VALUES (?)', [id]);
+const sample = defineApp({
+  ...adding((pool, id) => insert(pool, id).catch(() => insert(pool, id))),
+  skip: ['no-leaked-connection'],
+  async check(query, history) {
+    const [twice] = await query<{ n: number }>('SELECT n FROM t GROUP BY n HAVING COUNT(*) > 1');
+    const op = history.find(({ request }) => request === twice?.n);
+    return op && { cause: 'added twice', ops: [op.index] };
+  },
+});
+
+const plan = [faultOnApp('cut', 30), faultOnApp('deadlock', 50)];
+
+test('a failure is shown with its SQL, and the printed test repeats it', async () => {
+  const { message, failure } = await failureOf({ case: sample, plan, shrink: false });
   expect(message).toMatch(/^seed \d+ is invalid \(app\.check\): added twice; add #\d+ lost its/);
-  expect(message).toMatch(/Shrunk from 2 faults.*\n +to 1 fault/);
   expect(message).toMatch(/^> .* INSERT INTO t .* → connection lost; it had committed$/m);
   expect(message).toContain('Not confirmed in a fresh process: confirm is false.');
   expect(existsSync(failure.report)).toBe(true);
@@ -58,6 +62,15 @@ test('a failure is shrunk and shown with its SQL, and the printed test repeats i
   const again = await failureOf({ ...request, seeds: 1, shrink: false });
   const sqlOf = (text: string) => text.match(/^[> ] 0:.*$/gm);
   expect(sqlOf(again.message)).toEqual(sqlOf(message));
+});
+
+test('shrinking keeps the one episode of faults that matters, and moves it to the start', async () => {
+  const late = { ...faultOnApp('cut', 30), at: '4s', until: '7s' };
+  const request = { ...SMALL, case: sample, runTime: '9s', plan: [faultOnApp('black_hole'), late] };
+  const { options, given } = await readExploration(request);
+  const found = await runSeed(options, given, () => false);
+  const { after } = await shrinkHere(found, given, { events: 12_000, isOver: () => false });
+  expect(after.options.plan.faults).toMatchObject([{ fault: 'cut', atUs: 1_000_000 }]);
 });
 
 test('state that outlives a run is reported with the first statement that differs', async () => {
@@ -113,6 +126,12 @@ describe('a mistake is refused:', () => {
     [{ plan: [{ ...faultOnApp('kill'), target: 'app-1' }] }, 'no node "app-1"'],
   ])('the request %j', async (change, message) => {
     await expect(explore({ case: defineApp(IDLE), ...change })).rejects.toThrow(message);
+  });
+
+  test('fake timers', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const exploring = explore({ case: defineApp(IDLE) }).finally(() => vi.useRealTimers());
+    await expect(exploring).rejects.toThrow('switch fake timers off');
   });
 
   test('a nemesis of applications for another case', async () => {

@@ -27,7 +27,7 @@ import {
 } from './fresh-process.ts';
 import { type Exploration, readExploration } from './read-exploration.ts';
 import type { Explored, ExploreRequest } from './request.ts';
-import { runSeed, type SeedRun } from './seed-runner.ts';
+import { inTurn, runSeed, type SeedRun } from './seed-runner.ts';
 import { shrinkHere } from './shrink-here.ts';
 import { Totals } from './totals.ts';
 
@@ -166,7 +166,13 @@ function notConfirmedLines(answer: Answer | string, found: SeedRun): string[] {
 }
 
 async function save({ given, out }: Exploration, options: RunOptions): Promise<RunReport> {
-  const report = await run({ options, given, out, progress: SILENT, stopping: () => false });
+  const report = await inTurn(run, {
+    options,
+    given,
+    out,
+    progress: SILENT,
+    stopping: () => false,
+  });
   addToIndex(out, report.summary.runDir, SILENT.say);
   return report;
 }

@@ -5,6 +5,7 @@
  * stay Node's own. Source of their fields: Node's `lib/internal/timers.js`.
  */
 import { AsyncResource } from 'node:async_hooks';
+import { UsageError } from '../../runner/settings/usage-error.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Callback } from './patches.ts';
 
@@ -56,4 +57,15 @@ export function adoptImmediate(owner: SimulatedProcess, immediate: NodeImmediate
     const context = new AsyncResource('VirtualImmediate');
     owner.runImmediate(() => context.runInAsyncScope(callback, immediate, ...args));
   };
+}
+
+/** Throws if `setTimeout` does not return a timer that can be taken over. */
+export function requireNodeTimers(): void {
+  const timeout = setTimeout(() => {}, 1);
+  const isNodeTimeout = Object(timeout)._onTimeout && Object(timeout)._idleTimeout === 1;
+  clearTimeout(timeout);
+  if (isNodeTimeout) return;
+  throw new UsageError(
+    "an application needs Node's own timers: switch fake timers off, as with vi.useRealTimers()",
+  );
 }

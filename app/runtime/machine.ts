@@ -19,8 +19,8 @@ const WATCH_US = 100_000;
 export interface MachineObserver {
   /** @param begin the first statement of the transaction that is open on its connection */
   statement(statement: Statement, begin: Statement | undefined): void;
-  /** The simulator has refused a statement. */
-  refused(sql: string, clause: string): void;
+  /** The cluster has returned an error, which may be a refusal of the simulator. */
+  failed(sql: string, error: unknown): void;
   unrepeatable(cause: string): void;
   /** A process tried to connect to an address that the simulation does not have. */
   unreachable(address: string): void;

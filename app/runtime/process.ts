@@ -1,7 +1,6 @@
 import { EventEmitter } from 'node:events';
 import type { Server } from 'node:net';
 import type { CaseRandom } from '../../cases/case-definition.ts';
-import { messageOf } from '../../checker/error-message.ts';
 import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
 import { locationOf } from '../modules/source-positions.ts';
 import { scopes, unscoped } from '../node/scope.ts';
@@ -118,10 +117,10 @@ export class SimulatedProcess {
     }
   }
 
-  /** Runs work of the process. Rejects if the process dies first. */
+  /** Runs work of the process. Rejects with a sentence if the process dies first. */
   call<T>(work: () => T | Promise<T>, request?: Activity): Promise<T> {
     return new Promise((resolve, reject) => {
-      const die = (crash?: Crash): void => reject(new ProcessDied(this.name, crash));
+      const die = (crash?: Crash): void => reject(`${this.name} ${crash?.cause ?? 'was killed'}`);
       if (!this.isAlive) return die();
       this.onDeath.add(die);
       this.post(() => {
@@ -182,8 +181,10 @@ export class SimulatedProcess {
   }
 
   crash(how: string, error: unknown): void {
-    if (error instanceof Error) this.log(error.stack ?? error.message);
-    this.kill({ cause: `${how} ${messageOf(error)}`, request: scopes.getStore()?.request });
+    const isError = error instanceof Error;
+    if (isError) this.log(error.stack ?? error.message);
+    const text = isError ? error.message + locationOf(error) : String(error);
+    this.kill({ cause: `${how} ${text}`, request: scopes.getStore()?.request });
   }
 
   log(text: string): void {
@@ -193,13 +194,5 @@ export class SimulatedProcess {
   /** Reports something that the seed does not control. */
   escaped(what: string, at: Error): void {
     this.machine.observer.unrepeatable(`${this.name} used ${what}${locationOf(at)}`);
-  }
-}
-
-/** The process died before its work ended. */
-class ProcessDied extends Error {
-  constructor(name: string, crash: Crash | undefined) {
-    super(`${name} ${crash?.cause ?? 'was killed'}`);
-    this.name = 'ProcessDied';
   }
 }

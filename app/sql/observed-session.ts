@@ -1,4 +1,4 @@
-import { refusedClause, SqlError } from '../../cluster/shared/errors.ts';
+import { SqlError } from '../../cluster/shared/errors.ts';
 import type { ProtocolSession } from '../../cluster/shared/session.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
 import { quotaError } from '../../cluster/tidb/index.ts';
@@ -135,9 +135,8 @@ export class ObservedSession implements Backend {
     const { failure, results } = reply;
     const hasWritten = results.some(({ affectedRows }) => affectedRows > 0);
     statement.effect = failure !== undefined ? 'failed' : hasWritten ? 'wrote' : 'read';
-    const clause = failure && refusedClause(failure);
-    if (clause !== undefined) this.machine.observer.refused(statement.sql, clause);
     const { sql } = statement;
+    if (failure !== undefined) this.machine.observer.failed(sql, failure);
     if (kindOf(sql) === 'begin' && failure === undefined) this.begin = statement;
     if (touchesRows(sql) && this.shapes.size < SHAPES_MAX) this.shapes.add(shapeOf(sql));
   }

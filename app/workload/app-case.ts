@@ -5,6 +5,7 @@ import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { EmbeddedCase, Embedding } from '../../runner/simulation/embedding.ts';
 import type { AppDefinition } from '../definition.ts';
+import { requireNodeTimers } from '../node/timers.ts';
 import { AppRun } from './app-run.ts';
 
 const DEFAULTS = { instances: 2, concurrency: 8, pauseMs: 1000, settleMs: 30_000 } as const;
@@ -49,6 +50,7 @@ class AppCase<App> implements EmbeddedCase {
     profile: ProfileName,
     random: (label: string) => CaseRandom,
   ): Embedding {
+    requireNodeTimers();
     this.embedded = new AppRun(this.definition, cluster, PROFILES[profile], random);
     return this.embedded;
   }

@@ -158,7 +158,7 @@ describe('a seeded bug is found by', () => {
 });
 
 describe('a run is unknown, not invalid,', () => {
-  test('if the simulator refuses a statement, even if the application swallows the error', async () => {
+  test('if the simulator cannot parse a statement, even if the application swallows the error', async () => {
     const refused = "SELECT * FROM t WHERE MATCH (n) AGAINST ('x')";
     const swallowing: Handler = (pool) => pool.query(refused).catch(() => {});
     const { verdict, check, cause } = await run(swallowing, [], {
@@ -166,6 +166,15 @@ describe('a run is unknown, not invalid,', () => {
     });
     expect([verdict, check]).toEqual(['unknown', 'app.sql']);
     expect(cause).toContain(`, in: ${refused}`);
+  });
+
+  test('if the setup needs a feature that is not simulated', async () => {
+    const view = 'CREATE VIEW v AS SELECT 1';
+    const { verdict, cause } = await run(insert, [], { setup: (host) => poolOf(host).query(view) });
+    expect([verdict, cause]).toEqual([
+      'unknown',
+      expect.stringMatching(`not simulate .*, in: ${view}`),
+    ]);
   });
 
   test('if the check has a defect', async () => {

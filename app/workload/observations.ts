@@ -12,7 +12,8 @@ import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { CompletedRequest } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import { addToTrace, type MachineObserver } from '../runtime/machine.ts';
-import { type Activity, kindOf, type Statement, textOf } from '../sql/statement.ts';
+import { refusalOf } from '../sql/refusal.ts';
+import { type Activity, kindOf, type Statement } from '../sql/statement.ts';
 import { nestedBegin } from './connection-findings.ts';
 import { eventsOf, findingOf, type Violation } from './violation.ts';
 
@@ -49,9 +50,9 @@ export class Observations implements MachineObserver {
     this.violated('no-nested-begin', nestedBegin(statement, begin));
   }
 
-  refused(sql: string, clause: string): void {
-    this.refusal ??= `Wavetank does not simulate ${clause}, in: ${textOf({ sql, params: [] })}`;
-    this.doubt('sql', this.refusal);
+  failed(sql: string, error: unknown): void {
+    this.refusal ??= refusalOf(error, sql);
+    if (this.refusal !== undefined) this.doubt('sql', this.refusal);
   }
 
   unrepeatable(cause: string): void {

@@ -2,7 +2,6 @@
 import { messageOf } from '../../checker/error-message.ts';
 import type { Breach } from '../../checker/rule.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
-import { refusedClause, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { datumText } from '../../cluster/wire/rows.ts';
@@ -43,8 +42,7 @@ function queryOn(session: Session, observations: Observations): Query {
         : value,
     );
     const { columns, rows } = await unscoped(() => session.execute(sql, values)).catch((error) => {
-      const clause = error instanceof SqlError ? refusedClause(error) : undefined;
-      if (clause !== undefined) observations.refused(sql, clause);
+      observations.failed(sql, error);
       throw error;
     });
     const entries = rows.map((row) => columns.map((name, i) => [name, plain(row[i])]));

@@ -40,6 +40,7 @@ export class SeriesCollector {
   constructor(private readonly bucketUs: number) {}
 
   add(op: Pick<Op, 'f' | 'outcome' | 'invokedAtUs' | 'completedAtUs'>): void {
+    if (op.f === FINDING || op.f === EXAMINED) return;
     const buckets = entryOf(this.byKind, op.f, () => []);
     const index = Math.floor(op.completedAtUs / this.bucketUs);
     if (index >= buckets.length) {

@@ -43,8 +43,8 @@ async function main(wanted: readonly string[]): Promise<void> {
   });
   for (const name of names) {
     const runs: Figures[] = [];
-    // These scenarios repeat the query themselves, because their tables take minutes to load.
-    const repeats = name.startsWith('verify-') ? 1 : REPEATS;
+    // These scenarios take minutes, and repeat their query or their run themselves.
+    const repeats = /^(?:verify|app)-/.test(name) ? 1 : REPEATS;
     for (let i = 0; i < repeats; i++) runs.push(await measure(name));
     all[name] = {};
     for (const figure of Object.keys(runs[0] as Figures)) {

@@ -11,6 +11,7 @@ import { assemble } from '../../runner/simulation/assemble.ts';
 import { simulate } from '../../runner/simulation/simulate.ts';
 import { type Observer, type RunState, UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { analytic } from './analytic.ts';
+import { applicationMemory, applicationSeeds } from './application.ts';
 
 export type Figures = Readonly<Record<string, number>>;
 
@@ -44,6 +45,9 @@ export const SCENARIOS = {
   'stores-3': () => ledger({ ...SPREAD, tikv: 3 }, 100),
   'stores-12': () => ledger({ ...SPREAD, tikv: 12 }, 100),
   'ledger-hot': () => ledger({ ...POSTINGS, runTimeUs: 60 * SECOND_US, nemeses: ['random_kill'] }),
+  // The wallet example with mysql2, under the default faults of an application.
+  'app-seeds': applicationSeeds,
+  'app-memory': applicationMemory,
   // The verification query compared with other databases; see `analytic.ts`.
   'verify-1m': () => analytic(1_000_000),
   'verify-11m': () => analytic(10_900_000),

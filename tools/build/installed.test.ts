@@ -7,6 +7,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,6 +26,15 @@ import { RedisServer } from '../../testing/servers/redis.ts';
 
 const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock --concurrency=4';
 const SOAK = `soak ${FAILING} --seeds=1..1 --no-shrink`;
+
+const WALLET_TEST = `
+  import { test } from 'vitest';
+  import { explore } from 'wavetank/app';
+  import wallet from './node_modules/wavetank/examples/wallet/wallet.mjs';
+
+  const plan = [{ at: '0s', until: '3s', fault: 'cut', target: 'app-0', parameters: { percent: 15 } }];
+  test('pays once (with a name to escape)', () =>
+    explore({ case: wallet, runTime: '3s', tikvReplicas: 1, pdReplicas: 1, plan, shrink: false }));`;
 
 const home = mkdtempSync(join(tmpdir(), 'wavetank-installed-'));
 let failed: RunSummary;
@@ -148,6 +158,18 @@ describe('an installed copy', () => {
     await worker;
     await redis.stop();
     expect(soak.exitCode).toBe(1);
+  });
+
+  test('confirms the failure of the example application in a fresh Vitest process', async () => {
+    for (const name of ['mysql2', 'vitest']) {
+      symlinkSync(join(packageRoot(), 'node_modules', name), join(home, 'node_modules', name));
+    }
+    writeFileSync(join(home, 'wallet.test.mjs'), WALLET_TEST);
+    const args = ['node_modules/vitest/vitest.mjs', 'run', '--testTimeout=300000'];
+    const options = { cwd: home, reject: false, all: true, env: { NO_COLOR: '1' } } as const;
+    const { all } = await execa(process.execPath, args, options);
+    expect(all).toContain('COMMIT → connection lost; it had committed');
+    expect(all).toContain('Confirmed in a fresh process');
   });
 
   test('has no command that these tests leave out', () => {
