@@ -3,7 +3,7 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import { SILENT } from '../../runner/run/progress.ts';
 import { run } from '../../runner/run/run.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
-import { locationOf } from '../modules/source-positions.ts';
+import { locationOf, userFrames } from '../modules/source-positions.ts';
 import { causesOf, describeDivergence } from './divergence.ts';
 import { ExploreError } from './explore-error.ts';
 import {
@@ -48,7 +48,8 @@ type Confirm = (options: RunOptions) => Promise<Answer | string>;
  * report and confirmed it in a fresh process. Throws a `UsageError` for an invalid option.
  */
 export async function explore(request: ExploreRequest): Promise<Explored> {
-  const key = keyOfCall(locationOf(new Error()));
+  const call = new Error();
+  const key = keyOfCall(locationOf(call));
   const args = restartArguments();
   const exploration = await readExploration(request);
   const task = ownTask();
@@ -58,8 +59,11 @@ export async function explore(request: ExploreRequest): Promise<Explored> {
       askFreshProcess(args, { key, options, earlier }),
     );
   } catch (error) {
-    if (error instanceof ExploreError)
-      earlier[key] = { message: error.message, failure: error.failure };
+    if (!(error instanceof ExploreError)) throw error;
+    earlier[key] = { message: error.message, failure: error.failure };
+    // A test runner then shows the user's call, and not a line of this file.
+    const frames = userFrames(call).map(({ file, position }) => `\n    at ${file}${position}`);
+    error.stack = `${error.name}: ${error.message}${frames.slice(0, 1).join('')}`;
     throw error;
   }
 }
@@ -76,7 +80,7 @@ async function exploreSeeds(exploration: Exploration, confirm: Confirm): Promise
     if (found.verdict === 'invalid') throw await failed(exploration, found, confirm);
     if (i === 0) await requireRepeatable(exploration, found);
     totals.add(found.result);
-    if (wallMs() - shownMs < PROGRESS_MS) continue;
+    if (wallMs() - shownMs < PROGRESS_MS || i + 1 === seeds) continue;
     shownMs = wallMs();
     process.stderr.write(`${name}: ${i + 1} of ${seeds} seeds are valid so far\n`);
   }
@@ -177,7 +181,7 @@ async function save({ given, out }: Exploration, options: RunOptions): Promise<R
   return report;
 }
 
-/** Other calls end as they did in the parent, so that the script takes the same path to this one. */
+/** Other calls end as they did in the parent, so that the script takes the same path. */
 async function inFreshProcess({ given }: Exploration, key: CallKey, task: Task): Promise<Explored> {
   if (key === task.key) {
     const { verdict, check, result } = await runSeed(task.options, given, () => false);

@@ -14,7 +14,7 @@ export function isLocal(host: string): boolean {
 
 /** Connects a socket to the database, to a server of its own process, or to a stub. */
 export function dial(scope: Scope, socket: Socket, host: string, port: number): void {
-  const { process } = scope;
+  const { process, request } = scope;
   const { machine } = process;
   // A pool reuses a connection, so its events do not belong to the request that opened it.
   const client = new VirtualSocket({ process }, socket, port);
@@ -22,10 +22,10 @@ export function dial(scope: Scope, socket: Socket, host: string, port: number): 
   const own = isLocal(host) ? process.servers.get(port) : undefined;
   const stub = machine.stubs.get(host);
   if (host === DATABASE_HOST) client.peer = unscoped(() => new DatabaseConnection(process, client));
-  else if (own !== undefined) accept(client, { process, request: scope.request }, own, 0);
-  else if (stub !== undefined)
-    accept(client, { process: stub.process }, stub.server, STUB_LATENCY_US);
-  else {
+  else if (own !== undefined) accept(client, { process, request }, own, 0);
+  else if (stub !== undefined) {
+    accept(client, { process: stub.process, request }, stub.server, STUB_LATENCY_US);
+  } else {
     const address = port === 0 ? host : `${host}:${port}`;
     machine.observer.unreachable(`${address}${locationOf(new Error())}`);
     const limit = 'a simulated process reaches only DATABASE_URL, its own servers and the stubs';

@@ -10,6 +10,7 @@ test('host.fetch drives the server of each instance, and the status decides the 
   const start = async (host: Host) => {
     const pool = poolOf(host);
     const server = createServer(async (request, response) => {
+      await fetch('https://audit.example/log', { method: 'POST' });
       await pool.query('INSERT INTO t (n) VALUES (?)', [await text(request)]);
       response.writeHead(Number(request.url?.slice(1))).end(host.name);
     });
@@ -19,6 +20,7 @@ test('host.fetch drives the server of each instance, and the status decides the 
   const { check, result } = await runApp({
     instances: 2,
     concurrency: 2,
+    stubs: { 'https://audit.example': () => new Response(null, { status: 204 }) },
     setup: createTable,
     start,
     request: (_, id) => ({
@@ -38,8 +40,11 @@ test('host.fetch drives the server of each instance, and the status decides the 
   expect([...outcomes]).toEqual(
     expect.arrayContaining(['ok ', 'fail HTTP 409 app-0', 'info HTTP 503 app-1']),
   );
-  const statements = result.embedding?.eventsOf(check).filter(({ kind }) => kind === 'statement');
-  expect(statements).toMatchObject([{ text: "INSERT INTO t (n) VALUES ('7')" }]);
+  expect(result.embedding?.eventsOf(check)).toMatchObject([
+    { text: "INSERT INTO t (n) VALUES ('7')" },
+    { to: 'audit.example', text: 'POST /log', response: { text: 'HTTP 204' } },
+    { kind: 'violation' },
+  ]);
 });
 
 test('a stub responds to fetch and to node:https on virtual time, or breaks the connection', async () => {

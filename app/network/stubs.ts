@@ -1,21 +1,39 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import type { Stub } from '../definition.ts';
+import { scopes } from '../node/scope.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
+import type { StubCall } from '../sql/statement.ts';
 import { headersOf } from './fetch.ts';
 import { withoutSharedState } from './listen.ts';
 
 /** Serves the stubs from a process that no fault kills. An error in a stub crashes it. */
 export function serveStubs(process: SimulatedProcess, stubs: Readonly<Record<string, Stub>>): void {
+  const { cluster } = process.machine;
   for (const [origin, stub] of Object.entries(stubs)) {
+    const host = new URL(origin).hostname;
     const server = createServer((message, response) => {
+      const call: StubCall = {
+        atUs: cluster.nowUs(),
+        host,
+        text: `${message.method} ${message.url}`,
+      };
+      scopes.getStore()?.request?.calls.push(call);
       withoutSharedState(message, response);
-      respond(stub, origin, message, response).catch((error: unknown) =>
-        process.crash(`failed for ${origin}:`, error),
+      respond(stub, origin, message, response).then(
+        () => {
+          call.response = { atUs: cluster.nowUs(), ...outcomeOf(response) };
+        },
+        (error: unknown) => process.crash(`failed for ${origin}:`, error),
       );
     });
-    process.machine.stubs.set(new URL(origin).hostname, { process, server });
+    process.machine.stubs.set(host, { process, server });
   }
+}
+
+function outcomeOf({ destroyed, statusCode }: ServerResponse) {
+  if (destroyed) return { outcome: 'lost', text: 'connection lost' } as const;
+  return { outcome: statusCode < 400 ? 'ok' : 'error', text: `HTTP ${statusCode}` } as const;
 }
 
 async function respond(stub: Stub, origin: string, message: IncomingMessage, out: ServerResponse) {

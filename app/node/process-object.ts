@@ -56,9 +56,10 @@ export function interceptProcess(patches: Patches): void {
  */
 function interceptLoading(patches: Patches): void {
   const { Module } = process.getBuiltinModule('node:module');
-  patches.intercept(Module.prototype, '_compile', ({ scope, real }) =>
-    scopes.run({ process: scope.process, isReal: true, random: loadingRandom() }, real),
-  );
+  patches.intercept(Module.prototype, '_compile', ({ scope, args: [, file], real }) => {
+    if (!String(file).includes('node_modules')) return real();
+    return scopes.run({ process: scope.process, isReal: true, random: loadingRandom() }, real);
+  });
   const prepare = Error.prepareStackTrace as Callback | undefined;
   if (prepare === undefined) return;
   patches.set(Error, 'prepareStackTrace', (...args: unknown[]) => originalStack(prepare(...args)));

@@ -1,8 +1,8 @@
 /**
  * Every timer of a simulated process is taken over when Node creates it, and fires on virtual time.
- * `setTimeout` is not replaced, so this also covers a reference that a package took earlier, and the
- * timers inside Node: `timers/promises`, `AbortSignal.timeout`, `socket.setTimeout`. The objects
- * stay Node's own. Source of their fields: Node's `lib/internal/timers.js`.
+ * `setTimeout` is not replaced, so this also covers a reference that a package took earlier, and
+ * the timers inside Node: `timers/promises`, `AbortSignal.timeout`, `socket.setTimeout`. The
+ * objects stay Node's own. Source of their fields: Node's `lib/internal/timers.js`.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { UsageError } from '../../runner/settings/usage-error.ts';

@@ -111,7 +111,8 @@ export class ObservedSession implements Backend {
     const { machine, connection } = this;
     const { inTransaction, transaction } = this.session.state;
     const { name: instance } = connection.process;
-    const background = { name: `background work on connection ${this.id}`, statements: [] };
+    const name = `background work on connection ${this.id}`;
+    const background = { name, instance, statements: [], calls: [] };
     const statement: Statement = {
       atUs: machine.cluster.nowUs(),
       instance,

@@ -9,6 +9,17 @@ export interface Activity {
   /** Its index in the history. */
   op?: number;
   readonly statements: Statement[];
+  /** Its requests to stubs. */
+  readonly calls: StubCall[];
+  readonly instance: string;
+}
+
+export interface StubCall {
+  readonly atUs: number;
+  readonly host: string;
+  /** Method and path: `POST /charge`. */
+  readonly text: string;
+  response?: SequenceResponse;
 }
 
 /** A statement of the application, as the database's end of its connection saw it. */

@@ -74,7 +74,7 @@ export class Client<App> {
     { process, app, host }: Running<App>,
   ): Promise<void> {
     const { f, value = null } = request;
-    const activity = { name: f, statements: [] };
+    const activity = { name: f, instance: process.name, statements: [], calls: [] };
     const sent = { f, value, invokedAtUs: this.ctx.nowUs(), activity };
     const isAfterHeal = sent.invokedAtUs >= this.healedUs;
     if (isAfterHeal) this.attempts++;

@@ -67,15 +67,29 @@ export function eventsOf(violation: Violation, truth: Truth): SequenceEvent[] {
       ...(statement === violating && { violating: true }),
     };
   });
+  arrows.push(...activities.flatMap(callsOf));
   if (violating !== undefined) return arrows;
   const lane = instance ?? arrows.at(-1)?.lane ?? 'app-0';
   return [...arrows, { kind: 'violation', atUs, lane, text: observed, violating: true }];
 }
 
+function callsOf({ name, instance, calls }: Activity): SequenceEvent[] {
+  return calls
+    .slice(-STATEMENTS_MAX)
+    .map(({ host, ...call }) => ({
+      kind: 'rpc',
+      lane: instance,
+      to: host,
+      transaction: name,
+      ...call,
+    }));
+}
+
 /** Leaves out the session settings of a new connection. */
 function latestOf(statements: readonly Statement[], violating: Statement | undefined): Statement[] {
   const isSetting = ({ sql, response }: Statement): boolean =>
-    response?.outcome === 'ok' && /^(?:USE|SET (?:NAMES|collation_connection))\b/i.test(sql);
+    response?.outcome === 'ok' &&
+    /^(?:USE|SET (?:NAMES|collation_connection|time_zone))\b/i.test(sql);
   const own = statements.filter((statement) => !isSetting(statement));
   const at = violating === undefined ? -1 : own.indexOf(violating);
   return (at < 0 ? own : own.slice(0, at + STATEMENTS_MAX / 2)).slice(-STATEMENTS_MAX);

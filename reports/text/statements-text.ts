@@ -20,9 +20,8 @@ export function statementLines({ events, omitted }: Sequence): string[] {
 function labelOf(event: SequenceEvent): string {
   if (!('to' in event)) return event.lane;
   const name = event.transaction?.replace(/ work on .*/, '') ?? '';
-  return oneLine(
-    `${name}, ${event.lane} → ${event.to} ${event.detail?.replace('connection ', '#')}`,
-  );
+  const connection = event.detail?.replace('connection ', ' #') ?? '';
+  return oneLine(`${name}, ${event.lane} → ${event.to}${connection}`);
 }
 
 function textOf(event: SequenceEvent): string {
