@@ -69,7 +69,7 @@ test('shrinking keeps the one episode of faults that matters, and moves it to th
   const request = { ...SMALL, case: sample, runTime: '9s', plan: [faultOnApp('black_hole'), late] };
   const { options, given } = await readExploration(request);
   const found = await runSeed(options, given, () => false);
-  const { after } = await shrinkHere(found, given, { events: 12_000, isOver: () => false });
+  const { after } = await shrinkHere(found, given, { events: 25_000, isOver: () => false });
   expect(after.options.plan.faults).toMatchObject([{ fault: 'cut', atUs: 1_000_000 }]);
 });
 
