@@ -74,15 +74,13 @@ export function eventsOf(violation: Violation, truth: Truth): SequenceEvent[] {
 }
 
 function callsOf({ name, instance, calls }: Activity): SequenceEvent[] {
-  return calls
-    .slice(-STATEMENTS_MAX)
-    .map(({ host, ...call }) => ({
-      kind: 'rpc',
-      lane: instance,
-      to: host,
-      transaction: name,
-      ...call,
-    }));
+  return calls.slice(-STATEMENTS_MAX).map(({ host, ...call }) => ({
+    kind: 'rpc',
+    lane: instance,
+    to: host,
+    transaction: name,
+    ...call,
+  }));
 }
 
 /** Leaves out the session settings of a new connection. */
