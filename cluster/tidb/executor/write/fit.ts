@@ -2,7 +2,13 @@ import { trimEnd } from '../../../shared/collations/sort-key.ts';
 import { toInt } from '../../../shared/datum.ts';
 import { notSimulated } from '../../../shared/errors.ts';
 import { memberOf } from '../../schema/catalog-keys.ts';
-import { integerRange, type SqlType, TEXT, typeText } from '../../schema/catalog-type.ts';
+import {
+  integerRange,
+  type SqlType,
+  TEXT,
+  typeText,
+  UNSIGNED_BIGINT,
+} from '../../schema/catalog-type.ts';
 import type { StatementContext } from '../context.ts';
 import { bytesNumber, decodeBytes, encodeBytes, readUtf8 } from '../expression/bytes.ts';
 import {
@@ -119,18 +125,37 @@ const TRUTHS: ReadonlyMap<string, bigint> = new Map([
 ]);
 
 const fitBits: Fit = (value, from, type, ctx, issues) => {
-  const isText = typeof value === 'string' && from.bytes !== true;
-  const meant = isText && type.length === 1 ? TRUTHS.get(value.toLowerCase()) : undefined;
-  const bits =
+  const lost: ConversionIssue[] = [];
+  const number =
     typeof value === 'string'
-      ? (meant ?? bytesNumber(toBytes(value, from)))
-      : BigInt.asUintN(64, BigInt(toInteger(value, from, ctx)));
+      ? bitsOfString(value, from, type, lost)
+      : from.kind === 'int'
+        ? value
+        : fitInteger(value, from, UNSIGNED_BIGINT, ctx, lost);
+  const bits = BigInt.asUintN(64, BigInt(number as number | bigint));
   const [, largest] = integerRange(type);
-  if (bits <= largest) return toInt(bits);
+  if (bits <= largest) {
+    issues.push(...lost);
+    return toInt(bits);
+  }
   const message = `Data Too Long, field len ${type.length}`;
   issues.push({ kind: 'too-long', code: 1406, message, named: true });
   return toInt(largest);
 };
+
+/** A string stands for its bytes, unless it spells a bit literal, or a truth value for one bit. */
+function bitsOfString(text: string, from: SqlType, type: SqlType, issues: ConversionIssue[]) {
+  if (from.bytes !== true) {
+    const meant = type.length === 1 ? TRUTHS.get(text.toLowerCase()) : undefined;
+    if (meant !== undefined) return meant;
+    const [, plain, quoted] = /^(?:0b([01]{0,64})|[bB]'*([01]{0,64})'*)$/.exec(text) ?? [];
+    const digits = plain ?? quoted;
+    if (digits !== undefined) return BigInt(`0b0${digits}`);
+  }
+  const bytes = toBytes(text, from);
+  if ([...bytes.slice(0, -8)].some((byte) => byte !== '\0')) issues.push(incorrect('BINARY', text));
+  return bytesNumber(bytes);
+}
 
 /** Two-digit years are expanded, and so is a short string that means 0. */
 function fitYear(year: number, given: NotNull, type: SqlType, issues: ConversionIssue[]): number {
