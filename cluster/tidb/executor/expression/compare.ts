@@ -23,9 +23,10 @@ export function comparePlain(a: NotNull, b: NotNull): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-export function orderOf(type: Pick<SqlType, 'kind' | 'collation' | 'json'>): Compare {
+export function orderOf(type: Pick<SqlType, 'kind' | 'collation' | 'json' | 'bytes'>): Compare {
   const { kind, collation, json } = type;
   if (json === true) return (a, b) => compareJson(readJson(a as string), readJson(b as string));
+  if (type.bytes === true) return comparePlain;
   if (kind === 'string') return (a, b) => compareStrings(a as string, b as string, collation);
   if (kind === 'decimal') return (a, b) => compareDecimals(a as Decimal, b as Decimal);
   return comparePlain;

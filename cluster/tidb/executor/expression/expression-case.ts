@@ -3,6 +3,7 @@
 import type { Profile } from '../../../shared/profiles.ts';
 import {
   BIGINT,
+  BYTES,
   DATETIME,
   DOUBLE,
   decimalType,
@@ -28,6 +29,7 @@ function pairType(a: SqlType, b: SqlType): SqlType {
   if (a.kind === 'null') return b;
   if (b.kind === 'null') return a;
   if (a.json !== b.json) return LONGTEXT;
+  if (a.bytes !== b.bytes) return BYTES;
   if (a.kind === 'string' || b.kind === 'string') {
     if (a.kind !== b.kind) return TEXT;
     // The common type of two ENUMs is a plain string.
@@ -68,7 +70,8 @@ export function converted(compiled: Compiled, type: SqlType): Compiled {
   const exact = type.ownDigits === true && (from.kind === 'decimal' || from.kind === 'int');
   if (exact) return exactly(compiled, type);
   const same = from.kind === type.kind && (from.kind !== 'decimal' || from.scale === type.scale);
-  if ((same && from.json === type.json) || from.kind === 'null') return compiled;
+  const isAlike = same && from.json === type.json && from.bytes === type.bytes;
+  if (isAlike || from.kind === 'null') return compiled;
   return ofOne(type, compiled, (value, ctx) => cast(value, from, type, ctx));
 }
 

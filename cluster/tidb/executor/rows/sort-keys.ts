@@ -23,16 +23,21 @@ interface SortKeys {
 
 const SORT_KEYS = new WeakMap<Dictionary, Map<string | undefined, SortKeys>>();
 
-/** Whether different strings of this type can be equal, apart from trailing spaces. */
-export function hasSortKeys({ collation, json }: SqlType): boolean {
-  return json === true || folds(collation);
+/** Whether strings of this type compare otherwise than by their characters under PAD SPACE. */
+export function hasSortKeys({ collation, json, bytes }: SqlType): boolean {
+  return json === true || bytes === true || folds(collation);
 }
 
-/** Converts a column to sort keys; returns it unchanged under a binary collation. */
+function sortKeyOf(text: string, { collation, json, bytes }: SqlType): string {
+  // Operators ignore trailing spaces, which are significant in a binary string.
+  if (bytes === true) return `${text}\0`;
+  return json === true ? jsonKey(text) : sortKey(text, collation);
+}
+
+/** Converts a column to sort keys; returns it unchanged under `utf8mb4_bin`. */
 export function keyColumn(column: Column, type: SqlType): Column {
   if (column.kind !== 'string' || column.allNull || !hasSortKeys(type)) return column;
-  const { collation = 'json', json } = type;
-  const keyOf = (text: string): string => (json ? jsonKey(text) : sortKey(text, collation));
+  const { collation = type.json ? 'json' : 'binary' } = type;
   const { dictionary, codes, length } = column;
   const all = cached(SORT_KEYS, dictionary, () => new Map<string | undefined, SortKeys>());
   const own = cached(all, collation, () => ({ keys: new Dictionary(), known: new Int32Array(0) }));
@@ -41,7 +46,7 @@ export function keyColumn(column: Column, type: SqlType): Column {
   const keyed = new StringColumn(Math.max(1, length), keys);
   for (let row = 0; row < length; row++) {
     const code = codes[row] as number;
-    if (code >= 0) known[code] ||= keys.code(keyOf(column.get(row) as string)) + 1;
+    if (code >= 0) known[code] ||= keys.code(sortKeyOf(column.get(row) as string, type)) + 1;
     keyed.codes[row] = code < 0 ? code : (known[code] as number) - 1;
   }
   keyed.length = length;

@@ -95,6 +95,7 @@ export function equalPair(
 
 function comparableByWords({ left, right }: EqualPair): boolean {
   if (left.type.collation !== right.type.collation) return false;
+  if (left.type.bytes !== right.type.bytes) return false;
   if (left.type.json === true || right.type.json === true) return false;
   const same = comparisonType(left.type, right.type).kind;
   const words = same === 'int' || same === 'string' || same === 'real' || same === 'datetime';
