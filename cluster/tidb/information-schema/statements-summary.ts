@@ -1,3 +1,4 @@
+import { cached } from '../../shared/cached.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
@@ -87,6 +88,9 @@ export const STATEMENTS_SUMMARY_HISTORY: SchemaTable = {
   rows: (node) => node.history.windows.flatMap((window) => rowsOf(window, node)),
 };
 
+/** Without this, every read of the table would tokenize all statements again. */
+const DIGESTS = new WeakMap<object, readonly [digest: string, text: string]>();
+
 function rowsOf({ fromUs, untilUs, summaries }: SummaryWindow, { parts }: TidbNode): Value[][] {
   const { name: profile } = parts.profile;
   return [...summaries.values()].map((summary) => {
@@ -95,13 +99,17 @@ function rowsOf({ fromUs, untilUs, summaries }: SummaryWindow, { parts }: TidbNo
     const tables = namedTables(statement).map(({ schema, name }) => {
       return `${schema ?? sample.database}.${name}`.toLowerCase();
     });
+    const [digest, text] = cached(DIGESTS, summary, () => [
+      sqlDigest(sample.sql, profile),
+      normalizedSql(sample.sql, profile),
+    ]);
     return namedRow(COLUMNS, {
       SUMMARY_BEGIN_TIME: VIRTUAL_EPOCH_US + fromUs,
       SUMMARY_END_TIME: VIRTUAL_EPOCH_US + untilUs,
       STMT_TYPE: labelOf(statement),
       SCHEMA_NAME: sample.database,
-      DIGEST: sqlDigest(sample.sql, profile),
-      DIGEST_TEXT: normalizedSql(sample.sql, profile),
+      DIGEST: digest,
+      DIGEST_TEXT: text,
       TABLE_NAMES: [...new Set(tables)].join(),
       SAMPLE_USER: sample.peer.user,
       QUERY_SAMPLE_TEXT: sample.sql,
