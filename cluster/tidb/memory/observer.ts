@@ -125,7 +125,7 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly left: Remains;
   /** How often the quota was exceeded and no action responded. */
   readonly neglects: number;
-  /** Spills that were requested and never started, because the operator had read all its input. */
+  /** Positive if a requested spill never started, or had to wait while other operators grew. */
   readonly pendingSpills: number;
   /** The tracker tree at the peak; only for statements that came near their quota. */
   readonly peak: TrackerSnapshot | undefined;
