@@ -13,6 +13,7 @@ import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
 import type { Case } from './case.ts';
 import type { Application, CaseDefinition, Deployment } from './case-definition.ts';
 import { workloadOf } from './defined-workload.ts';
+import { GENERATED_SQL_DEFAULTS, GeneratedSqlCase } from './generated-sql/index.ts';
 import { LedgerCase } from './ledger/ledger.ts';
 import {
   LEDGER_DEFAULTS,
@@ -89,6 +90,13 @@ export const CASES = {
   'long-fork': kindOf(LONG_FORK),
   monotonic: kindOf(MONOTONIC),
   sequential: kindOf(SEQUENTIAL),
+  'generated-sql': {
+    summary: 'random schemas, writes and queries; results match a model and equivalent queries',
+    takes: Object.keys(GENERATED_SQL_DEFAULTS),
+    defaults: generatedSqlDefaults,
+    make: (request) =>
+      new GeneratedSqlCase({ ...generatedSqlDefaults(request), ...request.caseOverrides }),
+  },
 } as const satisfies Readonly<Record<string, CaseKind>>;
 
 export function kindNamed(name: string): CaseKind | undefined {
@@ -118,6 +126,11 @@ export function ledgerOptions(request: CaseRequest): LedgerOptions {
 
 /** Limits the rate, because simulating hours of unpaced transactions would take hours. */
 const PACED = { transfersPerSecond: 30 } as const;
+
+/** An operation of this case has several statements, each of which is parsed and planned anew. */
+function generatedSqlDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
+  return { ...GENERATED_SQL_DEFAULTS, transfersPerSecond: preset === 'hot' ? undefined : 2 };
+}
 
 function kindOf<Options extends TransactionOptions>(workload: Workload<Options>): CaseKind {
   const { summary } = workload;

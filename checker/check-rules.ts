@@ -1,6 +1,7 @@
 /** Index of all built-in checks, for reports, `wavetank list` and the manual. */
 import { APPLICATION_CHECKS } from './application/checks.ts';
 import type { CheckInfo } from './check.ts';
+import { GENERATED_SQL_CHECKS } from './generated-sql/checks.ts';
 import { LEDGER_CHECKS } from './ledger/ledger.ts';
 import { QUOTA_CHECKS } from './quota/quota.ts';
 import { QUOTA_SUB_RULES } from './quota/quota-problem.ts';
@@ -29,6 +30,7 @@ export const RUN_CHECKS = rulesByName([
 /** Rules of the checks of cases, by name. */
 export const CHECK_RULES = rulesByName([
   ...LEDGER_CHECKS,
+  ...GENERATED_SQL_CHECKS,
   EACH_OPERATION_CHECK,
   ...QUOTA_CHECKS,
   ...APPLICATION_CHECKS,

@@ -173,7 +173,7 @@ function queryOf(kind: ReadKind, tag: string): string {
 }
 
 /** Undefined if the statement summary has no row for the statement, or cannot be read. */
-function usageOf(session: Session, tag: string): Promise<Usage | undefined> {
+export function usageOf(session: Session, tag: string): Promise<Usage | undefined> {
   return inspect(session, async () => {
     const { rows } = await session.execute(
       'SELECT max_mem, max_disk FROM information_schema.statements_summary ' +

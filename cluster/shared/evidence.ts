@@ -41,6 +41,8 @@ export interface Evidence {
   readonly statement?: InvolvedStatement;
   /** The rows that differ from the expected ones. */
   readonly rows?: DifferingRows;
+  /** Lines of a SQL script that shows the violation on an empty database, without faults. */
+  readonly script?: readonly string[];
   /** The chain of a wait, from the blocked client to the last known blocker. */
   readonly wait?: readonly WaitLink[];
 }

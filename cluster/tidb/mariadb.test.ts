@@ -6,10 +6,17 @@
  */
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Choices } from '../../cases/generated-sql/generate/choices.ts';
+import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';
+import { Judge } from '../../cases/generated-sql/judge.ts';
+import { SESSION_SETTINGS } from '../../cases/generated-sql/server.ts';
+import type { Operation } from '../../cases/generated-sql/step.ts';
+import { Transcript } from '../../cases/generated-sql/transcript.ts';
 import { changeArbitrary } from '../../testing/sql/sql-change.ts';
-import { type Result, SqlOracle, verdictOn } from '../../testing/sql/sql-oracle.ts';
+import { type Result, SqlOracle, sessionOver, verdictOn } from '../../testing/sql/sql-oracle.ts';
 import { queryArbitrary } from '../../testing/sql/sql-query.ts';
 import { TABLES, tablesArbitrary } from '../../testing/sql/sql-tables.ts';
+import { Rng } from '../sim/index.ts';
 
 const { SQL_ORACLE_WORLDS = '8', SQL_ORACLE_SEED = '42' } = process.env;
 const RUN = {
@@ -106,6 +113,43 @@ test(
       },
     );
     await fc.assert(property, RUN);
+  },
+  TIME_LIMIT_MS,
+);
+
+test(
+  'the statements of the case generated-sql have the results of its model on both servers',
+  async () => {
+    const features = { dialect: 'mysql', savepoints: true, collations: true } as const;
+    const server = { ...features, isOptimistic: false, limitsMemory: false };
+    const choices = new Choices(new Rng(SQL_ORACLE_SEED, 'generated-sql'));
+    const sessions = [(sql: string) => oracle.ours(sql), (sql: string) => oracle.theirs(sql)];
+    for (const sql of SESSION_SETTINGS) await compare(sql);
+    for (let round = 0; round < RUN.numRuns / 8; round++) {
+      const generator = new OperationGenerator(choices, features, 4);
+      const sides = sessions.map((answer) => ({
+        judge: new Judge(server),
+        transcript: new Transcript(sessionOver(answer), `round${round}_`),
+      }));
+      const run = async ({ steps }: Operation): Promise<void> => {
+        for (const { judge, transcript } of sides) {
+          for (const step of steps) await judge.run(step, transcript);
+        }
+      };
+      await run(generator.first());
+      for (let n = 0; n < 40; n++)
+        await run(generator.next(sides[0]?.judge.committed ?? new Map()));
+      await run({
+        f: 'read',
+        steps: [{ kind: 'read', tables: generator.tables.map((t) => t.name) }],
+      });
+      const [ours, theirs] = sides.map(({ transcript: { counts } }) => {
+        const { writes, violations, results, contents, unsupported } = counts;
+        return { writes, violations, results, contents, unsupported };
+      });
+      expect(ours).toEqual({ ...theirs, unsupported: undefined });
+      expect(ours?.results).toBeGreaterThan(0);
+    }
   },
   TIME_LIMIT_MS,
 );

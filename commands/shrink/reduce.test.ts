@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { fewestParts } from '../../cases/fewest-parts.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';
 import { boundaryBetween } from './boundary.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
-import { fewestParts } from './fewest-parts.ts';
 import { reduce } from './reduce.ts';
 import { sizeOf } from './reduce-load.ts';
 

@@ -1,6 +1,6 @@
+import { fewestParts } from '../../cases/fewest-parts.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
-import { fewestParts } from './fewest-parts.ts';
 import { fewerClientsAndRows, fewerOperations, rateOf, withLoad } from './reduce-load.ts';
 import { endedAfter, quietIntervals, roundUp, timeAfter, withoutInterval } from './timeline.ts';
 

@@ -12,12 +12,14 @@ import type { RunTimeRange } from './swarm-run-time.ts';
 /** The case name of a soak that runs every case. */
 export const ALL_CASES = 'all';
 
+type Turn = CaseName | 'posting' | 'memory';
+
 /**
  * Seeds rotate through these, so that a few seeds cover every case. The length is prime, so that
  * every shard gets all of them. The ledger has the most settings and appears in two forms:
  * `posting` is write-heavy, `memory` reads a large table with little memory.
  */
-const CASE_ROTATION: readonly (CaseName | 'posting' | 'memory')[] = [
+const CASE_ROTATION: readonly Turn[] = [
   'bank',
   'posting',
   'list-append',
@@ -61,16 +63,24 @@ const LONG_RUN_US = 120 * SECOND_US;
 /** Nemeses added after 0.1.0. */
 export const LATER_NEMESES: readonly string[] = ['far_node', 'reset', 'storm', 'region-shuffle'];
 
+const GENERATED_SQL = 'generated-sql';
+/** An operation of generated SQL costs as much as several transfers. */
+const SQL_OPERATIONS = { least: 30, most: 120 };
+
+/** Whether a soak of this name generates every setting, including the load. */
+export function generatesLoad(name: string): boolean {
+  return name === ALL_CASES || name === GENERATED_SQL;
+}
+
 export function optionsOfSeed(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
   const { application, pins } = swarm;
   if (application !== undefined) {
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
-  const generated =
-    name === ALL_CASES
-      ? generateAnyCase(seed, swarm)
-      : { case: name, settings: generateForCase(seed, swarm) };
+  const generated = generatesLoad(name)
+    ? generateAnyCase(seed, swarm, name === ALL_CASES ? turnOf(seed) : GENERATED_SQL)
+    : { case: name, settings: generateForCase(seed, swarm) };
   if (pins.target !== undefined) return onTarget(seed, generated, swarm);
   return resolveOptions(generated.case, generated.settings, () => seed);
 }
@@ -111,14 +121,18 @@ function generateFaults(
 /** An undefined setting takes the default of the version or the preset. */
 type Generated = { -readonly [K in keyof Settings]: Settings[K] | undefined };
 
-/** Generates a case, a cluster, and a load that takes about one CPU second. */
+function turnOf(seed: string): Turn {
+  return CASE_ROTATION[Number(BigInt(seed) % BigInt(CASE_ROTATION.length))] ?? 'posting';
+}
+
+/** Generates a cluster, and a load that takes about one CPU second. */
 function generateAnyCase(
   seed: string,
   swarm: Swarm,
+  due: Turn,
 ): { readonly case: CaseName; readonly settings: Settings } {
   const stream = (label: string): Rng => new Rng(seed, `draw/${label}`);
   const { pins } = swarm;
-  const due = CASE_ROTATION[Number(BigInt(seed) % BigInt(CASE_ROTATION.length))] ?? 'posting';
   const profile =
     pins.profile ?? (due === 'memory' ? 'v8.5.0' : pick(stream('profile'), WEIGHTED_PROFILES));
   // Before v7.6 every quota breach panics. That is a known failure, so it is not generated.
@@ -171,11 +185,23 @@ function generateAnyCase(
       serverMemoryLimit: undefined,
       quotaProbe: cancels ? 'on' : 'off',
     });
+  if (turn === GENERATED_SQL) Object.assign(generated, generateSqlLoad(stream, runTimeUs));
   const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
   if (isLedger && quota < least) generated.memQuotaBytes = least;
   const set = Object.entries({ ...generated, ...pins }).filter(([, value]) => value !== undefined);
   return { case: isLedger ? 'ledger' : turn, settings: Object.fromEntries(set) };
+}
+
+/** Few clients, so that each has time to change its tables. They set their own quotas. */
+function generateSqlLoad(stream: (label: string) => Rng, runTimeUs: number): Generated {
+  const operations = logUniform(stream('sql-work'), SQL_OPERATIONS.least, SQL_OPERATIONS.most);
+  return {
+    concurrency: pick(stream('sql-clients'), [1, 2, 2, 3]),
+    transfersPerSecond: Number(((operations * SECOND_US) / runTimeUs).toPrecision(2)),
+    scaleDenominator: pick(stream('sql-scale'), [1, 16, 64, 128]),
+    memQuotaBytes: undefined,
+  };
 }
 
 /** The transaction mode, the commit protocol, and the shape of key-value transactions. */

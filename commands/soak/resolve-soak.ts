@@ -16,7 +16,7 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { DEFAULT_CASE } from '../flags/common-flags.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';
-import { ALL_CASES, LATER_NEMESES } from './generate-run.ts';
+import { ALL_CASES, generatesLoad, LATER_NEMESES } from './generate-run.ts';
 import { differenceOf, fromProject } from './plan-files.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
@@ -180,11 +180,12 @@ async function planOf(
   );
   const { out = DEFAULTS.out, seed: __, runTimeUs, ...given } = settings;
   const isReal = target !== undefined;
-  const isPaced = first !== DEFAULT_CASE && !isReal && application === undefined;
+  const isPaced =
+    first !== DEFAULT_CASE && !generatesLoad(named) && !isReal && application === undefined;
   const pins = isPaced ? { ...SOAK_DEFAULTS.pacing, ...given } : given;
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
-  const simulated = named === ALL_CASES ? ANY_RUNS : SOAK_DEFAULTS.runTime;
+  const simulated = generatesLoad(named) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
   const usual = isReal ? REAL_RUNS : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
   if (application !== undefined && flags.excludeNemesis !== undefined) {
@@ -251,10 +252,9 @@ async function realServers(
 }
 
 function withoutGenerated(settings: Settings, caseName: string): Settings {
-  const generated =
-    caseName === ALL_CASES
-      ? SETTING_LIST.map(([name]) => name).filter(isGenerated)
-      : SWARM_DIMENSIONS;
+  const generated = generatesLoad(caseName)
+    ? SETTING_LIST.map(([name]) => name).filter(isGenerated)
+    : SWARM_DIMENSIONS;
   const kept = Object.entries(settings).filter(([name]) => !generated.some((one) => one === name));
   return Object.fromEntries(kept);
 }

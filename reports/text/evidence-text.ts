@@ -25,6 +25,8 @@ export const COMPONENT_NAMES: Readonly<Record<Component, string>> = {
 };
 
 const LABEL_COLUMNS = 14;
+/** Maximum characters of a script that is printed. */
+const SCRIPT_SHOWN = 2500;
 
 /** `cause in Raft: tikv-2, region 1`, or `symptom; the faulty component is not known`. */
 export function locationOf({ kind, component, nodes = [], region }: Evidence): string {
@@ -57,6 +59,7 @@ export function evidenceLines(evidence: Evidence): string[] {
     ['statement', statement === undefined ? [] : [shortened(oneLine(statement.sql))]],
     ['wait', wait.map(describeWait)],
     ['rows', rows === undefined ? [] : rowLines(rows)],
+    ['script', scriptLines(evidence)],
   ];
   return groups.flatMap(([label, lines]) =>
     lines.map((line, at) => `${(at === 0 ? label : '').padEnd(LABEL_COLUMNS)}${oneLine(line)}`),
@@ -85,6 +88,14 @@ export function describeWait(link: WaitLink): string {
   ].join('; ');
   const wait = `${waitsFor}${on === undefined ? '' : ` from ${on}`} since ${clockMs(sinceUs)}`;
   return `${waiter} has waited for ${wait}${retries === '' ? '' : ` (${retries})`}`;
+}
+
+/** A short script in full, ready to paste. */
+function scriptLines({ script }: Evidence): readonly string[] {
+  if (script === undefined) return [];
+  const statements = script.filter((line) => !line.startsWith('--'));
+  const place = `-- ${counted(statements.length, 'statement')}, saved with the run as mismatch.sql`;
+  return statements.join().length > SCRIPT_SHOWN ? [place] : [place, ...statements];
 }
 
 /** As in a diff: `-` marks an expected row, `+` an observed one. */

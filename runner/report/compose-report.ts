@@ -69,6 +69,10 @@ const LOGS_NOT_SCANNED =
 const OTHER_RESULTS =
   'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
   'and compared.';
+const OWN_TABLES = 'Isolation: every client has tables of its own.';
+const LIBRARY_VALUES =
+  'Functions: most date, string, mathematical and JSON functions are compared only between ' +
+  'equivalent queries, so a function that is always wrong is not detected.';
 const OTHER_ANOMALIES = "Isolation: only anomalies that break the ledger's rules are detected.";
 
 export interface ReportInput {
@@ -219,6 +223,7 @@ function probeHint({ case: workload, options, version }: ReportInput): string {
 /** Gaps that no check of this run covers. Unexercised checks are listed separately. */
 function notChecked({ result, options }: ReportInput): string[] {
   const gaps = result.memory === undefined ? [SERVER_INTERNALS] : [LOGS_NOT_SCANNED];
+  if (options.case === 'generated-sql') return [...gaps, OWN_TABLES, LIBRARY_VALUES];
   return options.case === 'ledger' ? [...gaps, OTHER_RESULTS, OTHER_ANOMALIES] : gaps;
 }
 

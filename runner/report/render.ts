@@ -17,6 +17,8 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   const { warnings: _earlier, ...summary } = given.summary;
   const report = { ...given, summary };
   folder.write(FILES.report, JSON.stringify(report));
+  const script = report.headline?.evidence?.script;
+  if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
   const warnings = [
     ...tryWrite(folder, FILES.html, () => renderHtml(report, undefined, shrunkRun(folder))),
     ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),

@@ -150,6 +150,8 @@ async function retraceFailure(
     return undefined;
   // An application records its statements as it runs.
   if (options.application !== undefined) return undefined;
+  // The audit knows only simple statements, and a mismatch of generated SQL has its script.
+  if (failure.headline.violated.startsWith('generated-sql.')) return undefined;
   // A second cluster doubles the memory, so none is built for a failure that is out of reach.
   const { wallSeconds, simulatedSeconds } = report.summary;
   const neededMs = (failure.atUs / 1000) * (wallSeconds / simulatedSeconds);

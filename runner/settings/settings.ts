@@ -224,7 +224,7 @@ export const SETTINGS = {
   quotaProbe: one(
     'ledger.quota-probe',
     SWITCH,
-    'ledger: add a client that exceeds its memory quota on purpose',
+    'ledger and generated-sql: exceed a memory quota on purpose',
   ),
   isolation: one(
     'transactions.isolation',
@@ -245,7 +245,7 @@ export const SETTINGS = {
   maxTxnLength: one(
     'transactions.max-txn-length',
     wholeNumber(1, 100),
-    'list-append and rw-register: maximum number of reads and writes per transaction',
+    'list-append, rw-register and generated-sql: maximum number of reads and writes per transaction',
   ),
   maxWritesPerKey: one(
     'transactions.max-writes-per-key',

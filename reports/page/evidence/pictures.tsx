@@ -6,6 +6,7 @@ import { Leaders } from './leaders.tsx';
 import { Operations } from './operations.tsx';
 import { RowDifferences } from './row-differences.tsx';
 import { SequenceDiagram } from './sequence-diagram.tsx';
+import { SqlScript } from './sql-script.tsx';
 import { Statements } from './statements.tsx';
 import { WaitChain } from './wait-chain.tsx';
 
@@ -13,7 +14,7 @@ import { WaitChain } from './wait-chain.tsx';
 export function Pictures(run: Run): JSX.Element {
   const { report, view } = run;
   const { firstViolation: first, memory, retraced, checks, headline, sequence } = report;
-  const { rows, wait = [], statement, kind, nodes } = headline?.evidence ?? {};
+  const { rows, wait = [], statement, kind, nodes, script } = headline?.evidence ?? {};
   const { chain } = checks.find(({ name }) => name === headline?.violated) ?? {};
   const culprit = memory?.worst?.isCulprit === true ? memory.worst : undefined;
   const hasSteps = (retraced?.steps.length ?? 0) > 0;
@@ -34,6 +35,7 @@ export function Pictures(run: Run): JSX.Element {
       )}
       {isTraced && diagram}
       {rows && <RowDifferences {...rows} sql={isTraced ? undefined : statement?.sql} />}
+      {script && <SqlScript lines={script} />}
       {!rows && chain && <AccountEntries {...chain} />}
       {culprit && (
         <MemoryCloseUp

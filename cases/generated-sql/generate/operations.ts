@@ -1,0 +1,124 @@
+/** Generates the operations of one round: its tables, then transactions and queries on them. */
+import { picksAmongEquals } from '../model/select.ts';
+import { type Contents, contentsOf, type Database, type Table } from '../model/tables.ts';
+import type { Features } from '../server.ts';
+import type { Operation, Step } from '../step.ts';
+import type { Choices } from './choices.ts';
+import { libraryQuery } from './library.ts';
+import { randomQuery } from './queries.ts';
+import { NARROW, randomIndex, randomTables } from './schema.ts';
+import { Statement } from './scope.ts';
+import { randomVariants } from './variants.ts';
+import { initialRows, randomWrite, transientRow } from './writes.ts';
+
+/** In one round of three, the first table is large enough for operators to spill. */
+const LARGE_ROWS = { least: 120, most: 600 };
+const MAX_INDEXES = 6;
+
+export class OperationGenerator {
+  readonly tables: readonly Table[];
+  private readonly largeRows: number;
+  private readonly spread: number;
+
+  constructor(
+    private readonly choices: Choices,
+    private readonly features: Features,
+    private readonly maxTxnLength: number,
+  ) {
+    this.tables = randomTables(choices, features.collations);
+    this.largeRows = choices.oneIn(3) ? choices.between(LARGE_ROWS.least, LARGE_ROWS.most) : 0;
+    this.spread = this.largeRows > 0 ? choices.pick([NARROW, 60, this.largeRows]) : NARROW;
+  }
+
+  /** Creates and fills the tables. */
+  first(): Operation {
+    const { choices, spread } = this;
+    const steps = this.tables.flatMap((table, at): Step[] => {
+      const count = (at === 0 && this.largeRows) || choices.between(1, 24);
+      return [
+        { kind: 'write', write: { kind: 'create', table } },
+        { kind: 'write', write: initialRows(choices, table, count, spread) },
+      ];
+    });
+    return { f: 'create', steps };
+  }
+
+  next(database: Database): Operation {
+    return this.choices.weighted<Operation>([
+      [12, () => ({ f: 'query', steps: [this.query(database, false)] })],
+      [5, () => ({ f: 'library', steps: [this.libraryQuery(database)] })],
+      [3, () => ({ f: 'write', steps: [this.write(database)] })],
+      [5, () => ({ f: 'txn', steps: this.transaction(database) })],
+      [1, () => ({ f: 'alter', steps: [this.alteration(database)] })],
+    ]);
+  }
+
+  private transaction(database: Database): Step[] {
+    const { choices, features } = this;
+    const write = (): Step[] => [this.write(database)];
+    const undone = (): Step[] => [
+      { kind: 'savepoint' },
+      ...choices.list(1, 2, write).flat(),
+      { kind: 'rollback-to' },
+    ];
+    const transient = (): Step[] =>
+      transientRow(choices, this.anyTable(database).table, this.spread).map((each) => ({
+        kind: 'write',
+        write: each,
+      }));
+    const steps = choices.list(1, this.maxTxnLength, (at) =>
+      choices.weighted([
+        [5, write],
+        [1, transient],
+        [at === 0 ? 0 : 4, () => [this.query(database, true)]],
+        [features.savepoints ? 1 : 0, undone],
+      ]),
+    );
+    const end = choices.oneIn(5) ? 'rollback' : 'commit';
+    return [{ kind: 'begin' }, ...steps.flat(), { kind: end }];
+  }
+
+  private write(database: Database): Step {
+    const target = this.anyTable(database);
+    const others = tablesOf(database).filter((table) => table !== target.table);
+    return { kind: 'write', write: randomWrite(this.choices, target, others, this.spread) };
+  }
+
+  private alteration(database: Database): Step {
+    const { table } = this.anyTable(database);
+    const { length } = table.indexes;
+    if (length >= MAX_INDEXES || this.choices.oneIn(2)) {
+      return { kind: 'write', write: { kind: 'analyze', table } };
+    }
+    const index = randomIndex(this.choices, table.columns, `added${length}`);
+    return { kind: 'write', write: { kind: 'add-index', table, index } };
+  }
+
+  private query(database: Database, inTransaction: boolean): Step {
+    const statement = this.statement(database);
+    const query = randomQuery(statement);
+    const canLock = !picksAmongEquals(query) && query.from.every(({ relation }) => relation.table);
+    const select = { ...query, forUpdate: inTransaction && canLock && this.choices.oneIn(2) };
+    return { kind: 'query', select, isModelled: true, variants: randomVariants(statement, select) };
+  }
+
+  private libraryQuery(database: Database): Step {
+    const statement = this.statement(database);
+    const select = libraryQuery(statement);
+    const variants = randomVariants(statement, select).filter(({ check }) => check !== 'quota');
+    return { kind: 'query', select, isModelled: false, variants };
+  }
+
+  private statement(database: Database): Statement {
+    const isForTidb = this.features.dialect === 'tidb';
+    return new Statement(this.choices, tablesOf(database), this.spread, isForTidb);
+  }
+
+  private anyTable(database: Database): Contents {
+    return contentsOf(database, this.choices.pick(this.tables).name);
+  }
+}
+
+function tablesOf(database: Database): Table[] {
+  return [...database.values()].map(({ table }) => table);
+}

@@ -1,0 +1,201 @@
+/** Generates the queries that the model evaluates. */
+import { type Cursor, constant, type Expression } from '../model/expression.ts';
+import {
+  columnsOf,
+  derivedRelation,
+  distinctRows,
+  evaluate,
+  type Relation,
+  type Select,
+  type Source,
+  selectSql,
+} from '../model/select.ts';
+import { COLLATED, NUMERIC, type Row, UNIT, whole } from '../model/values.ts';
+import { anyAggregate, basicAggregate, COUNT_ALL } from './aggregates.ts';
+import { comparison, logical, OPERATORS } from './comparisons.ts';
+import { indexCondition, joinCondition, randomCondition, randomExpression } from './expressions.ts';
+import type { Scope, Statement } from './scope.ts';
+import { subqueryCondition, subqueryValue } from './subqueries.ts';
+import { randomWindow } from './windows.ts';
+
+export function randomQuery(statement: Statement): Select {
+  const { choices } = statement;
+  const select = choices.weighted([
+    [6, () => plainQuery(randomFrom(statement))],
+    [5, () => groupedQuery(randomFrom(statement), anyAggregate)],
+    [2, () => windowQuery(statement)],
+    [2, () => setOperation(statement)],
+    [2, () => indexQuery(statement)],
+  ]);
+  return select.orderBy || choices.oneIn(2) ? select : sorted(statement, select);
+}
+
+/** Joins up to `most` relations. */
+export function randomFrom(statement: Statement, most = 3, onlyTables = false): Scope {
+  const { choices } = statement;
+  const shared = !onlyTables && choices.oneIn(8) ? commonTable(statement) : undefined;
+  const next = (): Source => {
+    if (shared && !choices.oneIn(3)) return statement.source(shared);
+    const isDerived = !onlyTables && choices.oneIn(7);
+    return statement.source(isDerived ? derivedRelation(innerSelect(statement)) : undefined);
+  };
+  const from = [next()];
+  const count = Math.min(most, choices.pick([1, 1, 1, 2, 2, 2, 3]));
+  while (from.length < count) {
+    const source = next();
+    const join = choices.pick(['JOIN', 'JOIN', 'LEFT JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
+    const on = joinCondition(statement.scope(from), statement.scope([source]));
+    from.push(choices.oneIn(12) ? { ...source, join: 'CROSS JOIN' } : { ...source, join, on });
+  }
+  return statement.scope(from);
+}
+
+export function randomWhere(scope: Scope): Expression | undefined {
+  const subquery = scope.statement.tables.length > 0 ? () => subqueryCondition(scope) : undefined;
+  return scope.choices.weighted<Expression | undefined>([
+    [4, () => undefined],
+    [2, () => indexCondition(scope)],
+    [2, () => randomCondition(scope, 2)],
+    [2, () => randomCondition(scope, 1, subquery)],
+    [subquery ? 2 : 0, () => subqueryCondition(scope)],
+  ]);
+}
+
+function plainQuery(scope: Scope): Select {
+  const { choices } = scope;
+  const items = choices.list(1, 4, () =>
+    choices.weighted([
+      [12, () => randomExpression(scope, 2)],
+      [2, () => randomCondition(scope, 0, () => subqueryCondition(scope))],
+      [1, () => subqueryValue(scope)],
+    ]),
+  );
+  return { items, from: scope.sources, where: randomWhere(scope), distinct: choices.oneIn(5) };
+}
+
+function groupedQuery(scope: Scope, aggregate: (scope: Scope) => Expression): Select {
+  const { choices } = scope;
+  const groupBy = choices.some(scope.columns, 0, 2);
+  const items = [...groupBy, ...choices.list(1, 3, () => aggregate(scope))];
+  const having = (): Expression => {
+    const some = basicAggregate(scope);
+    const left = NUMERIC.includes(some.kind) ? some : COUNT_ALL;
+    return comparison(left, choices.pick(OPERATORS), scope.literal(left.kind));
+  };
+  const select = { items, from: scope.sources, where: randomWhere(scope), groupBy };
+  return choices.oneIn(5) ? { ...select, having: having() } : select;
+}
+
+/** One window for each query, because MariaDB confuses the orders of several. */
+function windowQuery(statement: Statement): Select {
+  const scope = randomFrom(statement, 2, true);
+  const items = [...scope.choices.some(scope.columns, 1, 2), randomWindow(scope)];
+  return { items, from: scope.sources, where: randomWhere(scope), hasWindow: true };
+}
+
+function setOperation(statement: Statement): Select {
+  const { choices } = statement;
+  const [left, right] = [randomFrom(statement, 2, true), randomFrom(statement, 1, true)];
+  const shared = left.columns.filter(({ kind }) => right.find(kind) !== undefined);
+  const columns = choices.some(shared, 1, 3);
+  const side = (scope: Scope, items: readonly Expression[]): Select => ({
+    items: items.map((column) => randomExpression(scope, choices.between(0, 1), column)),
+    from: scope.sources,
+    where: randomWhere(scope),
+  });
+  const partners = columns.map(({ kind }) => right.find(kind) as Expression);
+  const operator = choices.pick(['UNION', 'UNION ALL', 'EXCEPT', 'INTERSECT']);
+  return { ...side(left, columns), combined: { operator, right: side(right, partners) } };
+}
+
+/** Rows in the order of an index, which a server can return without sorting. */
+function indexQuery(statement: Statement): Select {
+  const { choices } = statement;
+  const scope = randomFrom(statement, 1, true);
+  const { columns } = choices.pick(scope.sources[0]?.relation.table?.indexes ?? []);
+  const keys = [...new Set([...columns, 0])].map((at) => scope.columns[at] as Expression);
+  const descending = choices.oneIn(2);
+  return {
+    items: [...keys, ...choices.some(scope.columns, 0, 2)],
+    from: scope.sources,
+    where: choices.oneIn(3) ? undefined : indexCondition(scope),
+    orderBy: keys.map((_, at) => ({ at, descending })),
+    limit: choices.oneIn(3) ? undefined : randomLimit(statement, true),
+  };
+}
+
+/** Sorts by all items, so that the order and the effect of a LIMIT are determined. */
+function sorted(statement: Statement, select: Select): Select {
+  const { choices } = statement;
+  const positions = [...select.items.keys()];
+  const orderBy = choices
+    .some(positions, positions.length, positions.length)
+    .map((at) => ({ at, descending: choices.oneIn(3) }));
+  // MariaDB miscounts an offset after DISTINCT.
+  const limit = choices.oneIn(2) ? undefined : randomLimit(statement, select.distinct !== true);
+  return { ...select, orderBy, limit };
+}
+
+function randomLimit({ choices, spread }: Statement, mayOffset: boolean): Select['limit'] {
+  const offset = mayOffset && choices.oneIn(3) ? choices.between(1, 5) : 0;
+  return { offset, count: choices.between(0, spread) };
+}
+
+/** The query of a derived table or CTE. */
+function innerSelect(statement: Statement): Select {
+  const { choices } = statement;
+  const scope = randomFrom(statement, 2, true);
+  const items = choices.list(2, 3, () => randomExpression(scope, 1));
+  const plain = { items, from: scope.sources, where: randomWhere(scope) };
+  if (choices.oneIn(3)) return plain;
+  // The outer query could tell which of several equal strings was picked.
+  const withoutStrings = (select: Select, filler: Expression): Select => ({
+    ...select,
+    items: select.items.map((item) => (COLLATED.includes(item.kind) ? filler : item)),
+  });
+  if (choices.oneIn(2)) return withoutStrings(groupedQuery(scope, basicAggregate), COUNT_ALL);
+  const exact = withoutStrings(plain, scope.find('int') as Expression);
+  return choices.oneIn(2) ? { ...exact, distinct: true } : sorted(statement, exact);
+}
+
+function commonTable(statement: Statement): Relation {
+  if (statement.choices.oneIn(2)) return recursiveTable(statement);
+  const relation = derivedRelation(innerSelect(statement));
+  return { ...relation, sql: 'cte', definition: `cte AS ${relation.sql}` };
+}
+
+/** Paths of up to three steps through the rows of a table: `r0` is an id, `r1` the step. */
+function recursiveTable(statement: Statement): Relation {
+  const { choices } = statement;
+  const start = randomFrom(statement, 1, true);
+  const seed: Select = {
+    items: [start.columns[0] as Expression, constant('int', UNIT)],
+    from: start.sources,
+    where: indexCondition(start),
+  };
+  const { columns } = derivedRelation(seed);
+  let latest: readonly Row[] = [];
+  const earlier = statement.source({ sql: 'cte', columns, rows: () => latest });
+  const [id, step] = columnsOf(earlier) as [Expression, Expression];
+  const next = randomFrom(statement, 1, true);
+  const link = comparison(next.find('int') as Expression, '=', id);
+  const on = choices.oneIn(3) ? logical(link, 'AND', randomCondition(next, 0)) : link;
+  const value = (cursor: Cursor): bigint => (step.value(cursor) as bigint) + UNIT;
+  const recursion: Select = {
+    items: [next.columns[0] as Expression, { kind: 'int', sql: `${step.sql} + 1`, value }],
+    from: [earlier, { ...(next.sources[0] as Source), join: 'JOIN', on }],
+    where: comparison(step, '<', constant('int', whole(3))),
+  };
+  const union = choices.pick(['UNION', 'UNION ALL']);
+  const rows = (outer: Cursor): Row[] => {
+    const all: Row[] = [];
+    // Rows of different steps always differ, so UNION removes duplicates only within a step.
+    for (latest = evaluate(seed, outer); latest.length > 0; latest = evaluate(recursion, outer)) {
+      if (union === 'UNION') latest = distinctRows(['int', 'int'], latest);
+      all.push(...latest);
+    }
+    return all;
+  };
+  const definition = `cte AS (${selectSql(seed)} ${union} ${selectSql(recursion)})`;
+  return { sql: 'cte', columns, rows, definition };
+}

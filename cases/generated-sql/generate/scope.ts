@@ -1,0 +1,62 @@
+import { constant, type Expression } from '../model/expression.ts';
+import { columnsOf, type Relation, type Source, tableRelation } from '../model/select.ts';
+import type { Table } from '../model/tables.ts';
+import type { Kind } from '../model/values.ts';
+import type { Choices } from './choices.ts';
+import { randomValue } from './schema.ts';
+
+/** The state of the generator within one statement. */
+export class Statement {
+  private slots = 0;
+
+  constructor(
+    readonly choices: Choices,
+    /** The tables that it may read. */
+    readonly tables: readonly Table[],
+    /** Roughly the number of distinct values in a column. */
+    readonly spread: number,
+    /** Whether it may use SQL that TiDB evaluates correctly and MariaDB does not. */
+    readonly isForTidb = false,
+  ) {}
+
+  /** Gives a relation an alias; by default, a random table. */
+  source(relation: Relation = tableRelation(this.choices.pick(this.tables))): Source {
+    const slot = this.slots++;
+    return { relation, slot, alias: `x${slot}` };
+  }
+
+  scope(sources: readonly Source[]): Scope {
+    return new Scope(this, sources, sources.flatMap(columnsOf));
+  }
+}
+
+/** The columns that an expression may use. There is at least one. */
+export class Scope {
+  readonly choices: Choices;
+
+  constructor(
+    readonly statement: Statement,
+    readonly sources: readonly Source[],
+    readonly columns: readonly Expression[],
+  ) {
+    this.choices = statement.choices;
+  }
+
+  /** A random column of one of the kinds, if there is one. */
+  find(...kinds: readonly Kind[]): Expression | undefined {
+    return this.choices.pick(this.columns.filter(({ kind }) => kinds.includes(kind)));
+  }
+
+  column(): Expression {
+    return this.choices.pick(this.columns);
+  }
+
+  literal(kind: Kind): Expression {
+    return constant(kind, randomValue(this.choices, kind, this.statement.spread));
+  }
+
+  /** A column of the kind, or a literal. */
+  operand(kind: Kind): Expression {
+    return (this.choices.oneIn(2) ? this.find(kind) : undefined) ?? this.literal(kind);
+  }
+}

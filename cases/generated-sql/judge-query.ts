@@ -1,0 +1,157 @@
+/** Runs a query, compares it with the model, and then with each of its variants. */
+import type { SqlCheck } from '../../checker/generated-sql/records.ts';
+import { SqlError } from '../../cluster/shared/errors.ts';
+import { usageOf } from '../ledger/quota-probe.ts';
+import { isCancellation } from '../ledger/session-quota.ts';
+import { failureText, numberOf } from '../responses.ts';
+import { startOf } from './model/expression.ts';
+import { evaluate, picksAmongEquals, type Rewrite, selectSql } from './model/select.ts';
+import { type Database, NAME_PREFIX } from './model/tables.ts';
+import { type Comparison, differenceOf, modelRows, serverRows, type TextRows } from './results.ts';
+import { isInternalError, isRejection, isUnsupported, type Server } from './server.ts';
+import type { QueryStep, QuotaVariant } from './step.ts';
+import type { Transcript } from './transcript.ts';
+
+/** With fewer rows in its tables and its result, no operator of a query holds enough to spill. */
+const SPILLING_ROWS = 100;
+/** Assumed peak memory on a server whose statement summary is disabled. */
+const ASSUMED_PEAK_BYTES = 64 * 2 ** 10;
+
+/** MySQL and MariaDB have no quota. They spill what exceeds these buffers. */
+const SMALL_BUFFERS = { tmp_table_size: 1024, sort_buffer_size: 32_768 };
+const OUT_OF_SORT_MEMORY = 1038;
+
+export class QueryJudge {
+  private readonly comparison: Comparison;
+
+  /** @param serial numbers the queries of a round */
+  constructor(
+    private readonly transcript: Transcript,
+    private readonly server: Server,
+    private readonly step: QueryStep,
+    private readonly serial: number,
+  ) {
+    const { select } = step;
+    this.comparison = {
+      columns: select.items.map(({ sql }) => sql),
+      kinds: picksAmongEquals(select) ? select.items.map(({ kind }) => kind) : undefined,
+      isOrdered: select.orderBy !== undefined,
+    };
+  }
+
+  /** Throws `MismatchFound`, `Undecidable` before it has sent anything, or a database error. */
+  async run(database: Database): Promise<void> {
+    const { select, isModelled, variants } = this.step;
+    const start = startOf(database);
+    const predicted = evaluate(select, start);
+    const plain = await this.rowsOf({}, 'results', !isModelled);
+    if (plain === undefined) return;
+    if (isModelled) this.compare('results', modelRows(predicted), plain);
+    for (const variant of variants) {
+      if (variant.check === 'quota') {
+        const isLarge = start.evaluation.visited >= SPILLING_ROWS;
+        if (isLarge && this.server.limitsMemory) await this.withLittleMemory(variant, plain);
+      } else if (variant.check === 'partitions') {
+        const mayFail = !isModelled || variant.usesLibrary;
+        this.compare(
+          'partitions',
+          plain,
+          await this.rowsOf(variant.rewrite, 'partitions', mayFail),
+        );
+      } else if (await this.changesPlan(variant.rewrite)) {
+        this.compare('plans', plain, await this.rowsOf(variant.rewrite, 'plans', !isModelled));
+      }
+    }
+  }
+
+  /** Undefined if the server rejects a query that it may reject. */
+  private async rowsOf(rewrite: Rewrite, check: SqlCheck, mayFail: boolean) {
+    const { transcript } = this;
+    try {
+      return serverRows(await transcript.execute(selectSql(this.step.select, rewrite)));
+    } catch (error) {
+      const isAllowed = isRejection(error) && mayFail;
+      if (isAllowed || isUnsupported(error)) {
+        transcript.count(isAllowed ? 'rejected' : 'unsupported');
+        return undefined;
+      }
+      if (!isRejection(error) && !isInternalError(error)) throw error;
+      const observed = `error ${failureText(error)}`;
+      throw transcript.mismatch({ check, expected: 'a result', observed, code: error.code });
+    }
+  }
+
+  private compare(check: SqlCheck, expected: TextRows, observed: TextRows | undefined): void {
+    if (observed === undefined) return;
+    this.transcript.count(check);
+    const difference = differenceOf(expected, observed, this.comparison);
+    if (difference !== undefined) throw this.transcript.mismatch({ check, ...difference });
+  }
+
+  /** A hint that leaves the plan as it is would test nothing. */
+  private async changesPlan(rewrite: Rewrite): Promise<boolean> {
+    const planOf = async (how: Rewrite): Promise<string> => {
+      const sql = `EXPLAIN ${selectSql(this.step.select, how)}`;
+      const rows = serverRows(await this.transcript.executeAside(sql));
+      // TiDB numbers its operators in the order in which it has considered them.
+      return rows.join('\n').replace(/[_#]\d+/g, '');
+    };
+    try {
+      return (await planOf({})) !== (await planOf(rewrite));
+    } catch (error) {
+      // The query itself will show whether the error is a defect.
+      if (isRejection(error) || isInternalError(error)) return true;
+      throw error;
+    }
+  }
+
+  private async withLittleMemory(variant: QuotaVariant, plain: TextRows): Promise<void> {
+    const { transcript } = this;
+    const isTidb = this.server.dialect === 'tidb';
+    const names = isTidb
+      ? ['tidb_mem_quota_query', 'tidb_executor_concurrency']
+      : Object.keys(SMALL_BUFFERS);
+    const read = `SELECT ${names.map((name) => `@@${name}`).join(', ')}`;
+    const [saved = []] = (await transcript.executeAside(read)).rows;
+    try {
+      await (isTidb ? this.underQuota(variant, plain) : this.withSmallBuffers(plain));
+    } catch (error) {
+      const isSortTooLarge = error instanceof SqlError && error.code === OUT_OF_SORT_MEMORY;
+      if (!isCancellation(error) && !isSortTooLarge) throw error;
+      transcript.count('cancelled');
+    }
+    const restored = names.map((name, at) => `${name} = ${numberOf(saved[at])}`);
+    await transcript.execute(`SET ${restored.join(', ')}`);
+  }
+
+  private async underQuota({ percent, concurrency }: QuotaVariant, plain: TextRows): Promise<void> {
+    const { transcript } = this;
+    /** A column name gives the statement its own row in the statement summary. */
+    const measured = async (name: string) => {
+      const tag = `${NAME_PREFIX}${this.serial}_${name}`;
+      const rows = await this.rowsOf({ tag }, 'quota', false);
+      return { rows, usage: await usageOf(transcript.session, transcript.named(tag)) };
+    };
+    await transcript.execute(`SET tidb_executor_concurrency = ${concurrency}`);
+    const peak = (await measured('free')).usage?.memory || ASSUMED_PEAK_BYTES;
+    await transcript.execute(`SET tidb_mem_quota_query = ${Math.ceil((peak * percent) / 100)}`);
+    const { rows, usage } = await measured('limited');
+    if ((usage?.disk ?? 0) > 0) transcript.count('spilled');
+    this.compare('quota', plain, rows);
+  }
+
+  private async withSmallBuffers(plain: TextRows): Promise<void> {
+    const { transcript } = this;
+    const spills = async (): Promise<string> => {
+      const counters = "Variable_name IN ('Created_tmp_disk_tables', 'Sort_merge_passes')";
+      return serverRows(await transcript.executeAside(`SHOW STATUS WHERE ${counters}`)).join();
+    };
+    const before = await spills();
+    const sizes = Object.entries(SMALL_BUFFERS).map(([name, bytes]) => `${name} = ${bytes}`);
+    await transcript.execute(`SET ${sizes.join(', ')}`);
+    this.compare('quota', plain, await this.rowsOf({}, 'quota', false));
+    // SHOW STATUS fills a temporary table of its own, which must not spill.
+    await transcript.executeAside('SET tmp_table_size = DEFAULT');
+    if ((await spills()) !== before) transcript.count('spilled');
+  }
+}

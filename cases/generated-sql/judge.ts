@@ -1,0 +1,172 @@
+/** Runs steps on a server and on the reference model, and compares the two. */
+import { counted } from '../../checker/counted.ts';
+import { SqlError } from '../../cluster/shared/errors.ts';
+import type { QueryResult } from '../../cluster/shared/session.ts';
+import { failureText, throwIfInvalidStatement } from '../responses.ts';
+import { QueryJudge } from './judge-query.ts';
+import { applyWrite, type Effect } from './model/apply-write.ts';
+import { contentsOf, type Database, ERROR, Undecidable } from './model/tables.ts';
+import { isDdl, isDelete, type Write, writeSql } from './model/write.ts';
+import { type Difference, differenceOf, modelRows, serverRows, type TextRows } from './results.ts';
+import { isInternalError, isRejection, type Server } from './server.ts';
+import type { Control, Step } from './step.ts';
+import type { Transcript } from './transcript.ts';
+
+/** The model of the tables of one round, which no other client uses. */
+export class Judge {
+  committed: Database = new Map();
+  /** The state if the latest commit has taken effect, as long as its outcome is not known. */
+  inDoubt: Database | undefined = undefined;
+  /** The state as the open transaction sees it. */
+  private uncommitted: Database | undefined = undefined;
+  private savepoint: Database | undefined = undefined;
+  /** An optimistic transaction has written a duplicate key, so its COMMIT must fail. */
+  private isDoomed = false;
+  private queries = 0;
+
+  constructor(private readonly server: Server) {}
+
+  /**
+   * Skips a step that the model cannot decide, or that makes no sense in a reduced script. Throws
+   * `MismatchFound`, or the database error of a fault.
+   */
+  async run(step: Step, transcript: Transcript): Promise<void> {
+    if (this.isDoomed && step.kind !== 'commit' && step.kind !== 'rollback') {
+      // Deleting the duplicate again must not save the transaction.
+      if (step.kind === 'write' && isDelete(step.write)) {
+        await responseTo(writeSql(step.write), transcript);
+      }
+      return;
+    }
+    const database = this.uncommitted ?? this.committed;
+    try {
+      if (step.kind === 'write') await this.write(step.write, database, transcript);
+      else if (step.kind === 'read') await this.read(step.tables, database, transcript);
+      else if (step.kind !== 'query') await this.control(step.kind, transcript);
+      else await new QueryJudge(transcript, this.server, step, this.queries++).run(database);
+    } catch (error) {
+      if (!(error instanceof Undecidable)) throw error;
+    }
+  }
+
+  /** Forgets the open transaction, which has ended without a commit that is known. */
+  endTransaction(): void {
+    this.uncommitted = undefined;
+    this.savepoint = undefined;
+    this.isDoomed = false;
+  }
+
+  private async control(control: Control, transcript: Transcript): Promise<void> {
+    const { uncommitted, savepoint, server } = this;
+    if (control === 'begin') {
+      if (uncommitted !== undefined) return;
+      const mode = server.isOptimistic ? ' OPTIMISTIC' : ' PESSIMISTIC';
+      await transcript.execute(`BEGIN${server.dialect === 'tidb' ? mode : ''}`);
+      this.uncommitted = this.committed;
+    } else if (uncommitted === undefined) return;
+    else if (control === 'savepoint') {
+      await transcript.execute('SAVEPOINT s');
+      this.savepoint = uncommitted;
+    } else if (control === 'rollback-to') {
+      if (savepoint === undefined) return;
+      await transcript.execute('ROLLBACK TO SAVEPOINT s');
+      this.uncommitted = savepoint;
+    } else if (control === 'rollback') {
+      await transcript.execute('ROLLBACK');
+      this.endTransaction();
+    } else {
+      const failed = { database: this.committed, error: ERROR.duplicate };
+      await this.commit('COMMIT', this.isDoomed ? failed : { database: uncommitted }, transcript);
+    }
+  }
+
+  private async write(write: Write, database: Database, transcript: Transcript): Promise<void> {
+    const effect = applyWrite(write, database);
+    const sql = writeSql(write);
+    if (this.uncommitted === undefined) return this.commit(sql, effect, transcript);
+    if (isDdl(write)) return;
+    const response = await responseTo(sql, transcript);
+    const mayDefer = this.server.isOptimistic && effect.error === ERROR.duplicate;
+    this.isDoomed = mayDefer && !(response instanceof SqlError);
+    if (!this.isDoomed) compareResponse(effect, response, transcript);
+    this.uncommitted = effect.database;
+  }
+
+  private async commit(sql: string, effect: Effect, transcript: Transcript): Promise<void> {
+    this.inDoubt = effect.database;
+    compareResponse(effect, await responseTo(sql, transcript), transcript);
+    this.inDoubt = undefined;
+    this.committed = effect.database;
+    this.endTransaction();
+  }
+
+  /**
+   * After an unknown outcome, the tables must all be as before the commit or all as after it. In the
+   * first case the doubt remains, because the commit may still be on its way.
+   */
+  private async read(names: readonly string[], database: Database, transcript: Transcript) {
+    const { inDoubt } = this;
+    const results: { name: string; sql: string; rows: TextRows }[] = [];
+    for (const name of names) {
+      const sql = `SELECT ${columnNames(database, name).join(', ')} FROM ${name}`;
+      results.push({ name, sql, rows: serverRows(await transcript.execute(sql)) });
+      transcript.count('contents');
+    }
+    const firstDifference = (state: Database): (Difference & { sql: string }) | undefined =>
+      results.flatMap(({ name, sql, rows }) => {
+        const comparison = { columns: columnNames(state, name), isOrdered: false };
+        const difference = differenceOf(modelRows(contentsOf(state, name).rows), rows, comparison);
+        return difference ? { ...difference, sql } : [];
+      })[0];
+    const found = firstDifference(database);
+    if (inDoubt !== undefined) transcript.count('doubts');
+    if (found === undefined) return;
+    if (inDoubt === undefined)
+      throw transcript.mismatch({ check: 'contents', ...found }, found.sql);
+    if (firstDifference(inDoubt) !== undefined) {
+      const expected = `${found.expected}, or the whole effect of a commit with an unknown outcome`;
+      throw transcript.mismatch({ check: 'contents', ...found, expected }, found.sql);
+    }
+    this.committed = inDoubt;
+    this.inDoubt = undefined;
+  }
+}
+
+function columnNames(database: Database, table: string): string[] {
+  return contentsOf(database, table).table.columns.map(({ name }) => name);
+}
+
+/** Throws the errors that faults and memory limits cause, and returns the others. */
+async function responseTo(sql: string, transcript: Transcript): Promise<QueryResult | SqlError> {
+  try {
+    return await transcript.execute(sql);
+  } catch (error) {
+    throwIfInvalidStatement(error);
+    if (isRejection(error) || isInternalError(error)) return error;
+    throw error;
+  }
+}
+
+function compareResponse(
+  { error, affected }: Effect,
+  response: QueryResult | SqlError,
+  transcript: Transcript,
+): void {
+  transcript.count('writes');
+  const success = (rows: number | undefined): string =>
+    rows === undefined ? 'success' : `${counted(rows, 'row')} affected`;
+  const expected = error === undefined ? success(affected?.[0]) : `error ${error}`;
+  if (response instanceof SqlError) {
+    if (error === undefined || isInternalError(response)) {
+      const observed = `error ${failureText(response)}`;
+      throw transcript.mismatch({ check: 'writes', expected, observed, code: response.code });
+    }
+    transcript.count('violations');
+  } else if (error !== undefined || affected?.includes(response.affectedRows) === false) {
+    throw transcript.mismatch({
+      check: 'writes',
+      expected,
+      observed: success(response.affectedRows),
+    });
+  }
+}

@@ -1,0 +1,173 @@
+/** The effect of a write on the reference model, in strict SQL mode. */
+import { type Cursor, startOf, withRow } from './expression.ts';
+import { evaluate, filtered, joined } from './select.ts';
+import {
+  type Column,
+  contentsOf,
+  type Database,
+  ERROR,
+  stored,
+  type Table,
+  Undecidable,
+} from './tables.ts';
+import { compare, type Kind, type Row, rowKey, type Value } from './values.ts';
+import {
+  type Assignment,
+  INSERTED_SLOT,
+  type Insert,
+  type Modify,
+  TARGET_SLOT,
+  type Write,
+} from './write.ts';
+
+export interface Effect {
+  /** Unchanged if the statement fails. */
+  readonly database: Database;
+  /** The error with which the statement must fail. Of several, a server may report any. */
+  readonly error?: number;
+  /** The correct counts of affected rows; absent if servers count differently. */
+  readonly affected?: readonly number[] | undefined;
+}
+
+class Rejected extends Error {
+  constructor(readonly code: number) {
+    super(`error ${code}`);
+  }
+}
+
+/** Throws `Undecidable` if the effect depends on the order in which a server visits rows. */
+export function applyWrite(write: Write, database: Database): Effect {
+  const { name } = write.table;
+  const changed = (table: Table, rows: Iterable<Row>): Database =>
+    new Map(database).set(name, { table, rows: [...rows] });
+  if (write.kind === 'create') return { database: changed(write.table, []) };
+  const { table, rows } = contentsOf(database, name);
+  if (write.kind === 'analyze') return { database };
+  try {
+    if (write.kind === 'add-index') {
+      const indexed = { ...table, indexes: [...table.indexes, write.index] };
+      return { database: changed(indexed, new KeyedRows(indexed, rows).rows) };
+    }
+    const keyed = new KeyedRows(table, rows);
+    const start = startOf(database);
+    const affected =
+      write.kind === 'insert' ? insert(write, keyed, start) : modify(write, keyed, start);
+    return { database: changed(table, keyed.rows), affected };
+  } catch (error) {
+    if (error instanceof Rejected) return { database, error: error.code };
+    throw error;
+  }
+}
+
+/** The rows of a table, under its unique keys. */
+class KeyedRows {
+  readonly rows = new Set<Row>();
+  private readonly byKey = new Map<string, Row>();
+
+  constructor(
+    readonly table: Table,
+    rows: readonly Row[],
+  ) {
+    for (const row of rows) this.add(row);
+  }
+
+  /** The rows that share a unique key with this one. */
+  conflicts(row: Row): Row[] {
+    return [...new Set(this.keysOf(row).map((key) => this.byKey.get(key)))].filter(
+      (other) => other !== undefined,
+    );
+  }
+
+  add(row: Row): void {
+    for (const key of this.keysOf(row)) {
+      if (this.byKey.has(key)) throw new Rejected(ERROR.duplicate);
+      this.byKey.set(key, row);
+    }
+    this.rows.add(row);
+  }
+
+  remove(row: Row): void {
+    for (const key of this.keysOf(row)) this.byKey.delete(key);
+    this.rows.delete(row);
+  }
+
+  /** A key with a NULL conflicts with no other. */
+  private keysOf(row: Row): string[] {
+    return this.table.indexes.flatMap(({ name, kind, columns }) => {
+      if (kind === 'KEY') return [];
+      const values = columns.map((at) => row[at] ?? null);
+      const kinds = columns.map((at) => this.table.columns[at]?.type.kind as Kind);
+      return values.includes(null) ? [] : `${name}\n${rowKey(kinds, values)}`;
+    });
+  }
+}
+
+function store(column: Column, given: Value, ignore: boolean): Value {
+  const { value, error } = stored(column, given);
+  if (error !== undefined && !ignore) throw new Rejected(error);
+  if (value === undefined) throw new Undecidable('IGNORE stores a zero date or an empty ENUM');
+  return value;
+}
+
+function assigned(table: Table, cursor: Cursor, set: readonly Assignment[], ignore = false): Row {
+  const row = [...(cursor.rows[TARGET_SLOT] as Row)];
+  for (const { at, value } of set) {
+    row[at] = store(table.columns[at] as Column, value.value(cursor), ignore);
+  }
+  return row;
+}
+
+function insert(write: Insert, keyed: KeyedRows, start: Cursor): number[] | undefined {
+  const { verb, columns, query, onDuplicate } = write;
+  const { table } = keyed;
+  const rows = (query ? evaluate(query, start) : write.rows).map((given) =>
+    table.columns.map((column, at) => {
+      const value = columns.includes(at) ? given[columns.indexOf(at)] : column.defaultValue;
+      return store(column, value ?? null, verb === 'INSERT IGNORE');
+    }),
+  );
+  let added = 0;
+  for (const row of rows) {
+    const conflicts = keyed.conflicts(row);
+    const [existing] = conflicts;
+    if (existing !== undefined && verb === 'INSERT IGNORE') continue;
+    if (existing !== undefined && onDuplicate !== undefined) {
+      if (conflicts.length > 1) throw new Undecidable('several rows could be updated');
+      const cursor = withRow(withRow(start, TARGET_SLOT, existing), INSERTED_SLOT, row);
+      keyed.remove(existing);
+      keyed.add(assigned(table, cursor, onDuplicate));
+      continue;
+    }
+    if (verb === 'REPLACE') for (const other of conflicts) keyed.remove(other);
+    keyed.add(row);
+    added++;
+  }
+  return verb === 'REPLACE' || onDuplicate ? undefined : [added];
+}
+
+function modify(write: Modify, keyed: KeyedRows, start: Cursor): number[] | undefined {
+  const { assignments, ignore = false, limit } = write;
+  const matches = filtered(joined(write.from, start), write.where);
+  let targets = [...new Set(matches.map(({ rows }) => rows[TARGET_SLOT] as Row))];
+  if (limit !== undefined) {
+    targets.sort(([a = null], [b = null]) => compare('int', a, b) * (limit.descending ? -1 : 1));
+    targets = targets.slice(0, limit.count);
+  }
+  if (assignments === undefined) {
+    for (const row of targets) keyed.remove(row);
+    return [targets.length];
+  }
+  const updates = targets.map((before) => {
+    const after = assigned(keyed.table, withRow(start, TARGET_SLOT, before), assignments, ignore);
+    return { before, after, collides: keyed.conflicts(after).some((other) => other !== before) };
+  });
+  if (ignore && updates.length > 1) throw new Undecidable('the skipped rows depend on the order');
+  const collides = updates.some((update) => update.collides);
+  if (ignore && collides) return undefined;
+  for (const { before } of updates) keyed.remove(before);
+  for (const { after } of updates) keyed.add(after);
+  if (collides) throw new Undecidable('a key is free only if another row is updated first');
+  const changed = updates.filter(({ before, after }) => after.some((v, at) => v !== before[at]));
+  // A client may ask for the rows that were found instead of those that were changed.
+  return [changed.length, targets.length];
+}

@@ -1,0 +1,112 @@
+/** Tables of the reference model: their definitions, and their rows as plain arrays. */
+import { type Kind, literalOf, type Row, rounded, type Value, valueText } from './values.ts';
+
+/** Starts every table name. Each round replaces it, so that rounds do not share tables. */
+export const NAME_PREFIX = 'wavetank_';
+
+export interface ColumnType {
+  readonly sql: string;
+  readonly kind: Kind;
+  /** The limits and the precision of a number. */
+  readonly range?: { readonly least: bigint; readonly most: bigint; readonly step: bigint };
+  /** Maximum characters of a string. */
+  readonly length?: number;
+  /** A value of the right form that the type rejects, and the error code. */
+  readonly invalid?: readonly [value: string, code: number];
+}
+
+export interface Column {
+  readonly name: string;
+  readonly type: ColumnType;
+  readonly nullable: boolean;
+  readonly defaultValue: Value;
+}
+
+export interface Index {
+  readonly name: string;
+  /** Positions in the table. */
+  readonly columns: readonly number[];
+  readonly kind: 'KEY' | 'UNIQUE KEY' | 'CLUSTERED' | 'NONCLUSTERED';
+}
+
+/** The first column is `id`, which some key makes unique. */
+export interface Table {
+  readonly name: string;
+  readonly columns: readonly Column[];
+  readonly indexes: readonly Index[];
+  /** It also has a unique AUTO_INCREMENT column, whose values the model does not know. */
+  readonly hasSerial: boolean;
+}
+
+export interface Contents {
+  readonly table: Table;
+  readonly rows: readonly Row[];
+}
+
+/** Immutable, so that a savepoint or a rollback is an assignment. */
+export type Database = ReadonlyMap<string, Contents>;
+
+/** The model cannot predict a statement: SQL leaves its result open, or it is too expensive. */
+export class Undecidable extends Error {}
+
+export function contentsOf(database: Database, name: string): Contents {
+  const contents = database.get(name);
+  if (contents === undefined) throw new Undecidable(`there is no table ${name}`);
+  return contents;
+}
+
+export function haveSameRows(a: Database, b: Database): boolean {
+  const textsOf = (rows: readonly Row[]): string[] => rows.map((row) => row.map(valueText).join());
+  return [...b].every(([name, { rows }]) => {
+    const others = a.get(name)?.rows ?? [];
+    if (others === rows) return true;
+    const known = new Set(textsOf(others));
+    return others.length === rows.length && textsOf(rows).every((text) => known.has(text));
+  });
+}
+
+export const ERROR = { duplicate: 1062, null: 1048, range: 1264, tooLong: 1406 } as const;
+
+/** A value as a column stores it. With an error, `value` is the one that IGNORE stores instead. */
+export interface Stored {
+  readonly value: Value | undefined;
+  readonly error?: number;
+}
+
+export function stored({ type, nullable }: Column, value: Value): Stored {
+  const { range, length, invalid } = type;
+  if (value === null) {
+    if (nullable) return { value };
+    return { value: range ? 0n : length === undefined ? undefined : '', error: ERROR.null };
+  }
+  if (typeof value === 'bigint') {
+    if (range === undefined) return { value };
+    const near = rounded(value, range.step);
+    if (near < range.least) return { value: range.least, error: ERROR.range };
+    return near > range.most ? { value: range.most, error: ERROR.range } : { value: near };
+  }
+  if (value === invalid?.[0]) return { value: undefined, error: invalid[1] };
+  if (length === undefined) return { value };
+  const cut = value.slice(0, length);
+  const kept = type.sql.startsWith('CHAR') ? cut.trimEnd() : cut;
+  if (value.length <= length) return { value: kept };
+  if (value.trimEnd().length <= length) throw new Undecidable('only spaces are truncated');
+  return { value: kept, error: ERROR.tooLong };
+}
+
+export function createTableSql(table: Table): string {
+  const columns = table.columns.map(({ name, type, nullable, defaultValue }) => {
+    const preset = defaultValue === null ? '' : ` DEFAULT ${literalOf(type.kind, defaultValue)}`;
+    return `${name} ${type.sql} ${nullable ? 'NULL' : 'NOT NULL'}${preset}`;
+  });
+  const serial = table.hasSerial ? ['auto_id BIGINT NOT NULL AUTO_INCREMENT UNIQUE'] : [];
+  const indexes = table.indexes.map((index) => indexSql(table, index));
+  return `CREATE TABLE ${table.name} (${[...columns, ...serial, ...indexes].join(', ')})`;
+}
+
+/** MySQL and MariaDB read TiDB's clause as a comment. */
+export function indexSql(table: Table, { name, columns, kind }: Index): string {
+  const names = columns.map((at) => table.columns[at]?.name).join(', ');
+  if (kind === 'KEY' || kind === 'UNIQUE KEY') return `${kind} ${name} (${names})`;
+  return `PRIMARY KEY (${names}) /*T![clustered_index] ${kind} */`;
+}

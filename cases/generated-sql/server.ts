@@ -1,0 +1,70 @@
+/** The differences between servers that the generated statements depend on. */
+import { SqlError } from '../../cluster/shared/errors.ts';
+import type { Dialect, Session } from '../../cluster/shared/session.ts';
+import { numberOf } from '../responses.ts';
+
+export interface Features {
+  readonly dialect: Dialect;
+  /** TiDB has them from v6.2. */
+  readonly savepoints: boolean;
+  /** A TiDB cluster that was created before v6.0 compares all strings as bytes by default. */
+  readonly collations: boolean;
+}
+
+export interface Server extends Features {
+  readonly isOptimistic: boolean;
+  /** Whether queries are repeated with little memory. */
+  readonly limitsMemory: boolean;
+}
+
+/** The model assumes these settings, whatever the server's defaults are. */
+export const SESSION_SETTINGS = [
+  'SET NAMES utf8mb4 COLLATE utf8mb4_bin',
+  "SET sql_mode = 'STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE', time_zone = '+00:00', " +
+    'group_concat_max_len = 1000000, autocommit = 1',
+  'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ',
+];
+
+export async function featuresOf(session: Session, dialect: Dialect): Promise<Features> {
+  const { rows } = await session.execute("SELECT 'a' = 'A ' COLLATE utf8mb4_general_ci");
+  await session.execute('BEGIN');
+  const savepoints = await session.execute('SAVEPOINT s').then(
+    () => true,
+    (error: unknown) => (isUnsupported(error) ? false : Promise.reject(error)),
+  );
+  await session.execute('ROLLBACK');
+  return { dialect, savepoints, collations: numberOf(rows[0]?.[0]) === 1 };
+}
+
+/** A syntax error, an unsupported feature, or an unknown function. */
+const UNSUPPORTED: ReadonlySet<number> = new Set([1064, 1235, 1305]);
+
+export function isUnsupported(error: unknown): error is SqlError {
+  return error instanceof SqlError && UNSUPPORTED.has(error.code);
+}
+
+/** SQLSTATE classes of truncation, cardinality, data, constraint and syntax errors. */
+const REJECTING_STATES = /^(01|21|22|23|42)/;
+/** Errors without such a class: a missing or wrong value, mixed collations, a wrong argument. */
+// biome-ignore format: a word list is easier to scan in rows
+const REJECTING_CODES: ReadonlySet<number> = new Set([
+  1210, 1267, 1270, 1271, 1300, 1364, 1366, 1411, 1525, 3854, 3995, 4078, 4079,
+]);
+/** A node may not know a new table yet. */
+const NO_SUCH_TABLE = 1146;
+
+/** Whether the statement itself caused the error, rather than a fault or a memory limit. */
+export function isRejection(error: unknown): error is SqlError {
+  if (!(error instanceof SqlError) || error.code === NO_SUCH_TABLE) return false;
+  return REJECTING_STATES.test(error.sqlState) || REJECTING_CODES.has(error.code);
+}
+
+/** TiDB's errors for an index that disagrees with its table. */
+const INCONSISTENT: ReadonlySet<number> = new Set([8133, 8134, 8138, 8139, 8140, 8141, 8223]);
+const CRASH = /runtime error|Can't find column|inconsistent/;
+
+/** Whether the error is a defect of the server, whatever the statement was. */
+export function isInternalError(error: unknown): error is SqlError {
+  if (!(error instanceof SqlError)) return false;
+  return INCONSISTENT.has(error.code) || (error.code === 1105 && CRASH.test(error.message));
+}

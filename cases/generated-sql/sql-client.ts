@@ -1,0 +1,185 @@
+import type { Mismatch, SqlValue } from '../../checker/generated-sql/records.ts';
+import { classifyFailure } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import type { Client } from '../client.ts';
+import { type ArrivalSchedule, PacedClient } from '../pacing.ts';
+import { COMMITTED, giveUp, type TransactionEnd } from '../responses.ts';
+import type { Choices } from './generate/choices.ts';
+import { OperationGenerator } from './generate/operations.ts';
+import { Judge } from './judge.ts';
+import { haveSameRows } from './model/tables.ts';
+import { SESSION_SETTINGS, type Server } from './server.ts';
+import type { Operation, Step } from './step.ts';
+import { MismatchFound, Transcript } from './transcript.ts';
+
+/** Operations on one set of tables. This bounds the script that a failure has to be reduced from. */
+const ROUND_LENGTH = 80;
+/** Longer statements are shortened in the history. */
+const SQL_RECORDED = 2000;
+
+/** A mismatch, and the steps that led to it. */
+export interface Failure {
+  readonly mismatch: Mismatch;
+  readonly steps: readonly Step[];
+}
+
+export interface SqlClientOptions {
+  /** Distinguishes its tables from those of other clients. */
+  readonly number: number;
+  readonly server: Server;
+  readonly choices: Choices;
+  readonly maxTxnLength: number;
+  readonly schedule: ArrivalSchedule | undefined;
+  found(failure: Failure): void;
+}
+
+interface Round {
+  readonly prefix: string;
+  readonly generator: OperationGenerator;
+  readonly judge: Judge;
+  /** Index of the server on which it began. */
+  readonly server: number;
+  /** The steps that have changed its tables, or may have. */
+  readonly changes: Step[];
+  /** The tables that the next operation reads, because the last one wrote to them. */
+  unread: readonly string[];
+  operations: number;
+}
+
+/**
+ * A client with tables of its own, so that the model knows their contents at all times. It works in
+ * rounds, each on new tables. A round also ends if a commit stays in doubt.
+ */
+export class SqlClient extends PacedClient {
+  private round: Round | undefined = undefined;
+  private rounds = 0;
+  /** Tables that may exist. */
+  private tables: string[] = [];
+  /** The session whose variables are set. */
+  private prepared: Session | undefined = undefined;
+
+  constructor(
+    client: Client,
+    private readonly options: SqlClientOptions,
+  ) {
+    super(`client-${options.number}`, client, options.schedule);
+  }
+
+  /** Makes the next operation a read of all tables. */
+  readAllNext(): void {
+    if (this.round) this.round.unread = [...this.round.judge.committed.keys()];
+  }
+
+  async attempt(untilUs: number): Promise<boolean> {
+    const session = await this.client.open(untilUs);
+    if (session === undefined) return false;
+    const round = this.currentRound();
+    const operation = nextOperation(round);
+    const transcript = new Transcript(session, round.prefix);
+    let mismatch: Mismatch | undefined;
+    const begun = this.begun(operation.f, () => recordOf(transcript, mismatch));
+    const before = round.judge.committed;
+    const done: Step[] = [];
+    let end = COMMITTED;
+    try {
+      await this.prepare(transcript, operation.f === 'create' ? round : undefined);
+      for (const step of operation.steps) {
+        done.push(step);
+        await round.judge.run(step, transcript);
+      }
+      this.succeeded(round, operation);
+    } catch (error) {
+      if (error instanceof MismatchFound) {
+        mismatch = error.mismatch;
+        this.options.found({ mismatch, steps: [...round.changes, ...done] });
+        this.round = undefined;
+        end = { ...COMMITTED, sessionUsable: false };
+      } else end = await this.failed(round, operation, session, error);
+    }
+    // An operation also succeeds if it rolls back, or if it leaves nothing to commit.
+    const isClaim = end.outcome !== 'ok' || !haveSameRows(before, round.judge.committed);
+    if (!isClaim || operation.f === 'create' || operation.f === 'alter') {
+      this.client.takeTransaction();
+    }
+    return this.complete(begun, end);
+  }
+
+  private currentRound(): Round {
+    const { number, server, choices, maxTxnLength } = this.options;
+    const { round } = this;
+    // Unlike TiDB's nodes, a MySQL replica may lag behind the server that was written to.
+    const mayLag = server.dialect === 'mysql' && round?.server !== this.client.server;
+    const isOver = round?.unread.length === 0 && round.operations >= ROUND_LENGTH;
+    if (round !== undefined && !mayLag && !isOver) return round;
+    this.round = {
+      prefix: `g${number}r${this.rounds++}_`,
+      generator: new OperationGenerator(choices, server, maxTxnLength),
+      judge: new Judge(server),
+      server: this.client.server,
+      changes: [],
+      unread: [],
+      operations: 0,
+    };
+    return this.round;
+  }
+
+  /** Sets the session's variables, and before a new round drops the tables of earlier ones. */
+  private async prepare(transcript: Transcript, newRound: Round | undefined): Promise<void> {
+    if (this.prepared !== transcript.session) {
+      for (const sql of SESSION_SETTINGS) await transcript.executeAside(sql);
+      this.prepared = transcript.session;
+    }
+    if (newRound === undefined) return;
+    const own = newRound.generator.tables.map(({ name }) => transcript.named(name));
+    // An earlier run may have left tables with the new names.
+    await transcript.executeAside(`DROP TABLE IF EXISTS ${[...this.tables, ...own].join(', ')}`);
+    this.tables = own;
+  }
+
+  private succeeded(round: Round, { steps }: Operation): void {
+    round.unread = tablesWrittenBy(steps);
+    if (round.unread.length > 0) round.changes.push(...steps);
+    if (round.judge.inDoubt !== undefined) this.round = undefined;
+  }
+
+  private async failed(
+    round: Round,
+    { f, steps }: Operation,
+    session: Session,
+    error: unknown,
+  ): Promise<TransactionEnd> {
+    const { judge } = round;
+    const outcome = classifyFailure(error, f !== 'read' && judge.inDoubt !== undefined);
+    judge.endTransaction();
+    if (f !== 'read') round.unread = tablesWrittenBy(steps);
+    if (outcome === 'info') round.changes.push(...steps);
+    else if (f !== 'read') judge.inDoubt = undefined;
+    // DDL may go on in the background after any error.
+    if (f === 'create' || f === 'alter') this.round = undefined;
+    // The session may be left with the settings of a variant.
+    return { ...(await giveUp(session, error, outcome)), sessionUsable: false };
+  }
+}
+
+function nextOperation(round: Round): Operation {
+  const { generator, judge, unread } = round;
+  if (round.operations++ === 0) return generator.first();
+  if (unread.length === 0) return generator.next(judge.committed);
+  const read: Step = { kind: 'read', tables: unread };
+  if (judge.inDoubt === undefined) return { f: 'read', steps: [read] };
+  // One snapshot, because the commit may take effect between two statements.
+  return { f: 'read', steps: [{ kind: 'begin' }, read, { kind: 'rollback' }] };
+}
+
+function tablesWrittenBy(steps: readonly Step[]): string[] {
+  return [
+    ...new Set(steps.flatMap((step) => (step.kind === 'write' ? step.write.table.name : []))),
+  ];
+}
+
+function recordOf(transcript: Transcript, mismatch: Mismatch | undefined): SqlValue {
+  const statements = transcript.statements.map((sql) =>
+    transcript.named(sql.length > SQL_RECORDED ? `${sql.slice(0, SQL_RECORDED)}…` : sql),
+  );
+  return { statements, counts: transcript.counts, ...(mismatch && { mismatch }) };
+}

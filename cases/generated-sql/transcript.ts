@@ -1,0 +1,46 @@
+import type { Counter, Mismatch } from '../../checker/generated-sql/records.ts';
+import type { QueryResult, Session } from '../../cluster/shared/session.ts';
+import { NAME_PREFIX } from './model/tables.ts';
+
+/** The server's response contradicts the model, or an equivalent query. */
+export class MismatchFound extends Error {
+  constructor(readonly mismatch: Mismatch) {
+    super(mismatch.observed);
+  }
+}
+
+/** A session on the tables of one round. It keeps the statements and counts the comparisons. */
+export class Transcript {
+  /** With the general table names, which a script uses. */
+  readonly statements: string[] = [];
+  readonly counts: Partial<Record<Counter, number>> = {};
+
+  constructor(
+    readonly session: Session,
+    private readonly prefix: string,
+  ) {}
+
+  /** The text with the table names of the round. */
+  named(sql: string): string {
+    return sql.replaceAll(NAME_PREFIX, this.prefix);
+  }
+
+  execute(sql: string): Promise<QueryResult> {
+    this.statements.push(sql);
+    return this.executeAside(sql);
+  }
+
+  /** For a statement that a script does not need. */
+  executeAside(sql: string): Promise<QueryResult> {
+    return this.session.execute(this.named(sql));
+  }
+
+  count(counter: Counter): void {
+    this.counts[counter] = (this.counts[counter] ?? 0) + 1;
+  }
+
+  /** A mismatch in the response to the latest statement. */
+  mismatch(found: Omit<Mismatch, 'sql'>, sql = this.statements.at(-1) ?? ''): MismatchFound {
+    return new MismatchFound({ ...found, sql: this.named(sql) });
+  }
+}

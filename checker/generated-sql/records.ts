@@ -1,0 +1,48 @@
+/** The values of the operations that the case `generated-sql` records. */
+import type { DifferingRows } from '../../cluster/shared/evidence.ts';
+
+/** The last part of the name of each check. */
+export type SqlCheck = 'writes' | 'contents' | 'results' | 'plans' | 'partitions' | 'quota';
+
+/** The comparisons of each check, and the events that its note reports. */
+export type Counter =
+  | SqlCheck
+  /** Writes that violated a constraint, as the model predicted. */
+  | 'violations'
+  /** Reads after a commit with an unknown outcome. */
+  | 'doubts'
+  /** Queries with SQL that the server lacks. */
+  | 'unsupported'
+  /** Queries in which the server rejected a call of the function library. */
+  | 'rejected'
+  | 'spilled'
+  | 'cancelled';
+
+/** A response that contradicts the reference model, or an equivalent query. */
+export interface Mismatch {
+  readonly check: SqlCheck;
+  readonly sql: string;
+  readonly expected: string;
+  readonly observed: string;
+  /** The error code, if the response was an error. */
+  readonly code?: number;
+  /** The check supplies their title. */
+  readonly rows?: DifferingRows;
+}
+
+export interface SqlValue {
+  readonly statements: readonly string[];
+  readonly counts: Readonly<Partial<Record<Counter, number>>>;
+  readonly mismatch?: Mismatch;
+}
+
+/** The operation that reduces the first mismatch of a run. */
+export const SCRIPT = 'script';
+
+export interface ScriptValue {
+  readonly check: SqlCheck;
+  /** Absent if the mismatch did not recur without faults. */
+  readonly lines?: readonly string[];
+  /** Number of candidates that were run. */
+  readonly replays: number;
+}
