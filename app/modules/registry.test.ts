@@ -23,7 +23,7 @@ async function resultOf(file: string, reload: string[] = []): Promise<unknown> {
   return value.result;
 }
 
-test('ES modules keep live bindings, cycles, top-level await, import() and import.meta', async () => {
+test('ES modules keep live bindings, cycles, top-level await and import.meta', async () => {
   const main = project('esm', {
     'main.mjs': `
       import { count, add } from './counter.mjs';
@@ -73,7 +73,7 @@ test('a syntax error names its file and line', async () => {
   await expect(resultOf(main)).rejects.toThrow(/setup failed: .*main\.ts:2: /);
 });
 
-test("a package is loaded once unless it is in reload, and uuid's pool does not outlive a run", async () => {
+test("a package is loaded once unless it is in reload; uuid's pool is reset", async () => {
   const main = project('packages', {
     'main.cjs': "exports.result = [require('counter').next(), require('orm').id()];",
     'node_modules/counter/index.js': 'let n = 0; exports.next = () => ++n;',

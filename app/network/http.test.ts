@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { createTable, inProcess, poolOf, runApp } from '../../testing/application.ts';
 import type { Host, Stub } from '../index.ts';
 
-test('host.fetch drives the server of each instance, and the status decides the outcome', async () => {
+test('host.fetch drives each instance's server, and the status decides the outcome', async () => {
   const start = async (host: Host) => {
     const pool = poolOf(host);
     const server = createServer(async (request, response) => {
@@ -47,7 +47,7 @@ test('host.fetch drives the server of each instance, and the status decides the 
   ]);
 });
 
-test('a stub responds to fetch and to node:https on virtual time, or breaks the connection', async () => {
+test('a stub responds to fetch and node:https, late or with a broken connection', async () => {
   const stub: Stub = async (request) => {
     if (request.url.endsWith('/broken')) return Response.error();
     if (request.url.endsWith('/slow')) await new Promise((resolve) => setTimeout(resolve, 60_000));

@@ -89,7 +89,7 @@ describe('in a simulated process', () => {
     expect(run.cause).toMatch(/app-0 used a child process, at interception\.test\.ts:\d+/);
   });
 
-  test("the application's own listener handles a rejection, and process.exit is a crash", async () => {
+  test('its own listener handles a rejection, and process.exit is a crash', async () => {
     const handled: unknown[] = [];
     const { run } = await inProcess(() => {
       process.on('unhandledRejection', (reason) => handled.push(reason));
@@ -100,7 +100,7 @@ describe('in a simulated process', () => {
     expect(run.cause).toMatch(/^app-0 called process\.exit\(3\), at interception\.test\.ts/);
   });
 
-  test('a kill takes the timers along, runs no finally block, and is followed by a start', async () => {
+  test('a kill ends its timers, runs no finally block, and is followed by a start', async () => {
     const events: string[] = [];
     const start = () => {
       events.push('start');

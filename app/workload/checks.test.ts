@@ -45,7 +45,7 @@ const correct = transaction((db) => db.rollback().finally(() => db.release()));
 const ONE_DEADLOCK = { ...faultOnApp('deadlock', 100), until: '800ms' };
 
 describe('a correct application', () => {
-  test('passes every check under each kind of fault, and each check examines something', async () => {
+  test('passes under each kind of fault, and every check examines something', async () => {
     const kinds = ['deadlock', 'quota_cancel', 'cut', 'black_hole', 'kill'];
     const plan = kinds.map((kind, i) => ({
       ...faultOnApp(kind, i < 3 ? 50 : undefined),
@@ -142,7 +142,7 @@ describe('a seeded bug is found by', () => {
     expect(cause).toMatch(/sent START TRANSACTION inside the transaction that add #\d+ left open/);
   });
 
-  test('app.check: a retried INSERT that had committed, shown even if no request is named', async () => {
+  test('app.check: a retried INSERT that had committed, shown as a suspect', async () => {
     const retrying: Handler = (pool, id) => insert(pool, id).catch(() => insert(pool, id));
     const { check, result } = await run(retrying, [faultOnApp('cut', 25)], {
       pauseMs: 30,
@@ -158,7 +158,7 @@ describe('a seeded bug is found by', () => {
 });
 
 describe('a run is unknown, not invalid,', () => {
-  test('if the simulator cannot parse a statement, even if the application swallows the error', async () => {
+  test('if a statement cannot be parsed, even if the application hides the error', async () => {
     const refused = "SELECT * FROM t WHERE MATCH (n) AGAINST ('x')";
     const swallowing: Handler = (pool) => pool.query(refused).catch(() => {});
     const { verdict, check, cause } = await run(swallowing, [], {
