@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { createTable, inProcess, poolOf, runApp } from '../../testing/application.ts';
 import type { Host, Stub } from '../index.ts';
 
-test('host.fetch drives each instance's server, and the status decides the outcome', async () => {
+test('host.fetch drives the server of an instance; the status decides the outcome', async () => {
   const start = async (host: Host) => {
     const pool = poolOf(host);
     const server = createServer(async (request, response) => {
