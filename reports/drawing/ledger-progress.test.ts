@@ -20,7 +20,7 @@ test('a long run keeps its total of transfers, and every verification', () => {
   expect(transfers.length).toBeLessThan(610);
   expect(transfers.at(-1)).toBe(6000);
   expect(verifications).toEqual([
-    { atUs: 65, transfers: 21, ok: true },
-    { atUs: 95, transfers: 30, ok: false },
+    { atUs: 65, transfers: 19.5, ok: true },
+    { atUs: 95, transfers: 28.5, ok: false },
   ]);
 });

@@ -9,6 +9,7 @@ export interface LedgerProgress {
   readonly verifications: readonly Verification[];
 }
 
+/** A point on the line of transfers, in the middle of a bucket. */
 interface Verification {
   readonly atUs: number;
   readonly transfers: number;
@@ -27,14 +28,15 @@ export function ledgerProgress({ bucketUs, operations }: Series): LedgerProgress
   const verifications: Verification[] = [];
   let total = 0;
   for (let bucket = 0; bucket < buckets; bucket++) {
-    total += transfer?.ok[bucket] ?? 0;
+    const added = transfer?.ok[bucket] ?? 0;
+    total += added;
     if ((bucket + 1) % step === 0 || bucket === buckets - 1) {
       atUs.push((bucket + 1) * bucketUs);
       transfers.push(total);
     }
     const ok = (verify?.ok[bucket] ?? 0) > 0;
     if (ok || (verify?.fail[bucket] ?? 0) + (verify?.info[bucket] ?? 0) > 0) {
-      verifications.push({ atUs: (bucket + 0.5) * bucketUs, transfers: total, ok });
+      verifications.push({ atUs: (bucket + 0.5) * bucketUs, transfers: total - added / 2, ok });
     }
   }
   return { atUs, transfers, verifications };

@@ -3,8 +3,8 @@ import { useMemo } from 'preact/hooks';
 import { examinedBy, hasPassed } from '../../check-counts.ts';
 import { describeBreaches } from '../../coverage.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
-import type { RunSummary } from '../../model/run-report.ts';
-import { count, counted } from '../../wording.ts';
+import type { MemoryReport, RunSummary } from '../../model/run-report.ts';
+import { bytes, count, counted } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
 import { shareOfQuotaChart } from '../memory/memory-charts.ts';
@@ -27,7 +27,9 @@ export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Elemen
         <Chart spec={money} report={report} view={view} />
       </Card>
       <Card id="quota" title={title}>
-        <p>{text}</p>
+        <p>
+          {text} {memory && lowerQuotas(memory)}
+        </p>
         {quota && <Chart spec={quota} report={report} view={view} />}
       </Card>
     </div>
@@ -68,6 +70,12 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
     'No statement was seen to reach a quota, so this run says nothing about spills, ' +
       'cancellations or session panics.',
   ];
+}
+
+/** Explains spills and cancellations in a run whose memory stayed below the usual quota. */
+function lowerQuotas({ actions, quota: usual }: MemoryReport): string {
+  const areLower = actions.length > 0 && actions.every(({ quota = usual }) => quota < usual);
+  return areLower ? `These statements had quotas below the usual ${bytes(usual)}.` : '';
 }
 
 function progressChart({ atUs, transfers, verifications }: LedgerProgress): ChartSpec {
