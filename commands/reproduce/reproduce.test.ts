@@ -91,7 +91,7 @@ describe('the issue is reproduced', () => {
     expect(report.issueLog.every(({ found }) => found)).toBe(true);
     const text = renderReproduction(report, { colour: false });
     expect(text).toContain('✓ reproduced');
-    expect(text).toContain('destroy one token now × 2');
+    expect(text).toContain('destroy one token now × 3');
     expect(text.split('\n').filter((line) => line.length > 100)).toEqual([]);
   });
 
