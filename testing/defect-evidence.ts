@@ -11,10 +11,10 @@ type Expected = readonly [component: Component, keys: number, transactions: numb
 export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'txn.lockRecordDropped': ['transaction', 1, 1, 'T1 left no write record on'],
   'txn.conflictCheckIgnoresLockType': ['transaction', 1, 2, 'T2 had committed a newer record'],
-  'txn.staleForUpdateTs': ['transaction', 1, 2, 'with a stale for_update_ts: transaction T2'],
+  'txn.staleForUpdateTs': ['transaction', 1, 2, 'despite a write conflict: transaction T2'],
   'txn.memLockInvisible': ['transaction', 1, 2, 'missed the write of transaction T2'],
   'txn.maxTsIgnoresReads': ['transaction', 1, 2, 'an earlier read'],
-  'txn.onePcMaxTs': ['transaction', 1, 2, 'older than an earlier read'],
+  'txn.onePcMaxTs': ['transaction', 1, 2, 'not above an earlier read'],
   'txn.retriedPrewriteSkipsCheck': ['transaction', 1, 1, 'before its primary key'],
   'txn.amendAlways': ['transaction', 1, 2, 'without holding its lock'],
   'txn.inMemLockLostOnTransfer': ['transaction', 0, 0, 'in-memory pessimistic lock'],

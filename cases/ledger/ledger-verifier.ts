@@ -96,12 +96,14 @@ export class LedgerVerifier extends CaseClient {
     if (verifyFrom !== 'stale') await beginSnapshot(this.ctx, session);
     if (this.ctx.source.dialect !== 'mysql') await session.execute(READ_FROM_TIKV);
     const queries = parts > 1 ? this.slices.parts(parts).map(verifyPart) : [VERIFY];
+    const statement = { sql: VERIFY, connection: session.id, beganUs: this.ctx.nowUs() };
     const total = await totalOf(session, queries);
     const value = parts > 1 ? { total, parts: queries.length } : { total };
     if (total === '0' || this.scanned || verifyFrom === 'stale') return value;
     this.ctx.log(`verification: total ${total ?? 'NULL'}, scanning the same snapshot`);
     this.scanned = true;
-    return { ...value, scanTotal: await scanTotal(session, this.slices) };
+    const scanned = { ...value, scanTotal: await scanTotal(session, this.slices) };
+    return parts > 1 ? scanned : { ...scanned, statement };
   }
 }
 

@@ -160,7 +160,11 @@ describe('the ledger verification', () => {
       sql.includes('sum(balance)') ? [['5']] : healthyServer(sql),
     );
     const verifications = ops.filter(({ f }) => f === 'verify').map(({ value }) => value);
-    expect(verifications[0]).toEqual({ total: '5', scanTotal: '0' });
+    expect(verifications[0]).toMatchObject({
+      total: '5',
+      scanTotal: '0',
+      statement: { sql: VERIFY },
+    });
     expect(verifications[1]).toEqual({ total: '5' });
   });
 

@@ -56,6 +56,8 @@ export interface VerifyValue {
   readonly total: string | null;
   /** The same sum from a plain scan of the same snapshot; made only when `total` is not 0. */
   readonly scanTotal?: string;
+  /** The query that returned the wrong total; present with `scanTotal`, unless it was split. */
+  readonly statement?: InvolvedStatement;
   /** Number of statements that it was split into, after the whole query was cancelled. */
   readonly parts?: number;
 }

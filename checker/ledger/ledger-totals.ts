@@ -27,12 +27,13 @@ export function checkTotalZero(findings: Findings, { verifications }: LedgerLog)
   return verifications.filter(isOk).length;
 }
 
-function evidenceOfTotal(op: Op, { total, scanTotal }: VerifyValue): Evidence {
+function evidenceOfTotal(op: Op, { total, scanTotal, statement }: VerifyValue): Evidence {
   const transactions = [involved(op, 'returned the wrong total')];
   const evidence = { ...symptom('total 0', `total ${total ?? 'NULL'}`), transactions };
   if (total === null || scanTotal !== '0') return evidence;
   return {
     ...evidence,
+    ...(statement && { statement }),
     component: 'sql',
     expected: 'total 0, as a scan of the same snapshot shows',
   };

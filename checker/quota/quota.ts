@@ -221,11 +221,11 @@ function checkNoPanic(findings: Findings, { statements, panics }: Episodes): num
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const expected = 'error 8175 or 8176, and the session stays usable';
   for (const panic of panics.filter(isSessionPanic)) {
-    const { atUs, message, errorCode, errorText } = panic;
+    const { atUs, message, errorCode } = panic;
     blame(findings, ended.get(nameOf(panic)) ?? panic, atUs, {
       text: `exceeding the memory quota caused a panic: "${message}"`,
-      expected,
-      observed: `a recovered panic with error ${errorCode}: ${errorText}`,
+      expected: 'its workers stop with the typed error 8175 or 8176',
+      observed: `a worker panicked with the generic error ${errorCode}`,
     });
   }
   for (const statement of statements) {

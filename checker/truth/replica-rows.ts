@@ -18,22 +18,21 @@ export function evidenceOfReplicas(
 ): Evidence & { readonly rows: DifferingRows } {
   const { region, latest, other, columns, readTs } = replicas;
   const [expected = [], observed = []] = [latest, other].map((held) => {
-    const rows: string[][] = [];
+    const cells: string[][] = [];
     held.each(columns, readTs, (values, row) => {
-      rows.push(values.map((column) => String(column.get(row) ?? 'NULL')));
+      cells.push(values.map((column) => String(column.get(row) ?? 'NULL')));
     });
-    return rows;
+    return cells;
   });
   const title = `Rows on ${latest.store} (expected) and on ${other.store} (observed)`;
-  const holds = ({ store, applied }: HeldRows, rows: number): string =>
-    `${counted(rows, 'row')} on ${store}, at applied index ${applied}`;
+  const rows = differingRows({ title, columns }, expected, observed);
   return {
     kind: 'symptom',
     component: 'region',
-    expected: holds(latest, expected.length),
-    observed: holds(other, observed.length),
+    expected: `the same ${counted(expected.length, 'row')} as on ${latest.store}`,
+    observed: `${counted(observed.length, 'row')} on ${other.store}; ${rows.total} differ`,
     nodes: [other.store, latest.store],
     region,
-    rows: differingRows({ title, columns }, expected, observed),
+    rows,
   };
 }

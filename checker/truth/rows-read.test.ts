@@ -76,8 +76,8 @@ test.each([
 test('a replica that has lost a row is found, although no client read from it', () => {
   const replicas = [replica('tikv-0', ROWS), replica('tikv-1', ROWS.slice(1))] as const;
   expect(check(ROWS, replicas)?.cause).toBe(
-    'tikv-1 has lost entry 0 of acc1: it differs from tikv-0 in 1 row of region 4, ' +
-      'although it has applied log entry 9 of 9',
+    'tikv-1 differs from tikv-0 in 1 row of region 4, and has lost entry 0 of acc1, ' +
+      'although it has applied the same writes',
   );
 });
 

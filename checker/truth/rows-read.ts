@@ -162,11 +162,10 @@ function describeReplicas(replicas: DivergedReplicas): Finding {
   const evidence = evidenceOfReplicas(replicas);
   const { rows, total } = evidence.rows;
   const [account, , entry] = rows.find(({ observed }) => observed === undefined)?.expected ?? [];
-  const what =
-    account === undefined ? 'has different rows' : `has lost entry ${entry} of ${account}`;
+  const example = account === undefined ? '' : `, and has lost entry ${entry} of ${account}`;
   const cause =
-    `${other.store} ${what}: it differs from ${latest.store} in ${counted(total, 'row')} of ` +
-    `region ${region}, although it has applied log entry ${other.applied} of ${latest.applied}`;
+    `${other.store} differs from ${latest.store} in ${counted(total, 'row')} of region ${region}` +
+    `${example}, although it has applied the same writes`;
   return { cause, evidence };
 }
 

@@ -91,7 +91,9 @@ export class TrafficTap implements Tap {
 
   finished(call: Call, _reply: unknown, error: RpcError | undefined): void {
     const exchange = this.exchanges.get(call);
-    if (exchange) exchange.end = { atUs: this.cluster.world.nowUs, error: error?.reason };
+    if (exchange === undefined) return;
+    exchange.end = { atUs: this.cluster.world.nowUs, error: error?.reason };
+    if ('sql' in exchange) (exchange as SentStatement).endTs = this.cluster.known.newestTs;
   }
 
   sent(from: number, to: number, payload: unknown): void {

@@ -22,8 +22,9 @@ export interface Exchange<Reply> {
 export interface SentStatement extends Exchange<ClientReply> {
   readonly connection: number;
   readonly sql: string;
-  /** PD's newest timestamp when it was sent. */
+  /** PD's newest timestamp when it was sent, and when it ended. */
   readonly issuedTs: number;
+  endTs?: number;
   /** Made by its own task and by the tasks that it started, also after its response. */
   readonly requests: StoreRequest[];
 }

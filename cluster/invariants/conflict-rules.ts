@@ -71,9 +71,9 @@ export class ConflictRules {
       const changedTs = this.changed.since(key, forUpdateTs + 1);
       if (changedTs === 0) continue;
       if (reader.lock(key) !== undefined) continue;
-      const locked = `transaction ${startTs} locked ${nameOfKey(key)}`;
+      const locked = `transaction ${startTs} was granted the lock on ${nameOfKey(key)}`;
       const facts = rivals({ startTs, role: 'locked the row' }, key, changedTs, reader);
-      const message = `${locked} with a stale for_update_ts: ${newerCommit(facts, changedTs)}`;
+      const message = `${locked} despite a write conflict: ${newerCommit(facts, changedTs)}`;
       this.fail('txn.decision.write-conflict', message, {
         expected: `WriteConflict, because commit_ts ${changedTs} is above for_update_ts ${forUpdateTs}`,
         observed: 'the lock was granted',

@@ -1,6 +1,6 @@
 import type { Lock } from '../mvcc/records.ts';
 import { physicalMs } from '../shared/timestamp.ts';
-import { nameOfKey, newerThan, older } from './message-parts.ts';
+import { nameOfKey, newerThan } from './message-parts.ts';
 import type { Facts, Fail } from './violation.ts';
 
 /** The timestamps that bound a commit_ts which a store calculates. */
@@ -34,7 +34,7 @@ export function checkCalculatedTs(lock: Lock, bounds: CommitBounds, fail: Fail):
     const ahead = `${calculated} ${newerThan(minCommitTs, newestTs)} PD's newest timestamp`;
     fail('txn.max-ts.commit-ts', ahead, factsOf(lock, `a commit_ts not ahead of ${newestTs}`));
   }
-  const below = `${calculated} ${older(minCommitTs, readTs)} an earlier read`;
+  const below = `${calculated} not above an earlier read, so that read can miss it`;
   const facts = factsOf(lock, `a commit_ts above the read at ${readTs}`);
   const reader = { readTs, role: 'had already read the region' };
   fail('txn.max-ts.commit-ts', below, { ...facts, transactions: [...facts.transactions, reader] });

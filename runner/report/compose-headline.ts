@@ -22,11 +22,18 @@ export function composeHeadline(checks: readonly CheckResult[]): Headline | unde
   const once = sentence.replace(/ \(and \d+ more\)$/, '').replace(ANOMALY_COUNTS, '');
   const violated = evidence?.subRule ?? prefix;
   return {
-    sentence: readable(once, evidence),
+    sentence: readable(withoutSql(once, evidence), evidence),
     violated,
     rule: ruleOf(violated),
     ...(evidence && { evidence }),
   };
+}
+
+/** A cause may end with the start of its statement, which the evidence has in full. */
+function withoutSql(sentence: string, evidence: Evidence | undefined): string {
+  const start = evidence?.statement?.sql.trim().split(/\s/, 1)[0];
+  const at = start ? sentence.indexOf(`: ${start} `) : -1;
+  return at < 0 || evidence?.component !== 'memory' ? sentence : sentence.slice(0, at);
 }
 
 /** Names transactions as the evidence does, and formats commit times and row counts. */

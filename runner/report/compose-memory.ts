@@ -35,9 +35,7 @@ export function composeMemory(
   const worst = suspect ?? usage.worst;
   const isLeft = usage.leaks.length > 0;
   if ((suspect === undefined && usage.peakTracked === 0) || quota === 0) return undefined;
-  // The report lists a kill by the server memory limit like any other action.
-  const kills = usage.picks.map((pick) => ({ ...pick, action: SERVER_KILL }));
-  const all = [...usage.actions, ...kills].sort((a, b) => a.atUs - b.atUs);
+  const all = actionsOf(usage);
   const actions = thin(all).map(({ atUs, node, action, consumed, ...event }) => ({
     atUs,
     node,
@@ -49,6 +47,12 @@ export function composeMemory(
   if (worst === undefined) return report;
   const blame = { isCulprit: suspect !== undefined, isLeft, ...(answers && { answers }) };
   return { ...report, worst: { ...worstOf(worst, usage, logs), ...blame } };
+}
+
+/** The report lists a kill by the server memory limit like any other action. */
+function actionsOf({ actions, picks }: MemoryUsage) {
+  const kills = picks.map((pick) => ({ ...pick, action: SERVER_KILL, tokensLeft: undefined }));
+  return [...actions, ...kills].sort((a, b) => a.atUs - b.atUs);
 }
 
 type ReportedStatement = Omit<
@@ -78,9 +82,9 @@ function thin<T extends { readonly action: string }>(all: readonly T[]): T[] {
   return fairSample(all, ({ action }) => action, ACTIONS);
 }
 
-function worstOf(event: ReportedStatement, { actions }: MemoryUsage, logs: LogStore) {
+function worstOf(event: ReportedStatement, usage: MemoryUsage, logs: LogStore) {
   const { node, connection, beganUs, endedUs, operators, peak, ...rest } = event;
-  const own = actions.filter(
+  const own = actionsOf(usage).filter(
     (one) => one.node === node && one.connection === connection && one.beganUs === beganUs,
   );
   const { sql, maxConsumed, maxDisk, quota, errorCode, errorText } = rest;

@@ -1,4 +1,5 @@
 import type { Op } from '../../checker/history.ts';
+import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { RunReport, WorstStatement } from '../../reports/model/run-report.ts';
@@ -83,8 +84,8 @@ function markOf(evidence: Evidence, atUs: number, events: readonly SequenceEvent
 }
 
 function faultNote({ fault, hit, atUs, untilUs, effect }: FaultRecord, lane: string): SequenceNote {
-  const text = `${fault} ${hit}`;
-  return { kind: 'fault', atUs, untilUs, lane, text, ...(effect && { detail: effect }) };
+  const text = `${fault} ${hit}${effect && ` (${effect})`}`;
+  return { kind: 'fault', atUs, untilUs, lane, text };
 }
 
 const OUTCOMES = { ok: 'ok', fail: 'error', info: 'lost' } as const;
@@ -99,14 +100,21 @@ export function operationEvents(
   const to = only !== undefined && others.length === 0 ? only.name : DATABASE;
   return ops.map((op) => {
     const { name, role } = transactions.find((one) => one.op === op.index) ?? {};
+    const words = shortened(operationWords(op));
+    // The value of a read is its result.
+    const isRead = op.f === 'read' || op.f === LEDGER_F.verify;
     return {
       kind: 'operation',
       atUs: op.invokedAtUs,
       lane: `client ${op.process}`,
       to,
-      text: shortened(`#${op.index} ${operationWords(op)}`),
+      text: isRead ? `${op.f} #${op.index}` : words,
       ...(name !== undefined && { transaction: name, detail: `${name} ${role}` }),
-      response: { atUs: op.completedAtUs, outcome: OUTCOMES[op.outcome], text: op.error ?? 'ok' },
+      response: {
+        atUs: op.completedAtUs,
+        outcome: OUTCOMES[op.outcome],
+        text: op.error ?? (isRead ? words : 'ok'),
+      },
     };
   });
 }

@@ -61,7 +61,7 @@ export function composeSteps(recording: Recording): Retraced {
         answer: text,
         failed: outcome !== 'ok',
         requests: describeRequests(statement.requests.slice(-REQUESTS), truth),
-        data: rowHistories.map((rowAt) => rowAt(untilUs)),
+        data: rowHistories.map((rowAt) => rowAt(untilUs, statement.endTs)),
       };
     }),
   };
@@ -132,9 +132,12 @@ function historyOfRow(key: Key, { traces, related, truth }: Recording) {
     if (commitTs !== undefined)
       commits.set(commitTs, Math.min(servedUs(one), commits.get(commitTs) ?? Infinity));
   }
-  return (atUs: number): RetracedRow => {
-    const later = [...commits].filter(([, commitUs]) => commitUs > atUs);
-    const [first, ...others] = truth.rowAt(key, Math.min(MAX_TS, ...later.map(([ts]) => ts - 1)));
+  return (atUs: number, newestTs = MAX_TS): RetracedRow => {
+    // A calculated commit_ts may be above PD's newest timestamp, or long before its commit.
+    const applied = [...commits].flatMap(([ts, commitUs]) => (commitUs <= atUs ? ts : []));
+    const before = [...commits].flatMap(([ts, commitUs]) => (commitUs > atUs ? ts - 1 : []));
+    const readTs = Math.min(Math.max(newestTs, ...applied), ...before);
+    const [first, ...others] = truth.rowAt(key, readTs);
     const differs = others.filter(({ row }) => row !== first?.row).map(({ store }) => store);
     const holder = writes.find(({ requests }) => isLocked(requests, atUs, truth));
     const lock = holder && { lockedBy: whoOf(holder.trace) };

@@ -18,6 +18,8 @@ const REQUESTS = 2;
 const LEADERS = 3;
 /** A message that took longer than this is pointed out; µs. */
 const DELAYED_US = 5000;
+/** One that has not arrived after this long is shown as lost; µs. */
+const LOST_US = 1_000_000;
 /** An election this long before a transaction may still have affected it; µs. */
 const RECENT_US = 100_000;
 
@@ -33,7 +35,11 @@ export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number)
   const isShown = ({ request }: StoreRequest): boolean =>
     transactions.length === 0 || request.body.kind === 'read-index';
   const open = recorder.received.filter((one) => hasArrived(one) && one.response === undefined);
-  const messages = recorder.messages.flatMap(messageArrows).filter((one) => one.atUs <= atUs);
+  // Rows that differ were not caused by the latest messages.
+  const sent = evidence.rows === undefined ? recorder.messages : [];
+  const messages = sent
+    .flatMap((one) => messageArrows(one, atUs))
+    .filter((one) => one.atUs <= atUs);
   return [
     ...messages.sort((a, b) => a.atUs - b.atUs).slice(-MESSAGES),
     ...(component === 'pd' ? calls.filter(isRelevant).slice(-REQUESTS).map(callArrow) : []),
@@ -45,7 +51,7 @@ export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number)
 }
 
 /** A message is shown when it arrived, because the receiver's order is what matters. */
-function messageArrows(sent: PeerMessage): SequenceArrow[] {
+function messageArrows(sent: PeerMessage, endUs: number): SequenceArrow[] {
   const { from: lane, to, atUs, arrivalsUs, message } = sent;
   const arrow = {
     kind: 'message',
@@ -54,7 +60,14 @@ function messageArrows(sent: PeerMessage): SequenceArrow[] {
     detail: `term ${message.term}, commit index ${message.commit}`,
   } as const;
   const text = messageText(sent);
-  if (arrivalsUs.length === 0) return [{ ...arrow, atUs, text, lost: true }];
+  if (arrivalsUs.length === 0) {
+    if (endUs - atUs <= DELAYED_US) return [];
+    const fate =
+      endUs - atUs > LOST_US
+        ? { text, lost: true as const }
+        : { text: `${text} (not yet delivered)` };
+    return [{ ...arrow, atUs, ...fate }];
+  }
   return arrivalsUs.map((arrivalUs, copy) => {
     const delay = arrivalUs - atUs > DELAYED_US && `sent ${span(arrivalUs - atUs)} earlier`;
     const remarks = [copy > 0 && 'duplicate', delay].filter(Boolean).join(', ');

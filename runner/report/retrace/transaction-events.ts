@@ -16,6 +16,7 @@ import { endOf, sqlOf } from './statements.ts';
 import {
   commitTsOf,
   isReplicaRead,
+  isResolving,
   isRow,
   keysOf,
   lagOf,
@@ -36,25 +37,30 @@ export function transactionEvents(recording: Recording, evidence: Evidence) {
   const statements = traces.flatMap((trace) => trace.statements);
   const own = new Set(statements.flatMap(({ requests }) => requests));
   const foreign = sample(related.filter((one) => !own.has(one)));
-  const nameOf = (one: StoreRequest): string | undefined =>
-    evidence.transactions?.find(({ startTs }) => startTs === startTsOf(one))?.name;
+  const foreignArrow = (one: StoreRequest): SequenceArrow => {
+    const name = evidence.transactions?.find(({ startTs }) => startTs === startTsOf(one))?.name;
+    if (!isResolving(one)) return requestArrow(one, name);
+    // Another transaction sent it.
+    return { ...requestArrow(one), text: `${one.request.body.kind} for the locks of ${name}` };
+  };
   const events = traces.flatMap((trace) => eventsOf(trace, evidence, truth));
   const omitted = statements.length + own.size - events.filter((event) => 'to' in event).length;
-  return { events: [...events, ...foreign.map((one) => requestArrow(one, nameOf(one)))], omitted };
+  return { events: [...events, ...foreign.map(foreignArrow)], omitted };
 }
 
 function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): SequenceEvent[] {
   const { name, statements } = trace;
   const requests = statements.flatMap((one) => one.requests);
   const { readTs } = evidence.transactions?.find((one) => one.name === name) ?? {};
-  const isNotable = (one: StoreRequest): boolean =>
-    !wentWell(one) ||
-    isAbout(one, evidence) ||
-    (readTs !== undefined && readTsOf(one) === readTs) ||
-    (one.request.body.kind === 'prewrite' && keysOf(one).some(isRow));
-  // If an invariant names a key, statements on other keys are beside the point.
+  // If an invariant names a key, conflicts and statements on other keys are beside the point.
   const isFocused =
     evidence.statement === undefined && requests.some((one) => isAbout(one, evidence));
+  const isNotable = (one: StoreRequest): boolean => {
+    if (isAbout(one, evidence) || (readTs !== undefined && readTsOf(one) === readTs)) return true;
+    const hasRows = keysOf(one).some(isRow);
+    if (isFocused) return hasRows && one.end?.error !== undefined;
+    return !wentWell(one) || (one.request.body.kind === 'prewrite' && hasRows);
+  };
   const shown = statements.filter(
     (one) =>
       isNamed(one, evidence) ||
