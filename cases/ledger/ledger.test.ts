@@ -16,6 +16,7 @@ import {
   parseMemoryMix,
 } from '../index.ts';
 import { LedgerCase } from './ledger.ts';
+import { VERIFY } from './ledger-sql.ts';
 import { READ_QUERIES, sampleKind, WHOLE_TABLE } from './memory-mix.ts';
 import { resultDigest } from './result-digest.ts';
 
