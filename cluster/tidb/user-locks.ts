@@ -1,3 +1,4 @@
+import { trimEnd } from '../shared/collations/sort-key.ts';
 import { SqlError } from '../shared/errors.ts';
 import { keySpace, makeKey } from '../shared/key.ts';
 import type { Wait } from '../sim/index.ts';
@@ -80,7 +81,7 @@ export class UserLocks {
 
 /** Throws 1205 at the deadline. */
 function* lock(txn: Transaction, name: string, untilUs: number, nowUs: () => number): Wait<void> {
-  const keys = [makeKey(ADVISORY_LOCKS, [name])];
+  const keys = [makeKey(ADVISORY_LOCKS, [trimEnd(name)])];
   for (let retry = false; ; retry = true) {
     const forUpdateTs = retry ? yield* txn.fetchForUpdateTs() : txn.forUpdateTs;
     const waitUs = Math.max(1, untilUs - nowUs());

@@ -3,6 +3,7 @@
  * TiDB `ddl/modify_column.go`, `types/field_type.go`.
  */
 
+import { charsetName } from '../../shared/charsets.ts';
 import { trimEnd } from '../../shared/collations/sort-key.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Stored } from '../../shared/key.ts';
@@ -27,6 +28,7 @@ export function checkModification(table: TableInfo, old: ColumnInfo, next: Colum
   const dependency = dependencyOn(table.columns, old.name);
   if (dependency !== undefined && old.lowerName !== next.lowerName) throw dependency;
   checkCollation(table, old, next);
+  checkCharset(old.type, next.type);
   if (!holdsAllValues(old.type, next.type)) checkConversion(table, old, next);
   checkAutoId(old, next);
   checkGeneration(table, old, next);
@@ -43,6 +45,15 @@ function checkCollation(table: TableInfo, old: ColumnInfo, next: ColumnInfo): vo
   const [, is] = after?.split(/^utf8(?:mb4)?_/) ?? [];
   if (was === undefined || is === undefined || was === is || !isIndexed(table, old)) return;
   throw new SqlError(8200, `Unsupported modifying collation from ${before} to ${after}`);
+}
+
+/** Text becomes bytes, or the reverse, only in a change that rewrites the rows anyway. */
+function checkCharset(from: SqlType, to: SqlType): void {
+  const isVarying = ({ name }: SqlType) => /^VAR|(?:TEXT|BLOB)$/.test(name);
+  if (from.bytes === to.bytes || !isVarying(from) || !isVarying(to)) return;
+  if (to.length < from.length) return;
+  const [was, is] = [from, to].map((type) => charsetName(collationOfType(type) ?? 'binary'));
+  throw new SqlError(8200, `Unsupported modify charset from ${was} to ${is}`);
 }
 
 function checkConversion(table: TableInfo, old: ColumnInfo, next: ColumnInfo): void {

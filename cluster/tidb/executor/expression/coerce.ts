@@ -245,6 +245,12 @@ export function truth(value: Value, type: SqlType, ctx: StatementContext): boole
   return type.json === true ? Number(valueText(value, type)) !== 0 : toReal(value, type, ctx) !== 0;
 }
 
+/** Like `truth`, for the operand of an operator, which reads JSON as a number. */
+export function operandTruth(value: Value, type: SqlType, ctx: StatementContext): boolean | null {
+  if (value === null || type.json !== true) return truth(value, type, ctx);
+  return toReal(value, type, ctx) !== 0;
+}
+
 /** CAST(value AS target). Numbers are clipped to the target's range, with a warning. */
 export function cast(value: Value, from: SqlType, target: SqlType, ctx: StatementContext): Value {
   if (value === null) return null;

@@ -30,6 +30,13 @@ export function comparisonCollation(types: readonly SqlType[], operation: string
   return collation;
 }
 
+/** The collation in which a text is searched. Computed JSON, unlike a column, has no say in it. */
+export function searchCollation(a: Compiled, b: Compiled, operation: string): string {
+  const deciding = [a, b].filter(({ type, column }) => type.json !== true || column !== undefined);
+  const types = (deciding.length > 0 ? deciding : [a, b]).map(({ type }) => type);
+  return comparisonCollation(types, operation);
+}
+
 /** Whether a collation is case-insensitive. */
 export function ignoresCase(collation: string): boolean {
   return collation.endsWith('_ci');

@@ -182,7 +182,10 @@ export function jsonAsText(part: Compiled): Compiled {
 }
 
 export function between(operand: Compiled, low: Compiled, high: Compiled): Compiled {
-  const parts = inOneCollation(withComparisonType([operand, low, high]), 'BETWEEN');
+  const given = [operand, low, high];
+  const isJson =
+    given.some(({ type }) => type.json) && given.every(({ type }) => type.kind === 'string');
+  const parts = isJson ? given : inOneCollation(withComparisonType(given), 'BETWEEN');
   const [value, min, max] = parts as [Compiled, Compiled, Compiled];
   return conjunction(comparison('>=', value, min), comparison('<=', value, max));
 }

@@ -14,7 +14,7 @@ import {
 } from '../../schema/catalog-type.ts';
 import type { Case, Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, SessionView } from '../context.ts';
-import { cast, isTemporal, toDecimal, truth } from './coerce.ts';
+import { cast, isTemporal, operandTruth, toDecimal } from './coerce.ts';
 import { withDerivedCollation } from './collation.ts';
 import { comparison } from './comparison.ts';
 import { rescale } from './decimal.ts';
@@ -131,13 +131,15 @@ export function choose(
     operation,
     session,
   );
-  const type = withNumbers(chosen, types);
+  // For JSON, TRUE and FALSE become numbers if each row chooses between them.
+  const isChoice = conditions.some((each) => !each.constant) && types[0]?.kind !== 'null';
+  const type = chosen.truth === true && isChoice ? BIGINT : withNumbers(chosen, types);
   const outcomes = results.map((result) => converted(result, type));
   const last = converted(otherwise, type);
   return computed(type, [...conditions, ...results, otherwise], (ctx, chunk, row) => {
     for (let i = 0; i < conditions.length; i++) {
       const condition = conditions[i] as Compiled;
-      if (truth(condition.evaluate(ctx, chunk, row), condition.type, ctx) === true) {
+      if (operandTruth(condition.evaluate(ctx, chunk, row), condition.type, ctx) === true) {
         return (outcomes[i] as Compiled).evaluate(ctx, chunk, row);
       }
     }

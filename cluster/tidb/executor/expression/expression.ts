@@ -76,11 +76,12 @@ export function compile(expression: Expression, resolver: Resolver): Compiled {
   return isPredicate(expression) ? { ...compiled, type: TRUTH } : compiled;
 }
 
-const PREDICATES = /^(?:in-list|in-subquery|between|like|regexp|is|exists)$/;
+const PREDICATES = /^(?:in-list|between|like|regexp|is)$/;
 const PREDICATE_NAMES = /^(?:[<>=!]=?|<=>|AND|OR|XOR|NOT|ISNULL|REGEXP_LIKE)$/;
 
 function isPredicate(node: Expression): boolean {
   if (node.kind === 'literal') return node.type === 'bool';
+  if (node.kind === 'unary' && node.operand.kind === 'exists') return false;
   if (node.kind === 'function') return PREDICATE_NAMES.test(node.name);
   return 'operator' in node ? PREDICATE_NAMES.test(node.operator) : PREDICATES.test(node.kind);
 }

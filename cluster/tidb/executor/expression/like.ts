@@ -2,12 +2,12 @@ import { folds, weightsOf } from '../../../shared/collations/sort-key.ts';
 import { BIGINT } from '../../schema/catalog-type.ts';
 import type { Compiled } from '../context.ts';
 import { toText } from './coerce.ts';
-import { comparisonCollation } from './collation.ts';
+import { searchCollation } from './collation.ts';
 import { ofTwo } from './expression-constant.ts';
 
 /** `operand LIKE pattern ESCAPE …`. Trailing spaces are significant. */
 export function like(operand: Compiled, pattern: Compiled, escapeWith: string): Compiled {
-  const collation = comparisonCollation([operand.type, pattern.type], 'like');
+  const collation = searchCollation(operand, pattern, 'like');
   let lastText: string | undefined;
   let last: LikePattern = /^/;
   return ofTwo(BIGINT, operand, pattern, (value, wanted) => {

@@ -1,7 +1,8 @@
+import { notSimulated } from '../../../shared/errors.ts';
 import { BIGINT } from '../../schema/catalog-type.ts';
 import type { Is } from '../../sql/ast/ast.ts';
 import type { Compiled } from '../context.ts';
-import { truth } from './coerce.ts';
+import { operandTruth } from './coerce.ts';
 import { computed, ofOne } from './expression-constant.ts';
 
 /** Three-valued AND or OR: the decisive value wins even over NULL, and short-circuits. */
@@ -9,9 +10,9 @@ function decidedBy(decisive: boolean): (left: Compiled, right: Compiled) => Comp
   const decided = decisive ? 1 : 0;
   return (left, right) =>
     computed(BIGINT, [left, right], (ctx, chunk, row) => {
-      const a = truth(left.evaluate(ctx, chunk, row), left.type, ctx);
+      const a = operandTruth(left.evaluate(ctx, chunk, row), left.type, ctx);
       if (a === decisive) return decided;
-      const b = truth(right.evaluate(ctx, chunk, row), right.type, ctx);
+      const b = operandTruth(right.evaluate(ctx, chunk, row), right.type, ctx);
       if (b === decisive) return decided;
       return a === null || b === null ? null : 1 - decided;
     });
@@ -25,22 +26,26 @@ export const disjunction = decidedBy(true);
 /** XOR: NULL if either side is. */
 export function exclusive(left: Compiled, right: Compiled): Compiled {
   return computed(BIGINT, [left, right], (ctx, chunk, row) => {
-    const a = truth(left.evaluate(ctx, chunk, row), left.type, ctx);
-    const b = truth(right.evaluate(ctx, chunk, row), right.type, ctx);
+    const a = operandTruth(left.evaluate(ctx, chunk, row), left.type, ctx);
+    const b = operandTruth(right.evaluate(ctx, chunk, row), right.type, ctx);
     if (a === null || b === null) return null;
     return a === b ? 0 : 1;
   });
 }
 
 export function negation(operand: Compiled): Compiled {
-  return ofOne(BIGINT, operand, (value, ctx) => (truth(value, operand.type, ctx) ? 0 : 1));
+  // TiDB's answer depends on the clause in which it stands.
+  if (operand.type.json === true) throw notSimulated('NOT of a JSON value');
+  return ofOne(BIGINT, operand, (value, ctx) => (operandTruth(value, operand.type, ctx) ? 0 : 1));
 }
 
 export function isTest(operand: Compiled, wanted: Is['truth'], negated: boolean): Compiled {
   const test = computed(BIGINT, [operand], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);
     const holds =
-      wanted === 'NULL' ? value === null : truth(value, operand.type, ctx) === (wanted === 'TRUE');
+      wanted === 'NULL'
+        ? value === null
+        : operandTruth(value, operand.type, ctx) === (wanted === 'TRUE');
     return holds === negated ? 0 : 1;
   });
   const { column } = operand;

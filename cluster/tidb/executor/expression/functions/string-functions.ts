@@ -8,7 +8,7 @@ import type { Compiled, SessionView, StatementContext } from '../../context.ts';
 import { bytesNumber, decodeBytes, encodeBytes, fromHex, toHex } from '../bytes.ts';
 import { type Build, type FunctionTable, isBinary, of, unary } from '../call.ts';
 import { toBytes, toDecimal, toInteger, toText, warnOrThrow } from '../coerce.ts';
-import { comparisonCollation, ignoresCase } from '../collation.ts';
+import { ignoresCase, searchCollation } from '../collation.ts';
 import { compareStrings } from '../compare.ts';
 import { formatDecimal, rescale } from '../decimal.ts';
 import { withNumbers } from '../expression-case.ts';
@@ -80,8 +80,10 @@ function inCase(change: (character: string) => string): Build {
       .map((each) => (change(each).length > each.length ? each : change(each)))
       .join('');
   });
+  const unchanged = of(['bytes'], BYTES, (bytes) => bytes);
   return (args) => {
     const [arg] = args as [Compiled];
+    if (arg.type.name === 'BIT') return unchanged(args);
     return arg.type.bytes === true ? arg : changed(args);
   };
 }
@@ -108,7 +110,7 @@ function collated(
 ): Build {
   return (args) => {
     const [a, b] = args as [Compiled, Compiled];
-    const collation = comparisonCollation([a.type, b.type], name);
+    const collation = searchCollation(a, b, name);
     const call = (x: string, y: string, count?: number): number =>
       operation(x, y, collation, count);
     return of(['text', 'text', 'count'], BIGINT, call)(args);
@@ -298,7 +300,7 @@ function hex(arg: Compiled): Compiled {
 
 /** `operand REGEXP pattern`. */
 export function regexpTest(name: string, operand: Compiled, pattern: Compiled, flags?: Compiled) {
-  const loose = ignoresCase(comparisonCollation([operand.type, pattern.type], name)) ? 'i' : '';
+  const loose = ignoresCase(searchCollation(operand, pattern, name)) ? 'i' : '';
   let last: { readonly source: string; readonly own: string; readonly regexp: Regexp } | undefined;
   return computed(BIGINT, [operand, pattern], (ctx, chunk, row) => {
     const value = operand.evaluate(ctx, chunk, row);

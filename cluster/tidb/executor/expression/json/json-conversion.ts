@@ -40,7 +40,7 @@ export function toJson(value: Value, type: SqlType): Json {
     case 'real':
       return jsonDouble(Number(value));
     case 'decimal':
-      return jsonDouble(Number(valueText(value, { ...type, ownDigits: true })));
+      return jsonDouble(Number(valueText(value, type)));
     case 'date':
       return { type: 'DATE', text: valueText(value, type) };
     case 'datetime':
