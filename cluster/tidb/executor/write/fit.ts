@@ -14,6 +14,7 @@ import { bytesNumber, decodeBytes, encodeBytes, readUtf8 } from '../expression/b
 import {
   cast,
   expandYear,
+  isDated,
   isTemporal,
   type NotNull,
   NUMBER_PREFIX,
@@ -93,11 +94,18 @@ function overflow(value: string, type: SqlType): ConversionIssue {
   return { kind: 'out-of-range', code: 1690, message, named: true };
 }
 
+/** Whether a value becomes a number by parsing; a hex literal and an ENUM have their own. */
+function isParsed(value: NotNull, { digits, members }: SqlType): value is string {
+  return typeof value === 'string' && digits !== true && members === undefined;
+}
+
 const fitInteger: Fit = (value, from, type, ctx, issues) => {
-  const exact =
-    typeof value === 'string' && from.digits !== true
-      ? parseDecimal(numberIn(value, 'DOUBLE', issues))
-      : toDecimal(value, from, ctx);
+  if (type.name === 'YEAR' && isDated(from)) {
+    return fitYear(Number.parseInt(toText(value, from), 10), value, type, issues);
+  }
+  const exact = isParsed(value, from)
+    ? parseDecimal(numberIn(value, 'DOUBLE', issues))
+    : toDecimal(value, from, ctx);
   const whole =
     from.kind === 'real' ? BigInt(toInteger(value, from, ctx)) : rescale(exact, 0).unscaled;
   if (type.name === 'YEAR') return fitYear(Number(whole), value, type, issues);
@@ -167,10 +175,9 @@ function fitYear(year: number, given: NotNull, type: SqlType, issues: Conversion
 }
 
 const fitDecimal: Fit = (value, from, type, ctx, issues) => {
-  const exact =
-    typeof value === 'string' && from.digits !== true
-      ? parseDecimal(numberIn(value, /\d/.test(value) ? typeText(type) : 'DECIMAL', issues))
-      : toDecimal(value, from, ctx);
+  const exact = isParsed(value, from)
+    ? parseDecimal(numberIn(value, /\d/.test(value) ? typeText(type) : 'DECIMAL', issues))
+    : toDecimal(value, from, ctx);
   const rounded = rescale(exact, type.scale);
   const limit = powerOfTen(type.length) - 1n;
   const { unscaled } = rounded;
@@ -187,7 +194,7 @@ const fitDecimal: Fit = (value, from, type, ctx, issues) => {
 };
 
 const fitReal: Fit = (value, from, type, ctx, issues) => {
-  const text = typeof value === 'string' && from.digits !== true ? value : undefined;
+  const text = isParsed(value, from) ? value : undefined;
   const given =
     text === undefined ? toReal(value, from, ctx) : Number(numberIn(text, 'DOUBLE', issues));
   if (!Number.isFinite(given)) issues.push(incorrect('DOUBLE', text ?? String(given)));
