@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runChecks } from '../check.ts';
-import type { Execution, SweepEvidence } from './sweep.ts';
+import { type Execution, endingByUsage, type SweepEvidence } from './sweep.ts';
 import { SWEEP_CHECKS } from './sweep-checks.ts';
 
 const MIB = 2 ** 20;
@@ -57,6 +57,18 @@ test('a different result is invalid only if no correct server could return it', 
 test('a runtime error in the log is invalid, though the client saw a cancellation', () => {
   const loggedPanic = 'runtime error: invalid memory address or nil pointer dereference';
   expect(failures([{ ...CANCEL, loggedPanic }])).toEqual(['quota.no-panic invalid']);
+});
+
+test('the error of KILL is a cancellation only if the statement exceeded its quota', () => {
+  const killed = {
+    ...LOST,
+    ending: 'failed',
+    error: '1317 Query execution was interrupted',
+  } as const;
+  expect(endingByUsage({ ...killed, memoryBytes: 3 * MIB })).toBe('cancelled');
+  expect(endingByUsage({ ...killed, memoryBytes: MIB / 2 })).toBe('failed');
+  expect(endingByUsage(killed)).toBe('failed');
+  expect(failures([{ ...CANCEL, error: killed.error }])).toEqual(['quota.clean-cancel unknown']);
 });
 
 test('one lost connection is unknown, and a second one invalid', () => {

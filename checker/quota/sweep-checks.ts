@@ -7,6 +7,7 @@ import { SUSPICIOUS_LOSSES } from './quota-errors.ts';
 import { amount } from './quota-evidence.ts';
 import {
   type Execution,
+  hasKillError,
   hasResult,
   isBreaching,
   type Source,
@@ -41,6 +42,10 @@ export const SWEEP_CHECKS: readonly Check<SweepEvidence>[] = [
     run: checkComplete,
   },
 ];
+
+const KILL_ERROR =
+  'the query exceeded its quota but received error 1317 instead of 8175: ' +
+  'either the server misreported the cancellation, or another session sent KILL';
 
 type Facts = Pick<Evidence, 'expected' | 'observed'>;
 
@@ -132,11 +137,13 @@ function checkNoPanic(findings: Findings, sweep: SweepEvidence): number {
   }
   const { state, remark } = sweep.log;
   if (state === 'doubtful') findings.inconclusive(remark ?? '');
+  const breaches = sweep.executions.filter(isBreaching).length;
+  if (breaches === 0) return 0;
   findings.note =
     state === 'examined'
       ? "checked from client errors and TiDB's log"
       : `checked from client errors only: ${remark}`;
-  return sweep.executions.filter(isBreaching).length;
+  return breaches;
 }
 
 function checkCleanCancel(findings: Findings, sweep: SweepEvidence): number {
@@ -153,6 +160,7 @@ function checkCleanCancel(findings: Findings, sweep: SweepEvidence): number {
     else if (ending === 'disconnected') doubt("the connection was lost: see TiDB's log");
     else if (session === 'unusable') report('was cancelled, and its connection became unusable');
     else if (session === 'transaction ended') report('was cancelled, and its transaction ended');
+    else if (hasKillError(execution)) doubt(KILL_ERROR);
   }
   return lost.length + sweep.executions.filter(({ session }) => session !== undefined).length;
 }

@@ -78,6 +78,21 @@ export interface SweepEvidence {
   readonly abortReason?: string | undefined;
 }
 
+/** Whether it received the error of KILL. */
+export function hasKillError({ error = '' }: Execution): boolean {
+  return error.startsWith('1317 ');
+}
+
+/**
+ * The ending, with what only the server's figures show: a spill, or a cancellation that v8.5.0
+ * reports with the error of KILL because a coprocessor reader noticed it first.
+ */
+export function endingByUsage(execution: Execution): Ending {
+  const { ending, diskBytes = 0 } = execution;
+  if (ending === 'completed' && diskBytes > 0) return 'spilled';
+  return hasKillError(execution) && isBreaching(execution) ? 'cancelled' : ending;
+}
+
 export function hasResult({ ending }: Execution): boolean {
   return ending === 'completed' || ending === 'spilled';
 }

@@ -11,7 +11,7 @@ import type { Target } from './target.ts';
 
 const SIMULATED = 'that needs a real server';
 const NO_USAGE =
-  'the statement summary is disabled, or other sessions ran the same query; ' +
+  'the statement summary is disabled, or has other executions of the same query mixed in; ' +
   '"completed" may hide a spill';
 
 /** Gathers the evidence from outside the connection, and runs the checks. */

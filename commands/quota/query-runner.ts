@@ -8,7 +8,7 @@ import {
 } from '../../cases/ledger/session-quota.ts';
 import { failureText } from '../../cases/responses.ts';
 import { quotaEnding } from '../../checker/quota/quota-errors.ts';
-import type { Ending, Execution } from '../../checker/quota/sweep.ts';
+import { type Ending, type Execution, endingByUsage } from '../../checker/quota/sweep.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { Connection, type Limits, rowsOrNone } from './connection.ts';
@@ -24,8 +24,8 @@ import type { Target } from './target.ts';
 /** `max_execution_time` has expired. */
 const TIME_LIMIT_EXCEEDED = 3024;
 const ERROR_CHARACTERS = 300;
-/** A worker passes its error to the client first, and logs it afterwards. */
-const LOG_DELAY_MS = 100;
+/** Workers may still log or spill when the client already has their error. */
+const WORKERS_MS = 100;
 
 /** A session variable with a value. */
 export type Remedy = readonly [variable: string, value: string];
@@ -97,18 +97,13 @@ export class QueryRunner {
     const observed = await this.observe(limits, startedMs);
     const seconds = Math.round(performance.now() - startedMs) / 1000;
     const usage = await inspect(session, () => this.usage.after(session));
-    const hasSpilled = observed.ending === 'completed' && (usage?.diskBytes ?? 0) > 0;
-    target.spills?.afterExecution();
-    if (target.log !== undefined && observed.error !== undefined) await sleep(LOG_DELAY_MS);
+    if (observed.error !== undefined && (target.log ?? target.spills)) await sleep(WORKERS_MS);
     const loggedPanic = target.log?.newPanic();
-    return {
-      quotaBytes,
-      seconds,
-      ...observed,
-      ...usage,
-      ...(hasSpilled && { ending: 'spilled' }),
-      ...(loggedPanic && { loggedPanic }),
-    };
+    const execution = { quotaBytes, seconds, ...observed, ...usage };
+    const ending = endingByUsage(execution);
+    const isCancelled = ending === 'cancelled' || ending === 'panicked';
+    const state = isCancelled && { session: await this.sessionState() };
+    return { ...execution, ending, ...state, ...(loggedPanic && { loggedPanic }) };
   }
 
   /** After a lost connection: kills the query if it still runs, and returns whether it did. */
@@ -131,15 +126,16 @@ export class QueryRunner {
       const result = checksum.comparedWith(this.reference.checksum, isOrdered(tokens));
       return { ending: 'completed', rows: checksum.rows, result };
     }
-    const ending = endingOf(outcome.error);
     const error = shortened(failureText(outcome.error), ERROR_CHARACTERS);
-    if (ending !== 'cancelled' && ending !== 'panicked') return { ending, error };
+    return { ending: endingOf(outcome.error), error };
+  }
+
+  private async sessionState(): Promise<NonNullable<Execution['session']>> {
     const state = await transactionState(this.connection.session, this.startTs);
-    return { ending, error, session: state === undefined ? 'unusable' : SESSION_STATES[state] };
+    if (state === undefined) return 'unusable';
+    return state === 'open' ? 'usable' : 'transaction ended';
   }
 }
-
-const SESSION_STATES = { open: 'usable', ended: 'transaction ended' } as const;
 
 function endingOf(error: SqlError | ConnectionLost): Ending {
   if (error instanceof ConnectionLost) return 'disconnected';

@@ -23,7 +23,7 @@ import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settin
 import { inspectTarget, type Target, targetRequests } from './target.ts';
 
 /** The guards hold a token for each value of an INSERT. */
-const MAX_FILE_BYTES = 4 * 2 ** 20;
+const MAX_FILE_BYTES = 2 ** 20;
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
 export async function quotaCommand(name: string, flags: QuotaFlags): Promise<number> {
@@ -103,13 +103,15 @@ async function sweepAll(
   };
   const request = { file, settings, stop: work.stop, progress };
   const sweeps: TargetSweep[] = [];
+  let hasHung = false;
   try {
     for (const target of targets) {
       running = `${target.name} · setup`;
       const sweep = new Sweep(target, request);
-      if (sweeps.some(hasHung)) sweep.abortReason = 'not run, because a statement hangs elsewhere';
+      if (hasHung) sweep.abortReason = 'not run, because a statement hangs elsewhere';
       else if (work.stop.aborted) sweep.abortReason = 'interrupted';
       else await runWithSetup(sweep, sweeps.length === 0);
+      hasHung ||= sweep.hasHung;
       sweeps.push(await judgeSweep(sweep));
     }
   } finally {
@@ -118,17 +120,13 @@ async function sweepAll(
   return { targets: sweeps, interrupted: work.stop.aborted };
 }
 
-function hasHung({ executions }: TargetSweep): boolean {
-  return executions.some(({ ending }) => ending === 'hung');
-}
-
 /** After the first target an obstacle is only recorded, so that no finding is lost. */
 async function runWithSetup(sweep: Sweep, isFirst: boolean): Promise<void> {
   const { target, request } = sweep;
   const { file, settings, stop } = request;
   const limits = { ...settings, timeoutMs: timeLimitMs(settings), stop };
   try {
-    await withSetup(target, file.setup, limits, () => sweep.run());
+    await withSetup(target, file.setup, limits, sweep);
   } catch (thrown) {
     const error = isServerFailure(thrown)
       ? new UsageError(`--target: ${target.name}: ${thrown.message}`)

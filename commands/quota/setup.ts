@@ -12,14 +12,14 @@ import type { Target } from './target.ts';
 const NOT_SIMULATED = /^1235 /;
 
 /** Runs the setup statements in Wavetank's own database, then `work`, and drops the tables. */
-export async function withSetup<T>(
+export async function withSetup(
   target: Target,
   setup: readonly Statement[],
   limits: Limits,
-  work: () => Promise<T>,
-): Promise<T> {
+  work: { run(): Promise<void>; readonly hasHung: boolean },
+): Promise<void> {
   const { source, database: name } = target;
-  if (setup.length === 0 || name === undefined) return work();
+  if (setup.length === 0 || name === undefined) return work.run();
   let database: TestDatabase | undefined;
   try {
     const session = await source.connect();
@@ -33,10 +33,13 @@ export async function withSetup<T>(
     const connection = await Connection.open(target.options);
     await connection.session.execute('SET SESSION autocommit = 1');
     await runAll(target, connection, marked, limits).finally(() => connection.session.close());
-    return await work();
+    await work.run();
   } finally {
-    const isClean = (await database?.release('everything')) ?? true;
-    if (!isClean) warn(`could not remove database ${name} from ${target.name}: drop it yourself`);
+    // DROP TABLE would wait for the metadata lock of a statement that hangs.
+    const isReleased = await database?.release(work.hasHung ? 'owner' : 'everything');
+    if (isReleased === false || work.hasHung) {
+      warn(`database ${name} remains on ${target.name}: drop it when no statement uses it`);
+    }
     source.close();
   }
 }

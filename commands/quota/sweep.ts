@@ -3,7 +3,7 @@
  * is cancelled, and then the remedies. It ends at once when a statement hangs, times out or loses
  * its session.
  */
-import { type Execution, hasResult } from '../../checker/quota/sweep.ts';
+import { type Execution, hasKillError, hasResult } from '../../checker/quota/sweep.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { isServerFailure } from './connection.ts';
 import type { QueryFile } from './guard/query-file.ts';
@@ -43,6 +43,10 @@ export class Sweep {
     readonly target: Target,
     readonly request: SweepRequest,
   ) {}
+
+  get hasHung(): boolean {
+    return this.executions.some(({ ending }) => ending === 'hung');
+  }
 
   /** Throws a `UsageError` if the query fails at first for another reason than memory. */
   async run(): Promise<void> {
@@ -112,6 +116,9 @@ export class Sweep {
   private async execute(runner: QueryRunner, quotaBytes: number, remedy?: string) {
     const execution = await this.record(runner, quotaBytes, remedy);
     const { ending, error = '', session = 'usable' } = execution;
+    if (ending === 'failed' && hasKillError(execution)) {
+      throw new SweepEnded('the sweep stopped, because another session may have killed the query');
+    }
     if (ending === 'failed' && this.executions.length === 1) {
       throw failureOf(this.target, this.request.file.query, error);
     }

@@ -70,6 +70,10 @@ describe("on the user's tables", () => {
     expect(() => read(sql)).toThrow(reason);
   });
 
+  test('a long string that is not closed is refused in linear time', () => {
+    expect(() => read(`SELECT '${"\\'".repeat(400_000)}`)).toThrow('not closed');
+  });
+
   test('a refusal names the line, also after Windows line endings and no-break spaces', () => {
     expect(() => read('SELECT *\r\nFROM t\r\nFOR\u00a0UPDATE')).toThrow(/^q\.sql:3: FOR UPDATE/);
     expect(read("SELECT\u00a0'a\u00a0b'").query.sql).toBe("SELECT 'a\u00a0b'");

@@ -29,7 +29,7 @@ export class Refusal extends Error {
 const NO_BREAK_SPACE = '\u00a0';
 const WORD_CHARACTER = String.raw`\w$\u0080-\u009f\u00a1-\uffff`;
 
-/** Matches at every offset, so no character is skipped. An unclosed quote is a single character. */
+/** Matches at every offset, so no character is skipped. The one group is an unclosed quote. */
 const LEXEME = new RegExp(
   [
     String.raw`[ \t-\r]+|(?:#|--(?=[ \t-\r]|$))[^\n]*`,
@@ -37,6 +37,7 @@ const LEXEME = new RegExp(
     String.raw`'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'`,
     String.raw`"[^"\\]*(?:(?:\\.|"")[^"\\]*)*"`,
     '`[^`]*(?:``[^`]*)*`',
+    '([\'"`]).*',
     `@@?[${WORD_CHARACTER}.]*`,
     `[${WORD_CHARACTER}]+`,
     ':=|.',
@@ -69,7 +70,8 @@ export function tokensOf(text: string): Token[] {
   const zero = text.indexOf('\0');
   if (zero >= 0) throw new Refusal(zero, 'it contains a zero byte: is this a text file?');
   const tokens: Token[] = [];
-  for (const { 0: lexeme, index: start } of text.matchAll(LEXEME)) {
+  for (const { 0: lexeme, 1: quote, index: start } of text.matchAll(LEXEME)) {
+    if (quote !== undefined) throw new Refusal(start, `the quote ${quote} is not closed`);
     const lower = lexeme.toLowerCase();
     // After `1.`, the server reads `e1into` as an exponent and a keyword.
     const isAfterNumber = tokens.at(-2)?.kind === 'literal' && text[start - 1] === '.';
@@ -118,7 +120,6 @@ export function executableComment(start: number): Refusal {
 }
 
 function whyUnexpected(character: string): string {
-  if ('\'"`'.includes(character)) return `the quote ${character} is not closed`;
   if (character === '?') return 'the parameter ? has no value: write the value in its place';
   return `unexpected character ${JSON.stringify(character)} outside a string: remove it`;
 }

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Ending, Execution } from '../../../checker/quota/sweep.ts';
+import type { Execution } from '../../../checker/quota/sweep.ts';
 import { labelOf, peakOf, summaryOf } from '../../quota-table.ts';
 import { bytes } from '../../wording.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -9,12 +9,15 @@ const PLOT = { left: 64, top: 10, height: 200, step: 72, bar: 24 } as const;
 const LINE_HEIGHT = 16;
 const MAX_GRID_LINES = 6;
 
-const COLOURS: Partial<Record<Ending, string>> = {
+/** Any other label is a violation. */
+const COLOURS: Readonly<Record<string, string>> = {
   completed: 'var(--good)',
   spilled: 'var(--good)',
   cancelled: 'var(--soft)',
-  panicked: 'var(--bad)',
-  hung: 'var(--bad)',
+  failed: 'var(--unsure)',
+  disconnected: 'var(--unsure)',
+  'timed out': 'var(--unsure)',
+  interrupted: 'var(--unsure)',
 };
 
 /** Powers of two at the bottom and the top of the axis. */
@@ -111,7 +114,7 @@ function Column(props: { step: Step; y(value: number): number; bottom: number })
           key={ending}
           y={bottom + (i + 2) * LINE_HEIGHT}
           text-anchor="middle"
-          fill={COLOURS[ending] ?? 'var(--unsure)'}
+          fill={COLOURS[ending] ?? 'var(--bad)'}
         >
           {ending}
         </text>
@@ -120,6 +123,11 @@ function Column(props: { step: Step; y(value: number): number; bottom: number })
   );
 }
 
-function endingsOf(step: Step): Ending[] {
-  return [...new Set(step.map(({ ending }) => ending))];
+function endingsOf(step: Step): string[] {
+  const labels = step.flatMap(({ ending, loggedPanic, leakedFiles }) => [
+    ending,
+    ...(loggedPanic === undefined ? [] : ['panicked']),
+    ...(leakedFiles === undefined ? [] : ['left files']),
+  ]);
+  return [...new Set(labels)];
 }

@@ -1,0 +1,42 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { SpillWatch } from './spill-watch.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'wavetank-spill-watch-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+/** The folders that TiDB v8.5.0 creates below its `tmp-storage-path`. */
+function storageIn(configured: string, address = '127.0.0.1:4000/0.0.0.0:10080'): string {
+  const folder = join(root, configured, '1000_tidb', btoa(address), 'tmp-storage');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, '_dir.lock'), '');
+  return folder;
+}
+
+test('a file that stays in the storage counts for the execution that created it', async () => {
+  const folder = storageIn('one');
+  writeFileSync(join(folder, 'from-yesterday'), '');
+  const watch = new SpillWatch(join(root, 'one'));
+  watch.beforeExecution();
+  writeFileSync(join(folder, 'removed-late'), '');
+  writeFileSync(join(root, 'one', 'of-another-program'), '');
+  watch.beforeExecution();
+  writeFileSync(join(folder, 'chunk.DataInDiskByRows-1'), '');
+  rmSync(join(folder, 'removed-late'));
+  expect(await watch.leaks()).toEqual([0, 1]);
+  expect(watch.belongsTo(folder)).toBe(true);
+});
+
+test('a storage that the sweep did not change may be that of another server', () => {
+  const watch = new SpillWatch(storageIn('idle'));
+  watch.beforeExecution();
+  expect(watch.belongsTo('/data/elsewhere')).toBe(false);
+});
+
+test('a path with no storage, or with that of two servers, is refused', () => {
+  expect(() => new SpillWatch(join(root, 'missing'))).toThrow('has no readable folder');
+  for (const address of ['a', 'b']) storageIn('two', address);
+  expect(() => new SpillWatch(join(root, 'two'))).toThrow('are of different servers');
+});
