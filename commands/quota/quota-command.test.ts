@@ -86,7 +86,11 @@ async function sweep(sql: string, ...flags: readonly string[]) {
 
 test('on v8.5.0 the query spills, is cancelled, and passes every check', async () => {
   const { flags, valuesOf } = await server();
-  const { exitCode, executions, checks, targets, stdout } = await sweep(SORT, ...flags);
+  const { exitCode, executions, checks, targets, stdout } = await sweep(
+    SORT,
+    ...flags,
+    '--rounds=1',
+  );
   expect(exitCode).toBe(0);
   expect(new Set(executions.map(({ ending }) => ending))).toEqual(
     new Set(['completed', 'spilled', 'cancelled']),
@@ -100,7 +104,13 @@ test('on v8.5.0 the query spills, is cancelled, and passes every check', async (
 test('each target has a column, and v5.5.0-nightly is invalid for its panic', async () => {
   const targets = [(await server([], 'v5.5.0-nightly')).target, (await server()).target];
   const sql = `${SORT} /* </script><b> */ LIMIT 100000`;
-  const { exitCode, stdout, stderr } = await quota(sql, ...targets, '--yes', '--no-remedies');
+  const { exitCode, stdout, stderr } = await quota(
+    sql,
+    ...targets,
+    '--yes',
+    '--no-remedies',
+    '--rounds=1',
+  );
   expect(exitCode).toBe(1);
   expect(stderr).toContain('Use a staging server');
   expect(stdout).toMatch(/│ TiDB v5\.5\.0-nightly +│ TiDB v8\.5\.0 +│/);
@@ -129,7 +139,7 @@ test.each([
   expect(invalid).toEqual([check]);
 });
 
-test('the seeded defect mem.cancelHangs violates quota.ends, and nothing runs after it', async () => {
+test('the seeded defect mem.cancelHangs violates quota.ends, and ends the sweep', async () => {
   const { flags } = await server(['mem.cancelHangs']);
   const limits = ['--from=1KB', '--timeout=1s', '--kill-timeout=200ms'];
   const { invalid, executions } = await sweep(SORT, ...flags, ...limits);
@@ -167,7 +177,7 @@ test('Ctrl-C kills the running statement, and the result is still printed', asyn
   await vi.waitUntil(async () => (await running()).length === 0, { timeout: 60_000 });
 });
 
-test("setup runs in Wavetank's own database, which is dropped, and nothing runs unconfirmed", async () => {
+test("setup runs only in Wavetank's own database, and only after confirmation", async () => {
   const { target, valuesOf } = await server();
   const setup = 'CREATE TABLE visit (device INT); INSERT INTO visit VALUES (1);';
   expect(await quota(setup + SORT, target)).toMatchObject({

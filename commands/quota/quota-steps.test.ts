@@ -45,7 +45,7 @@ test('the quota rises only as far as --up-to allows', () => {
   expect(nextHigher([step(8, 'spilled')], { ...DEFAULTS, upTo: 64 * MIB })).toBeUndefined();
 });
 
-test('a quota is sufficient only above every failure, and remedies are tried where all failed', () => {
+test('a quota is sufficient above every failure; remedies are tried where all failed', () => {
   const mixed = step(16, 'spilled', 'cancelled');
   const steps = [step(32, 'completed'), mixed, step(8, 'spilled'), step(4, 'cancelled')];
   expect(sufficientQuota(steps)).toBe(32 * MIB);

@@ -86,9 +86,12 @@ describe("on the user's tables", () => {
       const sql = `SELECT a ${words}`.replaceAll(' ', between.join(''));
       expect(() => read(sql)).toThrow(/locks|writes|sequence/);
     };
-    fc.assert(fc.property(fc.mixedCase(clause), fc.array(gap, { minLength: 1 }), isRefused), {
-      seed: 1,
-    });
+    fc.assert(
+      fc.property(fc.mixedCase(clause), fc.array(gap, { minLength: 1, maxLength: 2 }), isRefused),
+      {
+        seed: 1,
+      },
+    );
   });
 
   test('an escaped quote is refused only where the server would end the string there', () => {

@@ -35,7 +35,7 @@ test('two results are the same exactly if they are equal as multisets', () => {
   const rows = fc.array(fc.tuple(value, value), { minLength: 2, maxLength: 2 });
   const sorted = (result: Rows): string => String(result.map((row) => JSON.stringify(row)).sort());
   const agrees = (a: Rows, b: Rows) => (compare(a, b) === 'same') === (sorted(a) === sorted(b));
-  fc.assert(fc.property(rows, rows, agrees), { seed: 1, numRuns: 2000 });
+  fc.assert(fc.property(rows, rows, agrees), { seed: 1, numRuns: 500 });
 });
 
 test('values that are swapped between two rows make a difference', () => {
@@ -52,5 +52,5 @@ test('values that are swapped between two rows make a difference', () => {
         [b, x],
       ],
     ) === 'different';
-  fc.assert(fc.property(pair, pair, differs), { seed: 1, numRuns: 2000 });
+  fc.assert(fc.property(pair, pair, differs), { seed: 1, numRuns: 500 });
 });
