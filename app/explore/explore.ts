@@ -37,6 +37,8 @@ const PROGRESS_MS = 15_000;
 /** Taken at once, because a test may install fake timers later. */
 const wallMs = performance.now.bind(performance);
 
+const NOT_REPEATABLE = { verdict: 'unknown', check: 'app.repeatable' } as const;
+
 const earlier: Record<CallKey, EarlierFailure> = {};
 
 /** Runs the options in a fresh process, or says why it could not. */
@@ -91,18 +93,11 @@ async function exploreSeeds(exploration: Exploration, confirm: Confirm): Promise
 async function requireRepeatable({ given, stopping }: Exploration, first: SeedRun): Promise<void> {
   const second = await runSeed(first.options, given, stopping);
   if (second.result.hash === first.result.hash || stopping()) return;
-  const check = 'app.repeatable';
-  const heading = headingOf({ ...first, verdict: 'unknown', check, cause: 'a second run differs' });
+  const heading = headingOf({ ...first, ...NOT_REPEATABLE, cause: 'a second run differs' });
   const also = second.verdict === 'valid' ? [] : [`In the second run, ${headingOf(second)}`];
   const message = paragraphs([heading], describeDivergence(first, second), also);
   const { seed } = first.options;
-  throw new ExploreError(message, {
-    verdict: 'unknown',
-    seed,
-    check,
-    report: '',
-    isConfirmed: false,
-  });
+  throw new ExploreError(message, { ...NOT_REPEATABLE, seed, report: '', isConfirmed: false });
 }
 
 async function inconclusive(exploration: Exploration, found: SeedRun): Promise<ExploreError> {
@@ -140,24 +135,21 @@ async function failed(
   const confirmation = isConfirmed
     ? [`Confirmed in a fresh process, with the same trace (${report.summary.hash}).`]
     : notConfirmedLines(answer, found);
+  // A failure that needs the state of earlier seeds may be none of the application.
+  const isDoubtful = typeof answer === 'object' && answer.verdict !== 'invalid';
+  const { verdict, check } = isDoubtful
+    ? NOT_REPEATABLE
+    : { ...found, verdict: 'invalid' as const };
   const message = paragraphs(
-    [headingOf(found)],
+    [headingOf({ ...found, verdict, check })],
     shrinkLines(shrunk, report),
     storyLines(report),
     [...confirmation, ...reportLines(report)],
-    pinLines(options, name),
+    isDoubtful ? [] : pinLines(options, name),
   );
-  const {
-    check,
-    options: { seed },
-  } = found;
-  return new ExploreError(message, {
-    verdict: 'invalid',
-    seed,
-    check,
-    report: report.summary.report,
-    isConfirmed,
-  });
+  const { seed } = found.options;
+  const failure = { verdict, seed, check, report: report.summary.report, isConfirmed };
+  return new ExploreError(message, failure);
 }
 
 function notConfirmedLines(answer: Answer | string, found: SeedRun): string[] {

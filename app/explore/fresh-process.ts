@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import type { FailedSeed } from './explore-error.ts';
 
@@ -80,13 +80,12 @@ export function restartArguments(): string[] {
     return [...flags, ...process.argv.slice(1)];
   }
   const { filepath, config, current } = worker;
-  const manifest = createRequire(filepath).resolve('vitest/package.json');
   const name = current?.type === 'test' && current.name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   // A worker does not know its configuration file, but npm tells the command line.
   const { npm_lifecycle_script: script = '' } = process.env;
   const [, file] = /\s(?:--config|-c)[= ](\S+)/.exec(script) ?? [];
   return [
-    join(dirname(manifest), 'vitest.mjs'),
+    vitestProgram(filepath),
     'run',
     filepath,
     ...(name ? [`--testNamePattern=${name}$`] : []),
@@ -96,6 +95,13 @@ export function restartArguments(): string[] {
     '--reporter=dot',
     '--retry=0',
   ];
+}
+
+/** If it is not found, starting it fails, and the failure is reported as not confirmed. */
+function vitestProgram(testFile: string): string {
+  const folders = createRequire(testFile).resolve.paths('vitest') ?? [];
+  const programs = folders.map((folder) => join(folder, 'vitest', 'vitest.mjs'));
+  return programs.find((program) => existsSync(program)) ?? 'vitest.mjs';
 }
 
 /** Returns the answer of a fresh process, or why there is none. */

@@ -7,7 +7,7 @@ const simulatedDates = new WeakMap<DateConstructor, DateConstructor>();
 /** Makes the wall clock and the monotonic clocks of simulated processes follow virtual time. */
 export function interceptClocks(patches: Patches): void {
   const date = simulatedDates.get(Date) ?? simulatedDate(Date);
-  simulatedDates.set(Date, date);
+  simulatedDates.set(Date, date).set(date, date);
   patches.intercept(Date, 'now', ({ scope }) => scope.process.wallMs());
   patches.set(Date.prototype, 'constructor', date);
   patches.set(globalThis, 'Date', date);

@@ -28,13 +28,21 @@ const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock -
 const SOAK = `soak ${FAILING} --seeds=1..1 --no-shrink`;
 
 const WALLET_TEST = `
-  import { test } from 'vitest';
-  import { explore } from 'wavetank/app';
+  import { expect, test } from 'vitest';
+  import { defineApp, explore } from 'wavetank/app';
   import wallet from './node_modules/wavetank/examples/wallet/wallet.mjs';
 
   const plan = [{ at: '0s', until: '3s', fault: 'cut', target: 'app-0', parameters: { percent: 15 } }];
+  const small = { runTime: '3s', tikvReplicas: 1, pdReplicas: 1 };
   test('pays once (with a name to escape)', () =>
-    explore({ case: wallet, runTime: '3s', tikvReplicas: 1, pdReplicas: 1, plan, shrink: false }));`;
+    explore({ case: wallet, seed: 3, seeds: 20, plan, shrink: false, ...small }));
+
+  const { now } = Date;
+  test('the setup file makes an early reference virtual', () => {
+    const start = () => expect(now()).toBe(Date.now());
+    const request = () => ({ f: 'nothing', perform() {} });
+    return explore({ case: defineApp({ name: 'clock', start, request }), runTime: '1s', seeds: 1 });
+  });`;
 
 const home = mkdtempSync(join(tmpdir(), 'wavetank-installed-'));
 let failed: RunSummary;
@@ -165,11 +173,14 @@ describe('an installed copy', () => {
       symlinkSync(join(packageRoot(), 'node_modules', name), join(home, 'node_modules', name));
     }
     writeFileSync(join(home, 'wallet.test.mjs'), WALLET_TEST);
-    const args = ['node_modules/vitest/vitest.mjs', 'run', '--testTimeout=300000'];
+    const config = { test: { setupFiles: ['wavetank/app/setup'], testTimeout: 300_000 } };
+    writeFileSync(join(home, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`);
+    const args = ['node_modules/vitest/vitest.mjs', 'run'];
     const options = { cwd: home, reject: false, all: true, env: { NO_COLOR: '1' } } as const;
     const { all } = await execa(process.execPath, args, options);
     expect(all).toContain('COMMIT → connection lost; it had committed');
     expect(all).toContain('Confirmed in a fresh process');
+    expect(all).toContain('1 failed | 1 passed');
   });
 
   test('has no command that these tests leave out', () => {
