@@ -55,3 +55,13 @@ test('no transfer is blamed unless the losses account for the whole difference',
   );
   expect(found).toBeUndefined();
 });
+
+test('a later transfer that writes the same balance again does not hide the lost update', () => {
+  const found = explained(
+    [10, 20, transfer(0, 1, 4, 100, 100)],
+    [11, 21, transfer(0, 2, 3, 100, 100)],
+    [30, 40, { 0: 97, 1: 104, 2: 103 }],
+    [35, 50, transfer(0, 1, 3, 100, 104)],
+  );
+  expect(found?.evidence.transactions).toMatchObject([{ op: 1 }, { op: 0 }]);
+});

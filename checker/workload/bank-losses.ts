@@ -58,15 +58,18 @@ export class BankLosses {
   explain(): Finding | undefined {
     const read = this.wrongRead;
     if (read === undefined) return undefined;
-    const sum = sumOf(read.value as Balances);
-    const losses = this.lossesOf(read);
-    const overwritten = losses.filter(({ rival }) => rival !== undefined);
-    const addsUp = (some: readonly Loss[]): boolean =>
-      some.reduce((total, { update }) => total - changeOf(update), this.total) === sum;
-    const totals = { read, sum, total: this.total };
-    if (addsUp(overwritten)) return describeLostUpdates(overwritten, totals);
-    const [only] = losses;
-    return only && losses.length === 1 && addsUp(losses) ? describeHalf(only, totals) : undefined;
+    const { transfers } = this;
+    const totals = { read, sum: sumOf(read.value as Balances), total: this.total };
+    // A transfer after the snapshot may have written the same balance again, so the explanation
+    // with the fewest of the concurrent transfers is the safest.
+    const earlier = transfers.filter(({ completedAtUs }) => completedAtUs < read.invokedAtUs);
+    const updates = transfers.flatMap(updatesOf);
+    for (let count = earlier.length; count <= transfers.length; count++) {
+      const last = transfers[count - 1]?.index ?? -1;
+      const found = explainBy(lossesOf(read, updates, last), totals);
+      if (found !== undefined) return found;
+    }
+    return undefined;
   }
 
   private keep(transfer: Op): void {
@@ -75,27 +78,38 @@ export class BankLosses {
       if (transfers.push(transfer) > 2 * TRANSFERS_KEPT) transfers.splice(0, TRANSFERS_KEPT);
     } else if (transfer.invokedAtUs < wrongRead.completedAtUs) transfers.push(transfer);
   }
+}
 
-  private lossesOf(read: Op): Loss[] {
-    const updates = this.transfers.flatMap(updatesOf);
-    const included = new Set<Update>();
-    const wanted = new Map(Object.entries(read.value as Balances));
-    for (const update of updates.toReversed()) {
-      if (wanted.get(String(update.account)) !== update.wrote) continue;
-      wanted.set(String(update.account), update.read);
-      included.add(update);
-    }
-    const seen = new Set([...included].map(({ op }) => op));
-    return updates
-      .filter((update) => !included.has(update) && seen.has(update.op))
-      .map((update) => ({
-        update,
-        rival: rivalOf(
-          update,
-          updates.filter((one) => included.has(one)),
-        ),
-      }));
+/** The losses if the read saw no transfer after operation `last`; none if that cannot be so. */
+function lossesOf(read: Op, all: readonly Update[], last: number): Loss[] {
+  const updates = all.filter(({ op }) => op.index <= last);
+  const included = new Set<Update>();
+  const wanted = new Map(Object.entries(read.value as Balances));
+  for (const update of updates.toReversed()) {
+    if (wanted.get(String(update.account)) !== update.wrote) continue;
+    wanted.set(String(update.account), update.read);
+    included.add(update);
   }
+  // Each account must lead back to a balance that no later transfer wrote.
+  const isOpen = ({ account, wrote, op }: Update): boolean =>
+    op.index > last &&
+    wanted.get(String(account)) === wrote &&
+    all.find((one) => one.account === account)?.read !== wrote;
+  if (all.some(isOpen)) return [];
+  const seen = new Set([...included].map(({ op }) => op));
+  const rivals = [...included].reverse();
+  return updates
+    .filter((update) => !included.has(update) && seen.has(update.op))
+    .map((update) => ({ update, rival: rivalOf(update, rivals) }));
+}
+
+function explainBy(losses: readonly Loss[], totals: Totals): Finding | undefined {
+  const addsUp = (some: readonly Loss[]): boolean =>
+    some.reduce((total, { update }) => total - changeOf(update), totals.total) === totals.sum;
+  const overwritten = losses.filter(({ rival }) => rival !== undefined);
+  if (addsUp(overwritten)) return describeLostUpdates(overwritten, totals);
+  const [only] = losses;
+  return only && losses.length === 1 && addsUp(losses) ? describeHalf(only, totals) : undefined;
 }
 
 function updatesOf(op: Op): Update[] {
