@@ -5,7 +5,10 @@ import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from '../testing/run-in-memory.ts';
 import { CASES, type CaseName } from './index.ts';
 
-const names = (Object.keys(CASES) as CaseName[]).filter((name) => name !== 'ledger');
+/** The others have tests in their own folders. */
+const names = (Object.keys(CASES) as CaseName[]).filter(
+  (name) => name !== 'ledger' && name !== 'generated-sql',
+);
 
 /** The causes of all checks that are not valid, by check. */
 async function run(name: CaseName, settings: Settings = {}): Promise<Record<string, string>> {

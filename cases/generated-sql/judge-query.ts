@@ -14,6 +14,7 @@ import type { Transcript } from './transcript.ts';
 
 /** With fewer rows in its tables and its result, no operator of a query holds enough to spill. */
 const SPILLING_ROWS = 100;
+const QUOTAS_TRIED = 2;
 /** Assumed peak memory on a server whose statement summary is disabled. */
 const ASSUMED_PEAK_BYTES = 64 * 2 ** 10;
 
@@ -41,25 +42,26 @@ export class QueryJudge {
 
   /** Throws `MismatchFound`, `Undecidable` before it has sent anything, or a database error. */
   async run(database: Database): Promise<void> {
-    const { select, isModelled, variants } = this.step;
+    const { select, isModelled, isLarge = false, variants } = this.step;
+    const mayFail = !isModelled && !isLarge;
     const start = startOf(database);
-    const predicted = evaluate(select, start);
-    const plain = await this.rowsOf({}, 'results', !isModelled);
+    // Without a model, the evaluation still bounds the cost of the query.
+    const predicted = isLarge ? [] : evaluate(select, start);
+    const plain = await this.rowsOf({}, 'results', mayFail);
     if (plain === undefined) return;
     if (isModelled) this.compare('results', modelRows(predicted), plain);
     for (const variant of variants) {
       if (variant.check === 'quota') {
-        const isLarge = start.evaluation.visited >= SPILLING_ROWS;
-        if (isLarge && this.server.limitsMemory) await this.withLittleMemory(variant, plain);
+        const maySpill = isLarge || start.evaluation.visited >= SPILLING_ROWS;
+        if (maySpill && this.server.limitsMemory) await this.withLittleMemory(variant, plain);
       } else if (variant.check === 'partitions') {
-        const mayFail = !isModelled || variant.usesLibrary;
         this.compare(
           'partitions',
           plain,
-          await this.rowsOf(variant.rewrite, 'partitions', mayFail),
+          await this.rowsOf(variant.rewrite, 'partitions', mayFail || variant.usesLibrary),
         );
       } else if (await this.changesPlan(variant.rewrite)) {
-        this.compare('plans', plain, await this.rowsOf(variant.rewrite, 'plans', !isModelled));
+        this.compare('plans', plain, await this.rowsOf(variant.rewrite, 'plans', mayFail));
       }
     }
   }
@@ -84,6 +86,10 @@ export class QueryJudge {
   private compare(check: SqlCheck, expected: TextRows, observed: TextRows | undefined): void {
     if (observed === undefined) return;
     this.transcript.count(check);
+    this.assertSame(check, expected, observed);
+  }
+
+  private assertSame(check: SqlCheck, expected: TextRows, observed: TextRows): void {
     const difference = differenceOf(expected, observed, this.comparison);
     if (difference !== undefined) throw this.transcript.mismatch({ check, ...difference });
   }
@@ -124,20 +130,25 @@ export class QueryJudge {
     await transcript.execute(`SET ${restored.join(', ')}`);
   }
 
-  private async underQuota({ percent, concurrency }: QuotaVariant, plain: TextRows): Promise<void> {
+  /** Halves the quota until the query spills. */
+  private async underQuota(variant: QuotaVariant, plain: TextRows): Promise<void> {
     const { transcript } = this;
-    /** A column name gives the statement its own row in the statement summary. */
-    const measured = async (name: string) => {
-      const tag = `${NAME_PREFIX}${this.serial}_${name}`;
-      const rows = await this.rowsOf({ tag }, 'quota', false);
-      return { rows, usage: await usageOf(transcript.session, transcript.named(tag)) };
+    const { percent, concurrency, hint } = variant;
+    const measured = async (attempt: number) => {
+      // A column name gives the statement its own row in the statement summary.
+      const tag = `${NAME_PREFIX}${this.serial}_${attempt}_run`;
+      const rows = await this.rowsOf({ tag, hint }, 'quota', false);
+      // The first attempt has no limit, so only the hint or the concurrency could change it.
+      if (attempt > 0) this.compare('quota', plain, rows);
+      else this.assertSame('plans', plain, rows ?? plain);
+      return usageOf(transcript.session, transcript.named(tag));
     };
     await transcript.execute(`SET tidb_executor_concurrency = ${concurrency}`);
-    const peak = (await measured('free')).usage?.memory || ASSUMED_PEAK_BYTES;
-    await transcript.execute(`SET tidb_mem_quota_query = ${Math.ceil((peak * percent) / 100)}`);
-    const { rows, usage } = await measured('limited');
-    if ((usage?.disk ?? 0) > 0) transcript.count('spilled');
-    this.compare('quota', plain, rows);
+    let quota = (((await measured(0))?.memory || ASSUMED_PEAK_BYTES) * percent) / 100;
+    for (let attempt = 1; attempt <= QUOTAS_TRIED; attempt++, quota /= 2) {
+      await transcript.execute(`SET tidb_mem_quota_query = ${Math.ceil(quota)}`);
+      if (((await measured(attempt))?.disk ?? 0) > 0) return transcript.count('spilled');
+    }
   }
 
   private async withSmallBuffers(plain: TextRows): Promise<void> {

@@ -5,11 +5,11 @@ import type { QueryResult } from '../../cluster/shared/session.ts';
 import { failureText, throwIfInvalidStatement } from '../responses.ts';
 import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';
-import { contentsOf, type Database, ERROR, Undecidable } from './model/tables.ts';
+import { type Database, ERROR, Undecidable } from './model/tables.ts';
 import { isDdl, isDelete, type Write, writeSql } from './model/write.ts';
-import { type Difference, differenceOf, modelRows, serverRows, type TextRows } from './results.ts';
+import { firstDifference, scanTables } from './scan-tables.ts';
 import { isInternalError, isRejection, type Server } from './server.ts';
-import type { Control, Step } from './step.ts';
+import type { Control, ReadStep, Step } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
 /** The model of the tables of one round, which no other client uses. */
@@ -41,7 +41,7 @@ export class Judge {
     const database = this.uncommitted ?? this.committed;
     try {
       if (step.kind === 'write') await this.write(step.write, database, transcript);
-      else if (step.kind === 'read') await this.read(step.tables, database, transcript);
+      else if (step.kind === 'read') await this.read(step, database, transcript);
       else if (step.kind !== 'query') await this.control(step.kind, transcript);
       else await new QueryJudge(transcript, this.server, step, this.queries++).run(database);
     } catch (error) {
@@ -101,39 +101,23 @@ export class Judge {
   }
 
   /**
-   * After an unknown outcome, the tables must all be as before the commit or all as after it. In the
-   * first case the doubt remains, because the commit may still be on its way.
+   * After an unknown outcome, the tables must all be as before the commit or all as after it. In
+   * the first case the doubt remains, because the commit may still be on its way.
    */
-  private async read(names: readonly string[], database: Database, transcript: Transcript) {
+  private async read(step: ReadStep, database: Database, transcript: Transcript): Promise<void> {
     const { inDoubt } = this;
-    const results: { name: string; sql: string; rows: TextRows }[] = [];
-    for (const name of names) {
-      const sql = `SELECT ${columnNames(database, name).join(', ')} FROM ${name}`;
-      results.push({ name, sql, rows: serverRows(await transcript.execute(sql)) });
-      transcript.count('contents');
-    }
-    const firstDifference = (state: Database): (Difference & { sql: string }) | undefined =>
-      results.flatMap(({ name, sql, rows }) => {
-        const comparison = { columns: columnNames(state, name), isOrdered: false };
-        const difference = differenceOf(modelRows(contentsOf(state, name).rows), rows, comparison);
-        return difference ? { ...difference, sql } : [];
-      })[0];
-    const found = firstDifference(database);
+    const scans = await scanTables(step, database, transcript);
     if (inDoubt !== undefined) transcript.count('doubts');
+    const found = firstDifference(scans, database);
     if (found === undefined) return;
-    if (inDoubt === undefined)
-      throw transcript.mismatch({ check: 'contents', ...found }, found.sql);
-    if (firstDifference(inDoubt) !== undefined) {
-      const expected = `${found.expected}, or the whole effect of a commit with an unknown outcome`;
-      throw transcript.mismatch({ check: 'contents', ...found, expected }, found.sql);
+    if (inDoubt === undefined || firstDifference(scans, inDoubt) !== undefined) {
+      const other = inDoubt ? ', or the whole effect of a commit with an unknown outcome' : '';
+      const expected = found.expected + other;
+      throw transcript.mismatch({ ...found, check: 'contents', expected }, found.sql);
     }
     this.committed = inDoubt;
     this.inDoubt = undefined;
   }
-}
-
-function columnNames(database: Database, table: string): string[] {
-  return contentsOf(database, table).table.columns.map(({ name }) => name);
 }
 
 /** Throws the errors that faults and memory limits cause, and returns the others. */

@@ -12,7 +12,7 @@ import { SESSION_SETTINGS, type Server } from './server.ts';
 import type { Operation, Step } from './step.ts';
 import { MismatchFound, Transcript } from './transcript.ts';
 
-/** Operations on one set of tables. This bounds the script that a failure has to be reduced from. */
+/** Operations on one set of tables. This bounds the script that has to be reduced. */
 const ROUND_LENGTH = 80;
 /** Longer statements are shortened in the history. */
 const SQL_RECORDED = 2000;
@@ -165,7 +165,7 @@ function nextOperation(round: Round): Operation {
   const { generator, judge, unread } = round;
   if (round.operations++ === 0) return generator.first();
   if (unread.length === 0) return generator.next(judge.committed);
-  const read: Step = { kind: 'read', tables: unread };
+  const read: Step = { kind: 'read', tables: unread, turn: round.operations };
   if (judge.inDoubt === undefined) return { f: 'read', steps: [read] };
   // One snapshot, because the commit may take effect between two statements.
   return { f: 'read', steps: [{ kind: 'begin' }, read, { kind: 'rollback' }] };

@@ -13,14 +13,26 @@ export interface QuotaVariant {
   /** The quota, as a percentage of the memory that the query uses without one. */
   readonly percent: number;
   readonly concurrency: number;
+  /** Asks for operators that can spill; may be empty. */
+  readonly hint: string;
 }
 
 export interface QueryStep {
   readonly kind: 'query';
   readonly select: Select;
-  /** False if it calls functions that the model does not know. */
+  /** False if it is compared only with its variants. */
   readonly isModelled: boolean;
+  /** Its cost is bounded, but too high for the model. */
+  readonly isLarge?: boolean;
   readonly variants: readonly Variant[];
+}
+
+/** Reads whole tables. */
+export interface ReadStep {
+  readonly kind: 'read';
+  readonly tables: readonly string[];
+  /** Selects the index that is read with each table. */
+  readonly turn: number;
 }
 
 export type Control = 'begin' | 'commit' | 'rollback' | 'savepoint' | 'rollback-to';
@@ -28,8 +40,7 @@ export type Control = 'begin' | 'commit' | 'rollback' | 'savepoint' | 'rollback-
 export type Step =
   | QueryStep
   | { readonly kind: 'write'; readonly write: Write }
-  /** Reads whole tables. */
-  | { readonly kind: 'read'; readonly tables: readonly string[] }
+  | ReadStep
   | { readonly kind: Control };
 
 /** One operation of the history. It commits at most once, unless it creates the tables. */

@@ -42,8 +42,8 @@ const WORDING: Readonly<Record<SqlCheck, Wording>> = {
     notes: [['violations', 'violated a constraint']],
   },
   contents: {
-    rule: 'a table holds the effects of all committed writes, and of no others',
-    unit: 'table read',
+    rule: 'a table and its indexes hold the effects of all committed writes, and of no others',
+    unit: 'full scan',
     violation: "a table's rows differ from the reference model",
     compared: 'the reference model and the table',
     notes: [['doubts', 'after a commit with an unknown outcome']],

@@ -158,7 +158,7 @@ const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
  *
  * There is no bound in four cases: `oom-action=log` stops nothing; a quota below one response and
  * its allocation is exceeded by every step; a rate limit defers the other actions while it has
- * tokens to destroy; and a spill request to an operator that is not reading its input stays pending,
+ * tokens to destroy; and a spill request to an operator that is not reading input stays pending,
  * which keeps the cancellation from being reached.
  */
 function checkOvershoot(findings: Findings, { statements }: Episodes): number {

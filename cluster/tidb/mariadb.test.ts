@@ -141,7 +141,7 @@ test(
         await run(generator.next(sides[0]?.judge.committed ?? new Map()));
       await run({
         f: 'read',
-        steps: [{ kind: 'read', tables: generator.tables.map((t) => t.name) }],
+        steps: [{ kind: 'read', tables: generator.tables.map(({ name }) => name), turn: round }],
       });
       const [ours, theirs] = sides.map(({ transcript: { counts } }) => {
         const { writes, violations, results, contents, unsupported } = counts;

@@ -33,4 +33,9 @@ export const CLIENT_RECIPES: readonly MutantRecipe[] = [
     recipe(bug, hot(0.3, { accounts: 500, concurrency: 3 }), { seeds: ['1', '2', '3'] }),
   ),
   recipe('sql.limitBeforeOrder', hot(4)),
+  recipe(
+    'txn.lazyCheckInconsistent',
+    unpaced(5, { txnMode: 'optimistic', concurrency: 2, transfersPerSecond: 30 }),
+    { case: 'generated-sql', seeds: ['1', '2', '3'] },
+  ),
 ];

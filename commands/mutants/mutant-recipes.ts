@@ -33,7 +33,6 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'txn.asyncFallbackNotIdempotent': OF_MVCC,
   'txn.asyncNotLinearizable': OF_CLIENT,
   'txn.commitIgnoresMinCommitTs': OF_MVCC,
-  'txn.lazyCheckInconsistent': OF_CLIENT,
   'txn.overlappedRollbackLost': OF_MVCC,
   'txn.primarySwitched': OF_MVCC,
   'txn.resolvedCachePessimistic': OF_CLIENT,

@@ -17,7 +17,12 @@ export class SimulatedSql {
   readonly cluster: SimulatedCluster;
 
   /** @param scaleDenominator memory sizes are divided by this factor */
-  constructor(profile: ProfileName = 'v8.5.0', scaleDenominator = 1, tidb = 1) {
+  constructor(
+    profile: ProfileName = 'v8.5.0',
+    scaleDenominator = 1,
+    tidb = 1,
+    bugs: string[] = [],
+  ) {
     this.cluster = createCluster({
       seed: '1',
       tidb,
@@ -25,7 +30,7 @@ export class SimulatedSql {
       pd: 1,
       scaleDenominator,
       profile,
-      bugs: [],
+      bugs,
       drain: async () => setImmediate(),
     });
   }

@@ -1,13 +1,14 @@
 /**
- * `npm run executor-coverage -- [case] [seeds]`: the share of the executor's lines that the first
- * seeds of a soak never run, from V8's block coverage. It counts the lines of the compiled code, so
- * types, comments and closing brackets do not lower the share.
+ * `npm run executor-coverage -- [case] [seeds] [jobs]`: the share of the executor's lines that the
+ * first seeds of a soak never run, from V8's block coverage. It counts the lines of the compiled
+ * code, so types, comments and closing brackets do not lower the share.
  */
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { execa } from 'execa';
 import { entryOf } from '../../checker/entry-of.ts';
 import { packageRoot } from '../../reports/template.ts';
 
@@ -22,11 +23,9 @@ interface Line {
   readonly hasRun: boolean;
 }
 
-/** For each character of the program, whether it has run. */
-function charactersRun(length: number): Uint8Array {
-  const scripts = readdirSync(COUNTS).flatMap((name): Profiler.ScriptCoverage[] => {
-    return JSON.parse(readFileSync(join(COUNTS, name), 'utf8')).result;
-  });
+/** For each character of the program, whether it has run in the process with these counts. */
+function charactersRun(counts: string, length: number): Uint8Array {
+  const scripts: Profiler.ScriptCoverage[] = JSON.parse(readFileSync(counts, 'utf8')).result;
   const { functions = [] } = scripts.find(({ url }) => url.endsWith('/run-seeds.mjs')) ?? {};
   const ranges = functions.flatMap((each) => each.ranges);
   // A nested range overrides the one around it.
@@ -41,13 +40,15 @@ function charactersRun(length: number): Uint8Array {
 /** A line has run if its first token has. esbuild starts each module with a comment. */
 function executorLines(): Line[] {
   const program = readFileSync(PROGRAM, 'utf8');
-  const characters = charactersRun(program.length);
+  const shards = readdirSync(COUNTS).map((file) =>
+    charactersRun(join(COUNTS, file), program.length),
+  );
   const lines: Line[] = [];
   let file = '';
   for (const { 1: text = '', 0: line, index } of program.matchAll(/^ *(.*)$/gm)) {
     file = /^\/\/ (\S+\.ts)$/.exec(text)?.[1] ?? file;
     if (!file.startsWith(EXECUTOR) || /^(?:$|\/\/|\/?\*|[\])};,]+$)/.test(text)) continue;
-    const hasRun = characters[index + line.length - text.length] === 1;
+    const hasRun = shards.some((characters) => characters[index + line.length - text.length] === 1);
     lines.push({ file: file.slice(EXECUTOR.length), text, hasRun });
   }
   return lines;
@@ -59,7 +60,7 @@ function row(name: string, lines: readonly Line[]): string {
   return `${name.padEnd(12)}${share.padStart(5)} %  ${missed} of ${lines.length} lines never run\n`;
 }
 
-const [name = 'all', seeds = '200'] = process.argv.slice(2);
+const [name = 'all', seeds = '200', jobs = `${availableParallelism()}`] = process.argv.slice(2);
 rmSync(FOLDER, { recursive: true, force: true });
 await build({
   absWorkingDir: packageRoot(),
@@ -72,7 +73,11 @@ await build({
   format: 'esm',
 });
 const env = { ...process.env, NODE_V8_COVERAGE: COUNTS };
-execFileSync(process.execPath, [PROGRAM, name, seeds], { env, stdio: 'inherit' });
+await Promise.all(
+  Array.from({ length: Number(jobs) }, (_, at) =>
+    execa(process.execPath, [PROGRAM, name, seeds, `${at + 1}`, jobs], { env, stdio: 'inherit' }),
+  ),
+);
 
 const all = executorLines();
 const byFolder = new Map<string, Line[]>();

@@ -5,7 +5,7 @@ import type { Features } from '../server.ts';
 import type { Operation, Step } from '../step.ts';
 import type { Choices } from './choices.ts';
 import { libraryQuery } from './library.ts';
-import { randomQuery } from './queries.ts';
+import { largeQuery, randomQuery } from './queries.ts';
 import { NARROW, randomIndex, randomTables } from './schema.ts';
 import { Statement } from './scope.ts';
 import { randomVariants } from './variants.ts';
@@ -46,6 +46,7 @@ export class OperationGenerator {
   next(database: Database): Operation {
     return this.choices.weighted<Operation>([
       [12, () => ({ f: 'query', steps: [this.query(database, false)] })],
+      [this.largeRows > 0 ? 4 : 0, () => ({ f: 'query', steps: [this.largeQuery(database)] })],
       [5, () => ({ f: 'library', steps: [this.libraryQuery(database)] })],
       [3, () => ({ f: 'write', steps: [this.write(database)] })],
       [5, () => ({ f: 'txn', steps: this.transaction(database) })],
@@ -100,6 +101,15 @@ export class OperationGenerator {
     const canLock = !picksAmongEquals(query) && query.from.every(({ relation }) => relation.table);
     const select = { ...query, forUpdate: inTransaction && canLock && this.choices.oneIn(2) };
     return { kind: 'query', select, isModelled: true, variants: randomVariants(statement, select) };
+  }
+
+  private largeQuery(database: Database): Step {
+    const statement = this.statement(database);
+    const select = largeQuery(statement, statement.tables[0] as Table);
+    const variants = randomVariants(statement, select).filter(
+      ({ check }) => check !== 'partitions',
+    );
+    return { kind: 'query', select, isModelled: false, isLarge: true, variants };
   }
 
   private libraryQuery(database: Database): Step {

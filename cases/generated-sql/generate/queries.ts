@@ -9,7 +9,9 @@ import {
   type Select,
   type Source,
   selectSql,
+  tableRelation,
 } from '../model/select.ts';
+import type { Table } from '../model/tables.ts';
 import { COLLATED, NUMERIC, type Row, UNIT, whole } from '../model/values.ts';
 import { anyAggregate, basicAggregate, COUNT_ALL } from './aggregates.ts';
 import { comparison, logical, OPERATORS } from './comparisons.ts';
@@ -28,6 +30,27 @@ export function randomQuery(statement: Statement): Select {
     [2, () => indexQuery(statement)],
   ]);
   return select.orderBy || choices.oneIn(2) ? select : sorted(statement, select);
+}
+
+/** A query whose operators hold all rows of a table, so that they can spill. */
+export function largeQuery(statement: Statement, table: Table): Select {
+  const { choices } = statement;
+  const [left, right] = [0, 1].map(() => statement.source(tableRelation(table))) as [
+    Source,
+    Source,
+  ];
+  const [a, b] = [left, right].map((source) => columnsOf(source)[0]) as [Expression, Expression];
+  const join = choices.pick(['JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
+  const on = comparison(statement.scope([left]).find('int') ?? a, '=', b);
+  const scope = statement.scope(choices.oneIn(2) ? [left] : [left, { ...right, join, on }]);
+  const keys = [a, ...choices.some(scope.columns.slice(1), 1, 3)];
+  const rows = { items: keys, from: scope.sources };
+  const aggregates = (): Expression[] => choices.list(1, 3, () => basicAggregate(scope));
+  return choices.weighted<Select>([
+    [scope.sources.length - 1, () => rows],
+    [2, () => sorted(statement, rows)],
+    [3, () => ({ ...rows, items: [...keys, ...aggregates()], groupBy: keys })],
+  ]);
 }
 
 /** Joins up to `most` relations. */

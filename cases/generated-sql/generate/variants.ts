@@ -9,7 +9,7 @@ import type { Statement } from './scope.ts';
 const JOIN_HINTS = ['HASH_JOIN', 'MERGE_JOIN', 'INL_JOIN', 'INL_HASH_JOIN'];
 
 /** With the default of five workers, most rows are in flight at once and a spill comes too late. */
-const CONCURRENCIES = [1, 1, 2, 5];
+const CONCURRENCIES = [1, 2, 2, 5];
 
 export function randomVariants(statement: Statement, select: Select): Variant[] {
   const { choices } = statement;
@@ -19,7 +19,9 @@ export function randomVariants(statement: Statement, select: Select): Variant[] 
     variants.push(partition(statement, choices.pick(tables)));
   }
   const quota = { percent: choices.between(30, 95), concurrency: choices.pick(CONCURRENCIES) };
-  return [...variants, { check: 'quota', ...quota }];
+  const joins = select.from.slice(1).map(({ alias }) => `HASH_JOIN(${alias}) `);
+  const hint = choices.oneIn(4) ? '' : `/*+ ${joins.join('')}HASH_AGG() */`;
+  return [...variants, { check: 'quota', ...quota, hint }];
 }
 
 /** Index hints work on every server. MySQL and MariaDB ignore TiDB's comments. */

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { memoryNode } from '../../../../testing/memory-node.ts';
 import { sleep, World } from '../../../sim/index.ts';
 import { SessionMemory } from '../session-memory.ts';
@@ -38,7 +38,12 @@ function twoOperators() {
     statement.addAction(spill, 'soft');
     return { held, spill };
   });
-  return { process, session, first: operators[1] as (typeof operators)[number] };
+  return {
+    process,
+    session,
+    second: operators[0] as (typeof operators)[number],
+    first: operators[1] as (typeof operators)[number],
+  };
 }
 
 test('the first operator in the chain shields the others while it holds enough memory', () => {
@@ -63,4 +68,18 @@ test('an operator that is spilling does not count as untried', () => {
   expect(session.tracker.untried()).toEqual([]);
   process.world.scheduler.runUntil(20);
   expect(session.tracker.untried()).toEqual([{ action: 'agg-spill', bytes: 300 }]);
+});
+
+test.each([
+  ['another operator grows meanwhile', 'second', 1],
+  ['only its own operator does', 'first', 0],
+] as const)('a requested spill counts as deferred or not if %s', (_, grower, deferred) => {
+  const operators = twoOperators();
+  const { process, session, first } = operators;
+  const pending = vi.spyOn(session.statement, 'onPendingSpill');
+  process.spawn(first.held.consume(150));
+  process.spawn(operators[grower].held.consume(10));
+  process.spawn(first.spill.write(sleep(process, 1)));
+  process.world.scheduler.runUntil(5);
+  expect(pending.mock.calls.reduce((sum, [change]) => sum + change, 0)).toBe(deferred);
 });

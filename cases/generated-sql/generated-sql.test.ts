@@ -1,0 +1,130 @@
+import { describe, expect, test } from 'vitest';
+import type { CheckResult } from '../../checker/checker.ts';
+import type { SqlCheck } from '../../checker/generated-sql/records.ts';
+import type { BugName } from '../../cluster/shared/bugs.ts';
+import { ConnectionLost } from '../../cluster/shared/errors.ts';
+import type { Session, SessionSource } from '../../cluster/shared/session.ts';
+import { Rng } from '../../cluster/sim/rng.ts';
+import { drain } from '../../runner/run/run.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
+import { runInMemory } from '../../testing/run-in-memory.ts';
+import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
+import { Choices } from './generate/choices.ts';
+import { OperationGenerator } from './generate/operations.ts';
+import { Judge } from './judge.ts';
+import type { Step } from './step.ts';
+import { MismatchFound, Transcript } from './transcript.ts';
+
+type Execute = Session['execute'];
+
+/** One client's first 30 operations. `tamper` replaces the way in which statements are sent. */
+async function run(settings: Settings, tamper?: (send: Execute, close: () => void) => Execute) {
+  const load = { concurrency: 1, transfersPerSecond: 10, runTimeUs: 3_000_000 };
+  const small = { ...load, tidb: 1, tikv: 1, pd: 1, nemeses: [], ...settings };
+  const over = (source: SessionSource): SessionSource => ({
+    nodeCount: source.nodeCount,
+    async connect(node) {
+      const session = await source.connect(node);
+      const close = (): void => session.close();
+      const execute = tamper?.((sql) => session.execute(sql), close);
+      return execute === undefined ? session : { id: session.id, execute, close };
+    },
+  });
+  const { result, verdict } = await runInMemory(small, drain, undefined, over, 'generated-sql');
+  const check = (name: SqlCheck) =>
+    result.checks.find((each) => each.name === `generated-sql.${name}`) as CheckResult;
+  return { verdict, check };
+}
+
+describe('a commit whose response is lost', () => {
+  const QUICK: Settings = { seed: '1', quotaProbe: 'off' };
+
+  test('may take effect or not', async () => {
+    let commits = 0;
+    const { verdict, check } = await run(QUICK, (send, close) => async (sql) => {
+      if (sql !== 'COMMIT' || commits >= 2) return send(sql);
+      if (commits++ === 0) await send(sql);
+      close();
+      throw new ConnectionLost();
+    });
+    expect(verdict.verdict).toBe('valid');
+    expect(check('contents').note).toBe('2 after a commit with an unknown outcome');
+  });
+
+  test('must not leave a third state, which no script repeats', async () => {
+    let table = '';
+    let isDone = false;
+    const { check } = await run(QUICK, (send, close) => async (sql) => {
+      table = /(?:INTO|UPDATE|DELETE FROM) (g\w+)/.exec(sql)?.[1] ?? table;
+      if (sql !== 'COMMIT' || isDone) return send(sql);
+      isDone = true;
+      await send(`UPDATE ${table} SET id = id + 5000; COMMIT`);
+      close();
+      throw new ConnectionLost();
+    });
+    const { cause, evidence } = check('contents');
+    expect(cause).toMatch(/commit with an unknown outcome, got .* it did not recur/);
+    expect(evidence).toMatchObject({ component: 'unknown', rows: { columns: { 0: 'id' } } });
+    expect(evidence?.script).toBeUndefined();
+  });
+});
+
+test('a mismatch is reduced to a short script, whose result depends on the defect', async () => {
+  const bugs = ['txn.lazyCheckInconsistent'];
+  const { check } = await run({ seed: '3', txnMode: 'optimistic', quotaProbe: 'off', bugs });
+  const { evidence } = check('writes');
+  expect(evidence).toMatchObject({ component: 'sql', expected: 'error 1062' });
+  const script = evidence?.script?.join('\n') ?? '';
+  expect(script.match(/^(?:CREATE|INSERT|BEGIN|DELETE|COMMIT|SELECT|UPDATE)/gm)).toEqual([
+    'CREATE',
+    'INSERT',
+    'BEGIN',
+    'INSERT',
+    'DELETE',
+    'COMMIT',
+  ]);
+  const paste = async (cluster: SimulatedSql) => cluster.execute(await cluster.connect(), script);
+  await expect(paste(new SimulatedSql())).rejects.toMatchObject({ code: 1062 });
+  await expect(paste(new SimulatedSql('v8.5.0', 1, 1, bugs))).resolves.toBeDefined();
+});
+
+describe('each other check detects a seeded defect on its own', () => {
+  /** The steps that a check needs. */
+  function stepsFor(check: SqlCheck, step: Step, tables: readonly string[], turn: number): Step[] {
+    if (step.kind !== 'query') {
+      return check === 'contents' ? [step, { kind: 'read', tables, turn }] : [];
+    }
+    if (check === 'results') return step.isModelled ? [{ ...step, variants: [] }] : [];
+    const variants = step.variants.filter((variant) => variant.check === check);
+    const isNeeded = check === 'quota' ? step.isLarge : step.select.limit && variants.length > 0;
+    return isNeeded ? [{ ...step, isModelled: false, variants }] : [];
+  }
+
+  test.each<[SqlCheck, BugName, string]>([
+    ['contents', 'sql.indexEntryLeft', '1'],
+    ['results', 'sql.limitBeforeOrder', '1'],
+    ['plans', 'sql.limitBeforeOrder', '1'],
+    ['partitions', 'sql.limitBeforeOrder', '1'],
+    ['quota', 'mem.aggPartitionLost', '4'],
+  ])('%s: %s', async (check, bug, seed) => {
+    const cluster = new SimulatedSql('v8.5.0', 64, 1, [bug]);
+    const session = await cluster.connect();
+    const features = { dialect: 'tidb', savepoints: true, collations: true } as const;
+    const generator = new OperationGenerator(new Choices(new Rng(seed, check)), features, 4);
+    const judge = new Judge({ ...features, isOptimistic: false, limitsMemory: true });
+    const transcript = new Transcript(session, 'own_');
+    const tables = generator.tables.map(({ name }) => name);
+    const search = async (): Promise<void> => {
+      for (const step of generator.first().steps) await judge.run(step, transcript);
+      for (let turn = 0; turn < 200; turn++) {
+        const { steps } = generator.next(judge.committed);
+        for (const step of steps.flatMap((each) => stepsFor(check, each, tables, turn))) {
+          await judge.run(step, transcript);
+        }
+      }
+    };
+    const found = await cluster.settle(search(), 600_000_000).catch((error: unknown) => error);
+    expect(found).toBeInstanceOf(MismatchFound);
+    expect(found).toMatchObject({ mismatch: { check } });
+  });
+});
