@@ -21,6 +21,8 @@ const VALUE_HEADER_BYTES = 20;
 /** Uncommitted writes of a transaction: a map, and a log that lets a statement be undone. */
 export class TxnMemBuffer implements MemBuffer {
   bytes = 0;
+  /** Number of keys that were inserted and deleted again: a commit only checks them. */
+  cancelled = 0;
   private readonly entries = new KeyMap<Buffered>();
   private readonly undo: Undo[] = [];
   private sorted: Buffered[] = [];
@@ -59,8 +61,9 @@ export class TxnMemBuffer implements MemBuffer {
     while (this.undo.length > checkpoint) {
       const { key, before, bytes } = this.undo.pop() as Undo;
       this.bytes = bytes;
-      if (before === undefined) this.entries.delete(key);
-      else this.entries.set(key, before);
+      const undone =
+        before === undefined ? this.entries.delete(key) : this.entries.set(key, before);
+      this.cancelled += Number(isCancelled(before)) - Number(isCancelled(undone));
     }
     this.recent = undefined;
   }
@@ -74,6 +77,7 @@ export class TxnMemBuffer implements MemBuffer {
     const { key } = entry;
     const before = this.entries.set(key, entry);
     this.undo.push({ key, before, bytes: this.bytes });
+    this.cancelled += Number(isCancelled(entry)) - Number(isCancelled(before));
     // Values are appended: a key written twice holds both until the transaction ends.
     this.bytes += VALUE_HEADER_BYTES + valueBytes(entry.values);
     if (before === undefined) this.bytes += NODE_BYTES + key.encoded.length;
@@ -94,6 +98,10 @@ export class TxnMemBuffer implements MemBuffer {
       sorted.splice(at, sorted[at]?.key.encoded === encoded ? 1 : 0, entry);
     }
   }
+}
+
+function isCancelled(entry: Buffered | undefined): boolean {
+  return entry?.presumeNotExists === true && entry.values === undefined;
 }
 
 function valueBytes(values: readonly Stored[] | undefined): number {
