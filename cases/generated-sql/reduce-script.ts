@@ -8,6 +8,7 @@ import { fewestParts } from '../fewest-parts.ts';
 import { failureText } from '../responses.ts';
 import { Judge } from './judge.ts';
 import type { Select } from './model/select.ts';
+import { NAME_PREFIX } from './model/tables.ts';
 import type { Write } from './model/write.ts';
 import { SESSION_SETTINGS, type Server } from './server.ts';
 import type { Failure } from './sql-client.ts';
@@ -43,6 +44,11 @@ export class ScriptReducer {
 
   async reduce(): Promise<void> {
     if (!(await this.fails(this.failure.steps))) return;
+    // The tables that the statement does not name are rarely needed, and may be large.
+    const { sql } = this.failure.mismatch;
+    const isNeeded = (step: Step): boolean =>
+      step.kind !== 'write' || sql.includes(step.write.table.name.slice(NAME_PREFIX.length - 1));
+    await this.fails(this.steps.filter(isNeeded));
     for (let before: Replay | undefined; before !== this.best; ) {
       before = this.best;
       await this.fewest(this.steps, (steps) => steps);

@@ -211,6 +211,16 @@ describe('overshoot', () => {
     expect(outcomeOf('overshoot', { statements, actions })).toBe('valid');
   });
 
+  it.each([
+    ['MergeJoin_6', 'valid'],
+    ['HashJoin_6', 'invalid'],
+  ])('has no bound only if it is a merge join that spills again and again: %s', (name, verdict) => {
+    const statements = [statement({ maxConsumed: 99 * MIB, operators: [[6, name]] })];
+    const spills = [act('spill'), act('spill'), act('spill')];
+    const all = results({ statements, actions: spills });
+    expect(all.find((each) => each.name === 'quota.overshoot')?.verdict).toBe(verdict);
+  });
+
   it('has no bound while a spill stays pending, and the check says so', () => {
     const statements = [statement({ maxConsumed: 99 * MIB, pendingSpills: 1 })];
     const result = results({ statements, actions }).find(({ name }) => name === 'quota.overshoot');

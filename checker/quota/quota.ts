@@ -173,7 +173,7 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     const allowed = limit + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
     const isDeferred = statement.pendingSpills > 0 || steps.some(({ action }) => LATE.has(action));
-    const hasNoBound = quota < step || isDeferred;
+    const hasNoBound = quota < step || isDeferred || respills(statement);
     if (maxConsumed > allowed && hasNoBound) {
       unbounded++;
       continue;
@@ -186,6 +186,12 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
   const why = 'oom-action=log, a rate limit, a pending spill or a tiny quota sets no bound';
   if (unbounded > 0) findings.note = `${counted(unbounded, 'statement')} not checked: ${why}`;
   return examined;
+}
+
+/** A merge join spills each group of rows anew, and each time keeps the other actions waiting. */
+function respills({ operators, steps }: Episodes['statements'][number]): boolean {
+  const spills = steps.filter(({ action }) => action === 'spill').length;
+  return spills > 1 && operators.some(([, name]) => name.startsWith('MergeJoin'));
 }
 
 function describeOvershoot(statement: StatementEvent, allowed: number): Problem {
