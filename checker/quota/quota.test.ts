@@ -213,8 +213,9 @@ describe('overshoot', () => {
 
   it.each([
     ['MergeJoin_6', 'valid'],
+    ['Shuffle_6', 'valid'],
     ['HashJoin_6', 'invalid'],
-  ])('has no bound only if it is a merge join that spills again and again: %s', (name, verdict) => {
+  ])('has no bound with a Shuffle, or a merge join that spills repeatedly: %s', (name, verdict) => {
     const statements = [statement({ maxConsumed: 99 * MIB, operators: [[6, name]] })];
     const spills = [act('spill'), act('spill'), act('spill')];
     const all = results({ statements, actions: spills });

@@ -173,7 +173,7 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     const allowed = limit + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
     const isDeferred = statement.pendingSpills > 0 || steps.some(({ action }) => LATE.has(action));
-    const hasNoBound = quota < step || isDeferred || respills(statement);
+    const hasNoBound = quota < step || isDeferred || hasUnboundedOperator(statement);
     if (maxConsumed > allowed && hasNoBound) {
       unbounded++;
       continue;
@@ -183,15 +183,20 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     const atUs = steps.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
     blame(findings, statement, atUs, describeOvershoot(statement, allowed));
   }
-  const why = 'oom-action=log, a rate limit, a pending spill or a tiny quota sets no bound';
+  const why =
+    'oom-action=log, a rate limit, a pending spill, a Shuffle or a tiny quota sets no bound';
   if (unbounded > 0) findings.note = `${counted(unbounded, 'statement')} not checked: ${why}`;
   return examined;
 }
 
-/** A merge join spills each group of rows anew, and each time keeps the other actions waiting. */
-function respills({ operators, steps }: Episodes['statements'][number]): boolean {
+/**
+ * A merge join spills each group of rows anew, and each time keeps the other actions waiting. The
+ * workers of a Shuffle are not counted as work in flight, and run on before a spill task starts.
+ */
+function hasUnboundedOperator({ operators, steps }: Episodes['statements'][number]): boolean {
   const spills = steps.filter(({ action }) => action === 'spill').length;
-  return spills > 1 && operators.some(([, name]) => name.startsWith('MergeJoin'));
+  const has = (kind: string): boolean => operators.some(([, name]) => name.startsWith(kind));
+  return has('Shuffle') || (spills > 1 && has('MergeJoin'));
 }
 
 function describeOvershoot(statement: StatementEvent, allowed: number): Problem {

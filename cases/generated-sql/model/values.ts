@@ -7,7 +7,7 @@ export type Row = readonly Value[];
 /** Six digits after the point: enough for the average of a DECIMAL with two. */
 export const UNIT = 1_000_000n;
 export const CENT = UNIT / 100n;
-export const TRUE = UNIT;
+export const TRUE = 1n * UNIT;
 export const FALSE = 0n;
 
 /**
