@@ -36,7 +36,7 @@ describe('transactions that read rows without a lock and then write them lose up
   test('which changes the total of a bank', async () => {
     expect(await run('bank', { readLock: 'none' })).toEqual({
       'bank.balances': expect.stringMatching(
-        /^operation \d+ read balances .* \(wrong-total × \d+\)$/,
+        /^transfer #\d+ overwrote the update of transfer #\d+ .* \(wrong-total × \d+\)$/,
       ),
     });
   });

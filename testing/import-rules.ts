@@ -193,6 +193,8 @@ export async function cruiseImports(baseDir: string, folders: string[]): Promise
     tsPreCompilationDeps: true,
     exclude: OWN_PACKAGE,
     doNotFollow: { path: 'node_modules' },
+    // A test may import from anywhere, and the compiler resolves its imports.
+    exclude: { path: '\\.test\\.ts$' },
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['import', 'node', 'default', 'types'],

@@ -7,7 +7,9 @@ import { isCode } from './conventions/rule.ts';
 import { cruiseImports, OWN_PACKAGE } from './import-rules.ts';
 
 test('every import of the repository goes in an allowed direction', async () => {
-  const code = repositoryFiles().filter((path) => isCode(path) && !path.startsWith(OWN_PACKAGE));
+  const code = repositoryFiles().filter(
+    (path) => isCode(path) && !path.startsWith(OWN_PACKAGE) && !path.endsWith('.test.ts'),
+  );
   const roots = new Set(code.map((path) => path.split('/')[0] ?? path));
   const { modules, violations, largestCycle } = await cruiseImports(
     REPOSITORY,

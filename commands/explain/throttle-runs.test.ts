@@ -16,5 +16,5 @@ test('throttle entries of one second are all counted, and their peak is kept', (
   expect(story['+0.0 s']).toBe(
     'throttled: 4 readers stopped, 11 of 15 left; from 70 MiB to 75 MiB held',
   );
-  expect(Object.values(story).join()).toContain('the 90 MiB that it held');
+  expect(incident?.story.join()).toContain('the 90 MiB that it held');
 });

@@ -11,6 +11,11 @@ const REQUIRE =
 /** Packages that are bundled into the HTML pages. */
 const IN_PAGES = ['node_modules/preact/', 'node_modules/uplot/'];
 
+/** Dynamic imports that start without the simulator. */
+const LIGHT = /^runner.settings|(-command|command-line|report-soak|check-run)\.ts$/;
+/** Commands that use so many parts of a run that they would split its chunk. */
+const NEARLY_A_RUN = /(quota|report|reproduce)-command\.ts$/;
+
 /**
  * esbuild emits a chunk for each set of entry points that share modules, so a run would open eighty
  * files. The command line stays in one chunk if every dynamic import also imports it. The same
@@ -24,9 +29,7 @@ const FEW_FILES: Plugin = {
       return { path: relative(packageRoot(), join(resolveDir, path)), namespace: 'entry' };
     });
     onLoad({ filter: /./, namespace: 'entry' }, ({ path }) => {
-      const isLight = /^runner.settings|(-command|command-line|report-soak|check-run)\.ts$/.test(
-        path,
-      );
+      const isLight = LIGHT.test(path) && !NEARLY_A_RUN.test(path);
       const contents = `import './commands/command-line.ts';
         ${isLight ? '' : "import './runner/run/run.ts';"}
         export * from ${JSON.stringify(`./${path}`)};`;

@@ -85,7 +85,7 @@ const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   ['shrink RUN --budget=2m --jobs=1', 0, 'bank.balances still fails'],
   [`${SOAK} --out=night`, 1, /report: night\/soak\/\S+report\.html/],
   ['soak merge NIGHT --out=merged', 1, 'report: merged/index.html'],
-  ['mutants txn.pointGetSkipsLock --jobs=1', 0, 'killed'],
+  ['mutants txn.lockRecordDropped --jobs=1', 0, 'killed'],
   ['quota query.sql --from=1KB --quiet', 0, /cancelled.*report: \S+report\.html/s],
   ['explain tidb.log', 0, 'quota'],
   ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],
@@ -124,7 +124,7 @@ describe('an installed copy', () => {
     );
     expect(stdout).toMatch(/✓ reproduced/);
     expect(exitCode).toBe(0);
-    expect(existsSync(join(home, /comparison: (\S+)/.exec(stdout)?.[1] ?? 'none'))).toBe(true);
+    expect(existsSync(join(home, /comparison: (\S+)/.exec(stderr)?.[1] ?? 'none'))).toBe(true);
     const lines = `${stderr}\n${stdout}`.split('\n').filter((line) => !line.includes(home));
     expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });

@@ -117,6 +117,6 @@ test('a commit timestamp is calculated above the timestamps of reads from a foll
 test('read.followerTellsNobody lets a later commit land below a follower read', () => {
   const bugs: Bugs = new Set(['read.followerTellsNobody']);
   expect(() => snapshotUnderCommit(bugs)).toThrow(
-    / above the leader's max_ts \d+; a later commit could land below that read$/,
+    / without advancing its max_ts; a later commit could land below that read$/,
   );
 });
