@@ -191,10 +191,9 @@ export async function cruiseImports(baseDir: string, folders: string[]): Promise
   const { output } = await cruise(folders, {
     baseDir,
     tsPreCompilationDeps: true,
-    exclude: OWN_PACKAGE,
     doNotFollow: { path: 'node_modules' },
     // A test may import from anywhere, and the compiler resolves its imports.
-    exclude: { path: '\\.test\\.ts$' },
+    exclude: { path: [OWN_PACKAGE, '\\.test\\.ts$'] },
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['import', 'node', 'default', 'types'],

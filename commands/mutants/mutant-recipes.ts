@@ -69,4 +69,32 @@ export const NEVER_ALONE: Readonly<Record<string, string>> = {
     'half a transfer also changes the total, and a wrong one differs from its request',
   'ledger.no-phantom':
     '`truth.outcomes` detects the same defects, but is not available on a real database',
+  'truth.order': '`cluster/invariants/commit-order.test.ts` gives it commits that are out of order',
+  ...sameReason(
+    'generated-sql',
+    ['contents', 'results', 'plans', 'partitions', 'quota'],
+    '`cases/generated-sql/generated-sql.test.ts` seeds a defect for it',
+  ),
+  ...sameReason(
+    'app',
+    [
+      'no-crash',
+      'answers',
+      'recovers',
+      'no-leaked-connection',
+      'no-open-transaction',
+      'no-nested-begin',
+      'check',
+    ],
+    '`app/workload/checks.test.ts` seeds a bug in an application for it',
+  ),
+  ...sameReason(
+    'app',
+    ['sql', 'repeatable'],
+    'its worst verdict is *unknown*, because the application is not at fault',
+  ),
 };
+
+function sameReason(group: string, checks: readonly string[], reason: string) {
+  return Object.fromEntries(checks.map((check) => [`${group}.${check}`, reason]));
+}
