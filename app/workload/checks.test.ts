@@ -1,5 +1,10 @@
 /** Each built-in check detects an application with a seeded bug, and passes the correct one. */
-import { createConnection, type Pool, type PoolConnection } from 'mysql2/promise';
+import {
+  createConnection,
+  type Pool,
+  type PoolConnection,
+  type RowDataPacket,
+} from 'mysql2/promise';
 import { describe, expect, test } from 'vitest';
 import { createTable, faultOnApp, poolOf, runApp } from '../../testing/application.ts';
 import type { AppDefinition, PinnedFault } from '../index.ts';
@@ -154,6 +159,24 @@ describe('a seeded bug is found by', () => {
       text: expect.stringMatching(/^INSERT INTO t \(n\) VALUES \(\d+\)$/),
       response: { outcome: 'lost', text: 'connection lost; it had committed' },
     });
+  });
+
+  test('app.check: a lost update, whose two requests are shown as suspects', async () => {
+    const increment: Handler = async (pool) => {
+      const [[row]] = await pool.query<(RowDataPacket & { n: number })[]>('SELECT n FROM t');
+      await pool.query('UPDATE t SET n = ?', [Number(row?.n) + 1]);
+    };
+    const { check, result } = await run(increment, [], {
+      concurrency: 3,
+      pauseMs: 30,
+      setup: (host) => createTable(host).then(() => insert(poolOf(host), 0)),
+      async check(query, history) {
+        expect(await query('SELECT n FROM t')).toEqual([{ n: history.length }]);
+      },
+    });
+    const texts = result.embedding?.eventsOf(check).map(({ text }) => text) ?? [];
+    const [first, ...others] = texts.filter((text) => text.startsWith('UPDATE'));
+    expect([check, others]).toEqual(['app.check', [first]]);
   });
 });
 

@@ -6,7 +6,8 @@ export const SUSPECTS_SHOWN = 'The check names no request in "ops", so these are
 
 /**
  * The writers that most often explain a wrong result, in order of time: those that committed
- * unseen; or else those that sent the same statement concurrently; or else those that met an error.
+ * unseen; or else two that look like a lost update; or else those that sent the same statement
+ * concurrently; or else those that met an error.
  */
 export function suspectsIn(statements: readonly Statement[], truth: Truth): Activity[] {
   const writes = statements.filter(({ sql, instance }) => instance !== 'setup' && isWrite(sql));
@@ -14,6 +15,7 @@ export function suspectsIn(statements: readonly Statement[], truth: Truth): Acti
   writers.sort((a, b) => startOf(a) - startOf(b));
   const groups = [
     writers.filter((activity) => hasCommittedUnseen(activity, truth)),
+    firstLostUpdate(writers),
     writers.filter((one, i) => conflict(writers[i - 1], one) || conflict(one, writers[i + 1])),
     writers.filter((one) => one.statements.some(({ response }) => response?.outcome !== 'ok')),
   ];
@@ -28,9 +30,31 @@ function startOf({ statements: [first] }: Activity): number {
   return first?.atUs ?? 0;
 }
 
+function overlap(earlier: Activity, later: Activity): boolean {
+  return startOf(later) < (earlier.statements.at(-1)?.response?.atUs ?? 0);
+}
+
+/** Two concurrent writers that read the same values, and then succeeded with the same UPDATE. */
+function firstLostUpdate(writers: readonly Activity[]): Activity[] {
+  const latest = new Map<string, Activity>();
+  for (const writer of writers) {
+    const { statements } = writer;
+    if (statements.some(({ response }) => response?.outcome !== 'ok')) continue;
+    const update = statements.find(({ sql }) => /^\s*update\b/i.test(sql));
+    if (update === undefined) continue;
+    const before = statements.slice(0, statements.indexOf(update));
+    const read = before.findLast(({ sql }) => kindOf(sql) === 'read');
+    if (read === undefined) continue;
+    const key = JSON.stringify([textOf(read), read.response?.text, textOf(update)]);
+    const earlier = latest.get(key);
+    if (earlier !== undefined && overlap(earlier, writer)) return [earlier, writer];
+    latest.set(key, writer);
+  }
+  return [];
+}
+
 function conflict(earlier: Activity | undefined, later: Activity | undefined): boolean {
-  if (earlier === undefined || later === undefined) return false;
-  if (startOf(later) >= (earlier.statements.at(-1)?.response?.atUs ?? 0)) return false;
+  if (earlier === undefined || later === undefined || !overlap(earlier, later)) return false;
   const texts = earlier.statements.filter(({ sql }) => touchesRows(sql)).map(textOf);
   return later.statements.some((statement) => texts.includes(textOf(statement)));
 }
