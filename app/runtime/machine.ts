@@ -26,7 +26,7 @@ export interface MachineObserver {
   unreachable(address: string): void;
 }
 
-/** A server that stands in for an external host. */
+/** A stub server for an external host. */
 export interface StubServer {
   readonly process: SimulatedProcess;
   readonly server: Server;

@@ -190,7 +190,7 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
 }
 
 /**
- * A merge join spills each group of rows anew, and each time keeps the other actions waiting. The
+ * A merge join spills each group of rows again, and each time keeps the other actions waiting. The
  * workers of a Shuffle are not counted as work in flight, and run on before a spill task starts.
  */
 function hasUnboundedOperator({ operators, steps }: Episodes['statements'][number]): boolean {

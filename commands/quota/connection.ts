@@ -64,7 +64,7 @@ export class Connection {
     await this.session.execute(`SET SESSION max_execution_time = ${ms}`);
   }
 
-  /** Runs a statement. Unless it ends by itself, the connection is closed afterwards. */
+  /** Runs a statement. If it has to be killed, the connection is closed afterwards. */
   async run(sql: string, limits: Limits, sink?: RowSink): Promise<Outcome> {
     const { timeoutMs, stop } = limits;
     if (stop.aborted) return { kind: 'interrupted', detail: 'no statement was running' };
