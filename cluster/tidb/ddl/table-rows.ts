@@ -16,7 +16,13 @@ export function* eachChunk(
   const ranges = [{ space, start: space.prefix, end: prefixEnd(space.prefix) }];
   const order = { keepOrder: false, descending: false, limit: undefined };
   const scan = txn.scan({ ranges, readTs: txn.startTs, columns, ...order });
-  for (let chunk = yield* scan.next(); chunk; chunk = yield* scan.next()) visit(chunk);
+  try {
+    for (let chunk = yield* scan.next(); chunk; chunk = yield* scan.next()) visit(chunk);
+  } catch (error) {
+    // Its other workers would otherwise wait for a reader for ever.
+    scan.close();
+    throw error;
+  }
 }
 
 /** Visits all rows of a table in a transaction's snapshot, with columns in table order. */
