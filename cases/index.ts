@@ -127,7 +127,7 @@ export function ledgerOptions(request: CaseRequest): LedgerOptions {
 /** Limits the rate, because simulating hours of unpaced transactions would take hours. */
 const PACED = { transfersPerSecond: 30 } as const;
 
-/** An operation of this case has several statements, each of which is parsed and planned anew. */
+/** An operation of this case has several statements, each parsed and planned separately. */
 function generatedSqlDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
   return { ...GENERATED_SQL_DEFAULTS, transfersPerSecond: preset === 'hot' ? undefined : 2 };
 }

@@ -12,8 +12,8 @@ import type { Timer } from './timer-queue.ts';
 /** Immediates without another callback in between, after which a process counts as polling. */
 const IMMEDIATES_MAX = 200;
 const POLL_US = 1000;
-/** Clock readings within one callback, after which a process counts as busy waiting. */
-const READINGS_MAX = 100_000;
+/** Number of clock reads in one callback after which a process counts as busy-waiting. */
+const CLOCK_READS_MAX = 100_000;
 
 /** Name of the process that runs the code of the definition itself. */
 export const TEST_PROCESS = 'test';
@@ -42,7 +42,7 @@ export class SimulatedProcess {
   outsideCalls = 0;
   private readonly startedUs: number;
   private immediates = 0;
-  private readings = 0;
+  private clockReads = 0;
   /** Time that it has spent in busy waits, by which its clocks are ahead. */
   private busyUs = 0;
   /** The callbacks that it has missed while suspended. */
@@ -59,9 +59,9 @@ export class SimulatedProcess {
     this.startedUs = machine.cluster.nowUs();
   }
 
-  /** Does not start at 0, because the packages that it shares with others remember readings. */
+  /** Does not start at 0, because packages shared with other processes keep earlier values. */
   monotonicUs(): number {
-    if (++this.readings > READINGS_MAX) this.busyUs += 100;
+    if (++this.clockReads > CLOCK_READS_MAX) this.busyUs += 100;
     return this.machine.cluster.nowUs() + this.busyUs;
   }
 
@@ -91,7 +91,7 @@ export class SimulatedProcess {
   post(callback: () => unknown, discard?: () => void): void {
     this.machine.loop.post(() => {
       this.immediates = 0;
-      this.readings = 0;
+      this.clockReads = 0;
       if (!this.isAlive) discard?.();
       this.run(callback);
     });
