@@ -26,6 +26,9 @@ export type FindingRecord =
 /** Name of the last operation, whose value is an `ExaminedRecord`. */
 export const EXAMINED = 'app-examined';
 
+/** Operations that record the results of checks, and are not requests. */
+export const CHECK_RECORDS: readonly string[] = [FINDING, EXAMINED];
+
 /** For each check that ran, its number of cases and a remark. */
 export type ExaminedRecord = Partial<
   Record<ApplicationCheck, { readonly cases: number; readonly note?: string }>

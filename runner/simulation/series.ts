@@ -1,4 +1,4 @@
-import { EXAMINED, FINDING } from '../../checker/application/records.ts';
+import { CHECK_RECORDS } from '../../checker/application/records.ts';
 import { entryOf } from '../../checker/entry-of.ts';
 import type { Op } from '../../checker/history.ts';
 import type { OperationSeries, Series } from '../../reports/model/run-report.ts';
@@ -40,7 +40,7 @@ export class SeriesCollector {
   constructor(private readonly bucketUs: number) {}
 
   add(op: Pick<Op, 'f' | 'outcome' | 'invokedAtUs' | 'completedAtUs'>): void {
-    if (op.f === FINDING || op.f === EXAMINED) return;
+    if (CHECK_RECORDS.includes(op.f)) return;
     const buckets = entryOf(this.byKind, op.f, () => []);
     const index = Math.floor(op.completedAtUs / this.bucketUs);
     if (index >= buckets.length) {
@@ -76,7 +76,7 @@ export class SeriesCollector {
 }
 
 /** Setup and liveness operations of any case, which do not count as load. */
-const HOUSEKEEPING: readonly string[] = ['setup', 'progress', FINDING, EXAMINED];
+const HOUSEKEEPING: readonly string[] = ['setup', 'progress', ...CHECK_RECORDS];
 /** Operations that load and inspect the ledger's table. In other cases `read` counts as load. */
 const LEDGER_HOUSEKEEPING: readonly string[] = ['load', 'admin-check', 'read', 'probe'];
 /** The operation that verifies the database while the workload runs. */

@@ -293,9 +293,10 @@ export class SqlSession implements StatementSession {
       if (returnsRows) this.foundRows = result.rows.length;
       return result;
     } catch (error) {
-      const hangs = isCancel(errorOf(error)) && bugs.has('mem.cancelHangs');
+      const isCancelled = isCancel(errorOf(error));
+      const hangs = isCancelled && bugs.has('mem.cancelHangs');
       while (hangs) yield* sleep(node.parts.process, 60_000_000);
-      const ends = isCancel(errorOf(error)) && bugs.has('mem.cancelEndsTransaction');
+      const ends = isCancelled && bugs.has('mem.cancelEndsTransaction');
       if (ends || (error instanceof SqlError && error.code === 1213)) this.txn.rollback();
       const site = WITH_ROWS.has(bound.statement.kind) ? RECORD_SET_NEXT : EXEC_STATEMENT;
       failure = withVersionWording(recoverPanic(error, site, memory.statement, []), this.profile);
