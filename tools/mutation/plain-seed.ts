@@ -1,0 +1,12 @@
+import { ALL_CASES, optionsOfSeed } from '../../commands/soak/generate-run.ts';
+import { GENERATOR_VERSION } from '../../commands/soak/swarm.ts';
+import { ANY_RUNS } from '../../commands/soak/swarm-run-time.ts';
+import { NEMESES } from '../../nemesis/index.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
+
+/** The options of a seed of `wavetank soak` without flags. */
+export function optionsOfPlainSeed(seed: number, name = ALL_CASES): RunOptions {
+  const nemeses = NEMESES.map((nemesis) => nemesis.name);
+  const swarm = { pins: {}, nemeses, runTime: ANY_RUNS, draws: GENERATOR_VERSION } as const;
+  return optionsOfSeed(String(seed), { case: name, swarm, checkDeterminism: false });
+}

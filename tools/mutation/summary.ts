@@ -1,0 +1,42 @@
+import type { Outcome } from './mutant-soak.ts';
+import { COMPONENTS, type Mutant } from './mutants.ts';
+
+/** A mutant that changes behaviour, with its outcome on each commit. */
+export interface Row {
+  readonly mutant: Mutant;
+  readonly outcomes: readonly Outcome[];
+}
+
+export interface Column {
+  readonly commit: string;
+  readonly seeds: number;
+}
+
+export function describeOutcome(outcome: Outcome): string {
+  if (outcome.kind === 'unchanged') return 'unchanged';
+  const cause = outcome.cause.split('\n')[0];
+  return outcome.kind === 'found' ? `found (seed ${outcome.seed}, ${cause})` : `missed (${cause})`;
+}
+
+/** A Markdown table of the mutants found, with a column for each commit. */
+export function summaryTable(rows: readonly Row[], columns: readonly Column[]): string {
+  const found = (among: readonly Row[], at: number, cause = ''): number =>
+    among.filter(
+      ({ outcomes: { [at]: one } }) => one?.kind === 'found' && one.cause.startsWith(cause),
+    ).length;
+  const line = (title: string, cell: (at: number) => string | number | undefined): string =>
+    `| ${[title, ...columns.map((_, at) => cell(at))].join(' | ')} |\n`;
+  const byComponent = Object.entries(COMPONENTS).map(([name, folder]) => {
+    const own = rows.filter(({ mutant }) => mutant.file.startsWith(`${folder}/`));
+    return line(`in ${name}`, (at) => `${found(own, at)} of ${own.length}`);
+  });
+  const percent = (at: number): number => Math.round((100 * found(rows, at)) / rows.length);
+  return [
+    line('commit', (at) => `\`${columns[at]?.commit}\``),
+    line('---', () => '---'),
+    line('seeds', (at) => columns[at]?.seeds),
+    line('found', (at) => `${found(rows, at)} of ${rows.length} (${percent(at)} %)`),
+    line('of these, by a crash', (at) => found(rows, at, 'crashed')),
+    ...byComponent,
+  ].join('');
+}
