@@ -10,11 +10,12 @@ import {
   type ExistingMariaDb,
   startExistingMariaDb,
 } from '../../testing/servers/existing-mariadb.ts';
+import { systemProgram } from '../../testing/servers/system-package.ts';
 
 let servers: ExistingMariaDb;
 const home = mkdtempSync(join(tmpdir(), 'wavetank-soak-target-'));
 beforeAll(async () => {
-  servers = await startExistingMariaDb('--innodb-flush-log-at-trx-commit=0');
+  servers = await startExistingMariaDb('--innodb-flush-log-at-timeout=600');
 }, 60_000);
 afterAll(() => {
   servers.stop();
@@ -28,9 +29,21 @@ async function databases(): Promise<string> {
   return rows.join();
 }
 
+/**
+ * A target whose kill loses the last second of commits. Until then the server is durable: if the
+ * kill could lose the accounts too, the clients would fail for the whole liveness bound.
+ */
+function lossyTarget(): string {
+  const client = `${systemProgram('mariadb', 'mariadb-client')} --no-defaults -h 127.0.0.1`;
+  const stopFlushing = 'SET GLOBAL innodb_flush_log_at_trx_commit = 0';
+  const script = `${client} -P ${servers.port} -u root -e '${stopFlushing}'; sleep 1; exec "$@"`;
+  const kill = ['sh', '-c', script, 'sh', ...servers.command('kill')];
+  return servers.target({ faults: { kill: { do: kill, undo: servers.command('start') } } });
+}
+
 test('a soak on real servers finds lost writes, and leaves the database as it was', async () => {
   const before = await databases();
-  const where = ['--target', `processes:${servers.file}`, '--folder', 'night', '--no-config'];
+  const where = ['--target', lossyTarget(), '--folder', 'night', '--no-config'];
   const load = ['--nemesis=pod_kill', '--run-time=8s', '--accounts=20', '--seeds=1'];
   const soak = [PROGRAM, 'soak', 'ledger', ...where, ...load, '--quiet'];
   const { exitCode, stderr } = await execa(process.execPath, soak, { cwd: home, reject: false });
