@@ -56,18 +56,13 @@ async function sql(...texts: readonly string[]): Promise<void> {
   session.close();
 }
 
-const CASE = {
-  ...LEDGER_PRESETS.hot(1),
-  concurrency: 5,
-  transfersPerSecond: 50,
-  livenessBoundUs: 1_000_000,
-};
+const CASE = { ...LEDGER_PRESETS.hot(1), concurrency: 5, transfersPerSecond: 50 };
 
 /** The names of the checks that a short run at an address does not pass. */
-async function runAt(target: string, more: Partial<Observer> = {}) {
+async function runAt(target: string, more: Partial<Observer> = {}, load = CASE) {
   const options = resolveOptions('ledger', { target, runTimeUs: 1_000_000 }, () => '1');
   const input = await assembleTarget(options, { ...UNWATCHED, ...more });
-  const { checks } = await simulate({ ...input, case: new LedgerCase(CASE) });
+  const { checks } = await simulate({ ...input, case: new LedgerCase(load) });
   return checks.filter(({ verdict }) => verdict !== 'valid').map(({ name }) => name);
 }
 
@@ -224,7 +219,8 @@ test('a server that never comes back fails the progress check', async () => {
   const operation = ({ f }: Op): void => {
     if (f === LEDGER_F.transfer) stopped ??= servers.stop();
   };
-  const bad = await runAt(`mysql://root@127.0.0.1:${port}/last`, { operation });
+  const impatient = { ...CASE, livenessBoundUs: 1_000_000 };
+  const bad = await runAt(`mysql://root@127.0.0.1:${port}/last`, { operation }, impatient);
   await stopped;
   expect(bad).toContain('progress.after-heal');
 });
