@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BlindReport } from './blind.ts';
-import { blindMarkdown, blindSectionOf, renderBlindText, withBlindSection } from './blind-text.ts';
+import { blindMarkdown, renderBlindText } from './blind-text.ts';
+import { keepingSections, withSection } from './page-sections.ts';
 
 const finding = { seed: '3', case: 'bank', check: 'txn.lock' };
 const REPORT: BlindReport = {
@@ -26,11 +27,17 @@ test('the result says how many defects were found, overall and in the held-out h
   expect(renderBlindText({ ...REPORT, falseAlarms: ['7'] })).toContain('✗ seed 7 is invalid');
 });
 
+const PAGE = '# Seeded defects\n\nText.\n\n## Broken rules\n\n- one\n';
+
 test('the result replaces only its own section of the seeded-defects page', () => {
-  const page = '# Seeded defects\n\nText.\n\n## Broken rules\n\n- one\n';
-  const first = withBlindSection(page, blindMarkdown({ ...REPORT, hidden: [] }));
-  const second = withBlindSection(first, blindMarkdown(REPORT));
-  expect(second).toBe(withBlindSection(page, blindMarkdown(REPORT)));
+  const first = withSection(PAGE, 'blind', blindMarkdown({ ...REPORT, hidden: [] }));
+  const second = withSection(first, 'blind', blindMarkdown(REPORT));
+  expect(second).toBe(withSection(PAGE, 'blind', blindMarkdown(REPORT)));
   expect(second).toContain('Not found: `d.fourth`.\n\n## Broken rules\n\n- one\n');
-  expect(second.replace(blindSectionOf(second), '')).toBe(page);
+});
+
+test('a new page keeps the sections that other measurements wrote', () => {
+  const old = withSection(withSection(PAGE, 'mechanical', 'Many.\n'), 'blind', 'Most.\n');
+  expect(keepingSections(PAGE.replace('one', 'two'), old)).toBe(old.replace('one', 'two'));
+  expect(keepingSections(PAGE, '')).toBe(PAGE);
 });

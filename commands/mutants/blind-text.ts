@@ -1,9 +1,6 @@
 import { counted } from '../../reports/wording.ts';
 import type { BlindReport } from './blind.ts';
 
-/** The section of the seeded-defects page that `mutants --blind` writes. */
-const SECTION = /\n## Without a recipe\n.*?(?=\n## |$)/s;
-
 /** Detection rates for all defects and for the held-out half, and the median time to detection. */
 function figures({ found, hidden, heldOut, seeds, cpuSeconds }: BlindReport): string[] {
   const of = (keep: (defect: string) => boolean): string => {
@@ -31,13 +28,10 @@ export function renderBlindText(report: BlindReport): string {
   return `${[...lines, ...hidden.map((name) => `– ${name}`), ...alarms, ...figures(report)].join('\n')}\n`;
 }
 
-/** The result as a section of the seeded-defects page. */
+/** The result as the text of a section of the seeded-defects page. */
 export function blindMarkdown(report: BlindReport): string {
   const [all = '', half = '', median = ''] = figures(report);
-  return `
-## Without a recipe
-
-\`wavetank mutants --blind\` runs an ordinary soak, without the recipes. The checks were written with these defects in mind, so
+  return `\`wavetank mutants --blind\` runs an ordinary soak, without the recipes. The checks were written with these defects in mind, so
 expect a lower rate for new ones. Measured with wavetank ${report.versions.wavetank}.
 
 | figure | |
@@ -49,16 +43,4 @@ expect a lower rate for new ones. Measured with wavetank ${report.versions.wavet
 
 Not found: ${report.hidden.map((name) => `\`${name}\``).join(', ') || 'none'}.
 `;
-}
-
-/** Replaces the section in a page, or inserts it before the first other section. */
-export function withBlindSection(page: string, part: string): string {
-  if (SECTION.test(page)) return page.replace(SECTION, () => part);
-  const at = page.indexOf('\n## ');
-  return at < 0 ? page + part : page.slice(0, at) + part + page.slice(at);
-}
-
-/** The section of a page; empty if there is none. */
-export function blindSectionOf(page: string): string {
-  return SECTION.exec(page)?.[0] ?? '';
 }

@@ -16,7 +16,7 @@ import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, sayFor } from '../shared/output.ts';
 import { type BlindReport, searchBlindly } from './blind.ts';
-import { blindMarkdown, blindSectionOf, renderBlindText, withBlindSection } from './blind-text.ts';
+import { blindMarkdown, renderBlindText } from './blind-text.ts';
 import type { MutantRecipe } from './mutant-recipe.ts';
 import { MUTANT_RECIPES, NEVER_ALONE, WITHOUT_RECIPE } from './mutant-recipes.ts';
 import { isProved, type MutantResult, runMutants } from './mutants.ts';
@@ -24,6 +24,7 @@ import { renderMutantsMarkdown } from './mutants-markdown.ts';
 import { MUTANTS_DEFAULTS, type MutantsFlags } from './mutants-options.ts';
 import { composeMutantsReport } from './mutants-report.ts';
 import { mutantCells, renderMutantsText } from './mutants-text.ts';
+import { keepingSections, withSection } from './page-sections.ts';
 
 /** `wavetank mutants`: every seeded defect must be detected, and every control must pass. */
 export async function mutantsCommand(
@@ -97,13 +98,10 @@ function oneLineOf(result: MutantResult): string {
 function writeMarkdown(file: string, report: Parameters<typeof renderMutantsMarkdown>[0]): void {
   const elsewhere = Object.entries(WITHOUT_RECIPE).map(([name, text]) => ({ name, text }));
   const text = renderMutantsMarkdown(report, { broken: BUGS, elsewhere, neverAlone: NEVER_ALONE });
-  StoreError.guard(file, () => writeFileSync(file, keepingBlindSection(text, file)));
-}
-
-/** Preserves the section that `--blind` wrote to the same page. */
-function keepingBlindSection(text: string, file: string): string {
-  const part = existsSync(file) ? blindSectionOf(readFileSync(file, 'utf8')) : '';
-  return part === '' ? text : withBlindSection(text, part);
+  StoreError.guard(file, () => {
+    const old = existsSync(file) ? readFileSync(file, 'utf8') : '';
+    writeFileSync(file, keepingSections(text, old));
+  });
 }
 
 /**
@@ -128,7 +126,7 @@ async function blindCommand(names: readonly string[], flags: MutantsFlags): Prom
   const report: BlindReport = { schema: 'wavetank.blind/1', versions: versions(), ...result };
   const { markdown: file } = flags;
   if (file !== undefined) {
-    const page = withBlindSection(readText('--markdown', file), blindMarkdown(report));
+    const page = withSection(readText('--markdown', file), 'blind', blindMarkdown(report));
     StoreError.guard(file, () => writeFileSync(file, page));
   }
   printResult(flags, report, () => renderBlindText(report));

@@ -4,16 +4,25 @@
  *     mutants.ts ─▶ instrument.ts ─▶ checkout.ts ─▶ mutant-soak.ts ─▶ summary.ts
  *     the sample    switches         one program    seeds, in worker.ts
  */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
+import { withSection } from '../../commands/mutants/page-sections.ts';
 import { packageRoot } from '../../reports/template.ts';
 import { Checkout } from './checkout.ts';
 import { CommitResults } from './commit-results.ts';
 import { inSampleOrder } from './mutants.ts';
-import { describeOutcome, type Row, summaryTable } from './summary.ts';
+import { describeOutcome, type Row, summaryMarkdown } from './summary.ts';
 
 /** Many mutants change nothing that a run shows, so this many times more are compiled. */
 const CANDIDATES_PER_MUTANT = 5;
+
+interface Flags {
+  readonly sample: string;
+  readonly count: number;
+  readonly cpu: number;
+  readonly markdown?: string;
+}
 
 function positiveInteger(text: string): number {
   if (/^[1-9]\d*$/.test(text)) return Number(text);
@@ -28,8 +37,9 @@ const program = new Command('npm run mutation --')
   .option('--sample <name>', 'selects the mutants', '1')
   .option('--count <n>', 'mutants that change behaviour', positiveInteger, 60)
   .option('--cpu <seconds>', 'CPU time of the soak for each mutant', positiveInteger, 60)
+  .option('--markdown <file>', 'also write the result into this page of `wavetank mutants`')
   .parse();
-const { sample, count, cpu } = program.opts<{ sample: string; count: number; cpu: number }>();
+const { sample, count, cpu, markdown } = program.opts<Flags>();
 const [revisions = []]: string[][] = program.processedArgs;
 const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
@@ -66,7 +76,8 @@ try {
   for (const commit of commits) commit.close();
 }
 const columns = commits.map(({ checkout, seeds }) => ({ commit: checkout.commit, seeds }));
-process.stdout.write(
-  `Sample ${sample}: ${rows.length} of ${tried} mutants change behaviour; ${common.size} are possible.\n\n` +
-    summaryTable(rows, columns),
-);
+const text = summaryMarkdown(rows, columns, { name: sample, cpuSeconds: cpu, tried });
+process.stdout.write(text);
+if (markdown !== undefined) {
+  writeFileSync(markdown, withSection(readFileSync(markdown, 'utf8'), 'mechanical', text));
+}

@@ -12,10 +12,35 @@ export interface Column {
   readonly seeds: number;
 }
 
+export interface Sample {
+  readonly name: string;
+  readonly cpuSeconds: number;
+  /** The number of mutants drawn, including those that change nothing. */
+  readonly tried: number;
+}
+
 export function describeOutcome(outcome: Outcome): string {
   if (outcome.kind === 'unchanged') return 'unchanged';
   const cause = outcome.cause.split('\n')[0];
   return outcome.kind === 'found' ? `found (seed ${outcome.seed}, ${cause})` : `missed (${cause})`;
+}
+
+/** The result as the text of a section of the seeded-defects page. */
+export function summaryMarkdown(
+  rows: readonly Row[],
+  columns: readonly Column[],
+  sample: Sample,
+): string {
+  const { name, cpuSeconds, tried } = sample;
+  const command = `npm run mutation -- ${columns.map(({ commit }) => commit).join(' ')} --sample ${name} --count ${rows.length}`;
+  return `Nobody chose these defects. Each moves the boundary of one comparison, or drops one condition or statement, at a random place
+in the simulated cluster. Of ${tried} mutants drawn, ${rows.length} change behaviour: the trace, history, logs or memory record of at least one seed.
+Many of those are still correct, for example slower, so no soak should find them all. A mutant is *found* if a plain soak fails within
+${cpuSeconds} CPU seconds. [Contributing](contributing.md#mechanical-mutants) describes the tool.
+
+\`${command}\`
+
+${summaryTable(rows, columns)}`;
 }
 
 /** A Markdown table of the mutants found, with a column for each commit. */
