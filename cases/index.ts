@@ -69,6 +69,10 @@ export interface CaseKind {
     readonly concurrency: number;
   };
   make(request: CaseRequest): Case;
+  /** Whether its quota probe runs by default, on versions that cancel without a panic. */
+  readonly probesQuota?: boolean;
+  /** Whether it reduces its own mismatches to a script, so that they need no retrace. */
+  readonly explainsMismatches?: boolean;
   /** Only of an application. */
   readonly deployment?: Deployment;
 }
@@ -80,6 +84,7 @@ export const CASES = {
     takes: Object.keys(LEDGER_DEFAULTS),
     defaults: ({ preset, scaleDenominator }) => LEDGER_PRESETS[preset](scaleDenominator),
     make: (request) => new LedgerCase(ledgerOptions(request)),
+    probesQuota: true,
   },
   bank: kindOf(BANK),
   bank2: kindOf(BANK2),
@@ -96,6 +101,8 @@ export const CASES = {
     defaults: generatedSqlDefaults,
     make: (request) =>
       new GeneratedSqlCase({ ...generatedSqlDefaults(request), ...request.caseOverrides }),
+    probesQuota: true,
+    explainsMismatches: true,
   },
 } as const satisfies Readonly<Record<string, CaseKind>>;
 

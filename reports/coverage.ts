@@ -16,16 +16,20 @@ export function describeCoverage(coverage: Coverage): string {
   const conditions = faults === 0 ? 'without faults' : `under ${counted(faults, 'fault')}`;
   const parts = [`${work.join(' and ')} ${conditions}`];
   if (verifications > 0) parts.push(`money conserved in ${counted(verifications, 'verification')}`);
-  if (verifications > 0 || breaches.total > 0) parts.push(describeBreaches(breaches));
+  if (verifications > 0 || breaches.total > 0) {
+    // In a valid run, every panic is one that `--known-panic=expect` accepts.
+    parts.push(describeBreaches(breaches, 'expected panic'));
+  }
   return parts.join('; ');
 }
 
 /** `41 quota breaches: 28 spilled, 13 cancelled, no panic`. */
-export function describeBreaches({ total, spilled, cancelled, panicked }: BreachCounts): string {
+export function describeBreaches(breaches: BreachCounts, panic = 'panic'): string {
+  const { total, spilled, cancelled, panicked } = breaches;
   if (total === 0) return 'no quota breach';
   const other = total - spilled - cancelled - panicked;
   const outcomes = [`${count(spilled)} spilled`, `${count(cancelled)} cancelled`];
   if (other > 0) outcomes.push(`${count(other)} other`);
-  outcomes.push(panicked === 0 ? 'no panic' : counted(panicked, 'panic'));
+  outcomes.push(panicked === 0 ? 'no panic' : counted(panicked, panic));
   return `${counted(total, 'quota breach')}: ${outcomes.join(', ')}`;
 }

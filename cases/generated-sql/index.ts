@@ -26,8 +26,6 @@ import { type Failure, SqlClient } from './sql-client.ts';
 export interface GeneratedSqlOptions extends Omit<TransactionOptions, 'isolation' | 'readLock'> {
   /** Maximum number of reads and writes in a transaction. A savepoint's writes count as one. */
   readonly maxTxnLength: number;
-  /** Whether queries are repeated under a memory quota on TiDB. */
-  readonly quotaProbe: 'on' | 'off';
 }
 
 export const GENERATED_SQL_DEFAULTS: GeneratedSqlOptions = {

@@ -27,6 +27,8 @@ export interface TransactionOptions {
   readonly transfersPerSecond: number | undefined;
   /** Maximum think time before a statement, in µs. */
   readonly thinkUs: number;
+  /** Whether some transactions run under a memory quota that their statements may exceed. */
+  readonly quotaProbe: 'on' | 'off';
 }
 
 /** A correct TiDB passes with these defaults. */
@@ -37,6 +39,7 @@ export const TRANSACTION_DEFAULTS: TransactionOptions = {
   txnMode: 'pessimistic',
   transfersPerSecond: undefined,
   thinkUs: 0,
+  quotaProbe: 'off',
 };
 
 /** Operations that the clients of one run perform. */

@@ -16,7 +16,7 @@ import { blame, type Problem } from './quota-problem.ts';
  * Errors of a cancelled statement. Their messages continue, and end with the connection id. `OLD`
  * is used for all limits up to v7.5. Source: TiDB's release notes.
  */
-const OLD = { code: 1105, text: 'Out Of Memory Quota!' };
+export const OLD = { code: 1105, text: 'Out Of Memory Quota!' };
 const SERVER = {
   code: 8176,
   text:

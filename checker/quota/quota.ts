@@ -7,9 +7,17 @@ import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Check, type CheckInfo, type Findings, runChecks } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { counted } from '../counted.ts';
-import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, NO_SPACE } from './quota-cancel.ts';
+import {
+  checkCleanCancel,
+  checkNoNeedlessCancel,
+  checkOrder,
+  NO_SPACE,
+  OLD,
+} from './quota-cancel.ts';
 import {
   amount,
+  cancelsWithoutPanic,
+  type Episode,
   type Episodes,
   episodesOf,
   isBreach,
@@ -228,12 +236,19 @@ export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
  * which the recovering code treats as a crash; this is TiDB issue 32624. From v7.6 it carries the
  * typed error that the client receives, and is an ordinary cancellation.
  */
-function checkNoPanic(findings: Findings, { statements, panics }: Episodes): number {
+function checkNoPanic(findings: Findings, episodes: Episodes): number {
+  const { statements, panics, version, expectsKnownPanic = false } = episodes;
+  const known = new Set<string>();
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const expected = 'error 8175 or 8176, and the session stays usable';
   for (const panic of panics.filter(isSessionPanic)) {
     const { atUs, message, errorCode } = panic;
-    blame(findings, ended.get(nameOf(panic)) ?? panic, atUs, {
+    const statement = ended.get(nameOf(panic));
+    if (expectsKnownPanic && isKnownPanic(panic, statement, version)) {
+      known.add(nameOf(panic));
+      continue;
+    }
+    blame(findings, statement ?? panic, atUs, {
       text: `exceeding the memory quota caused a panic: "${message}"`,
       expected: 'its workers stop with the typed error 8175 or 8176',
       observed: `a worker panicked with the generic error ${errorCode}`,
@@ -245,5 +260,20 @@ function checkNoPanic(findings: Findings, { statements, panics }: Episodes): num
     const text = `exceeding the memory quota closed the connection: ${errorText}`;
     blame(findings, statement, endedUs, { text, expected, observed: 'the connection was closed' });
   }
+  if (known.size > 0) {
+    findings.note = `${counted(known.size, 'statement')} ended in the known panic of ${version}`;
+  }
   return statements.filter(isBreach).length;
+}
+
+/**
+ * Whether a panic is the way in which a version before v7.6 cancels a statement.
+ *
+ * @param statement undefined if it never ended, because its node was killed
+ */
+function isKnownPanic(panic: PanicEvent, statement: Episode | undefined, version: string): boolean {
+  const { errorCode, errorText, connection } = panic;
+  const isCancelled = statement === undefined || statement.cancel !== undefined || statement.picked;
+  const isQuotaError = errorCode === OLD.code && errorText === `${OLD.text}[conn_id=${connection}]`;
+  return !cancelsWithoutPanic(version) && isCancelled && isQuotaError;
 }

@@ -39,7 +39,8 @@ export const INVARIANTS = {
     'a snapshot is stable: nothing commits at or below a timestamp at which the row was read',
   'txn.max-ts':
     'the commit_ts of an async commit or 1PC is above all earlier reads (max_ts), and not ahead of PD',
-  'txn.garbage': 'GC runs in a region only after the locks below the safe point have been scanned',
+  'txn.garbage':
+    'GC runs in a region only after the locks below the safe point have been scanned, and the safe point passes no open transaction',
   'txn.decision':
     'a store follows the Percolator protocol: it locks and prewrites only without a write conflict, commits the primary first, and rolls back only expired or aborted transactions; a client keeps the lock TTL within bounds',
   'memory.baseline': 'a finished statement holds no tracked memory and no temporary file',
@@ -64,6 +65,7 @@ export const SUB_RULES = {
     'only an expired or aborted transaction is rolled back, and it gets a rollback record',
   'txn.decision.status':
     'the status of a transaction is decided at its primary key, and a read bypasses only a lock that must commit above it',
+  'txn.garbage.safe-point': 'the GC safe point does not pass the start_ts of an open transaction',
   'txn.lock.exclusive': 'a key has at most one lock',
   'txn.lock.in-memory': 'in-memory pessimistic locks survive a leader transfer and a merge',
   'txn.lock.write-record': 'every lock of a committed transaction becomes a write record',

@@ -28,6 +28,7 @@ import {
   sameRange,
 } from './region-rules.ts';
 import { RowRules } from './row-rules.ts';
+import { SafePointRules } from './safe-point-rules.ts';
 import { TransactionRules } from './transaction-rules.ts';
 import { type Fail, InvariantViolation } from './violation.ts';
 
@@ -56,6 +57,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   readonly raft: RaftRules;
   readonly pd: PdRules;
   readonly transactions: TransactionRules;
+  readonly garbage: SafePointRules;
   /** Since when no fault has been active, apart from mild ones. */
   calmSinceUs = 0;
   private readonly rows: RowRules;
@@ -82,6 +84,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
     const leads = (node: number): void => this.onTrigger('pd-leader', node);
     this.pd = new PdRules(nameOf, nowUs, fail, leads);
     this.transactions = new TransactionRules(failInRegion);
+    this.garbage = new SafePointRules(this, failInRegion);
     this.rows = new RowRules(failInRegion);
     this.reads = new ReadRules(failInRegion);
     this.commands = new CommandRules(this, failInRegion);
@@ -142,7 +145,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
       if (command?.kind === 'write') {
         this.rows.applied(command.modifies);
         this.commands.applied(command.modifies);
-        this.transactions.applied(command.modifies);
+        this.transactions.applied(command.modifies, this.garbage.safePoint);
         state.reads.changed(index, command.modifies);
       } else if (command?.kind === 'gc' && command.safePoint > state.lockedTs) {
         const gc = `region ${region.id} ran GC at safe point ${command.safePoint}`;
@@ -151,7 +154,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
           expected: `locks scanned up to ${command.safePoint}`,
           observed: `locks scanned up to ${state.lockedTs}`,
         });
-      }
+      } else if (command?.kind === 'gc') this.garbage.collected(command.safePoint);
     }
     // A later leader may apply again an entry that an earlier one applied and others have read.
     if (!leads || !state.log.led(index, this.nowUs())) return;
@@ -243,6 +246,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override decided(region: RegionInfo, decision: Decision): void {
     super.decided(region, decision);
+    if (this.garbage.isForgotten(decision.body)) return;
     const { memoryLocks } = decision.executed;
     const { reads, electedTs } = this.stateOf(region);
     if (memoryLocks.length > 0) {

@@ -19,13 +19,15 @@ export class TransactionRules {
 
   constructor(private readonly fail: Fail) {}
 
-  applied(modifies: readonly Modify[]): void {
+  /** @param safePoint below it, a late lock resolver may roll back a commit that GC has removed */
+  applied(modifies: readonly Modify[], safePoint = 0): void {
     let lastTs = 0;
     let lastFate = 0;
     for (const modify of modifies) {
       if (modify.kind !== 'put-write') continue;
       const { type, startTs, commitTs } = modify.write;
       const fate = type === WRITE_ROLLBACK ? ROLLED_BACK : commitTs;
+      if (fate === ROLLED_BACK && startTs < safePoint) continue;
       // A command usually concerns a single transaction.
       if (startTs === lastTs && fate === lastFate) continue;
       lastTs = startTs;

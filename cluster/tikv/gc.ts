@@ -14,6 +14,7 @@ export function collectGarbage(
   region: Pick<RegionInfo, 'startKey' | 'endKey'>,
   safePoint: number,
 ): number {
+  engine.safePoint = Math.max(engine.safePoint, safePoint);
   let dropped = 0;
   for (const tree of engine.allTrees()) dropped += tree.gc(...boundsIn(tree, region), safePoint);
   return dropped;

@@ -17,6 +17,8 @@ export interface StoreContext {
   /** Nodes of PD's members. */
   readonly pdNodes: readonly number[];
   readonly observer: StoreObserver;
+  /** `max-peer-down-duration`; absent: its default. */
+  readonly peerDownUs?: number | undefined;
   /** Shared by all stores. Without it the fast path is off (`reading/bulk-scan.ts`). */
   readonly flatCopies?: FlatCopies | undefined;
 }

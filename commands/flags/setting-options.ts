@@ -80,8 +80,12 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   seed: 'a new one for each run',
   tmpStorageQuotaBytes: 'no limit',
   onPanic: 'continue',
+  knownPanic: 'fail',
+  gcLifeTimeUs: '10m',
+  splitMergeIntervalUs: '1h',
+  maxStoreDownTimeUs: '30m',
   memoryMix: 'no readers',
-  quotaProbe: 'on from TiDB v7.6, otherwise off',
+  quotaProbe: 'on for the ledger and generated-sql from TiDB v7.6, otherwise off',
 };
 
 /** The value of a setting that is left out, for the help text; empty if there is none. */

@@ -16,6 +16,8 @@ const SIMULATED: readonly SettingName[] = [
   'intervalUs',
   'readLock',
   'memQuotaBytes',
+  // The server's own version decides.
+  'quotaProbe',
 ];
 
 /** The options of a seed on real servers: its generated settings, minus the unsupported ones. */

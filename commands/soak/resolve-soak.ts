@@ -16,7 +16,7 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { DEFAULT_CASE } from '../flags/common-flags.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';
-import { ALL_CASES, generatesLoad, LATER_NEMESES } from './generate-run.ts';
+import { ALL_CASES, generatesLoad, hasNemesis } from './generate-run.ts';
 import { differenceOf, fromProject } from './plan-files.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
@@ -113,7 +113,7 @@ async function fromFlags(
     return { folder: SoakFolder.create(out, path, plan, seeds, shard), out, generated };
   }
   const folder = SoakFolder.open(path);
-  // A soak started by 0.1.0 resumes with its original generator.
+  // A soak of an earlier release resumes with its original generator.
   const { plan, out } = await planOf(caseName, flags, folder.record.plan.swarm.draws, say);
   assertSamePlan(folder, plan);
   return { folder, out };
@@ -191,9 +191,7 @@ async function planOf(
   if (application !== undefined && flags.excludeNemesis !== undefined) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
   }
-  const all = eligibleNemeses(flags, pins).filter(
-    (name) => draws !== undefined || !LATER_NEMESES.includes(name),
-  );
+  const all = eligibleNemeses(flags, pins).filter((name) => hasNemesis(draws, name));
   const onServers = isReal ? await realServers(options, all, flags, say) : { nemeses: all };
   const swarm = {
     pins,

@@ -120,7 +120,7 @@ describe('the generated configuration of a seed', () => {
 describe('a thousand generated configurations', () => {
   const configurations = seeds(1000).map((seed) => generateSettings(seed, SWARM));
 
-  test('vary every memory setting, for v8.5.0 only', () => {
+  test('vary every memory setting, if breaches are allowed', () => {
     const seen = (name: keyof Settings): Set<unknown> =>
       new Set(configurations.map((settings) => JSON.stringify(settings[name])));
     expect(seen('oomAction')).toEqual(new Set(['"cancel"', '"log"']));
@@ -131,7 +131,7 @@ describe('a thousand generated configurations', () => {
       expect(seen(name)).toContain(undefined);
       expect(seen(name).size).toBeGreaterThan(3);
     }
-    const older = generateSettings('1', { ...SWARM, pins: { profile: 'v6.5.0' } });
+    const older = generateSettings('1', SWARM, false);
     expect(older.oomAction).toBeUndefined();
     expect(older.tikv).toBe(generateSettings('1', SWARM).tikv);
   });

@@ -54,11 +54,11 @@ export interface Swarm {
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
   /** Generator version (see `generate-run.ts`); absent in soaks of 0.1.0. */
-  readonly draws?: typeof GENERATOR_VERSION;
+  readonly draws?: 2 | typeof GENERATOR_VERSION;
 }
 
 /** The generator version of new soaks. */
-export const GENERATOR_VERSION = 2;
+export const GENERATOR_VERSION = 3;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [
@@ -72,8 +72,12 @@ const VERIFY_FROM_WEIGHTED = [
   'stale',
 ] as const;
 
-/** The settings of one seed, with pins applied. An omitted dimension takes the preset's value. */
-export function generateSettings(seed: string, swarm: Swarm): Settings {
+/**
+ * The settings of one seed, with pins applied. An omitted dimension takes the preset's value.
+ *
+ * @param mayBreach whether memory limits are generated
+ */
+export function generateSettings(seed: string, swarm: Swarm, mayBreach = true): Settings {
   const generated: { -readonly [K in keyof Settings]: Settings[K] } = {};
   const stream = (label: string): Rng => new Rng(seed, `swarm/${label}`);
   generated.tidb = pick(stream('tidb'), [1, 2]);
@@ -97,7 +101,8 @@ export function generateSettings(seed: string, swarm: Swarm): Settings {
   if (accounts !== undefined) generated.accounts = accounts;
   const scale = pick(stream('scale'), [undefined, 16, 64, 64, 256, 1024]);
   if (scale !== undefined) generated.scaleDenominator = scale;
-  return { ...generated, ...generateMemory(stream, generated, swarm.pins), ...swarm.pins, seed };
+  const memory = mayBreach ? generateMemory(stream, generated) : {};
+  return { ...generated, ...memory, ...swarm.pins, seed };
 }
 
 function minPdMembers(nemesis: string): number {
@@ -108,15 +113,13 @@ export const MEBIBYTE = 2 ** 20;
 const KIBIBYTE = 2 ** 10;
 
 /**
- * Memory settings, for v8.5.0 only. The global quota is large enough for a verification that cannot
- * spill, because one that is always cancelled tests nothing. Readers choose smaller session quotas.
+ * Memory settings. The global quota is large enough for a verification that cannot spill,
+ * because one that is always cancelled tests nothing. Readers choose smaller session quotas.
  */
 function generateMemory(
   stream: (label: string) => Rng,
   { preset = 'oom', scaleDenominator = PRESET_SCALES[preset], accounts }: Settings,
-  { profile }: Settings,
 ): Settings {
-  if (profile !== undefined && profile !== 'v8.5.0') return {};
   const generated: { -readonly [K in keyof Settings]: Settings[K] } = {};
   const accountCount = accounts ?? LEDGER_PRESETS[preset](scaleDenominator).accounts;
   const needed = MEBIBYTE + accountCount * KIBIBYTE;

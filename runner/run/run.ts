@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { kindNamed } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
@@ -151,7 +152,8 @@ async function retraceFailure(
   // An application records its statements as it runs.
   if (options.application !== undefined) return undefined;
   // The audit knows only simple statements, and a mismatch of generated SQL has its script.
-  if (failure.headline.violated.startsWith('generated-sql.')) return undefined;
+  const isOwnCheck = failure.headline.violated.startsWith(`${options.case}.`);
+  if (isOwnCheck && kindNamed(options.case)?.explainsMismatches) return undefined;
   // A second cluster doubles the memory, so none is built for a failure that is out of reach.
   const { wallSeconds, simulatedSeconds } = report.summary;
   const neededMs = (failure.atUs / 1000) * (wallSeconds / simulatedSeconds);

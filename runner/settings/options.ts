@@ -6,6 +6,7 @@ import {
   OPTIONS_OF_DEFINED,
   PRESET_SCALES,
 } from '../../cases/index.ts';
+import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
@@ -50,12 +51,15 @@ export const MEMORY_SETTINGS = [
   'serverMemoryLimit',
   'tmpStorageQuotaBytes',
   'onPanic',
+  'knownPanic',
 ] as const;
 
 /** Memory settings that were set explicitly; an absent setting is the version's default. */
 type MemoryOverrides = Pick<Settings, (typeof MEMORY_SETTINGS)[number]>;
 
 const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
+
+const BACKGROUND_SETTINGS = ['gcLifeTimeUs', 'splitMergeIntervalUs', 'maxStoreDownTimeUs'] as const;
 
 /**
  * Everything that decides the trace of a run, with nothing left to a default. Two runs with equal
@@ -84,6 +88,8 @@ export interface RunOptions {
   readonly memory: MemoryOverrides;
   /** Absent: the version's defaults. */
   readonly commit?: Pick<Settings, (typeof COMMIT_SETTINGS)[number]>;
+  /** Absent: the defaults of TiDB and PD. */
+  readonly background?: BackgroundWork;
   /** The real servers of the run, without a password; absent: the simulated cluster. */
   readonly target?: string;
   readonly passwordFile?: string;
@@ -143,6 +149,7 @@ export function resolveOptions(
   for (const name of bugs) oneNamed('defect', name, Object.keys(BUGS));
   const { runTimeUs, nemesisMode, preset, tidb, tikv, pd, profile } = merged;
   const commit = setAmong(COMMIT_SETTINGS, settings);
+  const background = setAmong(BACKGROUND_SETTINGS, settings);
   return {
     case: caseName,
     seed: settings.seed ?? randomSeed(),
@@ -159,6 +166,7 @@ export function resolveOptions(
     caseOverrides: setAmong(settingsOfCase(caseName), settings),
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
+    ...(Object.keys(background).length === 0 ? {} : { background }),
     ...(real ? setAmong(['target', 'passwordFile'], settings) : {}),
     ...(application && { application }),
   };
@@ -254,6 +262,7 @@ export const SIMULATION_SETTINGS = [
   // The quota is a session variable, so it can be set on any TiDB.
   ...MEMORY_SETTINGS.filter((name) => name !== 'memQuotaBytes'),
   ...COMMIT_SETTINGS,
+  ...BACKGROUND_SETTINGS,
 ] as const;
 
 function rejectSimulationSettings(settings: Settings): void {
@@ -280,11 +289,14 @@ export const VARIABLES = {
 /** Variables that were added in v6.1 or later. */
 const LATER = ['oomAction', 'tmpStorage', 'serverMemoryLimit'] as const;
 
+export function hasSetting(profile: ProfileName, name: SettingName): boolean {
+  return PROFILES[profile].memory.serverLimit !== 'none' || !LATER.some((later) => later === name);
+}
+
 /** Throws a `UsageError` for a memory setting that the version does not have. */
 function memoryOverridesOf(settings: Settings, profile: ProfileName): MemoryOverrides {
-  const hasAll = PROFILES[profile].memory.serverLimit !== 'none';
   for (const name of LATER) {
-    if (hasAll || settings[name] === undefined) continue;
+    if (hasSetting(profile, name) || settings[name] === undefined) continue;
     throw new UsageError(`--${SETTINGS[name].flag}: ${profile} has no ${VARIABLES[name]}`);
   }
   return setAmong(MEMORY_SETTINGS, settings);

@@ -42,8 +42,8 @@ export function changedSettings(options: RunOptions) {
 
 /** Every setting that decides a run, as flag values, in the order of the help text. */
 export function shownSettings(options: RunOptions) {
-  const { caseOverrides, memory, commit } = options;
-  const values: Settings = { ...options, ...caseOverrides, ...memory, ...commit };
+  const { caseOverrides, memory, commit, background } = options;
+  const values: Settings = { ...options, ...caseOverrides, ...memory, ...commit, ...background };
   const hidden: readonly string[] = options.target === undefined ? [] : SIMULATION_SETTINGS;
   const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));
   return set.map(([name, { flag }]) => ({ name, flag, value: printed(name, values[name]) }));

@@ -1,6 +1,7 @@
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
+import { SECOND_US } from './duration.ts';
 import {
   BYTES,
   durationOf,
@@ -51,6 +52,11 @@ export const SHORTEST_RUN_US = 1000;
  */
 const NODES_MAX = 64;
 const NODE_COUNT = wholeNumber(1, NODES_MAX);
+
+const BACKGROUND_DELAY: Scalar<number> = {
+  ...durationOf(SECOND_US),
+  expected: 'a duration of at least 1s, such as 30s or 10m',
+};
 
 /** Names that cannot be derived from the key. */
 interface Names<Flag extends string> {
@@ -129,6 +135,21 @@ export const SETTINGS = {
     SWITCH,
     'tidb_enable_1pc: commit a single-region transaction in one phase',
   ),
+  gcLifeTimeUs: one(
+    'cluster.gc-life-time',
+    BACKGROUND_DELAY,
+    "tidb_gc_life_time and tidb_gc_run_interval; may be below TiDB's minimum of 10m",
+  ),
+  splitMergeIntervalUs: one(
+    'cluster.split-merge-interval',
+    BACKGROUND_DELAY,
+    'split-merge-interval: time after a split before PD merges a small region',
+  ),
+  maxStoreDownTimeUs: one(
+    'cluster.max-store-down-time',
+    BACKGROUND_DELAY,
+    "max-store-down-time: time without a heartbeat before PD replaces a store's peers",
+  ),
   memQuotaBytes: one(
     'memory.quota',
     BYTES,
@@ -170,6 +191,11 @@ export const SETTINGS = {
     'memory.on-panic',
     oneOf(['continue', 'finish']),
     'after a session panic: continue until the run time ends, or heal and check immediately',
+  ),
+  knownPanic: one(
+    'memory.known-panic',
+    oneOf(['fail', 'expect']),
+    'the quota panic of TiDB before v7.6: fail the run, or expect and count it',
   ),
   bugs: many('bugs', 'seeded defects to enable, see: wavetank list mutants', { flag: 'bug' }),
   target: one(
@@ -221,11 +247,7 @@ export const SETTINGS = {
     MEMORY_MIX,
     'ledger: add memory-intensive readers; weights of sort, join, aggregate, distinct',
   ),
-  quotaProbe: one(
-    'ledger.quota-probe',
-    SWITCH,
-    'ledger and generated-sql: exceed a memory quota on purpose',
-  ),
+  quotaProbe: one('ledger.quota-probe', SWITCH, 'exceed a memory quota on purpose'),
   isolation: one(
     'transactions.isolation',
     oneOf(ISOLATION_LEVELS),

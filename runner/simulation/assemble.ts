@@ -53,6 +53,7 @@ export function assemble(
     // An application sends SQL that no test has seen: a crash on it becomes a refusal.
     ...(options.application && { onBroken: () => {} }),
     variables,
+    background: options.background,
     fastPath: options.fastPath,
     ...(tmpStorageQuota === undefined ? {} : { configuration: { tmpStorageQuota } }),
   });
@@ -69,6 +70,7 @@ export function assemble(
     plan: decidePlan(options),
     runTimeUs,
     finishesOnPanic: memory.onPanic === 'finish',
+    expectsKnownPanic: memory.knownPanic === 'expect',
     random,
     observer,
   };
@@ -100,6 +102,7 @@ export function caseFor(
 
 /** Before v7.6 every quota breach ends in the known panic, so the probe is off unless requested. */
 function requestFor(options: RunOptions, tidbVersion: string): CaseRequest {
+  if (kindNamed(options.case)?.probesQuota !== true) return options;
   const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';
   return { ...options, caseOverrides: { quotaProbe, ...options.caseOverrides } };
 }

@@ -104,11 +104,11 @@ export class RunChecker {
 
   /** The quota is part of the ledger's contract. Other cases are checked if they used memory. */
   private checkQuota(faults: readonly FaultRecord[]): ReturnType<RunChecker['conclude']> {
-    const { case: workload, version } = this.input;
+    const { case: workload, version, expectsKnownPanic } = this.input;
     const isLedger = workload.name === 'ledger';
     const memory = this.truth?.evidence.memory();
     if (memory !== undefined && (isLedger || memory.measured > 0)) {
-      const evidence = { version, ...memory };
+      const evidence = { version, expectsKnownPanic, ...memory };
       return { checks: checkQuota(evidence), breaches: breachesIn(evidence) };
     }
     const view = this.clientQuota;

@@ -43,6 +43,8 @@ export interface SimulationInput {
   readonly runTimeUs: number;
   /** The first session panic ends the safety phase early. */
   readonly finishesOnPanic?: boolean;
+  /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
+  readonly expectsKnownPanic?: boolean;
   /**
    * Halts the simulation at this time, or at an earlier invariant violation, without healing any
    * fault. Virtual µs from the start of the run; absent: the run continues to its end.

@@ -2,6 +2,7 @@ import { SqlError } from '../../shared/errors.ts';
 import { type Key, makeKey, type Stored } from '../../shared/key.ts';
 import { hashText, type Wait } from '../../sim/index.ts';
 import { tuplesOf } from '../executor/rows/columns.ts';
+import { inTransaction } from '../internal-transaction.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
 import { indexKey } from '../schema/catalog-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
@@ -19,19 +20,20 @@ export function* checkTables(session: StatementSession, names: readonly TableNam
   const { storage, shared } = session.node.parts;
   for (const { schema, name } of names) {
     const table = shared.schema.table(schema ?? session.database, name);
-    const txn = storage.snapshot(yield* storage.currentTs());
-    const sums = table.indexes.map((index) => ({
-      index,
-      expected: new Checksum(),
-      found: new Checksum(),
-    }));
-    yield* eachRow(txn, table, (row) => {
-      for (const { index, expected } of sums) expected.add(indexKey(table, index, row));
+    yield* inTransaction(storage, function* (txn) {
+      const sums = table.indexes.map((index) => ({
+        index,
+        expected: new Checksum(),
+        found: new Checksum(),
+      }));
+      yield* eachRow(txn, table, (row) => {
+        for (const { index, expected } of sums) expected.add(indexKey(table, index, row));
+      });
+      for (const { index, expected, found } of sums) {
+        yield* eachEntry(txn, index, (key) => found.add(key));
+        if (!found.equals(expected)) yield* throwInconsistency(txn, table, index);
+      }
     });
-    for (const { index, expected, found } of sums) {
-      yield* eachEntry(txn, index, (key) => found.add(key));
-      if (!found.equals(expected)) yield* throwInconsistency(txn, table, index);
-    }
   }
 }
 

@@ -1,5 +1,6 @@
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
+import { inTransaction } from '../internal-transaction.ts';
 import {
   type ColumnInfo,
   columnNamed,
@@ -78,14 +79,15 @@ export function* checkRows(session: StatementSession, table: TableInfo): Wait<vo
   if (reference === undefined || !checksEnabled(session)) return;
   const { key, parent } = reference;
   const referenced = referencedOffsets(reference);
-  const txn = yield* session.node.parts.storage.begin(false);
-  const parents = yield* rowsOfTable(txn, parent);
-  const known = new Set(parents.map((row) => pick(parent, row, referenced).join('\0')));
-  for (const row of yield* rowsOfTable(txn, table)) {
-    const values = pick(table, row, key.columns);
-    if (values.includes(null) || known.has(values.join('\0'))) continue;
-    throw foreignKeyViolation(1452, reference);
-  }
+  yield* inTransaction(session.node.parts.storage, function* (txn) {
+    const parents = yield* rowsOfTable(txn, parent);
+    const known = new Set(parents.map((row) => pick(parent, row, referenced).join('\0')));
+    for (const row of yield* rowsOfTable(txn, table)) {
+      const values = pick(table, row, key.columns);
+      if (values.includes(null) || known.has(values.join('\0'))) continue;
+      throw foreignKeyViolation(1452, reference);
+    }
+  });
 }
 
 /** Throws 3730 for dropping a table that a remaining table references. */

@@ -1,5 +1,6 @@
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
+import { inTransaction } from '../internal-transaction.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
 import { withIndex } from '../schema/catalog-build.ts';
 import { indexKey, pick } from '../schema/catalog-keys.ts';
@@ -49,16 +50,17 @@ export function* addIndex(
   const index = table.indexes.at(-1) as IndexInfo;
   const { storage, shared } = session.node.parts;
   yield* storage.splitRegions([index.space.prefix]);
-  const txn = yield* storage.begin(false);
-  for (const row of yield* rowsOfTable(txn, table)) {
-    const key = indexKey(table, index, row);
-    const hasNull = index.columns.some((offset) => row[offset] === null);
-    if (index.primary && hasNull) throw new SqlError(1138, 'Invalid use of NULL value');
-    const distinct = index.unique && !hasNull;
-    if (distinct && txn.buffer.get(key) !== undefined) throw duplicateEntry(key);
-    txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
-  }
-  yield* txn.commit();
+  yield* inTransaction(storage, function* (txn) {
+    for (const row of yield* rowsOfTable(txn, table)) {
+      const key = indexKey(table, index, row);
+      const hasNull = index.columns.some((offset) => row[offset] === null);
+      if (index.primary && hasNull) throw new SqlError(1138, 'Invalid use of NULL value');
+      const distinct = index.unique && !hasNull;
+      if (distinct && txn.buffer.get(key) !== undefined) throw duplicateEntry(key);
+      txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
+    }
+    yield* txn.commit();
+  });
   const filled = { ...index, filledTs: yield* storage.currentTs() };
   shared.schema.put({ ...table, indexes: table.indexes.with(-1, filled) });
 }

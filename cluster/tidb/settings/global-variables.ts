@@ -5,6 +5,7 @@ import type { Warning } from '../../shared/session.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { catalogOf, type Variable } from './catalog.ts';
 import type { Checked, SetContext } from './checks.ts';
+import { formatDuration } from './go-duration.ts';
 import { memoryVariables } from './memory-variables.ts';
 import type { StatementSettings } from './statement-settings.ts';
 
@@ -96,6 +97,14 @@ export class GlobalVariables implements SetContext {
     this.version++;
     this.fresh = undefined;
     return warning;
+  }
+
+  /** Sets the lifetime and the interval of GC, without the minimum that SET GLOBAL enforces. */
+  setGcLifeTime(us: number): void {
+    const ms = Math.ceil(us / 1000);
+    const text = ms % 1000 === 0 ? formatDuration(ms) : `${ms}ms`;
+    for (const name of ['tidb_gc_life_time', 'tidb_gc_run_interval']) this.values.set(name, text);
+    this.version++;
   }
 }
 

@@ -1,7 +1,13 @@
+/**
+ * TiDB's shortest GC lifetime, µs. The protocol assumes that no transaction is overtaken by GC
+ * within this time, so a simulation with a shorter lifetime still guarantees that.
+ */
+export const PROTECTED_US = 600_000_000;
+
 /** The start timestamp of a node's oldest transaction, as last reported. */
 interface Report {
-  readonly startTs: number;
-  readonly untilUs: number;
+  startTs: number;
+  untilUs: number;
 }
 
 /**
@@ -30,6 +36,16 @@ export class GcState {
   /** Records a node's oldest transaction. The report expires at `untilUs`. */
   report(node: number, startTs: number, untilUs: number): void {
     this.reports.set(node, { startTs, untilUs });
+  }
+
+  /** Adds a new transaction to its node's report. The next report may be a GC lifetime away. */
+  began(node: number, startTs: number, nowUs: number): void {
+    const report = this.reports.get(node);
+    if (report === undefined) this.report(node, startTs, nowUs + PROTECTED_US);
+    else {
+      report.startTs = Math.min(report.startTs, startTs);
+      report.untilUs = nowUs + PROTECTED_US;
+    }
   }
 
   /** The oldest start timestamp in any unexpired report. */

@@ -1,0 +1,52 @@
+import type { WriteRequestBody } from '../tikv/request.ts';
+import type { ClusterFacts } from './cluster-facts.ts';
+import { duration } from './message-parts.ts';
+import type { Fail } from './violation.ts';
+
+/** GC may overtake an older transaction, if its node has stopped reporting it. */
+const PROTECTED_MS = 600_000;
+
+export interface OpenTransaction {
+  /** Name of its TiDB node. */
+  readonly node: string;
+  readonly startTs: number;
+}
+
+/** GC never removes versions that an open transaction may read. */
+export class SafePointRules {
+  /** The highest safe point at which any region has run GC. */
+  safePoint = 0;
+  /** Read from the sessions, not from the reports that GC relies on. */
+  openTransactions: () => readonly OpenTransaction[] = () => [];
+
+  constructor(
+    private readonly facts: ClusterFacts,
+    private readonly fail: Fail,
+  ) {}
+
+  /** A region has run GC. */
+  collected(safePoint: number): void {
+    if (safePoint <= this.safePoint) return;
+    this.safePoint = safePoint;
+    for (const { node, startTs } of this.openTransactions()) {
+      const ageMs = this.facts.ageMs(startTs);
+      if (startTs >= safePoint || ageMs >= PROTECTED_MS) continue;
+      const open = `transaction ${startTs} had been open on ${node} for ${duration(ageMs * 1000)}`;
+      this.fail('txn.garbage.safe-point', `GC ran at safe point ${safePoint}, although ${open}`, {
+        component: 'gc',
+        expected: `a safe point of at most ${startTs}`,
+        observed: `safe point ${safePoint}`,
+        nodes: [node],
+        transactions: [{ startTs, role: 'was still open' }],
+      });
+    }
+  }
+
+  /**
+   * Whether a delayed request concerns a transaction below the safe point. All of its locks are
+   * resolved and its records may be gone, so the store's response is arbitrary and has no effect.
+   */
+  isForgotten(body: WriteRequestBody): boolean {
+    return (body.kind === 'check-txn-status' ? body.lockTs : body.startTs) < this.safePoint;
+  }
+}

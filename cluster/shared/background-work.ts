@@ -1,0 +1,12 @@
+/**
+ * The delays of background work, µs. By default they are ten minutes or more, which a short run
+ * never reaches.
+ */
+export interface BackgroundWork {
+  /** `tidb_gc_life_time` and `tidb_gc_run_interval`; it may be below TiDB's minimum. */
+  readonly gcLifeTimeUs?: number;
+  /** PD's `split-merge-interval`. */
+  readonly splitMergeIntervalUs?: number;
+  /** PD's `max-store-down-time`, and TiKV's `max-peer-down-duration`. */
+  readonly maxStoreDownTimeUs?: number;
+}

@@ -1,0 +1,81 @@
+import type { CaseName } from '../../../cases/index.ts';
+import type { ProfileName } from '../../../cluster/shared/profiles.ts';
+import { pick, type Swarm } from '../swarm.ts';
+import type { Streams } from './draws.ts';
+import { panicsOnBreach, pinsBreaches } from './memory.ts';
+
+/** The choices that a seed's other settings are sized for. */
+export interface Features {
+  readonly case: CaseName;
+  readonly profile: ProfileName;
+  /** The ledger reads a large table with little memory, instead of being write-heavy. */
+  readonly hasReaders: boolean;
+  /** Whether memory limits that some statements exceed may be generated. */
+  readonly mayBreach: boolean;
+  readonly hasQuotaProbe: boolean;
+}
+
+const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-nightly'] as const;
+
+/**
+ * Seeds rotate through these, so that a few seeds cover every case. The length is prime, so that
+ * every shard gets all of them. The ledger has the most settings, and only generated SQL deletes
+ * rows and violates constraints.
+ */
+// biome-ignore format: a word list is easier to scan in rows
+const ROTATION: readonly CaseName[] = [
+  'bank', 'ledger', 'list-append', 'generated-sql', 'ledger',
+  'register', 'ledger', 'generated-sql', 'rw-register', 'ledger',
+  'long-fork', 'ledger', 'generated-sql', 'bank2', 'ledger',
+  'monotonic', 'ledger', 'generated-sql', 'pbank', 'ledger',
+  'sequential', 'generated-sql', 'ledger',
+];
+
+/**
+ * The case, the version and the memory pressure are independent of each other.
+ *
+ * @param named the case of every seed; absent: the cases rotate
+ */
+export function generateFeatures(
+  seed: string,
+  stream: Streams,
+  { pins }: Swarm,
+  named?: CaseName,
+): Features {
+  const name = named ?? turnOf(seed, ROTATION);
+  const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
+  const mayBreach = !panicsOnBreach(profile) || !pinsBreaches(pins);
+  const hasReaders = name === 'ledger' && mayBreach && stream('readers').chance(1, 2);
+  // In the other cases the probe cancels transactions, so half of their seeds go without it.
+  const probes = name === 'ledger' || name === 'generated-sql' || stream('probe').chance(1, 2);
+  return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe: mayBreach && probes };
+}
+
+/** `readers` is the ledger with readers. */
+// biome-ignore format: a word list is easier to scan in rows
+const ROTATION_OF_VERSION_2: readonly (CaseName | 'readers')[] = [
+  'bank', 'ledger', 'list-append', 'readers', 'register', 'ledger',
+  'rw-register', 'long-fork', 'readers', 'bank2', 'ledger', 'monotonic',
+  'readers', 'pbank', 'ledger', 'sequential', 'readers',
+];
+
+/** For a soak started by 0.2.0, in which only the ledger on v8.5.0 exceeds a quota. */
+export const featuresOfVersion2: typeof generateFeatures = (seed, stream, { pins }, named) => {
+  const turn = named ?? turnOf(seed, ROTATION_OF_VERSION_2);
+  const profile =
+    pins.profile ?? (turn === 'readers' ? 'v8.5.0' : pick(stream('profile'), WEIGHTED_PROFILES));
+  const name = turn === 'readers' ? 'ledger' : turn;
+  const mayBreach = !panicsOnBreach(profile);
+  const hasReaders = turn === 'readers' && mayBreach;
+  return {
+    case: name,
+    profile,
+    hasReaders,
+    mayBreach,
+    hasQuotaProbe: mayBreach && name === 'ledger',
+  };
+};
+
+function turnOf<T>(seed: string, rotation: readonly T[]): T {
+  return rotation[Number(BigInt(seed) % BigInt(rotation.length))] as T;
+}

@@ -1,0 +1,137 @@
+import { kindNamed, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
+import type { Rng } from '../../../cluster/sim/rng.ts';
+import { SECOND_US } from '../../../runner/settings/duration.ts';
+import { generateSettings, pick, type Swarm } from '../swarm.ts';
+import type { RunTimeRange } from '../swarm-run-time.ts';
+import { type Generated, logUniform, type Streams } from './draws.ts';
+import { generateFaults } from './faults.ts';
+import type { Features } from './features.ts';
+import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
+
+/** Approximate total of accounts read by all verifications of one ledger run. */
+const ACCOUNTS_READ = 20_000;
+/** Maximum number of verifications in one ledger run. */
+const VERIFICATIONS = 200;
+
+/** The cost of a row grows with the scale denominator; clients beyond this / scale only queue. */
+const CLIENTS_AT_FULL_SCALE = 8192;
+
+/** Maximum postings per account: with few accounts, a few postings already conflict. */
+const POSTINGS_PER_ACCOUNT = 50;
+
+const MS_US = 1000;
+
+/** Client think times within a transaction. */
+const THINK_TIMES = [0, 0, 20 * MS_US, 400 * MS_US];
+/** Additional think times for long runs: just under, at and over the lock TTL. */
+const THINK_TIMES_NEAR_LOCK_TTL = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_US];
+const LONG_RUN_US = 120 * SECOND_US;
+
+/** An operation of generated SQL costs as much as several transfers. */
+const SQL_OPERATIONS = { least: 30, most: 120 };
+
+/** Generates a cluster, and a load that takes less than one CPU second. */
+export function generateLoad(
+  seed: string,
+  stream: Streams,
+  swarm: Swarm,
+  { case: name, profile, hasReaders, mayBreach, hasQuotaProbe }: Features,
+): Generated {
+  const { pins } = swarm;
+  const isLedger = name === 'ledger';
+  const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
+  const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, hasReaders);
+  const accounts = logUniform(stream('accounts'), 4, isLedger ? 1000 : 300);
+  // Each posting reads the history of its accounts, which grows with every posting.
+  const most = isLedger ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
+  const work = Math.min(most, logUniform(stream('work'), 100, 900));
+  const scale = pick(stream('scale'), [1, 16, 64, 128, mayBreach ? 1024 : 128]);
+  const longest = Math.min(runTimeUs / 8, 30 * SECOND_US);
+  const generated: Generated = {
+    ...base,
+    ...generateFaults(stream, { ...base, runTimeUs }, swarm),
+    profile,
+    runTimeUs,
+    seed,
+    tidb: pick(stream('tidb'), [1, 2, 2, 3]),
+    preset: pick(stream('preset'), ['hot', 'hot', 'oom']),
+    scaleDenominator: scale,
+    concurrency: Math.min(
+      logUniform(stream('concurrency'), 2, 60),
+      Math.ceil(CLIENTS_AT_FULL_SCALE / scale),
+    ),
+    transfersPerSecond: Math.max(1, Math.round((work * SECOND_US) / runTimeUs)),
+    thinkUs: pick(stream('think'), [
+      ...THINK_TIMES,
+      ...(runTimeUs < LONG_RUN_US ? [] : THINK_TIMES_NEAR_LOCK_TTL),
+      longest,
+    ]),
+    ...generateTransactions(stream),
+    rateLimitAction: pick(stream('rate-limit-action'), ['on', 'off']),
+    accounts,
+    intervalUs:
+      MS_US *
+      Math.max(
+        logUniform(stream('interval'), 5, 5000),
+        Math.ceil((runTimeUs / MS_US) * Math.max(accounts / ACCOUNTS_READ, 1 / VERIFICATIONS)),
+      ),
+    primaryKey: pick(stream('primary-key'), PRIMARY_KEYS),
+    verifyFrom: pick(stream('verify-from'), VERIFY_FROM),
+  };
+  if (hasReaders) Object.assign(generated, generateReaders(stream, generated, pins));
+  else {
+    const off = kindNamed(name)?.probesQuota ? 'off' : undefined;
+    const quotaProbe = hasQuotaProbe ? 'on' : off;
+    Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined, quotaProbe });
+  }
+  if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
+  const least = minQuotaBytes({ ...generated, ...pins });
+  const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
+  if (isLedger && quota < least) generated.memQuotaBytes = least;
+  return generated;
+}
+
+/** Few clients, so that each has time to change its tables. They set their own quotas. */
+function generateSqlLoad(stream: Streams, runTimeUs: number): Generated {
+  const operations = logUniform(stream('sql-work'), SQL_OPERATIONS.least, SQL_OPERATIONS.most);
+  return {
+    concurrency: pick(stream('sql-clients'), [1, 2, 2, 3]),
+    transfersPerSecond: Number(((operations * SECOND_US) / runTimeUs).toPrecision(2)),
+    scaleDenominator: pick(stream('sql-scale'), [1, 16, 64, 128]),
+    memQuotaBytes: undefined,
+    // The two modes check constraints at different times, so they are equally likely.
+    txnMode: pick(stream('sql-txn-mode'), ['pessimistic', 'optimistic']),
+  };
+}
+
+/** The transaction mode, the commit protocol, and the shape of key-value transactions. */
+function generateTransactions(stream: Streams): Generated {
+  const generated: Generated = {
+    txnMode: pick(stream('txn-mode'), ['pessimistic', 'pessimistic', 'pessimistic', 'optimistic']),
+    asyncCommit: pick(stream('async-commit'), ['on', 'off']),
+    onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
+    keyCount: logUniform(stream('key-count'), 2, 24),
+    maxTxnLength: logUniform(stream('max-txn-length'), 1, 8),
+    maxWritesPerKey: logUniform(stream('max-writes-per-key'), 8, 256),
+  };
+  // Optimistic transactions lock only at commit, so they may also read without FOR UPDATE.
+  if (generated.txnMode === 'optimistic') {
+    generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
+  }
+  return generated;
+}
+
+/**
+ * Half of the runs are short, with the same amount of work, so that transactions conflict. Long
+ * runs give elections, leases and timeouts time to occur. Runs with readers are always short,
+ * because readers are busy throughout.
+ */
+function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, readers: boolean): number {
+  const isShort = rng.chance(1, 2) || readers;
+  const generatedUs = logUniform(
+    rng,
+    fromUs,
+    isShort ? Math.min(toUs, (readers ? 4 : 16) * fromUs) : toUs,
+  );
+  return Math.max(fromUs, generatedUs - (generatedUs % SECOND_US));
+}
