@@ -3,6 +3,7 @@ import { APPLICATION_NEMESES } from './application.ts';
 import type { Nemesis } from './nemesis.ts';
 import { stormOf } from './storm.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
+import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 
 /**
  * Nemeses: the faults of a run, and the plan that says when each happens.
@@ -64,6 +65,7 @@ const STORM_BACKGROUND: readonly EntryName[] = ['huge_skews', 'duplicate', 'reor
 export const NEMESES: readonly Nemesis[] = [
   ...(Object.keys(ENTRIES) as EntryName[]).map(nemesisOf),
   stormOf(STORM_PARTS.flat().map(nemesisOf), STORM_BACKGROUND.map(nemesisOf)),
+  FAULT_POINT_NEMESIS,
 ];
 
 /** Every nemesis, in the order in which `list nemeses` shows them. */

@@ -49,6 +49,8 @@ export interface Nemesis {
   readonly summary: string;
   /** Minimum number of PD members that it needs; 1 if absent. */
   readonly leastPd?: number;
+  /** It takes no turn, and runs beside the others in either mode. */
+  readonly isBackground?: true;
   generate(occasion: Occasion): Round;
 }
 

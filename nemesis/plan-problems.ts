@@ -2,6 +2,7 @@ import type { UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
 import type { Topology } from './targets.ts';
 import { isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
+import { FAULT_POINTS, isFaultPoint } from '../cluster/shared/fault-points.ts';
 
 /** Why a plan cannot be executed; `index` is the position of the fault in the plan. */
 export interface PlanProblem {
@@ -63,7 +64,8 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
   if (names.length === 0) {
     report('target', `${fault} needs ${kind.target.expected}, and this run has none`);
   } else if (unknown !== undefined && !(target === THERE && names.includes('pd-leader'))) {
-    report('target', `no node "${unknown}", expected one of ${names.join(', ')}`);
+    const noNode = `no node "${unknown}", expected one of ${names.join(', ')}`;
+    report('target', kind.target.unknown?.(unknown) ?? noNode);
   }
 
   if (after === undefined) {
@@ -83,6 +85,10 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
     if (value !== undefined && !rule.accepts(value, topology)) {
       wrong(`${name}: expected ${rule.expected}, got ${value}`);
     }
+  }
+  const delays = isFaultPoint(target) ? FAULT_POINTS[target].delayUs > 0 : undefined;
+  if (fault === 'point' && delays !== undefined && delays !== 'delayUs' in parameters) {
+    wrong(delays ? `${target} needs delayUs, such as 100ms` : `${target} has no delay: remove delayUs`);
   }
   for (const name of Object.keys(parameters)) {
     if (!Object.hasOwn(kind.parameters, name)) wrong(`${fault} has no parameter "${name}"`);

@@ -50,7 +50,12 @@ const MAX_INITIAL_DELAY_US = 10 * SECOND_US;
  * a nemesis changes the times of the others, but not their faults.
  */
 export function makePlan(request: PlanRequest): Plan {
-  const { mode, nemeses, background = [], lengthUs } = request;
+  const { mode, lengthUs } = request;
+  const nemeses = request.nemeses.filter(({ isBackground }) => !isBackground);
+  const background = [
+    ...(request.background ?? []),
+    ...new Set(request.nemeses.filter(({ isBackground }) => isBackground)),
+  ];
   // In `overlap`, a nemesis that is listed twice runs once.
   const teams = mode === 'overlap' ? [...new Set(nemeses)].map((each) => [each]) : [nemeses];
   let faults: PlannedFault[] = [];

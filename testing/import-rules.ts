@@ -65,7 +65,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
     may: [CHECKER, '^cluster/shared/(session|errors|datum|time-units)\\.ts$'],
     mayKnow: ['^cluster/shared/evidence\\.ts$'],
   },
-  nemesis: { from: NEMESIS, may: [], mayKnow: [CLUSTER] },
+  nemesis: { from: NEMESIS, may: ['^cluster/shared/fault-points\\.ts$'], mayKnow: [CLUSTER] },
   reports: {
     from: REPORTS,
     may: ['^(?!\\w+/)', 'node_modules/', '^nemesis/fault-kinds\\.ts$'],

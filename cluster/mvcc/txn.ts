@@ -185,6 +185,8 @@ export class MvccTxn {
 export interface Rules {
   /** Seeded defects; normally empty. */
   readonly bugs: Bugs;
+  /** Called when a prewrite amends a lost lock, which its result does not show. */
+  readonly onAmend?: (() => void) | undefined;
 }
 
 /** Percolator without defects. */

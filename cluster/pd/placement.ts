@@ -6,6 +6,9 @@ import type { IdPool } from './id-pool.ts';
 import type { MemberContext } from './member.ts';
 import type { PdObserver } from './observer.ts';
 import type { SplitIds } from './request.ts';
+import { fires } from '../shared/fault-points.ts';
+import { reach } from '../shared/rare-paths.ts';
+import { isOlder } from './inventory/region-view.ts';
 
 /** Maximum number of ids that one round of the schedulers may use. */
 const MIN_AVAILABLE_IDS = 100;
@@ -37,6 +40,9 @@ export class Placement {
       knownRegions: regions.all().length,
       schedulers,
       bugs,
+      observe: ({ status }) => {
+        if (status === 'cancelled') reach(process.world, 'pd.operator-cancelled');
+      },
     });
     this.arm();
   }
@@ -48,10 +54,21 @@ export class Placement {
 
   /** Handles region heartbeats; returns the next steps for their leaders. */
   regionHeartbeats(heartbeats: readonly RegionHeartbeat[]): RegionHeartbeatResponse[] {
+    for (const heartbeat of heartbeats) this.beforeHeartbeat(heartbeat);
     const steps = heartbeats.map((one) => this.coordinator.regionHeartbeat(one, this.nowUs));
     this.show();
     this.arm();
     return steps.filter((step) => step !== undefined);
+  }
+
+  private beforeHeartbeat({ region: { id, epoch } }: RegionHeartbeat): void {
+    const { cluster, operators } = this.coordinator;
+    const { world } = this.process;
+    const known = cluster.region(id)?.region.epoch;
+    if (known !== undefined && isOlder(epoch, known)) reach(world, 'pd.stale-route');
+    if (operators.operatorOf(id) !== undefined && fires(world, 'pd.cancel-operator')) {
+      operators.cancel(id, 'it was removed by an administrator', this.nowUs);
+    }
   }
 
   /** Ids for the new regions of a split; undefined if not enough are available. */

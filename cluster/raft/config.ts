@@ -39,6 +39,8 @@ export interface RaftConfig {
    * peer.
    */
   readonly voteRefusalTicks: number;
+  /** Whether the next append carries a single entry; for a fault point. */
+  readonly isTinyAppend?: () => boolean;
   /** Seeded defects. */
   readonly bugs?: RaftBugs;
 }

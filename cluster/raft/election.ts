@@ -35,6 +35,15 @@ export function campaign<P>(node: RaftNode<P>, isTransfer: boolean): void {
   else holdElection(node, isTransfer);
 }
 
+/**
+ * A leader starts the next term, as if it had transferred the leadership to itself. Its followers
+ * may vote at once, because it gives up its own lease.
+ */
+export function reelect<P>(node: RaftNode<P>): void {
+  if (node.role !== 'leader' || node.transferee !== 0 || !isPromotable(node)) return;
+  holdElection(node, true);
+}
+
 function isPromotable<P>(node: RaftNode<P>): boolean {
   const { conf, id, applied, commit, log } = node;
   if (!isVoter(conf, id) || applied < log.truncatedIndex) return false;

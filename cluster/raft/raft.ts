@@ -1,6 +1,6 @@
 import { applyConfChange, leaveJointIfDue, proposeConfChange } from './conf-change.ts';
 import type { RaftConfig, Restored } from './config.ts';
-import { campaign, countOwnVote } from './election.ts';
+import { campaign, countOwnVote, reelect } from './election.ts';
 import { type Entry, newEntry } from './entry.ts';
 import { hibernate, wakeGroup } from './hibernation.ts';
 import type { RaftLog } from './log.ts';
@@ -106,6 +106,12 @@ export class Raft<P> {
   campaign(): void {
     this.wake(0);
     campaign(this.node, false);
+  }
+
+  /** A leader steps down and campaigns for the next term. The driver must end its lease. */
+  reelect(): void {
+    this.wake(0);
+    reelect(this.node);
   }
 
   /**

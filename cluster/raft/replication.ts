@@ -97,6 +97,9 @@ function sendAppend<P>(node: RaftNode<P>, peer: Progress): boolean {
   message.commit = commit;
   if (index < log.lastIndex) {
     message.entries = log.slice(peer.next, log.lastIndex, node.config.maxBytesPerMessage);
+    if (message.entries.length > 1 && node.config.isTinyAppend?.() === true) {
+      message.entries = message.entries.slice(0, 1);
+    }
     for (const entry of message.entries) message.bytes += entry.bytes;
   }
   const last = index + message.entries.length;

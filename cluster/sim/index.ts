@@ -32,6 +32,8 @@
  * paused process loses no events, but receives them late and all at once. `World.kill` ends the
  * process; `Disk.processDied` or `Disk.lostPower` decides what happens to unsynced writes.
  *
+ * `Points` are faults inside the code, and count the rare paths that a run has taken.
+ *
  * ```
  *   a packet on a link with faults
  *     blocked ── held until TCP's next retransmission; keep-alive times out after 13 s
@@ -50,6 +52,7 @@ export type { ActiveFault, Faulty } from './faulty.ts';
 export type { LinkFault } from './link-fault.ts';
 export { Mutex } from './mutex.ts';
 export type { LinkProfile } from './network.ts';
+export type { ActivePoint } from './points.ts';
 export { type Handler, Process } from './process.ts';
 export { hashText, Rng } from './rng.ts';
 export { type Call, isRpcError, type RpcError } from './rpc.ts';

@@ -9,6 +9,7 @@ import { commandFits } from './region/epoch.ts';
 import { applyCommitMerge, applyPrepareMerge, applyRollbackMerge } from './region/merge.ts';
 import { applySplit } from './region/split.ts';
 import type { RegionError } from './request.ts';
+import { reach } from '../shared/rare-paths.ts';
 
 /** Outcome of applying an entry: done, rejected because the region changed, or not possible yet. */
 export type Outcome = 'done' | 'wait' | RegionError;
@@ -65,12 +66,14 @@ function skipsWrite(peer: Peer, index: number): boolean {
 }
 
 function outdated(peer: Peer): RegionError {
+  reach(peer.store.world, 'tikv.stale-epoch-at-apply');
   return peer.store.epochNotMatch(peer.region);
 }
 
 /** Every peer has the log up to `index`, or lags so far that a snapshot is cheaper. */
 function compactLog(peer: Peer, index: number): void {
   if (index <= peer.storage.log.truncatedIndex || peer.detached) return;
+  reach(peer.store.world, 'raft.log-compaction');
   peer.raft.compact(index);
   peer.storage.log.compact(index);
 }

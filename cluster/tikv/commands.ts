@@ -52,8 +52,9 @@ export function execute(
   concurrency: ConcurrencyManager,
   body: WriteRequestBody,
   bugs: Bugs,
+  onAmend?: () => void,
 ): Executed {
-  const rules: Rules = { bugs };
+  const rules: Rules = { bugs, onAmend };
   switch (body.kind) {
     case 'prewrite':
       return runPrewrite(reader, concurrency, body, rules);

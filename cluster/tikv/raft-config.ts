@@ -1,6 +1,7 @@
 import { DEFAULT_RAFT_CONFIG, type RaftConfig } from '../raft/index.ts';
 import { type Bugs, NO_BUGS } from '../shared/bugs.ts';
 import { type Process, Rng } from '../sim/index.ts';
+import { fires } from '../shared/fault-points.ts';
 
 /** A tick of Raft, µs. Source: TiKV `raft-base-tick-interval`, 1 s. */
 export const TICK_US = 1_000_000;
@@ -25,6 +26,7 @@ export function raftConfig(store: StoreState, peer: number, region: number): Raf
     id: peer,
     name: `the peer of region ${region} on ${process.name}`,
     random: (bound) => rng.nextInt(bound),
+    isTinyAppend: () => fires(process.world, 'raft.tiny-append'),
     voteRefusalTicks: restarted ? DEFAULT_RAFT_CONFIG.electionTicks : 0,
     bugs: bugs === NO_BUGS ? NO_BUGS : { has: (name) => bugs.has(`raft.${name}`) },
   };

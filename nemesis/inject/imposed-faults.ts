@@ -130,6 +130,15 @@ export const onClock: FaultHandler = onNode(({ id, name }, host, planned, label)
   return { hit: name, ...imposed({ offsetUs, strobeUs }, label, [clock], effect) };
 });
 
+/** Turns a fault point on, on all nodes. */
+export const point: FaultHandler = (host, planned, label) => {
+  const { target, parameters } = planned;
+  const delayUs = 'delayUs' in parameters ? integerParameter(planned, 'delayUs') : 0;
+  const fault = { point: target, percent: integerParameter(planned, 'percent'), delayUs };
+  const effect = (hits: number): string => `fired ${counted(hits, 'time')}`;
+  return { hit: target, ...imposed(fault, label, [host.world.points], effect) };
+};
+
 /** A part of a node's machine that faults can be imposed on. */
 export interface Hardware<F> {
   /** For messages: `disk`. */

@@ -25,6 +25,7 @@ import {
   onHardware,
   packetFault,
   partition,
+  point,
 } from './imposed-faults.ts';
 import { armOnInstance, type InstanceSurface, notAnInstance } from './instance-faults.ts';
 
@@ -55,6 +56,7 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   scheduler,
   region_operation: regionOperation,
   scale_out: scaleOut,
+  point,
   cut: notAnInstance,
   black_hole: notAnInstance,
   deadlock: notAnInstance,

@@ -1,5 +1,5 @@
 import type { FaultRecord, PlannedFault } from '../fault.ts';
-import { FAULT_KINDS } from '../fault-kinds.ts';
+import { isMild } from '../fault-kinds.ts';
 import type { Plan } from '../plan.ts';
 import { SECOND_US } from '../round.ts';
 import { THERE } from '../trigger-events.ts';
@@ -230,8 +230,8 @@ export class Injector {
   }
 
   private reportDisturbed(changed: FaultState): void {
-    if (isMild(changed)) return;
-    this.site.disturbed?.([...this.active].some((fault) => !isMild(fault)));
+    if (!disturbs(changed)) return;
+    this.site.disturbed?.([...this.active].some(disturbs));
   }
 
   /** Whether another running fault causes the same state. */
@@ -247,8 +247,8 @@ export class Injector {
   }
 }
 
-function isMild({ planned: { fault } }: FaultState): boolean {
-  return FAULT_KINDS[fault].impact === 'mild';
+function disturbs({ planned: { fault, target } }: FaultState): boolean {
+  return !isMild(fault, target);
 }
 
 function troubleSuffix(armed: ArmedFault | undefined): string {

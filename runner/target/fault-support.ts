@@ -34,6 +34,7 @@ const ON_INSTANCE = {
   chaosMesh: IN_SIMULATION,
   sample: {},
 } as const;
+const NO_POINTS = 'fault points exist only in the simulated cluster: remove them, or --target';
 const SOME_PACKETS = { percent: 10, correlation: 0 };
 
 export const FAULT_SUPPORT = {
@@ -106,6 +107,7 @@ export const FAULT_SUPPORT = {
     chaosMesh: 'only TiDB Operator can do this: change the replicas of the cluster',
     sample: { count: 1 },
   },
+  point: { process: NO_POINTS, command: NO_POINTS, chaosMesh: NO_POINTS, sample: {} },
   cut: ON_INSTANCE,
   black_hole: ON_INSTANCE,
   deadlock: ON_INSTANCE,

@@ -27,6 +27,7 @@ export function* locateRanges(
   regions: RegionCache,
   ranges: readonly KeyRange[],
   descending: boolean,
+  rangesPerTask = RANGES_PER_TASK,
 ): Wait<LocatedRanges[]> {
   const tasks: { readonly region: CachedRegion; readonly ranges: KeyRange[] }[] = [];
   for (const range of ranges) {
@@ -37,7 +38,7 @@ export function* locateRanges(
       const end = endKey === '' || endKey > range.end ? range.end : endKey;
       const last = tasks.at(-1);
       const part = { space: range.space, start, end };
-      const fits = last?.region === region && last.ranges.length < RANGES_PER_TASK;
+      const fits = last?.region === region && last.ranges.length < rangesPerTask;
       if (fits) last.ranges.push(part);
       else tasks.push({ region, ranges: [part] });
       start = end;

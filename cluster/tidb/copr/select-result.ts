@@ -7,6 +7,7 @@ import type { TxnClient } from '../txn/client.ts';
 import { type CopResponse, CopScan, type DataResponse } from './cop-scan.ts';
 import { type CopTask, type LocatedRanges, locateRanges } from './cop-task.ts';
 import { CopWorker } from './cop-worker.ts';
+import { fire, fires } from '../../shared/fault-points.ts';
 
 /**
  * Returns the rows of a scan chunk by chunk. Holds one decoded response at a time and releases it
@@ -50,6 +51,9 @@ export class SelectResult implements ScanCursor {
 
 /** Interval at which a waiting reader checks whether its statement was killed, µs. */
 const KILL_POLL_US = 3_000_000;
+/** For fault points: the tasks that share the ranges of a scan, and the rows of a first page. */
+const TINY_TASKS = 4;
+const TINY_PAGE_ROWS = 4;
 
 /**
  * Iterates over the responses of one scan. The constructor starts the work: the sender dispatches
@@ -135,7 +139,10 @@ class CopIterator {
   /** Builds the tasks, starts the workers and becomes the sender. Runs a single task itself. */
   private *launch(): Wait<void> {
     const { client, spec } = this.scan;
-    const parts = yield* locateRanges(client.sender.regions, spec.ranges, spec.descending);
+    const { ranges, descending } = spec;
+    const isTiny = ranges.length > 1 && fires(client.process.world, 'copr.tiny-task');
+    const perTask = isTiny ? Math.ceil(ranges.length / TINY_TASKS) : undefined;
+    const parts = yield* locateRanges(client.sender.regions, ranges, descending, perTask);
     if (this.scan.closed) return;
     const concurrency = this.prepare(parts);
     this.markLaunched();
@@ -167,11 +174,13 @@ class CopIterator {
     this.tokens = spec.keepOrder ? 2 * concurrency : concurrency;
     action?.setTokens(this.tokens);
     const capacity = profile?.orderedRoom ?? 2;
+    const tiny = pages && fire(process.world, 'copr.tiny-page');
+    const pageSize = tiny ? 1 + tiny.rng.nextInt(TINY_PAGE_ROWS) : pages?.first;
     this.tasks = parts.map(({ region, ranges }) => ({
       region,
       ranges,
       channel: this.shared ?? new Channel(process, capacity),
-      pageSize: pages?.first,
+      pageSize,
     }));
     return concurrency;
   }

@@ -2,6 +2,7 @@ import type { Call } from '../../sim/index.ts';
 import type { KvRequest } from '../request.ts';
 import type { Store } from '../store.ts';
 import { checkFollower, type ReplicaReadBody } from './replica-read.ts';
+import { reach } from '../../shared/rare-paths.ts';
 
 /**
  * Stale read: any replica whose safe_ts covers the snapshot serves it without contacting the
@@ -22,6 +23,7 @@ export function readStale(store: Store, call: Call, request: KvRequest): void {
   const { readTs } = request.body as ReplicaReadBody;
   const safeTs = store.resolvedTs.safeTs(peer);
   if (readTs <= safeTs) {
+    reach(store.raft.world, 'tikv.stale-read');
     store.context.observer.readOnReplica();
     store.context.observer.safeTsAdvanced(peer.storage, readTs);
     store.serve(call, request);

@@ -5,6 +5,7 @@ import type { Peer } from '../peer.ts';
 import { confStateOf } from '../peer-storage.ts';
 import type { Proposer } from '../proposer.ts';
 import type { PeerInfo, RegionError, RegionInfo } from '../request.ts';
+import { reach } from '../../shared/rare-paths.ts';
 
 /**
  * Membership changes of a region (TiKV `ChangePeer`, `ChangePeerV2`). A single requested change is
@@ -50,6 +51,7 @@ export function applyMembers(
   const { storage, store, raft } = peer;
   if (!fits || command.kind !== 'change-peer') return false;
   storage.conf = raft.applyConfChange(entry);
+  if (storage.conf.outgoing.length > 0) reach(store.world, 'raft.joint-consensus');
   const before = storage.region;
   const { confVer, version } = before.epoch;
   storage.region = {

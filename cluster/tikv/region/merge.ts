@@ -22,6 +22,7 @@ import type { Peer } from '../peer.ts';
 import { IGNORE_OUTCOME } from '../proposer.ts';
 import type { RegionEpoch, RegionError, RegionInfo } from '../request.ts';
 import { isOlder } from './epoch.ts';
+import { reach } from '../../shared/rare-paths.ts';
 
 type PrepareMerge = Extract<RaftCommand, { kind: 'prepare-merge' }>;
 type CommitMerge = Extract<RaftCommand, { kind: 'commit-merge' }>;
@@ -138,6 +139,7 @@ export function applyCommitMerge(target: Peer, command: CommitMerge): Outcome {
     epoch: { version, confVer: before.confVer },
   };
   target.approximateRecords = 0;
+  reach(store.world, 'tikv.merge');
   store.destroy(source, storage.region);
   const missing = command.commit - source.storage.applied;
   store.observer.merged(storage.region, command.source, target.isLeader, missing);
@@ -156,6 +158,7 @@ function catchUp(source: Peer, { commit, entries }: CommitMerge): boolean {
   if (applied >= commit) return true;
   const given = entries[0]?.index ?? commit + 1;
   if (log.lastIndex < given - 1) return false;
+  reach(source.store.world, 'tikv.merge-catch-up');
   source.applyDetached(log.slice(applied + 1, given - 1, Number.POSITIVE_INFINITY));
   source.applyDetached(entries);
   return true;
@@ -165,6 +168,7 @@ function catchUp(source: Peer, { commit, entries }: CommitMerge): boolean {
 export function applyRollbackMerge(source: Peer, command: RollbackMerge): void {
   const { storage, store } = source;
   if (storage.merging?.commit !== command.commit) return;
+  reach(store.world, 'tikv.merge-rollback');
   storage.merging = undefined;
   const { version, confVer } = storage.region.epoch;
   storage.region = { ...storage.region, epoch: { version: version + 1, confVer } };

@@ -2,6 +2,7 @@ import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
 import { PeerStorage } from '../peer-storage.ts';
 import type { RegionInfo } from '../request.ts';
+import { reach } from '../../shared/rare-paths.ts';
 
 type BatchSplit = Extract<RaftCommand, { kind: 'batch-split' }>;
 
@@ -62,6 +63,7 @@ function createPart({ store }: Peer, region: RegionInfo): Peer | undefined {
   const own = region.peers.find((peer) => peer.store === store.node);
   if (own === undefined || store.storage.tombstones.has(region.id)) return undefined;
   const early = store.storage.peers.get(region.id);
+  if (early !== undefined) reach(store.world, 'tikv.split-finds-peer');
   if (early?.initialised === true) return undefined;
   const storage = PeerStorage.created(own.id, region);
   if (early !== undefined) {
