@@ -1,7 +1,9 @@
 import { CASES } from '../cases/index.ts';
 import { CHECK_RULES, RUN_CHECKS } from '../checker/check-rules.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
+import { FAULT_POINTS } from '../cluster/shared/fault-points.ts';
 import { PROFILES } from '../cluster/shared/profiles.ts';
+import { RARE_PATHS } from '../cluster/shared/rare-paths.ts';
 import { ALL_NEMESES } from '../nemesis/index.ts';
 import { oneNamed } from '../runner/settings/suggest.ts';
 
@@ -10,6 +12,8 @@ type Row = readonly [name: string, summary: string];
 const LISTS: Readonly<Record<string, () => readonly Row[]>> = {
   cases: () => Object.entries(CASES).map(([name, { summary }]) => [name, summary]),
   nemeses: () => ALL_NEMESES.map(({ name, origin, summary }) => [name, `${summary} (${origin})`]),
+  points: () => Object.entries(FAULT_POINTS).map(([name, { summary }]) => [name, summary]),
+  paths: () => Object.entries(RARE_PATHS),
   checkers: () => [...Object.entries(RUN_CHECKS), ...Object.entries(CHECK_RULES)],
   mutants: () => Object.entries(BUGS),
   profiles: () =>

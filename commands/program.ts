@@ -82,7 +82,9 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   withReproduceOptions(add(TEST, 'reproduce <issue>'));
   withQuotaOptions(add(TEST, 'quota <query.sql>'));
   withServeOptions(add(INVESTIGATE, 'serve'));
-  add(OTHER, 'list <kind>').description('list cases, nemeses, checkers, mutants or profiles');
+  add(OTHER, 'list <kind>').description(
+    'list cases, nemeses, points, paths, checkers, mutants or profiles',
+  );
   add(CHECK, 'explain <tidb.log...>')
     .description('find the memory incidents in TiDB, slow-query and kernel logs, and explain them')
     .option('--json', 'print the result as one JSON object');

@@ -1,4 +1,8 @@
-import { FAULT_POINT_NAMES, FAULT_POINTS, type FaultPoint } from '../cluster/shared/fault-points.ts';
+import {
+  FAULT_POINT_NAMES,
+  FAULT_POINTS,
+  type FaultPoint,
+} from '../cluster/shared/fault-points.ts';
 import type { FaultOfRound, Nemesis, Occasion, RandomSource } from './nemesis.ts';
 import { between, faultBetween, MS_US, SECOND_US } from './round.ts';
 import { oneOf } from './targets.ts';

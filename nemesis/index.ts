@@ -1,9 +1,9 @@
 import { ADDITIONS } from './additions.ts';
 import { APPLICATION_NEMESES } from './application.ts';
+import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import type { Nemesis } from './nemesis.ts';
 import { stormOf } from './storm.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
-import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 
 /**
  * Nemeses: the faults of a run, and the plan that says when each happens.

@@ -1,8 +1,8 @@
+import { FAULT_POINTS, isFaultPoint } from '../cluster/shared/fault-points.ts';
 import type { UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
 import type { Topology } from './targets.ts';
 import { isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
-import { FAULT_POINTS, isFaultPoint } from '../cluster/shared/fault-points.ts';
 
 /** Why a plan cannot be executed; `index` is the position of the fault in the plan. */
 export interface PlanProblem {
@@ -88,7 +88,9 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
   }
   const delays = isFaultPoint(target) ? FAULT_POINTS[target].delayUs > 0 : undefined;
   if (fault === 'point' && delays !== undefined && delays !== 'delayUs' in parameters) {
-    wrong(delays ? `${target} needs delayUs, such as 100ms` : `${target} has no delay: remove delayUs`);
+    wrong(
+      delays ? `${target} needs delayUs, such as 100ms` : `${target} has no delay: remove delayUs`,
+    );
   }
   for (const name of Object.keys(parameters)) {
     if (!Object.hasOwn(kind.parameters, name)) wrong(`${fault} has no parameter "${name}"`);

@@ -60,6 +60,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   readonly garbage: SafePointRules;
   /** Since when no fault has been active, apart from mild ones. */
   calmSinceUs = 0;
+  hasShortTtls = (): boolean => false;
   private readonly rows: RowRules;
   private readonly reads: ReadRules;
   private readonly commands: CommandRules;

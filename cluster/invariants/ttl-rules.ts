@@ -38,7 +38,7 @@ export class TtlRules {
   /** The remaining TTL is measured in true time, so that a skewed clock cannot hide a wrong one. */
   checkTtl({ startTs, ttlMs, primary }: Locking): void {
     const leftMs = ttlMs - this.facts.ageMs(startTs);
-    if (leftMs <= MAX_TTL_MS && ttlMs >= MIN_TTL_MS) return;
+    if (leftMs <= MAX_TTL_MS && (ttlMs >= MIN_TTL_MS || this.facts.hasShortTtls?.())) return;
     const [observed, expected] =
       leftMs > MAX_TTL_MS
         ? [`${duration(leftMs * 1000)} from now`, `at most ${duration(MAX_TTL_MS * 1000)}`]

@@ -1,14 +1,14 @@
+import { fires } from '../shared/fault-points.ts';
+import { reach } from '../shared/rare-paths.ts';
 import { type Process, Rng } from '../sim/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import { Coordinator } from './coordinator.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse, StoreHeartbeat } from './heartbeat.ts';
 import type { IdPool } from './id-pool.ts';
+import { isOlder } from './inventory/region-view.ts';
 import type { MemberContext } from './member.ts';
 import type { PdObserver } from './observer.ts';
 import type { SplitIds } from './request.ts';
-import { fires } from '../shared/fault-points.ts';
-import { reach } from '../shared/rare-paths.ts';
-import { isOlder } from './inventory/region-view.ts';
 
 /** Maximum number of ids that one round of the schedulers may use. */
 const MIN_AVAILABLE_IDS = 100;

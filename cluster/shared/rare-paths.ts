@@ -81,6 +81,8 @@ export const RARE_PATHS = {
 
 export type RarePath = keyof typeof RARE_PATHS;
 
+export const RARE_PATH_NAMES = Object.keys(RARE_PATHS) as readonly RarePath[];
+
 /** Records that the code has taken a rare path. */
 export function reach({ points }: World, path: RarePath): void {
   points.count(path);

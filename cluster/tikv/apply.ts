@@ -1,7 +1,8 @@
 import type { Lock } from '../mvcc/records.ts';
 import type { Entry } from '../raft/index.ts';
+import { reach } from '../shared/rare-paths.ts';
 import type { RaftCommand } from './command.ts';
-import { collectGarbage } from './gc.ts';
+import { collectGarbage, holdsOldDelete } from './gc.ts';
 import { ingest } from './ingest.ts';
 import type { Peer } from './peer.ts';
 import { applyMembers } from './region/conf-change.ts';
@@ -9,7 +10,6 @@ import { commandFits } from './region/epoch.ts';
 import { applyCommitMerge, applyPrepareMerge, applyRollbackMerge } from './region/merge.ts';
 import { applySplit } from './region/split.ts';
 import type { RegionError } from './request.ts';
-import { reach } from '../shared/rare-paths.ts';
 
 /** Outcome of applying an entry: done, rejected because the region changed, or not possible yet. */
 export type Outcome = 'done' | 'wait' | RegionError;
@@ -46,7 +46,7 @@ export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: L
       applyRollbackMerge(peer, payload);
       return 'done';
     case 'gc':
-      collectGarbage(peer.store.engine, peer.region, payload.safePoint);
+      applyGc(peer, payload.safePoint);
       return 'done';
     case 'ingest-sst':
       if (!ingest(peer.store.engine, peer.region, payload.run)) return { kind: 'StaleCommand' };
@@ -58,6 +58,12 @@ export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: L
     case 'change-peer':
       throw new Error('a membership change must be a conf-change entry');
   }
+}
+
+function applyGc({ store, region, isLeader }: Peer, safePoint: number): void {
+  const { engine, world } = store;
+  if (isLeader && holdsOldDelete(engine, region, safePoint)) reach(world, 'gc.drops-delete');
+  if (collectGarbage(engine, region, safePoint) > 0) reach(world, 'gc.drops-versions');
 }
 
 /** A seeded defect. */

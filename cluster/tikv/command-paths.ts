@@ -32,7 +32,8 @@ export function markCommand(
 ): void {
   const path = pathOf(body, executed, reader);
   if (path !== undefined) reach(world, path);
-  if (body.kind === 'prewrite' || body.kind === 'commit' || body.kind === 'pessimistic-lock') return;
+  if (body.kind === 'prewrite' || body.kind === 'commit' || body.kind === 'pessimistic-lock')
+    return;
   for (const modify of executed.modifies) {
     if (modify.kind === 'delete-write') reach(world, 'mvcc.collapsed-rollback');
     if (modify.kind === 'put-write' && modify.write.overlappedRollback) {

@@ -19,3 +19,15 @@ export function collectGarbage(
   for (const tree of engine.allTrees()) dropped += tree.gc(...boundsIn(tree, region), safePoint);
   return dropped;
 }
+
+/** Whether GC at this safe point would drop a deleted row of the region. */
+export function holdsOldDelete(engine: Engine, region: RegionInfo, safePoint: number): boolean {
+  let isFound = false;
+  for (const tree of engine.allTrees()) {
+    tree.eachLeaf(...boundsIn(tree, region), (leaf) => {
+      isFound ||= leaf.hasDeleteUpTo(safePoint);
+      return !isFound;
+    });
+  }
+  return isFound;
+}

@@ -1,7 +1,7 @@
 import { DEFAULT_RAFT_CONFIG, type RaftConfig } from '../raft/index.ts';
 import { type Bugs, NO_BUGS } from '../shared/bugs.ts';
-import { type Process, Rng } from '../sim/index.ts';
 import { fires } from '../shared/fault-points.ts';
+import { type Process, Rng } from '../sim/index.ts';
 
 /** A tick of Raft, µs. Source: TiKV `raft-base-tick-interval`, 1 s. */
 export const TICK_US = 1_000_000;

@@ -59,6 +59,8 @@ export interface SeedResult {
   readonly exercised?: string;
   /** The other checks of the run, in the same format. */
   readonly notExercised?: string;
+  /** One bit for each rare path taken and fault point fired; `summary.json` has their names. */
+  readonly reached?: string;
   /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */
   readonly soakSeconds: number;
 }

@@ -13,6 +13,7 @@ import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
+import { reachedByRun } from './soak-reachability.ts';
 import { signaturesOf } from './soak-signature.ts';
 
 /** The result of a seed before it is written to the results log. */
@@ -122,7 +123,7 @@ function result(
     nemeses: options.nemeses,
     // A worker of another version may report fewer fields.
     ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
-    ...(summary === undefined ? {} : coverageOfRun(summary)),
+    ...(summary === undefined ? {} : { ...coverageOfRun(summary), ...reachedByRun(summary) }),
   };
 }
 
@@ -131,7 +132,7 @@ function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach
   return {
     case: name,
     operations: ok + fail + info,
-    faults: faults.filter(({ tookEffect }) => tookEffect).length,
+    faults: faults.filter(({ tookEffect, fault }) => tookEffect && fault !== 'point').length,
     events: {
       elections: cluster?.elections ?? 0,
       splits: cluster?.splits ?? 0,

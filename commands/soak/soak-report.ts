@@ -22,6 +22,7 @@ import {
   verdictOfOutcome,
   worseOutcome,
 } from './soak-outcome.ts';
+import { type Reachability, reachabilityOfSoak } from './soak-reachability.ts';
 import { signatureOf, signatureOfSeeded } from './soak-signature.ts';
 import type { Swarm } from './swarm.ts';
 import { type Tolerance, toleranceOf } from './tolerance.ts';
@@ -75,6 +76,8 @@ export interface SoakReport {
   readonly searched: Searched;
   /** Totals of the seeds that passed, and unexercised checks; absent if no seed recorded them. */
   readonly coverage?: SoakCoverage;
+  /** Rare paths and fault points; absent on real servers, and in soaks of older releases. */
+  readonly reachability?: Reachability;
   /** Number of seeds per nemesis; `none` counts the seeds without one. */
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
@@ -158,6 +161,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const tolerance =
     maxInconclusive === undefined ? undefined : toleranceOf(results, maxInconclusive);
   const coverage = coverageOfSoak(results);
+  const reachability = reachabilityOfSoak(results);
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
   const failures = failuresOf(results, plan).map((group) => failureGroup(group, folder));
@@ -178,6 +182,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     bound: boundOf(results),
     searched: searchedIn(results),
     ...(coverage === undefined ? {} : { coverage }),
+    ...(reachability === undefined ? {} : { reachability }),
     nemeses: countNemeses(results),
     folder: folder.path,
     junit: join(folder.path, SOAK_FILES.junit),

@@ -16,6 +16,8 @@ import type { FailureGroup, SoakReport } from './soak-report.ts';
 export const FAILURES_SHOWN = 10;
 /** Inconclusive seeds that are listed; `summary.json` has all of them. */
 const SEEDS_SHOWN = 50;
+/** Unreached paths or points that are listed; `summary.json` has all of them. */
+const NAMES_SHOWN = 12;
 
 /** The example of a rare defect affects one seed in this many. */
 const RARE = 1000;
@@ -66,6 +68,7 @@ export function summaryRows(report: SoakReport): Row[] {
     ...inconclusive(report),
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
     ...coverageRows(report),
+    ...reachabilityRows(report),
     ...searched(report),
     ['nemeses', nemeses(report)],
     ['determinism', determinism.asked ? twice : 'not checked (--check-determinism)'],
@@ -76,8 +79,7 @@ export function summaryRows(report: SoakReport): Row[] {
 function coverageRows({ coverage, seeds: { done, outcomes } }: SoakReport): Row[] {
   if (coverage === undefined) return [];
   const { seeds, passedSeeds, totals, notExercised } = coverage;
-  const among =
-    seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
+  const among = amongSeeds(seeds, done);
   const unexercised: Row = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
   if (passedSeeds === 0) return [unexercised];
   let scope = '';
@@ -85,6 +87,32 @@ function coverageRows({ coverage, seeds: { done, outcomes } }: SoakReport): Row[
     scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} passed seeds recorded it: `;
   } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'seed')} that passed: `;
   return [['coverage', `${scope}${describeCoverage(totals)}`], unexercised];
+}
+
+function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Row[] {
+  if (done === 0) return [];
+  if (reachability === undefined) {
+    return [['never reached', 'not recorded: it needs finished simulated runs of this release']];
+  }
+  const { seeds, neverReached, neverFired, rarePaths, faultPoints } = reachability;
+  const among = amongSeeds(seeds, done);
+  return [
+    ['never reached', `${missing(neverReached, rarePaths, 'rare path')}${among}`],
+    ['never fired', `${missing(neverFired, faultPoints, 'fault point')}${among}`],
+  ];
+}
+
+function missing(names: readonly string[], all: object, noun: string): string {
+  const total = Object.keys(all).length;
+  if (names.length === 0) return `none of ${counted(total, noun)}`;
+  if (names.length === total) return `all ${counted(total, noun)}`;
+  const more = names.length > NAMES_SHOWN ? ', … (all in summary.json)' : '';
+  const listed = `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`;
+  return `${count(names.length)} of ${counted(total, noun)}: ${listed}`;
+}
+
+function amongSeeds(seeds: number, done: number): string {
+  return seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
 }
 
 function inconclusive({ tolerance }: SoakReport): Row[] {

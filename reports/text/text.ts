@@ -69,7 +69,8 @@ function counters(report: RunReport): string {
     ['time', times(summary)],
     ['operations', `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`],
     ...verificationRows(summary),
-    ['faults', faults(report.faults)],
+    ['faults', faults(report.faults.filter(({ fault }) => fault !== 'point'))],
+    ...pointRows(report),
     ...clusterRows(summary.cluster),
     ['memory', memory(summary)],
     ...breachRows(summary),
@@ -92,9 +93,13 @@ const NAMES_PER_ROW = 3;
 
 function notExercisedRows(checks: RunReport['checks']): [string, string][] {
   const names = checks.filter(isNotExercised).map(({ name }) => name);
+  return inRows('not exercised', names);
+}
+
+function inRows(label: string, names: readonly string[]): [string, string][] {
   const rows: [string, string][] = [];
   for (let at = 0; at < names.length; at += NAMES_PER_ROW) {
-    rows.push([at === 0 ? 'not exercised' : '', names.slice(at, at + NAMES_PER_ROW).join(', ')]);
+    rows.push([at === 0 ? label : '', names.slice(at, at + NAMES_PER_ROW).join(', ')]);
   }
   return rows;
 }
@@ -111,6 +116,14 @@ function faults(records: readonly FaultRecord[]): string {
   const took = records.filter((record) => record.tookEffect).length;
   const healed = records.filter((record) => record.healed).length;
   return `${records.length} injected, ${took} took effect, ${healed} healed`;
+}
+
+/** The fault points that were on, each with the number of times that it fired. */
+function pointRows({ faults, summary }: RunReport): [string, string][] {
+  const on = new Set(faults.filter(({ fault }) => fault === 'point').map(({ target }) => target));
+  const fired = summary.cluster?.faultPoints ?? {};
+  const names = [...on].sort().map((name) => `${name} ×${count(fired[name] ?? 0)}`);
+  return inRows('fault points', names);
 }
 
 function clusterRows(c: RunSummary['cluster']): [string, string][] {

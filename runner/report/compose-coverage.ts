@@ -7,7 +7,8 @@ export function composeCoverage(
   { tally, faults, breaches }: SimulationResult,
   caseName: string,
 ): Coverage {
-  const effective = faults.filter(({ tookEffect }) => tookEffect);
+  // A fault point that was on may never have fired; they are counted separately.
+  const effective = faults.filter(({ tookEffect, fault }) => tookEffect && fault !== 'point');
   const ended = (outcome: QuotaBreach['outcome']): number =>
     breaches.filter((breach) => breach.outcome === outcome).length;
   const duringFaults = breaches.filter(({ fromUs, untilUs }) =>

@@ -1,3 +1,4 @@
+import type { FaultPoint } from '../../cluster/shared/fault-points.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { FaultKind } from '../../nemesis/fault-kinds.ts';
 import { ALL_NEMESES } from '../../nemesis/index.ts';
@@ -35,9 +36,14 @@ export function faultCells({ summary, target, parameters }: FaultKind): string[]
   return [summary, target.expected, rules.join('; ')];
 }
 
+export function pointCells({ summary, delayUs, isMild }: FaultPoint): string[] {
+  return [`${summary}${isMild ? ' (mild)' : ''}`, delayUs > 0 ? 'yes' : ''];
+}
+
 function faultsOf(nemesis: Nemesis): string {
   const context = { random: new Rng('1', nemesis.name), topology: TOPOLOGY, startUs: 0 };
-  const faults = Array.from({ length: ROUNDS }, () => nemesis.generate(context).faults).flat();
+  const rounds = nemesis.isBackground ? ROUNDS / 10 : ROUNDS;
+  const faults = Array.from({ length: rounds }, () => nemesis.generate(context).faults).flat();
   const kinds = [...groupBy(faults, ({ fault }) => fault)].map(([fault, sameKind]) => {
     const sampled = sameKind.flatMap(({ parameters = {} }) => Object.entries(parameters));
     const shown = [...groupBy(sampled, ([name]) => name)].flatMap(([name, entries]) => {

@@ -10,7 +10,9 @@ import {
 import { SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import { INVARIANTS, SUB_RULES } from '../../cluster/invariants/invariant-names.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
+import { FAULT_POINTS } from '../../cluster/shared/fault-points.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
+import { RARE_PATHS } from '../../cluster/shared/rare-paths.ts';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
 import { TRIGGER_EVENTS } from '../../nemesis/trigger-events.ts';
@@ -19,7 +21,7 @@ import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { commandTable, optionTable } from './command-tables.ts';
 import { type Member, membersOf } from './declarations.ts';
 import { code, namedTable, table } from './markdown.ts';
-import { faultCells, nemesisTable } from './nemesis-tables.ts';
+import { faultCells, nemesisTable, pointCells } from './nemesis-tables.ts';
 
 /**
  * Every table that a page can show, by the name in its marker. Each is generated from the program's
@@ -33,6 +35,8 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   nemeses: nemesisTable,
   events: () => namedTable(['event', 'when'], TRIGGER_EVENTS),
   faults: () => namedTable(['fault', 'effect', 'target', 'parameters'], FAULT_KINDS, faultCells),
+  points: () => namedTable(['fault point', 'effect', 'delay'], FAULT_POINTS, pointCells),
+  paths: () => namedTable(['rare path', 'when'], RARE_PATHS),
   'run-checks': () => namedTable(['check', 'rule'], RUN_CHECKS),
   'case-checks': caseCheckTable,
   'sweep-checks': () =>

@@ -1,4 +1,5 @@
 import { SqlError } from '../../shared/errors.ts';
+import { fire, fires } from '../../shared/fault-points.ts';
 import { removeFrom } from '../../shared/remove-from.ts';
 import { Channel, Gate, type Task, type Wait } from '../../sim/index.ts';
 import type { Chunk } from '../chunk.ts';
@@ -7,7 +8,6 @@ import type { TxnClient } from '../txn/client.ts';
 import { type CopResponse, CopScan, type DataResponse } from './cop-scan.ts';
 import { type CopTask, type LocatedRanges, locateRanges } from './cop-task.ts';
 import { CopWorker } from './cop-worker.ts';
-import { fire, fires } from '../../shared/fault-points.ts';
 
 /**
  * Returns the rows of a scan chunk by chunk. Holds one decoded response at a time and releases it

@@ -1,8 +1,8 @@
+import { reach } from '../../shared/rare-paths.ts';
 import type { Call } from '../../sim/index.ts';
 import type { KvRequest } from '../request.ts';
 import type { Store } from '../store.ts';
 import { checkFollower, type ReplicaReadBody } from './replica-read.ts';
-import { reach } from '../../shared/rare-paths.ts';
 
 /**
  * Stale read: any replica whose safe_ts covers the snapshot serves it without contacting the

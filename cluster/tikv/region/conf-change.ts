@@ -1,11 +1,11 @@
 import type { PeerChangeRequest } from '../../pd/heartbeat.ts';
 import type { ConfChange, Entry, PeerChange } from '../../raft/index.ts';
+import { reach } from '../../shared/rare-paths.ts';
 import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
 import { confStateOf } from '../peer-storage.ts';
 import type { Proposer } from '../proposer.ts';
 import type { PeerInfo, RegionError, RegionInfo } from '../request.ts';
-import { reach } from '../../shared/rare-paths.ts';
 
 /**
  * Membership changes of a region (TiKV `ChangePeer`, `ChangePeerV2`). A single requested change is

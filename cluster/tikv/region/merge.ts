@@ -16,13 +16,14 @@
  * exclude a commit: commit-merge names the target's epoch at the time of prepare-merge, so it can
  * no longer be applied once that epoch has changed.
  */
+
+import { reach } from '../../shared/rare-paths.ts';
 import type { Outcome } from '../apply.ts';
 import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
 import { IGNORE_OUTCOME } from '../proposer.ts';
 import type { RegionEpoch, RegionError, RegionInfo } from '../request.ts';
 import { isOlder } from './epoch.ts';
-import { reach } from '../../shared/rare-paths.ts';
 
 type PrepareMerge = Extract<RaftCommand, { kind: 'prepare-merge' }>;
 type CommitMerge = Extract<RaftCommand, { kind: 'commit-merge' }>;

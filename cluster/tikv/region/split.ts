@@ -1,8 +1,8 @@
+import { reach } from '../../shared/rare-paths.ts';
 import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
 import { PeerStorage } from '../peer-storage.ts';
 import type { RegionInfo } from '../request.ts';
-import { reach } from '../../shared/rare-paths.ts';
 
 type BatchSplit = Extract<RaftCommand, { kind: 'batch-split' }>;
 

@@ -1,0 +1,62 @@
+import { FAULT_POINT_NAMES } from '../../cluster/shared/fault-points.ts';
+import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
+import { hashText } from '../../cluster/sim/rng.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { SeedResult } from './results-log.ts';
+
+/** The rare paths and fault points that a soak has reached, and those that it has not. */
+export interface Reachability {
+  /** Seeds that recorded it, whatever their outcome. */
+  readonly seeds: number;
+  /** Rare paths that no seed took. */
+  readonly neverReached: readonly string[];
+  /** Fault points that fired in no seed. */
+  readonly neverFired: readonly string[];
+  /** For each rare path, the number of seeds that took it. */
+  readonly rarePaths: Readonly<Record<string, number>>;
+  /** For each fault point, the number of seeds in which it fired. */
+  readonly faultPoints: Readonly<Record<string, number>>;
+}
+
+const NAMES: readonly string[] = [...RARE_PATH_NAMES, ...FAULT_POINT_NAMES];
+/** Identifies the list, because another release assigns other names to the bits. */
+const PREFIX = `${hashText(NAMES.join()).toString(16)}:`;
+
+/** One bit for each name, in hexadecimal: the names would add 2 KB to every result. */
+export function reachedByRun({
+  cluster,
+}: Pick<RunSummary, 'cluster'>): Pick<SeedResult, 'reached'> {
+  if (cluster?.rarePaths === undefined) return {};
+  const counts = { ...cluster.rarePaths, ...cluster.faultPoints };
+  let digits = '';
+  for (let at = 0; at < NAMES.length; at += 4) {
+    const bits = NAMES.slice(at, at + 4).map((name, bit) => (name in counts ? 1 << bit : 0));
+    digits += bits.reduce((sum, bit) => sum + bit, 0).toString(16);
+  }
+  return { reached: PREFIX + digits };
+}
+
+/** Undefined if no seed recorded it for the paths and points of this release. */
+export function reachabilityOfSoak(results: readonly SeedResult[]): Reachability | undefined {
+  const totals = NAMES.map(() => 0);
+  let seeds = 0;
+  for (const { reached } of results) {
+    if (reached?.startsWith(PREFIX) !== true) continue;
+    seeds++;
+    for (let at = 0; at < NAMES.length; at++) {
+      const digit = Number.parseInt(reached.charAt(PREFIX.length + (at >> 2)), 16);
+      totals[at] = (totals[at] ?? 0) + ((digit >> (at & 3)) & 1);
+    }
+  }
+  if (seeds === 0) return undefined;
+  const seedsOf = (name: string): number => totals[NAMES.indexOf(name)] ?? 0;
+  const byName = (names: readonly string[]) =>
+    Object.fromEntries(names.map((name) => [name, seedsOf(name)]));
+  return {
+    seeds,
+    neverReached: RARE_PATH_NAMES.filter((name) => seedsOf(name) === 0),
+    neverFired: FAULT_POINT_NAMES.filter((name) => seedsOf(name) === 0),
+    rarePaths: byName(RARE_PATH_NAMES),
+    faultPoints: byName(FAULT_POINT_NAMES),
+  };
+}
