@@ -5,6 +5,7 @@ import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
 import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
+import { AuditLog } from '../cluster/tidb/language.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
 
@@ -73,6 +74,7 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
       neglects: [],
       leaks: [],
       levels: [],
+      audit: new AuditLog(),
     };
     return { quota: 0, peakTracked: 0, counts: {}, measured: 1, worst: undefined, ...nothing };
   }

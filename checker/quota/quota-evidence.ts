@@ -1,5 +1,6 @@
 import type {
   ActionEvent,
+  AuditResults,
   PanicEvent,
   PickEvent,
   StatementEvent,
@@ -27,6 +28,7 @@ export interface QuotaEvidence {
   readonly statements: readonly StatementEvent[];
   readonly picks: readonly PickEvent[];
   readonly neglects: readonly UnattendedEvent[];
+  readonly audit: AuditResults;
 }
 
 /** Identifies a statement: a connection runs one at a time. */

@@ -5,6 +5,7 @@ import type {
   PickEvent,
   StatementEvent,
 } from '../../cluster/tidb/index.ts';
+import { AuditLog } from '../../cluster/tidb/language.ts';
 import type { CheckResult } from '../checker.ts';
 import { checkQuota } from './quota.ts';
 import type { QuotaEvidence } from './quota-evidence.ts';
@@ -26,16 +27,22 @@ function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
     sql: '\nselect sum(balance)\n  from t',
     maxConsumed: 17 * MIB,
     heldBefore: 0,
-    pendingSpills: 0,
     quota: QUOTA,
     errorCode: 1105,
     errorText: OLD_TEXT,
     picked: false,
     grewPicked: false,
     inTransaction: { before: true, after: true },
-    inFlight: { answers: 2, largestAnswer: MIB, operators: 4, workers: 4, largestCharge: MIB / 4 },
+    inFlight: {
+      answers: 2,
+      largestAnswer: MIB,
+      operators: 4,
+      workers: 4,
+      largestCharge: MIB / 4,
+      deferred: 0,
+    },
     lateWrites: 0,
-    left: { requests: 0, files: 0, tokens: 0, uncharged: 0, unasked: 0 },
+    left: { requests: 0, files: 0, tokens: 0, unasked: 0 },
     neglects: 0,
     maxDisk: 0,
     actions: 1,
@@ -87,6 +94,7 @@ function results(changes: Partial<QuotaEvidence>): CheckResult[] {
     statements: [statement()],
     picks: [],
     neglects: [],
+    audit: new AuditLog(),
     ...changes,
   });
 }
@@ -100,13 +108,13 @@ function outcomeOf(name: string, changes: Partial<QuotaEvidence>): string {
 
 describe('the contract of a quota', () => {
   it('is satisfied by a statement that degrades step by step and is cancelled cleanly', () => {
-    expect(results({}).map(({ verdict }) => verdict)).toEqual(Array(8).fill('valid'));
+    expect(results({}).map(({ verdict }) => verdict)).toEqual(Array(9).fill('valid'));
     expect(results({})[0]).toMatchObject({ examined: 1, unit: 'quota breach' });
   });
 
   it('is exercised only for leaks where no statement exceeds its quota', () => {
     const found = results({ actions: [], statements: [] });
-    expect(found.map(({ verdict }) => verdict)).toEqual(Array(8).fill('valid'));
+    expect(found.map(({ verdict }) => verdict)).toEqual(Array(9).fill('valid'));
     expect(found.filter(({ examined }) => examined > 0)).toMatchObject([
       { name: 'quota.no-leak', examined: 40 },
     ]);
@@ -211,22 +219,16 @@ describe('overshoot', () => {
     expect(outcomeOf('overshoot', { statements, actions })).toBe('valid');
   });
 
-  it.each([
-    ['MergeJoin_6', 'valid'],
-    ['Shuffle_6', 'valid'],
-    ['HashJoin_6', 'invalid'],
-  ])('has no bound with a Shuffle, or a merge join that spills repeatedly: %s', (name, verdict) => {
-    const statements = [statement({ maxConsumed: 99 * MIB, operators: [[6, name]] })];
-    const spills = [act('spill'), act('spill'), act('spill')];
-    const all = results({ statements, actions: spills });
-    expect(all.find((each) => each.name === 'quota.overshoot')?.verdict).toBe(verdict);
-  });
-
-  it('has no bound while a spill stays pending, and the check says so', () => {
-    const statements = [statement({ maxConsumed: 99 * MIB, pendingSpills: 1 })];
-    const result = results({ statements, actions }).find(({ name }) => name === 'quota.overshoot');
-    expect(result).toMatchObject({ verdict: 'valid', examined: 0 });
-    expect(result?.note).toMatch(/^1 statement not checked: .*pending spill/);
+  it('may be one allocation more for each that passed before a spill started', () => {
+    const inFlight = { ...statement().inFlight, deferred: 4 };
+    const within = [statement({ maxConsumed: 20 * MIB, inFlight })];
+    expect(outcomeOf('overshoot', { statements: within, actions })).toBe('valid');
+    const beyond = [
+      statement({ maxConsumed: 20 * MIB + 1, inFlight, operators: [[6, 'Shuffle_6']] }),
+    ];
+    expect(outcomeOf('overshoot', { statements: beyond, actions })).toContain(
+      'deferred allocations: 4',
+    );
   });
 
   it('is not bounded while a rate limit defers the other actions', () => {
@@ -304,10 +306,36 @@ describe('no leak', () => {
     const statements = [statement({ left: { ...statement({}).left, unasked: 7 } })];
     expect(outcomeOf('no-leak', { statements })).toContain('spilled 7 rows without a spill action');
   });
+});
 
-  it('is violated by memory that an operator did not track', () => {
-    const statements = [statement({ left: { ...statement({}).left, uncharged: 2048 } })];
-    expect(outcomeOf('no-leak', { statements })).toContain('its tracked memory was off by 2.0 KiB');
+describe('the memory audit', () => {
+  function audited(audit: AuditLog): CheckResult | undefined {
+    return results({ audit }).find(({ name }) => name === 'quota.audit');
+  }
+
+  it('reports a failure with its statement and figures, even if the statement never ended', () => {
+    const audit = new AuditLog();
+    const facts = { expected: '900 bytes', observed: '0 bytes' };
+    const failure = { ...NAME, connection: 7, atUs: 5, sql: 'SELECT 1', text: 'Sort_3 held more' };
+    audit.failed({ ...failure, ...facts, rule: 'held' });
+    expect(audited(audit)).toMatchObject({
+      verdict: 'invalid',
+      cause: 'tidb-0, connection 7: Sort_3 held more: SELECT 1',
+      evidence: { ...facts, subRule: 'quota.audit.held', statement: { sql: 'SELECT 1' } },
+    });
+  });
+
+  it('counts its comparisons, and says what it has left out', () => {
+    const audit = new AuditLog();
+    for (let statements = 0; statements < 60_000; statements++) audit.selectsNext();
+    audit.compared('sort');
+    audit.compared('file');
+    audit.opened('window-partition');
+    expect(audited(audit)).toMatchObject({
+      verdict: 'valid',
+      examined: 2,
+      note: 'a sample of 50099 of 60000 statements; not tracked, as in TiDB: the partitions of a Window',
+    });
   });
 });
 

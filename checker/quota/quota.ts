@@ -7,6 +7,7 @@ import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Check, type CheckInfo, type Findings, runChecks } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { counted } from '../counted.ts';
+import { checkAudit } from './quota-audit.ts';
 import {
   checkCleanCancel,
   checkNoNeedlessCancel,
@@ -59,9 +60,15 @@ export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
   { ...CLEAN_CANCEL, run: checkCleanCancel },
   {
     name: 'quota.no-leak',
-    rule: 'a statement tracks all memory that it holds, and leaks no file or request',
+    rule: 'a statement leaks no file or request, and spills only when an action requests it',
     unit: 'statement',
     run: checkNoLeak,
+  },
+  {
+    name: 'quota.audit',
+    rule: 'operators track exactly the memory that they hold, and it counts against the quota',
+    unit: 'comparison',
+    run: checkAudit,
   },
   {
     name: 'quota.no-needless-cancel',
@@ -91,7 +98,7 @@ export function checkQuota(evidence: QuotaEvidence): CheckResult[] {
 
 /**
  * A finished statement leaves no temporary file, no request in flight, and no token with which its
- * readers could send more. It tracked all its memory, and spilled only when an action required it.
+ * readers could send more. It spilled only when an action required it.
  * Leaked bytes end the run immediately (`memory.baseline`).
  */
 function checkNoLeak(findings: Findings, { statements, measured }: Episodes): number {
@@ -106,13 +113,7 @@ function checkNoLeak(findings: Findings, { statements, measured }: Episodes): nu
   return measured;
 }
 
-function leaksOf({
-  requests,
-  files,
-  tokens,
-  uncharged,
-  unasked,
-}: StatementEvent['left']): Problem[] {
+function leaksOf({ requests, files, tokens, unasked }: StatementEvent['left']): Problem[] {
   const leaked: string[] = [];
   if (requests !== 0) leaked.push(counted(requests, 'request'));
   if (files !== 0) leaked.push(counted(files, 'temporary file'));
@@ -122,11 +123,6 @@ function leaksOf({
     const text = `leaked ${leaked.join(' and ')}`;
     const expected = 'no request, temporary file or token is left at its end';
     problems.push({ text, expected, subRule: 'quota.no-leak.resources' });
-  }
-  if (uncharged !== 0) {
-    const text = `its tracked memory was off by ${amount(uncharged)}`;
-    const expected = 'its operators track exactly the bytes that they hold';
-    problems.push({ text, expected, subRule: 'quota.no-leak.tracking' });
   }
   if (unasked !== 0) {
     const text = `spilled ${counted(unasked, 'row')} without a spill action`;
@@ -161,13 +157,13 @@ const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
 /**
  * A statement exceeds its quota by no more than the work in flight at that time: one response per
  * outstanding request, at the size of the largest so far, and one allocation per worker (throttling
- * readers does not stop the workers that merge rows already read). Any further growth means that a
- * worker could have stopped and did not.
+ * readers does not stop the workers that merge rows already read). A spill lets the allocations
+ * pass that precede its start, and the audit requires that it does start. Any further growth means
+ * that a worker could have stopped and did not.
  *
- * There is no bound in four cases: `oom-action=log` stops nothing; a quota below one response and
- * its allocation is exceeded by every step; a rate limit defers the other actions while it has
- * tokens to destroy; and a spill request to an operator that is not reading input stays pending,
- * which keeps the cancellation from being reached.
+ * There is no bound in three cases: `oom-action=log` stops nothing; a quota below one response and
+ * its allocation is exceeded by every step; and a rate limit defers the other actions while it has
+ * tokens to destroy.
  */
 function checkOvershoot(findings: Findings, { statements }: Episodes): number {
   let examined = 0;
@@ -177,11 +173,11 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     if (quota <= 0 || maxConsumed < quota || maxConsumed === heldBefore) continue;
     // The write buffer may be over the quota from the start. The first growth must then cancel.
     const limit = cancel === undefined ? quota : Math.max(quota, heldBefore);
-    const others = inFlight.workers - inFlight.operators;
+    const others = inFlight.workers - inFlight.operators + inFlight.deferred;
     const allowed = limit + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
-    const isDeferred = statement.pendingSpills > 0 || steps.some(({ action }) => LATE.has(action));
-    const hasNoBound = quota < step || isDeferred || hasUnboundedOperator(statement);
+    const isDeferred = steps.some(({ action }) => LATE.has(action));
+    const hasNoBound = quota < step || isDeferred;
     if (maxConsumed > allowed && hasNoBound) {
       unbounded++;
       continue;
@@ -191,30 +187,20 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     const atUs = steps.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
     blame(findings, statement, atUs, describeOvershoot(statement, allowed));
   }
-  const why =
-    'oom-action=log, a rate limit, a pending spill, a Shuffle or a tiny quota sets no bound';
+  const why = 'oom-action=log, a rate limit or a tiny quota sets no bound';
   if (unbounded > 0) findings.note = `${counted(unbounded, 'statement')} not checked: ${why}`;
   return examined;
 }
 
-/**
- * A merge join spills each group of rows again, and each time keeps the other actions waiting. The
- * workers of a Shuffle are not counted as work in flight, and run on before a spill task starts.
- */
-function hasUnboundedOperator({ operators, steps }: Episodes['statements'][number]): boolean {
-  const spills = steps.filter(({ action }) => action === 'spill').length;
-  const has = (kind: string): boolean => operators.some(([, name]) => name.startsWith(kind));
-  return has('Shuffle') || (spills > 1 && has('MergeJoin'));
-}
-
 function describeOvershoot(statement: StatementEvent, allowed: number): Problem {
   const { quota, maxConsumed, inFlight } = statement;
-  const { answers, largestAnswer, workers, largestCharge } = inFlight;
+  const { answers, largestAnswer, workers, largestCharge, deferred } = inFlight;
   const text =
     `reached ${amount(maxConsumed)}, ${percentOf(maxConsumed, quota)} of its quota of ` +
     `${amount(quota)}; work in flight accounts for at most ${percentOf(allowed, quota)} ` +
     `(pending responses: ${answers} of up to ${amount(largestAnswer)}; ` +
-    `workers: ${workers}, each allocating up to ${amount(largestCharge)})`;
+    `workers: ${workers}, each allocating up to ${amount(largestCharge)}` +
+    `${deferred > 0 ? `; deferred allocations: ${deferred}` : ''})`;
   return {
     text,
     expected: `a peak of at most ${amount(allowed)}`,

@@ -1,5 +1,6 @@
 import type {
   ActionEvent,
+  AuditResults,
   MemoryLeak,
   MemoryLevel,
   MemoryObserver,
@@ -9,7 +10,7 @@ import type {
   TrackerSnapshot,
   UnattendedEvent,
 } from '../tidb/index.ts';
-import { snapshotOf } from '../tidb/language.ts';
+import { AuditLog, snapshotOf } from '../tidb/language.ts';
 
 /** SQL memory usage since the cluster was created. */
 export interface MemoryUsage {
@@ -39,6 +40,7 @@ export interface MemoryUsage {
   /** The statement with the highest peak relative to its quota, preferring those that failed. */
   readonly worst: StatementEvent | undefined;
   readonly levels: readonly MemoryLevel[];
+  readonly audit: AuditResults;
 }
 
 /** Bytes that a statement had in memory and on disk after it had ended. */
@@ -67,6 +69,7 @@ export class MemoryRecord implements MemoryObserver, MemoryUsage {
   readonly leaks: LeakEvent[] = [];
   measured = 0;
   readonly levels: MemoryLevel[] = [];
+  readonly audit = new AuditLog();
   private readonly byName = new Map<string, number>();
   /** How many statements had which quota. */
   private readonly quotas = new Map<number, number>();

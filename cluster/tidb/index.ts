@@ -57,6 +57,7 @@
  */
 
 export { bootTidb, ClusterFiles, type TidbShared, tidbShared } from './boot.ts';
+export type { AuditResults } from './memory/audit/audit-log.ts';
 export type { RecordSink } from './memory/index.ts';
 export type * from './memory/observer.ts';
 export { quotaError } from './memory/panic.ts';

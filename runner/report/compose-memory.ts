@@ -65,7 +65,6 @@ type ReportedStatement = Omit<
   | 'lateWrites'
   | 'left'
   | 'neglects'
-  | 'pendingSpills'
   | 'heldBefore'
 >;
 

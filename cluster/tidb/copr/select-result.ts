@@ -34,10 +34,12 @@ export class SelectResult implements ScanCursor {
       const response = yield* this.iterator.next();
       scan.release(this.size);
       this.size = 0;
+      if (response === undefined && !scan.closed) scan.responses?.read(undefined);
       if (response === undefined) return undefined;
       const { reply, details, encoded } = response;
       this.size = encoded;
       if (!scan.charge(encoded)) yield* scan.act();
+      if (!scan.closed) scan.responses?.read(reply);
       if (reply.error !== undefined) throw new SqlError(reply.error.code, reply.error.message);
       scan.reader?.consumed({ reply, details, copUs: world.nowUs - beganUs });
       if (reply.rows > 0) return { columns: reply.columns, length: reply.rows };

@@ -1,4 +1,5 @@
 import type { ActionName, Untried } from './actions/action.ts';
+import type { AuditLog } from './audit/audit-log.ts';
 import type { Tracker } from './tracker.ts';
 
 export interface DuringStatement {
@@ -72,6 +73,11 @@ export interface InFlight {
   readonly workers: number;
   /** The largest single allocation, bytes. */
   readonly largestCharge: number;
+  /**
+   * Allocations over the quota that an action let pass: while its spill had yet to start or, until
+   * v6.2, after the statement's only panic.
+   */
+  readonly deferred: number;
 }
 
 /** Resources that a finished statement has leaked or miscounted. All must be 0. */
@@ -82,8 +88,6 @@ export interface Remains {
   readonly files: number;
   /** Tokens that exhausted readers neither returned nor destroyed. */
   readonly tokens: number;
-  /** Difference between the bytes that operators held and the bytes they tracked. */
-  readonly uncharged: number;
   /** Rows spilled when no action had requested a spill. */
   readonly unasked: number;
 }
@@ -125,8 +129,6 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly left: Remains;
   /** How often the quota was exceeded and no action responded. */
   readonly neglects: number;
-  /** Positive if a requested spill never started, or had to wait while other operators grew. */
-  readonly pendingSpills: number;
   /** The tracker tree at the peak; only for statements that came near their quota. */
   readonly peak: TrackerSnapshot | undefined;
   /** Operator names by plan id, which is their trackers' label; empty without `peak`. */
@@ -151,6 +153,8 @@ export interface MemoryLevel {
 
 /** Receives the memory events of TiDB nodes. */
 export interface MemoryObserver {
+  /** Selects the statements to audit and takes the results. Without it, none is audited. */
+  readonly audit?: AuditLog;
   acted(event: ActionEvent): void;
   panicked(event: PanicEvent): void;
   picked(event: PickEvent): void;

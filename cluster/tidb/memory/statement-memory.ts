@@ -1,5 +1,7 @@
 import type { Process, Wait } from '../../sim/index.ts';
+import type { MemBuffer } from '../transaction.ts';
 import type { ActionName, LimitKind, MemoryAction } from './actions/action.ts';
+import type { StatementAudit } from './audit/statement-audit.ts';
 import type { ExecDetails } from './exec-details.ts';
 import type { RecoverContext } from './panic.ts';
 import type { StatementFiles } from './tmp-storage.ts';
@@ -25,6 +27,8 @@ export interface StatementMemory extends RecoverContext {
   /** The statement's root tracker, label -1. */
   readonly tracker: Tracker;
   readonly disk: Tracker;
+  /** Undefined if the statement is not audited. */
+  readonly audit: StatementAudit | undefined;
   /**
    * Creates an operator's tracker, directly under the statement's.
    *
@@ -48,6 +52,10 @@ export interface StatementMemory extends RecoverContext {
   readonly connectionId: number;
   /** Reports the current size of the transaction's write buffer, which is tracked from v6.4. */
   onBuffered(bytes: number): Wait<void>;
+  /** The audit point of the write buffer, once a DML statement has written all its rows. */
+  afterWrites(buffer: MemBuffer): void;
+  /** The writes of a failed attempt were undone, which left `bytes` in the write buffer. */
+  onReverted(bytes: number): void;
   /** From v7.6 the whole session is stopped when a quota is exceeded. */
   quotaExceeded(): void;
   /** Sets the statement's transaction; `progress` reports the rows affected so far. */
@@ -59,13 +67,10 @@ export interface StatementMemory extends RecoverContext {
   onRequestDone(): void;
   /** Called when a reader opens (1) or finishes (-1); `tokens` is the number that it leaked. */
   onReaderChange(change: 1 | -1, tokens?: number): void;
-  /**
-   * Records an accounting error: bytes by which an operator's tracker was wrong (`uncharged`), or
-   * rows spilled when no action had requested it (`unasked`).
-   */
-  reportMismatch(kind: 'uncharged' | 'unasked', amount: number): void;
-  /** An operator was asked to spill (1), or has started to (-1). */
-  onPendingSpill(change: 1 | -1): void;
+  /** Records rows that were spilled when no action had requested it. */
+  onUnaskedSpill(rows: number): void;
+  /** An action lets an allocation over the quota pass, because its effect is still to come. */
+  onDeferred(): void;
   /** Called when a response of `bytes` arrives. */
   onResponse(bytes: number): void;
   /** Reports to the observer that an action ran, and counts spills for `QUERY_FORCE_DISK`. */

@@ -17,6 +17,8 @@ const RESORT_DIVISOR = 32;
 const NODE_BYTES = 56;
 /** Size of the header before each value in its log. */
 const VALUE_HEADER_BYTES = 20;
+/** Recounting a longer buffer after each of its statements would take quadratic time. */
+const MAX_RECOUNTED_WRITES = 1024;
 
 /** Uncommitted writes of a transaction: a map, and a log that lets a statement be undone. */
 export class TxnMemBuffer implements MemBuffer {
@@ -66,6 +68,18 @@ export class TxnMemBuffer implements MemBuffer {
       this.cancelled += Number(isCancelled(before)) - Number(isCancelled(undone));
     }
     this.recent = undefined;
+  }
+
+  countBytes(): number {
+    if (this.undo.length > MAX_RECOUNTED_WRITES) return this.bytes;
+    let bytes = 0;
+    for (const { key, values } of this.entries.values()) {
+      bytes += NODE_BYTES + key.encoded.length + VALUE_HEADER_BYTES + valueBytes(values);
+    }
+    for (const { before } of this.undo) {
+      if (before !== undefined) bytes += VALUE_HEADER_BYTES + valueBytes(before.values);
+    }
+    return bytes;
   }
 
   /** Every change, in no particular order. */

@@ -2,7 +2,7 @@ import { type Column, NumberColumn, StringColumn } from '../../../shared/columns
 import { emptyLike } from '../../../shared/columns/column-view.ts';
 import { type Decimal, toInt } from '../../../shared/datum.ts';
 import type { Chunk } from '../../chunk.ts';
-import { dataBytes, utf8Bytes } from '../../memory/chunk-bytes.ts';
+import { dataBytes, datumBytes, utf8Bytes } from '../../memory/chunk-bytes.ts';
 import {
   BIGINT,
   DOUBLE,
@@ -26,7 +26,8 @@ import { datumToJson } from '../expression/json/json-conversion.ts';
 import { storedJson } from '../expression/json/json-document.ts';
 import { readValue, toStored, type Value } from '../expression/value.ts';
 import { LOAD_FACTOR } from '../go-map-bytes.ts';
-import { append, columnFor, computeColumn, take } from '../rows/columns.ts';
+import { extraBuckets, sumOf } from '../held-bytes.ts';
+import { append, columnFor, computeColumn, RowBuffer, take } from '../rows/columns.ts';
 import {
   type Aggregate,
   type BitsName,
@@ -114,6 +115,11 @@ export abstract class AggregateState {
 
   /** Results of groups `[0, count)`, even empty ones; the column may be the state's own. */
   abstract results(ctx: StatementContext, count: number): Column;
+
+  /** For the memory audit: `valueBytes`, recomputed from the values. */
+  countValueBytes(): number {
+    return 0;
+  }
 }
 
 /** A column with a value for each of the groups `[0, count)`. */
@@ -201,6 +207,10 @@ class FirstRowState extends AggregateState {
     this.values ??= columnFor(this.arg.type, ctx, Math.max(1, count));
     extendWithNulls(this.values, count);
     return this.values;
+  }
+
+  override countValueBytes(): number {
+    return this.values === undefined ? 0 : dataBytes(this.values, this.values.length);
   }
 }
 
@@ -435,6 +445,15 @@ class MinMaxState extends AggregateState {
     return this.best;
   }
 
+  override countValueBytes(): number {
+    const { best, arg } = this;
+    let bytes = 0;
+    for (let group = 0; best && arg.type.kind === 'string' && group < best.length; group++) {
+      bytes += utf8Bytes(String(readValue(best, group, arg.type) ?? ''));
+    }
+    return bytes;
+  }
+
   /** The column's doubles, if they sort like its values. */
   private plain(column: Column): Float64Array | undefined {
     if (column.allNull || column.kind === 'string') return undefined;
@@ -519,7 +538,9 @@ class ConcatState extends AggregateState {
       this.add(group, text.join(''));
       if (by.length === 0) continue;
       this.keys[group] ??= [];
-      this.keys[group].push(by.map((key) => key.evaluate(ctx, chunk, row)));
+      const sortKey = by.map((key) => key.evaluate(ctx, chunk, row));
+      this.keys[group].push(sortKey);
+      this.valueBytes += sortKeyBytes(sortKey);
     }
   }
 
@@ -543,6 +564,14 @@ class ConcatState extends AggregateState {
     return column;
   }
 
+  override countValueBytes(): number {
+    const separator = utf8Bytes(this.aggregate.separator);
+    const buffers = sumOf(this.strings, (list) =>
+      list ? BUFFER_BYTES + sumOf(list, utf8Bytes) + separator * (list.length - 1) : 0,
+    );
+    return buffers + sumOf(this.keys.flat(), sortKeyBytes);
+  }
+
   private inOrder(group: number): readonly string[] | undefined {
     const strings = this.strings[group];
     const keys = this.keys[group];
@@ -563,6 +592,11 @@ class ConcatState extends AggregateState {
     list.push(text);
     this.valueBytes += utf8Bytes(this.aggregate.separator);
   }
+}
+
+/** TiDB keeps the ORDER BY values of each concatenated row as datums. */
+function sortKeyBytes(values: readonly Value[]): number {
+  return sumOf(values, (value) => datumBytes(typeof value === 'string' ? value : null));
 }
 
 /** The longest prefix of a string that fits in `limit` bytes. */
@@ -609,6 +643,11 @@ class JsonArrayState extends AggregateState {
     });
   }
 
+  override countValueBytes(): number {
+    const bytesOf = (stored: string): number => ELEMENT_BYTES + utf8Bytes(stored);
+    return sumOf(this.elements, (list = []) => sumOf(list, bytesOf));
+  }
+
   private add(group: number, stored: string): void {
     this.valueBytes += ELEMENT_BYTES + utf8Bytes(stored);
     this.elements[group] ??= [];
@@ -631,6 +670,9 @@ class DistinctState extends AggregateState {
   /** Size and bucket count of each group's set; a count of 0 means the initial bucket. */
   private sizes = new Float64Array(0);
   private buckets = new Float64Array(0);
+  /** The members of all sets, which `seen` has only as words. Kept only for the memory audit. */
+  private readonly members = new RowBuffer();
+  private bucketBytes = 0;
 
   update(ctx: StatementContext, chunk: Chunk, rows: GroupedRows): void {
     const { length } = chunk;
@@ -651,7 +693,19 @@ class DistinctState extends AggregateState {
     }
     if (count === 0) return;
     const grouped = { groups, count: rows.count, fresh: groups, opened: 0, sorted: false };
+    const innerBytes = this.inner.valueBytes;
     this.inner.update(ctx, count === length ? chunk : take(chunk, fresh, 0, count), grouped);
+    this.valueBytes += this.inner.valueBytes - innerBytes;
+    if (ctx.memory.audit === undefined) return;
+    this.members.append({ columns: values, length }, fresh, count);
+    this.bucketBytes = distinctBucket(this.args, ctx.tableBytes);
+  }
+
+  override countValueBytes(): number {
+    const { members, args } = this;
+    const bytes = this.inner.countValueBytes() + this.bucketBytes * sumOf(this.sizes, extraBuckets);
+    if (isNumber(args)) return bytes + NUMBER_BYTES * members.length;
+    return bytes + sumOf(members.columns, (column) => textBytes(column, members.length));
   }
 
   override partials(): Column[] {
@@ -673,6 +727,14 @@ class DistinctState extends AggregateState {
     if (isNumber(this.args)) this.valueBytes += NUMBER_BYTES;
     else for (const column of values) this.valueBytes += utf8Bytes(String(column.get(row)));
   }
+}
+
+/** Bytes of a column's values as strings. */
+function textBytes(column: Column, length: number): number {
+  if (column.kind === 'string') return dataBytes(column, length);
+  let bytes = 0;
+  for (let row = 0; row < length; row++) bytes += String(column.get(row)).length;
+  return bytes;
 }
 
 const STATES = {

@@ -28,6 +28,7 @@ function rowCount(ctx: StatementContext, compiled: Compiled): number {
 /** LIMIT: returns a range of the input rows, in input order. */
 export class Limit extends Plan {
   readonly name = 'Limit';
+  readonly holds = [];
   /** The child's columns that the parent needs; undefined for all. */
   private output: readonly number[] | undefined = undefined;
 

@@ -8,6 +8,7 @@ import { computeColumn } from '../rows/columns.ts';
 /** Computes expressions. Plain column references are passed through without copying. */
 export class Projection extends Plan {
   readonly name = 'Projection';
+  readonly holds = [];
   /** The child and the columns, if this only selects distinct columns; else undefined. */
   readonly picks: { readonly from: Plan; readonly columns: readonly number[] } | undefined;
 
@@ -56,6 +57,7 @@ function columnsRead(items: readonly Compiled[], width: number): boolean[] | und
 /** One row with no columns, for SELECT without FROM, or no rows at all. */
 export class TableDual extends Plan {
   readonly name = 'TableDual';
+  readonly holds = [];
   override readonly info: string;
 
   /** @param rows 1, or 0 for a condition that can never hold */

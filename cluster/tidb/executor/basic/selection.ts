@@ -10,6 +10,7 @@ import { take } from '../rows/columns.ts';
 /** Returns the rows for which every condition is true. */
 export class Selection extends Plan {
   readonly name = 'Selection';
+  readonly holds = [];
 
   constructor(
     private readonly child: Plan,

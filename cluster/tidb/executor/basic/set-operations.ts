@@ -1,15 +1,18 @@
 import type { Chunk } from '../../chunk.ts';
+import type { AuditPoint, StatementAudit } from '../../memory/audit/statement-audit.ts';
 import { listBytes } from '../../memory/chunk-bytes.ts';
 import type { Tracker } from '../../memory/tracker.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { GroupTable } from '../aggregate/group-table.ts';
 import type { StatementContext } from '../context.ts';
+import { chunkListBytes } from '../held-bytes.ts';
 import { type Executor, operator, Plan, type Rows, rowsOf } from '../plan.ts';
 import { takeWhere } from '../rows/columns.ts';
 
 /** Concatenates inputs that have the same types. */
 export class UnionAll extends Plan {
   readonly name = 'Union';
+  readonly holds = [];
 
   /** @param types of its columns; those of the inputs may differ in their collations */
   constructor(children: readonly Plan[], types: readonly SqlType[]) {
@@ -42,6 +45,7 @@ interface SetDifferenceOptions {
  */
 export class SetDifference extends Plan {
   readonly name = 'HashJoin';
+  readonly holds = ['set-difference'] as const;
   override readonly info: string;
 
   constructor(private readonly options: SetDifferenceOptions) {
@@ -58,22 +62,25 @@ export class SetDifference extends Plan {
   protected start(ctx: StatementContext): Executor {
     const tracker = ctx.memory.newExecutorTracker(this.id);
     const [left, right] = [this.options.left.open(ctx), this.options.right.open(ctx)];
-    return operator(() => this.rows(left, right, tracker), left, right, tracker);
+    return operator(() => this.rows(ctx, left, right, tracker), left, right, tracker);
   }
 
-  private *rows(left: Executor, right: Executor, tracker: Tracker): Rows {
+  private *rows(ctx: StatementContext, left: Executor, right: Executor, tracker: Tracker): Rows {
     const { types, operator } = this.options;
     // The right side's rows get the lowest group numbers.
     const table = new GroupTable(types);
+    const held = ctx.memory.audit && new HeldDistinctRows(ctx.memory.audit, tracker, types);
     const assign = (chunk: Chunk) => tracker.consume(listBytes(table.unseen(chunk), types));
     for (let chunk = yield* right.next(); chunk !== undefined; chunk = yield* right.next()) {
       yield* assign(chunk);
+      held?.add(chunk);
     }
     const rightGroups = table.count;
     const emitted = new Set<number>();
     for (let chunk = yield* left.next(); chunk !== undefined; chunk = yield* left.next()) {
       const { columns, length } = chunk;
       yield* assign({ columns: columns.slice(-types.length), length });
+      held?.add({ columns: columns.slice(-types.length), length });
       yield takeWhere({ columns: columns.slice(0, types.length), length }, (row) => {
         const group = table.groups[row] as number;
         const wanted = group < rightGroups === (operator === 'INTERSECT') && !emitted.has(group);
@@ -81,5 +88,30 @@ export class SetDifference extends Plan {
         return wanted;
       });
     }
+    held?.compare('at the end of its output');
+  }
+}
+
+/** For the memory audit: the distinct rows, which TiDB keeps and a `GroupTable` only numbers. */
+class HeldDistinctRows {
+  private readonly table: GroupTable;
+  private readonly chunks: Chunk[] = [];
+
+  constructor(
+    private readonly audit: StatementAudit,
+    private readonly tracker: Tracker,
+    private readonly types: readonly SqlType[],
+  ) {
+    this.table = new GroupTable(types);
+  }
+
+  add(chunk: Chunk): void {
+    this.chunks.push(this.table.unseen(chunk));
+    if (this.audit.isDue(this.tracker)) this.compare('while reading its input');
+  }
+
+  compare(point: AuditPoint): void {
+    const { audit, tracker, chunks, types } = this;
+    audit.compare('set-difference', tracker, chunkListBytes(chunks, types), point);
   }
 }

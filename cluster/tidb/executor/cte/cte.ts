@@ -82,6 +82,7 @@ export class SharedCte {
 /** Reads all rows of a CTE. The first reader materializes it. */
 export class CteFullScan extends Plan {
   readonly name = 'CTEFullScan';
+  readonly holds = ['container', 'file'] as const;
   override readonly info: string;
 
   /** @param object `CTE:name AS alias`, for EXPLAIN */
@@ -109,6 +110,7 @@ export class CteFullScan extends Plan {
 /** Reads the rows that the previous iteration produced. */
 export class CteTable extends Plan {
   readonly name = 'CTETable';
+  readonly holds = [];
   override readonly info: string;
 
   constructor(private readonly cte: SharedCte) {
@@ -148,6 +150,7 @@ class CteRun {
     private readonly cte: SharedCte,
   ) {
     const { memory } = ctx;
+    memory.audit?.opened({ id: cte.id, name: 'CTE', holds: cte.distinct ? ['distinct-cte'] : [] });
     this.tracker = memory.newExecutorTracker(cte.id);
     this.disk = memory.newDiskTracker(cte.id);
     this.result = this.container();
@@ -197,6 +200,8 @@ class CteRun {
     while (this.state === 'computing') yield* this.computed.wait(this.ctx.memory.process);
     if (this.failure !== undefined) throw this.failure;
     yield* chunksOf(this.result);
+    for (const rows of [this.result, this.input, this.output])
+      rows.audit('at the end of its output');
   }
 
   private *compute(): Wait<void> {

@@ -13,6 +13,7 @@ import { type Executor, operator, type Rows } from '../plan.ts';
 import { pagesOf } from '../rows/columns.ts';
 import { SpillableRows } from '../rows/spillable-rows.ts';
 import { BuildTable, HashTableBytes } from './build-table.ts';
+import { heldTableBytes } from './held-table.ts';
 import { Join, type JoinOptions, type JoinSide, newPairs } from './join.ts';
 
 /** Probe rows looked up per batch. */
@@ -31,6 +32,7 @@ const PATH = [frame('executor', '(*HashJoinExec).fetchAndBuildHashTable.func2', 
  */
 export class HashJoin extends Join {
   readonly name = 'HashJoin';
+  readonly holds = ['join-table', 'container', 'file'] as const;
   override readonly info: string;
   /** Whether the parent needs each probe column and each build column; default true. */
   private wanted: readonly [boolean[], boolean[]] = [[], []];
@@ -89,6 +91,7 @@ export class HashJoin extends Join {
         stats.probeUs = ctx.clockUs - beganUs;
         yield* pagesOf(joiner.unmatched());
       }
+      if (ctx.memory.audit?.isDue(build)) build.auditAgain();
     }
   }
 }
@@ -153,6 +156,16 @@ class HashJoinBuild {
       }
     }
     stats.buildUs = ctx.clockUs - beganUs;
+    const point = 'at the end of its input';
+    const { table, tracker } = this;
+    ctx.memory.audit?.compare('join-table', tracker, heldTableBytes(table, ctx.tableBytes), point);
+    rows.container.audit(point);
+  }
+
+  /** The table and the rows stay tracked for as long as they are probed. */
+  auditAgain(): void {
+    this.ctx.memory.audit?.compareAgain(this.tracker, 'while returning rows');
+    this.rows.container.audit('while returning rows');
   }
 }
 

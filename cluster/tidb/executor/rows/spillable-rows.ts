@@ -9,7 +9,7 @@ import type { Chunk } from '../../chunk.ts';
 import type { ListInDisk } from '../../memory/list-in-disk.ts';
 import type { RowContainer } from '../../memory/row-container.ts';
 import type { Rows } from '../plan.ts';
-import { RowBuffer, take } from './columns.ts';
+import { RowBuffer, take, view } from './columns.ts';
 
 /**
  * Rows that an operator keeps for random access. They are contiguous in memory until they spill,
@@ -73,6 +73,8 @@ const PLAIN_ROWS = 2 ** 22;
 export class HeldRows {
   private readonly buffer: RowBuffer;
   private packed: Chunk[] = [];
+  /** Lengths of the chunks, in the order in which they were added. */
+  private readonly lengths: number[] = [];
 
   /** @param wanted whether to keep each column; default true */
   constructor(wanted?: readonly boolean[]) {
@@ -81,6 +83,7 @@ export class HeldRows {
 
   /** Adds a chunk; returns it in the form, packed or not, that other holders should keep. */
   add(chunk: Chunk): Chunk {
+    this.lengths.push(chunk.length);
     if (this.buffer.length < PLAIN_ROWS) {
       this.buffer.append(chunk);
       return chunk;
@@ -88,6 +91,16 @@ export class HeldRows {
     const packed = new PackedChunk(chunk);
     this.packed.push(packed);
     return packed;
+  }
+
+  /** The rows in the chunks in which they were added. */
+  get chunks(): Chunk[] {
+    let end = 0;
+    const plain = this.lengths.slice(0, this.lengths.length - this.packed.length).map((length) => {
+      end += length;
+      return view(this.buffer, end - length, length);
+    });
+    return [...plain, ...this.packed];
   }
 
   /** Unpacks all rows into one buffer. */

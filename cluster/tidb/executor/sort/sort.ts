@@ -1,11 +1,13 @@
 import type { Wait } from '../../../sim/index.ts';
 import { MAX_CHUNK_ROWS } from '../../chunk.ts';
+import type { AuditPoint } from '../../memory/audit/statement-audit.ts';
 import { listBytes } from '../../memory/chunk-bytes.ts';
 import { LABEL_SORTED_ROWS } from '../../memory/labels.ts';
 import { recovering } from '../../memory/panic.ts';
 import { SORT_WORKER } from '../../memory/recover-sites.ts';
 import { RowContainer } from '../../memory/row-container.ts';
 import type { StatementContext } from '../context.ts';
+import { chunkListBytes, sumOf } from '../held-bytes.ts';
 import { type Executor, Operator, operator, Plan, type Rows, rowsOf } from '../plan.ts';
 import { pagesOf, take } from '../rows/columns.ts';
 import { HeldRows, SpillableRows } from '../rows/spillable-rows.ts';
@@ -15,6 +17,7 @@ import { merged, SortedRuns, type Sorting } from './sorted-runs.ts';
 /** A stable sort of the whole input. */
 export class Sort extends Plan {
   readonly name = 'Sort';
+  readonly holds = ['sort', 'container', 'file'] as const;
   override readonly info: string;
 
   constructor(
@@ -40,6 +43,8 @@ export class Sort extends Plan {
  * `executor/sort.go`.
  */
 class PartitionedSort extends Operator {
+  private readonly partitions: SpillableRows[] = [];
+
   constructor(private readonly sorting: Sorting) {
     super([sorting.child]);
   }
@@ -59,9 +64,20 @@ class PartitionedSort extends Operator {
         yield* tracker.consume(ctx.tableBytes.rowPointer * page.length);
       }
     }
+    this.audit('at the end of its input');
     if (sorted.length > 0 && ctx.bugs.has('mem.sortPartitionLost')) current.close();
     else sorted.push(this.inOrder(current));
     yield* sorted.length === 1 ? rowsOf(...sorted) : merged(this.sorting, sorted);
+    this.audit('at the end of its output');
+  }
+
+  /** The row pointers stay in memory when their partition is spilled. */
+  private audit(point: AuditPoint): void {
+    const { ctx, tracker } = this.sorting;
+    if (ctx.memory.audit === undefined) return;
+    const rows = sumOf(this.partitions, ({ length }) => length);
+    ctx.memory.audit.compare('sort', tracker, ctx.tableBytes.rowPointer * rows, point);
+    for (const { container } of this.partitions) container.audit(point);
   }
 
   override close(): void {
@@ -73,7 +89,9 @@ class PartitionedSort extends Operator {
     const { ctx, types, tracker, disk } = this.sorting;
     const container = new RowContainer(types, ctx.memory, tracker, disk, LABEL_SORTED_ROWS);
     container.enableSpill('sort-spill');
-    return this.hold(new SpillableRows(container));
+    const partition = this.hold(new SpillableRows(container));
+    this.partitions.push(partition);
+    return partition;
   }
 
   /** Only row indices are sorted; the rows are stored, and spilled, in input order. */
@@ -114,12 +132,23 @@ class FlaggedSort extends Operator {
     if (runs.files.length > 1 && ctx.bugs.has('mem.sortPartitionLost')) runs.files.pop()?.close();
     this.inMemory = new HeldRows();
     tracker.close();
+    ctx.memory.audit?.spilled(tracker, this.inMemory.plain.length);
+    this.audit('after a spill');
+  }
+
+  private audit(point: AuditPoint): void {
+    const { ctx, types, tracker } = this.sorting;
+    if (ctx.memory.audit === undefined) return;
+    const { chunks } = this.inMemory;
+    const pointers = ctx.tableBytes.rowPointer * sumOf(chunks, ({ length }) => length);
+    ctx.memory.audit.compare('sort', tracker, chunkListBytes(chunks, types) + pointers, point);
   }
 
   private *read(): Wait<void> {
     const { ctx, child, keys, types, tracker } = this.sorting;
     for (let chunk = yield* child.next(); chunk !== undefined; chunk = yield* child.next()) {
       for (const page of pagesOf(chunk)) {
+        ctx.memory.audit?.accepted(tracker, this.runs.action, this.runs.action.needed);
         this.inMemory.add(page);
         yield* tracker.consume(listBytes(page, types) + ctx.tableBytes.rowPointer * page.length);
         if (this.runs.action.needed)
@@ -132,13 +161,16 @@ class FlaggedSort extends Operator {
     const { runs } = this;
     const { ctx, keys } = this.sorting;
     yield* recovering(this.read(), SORT_WORKER, ctx.memory, []);
+    this.audit('at the end of its input');
     let order = sortedNumbers(ctx, this.inMemory.plain, keys);
     while (!runs.action.needed && runs.files.length === 0) {
       if (order.length === 0) return;
       yield take(this.inMemory.plain, order, 0, Math.min(MAX_CHUNK_ROWS, order.length));
       order = order.subarray(MAX_CHUNK_ROWS);
+      ctx.memory.audit?.compareAgain(this.sorting.tracker, 'while returning rows');
     }
     yield* this.spill(order);
     yield* rowsOf(runs.merged());
+    this.audit('at the end of its output');
   }
 }

@@ -265,7 +265,11 @@ export function* readRows(ctx: StatementContext, id: number, plan: Plan): Wait<S
   const track = (chunk: Chunk): Wait<void> =>
     tracker.replaceBytesUsed(pageBytes(chunk, plan.types));
   try {
-    return (yield* drain(plan.open(ctx), track)).flatMap(tuplesOf);
+    const chunks = yield* drain(plan.open(ctx), track);
+    const last = chunks.at(-1);
+    const point = 'at the end of its input';
+    ctx.memory.audit?.compare('dml-input', tracker, last ? pageBytes(last, plan.types) : 0, point);
+    return chunks.flatMap(tuplesOf);
   } finally {
     tracker.close();
   }

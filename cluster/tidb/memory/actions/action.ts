@@ -59,6 +59,11 @@ export abstract class MemoryAction {
     return false;
   }
 
+  /** Whether it only slows the statement down, which is tried before anything is spilled. */
+  get throttles(): boolean {
+    return false;
+  }
+
   /** For observers: the remedy it has not yet tried for `tracker`, if any. */
   untried(_tracker: Tracker): Untried | undefined {
     return undefined;

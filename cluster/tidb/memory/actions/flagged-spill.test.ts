@@ -70,16 +70,12 @@ test('an operator that is spilling does not count as untried', () => {
   expect(session.tracker.untried()).toEqual([{ action: 'agg-spill', bytes: 300 }]);
 });
 
-test.each([
-  ['another operator grows meanwhile', 'second', 1],
-  ['only its own operator does', 'first', 0],
-] as const)('a requested spill counts as deferred or not if %s', (_, grower, deferred) => {
-  const operators = twoOperators();
-  const { process, session, first } = operators;
-  const pending = vi.spyOn(session.statement, 'onPendingSpill');
+test('every allocation that passes before a requested spill starts counts as deferred', () => {
+  const { process, session, first, second } = twoOperators();
+  const deferred = vi.spyOn(session.statement, 'onDeferred');
   process.spawn(first.held.consume(150));
-  process.spawn(operators[grower].held.consume(10));
+  process.spawn(second.held.consume(10));
   process.spawn(first.spill.write(sleep(process, 1)));
   process.world.scheduler.runUntil(5);
-  expect(pending.mock.calls.reduce((sum, [change]) => sum + change, 0)).toBe(deferred);
+  expect(deferred).toHaveBeenCalledTimes(2);
 });

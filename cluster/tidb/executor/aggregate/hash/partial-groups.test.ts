@@ -88,7 +88,7 @@ test.each(['1', '2'])(
       const observe = (inputs: readonly Chunk[][], byCode: boolean) => {
         const workers = inputs.map((chunks) => groupsOf(chunks, parts));
         const spilled = (groups: PartialGroups) => JSON.stringify(groups.shares(256).map(tuplesOf));
-        const totals = workers.map(({ total }) => total);
+        const totals = workers.map((groups) => groups.countBytes());
         return [totals, spills ? workers.map(spilled) : merged(workers, parts, byCode)];
       };
       const pages = given.map((chunks) => chunks.flatMap((chunk) => [...pagesOf(chunk)]));

@@ -11,6 +11,7 @@ import { computeColumn, pagesOf, RowBuffer, take, view } from '../../rows/column
 import { groupingSignature } from '../bulk-grouping.ts';
 import { CACHED_ROWS, Grouping, type GroupingSpec } from '../grouping.ts';
 import { type GroupBytes, GroupMeter, type Growth } from './hash-agg-bytes.ts';
+import { partialMapsBytes } from './held-groups.ts';
 
 /** Parts of an aggregation that a partial worker's groups depend on. */
 export interface GroupParts {
@@ -44,8 +45,6 @@ const DIGESTS: Derived<Map<string, CachedDigest>> = { create: () => new Map() };
 /** The groups of a partial worker, until it shuffles or spills them. */
 export class PartialGroups {
   count = 0;
-  /** Bytes of the maps and their contents, excluding the result slices. */
-  total = 0;
   private readonly grouping: Grouping;
   private readonly meter: GroupMeter;
   /** The responses so far, as long as all are digests and `grouping` is unused. */
@@ -68,7 +67,6 @@ export class PartialGroups {
       ? this.addResponse(chunk, digest)
       : this.meter.grown(this.grouped().add(this.parts.ctx, chunk, keys));
     this.count += growth.groups;
-    this.total += growth.buckets + growth.keys + growth.states;
     return growth;
   }
 
@@ -96,6 +94,13 @@ export class PartialGroups {
   partials(): Chunk[] {
     if (this.responses.length === 0) return [this.grouping.partials(this.parts.ctx)];
     return this.responses.map(({ partials }) => partials);
+  }
+
+  /** For the memory audit: the bytes of the maps and their contents, recomputed. */
+  countBytes(): number {
+    const { responses, grouping, later } = this;
+    const keys = responses[0] ? [responses[0].keys, later] : [grouping.keyRows];
+    return partialMapsBytes(this.parts, keys) + grouping.countValueBytes();
   }
 
   /** The dictionary of the first key, if it is a string. */

@@ -1,0 +1,154 @@
+import type { ActionName, MemoryAction } from '../actions/action.ts';
+import { LogOnExceed, PanicOnExceed } from '../actions/last-action.ts';
+import type { LiveStatement } from '../live-statement.ts';
+import type { SessionMemory } from '../session-memory.ts';
+import type { Tracker } from '../tracker.ts';
+import type { AuditViolation } from './audit-log.ts';
+import { isPowerOfTwo } from './tracker-tree.ts';
+
+type Problem = Pick<AuditViolation, 'expected' | 'observed'>;
+
+/** The soft limit as a fraction of the quota. Stated again, so that the tracker's is checked. */
+const SOFT_LIMIT_RATIO = 0.8;
+
+/**
+ * Audits the quota and the actions of one statement. The checks of `checker/quota/` see only the
+ * actions that ran or are in a chain, so they cannot miss one that was lost or never triggered.
+ */
+export class ActionAudit {
+  /** The tracker with the quota: the session's or, until v6.3, the statement's. */
+  private limited: Tracker | undefined = undefined;
+  /** The action that logs or cancels. */
+  private last: MemoryAction | undefined = undefined;
+  /** The actions that operators have registered. */
+  private registered: Set<MemoryAction> | undefined = undefined;
+  private hasSoftAction = false;
+  private couldSpill = false;
+  private hasLogged = false;
+  /** Consumption after an allocation that has yet to trigger the actions. */
+  private untriggeredAt: number | undefined = undefined;
+
+  constructor(
+    private readonly statement: LiveStatement,
+    private readonly session: SessionMemory,
+    private readonly audit: { report(violation: AuditViolation): void },
+  ) {}
+
+  /** A statement starts with one action, which `tidb_mem_oom_action` selects. */
+  started(limited: Tracker): void {
+    const { oomAction, spillAllowed } = this.session.settings;
+    this.limited = limited;
+    this.couldSpill = spillAllowed;
+    this.last = limited.chainHead('hard');
+    if (this.last instanceof (oomAction === 'cancel' ? PanicOnExceed : LogOnExceed)) return;
+    this.fail('chain', {
+      expected: `a new chain of the quota, with only the action "${oomAction}"`,
+      observed: `the chain of the quota began with ${nameOf(this.last)}, not with "${oomAction}"`,
+    });
+  }
+
+  added(action: MemoryAction): void {
+    this.registered ??= new Set();
+    this.registered.add(action);
+    if (action.limit === 'soft') this.hasSoftAction = true;
+    if (isPowerOfTwo(this.registered.size)) this.checkChains();
+  }
+
+  /** An operator that can spill has a live action exactly if spilling is allowed. */
+  registrationProblem(action: MemoryAction | undefined): Problem | undefined {
+    const { couldSpill } = this;
+    const isLive = action?.finished === false && this.registered?.has(action) === true;
+    // The variable is global, so it can change while the statement runs.
+    if (isLive === couldSpill || couldSpill !== this.session.settings.spillAllowed)
+      return undefined;
+    return couldSpill
+      ? { expected: 'a registered spill action', observed: 'held rows without a spill action' }
+      : { expected: 'no spill action', observed: 'had a spill action although spilling is off' };
+  }
+
+  /** The chains hold the statement's live actions and no others, the mildest first. */
+  checkChains(): void {
+    const { limited, statement } = this;
+    if (limited === undefined) return;
+    if (limited.limit !== statement.quota) {
+      this.fail('chain', {
+        expected: `a limit of ${statement.quota} bytes`,
+        observed: `its quota was ${statement.quota} bytes, but its tracker's ${limited.limit}`,
+      });
+    }
+    const observed = this.chainProblem(limited);
+    const expected = "the statement's own actions, once each: rate limits, spills, log or cancel";
+    if (observed !== undefined) this.fail('chain', { expected, observed });
+  }
+
+  /** The tracker with the quota has grown. */
+  grew(consumed: number): void {
+    this.checkTriggered();
+    const { quota } = this.statement;
+    const limit = this.hasSoftAction ? Math.trunc(SOFT_LIMIT_RATIO * quota) : quota;
+    if ((quota > 0 && consumed >= limit) || this.session.killed) this.untriggeredAt = consumed;
+  }
+
+  /** A task is about to run the actions, or to be stopped by a kill signal. */
+  triggered(): void {
+    this.untriggeredAt = undefined;
+  }
+
+  acted(action: ActionName): void {
+    if (action !== 'log') return;
+    const observed = 'the log action ran twice';
+    if (this.hasLogged) this.fail('trigger', { expected: 'one log line per statement', observed });
+    this.hasLogged = true;
+  }
+
+  /** A failure can leave an operator that was never started, and so is never closed. */
+  ended(hasFailed: boolean): void {
+    this.checkTriggered();
+    for (const action of hasFailed ? [] : (this.registered ?? [])) {
+      if (action.finished) continue;
+      this.fail('chain', {
+        expected: 'an action is finished when its operator is closed',
+        observed: `${nameOf(action)} was still live after its operator had been closed`,
+      });
+    }
+    this.registered = undefined;
+  }
+
+  private checkTriggered(): void {
+    if (this.untriggeredAt === undefined) return;
+    const state = this.session.killed ? 'after a kill signal' : `of ${this.statement.quota}`;
+    this.fail('trigger', {
+      expected: 'an allocation at a limit runs the actions before the statement continues',
+      observed: `an allocation took it to ${this.untriggeredAt} bytes ${state}, and ran no action`,
+    });
+  }
+
+  private chainProblem(limited: Tracker): string | undefined {
+    const { last, registered } = this;
+    const seen = new Set<MemoryAction>();
+    for (const kind of ['hard', 'soft'] as const) {
+      let spill: MemoryAction | undefined;
+      for (let at = limited.chainHead(kind); at !== undefined; at = at.fallback) {
+        if (seen.has(at)) return `${nameOf(at)} was in the chain twice`;
+        seen.add(at);
+        if (at !== last && !registered?.has(at)) return `${nameOf(at)} was of another statement`;
+        if (at === last && at.fallback) return `${nameOf(at)} preceded ${nameOf(at.fallback)}`;
+        if (at.throttles && spill) return `${nameOf(spill)} preceded ${nameOf(at)}`;
+        if (!at.throttles) spill = at;
+      }
+    }
+    const lost = [last, ...(registered ?? [])].find(
+      (one) => one?.finished === false && !seen.has(one),
+    );
+    return lost && `${nameOf(lost)} was lost from the chain`;
+  }
+
+  private fail(rule: 'chain' | 'trigger', problem: Problem): void {
+    this.audit.report({ rule, text: problem.observed, ...problem });
+  }
+}
+
+/** TiDB's name of an action: `SpillDiskAction`. */
+function nameOf(action: MemoryAction | undefined): string {
+  return action === undefined ? 'no action' : action.frame.method.replace(/^\(\*|\)\.Action$/g, '');
+}
