@@ -51,6 +51,7 @@ test('the checks that need the memory trackers are named as not exercised', () =
     'quota.order',
     'quota.overshoot',
     'quota.no-leak',
+    'quota.audit',
     'quota.no-needless-cancel',
     'quota.tmp-storage',
     'quota.server-limit',

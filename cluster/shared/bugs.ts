@@ -105,6 +105,11 @@ const OWN_BUGS = {
   'mem.writeOvershoots': "a transaction's write buffer grows past the quota without any action",
   'mem.spillsAgain': 'the spill action is triggered repeatedly for rows that are already spilled',
   'mem.tmpQuotaIgnored': 'spilled bytes are not checked against tmp-storage-quota',
+  'mem.sortReleasesEarly': 'a sort releases its memory before it has returned its rows',
+  'mem.trackerDetached': 'the tracker of a row container is not attached to that of its operator',
+  'mem.spillActionLost': 'a row container does not register its spill action',
+  'mem.spillRequestIgnored': 'a sort does not spill before it has read all its input',
+  'mem.killSignalKept': "the kill signal of a cancelled statement stays set for the session's next",
   'mem.globalKill.wrongVictim':
     'the server memory limit kills the session that was largest first, even if it has shrunk',
   'mem.globalKill.ineffective': 'the session that the server memory limit kills keeps growing',

@@ -85,6 +85,7 @@ describe('a simulation', () => {
       'quota.overshoot valid',
       'quota.clean-cancel valid',
       'quota.no-leak valid',
+      'quota.audit valid',
       'quota.no-needless-cancel valid',
       'quota.tmp-storage valid',
       'quota.server-limit valid',

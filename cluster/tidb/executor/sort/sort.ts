@@ -151,6 +151,7 @@ class FlaggedSort extends Operator {
         ctx.memory.audit?.accepted(tracker, this.runs.action, this.runs.action.needed);
         this.inMemory.add(page);
         yield* tracker.consume(listBytes(page, types) + ctx.tableBytes.rowPointer * page.length);
+        if (ctx.bugs.has('mem.spillRequestIgnored')) continue;
         if (this.runs.action.needed)
           yield* this.spill(sortedNumbers(ctx, this.inMemory.plain, keys));
       }
@@ -162,6 +163,7 @@ class FlaggedSort extends Operator {
     const { ctx, keys } = this.sorting;
     yield* recovering(this.read(), SORT_WORKER, ctx.memory, []);
     this.audit('at the end of its input');
+    if (ctx.bugs.has('mem.sortReleasesEarly')) this.sorting.tracker.close();
     let order = sortedNumbers(ctx, this.inMemory.plain, keys);
     while (!runs.action.needed && runs.files.length === 0) {
       if (order.length === 0) return;

@@ -125,6 +125,7 @@ export class StatementAudit {
    * to spill it may finish only the chunk that it was already waiting for.
    */
   accepted(tracker: Tracker, action: MemoryAction | undefined, isRequested: boolean): void {
+    if (this.isOver) return;
     const wrong = this.actions.registrationProblem(action);
     if (wrong !== undefined) {
       this.report({ rule: 'chain', text: `${this.nameOf(tracker)} ${wrong.observed}`, ...wrong });
