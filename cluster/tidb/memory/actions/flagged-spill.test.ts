@@ -2,6 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { memoryNode } from '../../../../testing/memory-node.ts';
 import { sleep, World } from '../../../sim/index.ts';
 import { SessionMemory } from '../session-memory.ts';
+import type { LimitKind } from './action.ts';
 import { FlaggedSpill } from './flagged-spill.ts';
 
 const QUOTA = 1000;
@@ -10,7 +11,7 @@ const QUOTA = 1000;
 const KEPT = 100;
 
 /** A statement with two operators that can spill; the one added last is triggered first. */
-function twoOperators() {
+function twoOperators(limit: LimitKind = 'soft') {
   const process = new World('1', { minUs: 1, tailUs: 0 }).start(1, 'tidb-0');
   const session = new SessionMemory(memoryNode({ process, profile: 'v8.5.0' }), 1, {
     quota: QUOTA,
@@ -35,7 +36,7 @@ function twoOperators() {
       minShareDivisor: 5,
       writable: () => bytes - KEPT,
     });
-    statement.addAction(spill, 'soft');
+    statement.addAction(spill, limit);
     return { held, spill };
   });
   return {
@@ -71,9 +72,9 @@ test('an operator that is spilling does not count as untried', () => {
 });
 
 test('every allocation that passes before a requested spill starts counts as deferred', () => {
-  const { process, session, first, second } = twoOperators();
+  const { process, session, first, second } = twoOperators('hard');
   const deferred = vi.spyOn(session.statement, 'onDeferred');
-  process.spawn(first.held.consume(150));
+  process.spawn(first.held.consume(350));
   process.spawn(second.held.consume(10));
   process.spawn(first.spill.write(sleep(process, 1)));
   process.world.scheduler.runUntil(5);

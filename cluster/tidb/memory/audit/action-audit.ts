@@ -43,7 +43,7 @@ export class ActionAudit {
     if (this.last instanceof (oomAction === 'cancel' ? PanicOnExceed : LogOnExceed)) return;
     this.fail('chain', {
       expected: `a new chain of the quota, with only the action "${oomAction}"`,
-      observed: `the chain of the quota began with ${nameOf(this.last)}, not with "${oomAction}"`,
+      observed: `a statement began with ${nameOf(this.last)} on its quota, not "${oomAction}"`,
     });
   }
 
@@ -116,10 +116,11 @@ export class ActionAudit {
 
   private checkTriggered(): void {
     if (this.untriggeredAt === undefined) return;
-    const state = this.session.killed ? 'after a kill signal' : `of ${this.statement.quota}`;
+    const { session, statement } = this;
+    const state = session.killed ? 'after a kill signal' : `under a quota of ${statement.quota}`;
     this.fail('trigger', {
       expected: 'an allocation at a limit runs the actions before the statement continues',
-      observed: `an allocation took it to ${this.untriggeredAt} bytes ${state}, and ran no action`,
+      observed: `a statement grew to ${this.untriggeredAt} bytes ${state}, and ran no action`,
     });
   }
 

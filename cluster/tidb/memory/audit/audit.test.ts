@@ -63,7 +63,7 @@ test.each<readonly [BugName, string, number, RegExp]>([
   ['mem.sortReleasesEarly', SORT, 0, /^held: Sort_\d+ .* returning rows, but had reported 0 bytes/],
   ['mem.trackerDetached', JOIN, 0, /^tree: .* was not attached below the statement's/],
   ['mem.spillActionLost', JOIN, 0, /^chain: HashJoin_\d+ held rows without a spill action/],
-  ['mem.cancelTooEarly', SORT, 0, /^chain: .* began with no action, not with "cancel"/],
+  ['mem.cancelTooEarly', SORT, 0, /^chain: .* began with no action on its quota, not "cancel"/],
   ['mem.writeOvershoots', "INSERT INTO t VALUES (-1, 0, '')", 100, /^trigger: .* ran no action/],
   ['mem.spillRequestIgnored', SORT, 20_000, /^spill: Sort_\d+ kept taking input/],
   ['mem.killSignalKept', SORT, 100, /^session: .* the kill signal was still set/],
