@@ -6,8 +6,9 @@
  *                                ▼
  *                            mismatch ──▶ reduce-script.ts ──▶ a short SQL script
  *
- * Every client has tables of its own, so the case tests SQL execution, atomicity and durability
- * under faults, but not isolation. The first mismatch ends the safety phase.
+ * Every such client has tables of its own, so that the model knows their contents. Beside them,
+ * as many clients compete for the unique keys of one shared table (`contention/`). The first
+ * mismatch ends the safety phase.
  */
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
@@ -18,6 +19,8 @@ import { proveProgress } from '../case-client.ts';
 import { Client, executeWithRetry } from '../client.ts';
 import { ArrivalSchedule, periodOf } from '../pacing.ts';
 import type { TransactionOptions } from '../transactions/workload.ts';
+import { Contender, sharedTableSql } from './contention/contender.ts';
+import { SharedRows } from './contention/shared-rows.ts';
 import { Choices } from './generate/choices.ts';
 import { ScriptReducer } from './reduce-script.ts';
 import { featuresOf, SESSION_SETTINGS, type Server } from './server.ts';
@@ -45,6 +48,8 @@ export class GeneratedSqlCase implements Case {
   readonly settings: readonly (readonly [string, string])[];
   private server: Server | undefined = undefined;
   private clients: readonly SqlClient[] = [];
+  private contenders: readonly Contender[] = [];
+  private hasConflict = false;
   private failure: Failure | undefined = undefined;
   private isFinishing = false;
 
@@ -58,9 +63,10 @@ export class GeneratedSqlCase implements Case {
   async setup(ctx: CaseContext): Promise<void> {
     const { txnMode, quotaProbe, concurrency } = this.options;
     const { dialect = 'tidb' } = ctx.source;
-    const client = this.client(ctx, concurrency);
+    const client = this.client(ctx, this.processes - 1);
     // Waits until the cluster serves requests.
-    for (const sql of [...SESSION_SETTINGS, 'DROP TABLE IF EXISTS reduced_t0']) {
+    const shared = concurrency > 1 ? sharedTableSql(new Choices(ctx.rng('shared-table'))) : [];
+    for (const sql of [...SESSION_SETTINGS, 'DROP TABLE IF EXISTS reduced_t0', ...shared]) {
       await executeWithRetry(client, sql);
     }
     const session = await client.open(ctx.nowUs() + BOUND_US);
@@ -73,12 +79,13 @@ export class GeneratedSqlCase implements Case {
     client.close();
     this.server = server;
     this.clients = Array.from({ length: concurrency }, (_, at) => this.sqlClient(ctx, server, at));
+    this.contenders = concurrency > 1 ? this.makeContenders(ctx, server) : [];
     // The first operation creates the tables, so that the first faults already meet writes.
     await Promise.all(this.clients.map((each) => each.attempt(ctx.nowUs() + BOUND_US)));
   }
 
   async run(ctx: CaseContext, untilUs: number): Promise<void> {
-    const loops = this.clients.map((client) => client.start(untilUs));
+    const loops = [...this.clients, ...this.contenders].map((client) => client.start(untilUs));
     await Promise.race([Promise.all(loops), ctx.sleepUs(untilUs - ctx.nowUs())]);
   }
 
@@ -90,11 +97,16 @@ export class GeneratedSqlCase implements Case {
       await proveProgress(client, BOUND_US);
       client.client.close();
     };
-    await Promise.all(this.clients.map(recover));
+    const readShared = async (contender: Contender): Promise<void> => {
+      contender.isReadOnly = true;
+      await proveProgress(contender, BOUND_US);
+      contender.client.close();
+    };
+    await Promise.all([...this.clients.map(recover), ...this.contenders.map(readShared)]);
     const { failure, server } = this;
     if (failure === undefined || server === undefined) return;
     ctx.log('reducing the first mismatch to a short SQL script');
-    const client = this.client(ctx, this.options.concurrency);
+    const client = this.client(ctx, this.processes - 1);
     const invokedAtUs = ctx.nowUs();
     const reducer = new ScriptReducer(client, server, failure, invokedAtUs + BOUND_US);
     await Promise.race([reducer.reduce(), ctx.sleepUs(BOUND_US)]);
@@ -107,25 +119,57 @@ export class GeneratedSqlCase implements Case {
   }
 
   private sqlClient(ctx: CaseContext, server: Server, number: number): SqlClient {
-    const { concurrency, transfersPerSecond: rate, maxTxnLength } = this.options;
-    const hasFailed = (): boolean => this.failure !== undefined && !this.isFinishing;
-    const untilFailure = { ...ctx, stopping: () => ctx.stopping() || hasFailed() };
-    const periodUs = rate && periodOf(concurrency, rate);
-    return new SqlClient(this.client(untilFailure, number), {
+    return new SqlClient(this.client(this.untilFailure(ctx), number), {
       number,
       server,
-      maxTxnLength,
+      maxTxnLength: this.options.maxTxnLength,
       choices: new Choices(ctx.rng(`${this.name}-client-${number}`)),
-      schedule: periodUs ? new ArrivalSchedule(ctx.nowUs(), periodUs) : undefined,
+      schedule: this.schedule(ctx),
       found: (failure) => {
         this.failure ??= failure;
       },
     });
   }
 
+  /** They have the same schedule, so that their transactions overlap even at a low rate. */
+  private makeContenders(ctx: CaseContext, server: Server): Contender[] {
+    const { concurrency } = this.options;
+    const rows = new SharedRows(ctx.nowUs, server.dialect === 'mysql' && ctx.source.nodeCount > 1);
+    const found = (): void => {
+      this.hasConflict = true;
+    };
+    return Array.from({ length: concurrency }, (_, number) => {
+      const client = this.client(this.untilFailure(ctx), concurrency + number);
+      const choices = new Choices(ctx.rng(`${this.name}-contender-${number}`));
+      return new Contender(client, {
+        number,
+        server,
+        choices,
+        rows,
+        schedule: this.schedule(ctx),
+        found,
+      });
+    });
+  }
+
+  private untilFailure(ctx: CaseContext): CaseContext {
+    const hasFailed = (): boolean => this.failure !== undefined || this.hasConflict;
+    return { ...ctx, stopping: () => ctx.stopping() || (hasFailed() && !this.isFinishing) };
+  }
+
+  private schedule(ctx: CaseContext): ArrivalSchedule | undefined {
+    const { concurrency, transfersPerSecond: rate } = this.options;
+    return rate ? new ArrivalSchedule(ctx.nowUs(), periodOf(concurrency, rate)) : undefined;
+  }
+
+  /** The clients, the contenders, and one for the setup and the script. */
+  private get processes(): number {
+    return 2 * this.options.concurrency + 1;
+  }
+
   private client(ctx: CaseContext, process: number): Client {
-    const { concurrency, thinkUs } = this.options;
-    const processes = concurrency + 1;
+    const { processes, options } = this;
+    const { thinkUs } = options;
     return new Client(ctx, { process, processes, node: process, spread: true, thinkUs });
   }
 }

@@ -2,14 +2,15 @@
 import { counted } from '../../checker/counted.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { failureText, throwIfInvalidStatement } from '../responses.ts';
+import { isCancellation } from '../ledger/session-quota.ts';
+import { failureText, numberOf, throwIfInvalidStatement } from '../responses.ts';
 import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';
 import { type Database, ERROR, Undecidable } from './model/tables.ts';
-import { isDdl, isDelete, type Write, writeSql } from './model/write.ts';
+import { isDdl, isDelete, writeSql } from './model/write.ts';
 import { firstDifference, scanTables } from './scan-tables.ts';
-import { isInternalError, isRejection, type Server } from './server.ts';
-import type { Control, ReadStep, Step } from './step.ts';
+import { beginSql, isInternalError, isRejection, type Server } from './server.ts';
+import type { Control, ReadStep, SplitStep, Step, WriteStep } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
 /** The model of the tables of one round, which no other client uses. */
@@ -17,6 +18,8 @@ export class Judge {
   committed: Database = new Map();
   /** The state if the latest commit has taken effect, as long as its outcome is not known. */
   inDoubt: Database | undefined = undefined;
+  /** Number of acknowledged commits. */
+  commits = 0;
   /** The state as the open transaction sees it. */
   private uncommitted: Database | undefined = undefined;
   private savepoint: Database | undefined = undefined;
@@ -40,7 +43,8 @@ export class Judge {
     }
     const database = this.uncommitted ?? this.committed;
     try {
-      if (step.kind === 'write') await this.write(step.write, database, transcript);
+      if (step.kind === 'write') await this.write(step, database, transcript);
+      else if (step.kind === 'split') await this.split(step, transcript);
       else if (step.kind === 'read') await this.read(step, database, transcript);
       else if (step.kind !== 'query') await this.control(step.kind, transcript);
       else await new QueryJudge(transcript, this.server, step, this.queries++).run(database);
@@ -60,8 +64,7 @@ export class Judge {
     const { uncommitted, savepoint, server } = this;
     if (control === 'begin') {
       if (uncommitted !== undefined) return;
-      const mode = server.isOptimistic ? ' OPTIMISTIC' : ' PESSIMISTIC';
-      await transcript.execute(`BEGIN${server.dialect === 'tidb' ? mode : ''}`);
+      await transcript.execute(beginSql(server));
       this.uncommitted = this.committed;
     } else if (uncommitted === undefined) return;
     else if (control === 'savepoint') {
@@ -80,12 +83,24 @@ export class Judge {
     }
   }
 
-  private async write(write: Write, database: Database, transcript: Transcript): Promise<void> {
+  /** A split changes no result, so a server may also reject it. */
+  private async split({ table, sql }: SplitStep, transcript: Transcript): Promise<void> {
+    if (this.uncommitted === undefined && this.committed.has(table))
+      await responseTo(sql, transcript);
+  }
+
+  private async write(step: WriteStep, database: Database, transcript: Transcript): Promise<void> {
+    const { write, quota } = step;
     const effect = applyWrite(write, database);
     const sql = writeSql(write);
     if (this.uncommitted === undefined) return this.commit(sql, effect, transcript);
     if (isDdl(write)) return;
-    const response = await responseTo(sql, transcript);
+    const isLimited = quota !== undefined && this.server.limitsMemory;
+    const response = await (isLimited
+      ? underQuota(quota, sql, transcript)
+      : responseTo(sql, transcript));
+    // The transaction goes on without any effect of the statement, as later reads will check.
+    if (response === undefined) return transcript.count('cancelledWrites');
     const mayDefer = this.server.isOptimistic && effect.error === ERROR.duplicate;
     this.isDoomed = mayDefer && !(response instanceof SqlError);
     if (!this.isDoomed) compareResponse(effect, response, transcript);
@@ -97,6 +112,7 @@ export class Judge {
     compareResponse(effect, await responseTo(sql, transcript), transcript);
     this.inDoubt = undefined;
     this.committed = effect.database;
+    if (effect.error === undefined) this.commits++;
     this.endTransaction();
   }
 
@@ -129,6 +145,17 @@ async function responseTo(sql: string, transcript: Transcript): Promise<QueryRes
     if (isRejection(error) || isInternalError(error)) return error;
     throw error;
   }
+}
+
+/** Like `responseTo`; undefined if the quota has cancelled the statement. */
+async function underQuota(quota: number, sql: string, transcript: Transcript) {
+  const [[usual] = []] = (await transcript.executeAside('SELECT @@tidb_mem_quota_query')).rows;
+  await transcript.execute(`SET tidb_mem_quota_query = ${quota}`);
+  const response = await responseTo(sql, transcript).catch((error: unknown) =>
+    isCancellation(error) ? undefined : Promise.reject(error),
+  );
+  await transcript.execute(`SET tidb_mem_quota_query = ${numberOf(usual)}`);
+  return response;
 }
 
 function compareResponse(

@@ -64,7 +64,7 @@ export class ScriptReducer {
     const step = this.steps[at];
     const { steps } = this;
     const replaced = (next: Step): Step[] => steps.map((old, n) => (n === at ? next : old));
-    const rewritten = (write: Write): Step[] => replaced({ kind: 'write', write });
+    const rewritten = (write: Write): Step[] => replaced({ ...step, kind: 'write', write });
     if (step?.kind === 'read') {
       await this.fewest(step.tables, (tables) => replaced({ ...step, tables }));
     } else if (step?.kind === 'query') {

@@ -25,6 +25,11 @@ export const SESSION_SETTINGS = [
   'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ',
 ];
 
+export function beginSql({ dialect, isOptimistic }: Server): string {
+  if (dialect !== 'tidb') return 'BEGIN';
+  return isOptimistic ? 'BEGIN OPTIMISTIC' : 'BEGIN PESSIMISTIC';
+}
+
 export async function featuresOf(session: Session, dialect: Dialect): Promise<Features> {
   const { rows } = await session.execute("SELECT 'a' = 'A ' COLLATE utf8mb4_general_ci");
   await session.execute('BEGIN');

@@ -1,4 +1,4 @@
-import type { Mismatch, SqlValue } from '../../checker/generated-sql/records.ts';
+import type { Mismatch } from '../../checker/generated-sql/records.ts';
 import { classifyFailure } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Client } from '../client.ts';
@@ -7,15 +7,12 @@ import { COMMITTED, giveUp, type TransactionEnd } from '../responses.ts';
 import type { Choices } from './generate/choices.ts';
 import { OperationGenerator } from './generate/operations.ts';
 import { Judge } from './judge.ts';
-import { haveSameRows } from './model/tables.ts';
 import { SESSION_SETTINGS, type Server } from './server.ts';
 import type { Operation, Step } from './step.ts';
 import { MismatchFound, Transcript } from './transcript.ts';
 
 /** Operations on one set of tables. This bounds the script that has to be reduced. */
 const ROUND_LENGTH = 80;
-/** Longer statements are shortened in the history. */
-const SQL_RECORDED = 2000;
 
 /** A mismatch, and the steps that led to it. */
 export interface Failure {
@@ -77,8 +74,8 @@ export class SqlClient extends PacedClient {
     const operation = nextOperation(round);
     const transcript = new Transcript(session, round.prefix);
     let mismatch: Mismatch | undefined;
-    const begun = this.begun(operation.f, () => recordOf(transcript, mismatch));
-    const before = round.judge.committed;
+    const begun = this.begun(operation.f, () => transcript.record(mismatch));
+    const { commits } = round.judge;
     const done: Step[] = [];
     let end = COMMITTED;
     try {
@@ -96,11 +93,8 @@ export class SqlClient extends PacedClient {
         end = { ...COMMITTED, sessionUsable: false };
       } else end = await this.failed(round, operation, session, error);
     }
-    // An operation also succeeds if it rolls back, or if it leaves nothing to commit.
-    const isClaim = end.outcome !== 'ok' || !haveSameRows(before, round.judge.committed);
-    if (!isClaim || operation.f === 'create' || operation.f === 'alter') {
-      this.client.takeTransaction();
-    }
+    // An operation that rolls back, or whose COMMIT fails as the model predicts, also succeeds.
+    if (end.outcome === 'ok' && round.judge.commits === commits) this.client.takeTransaction();
     return this.complete(begun, end);
   }
 
@@ -172,14 +166,9 @@ function nextOperation(round: Round): Operation {
 }
 
 function tablesWrittenBy(steps: readonly Step[]): string[] {
-  return [
-    ...new Set(steps.flatMap((step) => (step.kind === 'write' ? step.write.table.name : []))),
-  ];
-}
-
-function recordOf(transcript: Transcript, mismatch: Mismatch | undefined): SqlValue {
-  const statements = transcript.statements.map((sql) =>
-    transcript.named(sql.length > SQL_RECORDED ? `${sql.slice(0, SQL_RECORDED)}…` : sql),
-  );
-  return { statements, counts: transcript.counts, ...(mismatch && { mismatch }) };
+  const tablesOf = (step: Step): string[] => {
+    if (step.kind === 'split') return [step.table];
+    return step.kind === 'write' ? [step.write.table.name] : [];
+  };
+  return [...new Set(steps.flatMap(tablesOf))];
 }

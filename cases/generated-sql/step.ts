@@ -35,13 +35,23 @@ export interface ReadStep {
   readonly turn: number;
 }
 
+export interface WriteStep {
+  readonly kind: 'write';
+  readonly write: Write;
+  /** In a transaction on TiDB, a memory quota in bytes, which may cancel the write at any point. */
+  readonly quota?: number;
+}
+
+/** Splits a region of a table or of one of its indexes, on TiDB. */
+export interface SplitStep {
+  readonly kind: 'split';
+  readonly table: string;
+  readonly sql: string;
+}
+
 export type Control = 'begin' | 'commit' | 'rollback' | 'savepoint' | 'rollback-to';
 
-export type Step =
-  | QueryStep
-  | { readonly kind: 'write'; readonly write: Write }
-  | ReadStep
-  | { readonly kind: Control };
+export type Step = QueryStep | WriteStep | SplitStep | ReadStep | { readonly kind: Control };
 
 /** One operation of the history. It commits at most once, unless it creates the tables. */
 export interface Operation {

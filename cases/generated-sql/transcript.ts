@@ -1,6 +1,9 @@
-import type { Counter, Mismatch } from '../../checker/generated-sql/records.ts';
+import type { Counter, Mismatch, SqlValue } from '../../checker/generated-sql/records.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { NAME_PREFIX } from './model/tables.ts';
+
+/** Longer statements are shortened in the history. */
+const SQL_RECORDED = 2000;
 
 /** The server's response contradicts the model, or an equivalent query. */
 export class MismatchFound extends Error {
@@ -37,6 +40,14 @@ export class Transcript {
 
   count(counter: Counter): void {
     this.counts[counter] = (this.counts[counter] ?? 0) + 1;
+  }
+
+  /** The value of the operation in the history. */
+  record(mismatch: Mismatch | undefined): SqlValue {
+    const statements = this.statements.map((sql) =>
+      this.named(sql.length > SQL_RECORDED ? `${sql.slice(0, SQL_RECORDED)}…` : sql),
+    );
+    return { statements, counts: this.counts, ...(mismatch && { mismatch }) };
   }
 
   /** A mismatch in the response to the latest statement. */

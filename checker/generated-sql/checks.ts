@@ -39,7 +39,10 @@ const WORDING: Readonly<Record<SqlCheck, Wording>> = {
     unit: 'write',
     violation: "a write's outcome differs from the reference model",
     compared: '',
-    notes: [['violations', 'violated a constraint']],
+    notes: [
+      ['violations', 'violated a constraint'],
+      ['cancelledWrites', 'more were cancelled by a quota'],
+    ],
   },
   contents: {
     rule: 'a table and its indexes hold the effects of all committed writes, and of no others',
@@ -78,6 +81,13 @@ const WORDING: Readonly<Record<SqlCheck, Wording>> = {
       ['spilled', 'spilled to disk'],
       ['cancelled', 'more were cancelled'],
     ],
+  },
+  conflicts: {
+    rule: 'concurrent writes keep unique keys unique, lose no inserted row, and delete a row once',
+    unit: 'read',
+    violation: 'concurrent writes left the shared table in an impossible state',
+    compared: '',
+    notes: [],
   },
 };
 

@@ -2,13 +2,22 @@
 import type { DifferingRows } from '../../cluster/shared/evidence.ts';
 
 /** The last part of the name of each check. */
-export type SqlCheck = 'writes' | 'contents' | 'results' | 'plans' | 'partitions' | 'quota';
+export type SqlCheck =
+  | 'writes'
+  | 'contents'
+  | 'results'
+  | 'plans'
+  | 'partitions'
+  | 'quota'
+  | 'conflicts';
 
 /** The comparisons of each check, and the events that its note reports. */
 export type Counter =
   | SqlCheck
   /** Writes that violated a constraint, as the model predicted. */
   | 'violations'
+  /** Writes that a memory quota cancelled. */
+  | 'cancelledWrites'
   /** Reads after a commit with an unknown outcome. */
   | 'doubts'
   /** Queries with SQL that the server lacks. */

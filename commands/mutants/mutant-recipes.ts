@@ -72,7 +72,7 @@ export const NEVER_ALONE: Readonly<Record<string, string>> = {
   'truth.order': '`cluster/invariants/commit-order.test.ts` gives it commits that are out of order',
   ...sameReason(
     'generated-sql',
-    ['contents', 'results', 'plans', 'partitions', 'quota'],
+    ['contents', 'results', 'plans', 'partitions', 'quota', 'conflicts'],
     '`cases/generated-sql/generated-sql.test.ts` seeds a defect for it',
   ),
   ...sameReason(

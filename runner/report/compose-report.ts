@@ -69,7 +69,8 @@ const LOGS_NOT_SCANNED =
 const OTHER_RESULTS =
   'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
   'and compared.';
-const OWN_TABLES = 'Isolation: every client has tables of its own.';
+const OWN_TABLES =
+  'Isolation: clients share only one table, on which they compete for unique keys.';
 const LIBRARY_VALUES =
   'Functions: most date, string, mathematical and JSON functions are compared only between ' +
   'equivalent queries, so a function that is always wrong is not detected.';

@@ -1,4 +1,5 @@
 import type { CaseRandom } from '../../case-definition.ts';
+import { smallQuota } from '../../transactions/small-quotas.ts';
 
 /** Random choices from one stream. */
 export class Choices {
@@ -11,6 +12,11 @@ export class Choices {
 
   oneIn(n: number): boolean {
     return this.random.nextInt(n) === 0;
+  }
+
+  /** A memory quota in bytes that a write of a few rows may exceed. */
+  quota(): number {
+    return smallQuota(this.random);
   }
 
   pick<const T>(from: readonly T[]): T {

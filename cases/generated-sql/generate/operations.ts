@@ -2,12 +2,13 @@
 import { picksAmongEquals } from '../model/select.ts';
 import { type Contents, contentsOf, type Database, type Table } from '../model/tables.ts';
 import type { Features } from '../server.ts';
-import type { Operation, Step } from '../step.ts';
+import type { Operation, Step, WriteStep } from '../step.ts';
 import type { Choices } from './choices.ts';
 import { libraryQuery } from './library.ts';
 import { largeQuery, randomQuery } from './queries.ts';
 import { NARROW, randomIndex, randomTables } from './schema.ts';
 import { Statement } from './scope.ts';
+import { randomSplit } from './splits.ts';
 import { randomVariants } from './variants.ts';
 import { initialRows, randomWrite, transientRow } from './writes.ts';
 
@@ -38,6 +39,7 @@ export class OperationGenerator {
       return [
         { kind: 'write', write: { kind: 'create', table } },
         { kind: 'write', write: initialRows(choices, table, count, spread) },
+        ...(this.isForTidb && choices.oneIn(2) ? [randomSplit(choices, table, spread)] : []),
       ];
     });
     return { f: 'create', steps };
@@ -57,6 +59,7 @@ export class OperationGenerator {
   private transaction(database: Database): Step[] {
     const { choices, features } = this;
     const write = (): Step[] => [this.write(database)];
+    const limited = (): Step[] => [{ ...this.write(database), quota: choices.quota() }];
     const undone = (): Step[] => [
       { kind: 'savepoint' },
       ...choices.list(1, 2, write).flat(),
@@ -70,7 +73,8 @@ export class OperationGenerator {
     const steps = choices.list(1, this.maxTxnLength, (at) =>
       choices.weighted([
         [5, write],
-        [1, transient],
+        [2, transient],
+        [this.isForTidb ? 2 : 0, limited],
         [at === 0 ? 0 : 4, () => [this.query(database, true)]],
         [features.savepoints ? 1 : 0, undone],
       ]),
@@ -79,7 +83,7 @@ export class OperationGenerator {
     return [{ kind: 'begin' }, ...steps.flat(), { kind: end }];
   }
 
-  private write(database: Database): Step {
+  private write(database: Database): WriteStep {
     const target = this.anyTable(database);
     const others = tablesOf(database).filter((table) => table !== target.table);
     return { kind: 'write', write: randomWrite(this.choices, target, others, this.spread) };
@@ -88,6 +92,8 @@ export class OperationGenerator {
   private alteration(database: Database): Step {
     const { table } = this.anyTable(database);
     const { length } = table.indexes;
+    if (this.isForTidb && this.choices.oneIn(3))
+      return randomSplit(this.choices, table, this.spread);
     if (length >= MAX_INDEXES || this.choices.oneIn(2)) {
       return { kind: 'write', write: { kind: 'analyze', table } };
     }
@@ -120,8 +126,11 @@ export class OperationGenerator {
   }
 
   private statement(database: Database): Statement {
-    const isForTidb = this.features.dialect === 'tidb';
-    return new Statement(this.choices, tablesOf(database), this.spread, isForTidb);
+    return new Statement(this.choices, tablesOf(database), this.spread, this.isForTidb);
+  }
+
+  private get isForTidb(): boolean {
+    return this.features.dialect === 'tidb';
   }
 
   private anyTable(database: Database): Contents {

@@ -1,5 +1,5 @@
 /** Tables of the reference model: their definitions, and their rows as plain arrays. */
-import { type Kind, literalOf, type Row, rounded, type Value, valueText } from './values.ts';
+import { type Kind, literalOf, type Row, rounded, type Value } from './values.ts';
 
 /** Starts every table name. Each round replaces it, so that rounds do not share tables. */
 export const NAME_PREFIX = 'wavetank_';
@@ -53,16 +53,6 @@ export function contentsOf(database: Database, name: string): Contents {
   const contents = database.get(name);
   if (contents === undefined) throw new Undecidable(`there is no table ${name}`);
   return contents;
-}
-
-export function haveSameRows(a: Database, b: Database): boolean {
-  const textsOf = (rows: readonly Row[]): string[] => rows.map((row) => row.map(valueText).join());
-  return [...b].every(([name, { rows }]) => {
-    const others = a.get(name)?.rows ?? [];
-    if (others === rows) return true;
-    const known = new Set(textsOf(others));
-    return others.length === rows.length && textsOf(rows).every((text) => known.has(text));
-  });
 }
 
 export const ERROR = { duplicate: 1062, null: 1048, range: 1264, tooLong: 1406 } as const;

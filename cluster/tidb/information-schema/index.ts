@@ -99,7 +99,8 @@ export function systemTable(
   const later = PROFILE_NAMES.slice(PROFILE_NAMES.indexOf(node.parts.profile.name) + 1);
   const missing = later.flatMap((version) => table.since?.[version] ?? []);
   const isThere = table.columns.map((column) => !missing.includes(column.name));
-  const kept = <T>(cells: readonly T[]): T[] => cells.filter((_, at) => isThere[at]);
+  const kept = <T>(cells: readonly T[]): readonly T[] =>
+    missing.length === 0 ? cells : cells.filter((_, at) => isThere[at]);
   const rows = () => [...systemTableRows(node, table.name), ...table.rows(node)].map(kept);
   return { name: table.name, columns: kept(table.columns), rows };
 }

@@ -1,11 +1,12 @@
 import { cached } from '../../shared/cached.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
+import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import type { Statement } from '../sql/index.ts';
 import { namedTables } from '../statement/expensive-query.ts';
-import { normalizedSql, sqlDigest } from '../statement/sql-digest.ts';
-import type { Measure, SummaryWindow } from '../statement/statement-history.ts';
+import { digestOf, normalizedSql } from '../statement/sql-digest.ts';
+import type { Measure, StatementSummary, SummaryWindow } from '../statement/statement-history.ts';
 import { dateOf, defined, namedRow, type SchemaTable } from './definition.ts';
 
 const BIG = 'bigint(20) unsigned not null';
@@ -88,51 +89,66 @@ export const STATEMENTS_SUMMARY_HISTORY: SchemaTable = {
   rows: (node) => node.history.windows.flatMap((window) => rowsOf(window, node)),
 };
 
-/** Without this, every read of the table would tokenize all statements again. */
-const DIGESTS = new WeakMap<object, readonly [digest: string, text: string]>();
+/** Without these, every read of the table would tokenize and walk all statements again. */
+const DIGESTS = new WeakMap<
+  StatementSummary,
+  readonly [digest: string, text: string, tables: string]
+>();
+const ROWS = new WeakMap<StatementSummary, { readonly count: number; readonly row: Value[] }>();
 
-function rowsOf({ fromUs, untilUs, summaries }: SummaryWindow, { parts }: TidbNode): Value[][] {
-  const { name: profile } = parts.profile;
-  return [...summaries.values()].map((summary) => {
-    const { sample, statement, count, latencyUs, memory, disk, resultRows } = summary;
-    const average = ({ sum }: Measure): number => Math.floor(sum / count);
-    const tables = namedTables(statement).map(({ schema, name }) => {
-      return `${schema ?? sample.database}.${name}`.toLowerCase();
-    });
-    const [digest, text] = cached(DIGESTS, summary, () => [
-      sqlDigest(sample.sql, profile),
-      normalizedSql(sample.sql, profile),
-    ]);
-    return namedRow(COLUMNS, {
-      SUMMARY_BEGIN_TIME: VIRTUAL_EPOCH_US + fromUs,
-      SUMMARY_END_TIME: VIRTUAL_EPOCH_US + untilUs,
-      STMT_TYPE: labelOf(statement),
-      SCHEMA_NAME: sample.database,
-      DIGEST: digest,
-      DIGEST_TEXT: text,
-      TABLE_NAMES: [...new Set(tables)].join(),
-      SAMPLE_USER: sample.peer.user,
-      QUERY_SAMPLE_TEXT: sample.sql,
-      FIRST_SEEN: dateOf(sample.endedUs),
-      LAST_SEEN: dateOf(summary.lastUs),
-      RESOURCE_GROUP: 'default',
-      EXEC_COUNT: count,
-      SUM_ERRORS: summary.errors,
-      SUM_WARNINGS: summary.warnings,
-      SUM_LATENCY: latencyUs.sum * NS_PER_US,
-      MAX_LATENCY: latencyUs.max * NS_PER_US,
-      MIN_LATENCY: latencyUs.min * NS_PER_US,
-      AVG_LATENCY: average(latencyUs) * NS_PER_US,
-      SUM_COP_TASK_NUM: summary.copTasks,
-      AVG_MEM: average(memory),
-      MAX_MEM: memory.max,
-      AVG_DISK: average(disk),
-      MAX_DISK: disk.max,
-      AVG_AFFECTED_ROWS: summary.affectedRows / count,
-      MAX_RESULT_ROWS: resultRows.max,
-      MIN_RESULT_ROWS: resultRows.min,
-      AVG_RESULT_ROWS: average(resultRows),
-    });
+function rowsOf(window: SummaryWindow, { parts }: TidbNode): Value[][] {
+  return [...window.summaries.values()].map((summary) => {
+    const known = ROWS.get(summary);
+    if (known?.count === summary.count) return known.row;
+    const row = rowOf(summary, window, parts.profile.name);
+    ROWS.set(summary, { count: summary.count, row });
+    return row;
+  });
+}
+
+function rowOf(
+  summary: StatementSummary,
+  { fromUs, untilUs }: SummaryWindow,
+  profile: ProfileName,
+): Value[] {
+  const { sample, statement, count, latencyUs, memory, disk, resultRows } = summary;
+  const average = ({ sum }: Measure): number => Math.floor(sum / count);
+  const [digest, text, tables] = cached(DIGESTS, summary, () => {
+    const normalized = normalizedSql(sample.sql, profile);
+    const names = namedTables(statement).map(({ schema, name }) =>
+      `${schema ?? sample.database}.${name}`.toLowerCase(),
+    );
+    return [digestOf(normalized), normalized, [...new Set(names)].join()];
+  });
+  return namedRow(COLUMNS, {
+    SUMMARY_BEGIN_TIME: VIRTUAL_EPOCH_US + fromUs,
+    SUMMARY_END_TIME: VIRTUAL_EPOCH_US + untilUs,
+    STMT_TYPE: labelOf(statement),
+    SCHEMA_NAME: sample.database,
+    DIGEST: digest,
+    DIGEST_TEXT: text,
+    TABLE_NAMES: tables,
+    SAMPLE_USER: sample.peer.user,
+    QUERY_SAMPLE_TEXT: sample.sql,
+    FIRST_SEEN: dateOf(sample.endedUs),
+    LAST_SEEN: dateOf(summary.lastUs),
+    RESOURCE_GROUP: 'default',
+    EXEC_COUNT: count,
+    SUM_ERRORS: summary.errors,
+    SUM_WARNINGS: summary.warnings,
+    SUM_LATENCY: latencyUs.sum * NS_PER_US,
+    MAX_LATENCY: latencyUs.max * NS_PER_US,
+    MIN_LATENCY: latencyUs.min * NS_PER_US,
+    AVG_LATENCY: average(latencyUs) * NS_PER_US,
+    SUM_COP_TASK_NUM: summary.copTasks,
+    AVG_MEM: average(memory),
+    MAX_MEM: memory.max,
+    AVG_DISK: average(disk),
+    MAX_DISK: disk.max,
+    AVG_AFFECTED_ROWS: summary.affectedRows / count,
+    MAX_RESULT_ROWS: resultRows.max,
+    MIN_RESULT_ROWS: resultRows.min,
+    AVG_RESULT_ROWS: average(resultRows),
   });
 }
 
