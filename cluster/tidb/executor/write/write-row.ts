@@ -54,8 +54,9 @@ export function* lockWritten(
 ): Wait<void> {
   const { txn, forUpdateTs } = ctx;
   if (!txn.pessimistic) return;
-  const now =
-    txn.checksInPlace || checked ? keys : keys.filter((key) => !isPresumedAbsent(txn, key));
+  // The commit does not check a key that the transaction has locked, so that cannot be deferred.
+  const isDue = (key: Key): boolean => !isPresumedAbsent(txn, key) || txn.holds(key);
+  const now = txn.checksInPlace || checked ? keys : keys.filter(isDue);
   const held = checked ? [] : now.filter((key) => txn.holds(key) && isPresumedAbsent(txn, key));
   if (held.length > 0) {
     const found = yield* txn.batchGet(held, forUpdateTs);
