@@ -2,16 +2,27 @@ import {
   FAULT_POINT_NAMES,
   FAULT_POINTS,
   type FaultPoint,
+  type FaultPointName,
 } from '../cluster/shared/fault-points.ts';
-import type { FaultOfRound, Nemesis, Occasion, RandomSource } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { between, faultBetween, MS_US, SECOND_US } from './round.ts';
 import { oneOf } from './targets.ts';
 
 /** A longer run gets a new selection of points this often. */
 const ROUND_US = 300 * SECOND_US;
-/** The share of a component's disruptive points that are on, in twelfths. */
-const DENSITIES = [0, 0, 3, 5];
-const MILD_DENSITY = 4;
+/**
+ * Points that turn the effect of another into a rare path: a delayed prewrite is rolled back only
+ * if its TTL is short, and a lost response stays undetermined only without a retry.
+ */
+const AMPLIFIERS: readonly FaultPointName[] = [
+  'txn.tiny-batch',
+  'txn.short-ttl',
+  'txn.no-retry',
+  'raft.early-compaction',
+  'raft.slow-apply',
+];
+/** A point with this rate is seldom passed, so it is on more often. */
+const SELDOM_PERCENT = 50;
 /** From the duration of a few requests to more than any lease or TTL. */
 const DELAYS_US = [10, 100, 100, 1000, 5000, 25_000].map((ms) => ms * MS_US);
 /** A delay of this length blocks its client, so it gets a low rate. */
@@ -20,7 +31,8 @@ const BLOCKING_US = SECOND_US;
 /**
  * Swarm testing of the fault points: a few components get a share of their points at a high rate,
  * and the others none. Mild points stay on for the whole round. The others share one interval, so
- * that they coincide, and so that liveness invariants apply outside of it.
+ * that they coincide, and so that liveness invariants apply outside of it. The transaction client
+ * is disrupted most often, because it has the most paths that no other nemesis aims at.
  */
 export const FAULT_POINT_NEMESIS: Nemesis = {
   name: 'fault_points',
@@ -28,12 +40,11 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
   summary:
     'turn on a random subset of the fault points in the code for up to 5 min, beside all other nemeses',
   isBackground: true,
-  generate(occasion) {
-    const { random, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
+  generate({ random, startUs, endUs = Number.POSITIVE_INFINITY }) {
     const untilUs = Math.min(endUs, startUs + ROUND_US);
-    const lengthUs = Math.ceil(((untilUs - startUs) * between(random, 2, 9)) / 8);
+    const lengthUs = Math.ceil(((untilUs - startUs) * between(random, 4, 9)) / 8);
     const fromUs = startUs + random.nextInt(untilUs - startUs - lengthUs + 1);
-    const faults = selectPoints(occasion).map((target): FaultOfRound => {
+    const faults = selectPoints(random).map((target): FaultOfRound => {
       const point = FAULT_POINTS[target];
       const spec = { fault: 'point', target, parameters: parametersOf(point, random, lengthUs) };
       if (point.isMild) return faultBetween(spec, startUs, untilUs);
@@ -44,15 +55,20 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
 };
 
 /** At least one point. */
-function selectPoints({ random }: Occasion): typeof FAULT_POINT_NAMES {
-  const componentOf = (name: string): string => name.slice(0, name.indexOf('.'));
+function selectPoints(random: RandomSource): readonly FaultPointName[] {
   const components = [...new Set(FAULT_POINT_NAMES.map(componentOf))];
-  const densities = new Map(components.map((name) => [name, oneOf(random, DENSITIES)]));
+  const disrupted = components.filter((name) => random.nextInt(6) < (name === 'txn' ? 4 : 2));
   const selected = FAULT_POINT_NAMES.filter((name) => {
-    const density = FAULT_POINTS[name].isMild ? MILD_DENSITY : densities.get(componentOf(name));
-    return random.nextInt(12) < (density ?? 0);
+    const { isMild, percent } = FAULT_POINTS[name];
+    if (!isMild && !disrupted.includes(componentOf(name))) return false;
+    const isFavoured = AMPLIFIERS.includes(name) || (!isMild && percent >= SELDOM_PERCENT);
+    return random.nextInt(10) < (isFavoured ? 6 : 3);
   });
   return selected.length > 0 ? selected : [oneOf(random, FAULT_POINT_NAMES)];
+}
+
+function componentOf(name: FaultPointName): string {
+  return name.slice(0, name.indexOf('.'));
 }
 
 function parametersOf(point: FaultPoint, random: RandomSource, lengthUs: number) {

@@ -147,6 +147,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
         this.rows.applied(command.modifies);
         this.commands.applied(command.modifies);
         this.transactions.applied(command.modifies, this.garbage.safePoint);
+        // On the first peer to apply it: a follower may serve it before a slow leader has.
+        this.reads.committed(state.reads, command.modifies);
         state.reads.changed(index, command.modifies);
       } else if (command?.kind === 'gc' && command.safePoint > state.lockedTs) {
         const gc = `region ${region.id} ran GC at safe point ${command.safePoint}`;
@@ -157,9 +159,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
         });
       } else if (command?.kind === 'gc') this.garbage.collected(command.safePoint);
     }
-    // A later leader may apply again an entry that an earlier one applied and others have read.
-    if (!leads || !state.log.led(index, this.nowUs())) return;
-    if (command?.kind === 'write') this.reads.committed(state.reads, command.modifies);
+    if (leads) state.log.led(index, this.nowUs());
   }
 
   read(region: RegionInfo, store: number, applied: number, requestedUs: number): void {

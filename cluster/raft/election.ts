@@ -21,6 +21,7 @@ import {
   begin,
   commitTo,
   drawElectionTimeout,
+  progressOf,
   type RaftNode,
   reset,
   send,
@@ -42,6 +43,18 @@ export function campaign<P>(node: RaftNode<P>, isTransfer: boolean): void {
 export function reelect<P>(node: RaftNode<P>): void {
   if (node.role !== 'leader' || node.transferee !== 0 || !isPromotable(node)) return;
   holdElection(node, true);
+}
+
+/**
+ * A leader steps down, and lets a follower campaign at once without the entries that have not been
+ * sent yet. It does nothing while entries are in flight, because that follower could then lose.
+ */
+export function abdicate<P>(node: RaftNode<P>, to: number): void {
+  const match = progressOf(node, to)?.match;
+  if (node.role !== 'leader' || node.transferee !== 0 || match === undefined) return;
+  if (node.peers.some(({ id, next }) => id !== node.id && next > match + 1)) return;
+  send(node, begin(node, 'timeout-now', to));
+  becomeFollower(node, node.term, 0);
 }
 
 function isPromotable<P>(node: RaftNode<P>): boolean {

@@ -1,6 +1,6 @@
 import { applyConfChange, leaveJointIfDue, proposeConfChange } from './conf-change.ts';
 import type { RaftConfig, Restored } from './config.ts';
-import { campaign, countOwnVote, reelect } from './election.ts';
+import { abdicate, campaign, countOwnVote, reelect } from './election.ts';
 import { type Entry, newEntry } from './entry.ts';
 import { hibernate, wakeGroup } from './hibernation.ts';
 import type { RaftLog } from './log.ts';
@@ -112,6 +112,12 @@ export class Raft<P> {
   reelect(): void {
     this.wake(0);
     reelect(this.node);
+  }
+
+  /** A leader steps down in favour of a voter, at once. The driver must end its lease. */
+  abdicate(to: number): void {
+    this.wake(0);
+    abdicate(this.node, to);
   }
 
   /**

@@ -6,7 +6,7 @@
  * A name begins with its component. Those of three parts act on one type of message, where it
  * arrives (`disturbed-handler.ts`).
  */
-import type { ActivePoint, World } from '../sim/index.ts';
+import type { ActivePoint, Process, Wait, World } from '../sim/index.ts';
 import { SECOND_US } from './time-units.ts';
 
 export interface FaultPoint {
@@ -95,6 +95,7 @@ export const FAULT_POINTS = {
   'tikv.lose-lock': disruptive(20, 'a pessimistic lock is granted, but not stored'),
   'tikv.split': disruptive(3, 'a region is split while a write is in flight'),
   'tikv.split-merge-target': disruptive(60, 'the target of a prepared merge is split'),
+  'tikv.slow-max-ts-sync': delayed(60, 'the max_ts of a new leader', SHORT_US),
   'tikv.read.delay': delayed(10, 'a read', SHORT_US),
   'tikv.read.delay-response': delayed(10, 'the response to a read', SHORT_US),
   'tikv.read-index.delay-response': delayed(50, 'the read index for a follower read', SHORT_US),
@@ -103,9 +104,10 @@ export const FAULT_POINTS = {
 
   'raft.tiny-append': mild(100, 'an append carries a single entry'),
   'raft.early-hibernation': mild(100, 'a region hibernates although it was just used'),
-  'raft.early-compaction': disruptive(10, 'the log is truncated, so lagging peers need a snapshot'),
+  'raft.early-compaction': mild(50, 'the log is truncated, so lagging peers need a snapshot'),
   'raft.slow-apply': disruptive(10, 'a peer applies its committed entries late', SHORT_US),
   'raft.re-election': disruptive(3, 'a leader starts a new term while a write is in flight'),
+  'raft.abdication': disruptive(4, 'a follower takes over before it gets the latest write'),
   'raft.leader-transfer': disruptive(2, 'a leader transfer starts while a write is in flight'),
   'raft.snapshot-failure': disruptive(50, 'a snapshot cannot be generated'),
   'raft.append.delay': delayed(10, 'an append'),
@@ -152,6 +154,15 @@ export function isFaultPoint(name: string): name is FaultPointName {
 /** Passes a point. If it fires, the result provides its random choices and delays. */
 export function fire({ points }: World, name: FaultPointName): ActivePoint | undefined {
   return points.isAnyOn ? points.pass(name) : undefined;
+}
+
+/** Passes a point, and waits for its delay if it fires. */
+export function* stall(process: Process, name: FaultPointName): Wait<void> {
+  const point = fire(process.world, name);
+  if (point === undefined) return;
+  const task = process.world.currentTask();
+  point.postpone(process, () => task.resume(undefined));
+  yield;
 }
 
 /** Passes a point, and returns whether it fires. */

@@ -1,5 +1,6 @@
 /** The fault points of a store that need more than a line; see `shared/fault-points.ts`. */
 import { fire, fires } from '../shared/fault-points.ts';
+import type { ActivePoint } from '../sim/index.ts';
 import type { Peer } from './peer.ts';
 import { IGNORE_OUTCOME } from './proposer.ts';
 import type { RaftStore } from './raft-store.ts';
@@ -7,6 +8,8 @@ import type { KvRequest, RegionError } from './request.ts';
 
 /** A store with this many peers gets no more splits, because every region costs CPU time. */
 const MAX_PEERS = 16;
+/** Entries that an early compaction removes at least. */
+const MIN_COMPACTED = 8;
 
 /** A region error without a cause, if its point fires. The request must not be executed. */
 export function spuriousError(store: RaftStore, request: KvRequest): RegionError | undefined {
@@ -43,28 +46,31 @@ export function raceWithWrite(peer: Peer): void {
     const index = peer.storage.applied - 1;
     peer.propose({ kind: 'compact-log', epoch: region.epoch, index }, IGNORE_OUTCOME);
   }
+  const others = raft.conf.voters.filter((id) => id !== peer.id);
+  const successor = (point: ActivePoint): number => others[point.rng.nextInt(others.length)] ?? 0;
   const transfer = fire(world, 'raft.leader-transfer');
-  if (transfer !== undefined) {
-    const others = raft.conf.voters.filter((id) => id !== peer.id);
-    const successor = others[transfer.rng.nextInt(others.length)];
-    if (successor !== undefined) peer.transferLeader(successor);
-  } else if (fires(world, 'raft.re-election')) {
-    // In an event of its own, because the caller may be in the middle of a Ready.
-    store.process.after(0, () => reelect(peer));
-  }
+  if (transfer !== undefined) peer.transferLeader(successor(transfer));
+  const abdication = fire(world, 'raft.abdication');
+  if (abdication !== undefined) stepDown(peer, () => raft.abdicate(successor(abdication)));
+  if (fires(world, 'raft.re-election')) stepDown(peer, () => raft.reelect());
 }
 
-/** A merge that has begun may need the log for its lagging peers. */
-function canCompact({ raft, locks, storage }: Peer): boolean {
-  for (let index = storage.applied + 1; index <= raft.lastIndex; index++) {
+/** Only if a peer lags, and not during a merge, which may need the log for that peer. */
+function canCompact({ raft, locks, storage, region }: Peer): boolean {
+  const { applied, log } = storage;
+  if (!locks.open || applied - log.truncatedIndex < MIN_COMPACTED) return false;
+  for (let index = applied + 1; index <= raft.lastIndex; index++) {
     if (raft.log.at(index)?.payload?.kind === 'prepare-merge') return false;
   }
-  return locks.open;
+  return region.peers.some(({ id }) => (raft.progress(id)?.match ?? applied) < applied - 1);
 }
 
-function reelect(peer: Peer): void {
-  if (peer.destroyed || !peer.isLeader) return;
-  peer.raft.reelect();
-  peer.noteRole();
-  peer.store.notify(peer);
+/** Runs in an event of its own, because the caller may be in the middle of a Ready. */
+function stepDown(peer: Peer, how: () => void): void {
+  peer.store.process.after(0, () => {
+    if (peer.destroyed || !peer.isLeader) return;
+    how();
+    peer.noteRole();
+    peer.store.notify(peer);
+  });
 }

@@ -1,6 +1,7 @@
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, isFaultName } from '../../nemesis/fault-kinds.ts';
 import { groupBy } from '../group-by.ts';
+import { groupPoints } from '../group-points.ts';
 import type { Outage, RunReport, Scene } from '../model/run-report.ts';
 import type { PageOperation, ShrunkRun } from '../page-data.ts';
 import { clockMs, span } from '../virtual-time.ts';
@@ -51,7 +52,7 @@ export function toLanes(source: TimelineSource): Lane[] {
     ],
   }));
   const rest = [
-    { name: 'cluster', isNode: false, spans: others.map(faultSpan) },
+    { name: 'cluster', isNode: false, spans: groupPoints(others).map(faultSpan) },
     { name: 'operations', isNode: false, spans: operations.map(operationSpan) },
     { name: 'phase', isNode: false, spans: phases.map((phase) => hinted(phase.name, phase)) },
   ];

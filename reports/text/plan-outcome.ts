@@ -1,4 +1,5 @@
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
+import { groupPoints } from '../group-points.ts';
 import { clock, span } from '../virtual-time.ts';
 
 /**
@@ -69,7 +70,7 @@ export function rowsAround(
  * fault and the next one, which may have destroyed what was written.
  */
 export function faultsAround(faults: readonly FaultRecord[], atUs: number, beganUs = atUs): string {
-  const seen = faults.filter(({ tookEffect }) => tookEffect);
+  const seen = groupPoints(faults).filter(({ tookEffect }) => tookEffect);
   const active = seen.filter((fault) => fault.atUs <= atUs && beganUs <= fault.untilUs);
   if (active.length > 0) return `Active faults: ${active.map(since).join(', ')}.`;
   const [last] = seen

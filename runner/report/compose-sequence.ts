@@ -2,6 +2,7 @@ import type { Op } from '../../checker/history.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { groupPoints } from '../../reports/group-points.ts';
 import type { RunReport, WorstStatement } from '../../reports/model/run-report.ts';
 import type {
   Sequence,
@@ -46,7 +47,7 @@ export function composeSequence({
   const [fromUs, untilUs] = [Math.min(...times, ...waits), Math.max(...times)];
   const home = marked.find(({ violating }) => violating)?.lane ?? DATABASE;
   const isNode = (name: string): boolean => nodes.some((node) => node.name === name);
-  const notes = faults
+  const notes = groupPoints(faults)
     .filter((fault) => fault.tookEffect && fault.atUs <= untilUs)
     .flatMap((fault) => {
       const targets = fault.hit.split(',');

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { FaultRecord } from '../../../nemesis/fault.ts';
+import { groupPoints } from '../../group-points.ts';
 import type { RetracedStep } from '../../model/run-report.ts';
 import { clockMs, span } from '../../virtual-time.ts';
 import { short } from '../../wording.ts';
@@ -50,7 +51,7 @@ const REPLICAS = 3;
 /** The result of a statement and the events that explain it, in order of time. */
 function eventsOf(step: RetracedStep, faults: readonly FaultRecord[]): ComponentChildren {
   const { atUs, untilUs, answer, failed, requests } = step;
-  const overlapping = faults.filter((fault) => {
+  const overlapping = groupPoints(faults).filter((fault) => {
     return failed && fault.tookEffect && fault.atUs <= untilUs && fault.untilUs >= atUs;
   });
   const served = [

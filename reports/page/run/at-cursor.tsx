@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { endOf } from '../../drawing/sequence-rows.ts';
+import { groupPoints } from '../../group-points.ts';
 import type { Moment } from '../../moment-link.ts';
 import { clock, clockMs, span } from '../../virtual-time.ts';
 import { EventDetails } from '../evidence/event-details.tsx';
@@ -45,7 +46,7 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
   const { atUs } = cursor;
   const isRecent = (us: number): boolean => us <= atUs && atUs - us <= RECENT_US;
   const row = rows[rowAt(rows, cursor)];
-  const faults = report.faults
+  const faults = groupPoints(report.faults)
     .filter((fault) => fault.tookEffect && fault.atUs <= atUs && atUs <= fault.untilUs)
     .map(({ fault, hit, ...time }) => (
       <p>

@@ -1,0 +1,22 @@
+import type { FaultRecord } from '../nemesis/fault.ts';
+import { groupBy } from './group-by.ts';
+
+/** Up to this many simultaneous fault points are shown one by one, as in a shrunk run. */
+const SHOWN_APART = 3;
+
+/**
+ * Replaces many fault points of one interval by a single record, whose note names them. Otherwise
+ * they would crowd the other faults out of a diagram or a sentence.
+ */
+export function groupPoints(faults: readonly FaultRecord[]): FaultRecord[] {
+  const groups = groupBy(faults, ({ fault, atUs, untilUs }) =>
+    fault === 'point' ? `${atUs} ${untilUs}` : '',
+  );
+  return faults.flatMap((record) => {
+    const group = record.fault === 'point' ? groups.get(`${record.atUs} ${record.untilUs}`) : [];
+    if (group === undefined || group.length <= SHOWN_APART) return record;
+    if (record !== group[0]) return [];
+    const note = group.map(({ hit, effect }) => `${hit} ${effect}`).join('\n');
+    return { ...record, fault: 'points', hit: `×${group.length}`, effect: '', note };
+  });
+}
