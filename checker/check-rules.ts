@@ -8,6 +8,7 @@ import { QUOTA_SUB_RULES } from './quota/quota-problem.ts';
 import { EACH_OPERATION_CHECK } from './rule-checker.ts';
 import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK, UPTIME_CHECK } from './run-checks.ts';
 import { OUTCOME_CHECK } from './truth/acknowledged-outcomes.ts';
+import { AUDIT_CHECKS, AUDIT_SUB_RULES } from './truth/audit-checks.ts';
 import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from './truth/cluster-state.ts';
 import { ROWS_CHECK } from './truth/rows-read.ts';
 import { SHARED_RULES } from './workload-checker.ts';
@@ -23,6 +24,7 @@ export const RUN_CHECKS = rulesByName([
   ORDER_CHECK,
   REPLICA_CHECK,
   AT_REST_CHECK,
+  ...AUDIT_CHECKS,
   ...FAULT_CHECKS,
   UPTIME_CHECK,
 ]);
@@ -37,7 +39,10 @@ export const CHECK_RULES = rulesByName([
 ]);
 
 /** Rules of the parts of checks, by name. */
-export const CHECK_SUB_RULES: Readonly<Record<string, string>> = QUOTA_SUB_RULES;
+export const CHECK_SUB_RULES: Readonly<Record<string, string>> = {
+  ...AUDIT_SUB_RULES,
+  ...QUOTA_SUB_RULES,
+};
 
 /** The rule of a built-in check in one line; undefined for a user-defined one. */
 export function ruleOfCheck(name: string): string | undefined {

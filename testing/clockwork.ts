@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
+import { AuditLog as ClusterAuditLog } from '../cluster/audit/audit-log.ts';
 import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
@@ -80,6 +81,17 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
   }
 
   readonly truth = { ...NOTHING_KNOWN };
+
+  audits(): ClusterAuditLog {
+    return new ClusterAuditLog(
+      () => 0,
+      () => 0,
+    );
+  }
+
+  auditIfDue(): void {}
+
+  finalAudit(): void {}
 
   leadership() {
     return { leaders: [], borders: [], leases: [], issues: [] };

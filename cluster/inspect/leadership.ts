@@ -118,6 +118,10 @@ export class PdLeaders implements PdObserver {
     this.invariants.released(node);
   }
 
+  reported(...now: Parameters<PdObserver['reported']>): void {
+    this.invariants.reported(...now);
+  }
+
   scheduled(...now: Parameters<PdObserver['scheduled']>): void {
     this.invariants.scheduled(...now);
   }

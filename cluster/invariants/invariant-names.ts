@@ -10,25 +10,31 @@ export const INVARIANTS = {
   'raft.quorum':
     'a leader commits an entry only if it is of its own term and a quorum has persisted it',
   'raft.vote':
-    'a peer votes once per term, only for a log at least as up to date as its own, and not while it has a live leader',
+    'a peer votes once per term, only for a log at least as up to date as its own, and not while it has a live leader, even across a restart; a leader has the votes of a quorum',
   'raft.term': 'a peer moves to a later term only for a real election, not for a pre-vote',
   'raft.append':
-    'a follower appends entries only if the previous entry matches that of the leader (log matching), and never truncates entries of the current leader',
-  'raft.sleep': 'a woken peer hibernates again only on a new hibernate message from its leader',
+    'a follower appends entries only if the previous entry matches that of the leader (log matching), never truncates entries of the current leader, and commits only entries that match',
+  'raft.sleep':
+    'a region hibernates only when all peers have its log, and a woken peer hibernates again only on a new hibernate message from its leader',
   'raft.members':
-    'several voters change only through joint consensus, and membership changes do not overlap',
+    'several voters change only through joint consensus, membership changes do not overlap, and only a voter that has applied them campaigns',
   'region.disjoint': 'two regions with the same epoch version do not overlap',
   'region.epoch':
-    'the epochs of a region are ordered: version and conf_ver never disagree on which is newer',
+    'every change of a region raises its epoch, and version and conf_ver never disagree on which epoch is newer',
   'region.members': 'a region has at most one peer per store',
-  'region.merge': 'a store merges a region only after it has applied all entries of that region',
+  'region.merge':
+    'a store merges a region only after it has applied all entries of that region, which stays frozen until the merge is committed or rolled back',
+  'region.key-range': 'a region reads and writes only keys within its range',
   'region.stale-write':
-    'a write is applied only if its region has not been split or merged since the write was proposed',
+    'a write, a split, a merge or a membership change is applied only in the epoch in which it was proposed',
   'tso.increasing': 'PD issues strictly increasing timestamps',
   'tso.saved': 'PD issues timestamps only from a window that the current leader has persisted',
   'pd.lease':
     'the PD leader issues timestamps only within its lease, which lasts 3 s and is renewed only with a quorum',
   'pd.one-leader': 'at most one PD member holds the leader lease',
+  'pd.deposed': 'a PD member stops scheduling when it loses the leadership',
+  'pd.heartbeats': 'PD ignores a heartbeat with an older term or epoch than it knows',
+  'pd.ids': 'no id is used for two regions or peers',
   'pd.operators':
     'a PD operator is cancelled when its region changes, counts against the right limit, and ends with the other operator of its merge',
   'txn.atomic': 'a transaction commits all its keys at one timestamp, or none',
@@ -65,7 +71,12 @@ export const SUB_RULES = {
     'only an expired or aborted transaction is rolled back, and it gets a rollback record',
   'txn.decision.status':
     'the status of a transaction is decided at its primary key, and a read bypasses only a lock that must commit above it',
+  'txn.garbage.reads': 'GC changes no read at or above its safe point',
   'txn.garbage.safe-point': 'the GC safe point does not pass the start_ts of an open transaction',
+  'txn.decision.postcondition':
+    'the response to a command describes the locks and records that it leaves, and it changes no others',
+  'txn.decision.committer':
+    'a client names one primary, marks retries, and prewrites all keys before it takes a commit_ts and commits',
   'txn.lock.exclusive': 'a key has at most one lock',
   'txn.lock.in-memory': 'in-memory pessimistic locks survive a leader transfer and a merge',
   'txn.lock.write-record': 'every lock of a committed transaction becomes a write record',

@@ -10,13 +10,17 @@ import type { Key } from '../shared/key.ts';
 import { LogWindow } from '../shared/log-window.ts';
 import type { MemoryLeak } from '../tidb/index.ts';
 import type { RaftCommand } from '../tikv/command.ts';
-import type { Decision, PeerState, StoreObserver } from '../tikv/index.ts';
+import type { Decision, Engine, PeerState, StoreObserver } from '../tikv/index.ts';
 import { isOlder } from '../tikv/region/epoch.ts';
 import type { RegionInfo } from '../tikv/request.ts';
+import { CollectionRules } from './collection-rules.ts';
 import { CommandRules } from './command-rules.ts';
+import { CommitterRules } from './committer-rules.ts';
+import { LogRules } from './log-rules.ts';
 import { checkCalculatedTs } from './max-ts-rules.ts';
 import { borderChange, duration, held } from './message-parts.ts';
 import { PdRules } from './pd-rules.ts';
+import { checkPostconditions } from './postconditions.ts';
 import { RaftRules } from './raft-rules.ts';
 import { ReadRules, RegionReads } from './read-rules.ts';
 import {
@@ -24,6 +28,8 @@ import {
   checkEpochs,
   checkMerge,
   checkPeers,
+  checkRead,
+  contains,
   type RegionChange,
   sameRange,
 } from './region-rules.ts';
@@ -36,6 +42,11 @@ import { type Fail, InvariantViolation } from './violation.ts';
 const SQL_SHOWN = 120;
 /** Terms of a region that are remembered. */
 const TERMS_KEPT = 16;
+/**
+ * The decisions of a run that are compared with the full specification. That costs as much as the
+ * decision, so it covers all of a soak's seed, but only the beginning of a long run.
+ */
+const SPECIFIED_DECISIONS = 20_000;
 
 /** The remembered state of one region. */
 class RegionState {
@@ -64,6 +75,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
   private readonly rows: RowRules;
   private readonly reads: ReadRules;
   private readonly commands: CommandRules;
+  private readonly committers: CommitterRules;
+  private readonly entries: LogRules;
+  private readonly collections: CollectionRules;
+  private decisions = 0;
   /**
    * The last entry of each region that any peer has applied. Merged regions are kept too, because
    * their last peers may still have to apply old entries.
@@ -89,6 +104,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
     this.rows = new RowRules(failInRegion);
     this.reads = new ReadRules(failInRegion);
     this.commands = new CommandRules(this, failInRegion);
+    this.committers = new CommitterRules(this, failInRegion);
+    this.entries = new LogRules(failInRegion);
+    this.collections = new CollectionRules(failInRegion);
   }
 
   private readonly fail: Fail = (rule, message, facts) => {
@@ -143,6 +161,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (command !== undefined) this.checkBorders(region, store, command, known === undefined);
     if (index > (this.appliedIndex.get(region.id) ?? 0)) {
       this.appliedIndex.set(region.id, index);
+      this.entries.applied(region, index, command);
+      if (command?.kind === 'gc') this.collections.collected(region, command.safePoint);
       if (command?.kind === 'write') {
         this.rows.applied(command.modifies);
         this.commands.applied(command.modifies);
@@ -162,6 +182,11 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (leads) state.log.led(index, this.nowUs());
   }
 
+  collecting({ region, applied }: PeerState, engine: Engine): void {
+    const isFirst = applied === this.appliedIndex.get(region.id);
+    if (isFirst) this.collections.collecting(engine, region);
+  }
+
   read(region: RegionInfo, store: number, applied: number, requestedUs: number): void {
     const state = this.stateOf(region);
     const next = applied + 1;
@@ -179,10 +204,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   scanned({ region, applied }: PeerState, start: string, end: string, readTs: number): void {
     this.reads.scanned(this.stateOf(region).reads, applied, start, end, readTs);
+    if (this.decisions < SPECIFIED_DECISIONS) checkRead(region, start, end, this.failInRegion);
   }
 
   readRow({ region, applied }: PeerState, key: Key, readTs: number): void {
     this.reads.readRow(this.stateOf(region).reads, applied, key, readTs);
+    if (contains(region, key)) return;
+    checkRead(region, key.encoded, `${key.encoded}\0`, this.failInRegion);
   }
 
   followerRead({ id }: RegionInfo, readTs: number, maxTs: number): void {
@@ -256,6 +284,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
       for (const lock of memoryLocks) checkCalculatedTs(lock, bounds, this.failInRegion);
     }
     this.commands.decided(decision);
+    if (this.decisions++ >= SPECIFIED_DECISIONS) return;
+    checkPostconditions(region, decision, this.failInRegion);
+    this.committers.decided(decision);
   }
 
   commitTsOf(startTs: number): number | undefined {
@@ -281,6 +312,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
     // Each peer of the target reports the same merge.
     if (gone !== undefined && isOlder(state.region.epoch, target.epoch)) {
       state.reads.readUpTo(gone.reads.readTs);
+      // Another store may have led the source, so the leader must sync its max_ts again.
+      if (leads) state.electedTs = this.newestTs;
       state.lockedTs = Math.min(state.lockedTs, gone.lockedTs);
     }
     this.regions.delete(source.id);

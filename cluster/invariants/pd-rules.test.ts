@@ -39,7 +39,7 @@ function merge(kind: number, twin?: Operator): Operator {
 
 function checked(operator: Operator, confVer = 1): () => void {
   const cluster = { region: () => heartbeat(confVer) } as unknown as BasicCluster;
-  return () => rulesAt(0).scheduled([operator], cluster);
+  return () => rulesAt(0).scheduled([operator], cluster, 1);
 }
 
 test('an operator ends with its merge twin, and when its region has changed', () => {

@@ -1,8 +1,10 @@
 import { LEASE_US } from '../pd/etcd.ts';
+import type { RegionHeartbeat } from '../pd/heartbeat.ts';
 import type { BasicCluster } from '../pd/inventory/basic-cluster.ts';
 import type { PdObserver } from '../pd/observer.ts';
 import { type Operator, OperatorKind } from '../pd/operators/operator.ts';
 import { physicalMs } from '../shared/timestamp.ts';
+import { HeartbeatRules } from './heartbeat-rules.ts';
 import { duration, older } from './message-parts.ts';
 import type { Fail } from './violation.ts';
 
@@ -11,8 +13,9 @@ const JUMP_MS = 100;
 
 /** Invariants of PD's timestamps, leadership and operators. */
 export class PdRules implements PdObserver {
-  /** The newest timestamp that was issued. */
+  /** The newest timestamp that was issued, and when. */
   newestTs = 0;
+  issuedUs = 0;
   /** The last member that issued timestamps, and the end of its window. */
   private issuer = -1;
   private savedMs = 0;
@@ -22,17 +25,27 @@ export class PdRules implements PdObserver {
   private readonly jumps: { readonly ts: number; readonly behindMs: number }[] = [];
   /** When a member last received a message from another, by the ids of both. */
   private readonly heardUs = new Map<number, Map<number, number>>();
+  private readonly heartbeats: HeartbeatRules;
+  /** The inventory by which each member last scheduled, and those of leaderships that ended. */
+  private readonly inventories = new Map<number, BasicCluster>();
+  private readonly deposed = new WeakSet<BasicCluster>();
 
   constructor(
     private readonly nameOf: (node: number) => string,
     private readonly nowUs: () => number,
     private readonly fail: Fail,
     private readonly onLeader: (node: number) => void,
-  ) {}
+  ) {
+    this.heartbeats = new HeartbeatRules(fail);
+  }
+
+  holdsLease(node: number): boolean {
+    return node === this.pdLeader && this.nowUs() < this.pdLeaseUntilUs;
+  }
 
   granted(ts: number, count: number, savedMs: number, node: number): void {
     const first = ts - count + 1;
-    if (node !== this.pdLeader || this.nowUs() >= this.pdLeaseUntilUs) this.withoutLease(node);
+    if (!this.holdsLease(node)) this.withoutLease(node);
     if (node !== this.issuer && physicalMs(first) <= this.savedMs) {
       const issued = `${this.nameOf(node)} issued a timestamp`;
       this.fail('tso.saved', `${issued} from the window of the previous leader`, {
@@ -59,6 +72,7 @@ export class PdRules implements PdObserver {
       });
     }
     this.newestTs = ts;
+    this.issuedUs = this.nowUs();
     const behindMs = this.nowUs() / 1000 - physicalMs(ts);
     if (Math.abs(behindMs - (this.jumps.at(-1)?.behindMs ?? Number.POSITIVE_INFINITY)) < JUMP_MS)
       return;
@@ -105,6 +119,8 @@ export class PdRules implements PdObserver {
 
   released(node: number): void {
     if (node === this.pdLeader) this.pdLeaseUntilUs = 0;
+    const inventory = this.inventories.get(node);
+    if (inventory !== undefined) this.deposed.add(inventory);
   }
 
   /** How long ago a timestamp was issued in true time; the oracle's clock may have been skewed. */
@@ -113,7 +129,20 @@ export class PdRules implements PdObserver {
     return this.nowUs() / 1000 - physicalMs(ts) - (jump?.behindMs ?? 0);
   }
 
-  scheduled(operators: Iterable<Operator>, cluster: BasicCluster): void {
+  reported(heartbeats: readonly RegionHeartbeat[], cluster: BasicCluster): void {
+    this.heartbeats.received(heartbeats, cluster);
+  }
+
+  scheduled(operators: Iterable<Operator>, cluster: BasicCluster, node: number): void {
+    this.heartbeats.handled(cluster);
+    this.inventories.set(node, cluster);
+    if (this.deposed.has(cluster)) {
+      this.fail('pd.deposed', `${this.nameOf(node)} kept scheduling after it had resigned`, {
+        expected: 'schedulers and operators stop with the leadership that started them',
+        observed: 'the coordinator of an earlier leadership was still running',
+        nodes: [this.nameOf(node)],
+      });
+    }
     for (const operator of operators) {
       const problem = problemOf(operator, cluster);
       if (problem === undefined) continue;

@@ -3,6 +3,7 @@ import { cached } from '../shared/cached.ts';
 import type { ObservedPeer, RaftObserver, RaftStatus } from '../tikv/index.ts';
 import { LEASE_US } from '../tikv/lease.ts';
 import type { RegionInfo } from '../tikv/request.ts';
+import { ElectionRules } from './election-rules.ts';
 import type { InvariantName } from './invariant-names.ts';
 import { duration } from './message-parts.ts';
 import type { Facts, Fail } from './violation.ts';
@@ -21,6 +22,9 @@ class PeerRecord {
   respondedUs = NEVER;
   /** When it last received an append or a heartbeat from its leader. Responses do not count. */
   ledUs = NEVER;
+  /** The term of that leader, and the incarnation of the peer that heard from it. */
+  ledTerm = 0;
+  ledAs: ObservedPeer | undefined = undefined;
 }
 
 /**
@@ -29,7 +33,11 @@ class PeerRecord {
  * few runs have.
  */
 export class RaftRules implements RaftObserver {
+  /** Called when a peer of a region has written a snapshot to its disk. */
+  onRestored: (region: number) => void = () => {};
+  private isRestoring = false;
   private readonly peers = new Map<number, PeerRecord>();
+  private readonly elections = new ElectionRules((...violation) => this.blame(...violation));
   /** Term and number of each peer's last hibernation; a restart forgets it. */
   private readonly hibernations = new WeakMap<ObservedPeer, string>();
 
@@ -41,12 +49,19 @@ export class RaftRules implements RaftObserver {
     private readonly appliedTermOf: (region: RegionInfo) => number,
   ) {}
 
-  saved({ peer, log }: ObservedPeer['storage']): void {
+  saved({ peer, log, region }: ObservedPeer['storage']): void {
     this.of(peer).lastOnDisk = log.lastIndex;
+    if (!this.isRestoring) return;
+    this.isRestoring = false;
+    this.onRestored(region.id);
   }
 
-  sent(peer: ObservedPeer, { kind, reject, term, to, index }: RaftMessage<unknown>): void {
-    if (reject) return;
+  sent(peer: ObservedPeer, message: RaftMessage<unknown>): void {
+    const { kind, reject, term, to, index } = message;
+    if (reject || kind === 'append') return;
+    if (kind === 'vote-response') this.elections.granted(peer, term, to);
+    else if (kind === 'vote' || kind === 'pre-vote') this.elections.campaigned(peer, message);
+    else if (message.mark === 'hibernate') this.hibernates(peer, message);
     const { hardState, log } = peer.storage;
     if (kind === 'vote-response' && hardState.term <= term) {
       if (hardState.term === term && hardState.vote === to) return;
@@ -116,6 +131,7 @@ export class RaftRules implements RaftObserver {
   }
 
   restores({ region, applied }: ObservedPeer['storage'], index: number): void {
+    this.isRestoring = true;
     if (index >= applied) return;
     const rolledBack = `rolled its state back from entry ${applied} to entry ${index}`;
     const message = `a peer of region ${region.id} ${rolledBack} by installing a stale snapshot`;
@@ -137,6 +153,10 @@ export class RaftRules implements RaftObserver {
       case 'append':
         this.led(peer, message);
         this.appended(peer, before, message);
+        if (raft.commit > before.commit) this.followed(peer, message);
+        break;
+      case 'vote-response':
+        if (peer.isLeader && before.leader !== peer.id) this.elections.won(peer);
         break;
       case 'heartbeat':
         this.led(peer, message);
@@ -222,9 +242,32 @@ export class RaftRules implements RaftObserver {
     });
   }
 
+  /** Entries after those of the append may be left from another leader. */
+  private followed(peer: ObservedPeer, { index, entries, commit }: RaftMessage<unknown>): void {
+    const matched = Math.min(commit, index + entries.length);
+    if (peer.raft.commit <= matched) return;
+    const what = `committed entry ${peer.raft.commit} after an append that confirmed only ${matched}`;
+    this.blame(peer, 'raft.append', what, {
+      expected: `a commit index of at most ${matched}`,
+      observed: `commit index ${peer.raft.commit}`,
+    });
+  }
+
+  /** Nothing would repair a follower that lags when the heartbeats stop. */
+  private hibernates(peer: ObservedPeer, { to, commit }: RaftMessage<unknown>): void {
+    const { lastOnDisk } = this.of(to);
+    if (lastOnDisk >= commit) return;
+    const what = `hibernated although ${this.nameOfPeer(peer, to)} lacked entry ${commit}`;
+    this.blame(peer, 'raft.sleep', what, notOnDisk(commit, lastOnDisk));
+  }
+
   /** A hibernate message may be a late duplicate, so it does not count as a sign of life. */
   private led(peer: ObservedPeer, { term, mark }: RaftMessage<unknown>): void {
-    if (term === peer.raft.term && mark !== 'hibernate') this.of(peer.id).ledUs = this.nowUs();
+    if (term !== peer.raft.term || mark === 'hibernate') return;
+    const record = this.of(peer.id);
+    record.ledUs = this.nowUs();
+    record.ledTerm = term;
+    record.ledAs = peer;
   }
 
   private hibernated(peer: ObservedPeer, { term, context }: RaftMessage<unknown>): void {
@@ -255,8 +298,11 @@ export class RaftRules implements RaftObserver {
         observed: `a vote for one with index ${message.index}, term ${message.logTerm}`,
       });
     }
-    const silentUs = this.nowUs() - this.of(peer.id).ledUs;
-    if (message.mark === 'transfer' || before.leader === 0 || silentUs >= VOTE_LEASE_US) return;
+    const { ledUs, ledTerm, ledAs } = this.of(peer.id);
+    const silentUs = this.nowUs() - ledUs;
+    // A restart makes a peer forget its leader, whose lease still counts on it.
+    const isBound = before.leader !== 0 || (ledAs !== peer && ledTerm === before.term && !sameTerm);
+    if (message.mark === 'transfer' || !isBound || silentUs >= VOTE_LEASE_US) return;
     const heard = `only ${duration(silentUs)} after hearing from its leader`;
     this.blame(peer, 'raft.vote', `voted for another candidate ${heard}`, {
       expected: `no vote within ${duration(VOTE_LEASE_US)} of hearing from the leader`,

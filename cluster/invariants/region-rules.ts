@@ -1,3 +1,4 @@
+import type { Key } from '../shared/key.ts';
 import { isOlder, overlaps } from '../tikv/region/epoch.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import type { Fail } from './violation.ts';
@@ -73,6 +74,27 @@ export function sameRange(a: RegionInfo, b: RegionInfo): boolean {
   return sameVersion && a.startKey === b.startKey && a.endKey === b.endKey;
 }
 
-function epochOf({ epoch }: RegionInfo): string {
+export function samePeers({ peers }: RegionInfo, other: RegionInfo): boolean {
+  if (peers.length !== other.peers.length) return false;
+  return peers.every(
+    ({ id, role }, at) => id === other.peers[at]?.id && role === other.peers[at].role,
+  );
+}
+
+export function contains({ startKey, endKey }: RegionInfo, { encoded }: Key): boolean {
+  return encoded >= startKey && (endKey === '' || encoded < endKey);
+}
+
+/** A read beyond the region returns data that this peer does not keep up to date. */
+export function checkRead(region: RegionInfo, start: string, end: string, fail: Fail): void {
+  const { id, startKey, endKey } = region;
+  if (start >= end || (start >= startKey && (endKey === '' || end <= endKey))) return;
+  fail('region.key-range', `region ${id} served a read of keys outside its range`, {
+    expected: 'EpochNotMatch',
+    observed: `the read was served at (${epochOf(region)})`,
+  });
+}
+
+export function epochOf({ epoch }: Pick<RegionInfo, 'epoch'>): string {
   return `version ${epoch.version}, conf_ver ${epoch.confVer}`;
 }

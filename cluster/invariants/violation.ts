@@ -25,22 +25,29 @@ export class InvariantViolation extends Error {
     /** Virtual time, µs. */
     readonly atUs: number,
     message: string,
-    { keys, transactions, ...facts }: Facts,
+    facts: Facts,
   ) {
     super(message);
     this.name = 'InvariantViolation';
     const isPart = Object.hasOwn(SUB_RULES, rule);
     this.invariant = isPart ? rule.slice(0, rule.lastIndexOf('.')) : rule;
-    const named = transactions?.map((one, at) => ({ name: `T${at + 1}`, ...one }));
-    this.evidence = {
-      kind: 'cause',
-      component: componentOf(rule),
-      ...facts,
-      ...(isPart && { subRule: rule }),
-      ...(keys && { keys: keys.map(nameOfKey) }),
-      ...(named && { transactions: named }),
-    };
+    this.evidence = { ...evidenceOf(facts, componentOf(rule)), ...(isPart && { subRule: rule }) };
   }
+}
+
+/** @param component applies unless the facts name another */
+export function evidenceOf(
+  { keys, transactions, ...facts }: Facts,
+  component: Component,
+): Evidence {
+  const named = transactions?.map((one, at) => ({ name: `T${at + 1}`, ...one }));
+  return {
+    kind: 'cause',
+    component,
+    ...facts,
+    ...(keys && { keys: keys.map(nameOfKey) }),
+    ...(named && { transactions: named }),
+  };
 }
 
 const COMPONENTS: Readonly<Record<string, Component>> = {

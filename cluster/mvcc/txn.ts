@@ -154,6 +154,7 @@ export class MvccTxn {
    * never committed.
    */
   private putRollback(key: Key, isProtected: boolean, overlapped?: OverlappedWrite): void {
+    if (!isProtected && this.bugs.has('txn.rollbackLeavesNoRecord')) return;
     if (overlapped === undefined) {
       const write: WriteRecord = {
         type: WRITE_ROLLBACK,

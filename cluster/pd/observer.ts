@@ -1,3 +1,4 @@
+import type { RegionHeartbeat } from './heartbeat.ts';
 import type { BasicCluster } from './inventory/basic-cluster.ts';
 import type { Operator } from './operators/operator.ts';
 
@@ -11,6 +12,8 @@ export interface PdObserver {
   leased(node: number, untilUs: number, members: number): void;
   /** It released the lease. */
   released(node: number): void;
+  /** The leader is about to handle heartbeats. */
+  reported(heartbeats: readonly RegionHeartbeat[], cluster: BasicCluster): void;
   /** The leader has handled heartbeats or due work; these operators are now running. */
-  scheduled(operators: Iterable<Operator>, cluster: BasicCluster): void;
+  scheduled(operators: Iterable<Operator>, cluster: BasicCluster, node: number): void;
 }

@@ -21,6 +21,7 @@ export class Placement {
   readonly coordinator: Coordinator;
   private readonly process: Process;
   private readonly observer: PdObserver;
+  private readonly bugs: MemberContext['bugs'];
   private ended = false;
   private armedUs = Number.POSITIVE_INFINITY;
 
@@ -31,6 +32,7 @@ export class Placement {
   ) {
     this.process = process;
     this.observer = observer;
+    this.bugs = bugs;
     const { seed, nowUs } = process.world;
     this.coordinator = new Coordinator({
       config,
@@ -55,6 +57,7 @@ export class Placement {
   /** Handles region heartbeats; returns the next steps for their leaders. */
   regionHeartbeats(heartbeats: readonly RegionHeartbeat[]): RegionHeartbeatResponse[] {
     for (const heartbeat of heartbeats) this.beforeHeartbeat(heartbeat);
+    this.observer.reported(heartbeats, this.coordinator.cluster);
     const steps = heartbeats.map((one) => this.coordinator.regionHeartbeat(one, this.nowUs));
     this.show();
     this.arm();
@@ -78,6 +81,7 @@ export class Placement {
   }
 
   end(): void {
+    if (this.bugs.has('pd.deposedLeaderSchedules')) return;
     this.ended = true;
   }
 
@@ -106,7 +110,7 @@ export class Placement {
 
   private show(): void {
     const { operators, cluster } = this.coordinator;
-    this.observer.scheduled(operators.operators(), cluster);
+    this.observer.scheduled(operators.operators(), cluster, this.process.node);
   }
 
   private get nowUs(): number {

@@ -1,6 +1,7 @@
 import type { Lock } from '../mvcc/records.ts';
 import type { Entry } from '../raft/index.ts';
 import { reach } from '../shared/rare-paths.ts';
+import { MAX_TS } from '../shared/timestamp.ts';
 import type { RaftCommand } from './command.ts';
 import { collectGarbage, holdsOldDelete } from './gc.ts';
 import { ingest } from './ingest.ts';
@@ -8,6 +9,7 @@ import type { Peer } from './peer.ts';
 import { applyMembers } from './region/conf-change.ts';
 import { commandFits } from './region/epoch.ts';
 import { applyCommitMerge, applyPrepareMerge, applyRollbackMerge } from './region/merge.ts';
+import { boundsIn } from './region/snapshot.ts';
 import { applySplit } from './region/split.ts';
 import type { RegionError } from './request.ts';
 
@@ -46,6 +48,7 @@ export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: L
       applyRollbackMerge(peer, payload);
       return 'done';
     case 'gc':
+      peer.store.observer.collecting(peer.storage, peer.store.engine);
       applyGc(peer, payload.safePoint);
       return 'done';
     case 'ingest-sst':
@@ -64,6 +67,9 @@ function applyGc({ store, region, isLeader }: Peer, safePoint: number): void {
   const { engine, world } = store;
   if (isLeader && holdsOldDelete(engine, region, safePoint)) reach(world, 'gc.drops-delete');
   if (collectGarbage(engine, region, safePoint) > 0) reach(world, 'gc.drops-versions');
+  if (store.bugs.has('gc.dropsNewerVersions')) {
+    for (const tree of engine.allTrees()) tree.gc(...boundsIn(tree, region), MAX_TS);
+  }
 }
 
 /** A seeded defect. */

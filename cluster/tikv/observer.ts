@@ -1,6 +1,7 @@
 import type { MvccReader } from '../mvcc/engine.ts';
 import type { Raft, RaftMessage } from '../raft/index.ts';
 import type { Key } from '../shared/key.ts';
+import type { Engine } from './columns/engine.ts';
 import type { RaftCommand } from './command.ts';
 import type { Executed } from './commands.ts';
 import type { Lease } from './lease.ts';
@@ -85,6 +86,8 @@ export interface StoreObserver {
     command: RaftCommand | undefined,
     leads: boolean,
   ): void;
+  /** A peer is about to apply an entry that runs GC. */
+  collecting(at: PeerState, engine: Engine): void;
   /** A leader has decided on a request that changes rows or locks. */
   decided(region: RegionInfo, decision: Decision): void;
   /** A leader serves a read that was requested at `requestedUs`, having applied up to `applied`. */

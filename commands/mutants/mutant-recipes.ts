@@ -5,6 +5,7 @@ import { ISOLATION_RECIPES } from './mutant-recipes-isolation.ts';
 import { MEMORY_RECIPES } from './mutant-recipes-memory.ts';
 import { PD_RECIPES } from './mutant-recipes-pd.ts';
 import { RAFT_RECIPES } from './mutant-recipes-raft.ts';
+import { STATE_RECIPES } from './mutant-recipes-state.ts';
 import { TXN_RECIPES } from './mutant-recipes-txn.ts';
 
 /** Every recipe, in the order in which they are run and listed. */
@@ -12,6 +13,7 @@ export const MUTANT_RECIPES: readonly MutantRecipe[] = [
   ...TXN_RECIPES,
   ...RAFT_RECIPES,
   ...PD_RECIPES,
+  ...STATE_RECIPES,
   ...CLIENT_RECIPES,
   ...ISOLATION_RECIPES,
   ...MEMORY_RECIPES,

@@ -1,4 +1,5 @@
 import { CHECK_RULES, SHARED_RULES } from '../../checker/check-rules.ts';
+import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { MUTANT_RECIPES } from './mutant-recipes.ts';
@@ -74,6 +75,7 @@ function neverAlone(results: readonly MutantResult[]): string[] {
     'truth.order',
     'truth.replicas',
     'truth.at-rest',
+    ...AUDIT_CHECKS.map(({ name }) => name),
   ].filter((name) => !alone.has(name));
 }
 

@@ -11,6 +11,7 @@ import {
   type Violation,
 } from '../../checker/run-checks.ts';
 import { AcknowledgedOutcomes, OUTCOME_CHECK } from '../../checker/truth/acknowledged-outcomes.ts';
+import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/cluster-state.ts';
 import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import type { Evidence } from '../../cluster/surface.ts';
@@ -102,6 +103,12 @@ export class RunChecker {
     return { checks, breaches: quota.breaches };
   }
 
+  /** The cluster's audits so far. The run of an application tests only the application. */
+  audits(): CheckResult[] {
+    const { evidence, embedding } = this.input;
+    return evidence && !embedding ? runChecks(AUDIT_CHECKS, evidence.audits()) : [];
+  }
+
   /** The quota is part of the ledger's contract. Other cases are checked if they used memory. */
   private checkQuota(faults: readonly FaultRecord[]): ReturnType<RunChecker['conclude']> {
     const { case: workload, version, expectsKnownPanic } = this.input;
@@ -117,7 +124,11 @@ export class RunChecker {
   }
 }
 
-function checkInvariants({ violation, faults, events }: RunEnd): CheckResult {
+export function checkInvariants({
+  violation,
+  faults,
+  events,
+}: Pick<RunEnd, 'violation' | 'faults' | 'events'>): CheckResult {
   const explained = violation && {
     ...violation,
     message: withCircumstance(violation.message, faults, violation.atUs),

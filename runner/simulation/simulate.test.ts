@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Case } from '../../cases/case.ts';
 import type { Op } from '../../checker/history.ts';
+import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import { InvariantViolation } from '../../cluster/invariants/violation.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
@@ -94,6 +95,7 @@ describe('a simulation', () => {
       'truth.order valid',
       'truth.replicas valid',
       'truth.at-rest valid',
+      ...AUDIT_CHECKS.map(({ name }) => `${name} valid`),
     ]);
     expect([result.tally.operations.ok, result.tally.operations.fail]).toEqual([2, 8]);
     expect(result.planStartUs).toBe(2 * SECOND_US);

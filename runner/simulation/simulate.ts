@@ -1,4 +1,5 @@
 import type { CaseContext } from '../../cases/case.ts';
+import type { CheckResult } from '../../checker/checker.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
@@ -8,7 +9,7 @@ import { clockMs } from '../../reports/virtual-time.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import { composeScene } from './compose-scene.ts';
 import { explainOutages, Waits } from './outages.ts';
-import { RunChecker } from './run-checker.ts';
+import { checkInvariants, RunChecker } from './run-checker.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 import type { RunState, SimulationInput, SimulationResult } from './simulation.ts';
 import { type Violation, violationIn } from './violation.ts';
@@ -23,7 +24,7 @@ const WIND_DOWN_US = 120 * SECOND_US;
 /**
  * The core of a run. It uses no files, clock or terminal, so it also runs in a browser:
  *
- *     setup ─▶ safety: case and plan together ─▶ heal all ─▶ liveness, final reads ─▶ checks
+ *     setup ─▶ safety: case and plan ─▶ heal all ─▶ liveness, final reads ─▶ checks ─▶ audit
  *
  * Persistent output goes through the observer. Rejects if the observer throws, and with `Halted`
  * at `haltUs`. A failure of the case or of the database is a result, not a rejection.
@@ -55,6 +56,10 @@ interface Ending {
 
 const CUT_SHORT = 'the workload ended at the first session panic (--on-panic=finish)';
 const FINISHED: Ending = { why: '', crashed: false };
+
+function areValid(checks: readonly CheckResult[]): boolean {
+  return checks.every(({ verdict }) => verdict === 'valid');
+}
 
 class Simulation {
   private readonly context: CaseContext;
@@ -121,8 +126,35 @@ class Simulation {
       faults,
       events: outcome.events,
     });
-    const all = [...checks, ...compared];
-    return { ...outcome, scene: evidence && composeScene(all, evidence), breaches, checks: all };
+    const result = { ...outcome, breaches, checks: [...checks, ...compared] };
+    const audited = this.withFinalAudit(result);
+    return { ...audited, scene: evidence && composeScene(audited.checks, evidence) };
+  }
+
+  /**
+   * Only a run that is valid so far gets the final audit, which changes the cluster's data. Its
+   * time is not part of the run, unless it finds something.
+   */
+  private withFinalAudit(result: SimulationResult): SimulationResult {
+    const { cluster, evidence, embedding } = this.input;
+    const soFar = [...result.checks, ...this.checker.audits()];
+    if (!evidence || embedding || !areValid(soFar)) return { ...result, checks: soFar };
+    let { checks } = result;
+    try {
+      evidence.finalAudit();
+    } catch (error) {
+      const violation = violationIn(error, cluster.nowUs());
+      if (violation === undefined) throw error;
+      const failed = checkInvariants({ ...result, violation });
+      checks = checks.map((check) => (check.name === failed.name ? failed : check));
+    }
+    checks = [...checks, ...this.checker.audits()];
+    if (areValid(checks)) return { ...result, checks };
+    const untilUs = cluster.nowUs();
+    const phases = result.phases.map((one) =>
+      one.name === 'liveness' ? { ...one, untilUs } : one,
+    );
+    return { ...result, checks, phases, simulatedUs: untilUs };
   }
 
   private async allPhases(): Promise<Ending> {
@@ -198,6 +230,7 @@ class Simulation {
     try {
       const nextUs = cluster.nowUs() + STEP_US;
       await cluster.advanceTo(haltUs === undefined ? nextUs : Math.min(nextUs, haltUs));
+      this.input.evidence?.auditIfDue();
     } catch (error) {
       this.violation = violationIn(error, cluster.nowUs());
       if (this.violation === undefined) throw error;

@@ -1,4 +1,5 @@
 import { type Lock, MAX_TS, type Mutation } from '../../cluster/mvcc/index.ts';
+import { cached } from '../../cluster/shared/cached.ts';
 import type { RpcError } from '../../cluster/sim/index.ts';
 import type { KvReply, KvRequest, KvRequestBody, RegionEpoch } from '../../cluster/tikv/request.ts';
 import { keyOf } from '../mvcc/mvcc-world.ts';
@@ -34,6 +35,8 @@ export interface Flight {
  */
 export class TikvClient {
   private readonly world: TikvWorld;
+  /** The first key that each transaction prewrote. */
+  private readonly primaries = new Map<number, Lock['key']>();
   private readonly sessions = new Map<string, Session>();
 
   constructor(world: TikvWorld) {
@@ -148,7 +151,7 @@ export class TikvClient {
     return {
       kind: 'prewrite',
       mutations,
-      primary: keyOf(pairs[0]?.[0] ?? ''),
+      primary: cached(this.primaries, startTs, () => keyOf(pairs[0]?.[0] ?? '')),
       startTs,
       forUpdateTs,
       ttlMs: TTL_MS,

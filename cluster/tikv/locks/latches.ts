@@ -21,6 +21,11 @@ export class Latches {
   private readonly owners = new KeyMap<Latched>();
   private readonly queues = new KeyMap<Latched[]>();
 
+  /** Number of latched keys. */
+  get size(): number {
+    return this.owners.size;
+  }
+
   /** Queues a command; starts it at once if none is before it. */
   acquire(command: Latched): void {
     for (const key of command.latchKeys) {

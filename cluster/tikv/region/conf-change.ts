@@ -53,6 +53,7 @@ export function applyMembers(
   storage.conf = raft.applyConfChange(entry);
   if (storage.conf.outgoing.length > 0) reach(store.world, 'raft.joint-consensus');
   const before = storage.region;
+  if (store.bugs.has('raft.confNotSaved')) storage.conf = confStateOf(before);
   const { confVer, version } = before.epoch;
   storage.region = {
     ...before,

@@ -1,0 +1,45 @@
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import { fault, hot, type MutantRecipe, recipesOf } from './mutant-recipe.ts';
+
+/**
+ * Recipes for defects that only leave a wrong state. No client is harmed in these runs: an audit or
+ * a postcondition objects to the state itself.
+ */
+const ofRegions = recipesOf('raft and regions');
+const ofTransactions = recipesOf('transactions');
+const ofPd = recipesOf('pd and time');
+
+const QUIET = hot(2, { accounts: 10, concurrency: 2, transfersPerSecond: 10 });
+
+/** A region moves to the fourth store. */
+const SPARE_STORE = { ...QUIET, tikv: 4 };
+const MOVES = [0, 1, 2].map((region) =>
+  fault('region_operation', 'pd', [1.1 + region / 10, 1.15 + region / 10], {
+    operation: 'move-region',
+    pick: 0,
+    region,
+  }),
+);
+
+export const STATE_RECIPES: readonly MutantRecipe[] = [
+  ofRegions('raft.confNotSaved', SPARE_STORE, { faults: MOVES }),
+  ofRegions('raft.snapshotNeverSent', SPARE_STORE, { faults: MOVES }),
+  ofRegions('raft.snapshotOmitsLocks', hot(1.5, { tikv: 4, concurrency: 4 }), { faults: MOVES }),
+  ofTransactions('txn.heartbeatOutlivesTxn', QUIET),
+  ofTransactions('txn.missingPrimaryKept', QUIET),
+  ofTransactions('txn.rollbackLeavesNoRecord', QUIET),
+  ofTransactions('gc.dropsNewerVersions', {
+    ...QUIET,
+    runTimeUs: 6 * SECOND_US,
+    gcLifeTimeUs: 2 * SECOND_US,
+  }),
+  ofPd('tso.stallsAfterSave', QUIET),
+  ofPd('pd.operatorCountLeaks', SPARE_STORE, { faults: MOVES }),
+  ofPd(
+    'pd.deposedLeaderSchedules',
+    { ...QUIET, runTimeUs: 10 * SECOND_US },
+    {
+      faults: [fault('pause', 'pd-0', [1, 9])],
+    },
+  ),
+];
