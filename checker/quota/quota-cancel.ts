@@ -102,14 +102,16 @@ const MIN_AGGREGATION_DIVISOR = 5;
  * skipped, and a cancelled statement is no longer throttled. HashAgg spills at its own soft limit,
  * at any time. While the quota is exceeded, some action must be in effect.
  */
-export function checkOrder(findings: Findings, { statements }: Episodes): number {
+export function checkOrder(findings: Findings, { statements, version }: Episodes): number {
+  // Before v7.6 a panic stops only its own worker, and the others go on triggering actions.
+  const stopsAllWorkers = cancelsWithoutPanic(version);
   for (const statement of statements) {
     if (statement.neglects > 0)
       blame(findings, statement, statement.endedUs, lateAction(statement));
     let cancelled = false;
     for (const action of statement.steps) {
       blame(findings, statement, action.atUs, orderProblem(action, cancelled));
-      if (action.action === 'cancel') cancelled = true;
+      if (action.action === 'cancel') cancelled = stopsAllWorkers;
     }
   }
   return statements.filter(isBreach).length;

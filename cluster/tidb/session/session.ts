@@ -384,7 +384,11 @@ export class SqlSession implements StatementSession {
       statement.from === undefined &&
       execution.planned.subqueries.length === 0;
     if (readsNoTable) return this.runner.runWithoutTables(execution);
-    return this.txn.run(isQuery(statement), (txn) => this.runner.run(execution, txn));
+    return this.txn.run(isQuery(statement), (txn) => {
+      // An autocommit statement that is retried after a conflict starts with a new write buffer.
+      execution.memory.onReverted(txn.buffer.bytes);
+      return this.runner.run(execution, txn);
+    });
   }
 
   /** Runs an autocommit statement as a stale read. */

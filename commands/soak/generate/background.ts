@@ -19,13 +19,13 @@ export function generateBackground(
   /** Seconds of a delay that fits into the run between twice and eight times. */
   const fraction = (label: string, least: number): number =>
     Math.max(least, Math.floor(runTimeUs / SECOND_US / logUniform(stream(label), 2, 8)));
-  const sometimes = (label: string, inFour: number, seconds: number): number | undefined =>
-    stream(label).chance(inFour, 4) ? seconds * SECOND_US : undefined;
+  const sometimes = (label: string, inEight: number, seconds: number): number | undefined =>
+    stream(label).chance(inEight, 8) ? seconds * SECOND_US : undefined;
   const leastLife = verifyFrom === 'stale' ? STALE_READ_SECONDS : LEAST_GC_SECONDS;
   const { least, most } = STORE_DOWN_SECONDS;
   return {
-    gcLifeTimeUs: sometimes('gc', 3, fraction('gc-life-time', leastLife)),
+    gcLifeTimeUs: sometimes('gc', 6, fraction('gc-life-time', leastLife)),
     splitMergeIntervalUs: sometimes('merges', 1, fraction('split-merge-interval', 1)),
-    maxStoreDownTimeUs: sometimes('repairs', 2, logUniform(stream('store-down'), least, most)),
+    maxStoreDownTimeUs: sometimes('repairs', 4, logUniform(stream('store-down'), least, most)),
   };
 }

@@ -13,6 +13,8 @@ export interface Features {
   /** Whether memory limits that some statements exceed may be generated. */
   readonly mayBreach: boolean;
   readonly hasQuotaProbe: boolean;
+  /** The range of the number of transactions in a run. */
+  readonly work: readonly [least: number, most: number];
 }
 
 const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-nightly'] as const;
@@ -46,9 +48,9 @@ export function generateFeatures(
   const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
   const mayBreach = !panicsOnBreach(profile) || !pinsBreaches(pins);
   const hasReaders = name === 'ledger' && mayBreach && stream('readers').chance(1, 2);
-  // In the other cases the probe cancels transactions, so half of their seeds go without it.
-  const probes = name === 'ledger' || name === 'generated-sql' || stream('probe').chance(1, 2);
-  return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe: mayBreach && probes };
+  const probes = name === 'generated-sql' || stream('probe').chance(1, 2);
+  const hasQuotaProbe = mayBreach && probes;
+  return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe, work: [80, 639] };
 }
 
 /** `readers` is the ledger with readers. */
@@ -73,6 +75,7 @@ export const featuresOfVersion2: typeof generateFeatures = (seed, stream, { pins
     hasReaders,
     mayBreach,
     hasQuotaProbe: mayBreach && name === 'ledger',
+    work: [100, 900],
   };
 };
 

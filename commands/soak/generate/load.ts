@@ -28,15 +28,16 @@ const THINK_TIMES_NEAR_LOCK_TTL = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_U
 const LONG_RUN_US = 120 * SECOND_US;
 
 /** An operation of generated SQL costs as much as several transfers. */
-const SQL_OPERATIONS = { least: 30, most: 120 };
+const SQL_OPERATIONS = { least: 24, most: 95 };
 
 /** Generates a cluster, and a load that takes less than one CPU second. */
 export function generateLoad(
   seed: string,
   stream: Streams,
   swarm: Swarm,
-  { case: name, profile, hasReaders, mayBreach, hasQuotaProbe }: Features,
+  features: Features,
 ): Generated {
+  const { case: name, profile, hasReaders, mayBreach, hasQuotaProbe } = features;
   const { pins } = swarm;
   const isLedger = name === 'ledger';
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
@@ -44,7 +45,7 @@ export function generateLoad(
   const accounts = logUniform(stream('accounts'), 4, isLedger ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
   const most = isLedger ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
-  const work = Math.min(most, logUniform(stream('work'), 100, 900));
+  const work = Math.min(most, logUniform(stream('work'), ...features.work));
   const scale = pick(stream('scale'), [1, 16, 64, 128, mayBreach ? 1024 : 128]);
   const longest = Math.min(runTimeUs / 8, 30 * SECOND_US);
   const generated: Generated = {
