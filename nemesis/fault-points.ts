@@ -20,6 +20,8 @@ const AMPLIFIERS: readonly FaultPointName[] = [
   'txn.no-retry',
   'raft.early-compaction',
   'raft.slow-apply',
+  'sql.tiny-chunk',
+  'memory.early-spill',
 ];
 /** A point with this rate is seldom passed, so it is on more often. */
 const SELDOM_PERCENT = 50;

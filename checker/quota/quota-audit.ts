@@ -21,8 +21,7 @@ export function checkAudit(findings: Findings, { audit }: Episodes): number {
   const notes: string[] = [];
   if (audited < statements)
     notes.push(`a sample of ${audited} of ${counted(statements, 'statement')}`);
-  if (exemptions.size > 0)
-    notes.push(`not tracked, as in TiDB: ${[...exemptions].sort().join(', ')}`);
+  if (exemptions.size > 0) notes.push(`not tracked, as in TiDB: ${[...exemptions].join(', ')}`);
   findings.note = notes.join('; ');
   return [...comparisons.values()].reduce((sum, count) => sum + count, 0);
 }

@@ -82,6 +82,10 @@ export const FAULT_POINTS = {
   'copr.tiny-page': mild(25, 'the first page of a coprocessor task has one to four rows'),
   'copr.tiny-task': mild(50, 'the ranges of one region are divided among several tasks'),
 
+  'sql.tiny-chunk': mild(50, 'an operator returns its first rows in up to five short chunks'),
+  'sql.tiny-batch': mild(100, 'an index join or lookup starts with a batch of at most 8 rows'),
+  'memory.early-spill': mild(20, 'an allocation below the quota makes an operator spill'),
+
   'tikv.no-lease': mild(25, 'a leader uses ReadIndex although its lease is valid'),
   'tikv.persist-lock': mild(50, 'a pessimistic lock is written to the log instead of memory'),
   'tikv.commit-ts-too-large': mild(30, 'a store makes an async commit or 1PC fall back to 2PC'),

@@ -47,6 +47,14 @@ export const RARE_PATHS = {
   'copr.locked': 'a coprocessor task meets a lock',
   'copr.next-page': 'a coprocessor task continues after a full page',
 
+  'sql.merge-runs': 'a Sort or TopN merges several spilled runs',
+  'sql.spilled-rows-by-number': 'a hash join or a sort reads rows from its spill file by number',
+  'sql.spilled-chunk': 'a merge join or a CTE reads a chunk from its spill file',
+  'sql.restore-partitions': 'a parallel HashAgg merges its spilled partitions',
+  'sql.aggregate-round': 'a single-threaded HashAgg reads its spilled rows in another round',
+  'memory.spill-after-reset': 'a row container is reused after a spill',
+  'memory.spill-interrupted': 'a row container is closed while it spills',
+
   'tikv.max-ts-not-synced': 'a new leader rejects a prewrite until it has synced max_ts',
   'tikv.proposal-overwritten': 'a proposal is replaced by an entry of another leader',
   'tikv.stale-epoch-at-apply': 'a committed command is rejected because its region has changed',

@@ -1,5 +1,5 @@
 import type { CopReply } from '../../tikv/request.ts';
-import type { StatementAudit } from '../memory/audit/statement-audit.ts';
+import type { MemoryAudit } from '../memory/audit/audit-points.ts';
 import { encodedChunkBytes } from '../memory/chunk-bytes.ts';
 import type { Tracker } from '../memory/tracker.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
@@ -13,7 +13,7 @@ export class HeldResponses {
   private readonly pending = new Map<CopReply, number>();
 
   constructor(
-    private readonly audit: StatementAudit,
+    private readonly audit: MemoryAudit,
     private readonly tracker: Tracker,
     private readonly types: readonly SqlType[],
   ) {}

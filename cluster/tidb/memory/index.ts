@@ -39,6 +39,9 @@
  * invariant `memory.baseline`, which cannot be disabled) and reports the peak, with its breakdown
  * by operator, to the observer (`observer.ts`).
  *
+ * **Audit** (`audit/statement-audit.ts`). Operators recompute what they hold from their data
+ * structures, and the result must equal what they have tracked.
+ *
  * Not simulated: the Go runtime's own memory and memory that TiDB does not track. A panic in the
  * spill task crashes the process in v5.5; here the next reader of the rows gets the error. From
  * v7.6 TiDB still logs the recovered panics; here only the session's kill signal is logged.

@@ -1,7 +1,6 @@
 import type { Process, Wait } from '../../sim/index.ts';
-import type { MemBuffer } from '../transaction.ts';
 import type { ActionName, LimitKind, MemoryAction } from './actions/action.ts';
-import type { StatementAudit } from './audit/statement-audit.ts';
+import type { MemoryAudit } from './audit/audit-points.ts';
 import type { ExecDetails } from './exec-details.ts';
 import type { RecoverContext } from './panic.ts';
 import type { StatementFiles } from './tmp-storage.ts';
@@ -27,8 +26,10 @@ export interface StatementMemory extends RecoverContext {
   /** The statement's root tracker, label -1. */
   readonly tracker: Tracker;
   readonly disk: Tracker;
+  /** Bytes that its operators track now. */
+  readonly consumed: number;
   /** Undefined if the statement is not audited. */
-  readonly audit: StatementAudit | undefined;
+  readonly audit: MemoryAudit | undefined;
   /**
    * Creates an operator's tracker, directly under the statement's.
    *
@@ -53,7 +54,7 @@ export interface StatementMemory extends RecoverContext {
   /** Reports the current size of the transaction's write buffer, which is tracked from v6.4. */
   onBuffered(bytes: number): Wait<void>;
   /** The audit point of the write buffer, once a DML statement has written all its rows. */
-  afterWrites(buffer: MemBuffer): void;
+  afterWrites(buffer: { countBytes(): number }): void;
   /** The writes of a failed attempt were undone, which left `bytes` in the write buffer. */
   onReverted(bytes: number): void;
   /** From v7.6 the whole session is stopped when a quota is exceeded. */

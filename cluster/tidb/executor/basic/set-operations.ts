@@ -1,5 +1,5 @@
 import type { Chunk } from '../../chunk.ts';
-import type { AuditPoint, StatementAudit } from '../../memory/audit/statement-audit.ts';
+import type { AuditPoint, MemoryAudit } from '../../memory/audit/audit-points.ts';
 import { listBytes } from '../../memory/chunk-bytes.ts';
 import type { Tracker } from '../../memory/tracker.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
@@ -98,7 +98,7 @@ class HeldDistinctRows {
   private readonly chunks: Chunk[] = [];
 
   constructor(
-    private readonly audit: StatementAudit,
+    private readonly audit: MemoryAudit,
     private readonly tracker: Tracker,
     private readonly types: readonly SqlType[],
   ) {

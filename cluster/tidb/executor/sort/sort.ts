@@ -1,6 +1,6 @@
 import type { Wait } from '../../../sim/index.ts';
 import { MAX_CHUNK_ROWS } from '../../chunk.ts';
-import type { AuditPoint } from '../../memory/audit/statement-audit.ts';
+import type { AuditPoint } from '../../memory/audit/audit-points.ts';
 import { listBytes } from '../../memory/chunk-bytes.ts';
 import { LABEL_SORTED_ROWS } from '../../memory/labels.ts';
 import { recovering } from '../../memory/panic.ts';

@@ -64,6 +64,14 @@ export abstract class MemoryAction {
     return false;
   }
 
+  /** Whether its operator holds rows that it would spill on request, however few they are. */
+  get canSpill(): boolean {
+    return false;
+  }
+
+  /** Makes its operator spill, whether or not `tracker` is over its limit. Needs `canSpill`. */
+  requestSpill(_tracker: Tracker): void {}
+
   /** For observers: the remedy it has not yet tried for `tracker`, if any. */
   untried(_tracker: Tracker): Untried | undefined {
     return undefined;

@@ -1,9 +1,8 @@
 import type { ActionName, MemoryAction } from '../actions/action.ts';
 import { LogOnExceed, PanicOnExceed } from '../actions/last-action.ts';
-import type { LiveStatement } from '../live-statement.ts';
-import type { SessionMemory } from '../session-memory.ts';
 import type { Tracker } from '../tracker.ts';
 import type { AuditViolation } from './audit-log.ts';
+import type { AuditedSession, AuditedStatement } from './audited-state.ts';
 import { isPowerOfTwo } from './tracker-tree.ts';
 
 type Problem = Pick<AuditViolation, 'expected' | 'observed'>;
@@ -29,8 +28,8 @@ export class ActionAudit {
   private untriggeredAt: number | undefined = undefined;
 
   constructor(
-    private readonly statement: LiveStatement,
-    private readonly session: SessionMemory,
+    private readonly statement: AuditedStatement,
+    private readonly session: AuditedSession,
     private readonly audit: { report(violation: AuditViolation): void },
   ) {}
 

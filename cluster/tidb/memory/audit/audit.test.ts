@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { SimulatedSql } from '../../../../testing/sql/simulated-sql.ts';
 import type { BugName } from '../../../shared/bugs.ts';
+import type { FaultPointName } from '../../../shared/fault-points.ts';
 import { PROFILE_NAMES, type ProfileName } from '../../../shared/profiles.ts';
 import type { Holder } from './holders.ts';
 
@@ -39,7 +40,10 @@ async function open(profile: ProfileName, bugs: BugName[] = []) {
   await run(`INSERT INTO t VALUES ${rows.join()}`);
   const { audit } = server.memory;
   const failures = () => audit.failures.map(({ rule, text }) => `${rule}: ${text}`);
-  return { server, run, audit, failures };
+  const { points } = server.cluster.world;
+  const turnOn = (point: FaultPointName) =>
+    points.impose(point, { point, percent: 100, delayUs: 0 });
+  return { server, run, audit, failures, points, turnOn };
 }
 
 test.each(PROFILE_NAMES)('every holder is audited, and is right, on %s', async (profile) => {
@@ -74,6 +78,28 @@ test.each<readonly [BugName, string, number, RegExp]>([
   expect(failures().at(-1)).toMatch(message);
 });
 
+test.each(['v6.5.0', 'v8.5.0'] as const)(
+  'tiny chunks and early spills change no result, and are no breach, on %s',
+  async (profile) => {
+    const { server, run, failures, points, turnOn } = await open(profile);
+    const queries = Object.values(STATEMENTS).filter((sql) => /^(SELECT|WITH)/.test(sql));
+    const results = async () => {
+      const all: string[][] = [];
+      for (const sql of queries) all.push((await run(sql)).rows.map(String).sort());
+      return all;
+    };
+    const expected = await results();
+    for (const point of ['sql.tiny-chunk', 'sql.tiny-batch', 'memory.early-spill'] as const) {
+      turnOn(point);
+    }
+    expect(await results()).toEqual(expected);
+    expect(failures()).toEqual([]);
+    expect(server.memory.counts).toEqual({});
+    const paths = ['sql.merge-runs', 'sql.spilled-rows-by-number', 'memory.spill-after-reset'];
+    expect([...points.counts.keys()]).toEqual(expect.arrayContaining(paths));
+  },
+);
+
 describe('an operator tracks', () => {
   test('the buffer and the sort keys of a GROUP_CONCAT with DISTINCT or ORDER BY', async () => {
     const { server, run, failures } = await open('v8.5.0');
@@ -94,6 +120,16 @@ describe('an operator tracks', () => {
     await run('SET tidb_mem_quota_query = 50000');
     await expect(run(INDEX_JOIN)).rejects.toMatchObject({ code: 8175 });
     expect(server.memory.actions).toMatchObject([{ action: 'cancel', isIdle: false }]);
+  });
+
+  test('nothing for the handles of an earlier lookup task that found no row', async () => {
+    const { run, audit, failures, turnOn } = await open('v8.5.0');
+    turnOn('sql.tiny-chunk');
+    turnOn('sql.tiny-batch');
+    const { rows } = await run(`${STATEMENTS.lookup} AND s = REPEAT(458, 40)`);
+    expect(rows).toHaveLength(1);
+    expect(audit.comparisons.get('lookup')).toBeGreaterThan(1);
+    expect(failures()).toEqual([]);
   });
 
   test('nothing for the last rows that a TopN has spilled', async () => {

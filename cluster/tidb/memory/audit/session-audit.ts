@@ -1,8 +1,8 @@
 /** Rules for the state that a statement leaves to the next one of its session. */
-import type { NodeMemory } from '../server/node-memory.ts';
-import type { SessionMemory } from '../session-memory.ts';
+
 import type { Tracker } from '../tracker.ts';
 import type { AuditViolation } from './audit-log.ts';
+import type { AuditedNode, AuditedSession } from './audited-state.ts';
 import { totalViolation } from './tracker-tree.ts';
 
 /** The node is checked after one statement in this many, because that visits all its sessions. */
@@ -13,7 +13,7 @@ const NODE_INTERVAL = 32;
  * @param serial numbers the audited statements
  */
 export function sessionViolation(
-  session: SessionMemory,
+  session: AuditedSession,
   root: Tracker | undefined,
   serial: number,
 ): AuditViolation | undefined {
@@ -25,18 +25,19 @@ export function sessionViolation(
   return { rule: 'session', text: `after the statement, ${observed}`, expected, observed };
 }
 
-function leftover(session: SessionMemory, root: Tracker | undefined): string | undefined {
+function leftover(session: AuditedSession, root: Tracker | undefined): string | undefined {
   if (session.killed) return "the kill signal was still set for the session's next statement";
   if (root?.parent !== undefined) return 'its tracker was still attached';
   if (!session.hasRoot) return undefined;
-  const { consumed, disk, memBuffer, settings } = session;
+  const { tracker, disk, memBuffer, settings } = session;
+  const { consumed } = tracker;
   if (disk.children.length > 0) return 'its disk tracker was still attached';
   const held = memBuffer === undefined ? 0 : settings.bufferedBytes;
   if (consumed === held) return undefined;
   return `the session tracked ${consumed} bytes, but its write buffer held ${held}`;
 }
 
-function nodeViolation({ node, hasRoot }: SessionMemory): AuditViolation | undefined {
+function nodeViolation({ node, hasRoot }: AuditedSession): AuditViolation | undefined {
   return (
     totalViolation(node.tracker, 'the node') ??
     totalViolation(node.storage.tracker, 'the temporary storage') ??
@@ -44,7 +45,7 @@ function nodeViolation({ node, hasRoot }: SessionMemory): AuditViolation | undef
   );
 }
 
-function closedSessionViolation({ tracker, sessions }: NodeMemory): AuditViolation | undefined {
+function closedSessionViolation({ tracker, sessions }: AuditedNode): AuditViolation | undefined {
   if (tracker.children.length === sessions.size) return undefined;
   const observed = `${tracker.children.length} session trackers`;
   return {

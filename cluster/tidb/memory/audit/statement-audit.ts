@@ -10,34 +10,19 @@
  * `tracker-tree.ts` checks that the bytes reach the quota, `action-audit.ts` that exceeding it has
  * the right consequences, and `session-audit.ts` that nothing outlives the statement.
  *
- * The audit only reads, so it does not change a trace. An audit point is written as
- * `memory.audit?.compare(…)`, which evaluates no argument in a statement that is not audited.
+ * The audit only reads, so it does not change a trace. Operators use `audit-points.ts`.
  */
+
 import { cached } from '../../../shared/cached.ts';
 import type { MemoryAction } from '../actions/action.ts';
-import type { LiveStatement } from '../live-statement.ts';
-import type { SessionMemory } from '../session-memory.ts';
 import type { Tracker } from '../tracker.ts';
 import { ActionAudit } from './action-audit.ts';
 import type { AuditLog, AuditViolation } from './audit-log.ts';
-import { HOLDERS, type Holder, type Holding } from './holders.ts';
+import type { AuditedOperator, AuditPoint, MemoryAudit } from './audit-points.ts';
+import type { AuditedSession, AuditedStatement } from './audited-state.ts';
+import { HOLDERS, type Holder } from './holders.ts';
 import { sessionViolation } from './session-audit.ts';
 import { attachmentViolation, isPowerOfTwo, ownBytes, totalViolation } from './tracker-tree.ts';
-
-/** When an operator is audited, as the words of a message. */
-export type AuditPoint =
-  | 'while reading its input'
-  | 'at the end of its input'
-  | 'after a spill'
-  | 'while returning rows'
-  | 'at the end of its output';
-
-/** A running operator. */
-export interface AuditedOperator {
-  readonly id: number;
-  readonly name: string;
-  readonly holds: readonly Holding[];
-}
 
 /** The audit's record of one tracker or loop. */
 class Account {
@@ -50,7 +35,7 @@ class Account {
 }
 
 /** The audit of one statement. */
-export class StatementAudit {
+export class StatementAudit implements MemoryAudit {
   readonly actions: ActionAudit;
   private readonly operators: AuditedOperator[] = [];
   private accounts: Map<object, Account> | undefined = undefined;
@@ -60,8 +45,8 @@ export class StatementAudit {
   private isOver = false;
 
   constructor(
-    private readonly statement: LiveStatement,
-    private readonly session: SessionMemory,
+    private readonly statement: AuditedStatement,
+    private readonly session: AuditedSession,
     private readonly log: AuditLog,
   ) {
     this.actions = new ActionAudit(statement, session, this);
@@ -78,7 +63,6 @@ export class StatementAudit {
     for (const holding of operator.holds) this.log.opened(holding);
   }
 
-  /** Requires that a tracker counts `held` bytes besides those of its children, and is attached. */
   compare(holder: Holder, tracker: Tracker, held: number, point: AuditPoint): void {
     if (this.isOver) return;
     this.log.compared(holder);
@@ -102,7 +86,6 @@ export class StatementAudit {
     this.actions.checkChains();
   }
 
-  /** Requires that a tracker still counts what its operator held at the last comparison. */
   compareAgain(tracker: Tracker, point: AuditPoint): void {
     const { last } = this.accountOf(tracker);
     if (last === undefined || this.isOver) return;
@@ -110,20 +93,10 @@ export class StatementAudit {
     this.compare(last.holder, tracker, last.held, point);
   }
 
-  /**
-   * For an audit point in a loop: true at the 1st, 2nd, 4th, 8th, … call. Recomputing all that an
-   * operator holds after each of its chunks would take quadratic time.
-   *
-   * @param loop any object that identifies the loop
-   */
   isDue(loop: object): boolean {
     return isPowerOfTwo(++this.accountOf(loop).visits);
   }
 
-  /**
-   * An operator that can spill takes more input. Its action must be registered, and after a request
-   * to spill it may finish only the chunk that it was already waiting for.
-   */
   accepted(tracker: Tracker, action: MemoryAction | undefined, isRequested: boolean): void {
     if (this.isOver) return;
     const wrong = this.actions.registrationProblem(action);
@@ -137,7 +110,6 @@ export class StatementAudit {
     account.owesSpill = true;
   }
 
-  /** An operator has spilled, which must have left none of its rows in memory. */
   spilled(tracker: Tracker, rowsLeft: number): void {
     this.accountOf(tracker).owesSpill = false;
     if (rowsLeft > 0) this.failedToSpill(tracker, `kept ${rowsLeft} rows in memory after a spill`);
