@@ -15,7 +15,7 @@ export const QUOTA_SUB_RULES = {
   'quota.audit.tree': 'every tracker is attached, and each total is the sum of its parts',
   'quota.audit.chain': 'a statement has its own quota and all its actions, the mildest first',
   'quota.audit.trigger': 'every allocation at a limit, or after a kill signal, runs the actions',
-  'quota.audit.spill': 'a requested spill starts at the next chunk, and frees the rows',
+  'quota.audit.spill': 'a spill is requested once, starts at the next chunk, and frees the rows',
   'quota.audit.session': 'no tracker, byte or kill signal is left for the next statement',
   'quota.server-limit.reaction': 'a node above its memory limit kills a session within 1 s',
   'quota.server-limit.victim': 'the victim is the largest eligible session, one at a time',

@@ -74,10 +74,10 @@ export class TxnMemBuffer implements MemBuffer {
     if (this.undo.length > MAX_RECOUNTED_WRITES) return this.bytes;
     let bytes = 0;
     for (const { key, values } of this.entries.values()) {
-      bytes += NODE_BYTES + key.encoded.length + VALUE_HEADER_BYTES + valueBytes(values);
+      bytes += NODE_BYTES + key.encoded.length + loggedBytes(values);
     }
     for (const { before } of this.undo) {
-      if (before !== undefined) bytes += VALUE_HEADER_BYTES + valueBytes(before.values);
+      if (before !== undefined) bytes += loggedBytes(before.values);
     }
     return bytes;
   }
@@ -125,6 +125,15 @@ function valueBytes(values: readonly Stored[] | undefined): number {
     else if (value !== null) bytes += 8;
   }
   return bytes;
+}
+
+/** For the memory audit, which must not rely on `valueBytes`: one entry of the value log. */
+function loggedBytes(values: readonly Stored[] = []): number {
+  const sizeOf = (value: Stored) => (typeof value === 'string' ? value.length : 8);
+  return values.reduce(
+    (sum: number, value) => sum + (value === null ? 0 : sizeOf(value)),
+    VALUE_HEADER_BYTES,
+  );
 }
 
 function byKey(a: Buffered, b: Buffered): number {

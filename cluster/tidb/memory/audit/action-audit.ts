@@ -100,6 +100,11 @@ export class ActionAudit {
     this.hasLogged = true;
   }
 
+  requestedTwice(action: MemoryAction): void {
+    const observed = `${nameOf(action)} requested a spill while its last request was pending`;
+    this.fail('spill', { expected: 'one request for each spill', observed });
+  }
+
   /** A failure can leave an operator that was never started, and so is never closed. */
   ended(hasFailed: boolean): void {
     this.checkTriggered();
@@ -143,7 +148,7 @@ export class ActionAudit {
     return lost && `${nameOf(lost)} was lost from the chain`;
   }
 
-  private fail(rule: 'chain' | 'trigger', problem: Problem): void {
+  private fail(rule: AuditViolation['rule'], problem: Problem): void {
     this.audit.report({ rule, text: problem.observed, ...problem });
   }
 }

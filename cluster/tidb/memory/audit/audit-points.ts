@@ -39,6 +39,8 @@ export interface MemoryAudit {
    * to spill it may finish only the chunk that it was already waiting for.
    */
   accepted(tracker: Tracker, action: MemoryAction | undefined, isRequested: boolean): void;
+  /** An action requests a spill. Its previous request must not be pending any more. */
+  requested(action: MemoryAction, isPending: boolean): void;
   /** An operator has spilled, which must have left none of its rows in memory. */
   spilled(tracker: Tracker, rowsLeft: number): void;
 }

@@ -110,6 +110,10 @@ export class StatementAudit implements MemoryAudit {
     account.owesSpill = true;
   }
 
+  requested(action: MemoryAction, isPending: boolean): void {
+    if (isPending) this.actions.requestedTwice(action);
+  }
+
   spilled(tracker: Tracker, rowsLeft: number): void {
     this.accountOf(tracker).owesSpill = false;
     if (rowsLeft > 0) this.failedToSpill(tracker, `kept ${rowsLeft} rows in memory after a spill`);
