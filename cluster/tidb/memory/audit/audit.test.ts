@@ -100,6 +100,13 @@ test.each(['v6.5.0', 'v8.5.0'] as const)(
   },
 );
 
+test('a HashAgg without groups offers nothing to spill, so a cancellation is needed', async () => {
+  const { server, run } = await open('v8.5.0');
+  await run('SET tidb_executor_concurrency = 1, tidb_mem_quota_query = 800');
+  await expect(run(GROUPS)).rejects.toMatchObject({ code: 8175 });
+  expect(server.memory.actions[0]?.untried).toEqual([{ action: 'agg-spill', bytes: 0 }]);
+});
+
 describe('an operator tracks', () => {
   test('the buffer and the sort keys of a GROUP_CONCAT with DISTINCT or ORDER BY', async () => {
     const { server, run, failures } = await open('v8.5.0');
