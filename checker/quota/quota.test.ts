@@ -334,7 +334,7 @@ describe('the memory audit', () => {
     expect(audited(audit)).toMatchObject({
       verdict: 'valid',
       examined: 2,
-      note: 'a sample of 50099 of 60000 statements; not tracked, as in TiDB: the partitions of a Window',
+      note: 'a sample of 20396 of 60000 statements; not tracked, as in TiDB: the partitions of a Window',
     });
   });
 });

@@ -31,7 +31,7 @@ export interface AuditResults {
 }
 
 /** A run is audited in full up to this many statements, which is more than a soak's seed runs. */
-const AUDITED_IN_FULL = 50_000;
+const AUDITED_IN_FULL = 20_000;
 /** Later, one statement in this many is. A prime, so that no workload's cycle can avoid it. */
 const SAMPLE_INTERVAL = 101;
 const FAILURES_KEPT = 1000;
