@@ -64,11 +64,14 @@ export const AUDIT_SUB_RULES: Readonly<Record<AuditRule, string>> = {
   'liveness.pd.timestamps':
     'the physical part of timestamps follows the clock while PD has a leader',
   'liveness.pd.operators': 'a step of an operator ends at most 15 s after its timeout',
+  'liveness.pd.effect': 'a leader transfer or a merge of an idle region succeeds within 8 min',
   'liveness.pd.view': 'PD learns the epoch and the leader of a region within 5 min',
   'liveness.pd.replicas':
     'a joint configuration, a learner or a wrong number of voters is repaired within 1 h',
   'liveness.pd.split': 'PD provides the ids for a split within 8 min',
   'liveness.transactions.sessions': 'a killed session ends within 8 min',
+  'liveness.transactions.waiters':
+    'a cycle of lock waits is detected, and a released lock wakes all its waiters',
   'liveness.transactions.locks': 'the lock resolver removes every expired lock',
   'liveness.transactions.outcome':
     'an abandoned transaction is committed exactly if it had reached its commit point',

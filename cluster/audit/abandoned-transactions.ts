@@ -1,7 +1,7 @@
-import { encodeTuple, type Key, makeKey } from '../shared/key.ts';
+import { type Key, makeKey } from '../shared/key.ts';
 import { composeTs } from '../shared/timestamp.ts';
 import { Rng, type Wait } from '../sim/index.ts';
-import { AUDIT_SPACE, LOCK_TTL_MS, prewriteOf, send } from './audit-keys.ts';
+import { AUDIT_SPACE, lockOf, prewriteOf, send } from './audit-keys.ts';
 import { RECOVERY_BOUND_US } from './bounds.ts';
 import type { Probe, Probing } from './probe.ts';
 
@@ -38,9 +38,6 @@ interface Abandoned {
  * checks the outcomes that their resolution gives them.
  */
 export class AbandonedTransactions {
-  readonly splitKeys = [1, 2].map((region) => encodeTuple(AUDIT_SPACE, [region]));
-  /** A key in a region that contains nothing but keys of the audit. */
-  readonly unlockedKey = makeKey(AUDIT_SPACE, [1, 0]);
   private readonly left: Abandoned[] = [];
   private readonly rng: Rng;
   private started = 0;
@@ -111,18 +108,7 @@ export class AbandonedTransactions {
     const { client } = this.probing;
     if (state === 'untouched') return false;
     if (state === 'locked') {
-      yield* send(client, key, {
-        kind: 'pessimistic-lock',
-        keys: [key],
-        primary,
-        startTs,
-        forUpdateTs: startTs,
-        ttlMs: LOCK_TTL_MS,
-        isFirstLock: false,
-        waitTimeoutMs: 0,
-        shouldNotExist: [false],
-        returnValues: false,
-      });
+      yield* send(client, key, lockOf(key, primary, startTs));
       return false;
     }
     const secondaries = key === primary ? others : [];

@@ -1,6 +1,6 @@
 /** The keys and requests of the final audit. */
-import type { MutationOp, PrewriteRequest } from '../mvcc/request.ts';
-import { type Key, keySpace } from '../shared/key.ts';
+import type { MutationOp, PessimisticLockRequest, PrewriteRequest } from '../mvcc/request.ts';
+import { type Key, keySpace, makeKey } from '../shared/key.ts';
 import type { TxnClient } from '../tidb/index.ts';
 import { BUDGET_MS } from '../tidb/txn/backoff.ts';
 import type { KvRequestBody } from '../tikv/request.ts';
@@ -14,11 +14,18 @@ export const AUDIT_SPACE = keySpace({
   valueKinds: ['int'],
 });
 
+/** The first keys of the two regions that contain nothing but keys of the audit. */
+export const REGION_KEYS = [startOf(1), startOf(2)] as const;
+
+function startOf(region: number): Key {
+  return makeKey(AUDIT_SPACE, [region, Number.MIN_SAFE_INTEGER]);
+}
+
 /** The shortest TTL that a client uses. */
-export const LOCK_TTL_MS = 3000;
+const LOCK_TTL_MS = 3000;
 
 /** Keys of an abandoned transaction; each is in a region of its own. */
-export const TXN_SIZE = 3;
+const TXN_SIZE = 3;
 
 /** The prewrite of one key in an optimistic two-phase commit. It may be sent repeatedly. */
 export function prewriteOf(
@@ -37,6 +44,22 @@ export function prewriteOf(
     txnSize: TXN_SIZE,
     minCommitTs: startTs + 1,
     isRetry: true,
+  };
+}
+
+/** A pessimistic lock that does not wait. */
+export function lockOf(key: Key, primary: Key, startTs: number): PessimisticLockRequest {
+  return {
+    kind: 'pessimistic-lock',
+    keys: [key],
+    primary,
+    startTs,
+    forUpdateTs: startTs,
+    ttlMs: LOCK_TTL_MS,
+    isFirstLock: false,
+    waitTimeoutMs: 0,
+    shouldNotExist: [false],
+    returnValues: false,
   };
 }
 

@@ -98,6 +98,7 @@ export function pdLeaderOf({ members, routes, world, invariants }: AuditedCluste
     const { coordinator } = placement;
     return {
       name: invariants.nameOf(node),
+      placement,
       coordinator,
       routes: routes.get(node) as RegionStorage,
     };

@@ -1,9 +1,12 @@
 import { SECOND_US } from '../shared/time-units.ts';
 import type { TxnClient } from '../tidb/index.ts';
 import { AbandonedTransactions } from './abandoned-transactions.ts';
+import { REGION_KEYS } from './audit-keys.ts';
 import type { AuditLog } from './audit-log.ts';
 import { type Audit, type AuditedCluster, regionsOf } from './audited-cluster.ts';
 import { gcProbe, lockProbe, sessionProbe } from './lock-probes.ts';
+import { lockWaitProbe } from './lock-wait-probe.ts';
+import { hurryOperators, operatorProbe } from './operator-probe.ts';
 import { type Probe, type Probing, RunningProbe } from './probe.ts';
 import {
   followerProbe,
@@ -46,17 +49,17 @@ export class FinalAudit implements Probing {
     this.complete([sessionProbe(this), followerProbe(this), ...this.writeProbes()]);
     this.audit();
     const wokenUs = this.cluster.world.nowUs;
+    const safeTs = safeTsProbe(this, REGION_KEYS[0]);
     const stages: readonly (() => readonly Probe[])[] = [
-      () => [splitProbe(this, abandoned.splitKeys)],
-      () => abandoned.probes(3),
-      () => [timestamps, lockProbe(this)],
+      () => [splitProbe(this)],
+      () => [lockWaitProbe(this), ...abandoned.probes(3)],
+      () => [timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)],
       () => abandoned.probes(2),
       () => [gcProbe(this)],
     ];
     for (const stage of stages) this.complete(stage());
     if (this.hasFinding) return;
     abandoned.auditOutcomes();
-    this.complete([safeTsProbe(this, abandoned.unlockedKey)]);
     this.awaitTransients(wokenUs);
   }
 
@@ -91,11 +94,12 @@ export class FinalAudit implements Probing {
     const { world } = this.cluster;
     let wokenUs = sinceUs;
     this.audit();
-    for (let pauseUs = 2 * SECOND_US; !this.hasFinding && this.log.hasTransientFrom(sinceUs); ) {
+    for (let pauseUs = SECOND_US / 4; !this.hasFinding && this.log.hasTransientFrom(sinceUs); ) {
       if (world.nowUs - wokenUs > WAKE_US) {
         this.complete(this.writeProbes());
         wokenUs = world.nowUs;
       }
+      hurryOperators(this.cluster);
       this.advance(pauseUs);
       pauseUs = Math.min(2 * pauseUs, MAX_PAUSE_US);
       this.audit();

@@ -8,7 +8,7 @@ import { isRpcError, type RpcError, sleep, type Wait } from '../sim/index.ts';
 import { TxnStorage } from '../tidb/txn/index.ts';
 import type { Peer } from '../tikv/peer.ts';
 import type { KvReply, KvRequest, RegionError, RegionInfo } from '../tikv/request.ts';
-import { AUDIT_SPACE, prewriteOf, send } from './audit-keys.ts';
+import { AUDIT_SPACE, prewriteOf, REGION_KEYS, send } from './audit-keys.ts';
 import { ELECTION_BOUND_US, RECOVERY_BOUND_US } from './bounds.ts';
 import type { Attempt, Probe, Probing } from './probe.ts';
 
@@ -96,36 +96,35 @@ function* askFollowers({ client, cluster, log }: Probing): Attempt {
   return undefined;
 }
 
-export function splitProbe(probing: Probing, keys: readonly string[]): Probe {
+export function splitProbe(probing: Probing): Probe {
   return {
     rule: 'liveness.pd.split',
     boundUs: RECOVERY_BOUND_US,
     message: 'a split of the last region has not completed',
     facts: { expected: 'PD allocates the ids of the new regions' },
-    attempt: () => split(probing, keys),
+    attempt: () => split(probing),
   };
 }
 
-function* split({ client }: Probing, keys: readonly string[]): Attempt {
-  yield* new TxnStorage(client).splitRegions(keys);
+function* split({ client }: Probing): Attempt {
+  yield* new TxnStorage(client).splitRegions(REGION_KEYS.map(({ encoded }) => encoded));
   return undefined;
 }
 
-/** A follower must come to serve a stale read by itself. The key's region has no locks. */
+/** A follower must come to serve a stale read by itself. The key's region has no locks yet. */
 export function safeTsProbe(probing: Probing, key: Key): Probe {
-  const read = {};
+  const readTs = probing.cluster.invariants.newestTs;
   return {
     rule: 'liveness.regions.safe-ts',
     boundUs: RECOVERY_BOUND_US,
     message: 'the safe_ts of a follower has stayed behind a stale read',
     facts: { component: 'transaction', expected: 'resolved_ts advances and reaches the follower' },
-    attempt: () => readStale(probing, key, read),
+    attempt: () => readStale(probing, key, readTs),
   };
 }
 
-function* readStale({ client }: Probing, key: Key, read: { ts?: number }): Attempt {
-  read.ts ??= yield* client.pd.timestamp();
-  const body = { kind: 'get', key, readTs: read.ts, bypass: [] } as const;
+function* readStale({ client }: Probing, key: Key, readTs: number): Attempt {
+  const body = { kind: 'get', key, readTs, bypass: [] } as const;
   // A read on the leader brings the cached region up to date.
   yield* send(client, key, body);
   const cached = yield* client.sender.regions.locate(key.encoded);

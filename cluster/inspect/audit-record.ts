@@ -7,8 +7,8 @@ interface SubRules {
   'state.pd': 'view' | 'accounting' | 'etcd' | 'follower';
   'state.transactions': 'heartbeats' | 'running';
   'liveness.regions': 'leader' | 'write' | 'catch-up' | 'merge' | 'requests' | 'safe-ts';
-  'liveness.pd': 'timestamps' | 'operators' | 'view' | 'replicas' | 'split';
-  'liveness.transactions': 'sessions' | 'locks' | 'outcome' | 'gc';
+  'liveness.pd': 'timestamps' | 'operators' | 'effect' | 'view' | 'replicas' | 'split';
+  'liveness.transactions': 'sessions' | 'waiters' | 'locks' | 'outcome' | 'gc';
 }
 
 export type AuditCheck = keyof SubRules;
