@@ -15,6 +15,8 @@ export interface Features {
   readonly hasQuotaProbe: boolean;
   /** The range of the number of transactions in a run. */
   readonly work: readonly [least: number, most: number];
+  /** The run is at most this many times as long as the shortest that the soak allows. */
+  readonly maxStretch: number;
 }
 
 const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-nightly'] as const;
@@ -26,11 +28,11 @@ const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-night
  */
 // biome-ignore format: a word list is easier to scan in rows
 const ROTATION: readonly CaseName[] = [
-  'bank', 'ledger', 'list-append', 'generated-sql', 'ledger',
-  'register', 'ledger', 'generated-sql', 'rw-register', 'ledger',
-  'long-fork', 'ledger', 'generated-sql', 'bank2', 'ledger',
-  'monotonic', 'ledger', 'generated-sql', 'pbank', 'ledger',
-  'sequential', 'generated-sql', 'ledger',
+  'bank', 'ledger', 'list-append', 'generated-sql', 'register',
+  'ledger', 'rw-register', 'generated-sql', 'long-fork', 'ledger',
+  'bank2', 'ledger', 'generated-sql', 'monotonic', 'ledger',
+  'pbank', 'list-append', 'generated-sql', 'ledger', 'sequential',
+  'ledger', 'generated-sql', 'bank',
 ];
 
 /**
@@ -47,10 +49,12 @@ export function generateFeatures(
   const name = named ?? turnOf(seed, ROTATION);
   const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
   const mayBreach = !panicsOnBreach(profile) || !pinsBreaches(pins);
-  const hasReaders = name === 'ledger' && mayBreach && stream('readers').chance(1, 2);
+  const hasReaders = name === 'ledger' && mayBreach && stream('readers').chance(3, 7);
   const probes = name === 'generated-sql' || stream('probe').chance(1, 2);
   const hasQuotaProbe = mayBreach && probes;
-  return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe, work: [80, 639] };
+  // An idle cluster costs CPU time too, and faster background work makes most long runs needless.
+  const maxStretch = stream('stretch').chance(1, 4) ? Number.POSITIVE_INFINITY : 63;
+  return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe, work: [64, 511], maxStretch };
 }
 
 /** `readers` is the ledger with readers. */
@@ -76,6 +80,7 @@ export const featuresOfVersion2: typeof generateFeatures = (seed, stream, { pins
     mayBreach,
     hasQuotaProbe: mayBreach && name === 'ledger',
     work: [100, 900],
+    maxStretch: Number.POSITIVE_INFINITY,
   };
 };
 

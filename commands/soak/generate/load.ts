@@ -28,7 +28,7 @@ const THINK_TIMES_NEAR_LOCK_TTL = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_U
 const LONG_RUN_US = 120 * SECOND_US;
 
 /** An operation of generated SQL costs as much as several transfers. */
-const SQL_OPERATIONS = { least: 24, most: 95 };
+const SQL_OPERATIONS = { least: 20, most: 79 };
 
 /** Generates a cluster, and a load that takes less than one CPU second. */
 export function generateLoad(
@@ -41,7 +41,7 @@ export function generateLoad(
   const { pins } = swarm;
   const isLedger = name === 'ledger';
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
-  const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, hasReaders);
+  const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, features);
   const accounts = logUniform(stream('accounts'), 4, isLedger ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
   const most = isLedger ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
@@ -96,7 +96,7 @@ export function generateLoad(
 function generateSqlLoad(stream: Streams, runTimeUs: number): Generated {
   const operations = logUniform(stream('sql-work'), SQL_OPERATIONS.least, SQL_OPERATIONS.most);
   return {
-    concurrency: pick(stream('sql-clients'), [1, 2, 2, 3]),
+    concurrency: pick(stream('sql-clients'), [1, 2, 2, 2]),
     transfersPerSecond: Number(((operations * SECOND_US) / runTimeUs).toPrecision(2)),
     scaleDenominator: pick(stream('sql-scale'), [1, 16, 64, 128]),
     memQuotaBytes: undefined,
@@ -127,12 +127,9 @@ function generateTransactions(stream: Streams): Generated {
  * runs give elections, leases and timeouts time to occur. Runs with readers are always short,
  * because readers are busy throughout.
  */
-function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, readers: boolean): number {
-  const isShort = rng.chance(1, 2) || readers;
-  const generatedUs = logUniform(
-    rng,
-    fromUs,
-    isShort ? Math.min(toUs, (readers ? 4 : 16) * fromUs) : toUs,
-  );
+function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, features: Features): number {
+  const isShort = rng.chance(1, 2);
+  const stretch = features.hasReaders ? 4 : isShort ? 16 : features.maxStretch;
+  const generatedUs = logUniform(rng, fromUs, Math.min(toUs, stretch * fromUs));
   return Math.max(fromUs, generatedUs - (generatedUs % SECOND_US));
 }
