@@ -5,9 +5,16 @@ import { usageOf } from '../ledger/quota-probe.ts';
 import { isCancellation } from '../ledger/session-quota.ts';
 import { failureText, numberOf } from '../responses.ts';
 import { startOf } from './model/expression.ts';
-import { evaluate, picksAmongEquals, type Rewrite, selectSql } from './model/select.ts';
+import { evaluate, type Rewrite, selectSql } from './model/select.ts';
 import { type Database, NAME_PREFIX } from './model/tables.ts';
-import { type Comparison, differenceOf, modelRows, serverRows, type TextRows } from './results.ts';
+import {
+  type Comparison,
+  comparisonOf,
+  differenceOf,
+  modelRows,
+  serverRows,
+  type TextRows,
+} from './results.ts';
 import { isInternalError, isRejection, isUnsupported, type Server } from './server.ts';
 import type { QueryStep, QuotaVariant } from './step.ts';
 import type { Transcript } from './transcript.ts';
@@ -32,12 +39,7 @@ export class QueryJudge {
     private readonly step: QueryStep,
     private readonly serial: number,
   ) {
-    const { select } = step;
-    this.comparison = {
-      columns: select.items.map(({ sql }) => sql),
-      kinds: picksAmongEquals(select) ? select.items.map(({ kind }) => kind) : undefined,
-      isOrdered: select.orderBy !== undefined,
-    };
+    this.comparison = comparisonOf(step.select);
   }
 
   /** Throws `MismatchFound`, `Undecidable` before it has sent anything, or a database error. */

@@ -5,6 +5,7 @@ import { differingRows } from '../../checker/evidence-parts.ts';
 import type { Mismatch } from '../../checker/generated-sql/records.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
+import { picksAmongEquals, type Select } from './model/select.ts';
 import { decimalText, type Kind, type Row, sortKey, valueText } from './model/values.ts';
 
 export type TextRows = readonly (readonly string[])[];
@@ -15,6 +16,14 @@ export interface Comparison {
   /** Strings are compared in the collations of these kinds; absent: exactly. */
   readonly kinds?: readonly Kind[] | undefined;
   readonly isOrdered: boolean;
+}
+
+export function comparisonOf(select: Select): Comparison {
+  return {
+    columns: select.items.map(({ sql }) => sql),
+    kinds: picksAmongEquals(select) ? select.items.map(({ kind }) => kind) : undefined,
+    isOrdered: select.orderBy !== undefined,
+  };
 }
 
 export type Difference = Pick<Mismatch, 'expected' | 'observed' | 'rows'>;

@@ -7,13 +7,9 @@
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Choices } from '../../cases/generated-sql/generate/choices.ts';
-import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';
-import { Judge } from '../../cases/generated-sql/judge.ts';
-import { SESSION_SETTINGS } from '../../cases/generated-sql/server.ts';
-import type { Operation } from '../../cases/generated-sql/step.ts';
-import { Transcript } from '../../cases/generated-sql/transcript.ts';
+import { GeneratedOnBoth } from '../../testing/sql/generated-on-both.ts';
 import { changeArbitrary } from '../../testing/sql/sql-change.ts';
-import { type Result, SqlOracle, sessionOver, verdictOn } from '../../testing/sql/sql-oracle.ts';
+import { type Result, SqlOracle, verdictOn } from '../../testing/sql/sql-oracle.ts';
 import { queryArbitrary } from '../../testing/sql/sql-query.ts';
 import { TABLES, tablesArbitrary } from '../../testing/sql/sql-tables.ts';
 import { Rng } from '../sim/index.ts';
@@ -118,38 +114,16 @@ test(
 );
 
 test(
-  'the statements of the case generated-sql have the results of its model on both servers',
+  'the statements of the case generated-sql have the same results as in MariaDB',
   async () => {
-    const features = { dialect: 'mysql', savepoints: true, collations: true } as const;
-    const server = { ...features, isOptimistic: false, limitsMemory: false };
-    const choices = new Choices(new Rng(SQL_ORACLE_SEED, 'generated-sql'));
-    const sessions = [(sql: string) => oracle.ours(sql), (sql: string) => oracle.theirs(sql)];
-    for (const sql of SESSION_SETTINGS) await compare(sql);
-    for (let round = 0; round < RUN.numRuns / 8; round++) {
-      const generator = new OperationGenerator(choices, features, 4);
-      const sides = sessions.map((answer) => ({
-        judge: new Judge(server),
-        transcript: new Transcript(sessionOver(answer), `round${round}_`),
-      }));
-      const run = async ({ steps }: Operation): Promise<void> => {
-        for (const { judge, transcript } of sides) {
-          for (const step of steps) await judge.run(step, transcript);
-        }
-      };
-      await run(generator.first());
-      for (let n = 0; n < 40; n++)
-        await run(generator.next(sides[0]?.judge.committed ?? new Map()));
-      await run({
-        f: 'read',
-        steps: [{ kind: 'read', tables: generator.tables.map(({ name }) => name), turn: round }],
-      });
-      const [ours, theirs] = sides.map(({ transcript: { counts } }) => {
-        const { writes, violations, results, contents, unsupported } = counts;
-        return { writes, violations, results, contents, unsupported };
-      });
-      expect(ours).toEqual({ ...theirs, unsupported: undefined });
-      expect(ours?.results).toBeGreaterThan(0);
-    }
+    const both = new GeneratedOnBoth(
+      oracle,
+      new Choices(new Rng(SQL_ORACLE_SEED, 'generated-sql')),
+    );
+    for (let round = 0; round < RUN.numRuns / 8; round++) await both.round(40);
+    if (RUN.numRuns > 8) process.stdout.write(`${JSON.stringify(both.counts)}\n`);
+    expect(both.differences).toEqual([]);
+    expect(both.counts['same']).toBeGreaterThan(10 * RUN.numRuns);
   },
   TIME_LIMIT_MS,
 );

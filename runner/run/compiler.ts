@@ -33,6 +33,16 @@ export function optimiseEarly(): void {
   setFlagsFromString('--invocation-count-for-turbofan=1000');
 }
 
+/**
+ * For a worker that runs many short seeds. They spread over so much code that most functions would
+ * take longer to optimize than they ever run.
+ */
+export function optimiseLate(): void {
+  if (!KNOWS_ALL_FLAGS) return;
+  setFlagsFromString('--invocation-count-for-maglev=1000');
+  setFlagsFromString('--invocation-count-for-turbofan=20000');
+}
+
 const LARGE_BYTES = 3 * 2 ** 30;
 
 /** V8 lets garbage grow to three times the live data, which a large process cannot afford. */

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { optimiseLate } from '../run/compiler.ts';
 import { type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
 import { run } from '../run/run.ts';
@@ -27,8 +28,10 @@ const PROGRESS_MS = 500;
  */
 export function workForParent(): void {
   let stopping = false;
+  let tasks = 0;
   const work = async (task: WorkerTask): Promise<void> => {
     stopping = false;
+    if (++tasks === 2) optimiseLate();
     const message = await perform(task, () => stopping || !process.connected);
     if (process.connected) process.send?.(message);
   };

@@ -134,17 +134,18 @@ async function queryMariaDb(connection: Connection, sql: string): Promise<Result
   }
 }
 
-/** One side of an oracle as the session of a case. Decimals lose their trailing zeros. */
+/** One side of an oracle as the session of a case. */
 export function sessionOver(answer: (sql: string) => Promise<Result>): Session {
-  const execute = async (sql: string): Promise<QueryResult> => {
-    const result = await answer(sql);
-    if (result.kind === 'error') throw new SqlError(result.code, result.message);
-    const none = { columns: [], rows: [], affectedRows: 0, lastInsertId: 0, warnings: 0 };
-    if (result.kind === 'ok') return { ...none, affectedRows: result.affectedRows };
-    const datumOf = (text: string): string => (/\d\.\d+$/.test(text) ? withoutScale(text) : text);
-    return { ...none, rows: result.rows.map((row) => row.map(datumOf)) };
-  };
-  return { id: 0, execute, close: () => {} };
+  return { id: 0, execute: async (sql) => queryResultOf(await answer(sql)), close: () => {} };
+}
+
+/** Throws the error of a statement that failed. Decimals lose their trailing zeros. */
+export function queryResultOf(result: Result): QueryResult {
+  if (result.kind === 'error') throw new SqlError(result.code, result.message);
+  const none = { columns: [], rows: [], affectedRows: 0, lastInsertId: 0, warnings: 0 };
+  if (result.kind === 'ok') return { ...none, affectedRows: result.affectedRows };
+  const datumOf = (text: string): string => (/\d\.\d+$/.test(text) ? withoutScale(text) : text);
+  return { ...none, rows: result.rows.map((row) => row.map(datumOf)) };
 }
 
 /** Outcome of a comparison; `excused` means a known, allowed difference (see `excuse`). */
