@@ -15,6 +15,7 @@ import { PROFILES } from '../cluster/shared/profiles.ts';
 import { Disk, type Process, type Wait, World } from '../cluster/sim/index.ts';
 import { TxnClient, TxnStorage } from '../cluster/tidb/txn/index.ts';
 import { type Engine, Store, StoreStorage } from '../cluster/tikv/index.ts';
+import type { Peer } from '../cluster/tikv/peer.ts';
 
 const CLIENT = 9;
 /** A second client, whose changes the first one does not know about. */
@@ -137,6 +138,12 @@ export class KvCluster {
       observer: this.observer,
     });
     this.running.set(store, running);
+  }
+
+  /** The peer that leads the region of a key. */
+  leaderOf(name: string): Peer {
+    const region = this.regions.locate(keyOf(name).encoded)?.region.id ?? 0;
+    return this.running.get(this.storeOf(name))?.raft.peers.get(region) as Peer;
   }
 
   /** The lock on a key, from whichever peer has it. */

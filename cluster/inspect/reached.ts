@@ -1,10 +1,29 @@
 import { isFaultPoint } from '../shared/fault-points.ts';
+import type { RarePath } from '../shared/rare-paths.ts';
 import type { World } from '../sim/index.ts';
-import type { ClusterCounters } from '../surface.ts';
+import type { Reached } from '../surface.ts';
+import type { MemoryUsage } from './memory-record.ts';
+
+/** The rare paths that the memory record counts, by the name of their action. */
+const MEMORY_PATHS: Readonly<Record<string, RarePath>> = {
+  'rate-limit': 'memory.rate-limit',
+  delegate: 'memory.delegate',
+  spill: 'memory.spill',
+  'sort-spill': 'memory.sort-spill',
+  'agg-spill': 'memory.agg-spill',
+  log: 'memory.log',
+  cancel: 'memory.cancel',
+  'server-kill': 'memory.server-kill',
+};
 
 /** The rare paths that a run has taken and the fault points that have fired, sorted by name. */
-export function reachedIn({ points }: World): Pick<ClusterCounters, 'rarePaths' | 'faultPoints'> {
-  const counts = [...points.counts].sort(([a], [b]) => (a < b ? -1 : 1));
+export function reachedIn({ points }: World, memory: MemoryUsage): Reached {
+  const counts = [...points.counts];
+  for (const [action, path] of Object.entries(MEMORY_PATHS)) {
+    const times = memory.counts[action];
+    if (times !== undefined) counts.push([path, times]);
+  }
+  counts.sort(([a], [b]) => (a < b ? -1 : 1));
   return {
     rarePaths: Object.fromEntries(counts.filter(([name]) => !isFaultPoint(name))),
     faultPoints: Object.fromEntries(counts.filter(([name]) => isFaultPoint(name))),

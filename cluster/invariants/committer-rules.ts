@@ -1,8 +1,9 @@
 import type { Lock } from '../mvcc/records.ts';
 import type { PrewriteRequest } from '../mvcc/request.ts';
 import type { Key } from '../shared/key.ts';
+import { Latest } from '../shared/latest.ts';
 import type { Decision } from '../tikv/index.ts';
-import type { ClusterFacts } from './cluster-facts.ts';
+import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
 import { nameOfKey } from './message-parts.ts';
 import type { Fail } from './violation.ts';
 
@@ -27,6 +28,8 @@ class Prewrites {
 export class CommitterRules {
   /** Transactions that have not been committed. */
   private readonly open = new Map<number, Prewrites>();
+  /** Those with a commit that is decided, but may not be applied yet, or ever. */
+  private readonly committing = new Latest<true>(TRANSACTIONS_KEPT);
 
   constructor(
     private readonly facts: ClusterFacts,
@@ -46,7 +49,7 @@ export class CommitterRules {
 
   private prewritten(request: PrewriteRequest, reply: { readonly onePcCommitTs: number }): void {
     const { startTs, primary, mutations, txnSize, isRetry } = request;
-    if (this.facts.commitTsOf(startTs) !== undefined) return;
+    if (this.facts.commitTsOf(startTs) !== undefined || this.committing.get(startTs)) return;
     if (reply.onePcCommitTs > 0 && mutations.length !== txnSize) {
       const observed = `was committed in one phase with ${mutations.length} of its ${txnSize} keys`;
       this.blame(startTs, primary, 'one-phase commit only with all keys in one request', observed);
@@ -79,6 +82,7 @@ export class CommitterRules {
     const known = this.open.get(startTs);
     if (known === undefined) return;
     this.open.delete(startTs);
+    this.committing.set(startTs, true);
     const { first, keys, locked, completeTs } = known;
     // The recovery of an async commit cannot know of keys that are only checked for absence.
     const [done, needed] =

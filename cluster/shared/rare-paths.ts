@@ -85,6 +85,15 @@ export const RARE_PATHS = {
   'pd.ids-not-saved': 'the leader retries an allocation of ids',
   'pd.operator-cancelled': 'an operator is cancelled',
   'pd.stale-route': 'a heartbeat with a stale epoch is ignored',
+
+  'memory.rate-limit': 'the rate limit throttles a reader',
+  'memory.delegate': 'the rate limit passes a breach on to the next action',
+  'memory.spill': 'a row container, such as that of a join, spills',
+  'memory.sort-spill': 'a sort spills',
+  'memory.agg-spill': 'an aggregation spills',
+  'memory.log': 'a breach is only logged',
+  'memory.cancel': 'a statement is cancelled for its quota',
+  'memory.server-kill': 'the server memory limit kills a session',
 } as const;
 
 export type RarePath = keyof typeof RARE_PATHS;

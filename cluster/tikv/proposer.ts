@@ -5,7 +5,7 @@ import type { RegionError } from './request.ts';
 export interface Proposer {
   /** It has been applied. `released` are the locks that it removed. */
   applied(released: readonly Lock[]): void;
-  /** It was not executed and never will be. */
+  /** It was not executed and never will be, unless the error is `StaleCommand`. */
   refused(error: RegionError): void;
 }
 

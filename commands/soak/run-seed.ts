@@ -123,7 +123,9 @@ function result(
     nemeses: options.nemeses,
     // A worker of another version may report fewer fields.
     ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
-    ...(summary === undefined ? {} : { ...coverageOfRun(summary), ...reachedByRun(summary) }),
+    ...(summary === undefined
+      ? {}
+      : { ...coverageOfRun(summary), ...reachedByRun(summary.cluster) }),
   };
 }
 

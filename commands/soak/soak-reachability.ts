@@ -1,7 +1,7 @@
 import { FAULT_POINT_NAMES } from '../../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
 import { hashText } from '../../cluster/sim/rng.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { Reached } from '../../cluster/surface.ts';
 import type { SeedResult } from './results-log.ts';
 
 /** The rare paths and fault points that a soak has reached, and those that it has not. */
@@ -23,9 +23,7 @@ const NAMES: readonly string[] = [...RARE_PATH_NAMES, ...FAULT_POINT_NAMES];
 const PREFIX = `${hashText(NAMES.join()).toString(16)}:`;
 
 /** One bit for each name, in hexadecimal: the names would add 2 KB to every result. */
-export function reachedByRun({
-  cluster,
-}: Pick<RunSummary, 'cluster'>): Pick<SeedResult, 'reached'> {
+export function reachedByRun(cluster: Reached | undefined): Pick<SeedResult, 'reached'> {
   if (cluster?.rarePaths === undefined) return {};
   const counts = { ...cluster.rarePaths, ...cluster.faultPoints };
   let digits = '';

@@ -34,7 +34,8 @@ const ON_INSTANCE = {
   chaosMesh: IN_SIMULATION,
   sample: {},
 } as const;
-const NO_POINTS = 'fault points exist only in the simulated cluster: remove them, or --target';
+const NO_POINTS =
+  'fault points exist only in the simulated cluster: remove them from --nemesis or the plan';
 const SOME_PACKETS = { percent: 10, correlation: 0 };
 
 export const FAULT_SUPPORT = {
@@ -135,7 +136,13 @@ export function faultsSupportedBy<M extends Mechanism>(mechanism: M): SupportedB
 }
 
 /** Real servers report no internal events, so no fault can wait for one. */
-export const NO_TRIGGERS = 'real servers do not report events: remove "after" from the plan';
+const NO_TRIGGERS = 'real servers do not report events: remove "after" from the plan';
+
+/** Why no real target supports a fault, if that is so. */
+export function simulatedOnly({ after, fault }: PlannedFault): string | undefined {
+  if (after !== undefined) return NO_TRIGGERS;
+  return fault === 'point' ? NO_POINTS : undefined;
+}
 
 const SAMPLE_US = 1_000_000;
 

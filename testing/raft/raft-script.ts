@@ -22,6 +22,7 @@ import { RaftWorld } from './raft-world.ts';
  * (a peer with a past; its first term stands at index 1, the beginning)
  * campaign 1 · tick 1 2 [ticks=10] · run ticks=20 (all tick, all is delivered) · timeout 2 13
  * propose 1 x y · change 1 add-voter=4 remove=1 [explicit] · leave 1 · read 1 7 · transfer 1 to=2
+ * abdicate 1 to=2 unsent=x · reelect 1
  * compact 1 6 · hibernate 1 · wake 2 [ticks=] · probe 1 2
  * deliver [1->2] [kind] [first|last] · drop … · duplicate … · stabilize [trace] · cut 1->2 3 · heal
  * crash 1 · restart 1 [replay] · slow 1 · sync 1 [writes=1]
@@ -45,6 +46,8 @@ export class RaftScript implements CommandRunner {
     leave: (args) => this.proposeChange(peerId(args), { kind: 'leave-joint' }),
     read: (args) => this.read(args),
     transfer: (args) => this.transfer(args),
+    abdicate: (args) => this.abdicate(args),
+    reelect: (args) => this.each(args, (id) => this.now.act(id, (raft) => raft.reelect())),
     compact: (args) => this.compact(args),
     hibernate: (args) => this.hibernate(args),
     wake: (args) => this.wake(args),
@@ -212,6 +215,15 @@ export class RaftScript implements CommandRunner {
   private transfer(args: Args): readonly string[] {
     const to = args.integer('to');
     this.now.act(peerId(args), (raft) => raft.transferLeader(to));
+    return [];
+  }
+
+  private abdicate(args: Args): readonly string[] {
+    const [to, unsent] = [args.integer('to'), args.text('unsent')];
+    this.now.act(peerId(args), (raft) => {
+      raft.propose(unsent, 1);
+      raft.abdicate(to);
+    });
     return [];
   }
 

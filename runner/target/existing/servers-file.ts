@@ -7,7 +7,7 @@ import { formatDuration, SECOND_US } from '../../settings/duration.ts';
 import { readText } from '../../settings/read-text.ts';
 import { durationOf, wholeNumber } from '../../settings/scalar.ts';
 import { UsageError } from '../../settings/usage-error.ts';
-import { faultsSupportedBy, isSupportedBy, NO_TRIGGERS } from '../fault-support.ts';
+import { faultsSupportedBy, isSupportedBy, simulatedOnly } from '../fault-support.ts';
 import { NO_PD_API } from '../pd/pd-faults.ts';
 import {
   fillIn,
@@ -133,8 +133,9 @@ export function existingNodes(file: ServersFile): Target[] {
 
 /** Why the file's commands cannot inject a fault; undefined if they can. */
 export function commandProblem(planned: PlannedFault, file: ServersFile): string | undefined {
-  const { after, fault, target, parameters } = planned;
-  if (after !== undefined) return NO_TRIGGERS;
+  const { fault, target, parameters } = planned;
+  const refusal = simulatedOnly(planned);
+  if (refusal !== undefined) return refusal;
   if (isSupportedBy('pd', fault)) return file['pd-api'] === undefined ? NO_PD_API : undefined;
   const servers = existingServers(file);
   const server = servers.find(({ name }) => name === target);

@@ -2,7 +2,7 @@ import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
 import { isRole } from '../../../nemesis/targets.ts';
 import { cannotInject, type Diagnosis, failed, ok } from '../diagnosis.ts';
-import { isSupportedBy, NO_TRIGGERS } from '../fault-support.ts';
+import { isSupportedBy, simulatedOnly } from '../fault-support.ts';
 import type { PdApi } from '../pd/pd-api.ts';
 import { type ApiServer, reasonOf } from './api-server.ts';
 import { chaosFor } from './chaos-object.ts';
@@ -77,8 +77,9 @@ export async function inspectFaults(inspected: Inspected, { faults }: Plan): Pro
 }
 
 function staticProblem({ cluster, hasChaosMesh }: Inspected, planned: PlannedFault) {
-  const { after, fault, target } = planned;
-  if (after !== undefined) return NO_TRIGGERS;
+  const { fault, target } = planned;
+  const refusal = simulatedOnly(planned);
+  if (refusal !== undefined) return refusal;
   if (isSupportedBy('pd', fault)) return undefined;
   const nodes = cluster.members.map(({ name }) => name);
   const isKnown = isRole(target) || target.split(',').every((node) => nodes.includes(node));

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
-import { FAULT_SUPPORT, isSupportedBy, NO_TRIGGERS, type SupportedBy } from '../fault-support.ts';
+import { FAULT_SUPPORT, isSupportedBy, type SupportedBy, simulatedOnly } from '../fault-support.ts';
 import { NO_PD_API } from '../pd/pd-faults.ts';
 import { NO_DELAY } from './client-link.ts';
 import { type ClusterFile, keepUpProblem, serversIn } from './cluster-file.ts';
@@ -66,8 +66,9 @@ export const PROCESS_FAULTS: Readonly<Record<SupportedBy<'process'>, ProcessFaul
 
 /** Why a fault cannot be injected into the servers of a file; undefined if it can. */
 export function processProblem(planned: PlannedFault, file: ClusterFile): string | undefined {
-  const { after, fault, target, parameters } = planned;
-  if (after !== undefined) return NO_TRIGGERS;
+  const { fault, target, parameters } = planned;
+  const refusal = simulatedOnly(planned);
+  if (refusal !== undefined) return refusal;
   if (isSupportedBy('pd', fault)) return file['pd-api'] === undefined ? NO_PD_API : undefined;
   const servers = serversIn(file);
   const kind = servers.find(({ name }) => name === target)?.settings;
