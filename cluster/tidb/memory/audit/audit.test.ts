@@ -124,7 +124,7 @@ describe('an operator tracks', () => {
 
   test('the outer rows of an index join while their batch fills', async () => {
     const { server, run } = await open('v8.5.0');
-    await run('SET tidb_mem_quota_query = 50000');
+    await run('SET tidb_mem_quota_query = 75000');
     await expect(run(INDEX_JOIN)).rejects.toMatchObject({ code: 8175 });
     expect(server.memory.actions).toMatchObject([{ action: 'cancel', isIdle: false }]);
   });
