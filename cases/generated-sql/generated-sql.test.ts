@@ -69,6 +69,22 @@ describe('a commit whose response is lost', () => {
   });
 });
 
+describe('clients that compete for unique keys', () => {
+  const TWO: Settings = { seed: '1', concurrency: 2, quotaProbe: 'off', runTimeUs: 2_000_000 };
+
+  test('pass on a correct cluster, also when an autocommit statement is retried', async () => {
+    const { verdict, check } = await run({ ...TWO, transfersPerSecond: 20 });
+    expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+    expect(check('conflicts').examined).toBeGreaterThan(30);
+  });
+
+  test('detect an INSERT that overwrites a row', async () => {
+    const overwriting = (sql: string) => sql.replace(/^INSERT(?= INTO \w+_shared)/, 'REPLACE');
+    const { check } = await run(TWO, (send) => (sql) => send(overwriting(sql)));
+    expect(check('conflicts').cause).toContain('which was inserted and never deleted');
+  });
+});
+
 test('a mismatch is reduced to a short script, whose result depends on the defect', async () => {
   const bugs = ['txn.lazyCheckInconsistent'];
   const { check } = await run({ seed: '3', txnMode: 'optimistic', quotaProbe: 'off', bugs });

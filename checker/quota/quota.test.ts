@@ -141,6 +141,21 @@ describe('no panic', () => {
     );
   });
 
+  it('accepts and counts the known panic if it is expected, and no other', () => {
+    const known = { expectsKnownPanic: true, panics: [panic(1105, OLD_TEXT)] };
+    const note = '1 statement ended in the known panic of v5.5.0-nightly';
+    expect(results(known)[0]).toMatchObject({ verdict: 'valid', note });
+    const others: Partial<QuotaEvidence>[] = [
+      { version: 'v8.5.0' },
+      { panics: [panic(1105, 'runtime error: index out of range')] },
+      { panics: [panic(1105, 'Out Of Memory Quota![conn_id=7]')] },
+      { actions: [] },
+    ];
+    for (const other of others) {
+      expect(outcomeOf('no-panic', { ...known, ...other })).toContain('caused a panic');
+    }
+  });
+
   it('is satisfied by workers that stop with a typed error, or because a disk is full', () => {
     expect(outcomeOf('no-panic', { panics: [panic(8175, NEW_TEXT)] })).toBe('valid');
     const full = panic(1105, 'Out Of Quota For Local Temporary Space!');
@@ -188,20 +203,21 @@ describe('order', () => {
       [tokens('rate-limit', 1)],
       "the rate limit destroyed a table reader's last token",
     ],
-    [
-      'a spill after the cancellation',
-      [act('cancel'), act('spill')],
-      'spill after the statement was cancelled',
-    ],
   ];
 
   it.each(broken)('is violated by %s', (_title, actions, cause) => {
     expect(outcomeOf('order', { actions })).toBe(`invalid: tidb-0, connection 103: ${cause}`);
   });
 
+  it('is violated by a spill after the cancellation, once that stops all workers', () => {
+    const actions = [act('cancel'), act('spill')];
+    expect(outcomeOf('order', { actions, version: 'v8.5.0' })).toContain('spill after the');
+    expect(outcomeOf('order', { actions, version: 'v6.5.0' })).toBe('valid');
+  });
+
   it('ignores the actions of another statement of the connection', () => {
-    const later = act('spill', { beganUs: 20_000_000 });
-    expect(outcomeOf('order', { actions: [...IN_ORDER, later] })).toBe('valid');
+    const actions = [...IN_ORDER, act('spill', { beganUs: 20_000_000 })];
+    expect(outcomeOf('order', { actions, version: 'v8.5.0' })).toBe('valid');
   });
 
   it('does not apply to the server limit, which throttles no reader', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
 
-test('a deferred uniqueness check is not lost for a key that the transaction has locked', async () => {
+test('a deferred uniqueness check also covers a key that the transaction has locked', async () => {
   const cluster = new SimulatedSql();
   const session = await cluster.connect();
   const execute = (sql: string) => cluster.execute(session, sql);

@@ -123,7 +123,8 @@ test(
     for (let round = 0; round < RUN.numRuns / 8; round++) await both.round(40);
     if (RUN.numRuns > 8) process.stdout.write(`${JSON.stringify(both.counts)}\n`);
     expect(both.differences).toEqual([]);
-    expect(both.counts.same).toBeGreaterThan(10 * RUN.numRuns);
+    const { same } = both.counts;
+    expect(same).toBeGreaterThan(10 * RUN.numRuns);
   },
   TIME_LIMIT_MS,
 );

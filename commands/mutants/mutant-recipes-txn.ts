@@ -96,4 +96,8 @@ export const TXN_RECIPES: readonly MutantRecipe[] = [
     spread(60, { concurrency: 4, verifyFrom: 'stale', intervalUs: SECOND_US / 5 }),
     { faults: LAGGING, seeds: ['4', '5', '1'] },
   ),
+  recipe(
+    'gc.ignoresRunningTransactions',
+    hot(6, { concurrency: 4, gcLifeTimeUs: SECOND_US, thinkUs: 5 * SECOND_US }),
+  ),
 ];

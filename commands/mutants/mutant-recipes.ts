@@ -41,7 +41,6 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'txn.rollbackCollapsed': OF_MVCC,
   'txn.secondaryCheckLeavesNoRollback': OF_MVCC,
   'txn.staleForceLockCommitted': OF_MVCC,
-  'gc.ignoresRunningTransactions': OF_GC,
   'gc.leavesLocks': OF_GC,
   'mem.cancelHangs': '`commands/quota/quota-command.test.ts`',
   'mem.goroutineStuckInSend': OF_COPR,

@@ -1,13 +1,19 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { CASES } from '../../cases/index.ts';
+import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { trial } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
-import { resolveOptions } from '../../runner/settings/options.ts';
-import { changedSettings, shownSettings } from '../../runner/settings/replay-command.ts';
+import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
+import {
+  changedSettings,
+  replayCommand,
+  shownSettings,
+} from '../../runner/settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../../runner/settings/settings.ts';
-import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { ALL_CASES, hasNemesis, optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, generateSettings, NOT_GENERATED } from './swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
@@ -21,6 +27,11 @@ const ANY = {
   checkDeterminism: false,
   swarm: { ...SWARM, runTime: ANY_RUNS },
 };
+/** It never changes, so its seeds keep their settings. */
+const OF_VERSION_2 = {
+  ...ANY,
+  swarm: { ...ANY.swarm, nemeses: SWARM.nemeses.filter((name) => hasNemesis(2, name)), draws: 2 },
+} as const;
 const LEDGER = { ...ANY, case: 'ledger', swarm: { ...SWARM, runTime: SHORT_RUNS } };
 const SEEDS = Array.from({ length: 600 }, (_, i) => String(i + 1));
 
@@ -29,8 +40,8 @@ describe('a soak of all cases', () => {
 
   test('covers every case within a few seeds, in every shard', () => {
     for (const machines of [1, 2, 4, 8]) {
-      const own = all.filter((_, i) => i % machines === 0).slice(0, 17);
-      const cases = new Set(own.map((options) => options.case)).add('generated-sql');
+      const own = all.filter((_, i) => i % machines === 0).slice(0, 23);
+      const cases = new Set(own.map((options) => options.case));
       expect(cases).toEqual(new Set(Object.keys(CASES)));
     }
   });
@@ -45,23 +56,53 @@ describe('a soak of all cases', () => {
     const fixed = SETTING_LIST.map(([name]) => name).filter(
       (name) => (seen.get(name)?.size ?? 0) < 2,
     );
-    const excused = Object.keys(NOT_GENERATED).filter((name) => name !== 'seed');
+    // Its other value is the default, which is left out.
+    const excused = [...Object.keys(NOT_GENERATED).filter((name) => name !== 'seed'), 'knownPanic'];
     expect(fixed.sort()).toEqual(excused.sort());
   });
 
   test.each(['1000254', '700786', '5380', '3004758'])(
     'generates memory limits that a single query fits under (seed %s)',
     async (seed) => {
-      const options = optionsOfSeed(seed, ANY);
+      const options = optionsOfSeed(seed, OF_VERSION_2);
       expect(options.memory.serverMemoryLimit ?? options.memory.memQuotaBytes).toBeDefined();
       expect(await trial(options, () => false)).toMatchObject({ verdict: 'valid' });
     },
   );
 
   test('does not blame an overshoot on a statement whose TopN can no longer spill', async () => {
-    const options = optionsOfSeed('3004751', ANY);
+    const options = optionsOfSeed('3004751', OF_VERSION_2);
     expect(await trial(options, () => false)).toMatchObject({ verdict: 'valid' });
   });
+
+  test('combines every case with every version, with a quota probe and with frequent GC', () => {
+    const combinations = (feature: (options: RunOptions) => unknown): number =>
+      new Set(all.filter(feature).map((options) => `${options.case} ${options.profile}`)).size;
+    const pairs = Object.keys(CASES).length * PROFILE_NAMES.length;
+    expect(combinations(({ caseOverrides }) => caseOverrides.quotaProbe === 'on')).toBe(pairs);
+    expect(combinations(({ background }) => background?.gcLifeTimeUs)).toBe(pairs);
+    expect(combinations(({ caseOverrides }) => caseOverrides.memoryMix)).toBe(PROFILE_NAMES.length);
+  });
+
+  test('expects the known panic on older versions, in the command of the seed too', () => {
+    for (const options of all) {
+      const isExpected = replayCommand(options, '').includes('--known-panic=expect');
+      expect(isExpected).toBe(options.profile !== 'v8.5.0');
+    }
+  });
+
+  test.each<Settings>([{ memQuotaBytes: 2 ** 24 }, { knownPanic: 'fail' }])(
+    'neither expects nor provokes the known panic with the pinned %o',
+    (pinned) => {
+      const swarm = { ...ANY.swarm, pins: { ...pinned, profile: 'v6.5.0' } } as const;
+      for (const seed of SEEDS.slice(0, 46)) {
+        const { memory, caseOverrides } = optionsOfSeed(seed, { ...ANY, swarm });
+        expect(memory.knownPanic).not.toBe('expect');
+        expect(caseOverrides.quotaProbe).not.toBe('on');
+        expect(caseOverrides.memoryMix).toBeUndefined();
+      }
+    },
+  );
 
   test('respects pinned settings', () => {
     const pins: Settings = { tikv: 7, profile: 'v6.5.0', txnMode: 'optimistic', nemeses: ['loss'] };
@@ -80,6 +121,17 @@ test('in most runs of one case faults start and end while clients are active', (
     return faults.some(({ untilUs }) => untilUs < options.runTimeUs - 5 * SECOND_US);
   });
   expect(struck.length).toBeGreaterThan(140);
+});
+
+test.each([
+  [ALL_CASES, 'd7a17e644acb27ef'],
+  ['ledger', '498f09ef3d62fd8d'],
+  ['bank', '8882f2d632326026'],
+])('a soak of 0.2.0 of the case %s resumes with its original generator', (name, digest) => {
+  const nemeses = ['random_kill', 'loss', 'pause', 'storm', 'region-shuffle'];
+  const plan = { ...ANY, case: name, swarm: { ...OF_VERSION_2.swarm, nemeses } };
+  const commands = SEEDS.slice(0, 200).map((seed) => replayCommand(optionsOfSeed(seed, plan), ''));
+  expect(createHash('sha256').update(commands.join('\n')).digest('hex').slice(0, 16)).toBe(digest);
 });
 
 test('a soak of 0.1.0 resumes with its original generator', () => {

@@ -1,6 +1,6 @@
 /**
  * Sends the statements of the case `generated-sql` to the simulation and to MariaDB, and compares
- * the two responses directly. The model only steers the generator here. `docs/generated-sql.md`
+ * the two responses directly. Both must also agree with the model. `docs/generated-sql.md`
  * lists the differences that are allowed.
  */
 import type { Choices } from '../../cases/generated-sql/generate/choices.ts';

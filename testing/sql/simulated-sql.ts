@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { createCluster } from '../../cluster/cluster.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
+import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
@@ -22,6 +23,7 @@ export class SimulatedSql {
     scaleDenominator = 1,
     tidb = 1,
     bugs: string[] = [],
+    background?: BackgroundWork,
   ) {
     this.cluster = createCluster({
       seed: '1',
@@ -31,6 +33,7 @@ export class SimulatedSql {
       scaleDenominator,
       profile,
       bugs,
+      background,
       drain: async () => setImmediate(),
     });
   }

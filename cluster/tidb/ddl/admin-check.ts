@@ -2,7 +2,6 @@ import { SqlError } from '../../shared/errors.ts';
 import { type Key, makeKey, type Stored } from '../../shared/key.ts';
 import { hashText, type Wait } from '../../sim/index.ts';
 import { tuplesOf } from '../executor/rows/columns.ts';
-import { inTransaction } from '../internal-transaction.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
 import { indexKey } from '../schema/catalog-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
@@ -20,7 +19,8 @@ export function* checkTables(session: StatementSession, names: readonly TableNam
   const { storage, shared } = session.node.parts;
   for (const { schema, name } of names) {
     const table = shared.schema.table(schema ?? session.database, name);
-    yield* inTransaction(storage, function* (txn) {
+    const txn = yield* storage.begin(false);
+    try {
       const sums = table.indexes.map((index) => ({
         index,
         expected: new Checksum(),
@@ -33,7 +33,10 @@ export function* checkTables(session: StatementSession, names: readonly TableNam
         yield* eachEntry(txn, index, (key) => found.add(key));
         if (!found.equals(expected)) yield* throwInconsistency(txn, table, index);
       }
-    });
+    } finally {
+      // An open transaction holds back the GC safe point.
+      txn.rollback();
+    }
   }
 }
 

@@ -5,7 +5,6 @@ import { sleep, type Wait } from '../../sim/index.ts';
 import { zeroOf } from '../executor/write/assign.ts';
 import { generate, generatedColumns } from '../executor/write/generate.ts';
 import { addRow } from '../executor/write/write-row.ts';
-import { inTransaction } from '../internal-transaction.ts';
 import { invalidAutoRandom } from '../schema/auto-random.ts';
 import {
   type ColumnInfo,
@@ -61,11 +60,15 @@ export function* alterColumns(
   shared.schema.retire(table);
   yield* sleep(process, LEASE_US);
   try {
-    yield* inTransaction(storage, function* (txn) {
+    const txn = yield* storage.begin(false);
+    try {
       const convert = rowConverter(session, table, altered, next);
       for (const row of yield* rowsOfTable(txn, table)) addRow(txn, altered, convert(row));
       yield* txn.commit();
-    });
+    } finally {
+      // An open transaction holds back the GC safe point.
+      txn.rollback();
+    }
   } catch (error) {
     shared.schema.retired.delete(table.id);
     throw error;

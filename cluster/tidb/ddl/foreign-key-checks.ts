@@ -1,6 +1,5 @@
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
-import { inTransaction } from '../internal-transaction.ts';
 import {
   type ColumnInfo,
   columnNamed,
@@ -79,7 +78,8 @@ export function* checkRows(session: StatementSession, table: TableInfo): Wait<vo
   if (reference === undefined || !checksEnabled(session)) return;
   const { key, parent } = reference;
   const referenced = referencedOffsets(reference);
-  yield* inTransaction(session.node.parts.storage, function* (txn) {
+  const txn = yield* session.node.parts.storage.begin(false);
+  try {
     const parents = yield* rowsOfTable(txn, parent);
     const known = new Set(parents.map((row) => pick(parent, row, referenced).join('\0')));
     for (const row of yield* rowsOfTable(txn, table)) {
@@ -87,7 +87,10 @@ export function* checkRows(session: StatementSession, table: TableInfo): Wait<vo
       if (values.includes(null) || known.has(values.join('\0'))) continue;
       throw foreignKeyViolation(1452, reference);
     }
-  });
+  } finally {
+    // An open transaction holds back the GC safe point.
+    txn.rollback();
+  }
 }
 
 /** Throws 3730 for dropping a table that a remaining table references. */

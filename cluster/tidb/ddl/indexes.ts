@@ -1,6 +1,5 @@
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
-import { inTransaction } from '../internal-transaction.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
 import { withIndex } from '../schema/catalog-build.ts';
 import { indexKey, pick } from '../schema/catalog-keys.ts';
@@ -50,7 +49,8 @@ export function* addIndex(
   const index = table.indexes.at(-1) as IndexInfo;
   const { storage, shared } = session.node.parts;
   yield* storage.splitRegions([index.space.prefix]);
-  yield* inTransaction(storage, function* (txn) {
+  const txn = yield* storage.begin(false);
+  try {
     for (const row of yield* rowsOfTable(txn, table)) {
       const key = indexKey(table, index, row);
       const hasNull = index.columns.some((offset) => row[offset] === null);
@@ -60,7 +60,10 @@ export function* addIndex(
       txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
     }
     yield* txn.commit();
-  });
+  } finally {
+    // An open transaction holds back the GC safe point.
+    txn.rollback();
+  }
   const filled = { ...index, filledTs: yield* storage.currentTs() };
   shared.schema.put({ ...table, indexes: table.indexes.with(-1, filled) });
 }

@@ -4,7 +4,6 @@ import { existing } from '../ddl/table-context.ts';
 import { eachChunk } from '../ddl/table-rows.ts';
 import { GroupTable } from '../executor/aggregate/group-table.ts';
 import { formatDatetime } from '../executor/expression/dates/temporal.ts';
-import { inTransaction } from '../internal-transaction.ts';
 import { TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import { type Listing, listing } from '../show/listing.ts';
@@ -27,12 +26,16 @@ export function* analyzeTables(session: StatementSession, statement: AnalyzeTabl
       all || keys.includes(offset) ? new GroupTable([TEXT]) : undefined,
     );
     let rows = 0;
-    yield* inTransaction(storage, function* (txn) {
+    const txn = yield* storage.begin(false);
+    try {
       yield* eachChunk(txn, table.records, table.position, ({ columns, length }) => {
         for (const [i, each] of columns.entries()) values[i]?.assign([each], length);
         rows += length;
       });
-    });
+    } finally {
+      // An open transaction holds back the GC safe point.
+      txn.rollback();
+    }
     const distinct = values.map((groups) => groups?.count);
     shared.statistics.set(table.id, { rows, distinct, atUs: process.wallUs() });
   }
