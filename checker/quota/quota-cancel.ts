@@ -66,6 +66,8 @@ export function cancelProblem(statement: StatementEvent, version: string): Probl
   const codes = errors.map(({ code }) => code).join(' or ');
   const expected = `error ${codes}`;
   if (errorCode === undefined) {
+    // The result did not need the rows of the worker that was cancelled.
+    if (errorText === '' && statement.isCancellationUnread) return undefined;
     const observed = errorText === '' ? 'it succeeded' : errorText;
     return { text: `cancelled, but no error was sent: ${observed}`, expected, observed };
   }

@@ -294,6 +294,12 @@ describe('a clean cancellation', () => {
     expect(outcomeOf('clean-cancel', { statements })).toContain('no error was sent: it succeeded');
   });
 
+  it('may return a result that did not need the cancelled worker', () => {
+    const succeeded = { errorCode: undefined, errorText: undefined };
+    const statements = [statement({ ...succeeded, isCancellationUnread: true })];
+    expect(outcomeOf('clean-cancel', { statements })).toBe('valid');
+  });
+
   it('leaves the transaction open', () => {
     const statements = [statement({ inTransaction: { before: true, after: false } })];
     expect(outcomeOf('clean-cancel', { statements })).toContain('also ended its transaction');

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
 import { SECOND_US } from '../shared/time-units.ts';
 
-async function start() {
-  const sql = new SimulatedSql('v8.5.0', 1, 1, [], { gcLifeTimeUs: 4 * SECOND_US });
-  const [session, other] = [await sql.connect(), await sql.connect()];
+async function start(nodes = 1) {
+  const sql = new SimulatedSql('v8.5.0', 1, nodes, [], { gcLifeTimeUs: 4 * SECOND_US });
+  const [session, other] = [await sql.connect(0), await sql.connect()];
   await sql.execute(session, 'CREATE TABLE t (id INT PRIMARY KEY, n INT)');
   await sql.execute(session, 'INSERT INTO t VALUES (1, 0), (2, 0)');
   /** The rounds of GC within the next 20 s. */
@@ -23,6 +23,24 @@ test('a transaction that outlives the GC lifetime keeps its snapshot', async () 
   expect(await rounds()).toBeLessThanOrEqual(2);
   const { rows } = await sql.execute(session, 'SELECT COUNT(*), @@tidb_gc_life_time FROM t');
   expect(rows).toEqual([[2, '4s']]);
+});
+
+test('a prewrite that arrives after GC has passed its transaction has no effect', async () => {
+  const { sql, session, rounds } = await start(2);
+  const { cluster } = sql;
+  const named = (name: string) => cluster.nodes().filter((node) => node.name.startsWith(name));
+  const tidb = named('tidb-0')[0]?.id ?? 0;
+  const links = named('tikv').map(({ id }) => cluster.world.network.link(tidb, id));
+  for (const link of links) link.impose('clog', { kind: 'clog' });
+  await sql.settle(session.execute('INSERT INTO t VALUES (3, 0)'), SECOND_US);
+  cluster.kill(tidb);
+  cluster.restart(tidb);
+  // Its lease as the GC leader expires while it cannot reach the stores.
+  expect((await rounds()) + (await rounds())).toBeGreaterThan(0);
+  for (const link of links) link.lift('clog');
+  await cluster.advanceTo(sql.nowUs + SECOND_US / 10);
+  expect(cluster.truth.undecided().size).toBe(0);
+  expect((await sql.execute(await sql.connect(1), 'SELECT id FROM t')).rows).toEqual([[1], [2]]);
 });
 
 test('a schema change that fails does not hold back GC', async () => {

@@ -99,6 +99,7 @@ class CopIterator {
       const channel = this.shared ?? this.tasks[this.current]?.channel;
       if (channel === undefined || this.endsEarly(channel)) break;
       const response = yield* this.receive(channel);
+      scan.hasFailed ||= response?.kind === 'error';
       if (response?.kind === 'error') throw response.error;
       if (response?.kind === 'data') {
         scan.client.checkVisible(scan.spec.readTs);

@@ -74,6 +74,8 @@ export interface StatementMemory extends RecoverContext {
   onDeferred(): void;
   /** Called when a response of `bytes` arrives. */
   onResponse(bytes: number): void;
+  /** A scan was closed early, before its reader had received the error of a cancelled worker. */
+  onCancellationUnread(): void;
   /** Reports to the observer that an action ran, and counts spills for `QUERY_FORCE_DISK`. */
   onAction(action: ActionName, tracker: Tracker, tokensLeft?: number): void;
 }
