@@ -23,6 +23,8 @@ const AMPLIFIERS: readonly FaultPointName[] = [
   'sql.tiny-chunk',
   'memory.early-spill',
 ];
+/** How often a component is disrupted; the others in two rounds of six. */
+const SIXTHS: Readonly<Record<string, number>> = { txn: 4, tikv: 3, raft: 3 };
 /** A point with this rate is seldom passed, so it is on more often. */
 const SELDOM_PERCENT = 50;
 /** From the duration of a few requests to more than any lease or TTL. */
@@ -59,7 +61,7 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
 /** At least one point. */
 function selectPoints(random: RandomSource): readonly FaultPointName[] {
   const components = [...new Set(FAULT_POINT_NAMES.map(componentOf))];
-  const disrupted = components.filter((name) => random.nextInt(6) < (name === 'txn' ? 4 : 2));
+  const disrupted = components.filter((name) => random.nextInt(6) < (SIXTHS[name] ?? 2));
   const selected = FAULT_POINT_NAMES.filter((name) => {
     const { isMild, percent } = FAULT_POINTS[name];
     if (!isMild && !disrupted.includes(componentOf(name))) return false;

@@ -45,7 +45,7 @@ describe('the nemesis fault_points', () => {
     const plans = Array.from({ length: 100 }, (_, seed) => planOf(seed, settings));
     const used = plans.flatMap(({ faults }) => faults.map(({ target }) => target));
     expect(new Set(used)).toEqual(new Set(FAULT_POINT_NAMES));
-    expect(used.length / plans.length).toBeLessThan(FAULT_POINT_NAMES.length / 4);
+    expect(used.length / plans.length).toBeLessThan(FAULT_POINT_NAMES.length / 3);
     expect(plans.flatMap((plan) => planProblems(plan, TOPOLOGY, RUN_US))).toEqual([]);
   });
 

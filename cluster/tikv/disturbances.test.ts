@@ -82,3 +82,16 @@ test('a leader serves no lease read while a committed split waits to be applied'
   cluster.pass(SECOND_US);
   expect(peer.canReadLocally()).toBe(false);
 });
+
+test('a transaction whose existence check fails is not committed by a lock resolver', () => {
+  const cluster = new KvCluster();
+  cluster.run(writeInOnePhase(cluster, 'x'));
+  turnOn(cluster, 'txn.skip-cleanup', 100);
+  const txn = cluster.run(cluster.storage.begin(false));
+  txn.buffer.put(keyOf('a'), [1], false);
+  txn.buffer.put(keyOf('x'), [2], true);
+  txn.buffer.delete(keyOf('x'));
+  expect(() => cluster.run(txn.commit({ asyncCommit: true, onePc: false }))).toThrow('Duplicate');
+  cluster.pass(5 * SECOND_US);
+  expect(read(cluster, 'a')).toBeUndefined();
+});
