@@ -31,7 +31,7 @@ export class SafePointRules {
     for (const { node, startTs } of this.openTransactions()) {
       const ageMs = this.facts.ageMs(startTs);
       if (startTs >= safePoint || ageMs >= PROTECTED_MS) continue;
-      const open = `transaction ${startTs} had been open on ${node} for ${duration(ageMs * 1000)}`;
+      const open = `transaction ${startTs} had been open for ${duration(ageMs * 1000)} on ${node}`;
       this.fail('txn.garbage.safe-point', `GC ran at safe point ${safePoint}, although ${open}`, {
         component: 'gc',
         expected: `a safe point of at most ${startTs}`,

@@ -31,6 +31,10 @@ test('a prewrite that arrives after GC has passed its transaction has no effect'
   const named = (name: string) => cluster.nodes().filter((node) => node.name.startsWith(name));
   const tidb = named('tidb-0')[0]?.id ?? 0;
   const links = named('tikv').map(({ id }) => cluster.world.network.link(tidb, id));
+  // A request to a former leader would be refused anyway, so PD first balances the leaders.
+  await rounds();
+  await sql.execute(session, 'UPDATE t SET n = 1');
+  await cluster.advanceTo(sql.nowUs + SECOND_US);
   for (const link of links) link.impose('clog', { kind: 'clog' });
   await sql.settle(session.execute('INSERT INTO t VALUES (3, 0)'), SECOND_US);
   cluster.kill(tidb);
