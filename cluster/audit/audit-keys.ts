@@ -1,8 +1,7 @@
 /** The keys and requests of the final audit. */
 import type { MutationOp, PessimisticLockRequest, PrewriteRequest } from '../mvcc/request.ts';
 import { type Key, keySpace, makeKey } from '../shared/key.ts';
-import type { TxnClient } from '../tidb/index.ts';
-import { BUDGET_MS } from '../tidb/txn/backoff.ts';
+import { BUDGET_MS, type TxnClient } from '../tidb/index.ts';
 import type { KvRequestBody } from '../tikv/request.ts';
 
 /** A table after all others. Its keys are a region's number and a transaction's number. */

@@ -4,7 +4,7 @@ import type { Lock } from '../mvcc/records.ts';
 import { SECOND_US } from '../shared/time-units.ts';
 import { virtualUs } from '../shared/timestamp.ts';
 import { sleep } from '../sim/index.ts';
-import { GcWorker } from '../tidb/txn/index.ts';
+import { GcWorker } from '../tidb/index.ts';
 import { type AuditedCluster, leaderOf, regionsOf } from './audited-cluster.ts';
 import { RECOVERY_BOUND_US } from './bounds.ts';
 import type { Attempt, Probe, Probing } from './probe.ts';

@@ -66,7 +66,7 @@ function release(client: TxnClient, key: Key, startTs: number) {
   return send(client, key, { kind: 'pessimistic-rollback', keys, startTs, forUpdateTs: startTs });
 }
 
-/** A store finds the detector by its peer of the first region, which may not know it was removed. */
+/** A store finds the detector by its peer of the first region, which may be a removed one. */
 function canFindDetector(cluster: AuditedCluster): boolean {
   const { byId, current } = regionsOf(cluster);
   const members = current[0]?.[0].storage.region.peers ?? [];

@@ -5,7 +5,7 @@ import { Key } from '../shared/key.ts';
 import { SECOND_US } from '../shared/time-units.ts';
 import { virtualUs } from '../shared/timestamp.ts';
 import { isRpcError, type RpcError, sleep, type Wait } from '../sim/index.ts';
-import { TxnStorage } from '../tidb/txn/index.ts';
+import { TxnStorage } from '../tidb/index.ts';
 import type { Peer } from '../tikv/peer.ts';
 import type { KvReply, KvRequest, RegionError, RegionInfo } from '../tikv/request.ts';
 import { AUDIT_SPACE, prewriteOf, REGION_KEYS, send } from './audit-keys.ts';

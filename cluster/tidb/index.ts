@@ -71,4 +71,4 @@ export {
 export { storageKind } from './schema/catalog-type.ts';
 export type { ClientReply, ClientRequest } from './server.ts';
 export { type Configuration, configuredVariables } from './settings/configuration.ts';
-export { TxnClient, TxnStorage } from './txn/index.ts';
+export { BUDGET_MS, GcWorker, TxnClient, TxnStorage } from './txn/index.ts';

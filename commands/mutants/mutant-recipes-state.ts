@@ -24,7 +24,7 @@ const MOVES = [0, 1, 2].map((region) =>
 export const STATE_RECIPES: readonly MutantRecipe[] = [
   ofRegions('raft.confNotSaved', SPARE_STORE, { faults: MOVES }),
   ofRegions('raft.snapshotNeverSent', SPARE_STORE, { faults: MOVES }),
-  ofRegions('raft.snapshotOmitsLocks', hot(1.5, { tikv: 4, concurrency: 4 }), { faults: MOVES }),
+  ofRegions('raft.snapshotOmitsLocks', SPARE_STORE, { faults: MOVES }),
   ofTransactions('txn.heartbeatOutlivesTxn', QUIET),
   ofTransactions('txn.missingPrimaryKept', QUIET),
   ofTransactions('txn.rollbackLeavesNoRecord', QUIET),

@@ -32,6 +32,7 @@
  * Not simulated: replica selectors that avoid slow stores, gRPC request batching.
  */
 
+export { BUDGET_MS } from './backoff.ts';
 export { TxnClient } from './client.ts';
 export { GcState } from './gc-state.ts';
 export { type GcSettings, GcWorker } from './gc-worker.ts';

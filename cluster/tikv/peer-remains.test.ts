@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { KvCluster, keyOf } from '../../testing/kv-cluster.ts';
+import { draft } from '../raft/message.ts';
+import { SECOND_US } from '../shared/time-units.ts';
+import { PeerStorage } from './peer-storage.ts';
+import type { RegionInfo } from './request.ts';
+
+/** Region 50 at a conf_ver, with peers on store 9. */
+function region(confVer: number, ...ids: number[]): RegionInfo {
+  const peers = ids.map((id) => ({ id, store: 9, role: 'voter' as const }));
+  return { id: 50, startKey: 'x', endKey: 'y', epoch: { version: 1, confVer }, peers };
+}
+
+test('a new peer survives a response of PD from before it was added, but not from after', () => {
+  const { store } = new KvCluster().leaderOf('a');
+  const peer = store.adopt(PeerStorage.uninitialised(52, 50));
+  peer.senderRegion = region(2, 51, 52);
+  store.router.onVerified(peer, region(1, 51));
+  expect(peer.destroyed).toBe(false);
+  store.router.onVerified(peer, region(3, 51));
+  expect(peer.destroyed).toBe(true);
+});
+
+test('the new region of a split drops its in-memory locks if another peer is elected', () => {
+  const cluster = new KvCluster();
+  const txn = cluster.run(cluster.storage.begin(true));
+  const options = { forUpdateTs: txn.startTs, waitUs: SECOND_US, returnValues: false, retry: false };
+  cluster.run(txn.lockKeys([keyOf('a')], options));
+  const parent = cluster.leaderOf('a');
+  const part = parent.store.adopt(PeerStorage.created(52, { ...region(1, 51, 52), startKey: '' }));
+  parent.locks.handOver(part.region, part.locks);
+  expect(part.locks.size).toBe(1);
+  part.step(draft('heartbeat', 51, 52, 6));
+  part.noteRole();
+  expect(part.locks.size).toBe(0);
+});
