@@ -52,7 +52,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'txn.heartbeatOutlivesTxn': ['transaction', 1, 1, 'still renews the lock TTL'],
   'txn.missingPrimaryKept': ['transaction', 2, 1, 'had expired, but it was still there'],
   'txn.rollbackLeavesNoRecord': ['transaction', 1, 1, 'wrote no rollback record'],
-  'gc.dropsNewerVersions': ['gc', 1, 0, 'which a read at or above the safe point needs'],
+  'gc.dropsNewerVersions': ['gc', 1, 1, 'which a read at or above the safe point needs'],
   'tso.stallsAfterSave': ['pd', 0, 0, 'timestamps have not advanced'],
   'pd.operatorCountLeaks': ['pd', 0, 0, 'running admin operators, but knows of'],
   'pd.deposedLeaderSchedules': ['pd', 0, 0, 'kept scheduling after it had resigned'],

@@ -77,13 +77,16 @@ describe('an audit objects to a wrong state before it has harmed anyone', () => 
     [
       'a match index beyond the log of a follower',
       'state.raft.progress',
-      ({ leader, follower }) => Object.assign(leader.raft.progress(follower.id) ?? {}, { match: 99 }),
+      ({ leader, follower }) =>
+        Object.assign(leader.raft.progress(follower.id) ?? {}, { match: 99 }),
     ],
     [
       'a replica with another conf_ver',
       'state.regions.metadata',
       ({ follower: { storage } }) =>
-        Object.assign(storage, { region: { ...storage.region, epoch: { version: 1, confVer: 2 } } }),
+        Object.assign(storage, {
+          region: { ...storage.region, epoch: { version: 1, confVer: 2 } },
+        }),
     ],
     [
       'a write record on one replica',
@@ -109,7 +112,9 @@ describe('an audit objects to a wrong state before it has harmed anyone', () => 
 });
 
 describe('the final audit finds what no client of the run has met', () => {
-  const stores = ({ auditor }: ReturnType<typeof idleCluster>) => [...auditor.cluster.stores.values()];
+  const stores = ({ auditor }: ReturnType<typeof idleCluster>) => [
+    ...auditor.cluster.stores.values(),
+  ];
 
   test.each<Damage>([
     [
@@ -168,7 +173,9 @@ test('a transient state is overdue only if it outlasts its bound while no fault 
     log.transient(identity, { rule: 'liveness.regions.leader', boundUs: 10, message: '', facts });
     return log.findings.size > 0;
   };
-  expect([isOverdue('term 6', 0), isOverdue('term 7', 20), isOverdue('term 7', 30)]).not.toContain(true);
+  expect([isOverdue('term 6', 0), isOverdue('term 7', 20), isOverdue('term 7', 30)]).not.toContain(
+    true,
+  );
   time.calmSinceUs = 25;
   expect([isOverdue('term 7', 35), isOverdue('term 7', 36)]).toEqual([false, true]);
 });

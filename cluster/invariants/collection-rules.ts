@@ -64,6 +64,7 @@ export class CollectionRules {
       expected: 'every read at or above the safe point returns the same rows as before',
       observed: `GC ${observed}`,
       keys: [key],
+      transactions: [{ startTs: leaf?.startTs(position) ?? 0, commitTs, role: 'wrote the record' }],
     });
   }
 }

@@ -77,7 +77,9 @@ describe('the response to a command must describe the state that it leaves', () 
     [
       'for which its lock and records give no reason',
       [prewrite(), COMMIT, COMMIT],
-      becomes({ reply: { kind: 'commit', errors: [{ kind: 'TxnLockNotFound', key: A, startTs: 10 }] } }),
+      becomes({
+        reply: { kind: 'commit', errors: [{ kind: 'TxnLockNotFound', key: A, startTs: 10 }] },
+      }),
     ],
     [
       'removed the lock of transaction 10',

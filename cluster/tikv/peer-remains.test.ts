@@ -24,7 +24,12 @@ test('a new peer survives a response of PD from before it was added, but not fro
 test('the new region of a split drops its in-memory locks if another peer is elected', () => {
   const cluster = new KvCluster();
   const txn = cluster.run(cluster.storage.begin(true));
-  const options = { forUpdateTs: txn.startTs, waitUs: SECOND_US, returnValues: false, retry: false };
+  const options = {
+    forUpdateTs: txn.startTs,
+    waitUs: SECOND_US,
+    returnValues: false,
+    retry: false,
+  };
   cluster.run(txn.lockKeys([keyOf('a')], options));
   const parent = cluster.leaderOf('a');
   const part = parent.store.adopt(PeerStorage.created(52, { ...region(1, 51, 52), startKey: '' }));

@@ -49,7 +49,8 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     expect(headline?.sentence).toContain(says);
     expect(JSON.stringify([headline, sequence])).not.toContain(bug);
     expect(sequence?.events.filter(({ violating }) => violating)).toHaveLength(1);
-    if (retraced === undefined) return;
+    // The transactions of the final audit have no statements that a replay could show.
+    if (retraced === undefined || keys[0]?.startsWith('audit(')) return;
     // The replay is an independent witness: it finds these transactions, and they use these keys.
     const names = transactions.map(({ name }) => name).sort();
     const traced = new Set(retraced.steps.map(({ who }) => who.split(', ')[0]));
