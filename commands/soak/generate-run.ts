@@ -69,7 +69,10 @@ function generateAnyCase(seed: string, swarm: Swarm, named?: typeof GENERATED_SQ
   const features = (isEarlier ? featuresOfVersion2 : generateFeatures)(seed, stream, swarm, named);
   const load = generateLoad(seed, stream, swarm, features);
   const settings = withPins(load, swarm.pins);
-  return { case: features.case, settings: isEarlier ? settings : completed(seed, settings, swarm) };
+  return {
+    case: features.case,
+    settings: isEarlier ? settings : completed(seed, features.case, settings, swarm),
+  };
 }
 
 /** Settings for a soak of one case. */
@@ -86,15 +89,15 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const settings = { ...base, ...generateFaults(stream, base, swarm) };
   if (isEarlier) return settings;
   const probes = mayBreach && (kind.probesQuota === true || stream('probe').chance(1, 2));
-  return completed(seed, { ...(probes && { quotaProbe: 'on' }), ...settings }, swarm);
+  return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings }, swarm);
 }
 
-/** Adds the settings of version 3 that do not depend on the case. */
-function completed(seed: string, settings: Settings, { pins }: Swarm): Settings {
-  const { profile = DEFAULTS.profile } = settings;
+/** Adds the settings that version 3 generates for every case. */
+function completed(seed: string, name: string, settings: Settings, { pins }: Swarm): Settings {
+  const { profile = DEFAULTS.profile, runTimeUs } = settings;
   const isExpected = panicsOnBreach(profile) && !pinsBreaches(pins);
   const added: Generated = {
-    ...generateBackground(streamsOf(seed), settings),
+    ...generateBackground(streamsOf(seed), name === 'ledger' ? settings : { runTimeUs }),
     knownPanic: isExpected ? 'expect' : undefined,
   };
   return withPins(added, settings);

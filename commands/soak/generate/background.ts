@@ -5,6 +5,8 @@ import { type Generated, logUniform, type Streams } from './draws.ts';
 const STALE_READ_SECONDS = 60;
 /** Each round of GC writes to every region, and goes on during the setup and the final reads. */
 const LEAST_GC_SECONDS = 2;
+/** With readers, the setup and the final reads take minutes. */
+const READERS_GC_SECONDS = 8;
 /** Above the 20 s after which PD considers a store disconnected. */
 const STORE_DOWN_SECONDS = { least: 24, most: 60 };
 
@@ -14,14 +16,15 @@ const STORE_DOWN_SECONDS = { least: 24, most: 60 };
  */
 export function generateBackground(
   stream: Streams,
-  { runTimeUs = 0, verifyFrom }: Generated,
+  { runTimeUs = 0, verifyFrom, memoryMix }: Generated,
 ): Generated {
   /** Seconds of a delay that fits into the run between twice and eight times. */
   const fraction = (label: string, least: number): number =>
     Math.max(least, Math.floor(runTimeUs / SECOND_US / logUniform(stream(label), 2, 8)));
   const sometimes = (label: string, inEight: number, seconds: number): number | undefined =>
     stream(label).chance(inEight, 8) ? seconds * SECOND_US : undefined;
-  const leastLife = verifyFrom === 'stale' ? STALE_READ_SECONDS : LEAST_GC_SECONDS;
+  const usualLife = memoryMix === undefined ? LEAST_GC_SECONDS : READERS_GC_SECONDS;
+  const leastLife = verifyFrom === 'stale' ? STALE_READ_SECONDS : usualLife;
   const { least, most } = STORE_DOWN_SECONDS;
   return {
     gcLifeTimeUs: sometimes('gc', 6, fraction('gc-life-time', leastLife)),

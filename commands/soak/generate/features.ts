@@ -15,7 +15,10 @@ export interface Features {
   readonly hasQuotaProbe: boolean;
   /** The range of the number of transactions in a run. */
   readonly work: readonly [least: number, most: number];
-  /** The run is at most this many times as long as the shortest that the soak allows. */
+  /**
+   * The run is at most this many times as long as the shortest that the soak allows. Runs with
+   * readers are short, because readers are busy throughout.
+   */
   readonly maxStretch: number;
 }
 
@@ -53,7 +56,8 @@ export function generateFeatures(
   const probes = name === 'generated-sql' || stream('probe').chance(1, 2);
   const hasQuotaProbe = mayBreach && probes;
   // An idle cluster costs CPU time too, and faster background work makes most long runs needless.
-  const maxStretch = stream('stretch').chance(1, 4) ? Number.POSITIVE_INFINITY : 63;
+  const longest = stream('stretch').chance(1, 4) ? Number.POSITIVE_INFINITY : 63;
+  const maxStretch = hasReaders ? 3 : longest;
   return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe, work: [64, 511], maxStretch };
 }
 
@@ -80,7 +84,7 @@ export const featuresOfVersion2: typeof generateFeatures = (seed, stream, { pins
     mayBreach,
     hasQuotaProbe: mayBreach && name === 'ledger',
     work: [100, 900],
-    maxStretch: Number.POSITIVE_INFINITY,
+    maxStretch: hasReaders ? 4 : Number.POSITIVE_INFINITY,
   };
 };
 

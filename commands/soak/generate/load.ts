@@ -41,7 +41,7 @@ export function generateLoad(
   const { pins } = swarm;
   const isLedger = name === 'ledger';
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
-  const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, features);
+  const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, features.maxStretch);
   const accounts = logUniform(stream('accounts'), 4, isLedger ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
   const most = isLedger ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
@@ -124,12 +124,10 @@ function generateTransactions(stream: Streams): Generated {
 
 /**
  * Half of the runs are short, with the same amount of work, so that transactions conflict. Long
- * runs give elections, leases and timeouts time to occur. Runs with readers are always short,
- * because readers are busy throughout.
+ * runs give elections, leases and timeouts time to occur.
  */
-function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, features: Features): number {
-  const isShort = rng.chance(1, 2);
-  const stretch = features.hasReaders ? 4 : isShort ? 16 : features.maxStretch;
+function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange, maxStretch: number): number {
+  const stretch = rng.chance(1, 2) ? Math.min(16, maxStretch) : maxStretch;
   const generatedUs = logUniform(rng, fromUs, Math.min(toUs, stretch * fromUs));
   return Math.max(fromUs, generatedUs - (generatedUs % SECOND_US));
 }
