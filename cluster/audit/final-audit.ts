@@ -1,3 +1,4 @@
+import { SAVE_INTERVAL_MS } from '../pd/tso.ts';
 import { SECOND_US } from '../shared/time-units.ts';
 import type { TxnClient } from '../tidb/index.ts';
 import { AbandonedTransactions } from './abandoned-transactions.ts';
@@ -24,8 +25,16 @@ const MAX_PAUSE_US = 8 * SECOND_US;
 const WAKE_US = 61 * SECOND_US;
 
 /**
+ * The exercises cost more than the rest of the audit, and depend little on the run before them. So
+ * one seed in four has them, which is still dozens in a short soak.
+ */
+function hasExercises(seed: string): boolean {
+  return Number(seed.slice(-2)) % 4 === 1;
+}
+
+/**
  * The audit after a run, when all faults are healed. The clients' workload touches only some
- * regions and leaves few locks, so this one touches all regions, and leaves locks on purpose. It
+ * regions and leaves few locks, so this one touches all regions and resolves all locks. It
  * ends at the first finding, or as soon as everything has been seen to work.
  */
 export class FinalAudit implements Probing {
@@ -44,23 +53,25 @@ export class FinalAudit implements Probing {
   run(): void {
     // The cluster's own GC must not overtake the transactions of the probes.
     this.cluster.tidb.gc.report(this.client.process.node, 0, Number.POSITIVE_INFINITY);
-    const abandoned = new AbandonedTransactions(this);
-    const timestamps = timestampProbe(this);
     this.complete([sessionProbe(this), followerProbe(this), ...this.writeProbes()]);
     this.audit();
     const wokenUs = this.cluster.world.nowUs;
-    const safeTs = safeTsProbe(this, REGION_KEYS[0]);
-    const stages: readonly (() => readonly Probe[])[] = [
-      () => [splitProbe(this)],
-      () => [lockWaitProbe(this), ...abandoned.probes(3)],
-      () => [timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)],
-      () => abandoned.probes(2),
-      () => [gcProbe(this)],
-    ];
-    for (const stage of stages) this.complete(stage());
-    if (this.hasFinding) return;
-    abandoned.auditOutcomes();
+    if (hasExercises(this.cluster.world.seed)) this.exercise();
+    else this.complete([timestampProbe(this, 0), lockProbe(this)]);
     this.awaitTransients(wokenUs);
+  }
+
+  /** Creates the situations that a workload leaves only by chance, in regions of its own. */
+  private exercise(): void {
+    const abandoned = new AbandonedTransactions(this);
+    const timestamps = timestampProbe(this, SAVE_INTERVAL_MS * 1000);
+    const safeTs = safeTsProbe(this, REGION_KEYS[0]);
+    this.complete([splitProbe(this)]);
+    this.complete([lockWaitProbe(this), ...abandoned.probes(4)]);
+    this.complete([timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)]);
+    this.complete(abandoned.probes(3));
+    this.complete([gcProbe(this)]);
+    if (!this.hasFinding) abandoned.auditOutcomes();
   }
 
   private get hasFinding(): boolean {

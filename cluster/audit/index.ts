@@ -24,8 +24,11 @@ import { watchRegion, watchRequests } from './region-liveness.ts';
 import { auditRegions } from './region-state.ts';
 import { auditData } from './replica-data.ts';
 
-/** Events between two audits, per region. It keeps their share of a run's cost constant. */
+/** Events between two audits, per region. It bounds their share of a run's cost. */
 const EVENTS_PER_REGION = 400;
+/** A long run is audited less often: the interval grows with this many events, up to a limit. */
+const EVENTS_PER_SLOWDOWN = 50_000;
+const MAX_SLOWDOWN = 8;
 
 export class Auditor implements Audit {
   readonly log: AuditLog;
@@ -56,7 +59,9 @@ export class Auditor implements Audit {
     const regions = regionsOf(cluster);
     const { byId, current } = regions;
     const leader = pdLeaderOf(cluster);
-    this.dueEvents = cluster.world.scheduler.trace.events + EVENTS_PER_REGION * (byId.size + 4);
+    const { events } = cluster.world.scheduler.trace;
+    const slowdown = Math.min(MAX_SLOWDOWN, 1 + events / EVENTS_PER_SLOWDOWN);
+    this.dueEvents = events + slowdown * EVENTS_PER_REGION * (byId.size + 4);
     for (const replicas of byId.values()) this.raft.audit(replicas);
     auditRegions(log, regions);
     const inTurn = current[this.audits++ % current.length];

@@ -41,6 +41,7 @@ function* killSessions({ client, cluster }: Probing): Attempt {
 /** Waits until all locks have expired, and then resolves them as a reader would. */
 export function lockProbe(probing: Probing): Probe {
   const resolutions = new Map<string, number>();
+  probing.log.examined['liveness.transactions']++;
   return {
     rule: 'liveness.transactions.locks',
     boundUs: RECOVERY_BOUND_US,

@@ -1,6 +1,5 @@
 /** Probes of the regions and of PD. */
 import type { PdReply } from '../pd/index.ts';
-import { SAVE_INTERVAL_MS } from '../pd/tso.ts';
 import { Key } from '../shared/key.ts';
 import { SECOND_US } from '../shared/time-units.ts';
 import { virtualUs } from '../shared/timestamp.ts';
@@ -50,14 +49,14 @@ function* emptyWrite(peer: Peer): Wait<RegionError | undefined> {
   return refusal ?? ((yield) as RegionError | undefined);
 }
 
-/** Timestamps must pass the end of the window that is persisted now. */
-export function timestampProbe(probing: Probing): Probe {
-  const goalUs = probing.cluster.world.nowUs + SAVE_INTERVAL_MS * 1000;
+/** Timestamps must reach a time in the future; one window ahead, that needs a save. */
+export function timestampProbe(probing: Probing, aheadUs: number): Probe {
+  const goalUs = probing.cluster.world.nowUs + aheadUs;
   return {
     rule: 'liveness.pd.timestamps',
     boundUs: ELECTION_BOUND_US,
     message: "PD's timestamps have not advanced",
-    facts: { expected: 'a timestamp from a new window' },
+    facts: { expected: 'the physical time follows the clock' },
     attempt: () => passTime(probing, goalUs),
   };
 }

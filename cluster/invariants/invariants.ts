@@ -44,9 +44,9 @@ const SQL_SHOWN = 120;
 const TERMS_KEPT = 16;
 /**
  * The decisions of a run that are compared with the full specification. That costs as much as the
- * decision, so it covers all of a soak's seed, but only the beginning of a long run.
+ * decision, so it covers most seeds of a soak, but only the beginning of a long run.
  */
-const SPECIFIED_DECISIONS = 20_000;
+const SPECIFIED_DECISIONS = 4000;
 
 /** The remembered state of one region. */
 class RegionState {
