@@ -93,7 +93,7 @@ describe('bad input is refused with a one-line message', () => {
 describe('the plan of a soak', () => {
   test('without flags generates every setting and the case, from every nemesis', async () => {
     const { folder: soak, seeds, timeoutMs, forMs } = await here('');
-    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 2 };
+    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 3 };
     expect(soak.record.plan).toEqual({
       case: 'all',
       checkDeterminism: false,
@@ -113,7 +113,7 @@ describe('the plan of a soak', () => {
       pins: { tikv: 4, txnMode: 'optimistic' },
       nemeses: NEMESES.slice(1).map(({ name }) => name),
       runTime: { fromUs: 300_000_000, toUs: 600_000_000 },
-      draws: 2,
+      draws: 3,
     });
     expect(seeds).toEqual(['3', '4']);
   });
@@ -149,7 +149,7 @@ describe('the plan of a soak', () => {
 
   test('of a 0.1.0 folder is unchanged when resumed with the same flags', async () => {
     const place = join(folder, 'old');
-    const later = ['far_node', 'reset', 'storm', 'region-shuffle'];
+    const later = ['far_node', 'reset', 'storm', 'region-shuffle', 'fault_points'];
     const nemeses = NEMESES.map(({ name }) => name).filter((name) => !later.includes(name));
     const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
     const plan = { case: 'ledger', swarm, checkDeterminism: false };
@@ -199,7 +199,7 @@ test.each([
   'the command printed for a seed reproduces its generated options, for %s',
   (caseName, runTime) => {
     const nemeses = NEMESES.map(({ name }) => name);
-    const swarm = { pins: {}, nemeses, runTime, draws: 2 } as const;
+    const swarm = { pins: {}, nemeses, runTime, draws: 3 } as const;
     const plan = { case: caseName, swarm, checkDeterminism: false };
     const seeds = fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }).map(String);
     fc.assert(

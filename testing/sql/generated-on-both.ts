@@ -74,9 +74,13 @@ function agree(ours: Result, theirs: Result, step: Step): boolean {
   return differenceOf(left, right, comparison ?? { columns: [], isOrdered: false }) === undefined;
 }
 
+/** `a = b`, and later `a <=> b`. */
+const BOTH_EQUALITIES = /\(([\w.]+) = ([\w.]+)\).*\((?:\1 <=> \2|\2 <=> \1)\)/;
+
 /** Why the responses may differ; undefined if they must not. */
 function allowance(ours: Result, theirs: Result, step: Step, sql: string): string | undefined {
   if (step.kind === 'query') {
+    if (BOTH_EQUALITIES.test(sql)) return 'MariaDB joins on NULL';
     const { isModelled, isLarge, variants } = step;
     const inVariant = variants.some((each) => each.check === 'partitions' && each.usesLibrary);
     const isRejected = ours.kind === 'error' || theirs.kind === 'error';
