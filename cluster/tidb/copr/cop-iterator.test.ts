@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { KvCluster, keyOf, SPACE } from '../../../testing/kv-cluster.ts';
 import { first, KvTap } from '../../../testing/kv-tap.ts';
 import { prefixEnd } from '../../shared/key.ts';
@@ -146,6 +146,20 @@ test('a closed scan sends no more requests', () => {
   const requested = tap.of('cop').length;
   cluster.pass(SECOND);
   expect(tap.of('cop').length - requested).toBeLessThanOrEqual(1);
+});
+
+test('a scan that is closed while it asks PD for a region does not retry its task', () => {
+  const { cluster, tap } = table();
+  tap.rule = first(1, 'cop', { kind: 'refuse', error: { kind: 'RegionNotFound' } });
+  const cursor = open(cluster);
+  cluster.start(cursor.next());
+  while (tap.of('cop').length === 0) cluster.pass(10);
+  const locate = vi.spyOn(cluster.client.sender.regions, 'locate');
+  while (locate.mock.calls.length === 0) cluster.pass(10);
+  cursor.close();
+  const requested = tap.of('cop').length;
+  cluster.pass(SECOND);
+  expect(tap.of('cop')).toHaveLength(requested);
 });
 
 test('batch gets preserve key order across regions and locks', () => {
