@@ -11,8 +11,6 @@ import type { Fail } from './violation.ts';
 class Prewrites {
   /** For each key that was prewritten: the request that did not say it was a retry, if any. */
   readonly keys = new Map<string, PrewriteRequest | undefined>();
-  /** How many of them got a lock. */
-  locked = 0;
   /** PD's newest timestamp when the last key was prewritten. */
   completeTs = 0;
   /** The secondaries that the primary lock lists. */
@@ -61,7 +59,7 @@ export class CommitterRules {
       const observed = `also named ${nameOfKey(known.first.primary)} as its primary key`;
       this.blame(startTs, primary, 'all prewrites name the same primary key', observed);
     }
-    for (const { key, op } of mutations) {
+    for (const { key } of mutations) {
       const original = known.keys.get(key.encoded);
       // A message that the network duplicates is the same object.
       if (!isRetry && original !== undefined && original !== request) {
@@ -69,10 +67,7 @@ export class CommitterRules {
         this.blame(startTs, key, 'a resent prewrite asks for the checks of a retry', observed);
       }
       if (key.encoded === primary.encoded) known.secondaries ??= request.secondaries?.length;
-      if (!known.keys.has(key.encoded)) {
-        known.completeTs = this.facts.newestTs;
-        if (op !== 'check-not-exists') known.locked++;
-      }
+      if (!known.keys.has(key.encoded)) known.completeTs = this.facts.newestTs;
       known.keys.set(key.encoded, isRetry ? original : request);
     }
   }
@@ -83,16 +78,16 @@ export class CommitterRules {
     if (known === undefined) return;
     this.open.delete(startTs);
     this.committing.set(startTs, true);
-    const { first, keys, locked, completeTs } = known;
-    // The recovery of an async commit cannot know of keys that are only checked for absence.
-    const [done, needed] =
-      secondaries === undefined
-        ? [keys.size, first.txnSize]
-        : [locked, (known.secondaries ?? 0) + 1];
-    if (done !== needed) {
-      const listed = secondaries === undefined ? 'it has' : 'its primary lock lists';
-      const observed = `was committed with ${done} keys prewritten, but ${listed} ${needed}`;
+    const { first, keys, completeTs } = known;
+    const { size } = keys;
+    if (size !== first.txnSize) {
+      const observed = `was committed with ${size} of its ${first.txnSize} keys prewritten`;
       this.blame(startTs, key, 'every key is prewritten before any is committed', observed);
+    }
+    const listed = (known.secondaries ?? 0) + 1;
+    if (secondaries !== undefined && listed !== size) {
+      const observed = `has ${size} keys, but the primary lock of its async commit lists ${listed}`;
+      this.blame(startTs, key, 'recovery can find every key in the primary lock', observed);
     }
     if (secondaries !== undefined || commitTs > completeTs) return;
     const observed = `was committed at ${commitTs}, which PD had issued before its last prewrite`;

@@ -60,7 +60,15 @@ class RegionState {
   lockedTs = 0;
   /** PD's newest timestamp when the current leader was elected. */
   electedTs = 0;
+  /** The store that was elected in the highest term. */
+  leader = 0;
   constructor(public region: RegionInfo) {}
+
+  /** Whether a store has led the region, but another has been elected since. */
+  isDeposed(store: number): boolean {
+    if (store === this.leader) return false;
+    return [...this.leaders.values()].includes(store);
+  }
 }
 
 /** Observes the stores and PD. Every method may throw an {@link InvariantViolation}. */
@@ -121,7 +129,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
     super.elected(region, term, store);
     const state = this.stateOf(region);
     const { leaders } = state;
-    state.electedTs = this.newestTs;
+    if (term >= Math.max(...leaders.keys())) {
+      state.electedTs = this.newestTs;
+      state.leader = store;
+    }
     const other = leaders.get(term);
     if (other !== undefined && other !== store) {
       const both = `${this.nameOf(other)} and ${this.nameOf(store)}`;
@@ -277,13 +288,18 @@ export class Invariants extends RegionCounters implements StoreObserver {
     super.decided(region, decision);
     if (this.garbage.isForgotten(decision.body)) return;
     const { memoryLocks } = decision.executed;
-    const { reads, electedTs } = this.stateOf(region);
-    if (memoryLocks.length > 0) {
+    const state = this.stateOf(region);
+    const { reads, electedTs } = state;
+    const { kind } = decision.body;
+    // A confirmation that was delayed lets a deposed leader grant locks, which can never persist.
+    const isVoid =
+      (kind === 'prewrite' || kind === 'pessimistic-lock') && state.isDeposed(this.activeNode());
+    if (memoryLocks.length > 0 && !isVoid) {
       const { maxTs } = decision;
       const bounds = { maxTs, electedTs, newestTs: this.newestTs, readTs: reads.readTs };
       for (const lock of memoryLocks) checkCalculatedTs(lock, bounds, this.failInRegion);
     }
-    this.commands.decided(decision);
+    if (!isVoid) this.commands.decided(decision);
     if (this.decisions++ >= SPECIFIED_DECISIONS) return;
     checkPostconditions(region, decision, this.failInRegion);
     this.committers.decided(decision);

@@ -9,6 +9,7 @@ import { type Executed, execute } from '../tikv/commands.ts';
 import { ConcurrencyManager } from '../tikv/locks/concurrency-manager.ts';
 import type { RegionInfo, WriteRequestBody } from '../tikv/request.ts';
 import { CommitterRules } from './committer-rules.ts';
+import { Invariants } from './invariants.ts';
 import { checkPostconditions } from './postconditions.ts';
 import type { Fail } from './violation.ts';
 
@@ -99,8 +100,8 @@ describe('the response to a command must describe the state that it leaves', () 
 
 describe('a client must follow the commit protocol', () => {
   test.each<[says: string, WriteRequestBody[]]>([
-    ['with 1 keys prewritten, but it has 2', [prewrite({ txnSize: 2 }), COMMIT]],
-    ['its primary lock lists 2', [prewrite({ txnSize: 2, secondaries: [B] }), COMMIT]],
+    ['with 1 of its 2 keys prewritten', [prewrite({ txnSize: 2 }), COMMIT]],
+    ['of its async commit lists 2', [prewrite({ secondaries: [B] }), COMMIT]],
     ['in one phase with 1 of its 2 keys', [prewrite({ txnSize: 2, tryOnePc: true })]],
     ['also named t(a) as its primary key', [prewrite(), prewrite({ primary: B }, B)]],
     ['resent a prewrite without is_retry_request', [prewrite(), prewrite()]],
@@ -113,4 +114,22 @@ describe('a client must follow the commit protocol', () => {
     const first = prewrite();
     expect(() => play([first, first, prewrite({ isRetry: true }), COMMIT])).not.toThrow();
   });
+});
+
+test('the max_ts of a deposed leader is not compared with the election of its successor', () => {
+  const decideOn = (store: number) => () => {
+    const invariants = new Invariants(
+      () => 0,
+      String,
+      () => store,
+    );
+    invariants.elected(REGION, 6, 4);
+    invariants.pd.newestTs = 15;
+    invariants.elected(REGION, 7, 5);
+    const [reader, body] = [new MemoryEngine(), prewrite({ secondaries: [] })];
+    const executed = execute(reader, new ConcurrencyManager(NO_BUGS), body, NO_BUGS);
+    invariants.decided(REGION, { body, executed, reader, maxTs: 12 });
+  };
+  expect(decideOn(4)).not.toThrow();
+  expect(decideOn(5)).toThrow('had not yet synced its max_ts');
 });
