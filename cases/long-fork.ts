@@ -1,4 +1,4 @@
-import type { CaseRandom, Operation } from './case-definition.ts';
+import type { Operation } from './case-definition.ts';
 import { newTable, type Workload, writeOperation } from './transactions/workload.ts';
 
 /** Keys that are read together. */
@@ -19,17 +19,20 @@ export const LONG_FORK: Workload = {
     return {
       client: (random) => () => {
         // The keys of the latest group are still being written while they are read.
-        if (random.nextInt(4) > 0) return readGroup(Math.floor(written / GROUP), random);
+        if (random.nextInt(4) > 0)
+          return readGroup(Math.floor(written / GROUP) - random.nextInt(2));
         const key = written++;
         const sql = `INSERT INTO long_fork (id, val) VALUES (${key}, 1)`;
         return writeOperation([['w', key, 1]], sql);
       },
+      // Under heavy faults no other read may have succeeded.
+      finalReads: [() => readGroup(Math.floor(written / GROUP))],
     };
   },
 };
 
-function readGroup(latest: number, random: CaseRandom): Operation {
-  const first = Math.max(0, latest - random.nextInt(2)) * GROUP;
+function readGroup(group: number): Operation {
+  const first = Math.max(0, group) * GROUP;
   const keys = Array.from({ length: GROUP }, (_, i) => first + i);
   return {
     f: 'read',

@@ -25,6 +25,8 @@ export const SEQUENTIAL: Workload = {
         written[client] = (written[client] as number) + 1;
         return writeOperation(row, `INSERT INTO chains VALUES (${row.join(', ')})`);
       },
+      // Under heavy faults no other read may have succeeded.
+      finalReads: [() => read(chainOf(0))],
     };
   },
 };

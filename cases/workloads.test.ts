@@ -26,10 +26,21 @@ async function run(name: CaseName, settings: Settings = {}): Promise<Record<stri
   return Object.fromEntries(bad.map((check) => [check.name, check.cause]));
 }
 
+const SEEDS_WITHOUT_READS = { sequential: '4', 'long-fork': '201' };
+
 describe('on a correct cluster', () => {
   test.each(names)('%s passes', async (name) => {
     expect(await run(name)).toEqual({});
   });
+
+  test.each(['sequential', 'long-fork'] as const)(
+    '%s is decided by its final read',
+    async (name) => {
+      // With this seed the only client does nothing but write.
+      const brief = { concurrency: 1, runTimeUs: 1000, seed: SEEDS_WITHOUT_READS[name] };
+      expect(await run(name, brief)).toEqual({});
+    },
+  );
 });
 
 describe('transactions that read rows without a lock and then write them lose updates', () => {
