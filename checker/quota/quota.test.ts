@@ -486,6 +486,14 @@ describe('the server memory limit', () => {
     );
   });
 
+  it('lets a victim grow on v6.5 if the last action only logs', () => {
+    const grown = victim({ maxConsumed: 18 * MIB, errorCode: undefined, errorText: undefined });
+    const logged = { statements: [grown], actions: [act('log', { forServer: true })] };
+    expect(checkLimit({ ...logged, version: 'v6.5.0' })).toBe('valid');
+    expect(checkLimit({ ...logged, version: 'v6.5.0', actions: [] })).toContain('kept growing');
+    expect(checkLimit(logged)).toContain('kept growing');
+  });
+
   it('is violated by a victim that gets another error, or loses its transaction', () => {
     const other = [victim({ errorText: OLD_TEXT, errorCode: 1105 })];
     expect(checkLimit({ statements: other })).toContain('cancelled with error 1105');

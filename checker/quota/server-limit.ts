@@ -1,12 +1,13 @@
-import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
+import type { PickEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
 import type { Finding, Findings } from '../check.ts';
 import { cancelProblem } from './quota-cancel.ts';
 import {
   amount,
   atLeast,
   cancelsWithoutPanic,
+  type Episode,
+  type Episodes,
   nameOf,
-  type QuotaEvidence,
   unstoppable,
 } from './quota-evidence.ts';
 import { blame, type Problem } from './quota-problem.ts';
@@ -20,7 +21,7 @@ const GIVE_UP_US = 60_000_000;
  * A node above `tidb_server_memory_limit` kills sessions one at a time until it is below. Each
  * victim is the largest eligible session, stops growing, and receives the right error.
  */
-export function checkServerLimit(findings: Findings, evidence: QuotaEvidence): number {
+export function checkServerLimit(findings: Findings, evidence: Episodes): number {
   const { statements, picks, neglects, version } = evidence;
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const previous = new Map<string, PickEvent>();
@@ -86,14 +87,14 @@ function victimChoiceProblems(
 }
 
 /** Problems with how a victim ended. */
-function victimOutcomeProblems(
-  pick: PickEvent,
-  victim: StatementEvent,
-  version: string,
-): Problem[] {
+function victimOutcomeProblems(pick: PickEvent, victim: Episode, version: string): Problem[] {
   const problems: Problem[] = [];
   const allowed = Math.max(pick.peak, pick.consumed + unstoppable(victim));
-  if (victim.maxConsumed > allowed) {
+  // v6.5 kills through the last action, which only logs with `tidb_mem_oom_action = LOG`.
+  const wasOnlyLogged =
+    !cancelsWithoutPanic(version) &&
+    victim.steps.some(({ action, forServer }) => action === 'log' && forServer);
+  if (victim.maxConsumed > allowed && !wasOnlyLogged) {
     const grown = `from ${amount(pick.consumed)} to ${amount(victim.maxConsumed)}`;
     problems.push({
       text: `kept growing ${grown} after the server memory limit had killed it`,
