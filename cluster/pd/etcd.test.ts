@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { Disk, World } from '../sim/index.ts';
+import { EtcdMember, EtcdStorage, LEASE_US } from './etcd.ts';
+
+const NODE = 1;
+
+test('an expired lease is not renewed while its revocation waits for the disk', () => {
+  const world = new World('1', { minUs: 80, tailUs: 20 });
+  const disk = new Disk(world, NODE, { minUs: 250, tailUs: 100 });
+  const etcd = new EtcdMember(world.start(NODE, 'pd-0'), new EtcdStorage(), disk, [NODE]);
+  const pass = (us: number): void => void world.scheduler.runUntil(world.nowUs + us);
+  const renewals: boolean[] = [];
+  pass(LEASE_US);
+  etcd.transact({ kind: 'campaign', member: NODE }, () => {});
+  pass(LEASE_US / 2);
+  etcd.keepAlive((kept) => renewals.push(kept));
+  disk.impose('stall', { kind: 'stall' });
+  pass(2 * LEASE_US);
+  expect(etcd.holdsKey()).toBe(true);
+  etcd.keepAlive((kept) => renewals.push(kept));
+  expect(renewals).toEqual([true, false]);
+});
