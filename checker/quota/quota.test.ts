@@ -488,7 +488,7 @@ describe('the server memory limit', () => {
 
   it('lets a victim grow on v6.5 if the last action only logs', () => {
     const grown = victim({ maxConsumed: 18 * MIB, errorCode: undefined, errorText: undefined });
-    const logged = { statements: [grown], actions: [act('log', { forServer: true })] };
+    const logged = { statements: [grown], actions: [act('log')] };
     expect(checkLimit({ ...logged, version: 'v6.5.0' })).toBe('valid');
     expect(checkLimit({ ...logged, version: 'v6.5.0', actions: [] })).toContain('kept growing');
     expect(checkLimit(logged)).toContain('kept growing');

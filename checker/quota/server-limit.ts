@@ -91,9 +91,9 @@ function victimOutcomeProblems(pick: PickEvent, victim: Episode, version: string
   const problems: Problem[] = [];
   const allowed = Math.max(pick.peak, pick.consumed + unstoppable(victim));
   // v6.5 kills through the last action, which only logs with `tidb_mem_oom_action = LOG`.
+  // It logs once, which can be for the statement's own quota.
   const wasOnlyLogged =
-    !cancelsWithoutPanic(version) &&
-    victim.steps.some(({ action, forServer }) => action === 'log' && forServer);
+    !cancelsWithoutPanic(version) && victim.steps.some(({ action }) => action === 'log');
   if (victim.maxConsumed > allowed && !wasOnlyLogged) {
     const grown = `from ${amount(pick.consumed)} to ${amount(victim.maxConsumed)}`;
     problems.push({
