@@ -96,7 +96,7 @@ export const regionOperation: FaultHandler = (host, planned) => {
     hit: host.nodes().find(({ id }) => id === host.pdLeader())?.name ?? planned.target,
     inject() {
       const key = keyOf(host, planned);
-      const result = host.pdControl.operate(operation, key, integerParameter(planned, 'pick'));
+      const result = host.pdControl.operate(operation, key, integerParameter(planned, 'pick', 0));
       if (typeof result === 'string') return result;
       progress = result;
       return undefined;

@@ -44,8 +44,12 @@ export type FaultHandler = (
 ) => ArmedFault | NotNow;
 
 /** Throws if the parameter is missing or not a number. */
-export function integerParameter({ fault, parameters }: PlannedFault, name: string): number {
-  const value = parameters[name];
+export function integerParameter(
+  { fault, parameters }: PlannedFault,
+  name: string,
+  otherwise?: number,
+): number {
+  const value = parameters[name] ?? otherwise;
   if (typeof value !== 'number') throw new Error(`${fault} needs the parameter ${name}`);
   return value;
 }

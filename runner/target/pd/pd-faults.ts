@@ -116,7 +116,7 @@ function regionOperation(pd: PdApi, planned: PlannedFault): ArmedFault {
   let hasEnded = false;
   const request = new RetriedRequest(async () => {
     if ('region' in planned.parameters) throw new Error('only the first region is supported');
-    const operator = await operatorFor(pd, operation, integerParameter(planned, 'pick'));
+    const operator = await operatorFor(pd, operation, integerParameter(planned, 'pick', 0));
     if (!operator) throw new Error(`no store or region is eligible for ${operation}`);
     await pd.addOperator(operator);
     effect = `${operator.name} of region ${operator.region_id ?? operator.source_region_id}`;
