@@ -9,7 +9,7 @@ type Expected = readonly [component: Component, keys: number, transactions: numb
  * `unknown` marks a defect that shows only as a symptom.
  */
 export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
-  'txn.lockRecordDropped': ['transaction', 1, 1, 'T1 left no write record on'],
+  'txn.lockRecordDropped': ['transaction', 1, 1, 'wrote no record (expected: a lock record'],
   'txn.conflictCheckIgnoresLockType': ['transaction', 1, 2, 'T2 had committed a newer record'],
   'txn.staleForUpdateTs': ['transaction', 1, 2, 'despite a write conflict: transaction T2'],
   'txn.memLockInvisible': ['transaction', 1, 2, 'missed the write of transaction T2'],
