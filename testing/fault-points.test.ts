@@ -96,3 +96,15 @@ test('a run with all points on is valid, repeatable, and counts what it reached'
   expect(groupPoints(result.faults)).toMatchObject([{ hit: `×${faults.length}` }]);
   expect(groupPoints(result.faults.slice(0, 2))).toHaveLength(2);
 });
+
+test('a new PD leader that has no ids yet refuses to move a peer', async () => {
+  const text = `faults:
+  - { at: 0s, until: 75s, fault: point, target: pd.id-save-failure, parameters: { percent: 100, delayUs: 1s } }
+  - { at: 0s, until: 1500ms, fault: point, target: pd.resign, parameters: { percent: 100 } }
+  - { at: 70s, until: 71s, fault: region_operation, target: pd, parameters: { operation: move-region } }`;
+  const load = { ...LOAD, tikv: 4, transfersPerSecond: 1, runTimeUs: 75 * SECOND_US };
+  const plan = readPlan('plan.yaml', text, topologyOf({ tidb: 2, tikv: 4, pd: 3 }), load.runTimeUs);
+  const { result, verdict } = await runInMemory(load, drain, plan, undefined, 'bank');
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+  expect(result.faults.at(-1)?.effect).toContain('refused: PD has not allocated ids yet');
+});

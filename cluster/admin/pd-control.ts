@@ -54,9 +54,8 @@ export class PdAdmin implements PdControl {
     const { coordinator } = placement;
     const request = requestFor(coordinator, operation, key, pick, this.nowUs());
     if (typeof request === 'string') return refused(operation, request);
-    const refusal = coordinator.addOperator(request, this.nowUs());
+    const refusal = placement.addOperator(request);
     if (refusal !== undefined) return refused(operation, refusal);
-    placement.arm();
     const operator = coordinator.operators.operatorOf(request.region);
     const description = operator?.description ?? request.kind;
     return {
@@ -67,10 +66,7 @@ export class PdAdmin implements PdControl {
 
   request(request: AdminRequest): Refusal | undefined {
     const placement = this.leader()?.placement;
-    if (placement === undefined) return NO_LEADER;
-    const refusal = placement.coordinator.addOperator(request, this.nowUs());
-    placement.arm();
-    return refusal;
+    return placement === undefined ? NO_LEADER : placement.addOperator(request);
   }
 
   view(): PdView | undefined {

@@ -48,8 +48,7 @@ function* operate(
     request = { kind, region, target: next.region.id };
   } else if (leader !== from || store === undefined) return undefined;
   else request = { kind, region, store };
-  const refusal = pd.coordinator.addOperator(request, cluster.world.nowUs);
-  pd.placement.arm();
+  const refusal = pd.placement.addOperator(request);
   // PD refuses while it believes that a peer is down, which a hibernating leader may have reported.
   for (const peer of [leader, next]) {
     peer.noteContacts();

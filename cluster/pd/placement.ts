@@ -2,6 +2,7 @@ import { fires } from '../shared/fault-points.ts';
 import { reach } from '../shared/rare-paths.ts';
 import { type Process, Rng } from '../sim/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
+import type { AdminRequest } from './admin.ts';
 import { Coordinator } from './coordinator.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse, StoreHeartbeat } from './heartbeat.ts';
 import type { IdPool } from './id-pool.ts';
@@ -78,6 +79,14 @@ export class Placement {
   askBatchSplit(region: RegionInfo, count: number): SplitIds[] | undefined {
     if (this.ids.size < count * (region.peers.length + 1)) return undefined;
     return this.coordinator.askBatchSplit(region, count, this.nowUs);
+  }
+
+  /** Starts an administrator's request. Returns the reason if it is refused. */
+  addOperator(request: AdminRequest): string | undefined {
+    if (this.ids.size < MIN_AVAILABLE_IDS) return 'PD has not allocated ids yet';
+    const refusal = this.coordinator.addOperator(request, this.nowUs);
+    this.arm();
+    return refusal;
   }
 
   end(): void {
