@@ -52,7 +52,7 @@ export class KvCluster {
     () => this.world.nowUs,
     (id) => `node ${id}`,
   );
-  private readonly disks = new Map<number, Disk>();
+  readonly disks = new Map<number, Disk>();
   private readonly bugs: Bugs;
   private readonly costs = costsAtScale(1);
 

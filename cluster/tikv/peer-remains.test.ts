@@ -11,6 +11,12 @@ function region(confVer: number, ...ids: number[]): RegionInfo {
   return { id: 50, startKey: 'x', endKey: 'y', epoch: { version: 1, confVer }, peers };
 }
 
+function lockInMemory(cluster: KvCluster, name: string): void {
+  const txn = cluster.run(cluster.storage.begin(true));
+  const options = { waitUs: SECOND_US, returnValues: false, retry: false };
+  cluster.run(txn.lockKeys([keyOf(name)], { ...options, forUpdateTs: txn.startTs }));
+}
+
 test('a new peer survives a response of PD from before it was added, but not from after', () => {
   const { store } = new KvCluster().leaderOf('a');
   const peer = store.adopt(PeerStorage.uninitialised(52, 50));
@@ -23,14 +29,7 @@ test('a new peer survives a response of PD from before it was added, but not fro
 
 test('the new region of a split drops its in-memory locks if another peer is elected', () => {
   const cluster = new KvCluster();
-  const txn = cluster.run(cluster.storage.begin(true));
-  const options = {
-    forUpdateTs: txn.startTs,
-    waitUs: SECOND_US,
-    returnValues: false,
-    retry: false,
-  };
-  cluster.run(txn.lockKeys([keyOf('a')], options));
+  lockInMemory(cluster, 'a');
   const parent = cluster.leaderOf('a');
   const part = parent.store.adopt(PeerStorage.created(52, { ...region(1, 51, 52), startKey: '' }));
   parent.locks.handOver(part.region, part.locks);
@@ -38,4 +37,19 @@ test('the new region of a split drops its in-memory locks if another peer is ele
   part.step(draft('heartbeat', 51, 52, 6));
   part.noteRole();
   expect(part.locks.size).toBe(0);
+});
+
+test('a leader transfer also waits for a lock that came after the first ones were proposed', () => {
+  const cluster = new KvCluster();
+  lockInMemory(cluster, 'a');
+  const leader = cluster.leaderOf('a');
+  for (const disk of cluster.disks.values()) disk.impose('stall', { kind: 'stall' });
+  const remaining: number[] = [];
+  leader.withLocksProposed(() => remaining.push(leader.locks.toPropose().length));
+  // As the timer of an earlier transfer does.
+  leader.locks.open = true;
+  lockInMemory(cluster, 'b');
+  for (const disk of cluster.disks.values()) disk.lift('stall');
+  cluster.pass(SECOND_US);
+  expect(remaining).toEqual([0]);
 });
