@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { PutWrite } from '../mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from '../mvcc/records.ts';
 import { keySpace, makeKey } from '../shared/key.ts';
+import type { Decision } from '../tikv/index.ts';
 import { Invariants } from './invariants.ts';
 
 const REGION = {
@@ -13,6 +14,19 @@ const REGION = {
 };
 const SPACE = keySpace({ tableId: 1, indexId: 0, name: 'bank', keyKinds: [], valueKinds: [] });
 const KEY = makeKey(SPACE, []);
+const LOCK: Lock = {
+  key: KEY,
+  type: 'put' as const,
+  primary: KEY,
+  startTs: 9,
+  ttlMs: 3000,
+  forUpdateTs: 0,
+  minCommitTs: 0,
+  txnSize: 1,
+  value: [],
+  secondaries: undefined,
+  rollbackTs: undefined,
+};
 
 /** A region is read at timestamp 20; then its leader applies a record of timestamp 10. */
 function writeBelowRead(overlappedRollback: boolean): void {
@@ -46,20 +60,7 @@ test('a replica advances safe_ts only after applying what its leader had applied
 
 test('resolved_ts does not pass the lock of an older transaction', () => {
   const invariants = new Invariants(() => 0, String);
-  const lock: Lock = {
-    key: KEY,
-    type: 'put' as const,
-    primary: KEY,
-    startTs: 9,
-    ttlMs: 3000,
-    forUpdateTs: 0,
-    minCommitTs: 0,
-    txnSize: 1,
-    value: [],
-    secondaries: undefined,
-    rollbackTs: undefined,
-  };
-  const modifies = [{ kind: 'put-lock', lock }] as const;
+  const modifies = [{ kind: 'put-lock', lock: LOCK }] as const;
   invariants.applied(REGION, 1, 1, 0, { kind: 'write', epoch: REGION.epoch, modifies }, true);
   expect(() => invariants.resolved({ region: REGION, applied: 1 }, 9)).not.toThrow();
   expect(() => invariants.resolved({ region: REGION, applied: 1 }, 10)).toThrow(
@@ -73,4 +74,21 @@ test('a follower read must not be above the max_ts of the leader', () => {
   expect(() => invariants.followerRead(REGION, 20, 19)).toThrow(
     /the leader of region 1, granted a follower read at ts 20 without advancing its max_ts;/,
   );
+});
+
+test('a new region inherits the reads before its split, however late a peer applies it', () => {
+  const invariants = new Invariants(() => 0, String);
+  const epoch = { version: 2, confVer: 1 };
+  const child = { ...REGION, id: 2, endKey: 'x', epoch };
+  const parent = { ...REGION, startKey: 'x', epoch };
+  invariants.scanned({ region: REGION, applied: 0 }, '', 'z', 20);
+  invariants.split(REGION, [child, parent], true);
+  invariants.scanned({ region: parent, applied: 1 }, 'x', 'z', 40);
+  invariants.split(REGION, [child, parent], false);
+  const commitAt = (minCommitTs: number) => (): void => {
+    const executed = { reply: {}, modifies: [], memoryLocks: [{ ...LOCK, minCommitTs }] };
+    invariants.decided(child, { body: {}, executed, maxTs: 19 } as unknown as Decision);
+  };
+  expect(commitAt(20)).toThrow('not above an earlier read');
+  expect(commitAt(30)).not.toThrow();
 });

@@ -311,11 +311,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override split(before: RegionInfo, after: readonly RegionInfo[], leads: boolean): void {
     super.split(before, after, leads);
-    const { reads, lockedTs } = this.stateOf(before);
+    const { reads, lockedTs, region: known } = this.stateOf(before);
     for (const region of after) {
       this.changed(region, 'a split');
       const state = this.stateOf(region);
-      state.reads.readUpTo(reads.readTs);
+      // A lagging peer reports the split late, when the parent has been read without these keys.
+      if (known.epoch.version <= before.epoch.version) state.reads.readUpTo(reads.readTs);
       state.lockedTs = Math.max(state.lockedTs, lockedTs);
     }
   }
