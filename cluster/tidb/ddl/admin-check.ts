@@ -2,6 +2,7 @@ import { SqlError } from '../../shared/errors.ts';
 import { type Key, makeKey, type Stored } from '../../shared/key.ts';
 import { hashText, type Wait } from '../../sim/index.ts';
 import { tuplesOf } from '../executor/rows/columns.ts';
+import { inOwnTransaction } from '../own-transaction.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
 import { indexKey } from '../schema/catalog-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
@@ -19,24 +20,22 @@ export function* checkTables(session: StatementSession, names: readonly TableNam
   const { storage, shared } = session.node.parts;
   for (const { schema, name } of names) {
     const table = shared.schema.table(schema ?? session.database, name);
-    const txn = yield* storage.begin(false);
-    try {
-      const sums = table.indexes.map((index) => ({
-        index,
-        expected: new Checksum(),
-        found: new Checksum(),
-      }));
-      yield* eachRow(txn, table, (row) => {
-        for (const { index, expected } of sums) expected.add(indexKey(table, index, row));
-      });
-      for (const { index, expected, found } of sums) {
-        yield* eachEntry(txn, index, (key) => found.add(key));
-        if (!found.equals(expected)) yield* throwInconsistency(txn, table, index);
-      }
-    } finally {
-      // An open transaction holds back the GC safe point.
-      txn.rollback();
-    }
+    yield* inOwnTransaction(storage, (txn) => checkTable(txn, table));
+  }
+}
+
+function* checkTable(txn: Transaction, table: TableInfo): Wait<void> {
+  const sums = table.indexes.map((index) => ({
+    index,
+    expected: new Checksum(),
+    found: new Checksum(),
+  }));
+  yield* eachRow(txn, table, (row) => {
+    for (const { index, expected } of sums) expected.add(indexKey(table, index, row));
+  });
+  for (const { index, expected, found } of sums) {
+    yield* eachEntry(txn, index, (key) => found.add(key));
+    if (!found.equals(expected)) yield* throwInconsistency(txn, table, index);
   }
 }
 

@@ -5,6 +5,7 @@ import { sleep, type Wait } from '../../sim/index.ts';
 import { zeroOf } from '../executor/write/assign.ts';
 import { generate, generatedColumns } from '../executor/write/generate.ts';
 import { addRow } from '../executor/write/write-row.ts';
+import { inOwnTransaction } from '../own-transaction.ts';
 import { invalidAutoRandom } from '../schema/auto-random.ts';
 import {
   type ColumnInfo,
@@ -26,6 +27,7 @@ import { checkKey } from '../schema/check-column.ts';
 import { dependencyOn, unsupportedOnGenerated } from '../schema/generated-columns.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { ColumnPosition, TableChange } from '../sql/index.ts';
+import type { Transaction } from '../transaction.ts';
 import { checkModification, converterOf, unsupportedChange } from './modify-column.ts';
 import { splitTableRegions } from './table-context.ts';
 import { rowsOfTable } from './table-rows.ts';
@@ -60,20 +62,24 @@ export function* alterColumns(
   shared.schema.retire(table);
   yield* sleep(process, LEASE_US);
   try {
-    const txn = yield* storage.begin(false);
-    try {
-      const convert = rowConverter(session, table, altered, next);
-      for (const row of yield* rowsOfTable(txn, table)) addRow(txn, altered, convert(row));
-      yield* txn.commit();
-    } finally {
-      // An open transaction holds back the GC safe point.
-      txn.rollback();
-    }
+    yield* inOwnTransaction(storage, (txn) =>
+      copyRows(txn, table, altered, rowConverter(session, table, altered, next)),
+    );
   } catch (error) {
     shared.schema.retired.delete(table.id);
     throw error;
   }
   shared.schema.put({ ...altered, filledTs: yield* storage.currentTs() });
+}
+
+function* copyRows(
+  txn: Transaction,
+  table: TableInfo,
+  altered: TableInfo,
+  convert: ReturnType<typeof rowConverter>,
+): Wait<void> {
+  for (const row of yield* rowsOfTable(txn, table)) addRow(txn, altered, convert(row));
+  yield* txn.commit();
 }
 
 /** Builds the rows of the new table from those of the old one. */

@@ -1,5 +1,6 @@
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
+import { inOwnTransaction } from '../own-transaction.ts';
 import {
   type ColumnInfo,
   columnNamed,
@@ -19,6 +20,7 @@ import {
 import { checkNotVirtual } from '../schema/generated-columns.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { DataType } from '../sql/index.ts';
+import type { Transaction } from '../transaction.ts';
 import { rowsOfTable } from './table-rows.ts';
 
 /** Whether this version enforces foreign keys and this session has them enabled. */
@@ -76,20 +78,18 @@ export function* checkRows(session: StatementSession, table: TableInfo): Wait<vo
   const newest = table.foreignKeys.at(-1);
   const reference = referencesFrom(session.schema, table).find(({ key }) => key === newest);
   if (reference === undefined || !checksEnabled(session)) return;
+  yield* inOwnTransaction(session.node.parts.storage, (txn) => checkParents(txn, table, reference));
+}
+
+function* checkParents(txn: Transaction, table: TableInfo, reference: Reference): Wait<void> {
   const { key, parent } = reference;
   const referenced = referencedOffsets(reference);
-  const txn = yield* session.node.parts.storage.begin(false);
-  try {
-    const parents = yield* rowsOfTable(txn, parent);
-    const known = new Set(parents.map((row) => pick(parent, row, referenced).join('\0')));
-    for (const row of yield* rowsOfTable(txn, table)) {
-      const values = pick(table, row, key.columns);
-      if (values.includes(null) || known.has(values.join('\0'))) continue;
-      throw foreignKeyViolation(1452, reference);
-    }
-  } finally {
-    // An open transaction holds back the GC safe point.
-    txn.rollback();
+  const parents = yield* rowsOfTable(txn, parent);
+  const known = new Set(parents.map((row) => pick(parent, row, referenced).join('\0')));
+  for (const row of yield* rowsOfTable(txn, table)) {
+    const values = pick(table, row, key.columns);
+    if (values.includes(null) || known.has(values.join('\0'))) continue;
+    throw foreignKeyViolation(1452, reference);
   }
 }
 

@@ -1,10 +1,12 @@
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
+import { inOwnTransaction } from '../own-transaction.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
 import { withIndex } from '../schema/catalog-build.ts';
 import { indexKey, pick } from '../schema/catalog-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { IndexDefinition, TableName } from '../sql/index.ts';
+import type { Transaction } from '../transaction.ts';
 import { duplicateEntry } from './duplicate-entry.ts';
 import { checkIndexDropped } from './foreign-key-checks.ts';
 import { existing } from './table-context.ts';
@@ -49,23 +51,21 @@ export function* addIndex(
   const index = table.indexes.at(-1) as IndexInfo;
   const { storage, shared } = session.node.parts;
   yield* storage.splitRegions([index.space.prefix]);
-  const txn = yield* storage.begin(false);
-  try {
-    for (const row of yield* rowsOfTable(txn, table)) {
-      const key = indexKey(table, index, row);
-      const hasNull = index.columns.some((offset) => row[offset] === null);
-      if (index.primary && hasNull) throw new SqlError(1138, 'Invalid use of NULL value');
-      const distinct = index.unique && !hasNull;
-      if (distinct && txn.buffer.get(key) !== undefined) throw duplicateEntry(key);
-      txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
-    }
-    yield* txn.commit();
-  } finally {
-    // An open transaction holds back the GC safe point.
-    txn.rollback();
-  }
+  yield* inOwnTransaction(storage, (txn) => backfill(txn, table, index));
   const filled = { ...index, filledTs: yield* storage.currentTs() };
   shared.schema.put({ ...table, indexes: table.indexes.with(-1, filled) });
+}
+
+function* backfill(txn: Transaction, table: TableInfo, index: IndexInfo): Wait<void> {
+  for (const row of yield* rowsOfTable(txn, table)) {
+    const key = indexKey(table, index, row);
+    const hasNull = index.columns.some((offset) => row[offset] === null);
+    if (index.primary && hasNull) throw new SqlError(1138, 'Invalid use of NULL value');
+    const distinct = index.unique && !hasNull;
+    if (distinct && txn.buffer.get(key) !== undefined) throw duplicateEntry(key);
+    txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
+  }
+  yield* txn.commit();
 }
 
 /** The table without an index. Throws 1091, 1553, and 8200 for a clustered primary key. */

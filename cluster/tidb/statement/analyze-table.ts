@@ -4,6 +4,7 @@ import { existing } from '../ddl/table-context.ts';
 import { eachChunk } from '../ddl/table-rows.ts';
 import { GroupTable } from '../executor/aggregate/group-table.ts';
 import { formatDatetime } from '../executor/expression/dates/temporal.ts';
+import { inOwnTransaction } from '../own-transaction.ts';
 import { TEXT } from '../schema/catalog-type.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import { type Listing, listing } from '../show/listing.ts';
@@ -26,16 +27,12 @@ export function* analyzeTables(session: StatementSession, statement: AnalyzeTabl
       all || keys.includes(offset) ? new GroupTable([TEXT]) : undefined,
     );
     let rows = 0;
-    const txn = yield* storage.begin(false);
-    try {
-      yield* eachChunk(txn, table.records, table.position, ({ columns, length }) => {
+    yield* inOwnTransaction(storage, (txn) =>
+      eachChunk(txn, table.records, table.position, ({ columns, length }) => {
         for (const [i, each] of columns.entries()) values[i]?.assign([each], length);
         rows += length;
-      });
-    } finally {
-      // An open transaction holds back the GC safe point.
-      txn.rollback();
-    }
+      }),
+    );
     const distinct = values.map((groups) => groups?.count);
     shared.statistics.set(table.id, { rows, distinct, atUs: process.wallUs() });
   }
