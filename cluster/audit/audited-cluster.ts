@@ -90,6 +90,14 @@ export function leaderOf(replicas: Replicas): Peer | undefined {
   return leader;
 }
 
+/** The live peers that believe that they lead a region. */
+export function claimedLeadersOf({ stores }: AuditedCluster, region: number): Peer[] {
+  return [...stores.values()].flatMap(({ raft }) => {
+    const peer = raft.peers.get(region);
+    return raft.process.alive && peer?.isLeader === true ? peer : [];
+  });
+}
+
 /** The PD member that holds the leader lease and schedules, if there is one. */
 export function pdLeaderOf({ members, routes, world, invariants }: AuditedCluster) {
   for (const [node, { placement }] of members) {

@@ -4,7 +4,13 @@ import type { Key } from '../shared/key.ts';
 import { SECOND_US } from '../shared/time-units.ts';
 import { Rng, sleep } from '../sim/index.ts';
 import type { Peer } from '../tikv/peer.ts';
-import { type AuditedCluster, leaderOf, pdLeaderOf, regionsOf } from './audited-cluster.ts';
+import {
+  type AuditedCluster,
+  claimedLeadersOf,
+  leaderOf,
+  pdLeaderOf,
+  regionsOf,
+} from './audited-cluster.ts';
 import { RECOVERY_BOUND_US } from './bounds.ts';
 import type { Attempt, Probe, Probing } from './probe.ts';
 
@@ -61,10 +67,7 @@ function* operate(
 /** Has the leaders of regions with an operator report now, instead of within a minute. */
 export function hurryOperators(cluster: AuditedCluster): void {
   for (const { region } of pdLeaderOf(cluster)?.coordinator.operators.operators() ?? []) {
-    for (const { raft } of cluster.stores.values()) {
-      const peer = raft.peers.get(region);
-      if (raft.process.alive && peer?.isLeader === true) raft.pd.reportRegion(peer);
-    }
+    for (const peer of claimedLeadersOf(cluster, region)) peer.store.pd.reportRegion(peer);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Probes of the regions and of PD. */
+
 import type { PdReply } from '../pd/index.ts';
 import { Key } from '../shared/key.ts';
 import { SECOND_US } from '../shared/time-units.ts';
@@ -8,6 +9,7 @@ import { TxnStorage } from '../tidb/index.ts';
 import type { Peer } from '../tikv/peer.ts';
 import type { KvReply, KvRequest, RegionError, RegionInfo } from '../tikv/request.ts';
 import { AUDIT_SPACE, prewriteOf, REGION_KEYS, send } from './audit-keys.ts';
+import { claimedLeadersOf } from './audited-cluster.ts';
 import { ELECTION_BOUND_US, RECOVERY_BOUND_US } from './bounds.ts';
 import type { Attempt, Probe, Probing } from './probe.ts';
 
@@ -33,11 +35,8 @@ export function writeProbe(probing: Probing, { id, startKey }: RegionInfo): Prob
 function* write({ client, cluster }: Probing, key: Key): Attempt {
   const check = prewriteOf(key, key, yield* client.pd.timestamp(), 'check-not-exists');
   const { region } = yield* send(client, key, { ...check, txnSize: 1, secondaries: [] });
-  for (const { raft } of cluster.stores.values()) {
-    const peer = raft.peers.get(region.id);
-    if (raft.process.alive && peer?.isLeader === true) return (yield* emptyWrite(peer))?.kind;
-  }
-  return 'NotLeader';
+  const [leader] = claimedLeadersOf(cluster, region.id);
+  return leader === undefined ? 'NotLeader' : (yield* emptyWrite(leader))?.kind;
 }
 
 function* emptyWrite(peer: Peer): Wait<RegionError | undefined> {

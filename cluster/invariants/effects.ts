@@ -106,6 +106,11 @@ export class Effects {
   }
 }
 
+/** The start timestamp of the transaction that a command concerns. */
+export function transactionOf(body: Decision['body']): number {
+  return body.kind === 'check-txn-status' ? body.lockTs : body.startTs;
+}
+
 export function sameValue(
   a: readonly Stored[] | null | undefined,
   b: readonly Stored[] | null | undefined,

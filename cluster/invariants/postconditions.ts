@@ -6,7 +6,7 @@ import type { Modify, MvccReader } from '../mvcc/engine.ts';
 import { type Lock, WRITE_ROLLBACK } from '../mvcc/records.ts';
 import type { Decision } from '../tikv/index.ts';
 import type { RegionInfo, WriteRequestBody } from '../tikv/request.ts';
-import { type Breach, breach, Effects, firstBreach, sameValue } from './effects.ts';
+import { type Breach, breach, Effects, firstBreach, sameValue, transactionOf } from './effects.ts';
 import {
   checkExtended,
   checkLocked,
@@ -27,7 +27,7 @@ import type { Fail } from './violation.ts';
 
 export function checkPostconditions(region: RegionInfo, decision: Decision, fail: Fail): void {
   const { body, executed, reader } = decision;
-  const startTs = body.kind === 'check-txn-status' ? body.lockTs : body.startTs;
+  const startTs = transactionOf(body);
   const { modifies } = executed;
   for (const modify of modifies) {
     const { key } = modify.kind === 'put-lock' ? modify.lock : modify;

@@ -1,5 +1,6 @@
 import type { WriteRequestBody } from '../tikv/request.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
+import { transactionOf } from './effects.ts';
 import { duration } from './message-parts.ts';
 import type { Fail } from './violation.ts';
 
@@ -47,6 +48,6 @@ export class SafePointRules {
    * resolved and its records may be gone, so the store's response is arbitrary and has no effect.
    */
   isForgotten(body: WriteRequestBody): boolean {
-    return (body.kind === 'check-txn-status' ? body.lockTs : body.startTs) < this.safePoint;
+    return transactionOf(body) < this.safePoint;
   }
 }

@@ -8,7 +8,9 @@
  * | 2 | 0.2.0 | also storms; without a named case, the case, the TiDB version and the load |
  * | 3 | | also generated SQL, quota breaches in every case and version, and background work |
  */
+
 import { kindNamed } from '../../cases/index.ts';
+import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
@@ -17,7 +19,7 @@ import { type Generated, streamsOf, withPins } from './generate/draws.ts';
 import { FAULT_POINTS, generateFaults } from './generate/faults.ts';
 import { featuresOfVersion2, generateFeatures } from './generate/features.ts';
 import { generateLoad } from './generate/load.ts';
-import { knownTo, panicsOnBreach, pinsBreaches } from './generate/memory.ts';
+import { knownTo, pinsBreaches } from './generate/memory.ts';
 import { onTarget } from './generate-on-target.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { generateSettings, type Swarm } from './swarm.ts';
@@ -82,7 +84,7 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const kind = kindNamed(name);
   // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
   const isEarlier = draws < 3 || kind === undefined;
-  const mayBreach = !panicsOnBreach(profile) || !(isEarlier || pinsBreaches(pins));
+  const mayBreach = cancelsWithoutPanic(profile) || !(isEarlier || pinsBreaches(pins));
   const base = { ...knownTo(profile, generateSettings(seed, swarm, mayBreach)), ...pins };
   if (draws < 2) return base;
   const stream = streamsOf(seed);
@@ -95,7 +97,7 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
 /** Adds the settings that version 3 generates for every case. */
 function completed(seed: string, name: string, settings: Settings, { pins }: Swarm): Settings {
   const { profile = DEFAULTS.profile, runTimeUs } = settings;
-  const isExpected = panicsOnBreach(profile) && !pinsBreaches(pins);
+  const isExpected = !cancelsWithoutPanic(profile) && !pinsBreaches(pins);
   const added: Generated = {
     ...generateBackground(streamsOf(seed), name === 'ledger' ? settings : { runTimeUs }),
     knownPanic: isExpected ? 'expect' : undefined,

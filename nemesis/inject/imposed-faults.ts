@@ -132,8 +132,8 @@ export const onClock: FaultHandler = onNode(({ id, name }, host, planned, label)
 
 /** Turns a fault point on, on all nodes. */
 export const point: FaultHandler = (host, planned, label) => {
-  const { target, parameters } = planned;
-  const delayUs = 'delayUs' in parameters ? integerParameter(planned, 'delayUs') : 0;
+  const { target } = planned;
+  const delayUs = integerParameter(planned, 'delayUs', 0);
   const fault = { point: target, percent: integerParameter(planned, 'percent'), delayUs };
   const effect = (hits: number): string => `fired ${counted(hits, 'time')}`;
   return { hit: target, ...imposed(fault, label, [host.world.points], effect) };

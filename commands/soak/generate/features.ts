@@ -1,8 +1,9 @@
 import type { CaseName } from '../../../cases/index.ts';
+import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { ProfileName } from '../../../cluster/shared/profiles.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import type { Streams } from './draws.ts';
-import { panicsOnBreach, pinsBreaches } from './memory.ts';
+import { pinsBreaches } from './memory.ts';
 
 /** The choices that a seed's other settings are sized for. */
 export interface Features {
@@ -51,7 +52,7 @@ export function generateFeatures(
 ): Features {
   const name = named ?? turnOf(seed, ROTATION);
   const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
-  const mayBreach = !panicsOnBreach(profile) || !pinsBreaches(pins);
+  const mayBreach = cancelsWithoutPanic(profile) || !pinsBreaches(pins);
   const hasReaders = name === 'ledger' && mayBreach && stream('readers').chance(3, 7);
   const probes = name === 'generated-sql' || stream('probe').chance(1, 2);
   const hasQuotaProbe = mayBreach && probes;
@@ -75,7 +76,7 @@ export const featuresOfVersion2: typeof generateFeatures = (seed, stream, { pins
   const profile =
     pins.profile ?? (turn === 'readers' ? 'v8.5.0' : pick(stream('profile'), WEIGHTED_PROFILES));
   const name = turn === 'readers' ? 'ledger' : turn;
-  const mayBreach = !panicsOnBreach(profile);
+  const mayBreach = cancelsWithoutPanic(profile);
   const hasReaders = turn === 'readers' && mayBreach;
   return {
     case: name,

@@ -5,11 +5,6 @@ import type { SettingName, Settings } from '../../../runner/settings/settings.ts
 import { MEBIBYTE, pick } from '../swarm.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';
 
-/** Before v7.6 every cancellation is a panic. */
-export function panicsOnBreach(profile: ProfileName): boolean {
-  return PROFILES[profile].memory.quotaError !== 'typed';
-}
-
 /**
  * Whether the user has asked for quota breaches, or for their panic to fail a run. The soak then
  * does not expect the known panic, and so must not cause it either.
