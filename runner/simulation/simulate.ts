@@ -230,7 +230,8 @@ class Simulation {
     try {
       const nextUs = cluster.nowUs() + STEP_US;
       await cluster.advanceTo(haltUs === undefined ? nextUs : Math.min(nextUs, haltUs));
-      this.input.evidence?.auditIfDue();
+      // The run of an application reports no audit.
+      if (this.input.embedding === undefined) this.input.evidence?.auditIfDue();
     } catch (error) {
       this.violation = violationIn(error, cluster.nowUs());
       if (this.violation === undefined) throw error;
