@@ -104,7 +104,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
       /no run "20260101T000000Z-7": expected a run folder/,
     ],
     ['a list that every object has', 'list constructor', /unknown list "constructor"/],
-    ['a list that is not there', 'list cats', /unknown list "cats": did you mean cases\b/],
+    ['a list that is not there', 'list cats', /unknown list "cats": did you mean cases or paths\?/],
     ['a missing value', 'run ledger --seed', /option '--seed <number>' argument missing/],
     ['an empty value', 'run ledger --nemesis=', /--nemesis: the value is empty; is a shell/],
     ['a flag given twice', 'run --seed 1 --seed 2', /--seed: given twice; give it once/],
