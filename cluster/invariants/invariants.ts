@@ -56,8 +56,6 @@ class RegionState {
   /** The region as it was last checked for overlaps. */
   compared: RegionInfo | undefined = undefined;
   readonly reads = new RegionReads();
-  /** Locks up to this timestamp have been scanned. */
-  lockedTs = 0;
   /** PD's newest timestamp when the current leader was elected. */
   electedTs = 0;
   /** The store that was elected in the highest term. */
@@ -175,20 +173,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
       this.entries.applied(region, index, command);
       if (command?.kind === 'gc') this.collections.collected(region, command.safePoint);
       if (command?.kind === 'write') {
-        this.rows.applied(command.modifies);
+        this.rows.applied(command.modifies, this.garbage.safePoint);
         this.commands.applied(command.modifies);
         this.transactions.applied(command.modifies, this.garbage.safePoint);
         // On the first peer to apply it: a follower may serve it before a slow leader has.
         this.reads.committed(state.reads, command.modifies);
         state.reads.changed(index, command.modifies);
-      } else if (command?.kind === 'gc' && command.safePoint > state.lockedTs) {
-        const gc = `region ${region.id} ran GC at safe point ${command.safePoint}`;
-        const scanned = `its locks had been scanned only up to ts ${state.lockedTs}`;
-        this.failInRegion('txn.garbage', `${gc}, but ${scanned}`, {
-          expected: `locks scanned up to ${command.safePoint}`,
-          observed: `locks scanned up to ${state.lockedTs}`,
-        });
-      } else if (command?.kind === 'gc') this.garbage.collected(command.safePoint);
+      } else if (command?.kind === 'gc') this.garbage.collected(region, command.safePoint);
     }
     if (leads) state.log.led(index, this.nowUs());
   }
@@ -265,8 +256,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   }
 
   locksScanned(region: RegionInfo, maxVersion: number): void {
-    const state = this.stateOf(region);
-    state.lockedTs = Math.max(state.lockedTs, maxVersion);
+    this.garbage.locks.scanned(region, maxVersion);
   }
 
   /** The newest timestamp that PD has issued. */
@@ -311,13 +301,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override split(before: RegionInfo, after: readonly RegionInfo[], leads: boolean): void {
     super.split(before, after, leads);
-    const { reads, lockedTs, region: known } = this.stateOf(before);
+    const { reads, region: known } = this.stateOf(before);
     for (const region of after) {
       this.changed(region, 'a split');
       const state = this.stateOf(region);
       // A lagging peer reports the split late, when the parent has been read without these keys.
       if (known.epoch.version <= before.epoch.version) state.reads.readUpTo(reads.readTs);
-      state.lockedTs = Math.max(state.lockedTs, lockedTs);
     }
   }
 
@@ -331,7 +320,6 @@ export class Invariants extends RegionCounters implements StoreObserver {
       state.reads.readUpTo(gone.reads.readTs);
       // Another store may have led the source, so the leader must sync its max_ts again.
       if (leads) state.electedTs = this.newestTs;
-      state.lockedTs = Math.min(state.lockedTs, gone.lockedTs);
     }
     this.regions.delete(source.id);
     this.changed(target, 'a merge');

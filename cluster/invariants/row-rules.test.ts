@@ -89,3 +89,13 @@ describe('it is detected at once', () => {
     );
   });
 });
+
+test('a rollback record may be deleted once GC has passed its transaction', () => {
+  const rules = new RowRules((_invariant, message) => {
+    throw new Error(message);
+  });
+  const deletion: Modify = { kind: 'delete-write', key: KEY, commitTs: 4 };
+  rules.applied([record(WRITE_ROLLBACK, 4, 4, true)]);
+  expect(() => rules.applied([deletion], 5)).not.toThrow();
+  expect(() => rules.applied([deletion], 4)).toThrow(/was deleted$/);
+});

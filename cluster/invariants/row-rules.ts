@@ -23,7 +23,8 @@ export class RowRules {
 
   constructor(private readonly fail: Fail) {}
 
-  applied(modifies: readonly Modify[]): void {
+  /** @param safePoint below it, GC removes protected rollbacks too */
+  applied(modifies: readonly Modify[], safePoint = 0): void {
     for (let at = 0; at < modifies.length; at++) {
       const modify = modifies[at] as Modify;
       switch (modify.kind) {
@@ -37,7 +38,7 @@ export class RowRules {
           this.released(modify.key, at, modifies);
           break;
         case 'delete-write':
-          if (this.isRolledBack(modify.key, modify.commitTs))
+          if (modify.commitTs >= safePoint && this.isRolledBack(modify.key, modify.commitTs))
             this.lostRollback(modify.key, modify.commitTs, 'was deleted');
       }
     }

@@ -1,7 +1,8 @@
-import type { WriteRequestBody } from '../tikv/request.ts';
+import type { RegionInfo, WriteRequestBody } from '../tikv/request.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { transactionOf } from './effects.ts';
 import { duration } from './message-parts.ts';
+import { ScannedLocks } from './scanned-locks.ts';
 import type { Fail } from './violation.ts';
 
 /** GC may overtake an older transaction, if its node has stopped reporting it. */
@@ -13,10 +14,11 @@ export interface OpenTransaction {
   readonly startTs: number;
 }
 
-/** GC never removes versions that an open transaction may read. */
+/** GC never removes versions that an open transaction may read, or that a lock depends on. */
 export class SafePointRules {
   /** The highest safe point at which any region has run GC. */
   safePoint = 0;
+  readonly locks = new ScannedLocks();
   /** Read from the sessions, not from the reports that GC relies on. */
   openTransactions: () => readonly OpenTransaction[] = () => [];
 
@@ -26,7 +28,8 @@ export class SafePointRules {
   ) {}
 
   /** A region has run GC. */
-  collected(safePoint: number): void {
+  collected(region: RegionInfo, safePoint: number): void {
+    this.checkScanned(region, safePoint);
     if (safePoint <= this.safePoint) return;
     this.safePoint = safePoint;
     for (const { node, startTs } of this.openTransactions()) {
@@ -41,6 +44,16 @@ export class SafePointRules {
         transactions: [{ startTs, role: 'was still open' }],
       });
     }
+  }
+
+  private checkScanned(region: RegionInfo, safePoint: number): void {
+    const scannedTs = this.locks.scannedTs(region);
+    if (safePoint <= scannedTs) return;
+    const gc = `region ${region.id} ran GC at safe point ${safePoint}`;
+    this.fail('txn.garbage', `${gc}, but its locks had been scanned only up to ts ${scannedTs}`, {
+      expected: `locks scanned up to ${safePoint}`,
+      observed: `locks scanned up to ${scannedTs}`,
+    });
   }
 
   /**
