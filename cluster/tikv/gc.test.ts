@@ -11,6 +11,7 @@ import { collectGarbage } from './gc.ts';
 import { Engine } from './index.ts';
 import { ConcurrencyManager } from './locks/concurrency-manager.ts';
 import { scanLocks } from './reading/scan-lock.ts';
+import { installSnapshot, takeSnapshot } from './region/snapshot.ts';
 import type { RegionInfo } from './request.ts';
 
 const NAMES = ['a', 'b', 'm', 'z'];
@@ -106,4 +107,11 @@ test('a lock scan finds old locks, in memory or not, and advances max_ts', () =>
   expect(scan(at(30))).toEqual(['b', 'c', 'd']);
   expect(scan(at(30), keyOf('c').encoded, 1)).toEqual(['c']);
   expect(scan(at(5))).toEqual([]);
+});
+
+test('a store that gets a collected region by snapshot learns its safe point', () => {
+  const [sender, receiver] = [new Engine(new Dictionary()), new Engine(new Dictionary())];
+  collectGarbage(sender, REGION, 20);
+  installSnapshot(receiver, takeSnapshot(sender, REGION));
+  expect(receiver.safePoint).toBe(20);
 });

@@ -17,6 +17,8 @@ export interface RegionSnapshot {
   readonly trees: readonly { readonly tree: Tree; readonly leaves: readonly Leaf[] }[];
   readonly locks: readonly Lock[];
   readonly records: number;
+  /** The sender's, because the data lacks what GC has removed below it. */
+  readonly safePoint: number;
 }
 
 /** The bounds of a region within a tree. */
@@ -37,7 +39,8 @@ export function takeSnapshot(engine: Engine, region: RegionInfo): RegionSnapshot
     for (const leaf of leaves) records += leaf.rows;
     if (leaves.length > 0) trees.push({ tree, leaves });
   }
-  return { region, trees, locks: engine.locks.inRange(region.startKey, region.endKey), records };
+  const locks = engine.locks.inRange(region.startKey, region.endKey);
+  return { region, trees, locks, records, safePoint: engine.safePoint };
 }
 
 /** Size of a snapshot, bytes. */
@@ -48,6 +51,7 @@ export function snapshotBytes({ records, locks }: RegionSnapshot): number {
 /** Replaces everything in the region's range by the snapshot. */
 export function installSnapshot(engine: Engine, snapshot: RegionSnapshot): void {
   clearRange(engine, snapshot.region);
+  engine.safePoint = Math.max(engine.safePoint, snapshot.safePoint);
   for (const { tree, leaves } of snapshot.trees) {
     const own = engine.tree(tree.space);
     own.replace(...boundsIn(own, snapshot.region), leaves);
