@@ -65,3 +65,10 @@ test('a lease is renewed only with a quorum', () => {
   rules.heard(1, 2);
   expect(() => rules.leased(1, 7 * SECOND_US, 3)).not.toThrow();
 });
+
+test('a renewal that is confirmed after its lease has expired does not make a second leader', () => {
+  const rules = rulesAt(100 * SECOND_US);
+  rules.leased(0, 102 * SECOND_US, 1);
+  expect(() => rules.leased(1, 60 * SECOND_US, 1)).not.toThrow();
+  expect(() => rules.leased(1, 101 * SECOND_US, 1)).toThrow(/^pd.one-leader/);
+});

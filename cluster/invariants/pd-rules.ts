@@ -86,6 +86,8 @@ export class PdRules implements PdObserver {
 
   leased(node: number, untilUs: number, members: number): void {
     const lengthUs = untilUs - this.nowUs();
+    // A member that was paused gets the confirmation of a renewal after that lease has expired.
+    if (lengthUs <= 0) return;
     if (lengthUs > LEASE_US) {
       const lease = `a lease of ${duration(lengthUs)} (expected at most ${duration(LEASE_US)})`;
       this.fail('pd.lease', `${this.nameOf(node)} assumed ${lease}`, {
