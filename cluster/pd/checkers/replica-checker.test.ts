@@ -5,7 +5,7 @@ import { Coordinator } from '../coordinator.ts';
 import { scheduleConfig } from '../schedule-config.ts';
 
 /** The operator for a region with an orphan learner, whose leader reports all others as down. */
-function operatorWith(liveStores: readonly number[]): string | undefined {
+function operatorWith(liveStores: readonly number[], removedStore = 0): string | undefined {
   const stream = (label: string): Rng => new Rng('1', label);
   const pd = new Coordinator({
     config: scheduleConfig(),
@@ -26,6 +26,7 @@ function operatorWith(liveStores: readonly number[]): string | undefined {
   const nowUs = 60 * SECOND_US;
   for (const store of liveStores)
     pd.cluster.storeHeartbeat({ store, regionCount: 1, leaderCount: 0 }, nowUs);
+  pd.cluster.removeStore(removedStore);
   pd.tick(nowUs);
   return pd.operators.operatorOf(10)?.description;
 }
@@ -33,4 +34,8 @@ function operatorWith(liveStores: readonly number[]): string | undefined {
 test('the orphan learner of a hibernating region is removed, unless a voter is really down', () => {
   expect(operatorWith([1, 2, 3, 4])).toBe('remove-orphan-peer');
   expect(operatorWith([1, 2, 4])).toBeUndefined();
+});
+
+test('a voter on a store that is being removed does not count as down', () => {
+  expect(operatorWith([1, 2, 3, 4], 3)).toBe('remove-orphan-peer');
 });
