@@ -76,6 +76,9 @@ export function wakeUp<P>(node: RaftNode<P>, sleptTicks: number): void {
   if (node.role === 'leader') {
     node.electionElapsed = 0;
     node.heartbeatElapsed = 0;
+    // It may have been deposed meanwhile. Hibernating again on old responses would keep it from
+    // ever reaching a quorum check.
+    for (const peer of node.peers) peer.recentActive = false;
     broadcastHeartbeats(node);
     return;
   }
