@@ -120,6 +120,23 @@ test('a committing pessimistic transaction rolls back an optimistic one that blo
   expect(lockOn(cluster, 'a')).toBeUndefined();
 });
 
+test('it does not roll back an async commit whose prewrites may still arrive', () => {
+  const cluster = new KvCluster();
+  cluster.pass(SECOND);
+  const tap = new KvTap(cluster);
+  tap.rule = (body) => {
+    const isLate = body.kind === 'prewrite' && body.secondaries?.length === 0;
+    return isLate ? { kind: 'hold', us: SECOND / 2 } : undefined;
+  };
+  const blocker = cluster.run(cluster.storage.begin(false));
+  for (const name of ['a', 'z']) blocker.buffer.put(keyOf(name), [1], false);
+  cluster.start(blocker.commit({ asyncCommit: true, onePc: false }));
+  cluster.pass(20_000);
+  cluster.run(writeUnlocked(cluster, 'b', 'a'));
+  expect(tap.of('check-secondary-locks')).toEqual([]);
+  expect(cluster.run(read(cluster, 'z'))).toBe(1);
+});
+
 /** Locks one key and writes another without a lock, as for a non-unique index. */
 function* writeUnlocked(cluster: KvCluster, locked: string, unlocked: string): Wait<void> {
   const txn = yield* cluster.storage.begin(true);
