@@ -10,7 +10,7 @@ import { QuotaPanic } from '../panic.ts';
 import { SessionMemory } from '../session-memory.ts';
 import type { LimitSettings } from './node-memory.ts';
 import { RecordFiles } from './record-files.ts';
-import { ServerLimit } from './server-limit.ts';
+import { ServerLimit, TICK_US } from './server-limit.ts';
 
 const MB = 2 ** 20;
 const SECOND = 1_000_000;
@@ -340,19 +340,44 @@ test('the observer is notified of the victim and the size of the largest other s
   ]);
 });
 
-test('the observer is notified of periods over the limit in which no session was killed', () => {
-  const stretches: UnattendedEvent[] = [];
-  const at = new LimitWorld('v8.5.0', { unattended: (stretch) => stretches.push(stretch) });
+/** The periods that a node over its limit reports, if it is checked after each of these delays. */
+function unattendedPeriods(delaysUs: readonly number[], check: (watch: ServerLimit) => void) {
+  const periods: UnattendedEvent[] = [];
+  const at = new LimitWorld('v8.5.0', { unattended: (period) => periods.push(period) });
   const watch = new ServerLimit(at.node);
   at.settings = { ...at.settings, limitBytes: 0 };
   const session = at.session(1);
   session.grow(150 * MB);
-  for (const attended of [false, false, true]) {
-    at.pass(SECOND);
+  for (const [i, delayUs] of delaysUs.entries()) {
+    at.pass(delayUs);
     session.grow(MB);
-    watch.watchAttendance(100 * MB, attended);
+    if (i < delaysUs.length - 1) watch.watchAttendance(100 * MB, false);
   }
-  expect(stretches).toEqual([
-    { node: 'tidb-0', fromUs: SECOND, untilUs: 3 * SECOND, limit: 100 * MB, heap: 152 * MB },
-  ]);
+  at.settings = { ...at.settings, limitBytes: 100 * MB };
+  watch.updateTop(session.memory);
+  check(watch);
+  return periods;
+}
+
+describe('a period over the limit in which no session was killed', () => {
+  const attend = (watch: ServerLimit): void => watch.watchAttendance(100 * MB, true);
+
+  test('is reported to the observer', () => {
+    expect(unattendedPeriods([TICK_US, TICK_US, TICK_US], attend)).toEqual([
+      { node: 'tidb-0', fromUs: TICK_US, untilUs: 3 * TICK_US, limit: 100 * MB, heap: 152 * MB },
+    ]);
+  });
+
+  test('does not include a pause of the process', () => {
+    const periods = unattendedPeriods([TICK_US, 5 * SECOND], attend);
+    expect(periods.map(({ fromUs, untilUs }) => untilUs - fromUs)).toEqual([TICK_US]);
+  });
+
+  test('ends with a kill between two checks, however long the victim takes to stop', () => {
+    const periods = unattendedPeriods([TICK_US, TICK_US], (watch) => {
+      watch.exceeded();
+      watch.tick();
+    });
+    expect(periods).toMatchObject([{ fromUs: TICK_US, untilUs: 2 * TICK_US }]);
+  });
 });
