@@ -85,6 +85,12 @@ test('a group key has a flag and a varint for an integer, and a length too for a
   expect(keyLengths(decimalType(20, 2), [1])).toEqual([3 + 8 + 1]);
 });
 
+test('the key of a binary string has the same length whether or not another has padding', () => {
+  const binary = { ...TEXT, bytes: true } as const;
+  expect(keyLengths(binary, ['a'])).toEqual([3]);
+  expect(keyLengths(binary, ['a', 'a  '])).toEqual([3, 5]);
+});
+
 test('groups are partitioned by murmur3, and equal keys hash equally', () => {
   const bytes = new TextEncoder().encode('hello, world');
   expect(murmur3(bytes, 0)).toBe(0);
