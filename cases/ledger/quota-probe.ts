@@ -48,7 +48,7 @@ const MAX_STEPS = 6;
 
 /** Pauses grow from the first to the longest, so that a short run has several rounds, too. */
 const FIRST_PAUSE_US = 2 * SECOND_US;
-const LONGEST_PAUSE_US = 120 * SECOND_US;
+const LONGEST_PAUSE_US = 180 * SECOND_US;
 const PAUSE_GROWTH = 3;
 
 /** The unrestricted query of a round. */

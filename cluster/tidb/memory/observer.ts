@@ -118,7 +118,7 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   /** It consumed more memory after being chosen. */
   readonly grewPicked: boolean;
   /** A cancelled worker belonged to a scan that the statement stopped reading, as LIMIT does. */
-  readonly isCancellationUnread?: true;
+  readonly isCancellationUnread?: boolean;
   /** Its SQL error code, if it failed with one. */
   readonly errorCode: number | undefined;
   /** The message of that error, or of any other failure. */

@@ -100,9 +100,12 @@ export function formatDecimal(value: Decimal): string {
 
 /** Any larger exponent overflows or underflows every DECIMAL. */
 const MAX_EXPONENT = 400;
+/** The common case: sums of integers are stored as such strings. */
+const INTEGER = /^-?\d+$/;
 
 /** Reads `[-]digits[.digits][e±digits]`; the caller has checked the form. */
 export function parseDecimal(text: string): Decimal {
+  if (INTEGER.test(text)) return decimal(BigInt(text), 0);
   const [mantissa = '', exponentText] = text.trim().toLowerCase().split('e');
   const [whole = '', fraction = ''] = mantissa.split('.');
   const exponent = Math.max(-MAX_EXPONENT, Math.min(MAX_EXPONENT, Number(exponentText ?? 0)));

@@ -106,6 +106,16 @@ test('groups are partitioned by murmur3, and equal keys hash equally', () => {
   expect(hashOf('é€😀')).toBe(murmurOf([2, 18, ...new TextEncoder().encode('é€😀')]));
 });
 
+test('an integer above 2^53 is hashed as its zigzag varint', () => {
+  const hashOf = (value: bigint): number => {
+    const column = new NumberColumn(1);
+    column.push(value);
+    return new GroupKeyCodec([BIGINT]).hash([column], 0);
+  };
+  expect(hashOf(2n ** 62n + 65n)).toBe(murmurOf([8, 130, 129, ...Array(7).fill(128), 1]));
+  expect(hashOf(-(2n ** 63n))).toBe(murmurOf([8, ...Array(9).fill(255), 1]));
+});
+
 function murmurOf(bytes: readonly number[]): number {
   return murmur3(Uint8Array.from(bytes), bytes.length);
 }
