@@ -8,7 +8,7 @@ import {
   type ListingName,
   type VarianceName,
 } from '../aggregate/aggregate.ts';
-import { NO_BITS, withBits } from '../aggregate/states.ts';
+import { NO_BITS, withBits } from '../aggregate/states/bits.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
 import { type NotNull, toDecimal, toInteger, toReal } from '../expression/coerce.ts';
 import { orderOf } from '../expression/compare.ts';

@@ -11,7 +11,7 @@ collation_connection                         | both              | collation    
 cte_max_recursion_depth                      | both              | int 0..4294967295          | 1000 | executor/cte/cte.ts
 error_count                                  | session read-only | text                       | 0 | session/session.ts
 foreign_key_checks (8.5)                     | both              | bool                       | ON | sql/planner/dml.ts
-group_concat_max_len                         | both              | uint 4..18446744073709551615 | 1024 | executor/aggregate/states.ts
+group_concat_max_len                         | both              | uint 4..18446744073709551615 | 1024 | executor/aggregate/states/group-concat.ts
 identity (5.5)                               | session           | text                       | 0 | session/session.ts
 identity (6.5)                               | session           | int 0..9223372036854775807 or empty | 0 | session/session.ts
 identity (8.5)                               | session           | uint 0..18446744073709551615 or empty | 0 | session/session.ts

@@ -6,7 +6,8 @@ import { CodeSet } from '../../rows/code-set.ts';
 import { take } from '../../rows/columns.ts';
 import { groupingSignature } from '../bulk-grouping.ts';
 import { type GroupingSpec, Groups } from '../grouping.ts';
-import { type GroupedRows, newState } from '../states.ts';
+import type { GroupedRows } from '../states/grouped-rows.ts';
+import { newState } from '../states/new-state.ts';
 import type { PartialGroups } from './partial-groups.ts';
 
 /** Every dictionary string gets a state, so limit the number of strings per group. */
