@@ -27,7 +27,7 @@ export const AUDIT_CHECKS: readonly Check<AuditRecord>[] = [
   ),
   audit(
     'liveness.transactions',
-    'probe',
+    'abandoned lock',
     'the locks of an abandoned transaction can be resolved, and garbage collection completes',
   ),
 ];

@@ -63,7 +63,6 @@ export class AbandonedTransactions {
   auditOutcomes(): void {
     const { cluster, log } = this.probing;
     for (const { keys, states, startTs, isCommitted } of this.left) {
-      log.examined['liveness.transactions']++;
       if (isCommitted === (cluster.invariants.commitTsOf(startTs) !== undefined)) continue;
       const expected = isCommitted ? 'committed' : 'rolled back';
       const observed = isCommitted ? 'not committed' : 'committed';

@@ -41,7 +41,6 @@ function* killSessions({ client, cluster }: Probing): Attempt {
 /** Waits until all locks have expired, and then resolves them as a reader would. */
 export function lockProbe(probing: Probing): Probe {
   const resolutions = new Map<string, number>();
-  probing.log.examined['liveness.transactions']++;
   return {
     rule: 'liveness.transactions.locks',
     boundUs: RECOVERY_BOUND_US,
@@ -68,6 +67,7 @@ function* resolveAll(probing: Probing, resolutions: Map<string, number>): Attemp
     const identity = `${lock.startTs} ${lock.ttlMs} ${lock.key.encoded}`;
     const done = resolutions.get(identity) ?? 0;
     if (done === RESOLUTIONS) reportUnresolved(probing, lock);
+    if (done === 0) probing.log.examined['liveness.transactions']++;
     yield* client.resolver.resolve([lock], readTs);
     resolutions.set(identity, done + 1);
   }
