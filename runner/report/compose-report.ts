@@ -66,6 +66,9 @@ const SERVER_INTERNALS =
   'and memory trackers are not checked.';
 const LOGS_NOT_SCANNED =
   'Logs: panics are detected at the recover sites; the logs are not scanned.';
+const LATER_COMMANDS =
+  'Transactions: only the first 4,000 commands of the stores are compared with their full ' +
+  'postconditions; the other invariants cover the whole run.';
 const OTHER_RESULTS =
   'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
   'and compared.';
@@ -223,7 +226,8 @@ function probeHint({ case: workload, options, version }: ReportInput): string {
 
 /** Gaps that no check of this run covers. Unexercised checks are listed separately. */
 function notChecked({ result, options }: ReportInput): string[] {
-  const gaps = result.memory === undefined ? [SERVER_INTERNALS] : [LOGS_NOT_SCANNED];
+  const gaps =
+    result.memory === undefined ? [SERVER_INTERNALS] : [LOGS_NOT_SCANNED, LATER_COMMANDS];
   if (options.case === 'generated-sql') return [...gaps, OWN_TABLES, LIBRARY_VALUES];
   return options.case === 'ledger' ? [...gaps, OTHER_RESULTS, OTHER_ANOMALIES] : gaps;
 }
