@@ -5,7 +5,7 @@ import type {
   PickEvent,
   StatementEvent,
 } from '../../cluster/tidb/index.ts';
-import { AuditLog } from '../../cluster/tidb/language.ts';
+import { MemoryAuditLog } from '../../cluster/tidb/language.ts';
 import type { CheckResult } from '../checker.ts';
 import { checkQuota } from './quota.ts';
 import type { QuotaEvidence } from './quota-evidence.ts';
@@ -94,7 +94,7 @@ function results(changes: Partial<QuotaEvidence>): CheckResult[] {
     statements: [statement()],
     picks: [],
     neglects: [],
-    audit: new AuditLog(),
+    audit: new MemoryAuditLog(),
     ...changes,
   });
 }
@@ -331,12 +331,12 @@ describe('no leak', () => {
 });
 
 describe('the memory audit', () => {
-  function audited(audit: AuditLog): CheckResult | undefined {
+  function audited(audit: MemoryAuditLog): CheckResult | undefined {
     return results({ audit }).find(({ name }) => name === 'quota.audit');
   }
 
   it('reports a failure with its statement and figures, even if the statement never ended', () => {
-    const audit = new AuditLog();
+    const audit = new MemoryAuditLog();
     const facts = { expected: '900 bytes', observed: '0 bytes' };
     const failure = { ...NAME, connection: 7, atUs: 5, sql: 'SELECT 1', text: 'Sort_3 held more' };
     audit.failed({ ...failure, ...facts, rule: 'held' });
@@ -348,7 +348,7 @@ describe('the memory audit', () => {
   });
 
   it('counts its comparisons, and says what it has left out', () => {
-    const audit = new AuditLog();
+    const audit = new MemoryAuditLog();
     for (let statements = 0; statements < 60_000; statements++) audit.selectsNext();
     audit.compared('sort');
     audit.compared('file');

@@ -10,7 +10,7 @@ import type {
   TrackerSnapshot,
   UnattendedEvent,
 } from '../tidb/index.ts';
-import { AuditLog, snapshotOf } from '../tidb/language.ts';
+import { MemoryAuditLog, snapshotOf } from '../tidb/language.ts';
 
 /** SQL memory usage since the cluster was created. */
 export interface MemoryUsage {
@@ -69,7 +69,7 @@ export class MemoryRecord implements MemoryObserver, MemoryUsage {
   readonly leaks: LeakEvent[] = [];
   measured = 0;
   readonly levels: MemoryLevel[] = [];
-  readonly audit = new AuditLog();
+  readonly audit = new MemoryAuditLog();
   private readonly byName = new Map<string, number>();
   /** How many statements had which quota. */
   private readonly quotas = new Map<number, number>();

@@ -1,5 +1,5 @@
 import type { ActionName, Untried } from './actions/action.ts';
-import type { AuditLog } from './audit/audit-log.ts';
+import type { MemoryAuditLog } from './audit/audit-log.ts';
 import type { Tracker } from './tracker.ts';
 
 export interface DuringStatement {
@@ -156,7 +156,7 @@ export interface MemoryLevel {
 /** Receives the memory events of TiDB nodes. */
 export interface MemoryObserver {
   /** Selects the statements to audit and takes the results. Without it, none is audited. */
-  readonly audit?: AuditLog;
+  readonly audit?: MemoryAuditLog;
   acted(event: ActionEvent): void;
   panicked(event: PanicEvent): void;
   picked(event: PickEvent): void;

@@ -37,7 +37,7 @@ const SAMPLE_INTERVAL = 101;
 const FAILURES_KEPT = 1000;
 
 /** Selects the statements to audit, and collects the results of all nodes. */
-export class AuditLog implements AuditResults {
+export class MemoryAuditLog implements AuditResults {
   statements = 0;
   audited = 0;
   readonly comparisons = new Map<Holder, number>();

@@ -17,7 +17,7 @@ import { cached } from '../../../shared/cached.ts';
 import type { MemoryAction } from '../actions/action.ts';
 import type { Tracker } from '../tracker.ts';
 import { ActionAudit } from './action-audit.ts';
-import type { AuditLog, AuditViolation } from './audit-log.ts';
+import type { AuditViolation, MemoryAuditLog } from './audit-log.ts';
 import type { AuditedOperator, AuditPoint, MemoryAudit } from './audit-points.ts';
 import type { AuditedSession, AuditedStatement } from './audited-state.ts';
 import { HOLDERS, type Holder } from './holders.ts';
@@ -47,7 +47,7 @@ export class StatementAudit implements MemoryAudit {
   constructor(
     private readonly statement: AuditedStatement,
     private readonly session: AuditedSession,
-    private readonly log: AuditLog,
+    private readonly log: MemoryAuditLog,
   ) {
     this.actions = new ActionAudit(statement, session, this);
   }
