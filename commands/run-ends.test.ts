@@ -138,3 +138,11 @@ describe('a run that is busy loading ten million accounts', () => {
     expect(Date.now() - askedMs).toBeLessThan(8000);
   });
 });
+
+test('a run whose accounts do not fit in the heap is unknown, and says what to change', async () => {
+  const args = [PROGRAM, 'run', 'bank', '--no-config', '--accounts', '20000000'];
+  const heap = '--max-old-space-size=48';
+  const run = await execa(process.execPath, [heap, ...args], { cwd: folder, reject: false });
+  expect(run.exitCode).toBe(3);
+  expect(run.stderr).toMatch(/probably out of memory; use fewer --accounts, .*$/);
+});

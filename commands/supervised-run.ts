@@ -19,6 +19,8 @@ const CHILD_MARK = 'WAVETANK_HAS_PARENT';
 const EXIT_GRACE_MS = 300;
 /** Time for a loading child to react to a signal, or for an orphan to end; wall ms. */
 const STOP_GRACE_MS = 3000;
+const MEMORY_ADVICE =
+  'use fewer --accounts, or a larger heap with NODE_OPTIONS=--max-old-space-size=<MiB>';
 
 export function isSupervised(): boolean {
   return process.env[CHILD_MARK] !== undefined;
@@ -47,8 +49,12 @@ export async function supervise(): Promise<number> {
     child.kill('SIGINT');
     setTimeout(() => child.kill('SIGKILL'), EXIT_GRACE_MS);
   });
-  const [code] = await once(child, 'exit');
+  const [code, signal] = await once(child, 'exit');
   interrupt.dispose();
+  // V8 aborts when its heap is full, and the kernel's OOM killer sends SIGKILL.
+  if (signal === 'SIGABRT' || (signal === 'SIGKILL' && !child.killed)) {
+    warn(`the run ended with ${signal}, probably out of memory; ${MEMORY_ADVICE}`);
+  }
   return code ?? EXIT.unknown;
 }
 
