@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
-import { AuditLog as ClusterAuditLog } from '../cluster/audit/audit-log.ts';
+import { AuditLog } from '../cluster/audit/audit-log.ts';
 import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
 import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
-import { AuditLog } from '../cluster/tidb/language.ts';
+import { MemoryAuditLog } from '../cluster/tidb/language.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
 
@@ -75,15 +75,15 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
       neglects: [],
       leaks: [],
       levels: [],
-      audit: new AuditLog(),
+      audit: new MemoryAuditLog(),
     };
     return { quota: 0, peakTracked: 0, counts: {}, measured: 1, worst: undefined, ...nothing };
   }
 
   readonly truth = { ...NOTHING_KNOWN };
 
-  audits(): ClusterAuditLog {
-    return new ClusterAuditLog(
+  audits(): AuditLog {
+    return new AuditLog(
       () => 0,
       () => 0,
     );

@@ -66,7 +66,7 @@ test('a lease is renewed only with a quorum', () => {
   expect(() => rules.leased(1, 7 * SECOND_US, 3)).not.toThrow();
 });
 
-test('a renewal that is confirmed after its lease has expired does not make a second leader', () => {
+test('a renewal that is confirmed after its lease has expired makes no second leader', () => {
   const rules = rulesAt(100 * SECOND_US);
   rules.leased(0, 102 * SECOND_US, 1);
   expect(() => rules.leased(1, 60 * SECOND_US, 1)).not.toThrow();
