@@ -247,6 +247,16 @@ describe('overshoot', () => {
     );
   });
 
+  it('counts from a write buffer over the quota, if the first growth requests a spill', () => {
+    const overshoot = (deferred: number): string => {
+      const inFlight = { ...statement().inFlight, deferred };
+      const statements = [statement({ heldBefore: 30 * MIB, maxConsumed: 31 * MIB, inFlight })];
+      return outcomeOf('overshoot', { statements, actions: [act('spill')] });
+    };
+    expect(overshoot(1)).toBe('valid');
+    expect(overshoot(0)).toMatch(/^invalid: .* reached 31.0 MiB/);
+  });
+
   it('is not bounded while a rate limit defers the other actions', () => {
     const statements = [statement({ maxConsumed: 99 * MIB })];
     expect(outcomeOf('overshoot', { statements })).toBe('valid');

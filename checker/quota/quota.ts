@@ -171,8 +171,10 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
   for (const statement of statements) {
     const { quota, maxConsumed, heldBefore, inFlight, steps, cancel } = statement;
     if (quota <= 0 || maxConsumed < quota || maxConsumed === heldBefore) continue;
-    // The write buffer may be over the quota from the start. The first growth must then cancel.
-    const limit = cancel === undefined ? quota : Math.max(quota, heldBefore);
+    // The write buffer may be over the quota from the start. The first growth must then cancel,
+    // or request a spill.
+    const hasReacted = cancel !== undefined || inFlight.deferred > 0;
+    const limit = hasReacted ? Math.max(quota, heldBefore) : quota;
     const others = inFlight.workers - inFlight.operators + inFlight.deferred;
     const allowed = limit + unstoppable(statement) + others * inFlight.largestCharge;
     const step = inFlight.largestAnswer + inFlight.largestCharge;
