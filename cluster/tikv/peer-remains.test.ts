@@ -27,6 +27,20 @@ test('a new peer survives a response of PD from before it was added, but not fro
   expect(peer.destroyed).toBe(true);
 });
 
+test('a new peer without a snapshot is destroyed after its region has been merged away', () => {
+  const cluster = new KvCluster();
+  const { store, region: target } = cluster.leaderOf('a');
+  const other = cluster.leaderOf('z').store;
+  const voter = { id: 51, store: other.node, role: 'voter' } as const;
+  const learner = { id: 52, store: store.node, role: 'learner' } as const;
+  const peer = store.adopt(PeerStorage.uninitialised(52, 50));
+  peer.senderRegion = { ...region(2), peers: [voter, learner] };
+  const merged = { region: { ...region(3), peers: [voter] }, peer: 51, mergedInto: target };
+  other.storage.tombstones.set(50, merged);
+  cluster.pass(300 * SECOND_US);
+  expect(peer.destroyed).toBe(true);
+});
+
 test('the new region of a split drops its in-memory locks if another peer is elected', () => {
   const cluster = new KvCluster();
   lockInMemory(cluster, 'a');
