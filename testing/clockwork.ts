@@ -19,6 +19,7 @@ export const NOTHING_KNOWN: Truth = {
   commitsOrdered: () => 0,
   misorder: () => undefined,
   stranded: () => undefined,
+  timestampUs: () => 0,
   tables: () => [],
   held: () => [],
   rowAt: () => [],

@@ -2,6 +2,7 @@ import { CommitOrder, type Misorder } from '../invariants/commit-order.ts';
 import type { Invariants } from '../invariants/invariants.ts';
 import type { Fate } from '../invariants/transaction-rules.ts';
 import type { Key } from '../shared/key.ts';
+import { virtualUs } from '../shared/timestamp.ts';
 import type { TidbShared } from '../tidb/index.ts';
 import type { StoreStorage } from '../tikv/index.ts';
 import { type HeldRegion, heldRows } from './held-rows.ts';
@@ -25,6 +26,8 @@ export interface Truth {
   undecided(): ReadonlySet<number>;
   /** A TiDB node whose workers are still running although no statement is, if there is one. */
   stranded(): { readonly node: string; readonly workers: number } | undefined;
+  /** The newest timestamp's physical time, as virtual µs. */
+  timestampUs(): number;
   /** Start timestamps of transactions whose COMMIT got no response. */
   unanswered(): ReadonlySet<number>;
   /** The first transaction whose commit_ts was issued before it requested the commit. */
@@ -65,6 +68,10 @@ export class ClusterTruth implements Truth {
       for (const { startTs } of engine.locks.inRange('', '')) locked.add(startTs);
     }
     return locked;
+  }
+
+  timestampUs(): number {
+    return virtualUs(this.invariants.newestTs);
   }
 
   stranded(): ReturnType<Truth['stranded']> {

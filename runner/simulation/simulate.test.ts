@@ -224,3 +224,14 @@ test.each([
   const { result } = await watched(world, new Clockwork(world));
   expect(result.checks.find(({ name }) => name === 'truth.at-rest')).toMatchObject({ verdict });
 });
+
+test('the liveness phase waits for the clock to reach a TSO that is far ahead', async () => {
+  const durationWith = async (timestampUs: number): Promise<number> => {
+    const world = new EmptyWorld();
+    world.truth.timestampUs = () => timestampUs;
+    return (await watched(world, new Clockwork(world))).result.simulatedUs;
+  };
+  const usualUs = await durationWith(0);
+  expect(await durationWith(usualUs + 10 * SECOND_US)).toBe(usualUs);
+  expect(await durationWith(usualUs + 200 * SECOND_US)).toBeGreaterThan(usualUs + 199 * SECOND_US);
+});

@@ -20,6 +20,9 @@ const STEP_US = SECOND_US / 10;
 const PHASE_TIMEOUT_US = 7200 * SECOND_US;
 /** Longer than any RPC timeout. */
 const WIND_DOWN_US = 120 * SECOND_US;
+/** The liveness bound covers a TSO that is this far ahead of the clock. */
+const COVERED_TSO_LEAD_US = 30 * SECOND_US;
+const MAX_TSO_WAIT_US = 1800 * SECOND_US;
 
 /**
  * The core of a run. It uses no files, clock or terminal, so it also runs in a browser:
@@ -171,6 +174,7 @@ class Simulation {
     this.injector.healAll();
     return this.phase('liveness', 0, async () => {
       await this.untilHealed();
+      await this.untilTsoAdvances();
       await workload.finish(this.context);
       // A worker of a cancelled statement may still be in an RPC or a backoff.
       if (this.input.evidence?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
@@ -180,6 +184,16 @@ class Simulation {
   /** The liveness bound starts once every fault has ended, and some take time to heal. */
   private async untilHealed(): Promise<void> {
     while ((this.injector?.running ?? 0) > 0) await this.input.cluster.sleep(SECOND_US);
+  }
+
+  /**
+   * Each new PD leader skips a window of 3 s, so many elections put the TSO ahead of the clock. No
+   * lock expires until the clock has caught up, and that must not count as a failure to recover.
+   */
+  private async untilTsoAdvances(): Promise<void> {
+    const { cluster, evidence } = this.input;
+    const leadUs = (evidence?.truth.timestampUs() ?? 0) - cluster.nowUs();
+    if (leadUs > COVERED_TSO_LEAD_US) await cluster.sleep(Math.min(leadUs, MAX_TSO_WAIT_US));
   }
 
   /** Advances time until the case finishes the phase, or the run must be aborted. */
