@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { KvCluster, keyOf } from '../../testing/kv-cluster.ts';
+import { confOf } from '../raft/index.ts';
 import { draft } from '../raft/message.ts';
 import { SECOND_US } from '../shared/time-units.ts';
 import { PeerStorage } from './peer-storage.ts';
+import { takeSnapshot } from './region/snapshot.ts';
 import type { RegionInfo } from './request.ts';
 
 /** Region 50 at a conf_ver, with peers on store 9. */
@@ -39,6 +41,35 @@ test('a new peer without a snapshot is destroyed after its region has been merge
   other.storage.tombstones.set(50, merged);
   cluster.pass(300 * SECOND_US);
   expect(peer.destroyed).toBe(true);
+});
+
+test('a snapshot is refused while one of an overlapping region is being written', () => {
+  const cluster = new KvCluster();
+  const { store } = cluster.leaderOf('a');
+  for (const peer of [...store.peers.values()]) store.destroy(peer, undefined);
+  const receive = (id: number, startKey: string): void => {
+    const peers = [
+      { id: id + 1, store: 9, role: 'voter' },
+      { id: id + 2, store: store.node, role: 'voter' },
+    ] as const;
+    const sent = { ...region(1), id, startKey, peers };
+    const meta = { index: 18, term: 6, conf: confOf([id + 1, id + 2]) };
+    const snapshot = { meta, data: takeSnapshot(store.engine, sent), bytes: 1 };
+    const message = { ...draft<never>('snapshot', id + 1, id + 2, 6), snapshot };
+    const messages = [{ kind: 'raft', region: sent, message }] as const;
+    store.router.onBatch({ kind: 'batch-raft', messages });
+  };
+  receive(50, 'a');
+  receive(60, 'x');
+  cluster.pass(SECOND_US / 10);
+  expect([50, 60].map((id) => store.peers.get(id)?.storage.initialised)).toEqual([true, false]);
+});
+
+test('an uninitialized peer that a split replaces acknowledges nothing more', () => {
+  const { store } = new KvCluster().leaderOf('a');
+  const early = store.adopt(PeerStorage.uninitialised(52, 50));
+  store.adopt(PeerStorage.created(52, region(1, 51, 52)));
+  expect(early.destroyed).toBe(true);
 });
 
 test('the new region of a split drops its in-memory locks if another peer is elected', () => {
