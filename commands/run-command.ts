@@ -2,7 +2,6 @@ import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { renderText } from '../reports/text/text.ts';
 import { count } from '../reports/wording.ts';
-import { optimiseEarly } from '../runner/run/compiler.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
@@ -30,7 +29,6 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   if (isLarge) progress.say(`loading ${count(accounts)} accounts`);
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../runner/run/run.ts');
-  optimiseEarly();
   let exitCode: number = EXIT.unknown;
   const interrupt = new Interrupt(progress.say, flags.tied, () => process.exit(exitCode));
   const stopping = (): boolean => interrupt.asked;
@@ -79,7 +77,6 @@ export async function replayCommand(run: string, flags: OutputFlags & OutFlags):
   const folder = await runNamed(run, flags);
   // Imported late, so that usage errors appear at once.
   const { replay, replayAnswer } = await import('../runner/run/replay.ts');
-  optimiseEarly();
   const progress = flags.quiet === true ? SILENT : progressOn(process.stderr);
   const interrupt = new Interrupt(progress.say, flags.tied);
   const result = await replay(folder, progress, () => interrupt.asked);

@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 
 /** An older V8 prints a warning on standard error for each unknown flag. */
@@ -21,16 +20,6 @@ export function tuneCompiler(): void {
   // Gigabytes of typed arrays are allocated and freed. V8 would run a full collection for every
   // 32 MiB of them, whatever the heap size, which costs a seventh of a run at scale 1.
   setFlagsFromString('--external-memory-accounted-in-global-limit');
-}
-
-/**
- * For a run that has the machine to itself. Each step of a generator does little work, so V8 would
- * optimize it only late in a simulated hour. Earlier compilation uses another core, which a soak
- * cannot spare. Lowering the threshold of the middle tier, Maglev, would cost 70 MiB more.
- */
-export function optimiseEarly(): void {
-  if (!KNOWS_ALL_FLAGS || availableParallelism() < 2) return;
-  setFlagsFromString('--invocation-count-for-turbofan=1000');
 }
 
 /**

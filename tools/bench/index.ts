@@ -12,7 +12,7 @@
 
 import { writeFileSync } from 'node:fs';
 import Table from 'cli-table3';
-import { optimiseEarly, tuneCompiler } from '../../runner/run/compiler.ts';
+import { tuneCompiler } from '../../runner/run/compiler.ts';
 import { unknownName } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { type EngineName, runEngine } from './analytic.ts';
@@ -72,7 +72,6 @@ function show(value: number): string {
 }
 
 tuneCompiler();
-optimiseEarly();
 const [flag, name, rows] = process.argv.slice(2);
 if (flag === '--measure') {
   const figures = await SCENARIOS[name as ScenarioName]();
