@@ -77,6 +77,7 @@ export class KvCluster {
       storage: new EtcdStorage(),
       disk: new Disk(this.world, PD, { minUs: 250, tailUs: 100 }),
       regions: this.regions,
+      tombstones: new Set(),
       members: [PD],
       observer: this.observer.pd,
       config: scheduleConfig(1, { maxReplicas: replicated ? 2 : 1 }),

@@ -27,7 +27,7 @@ export class Placement {
   private armedUs = Number.POSITIVE_INFINITY;
 
   constructor(
-    { process, config, bugs, observer, regions }: MemberContext,
+    { process, config, bugs, observer, regions, tombstones }: MemberContext,
     schedulers: readonly string[],
     private readonly ids: IdPool,
   ) {
@@ -42,6 +42,7 @@ export class Placement {
       allocId: () => this.ids.take(),
       knownRegions: regions.all().length,
       schedulers,
+      tombstones,
       bugs,
       observe: ({ status }) => {
         if (status === 'cancelled') reach(process.world, 'pd.operator-cancelled');

@@ -191,3 +191,16 @@ function checkBooks(made: BasicCluster): void {
     expect([store.regionCount, store.regionBytes]).toEqual([here.length, bytes]);
   }
 }
+
+test('a store that an earlier leader removed stays removed when a stale region names it', () => {
+  const tombstones = new Set<number>();
+  const earlier = new BasicCluster(scheduleConfig(), tombstones);
+  const stats = { store: 3, regionCount: 0, leaderCount: 0 };
+  earlier.storeHeartbeat(stats, 0);
+  earlier.removeStore(3);
+  earlier.storeHeartbeat(stats, 1);
+  const later = new BasicCluster(scheduleConfig(), tombstones);
+  later.regionHeartbeat(heartbeat({ id: 1, startKey: '', endKey: '' }), 2);
+  expect(later.stores.map(({ id }) => id)).toEqual([1, 2]);
+  expect(later.store(3)?.state(2)).toBe('tombstone');
+});
