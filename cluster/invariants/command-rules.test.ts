@@ -151,7 +151,9 @@ test('a running transaction sends heartbeats for its primary lock, until that is
   };
   const write = (ttlMs: number) => ({ ...prewrite(20), forUpdateTs: 20, ttlMs });
   expect(at(14_000, write(20_000))).not.toThrow();
-  expect(at(10_000, beat)).not.toThrow();
+  // It counts on arrival, even if a busy store has not executed it yet.
+  ageMs = 10_000;
+  checker.ttls.heartbeat(20);
   expect(at(24_000, write(40_000))).not.toThrow();
   expect(at(30_000, write(40_000))).toThrow(
     /20 was still running, but had sent no heartbeat .* for 20.0 s$/,

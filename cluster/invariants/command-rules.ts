@@ -22,7 +22,7 @@ import type { Fail } from './violation.ts';
  */
 export class CommandRules {
   private readonly conflicts: ConflictRules;
-  private readonly ttls: TtlRules;
+  readonly ttls: TtlRules;
   /** Transactions that were found rolled back, by their primary or by a missing secondary lock. */
   private readonly aborted = new Latest<true>(TRANSACTIONS_KEPT);
 
@@ -61,7 +61,7 @@ export class CommandRules {
         this.conflicts.locked(body, decision);
         break;
       case 'txn-heart-beat':
-        this.ttls.heartbeat(body.startTs, reply.kind === body.kind && reply.error !== undefined);
+        if (reply.kind === body.kind && reply.error !== undefined) this.ttls.lockGone(body.startTs);
         break;
       case 'resolve-lock':
         if (body.commitTs === 0) this.rolledBack(body.startTs, decision);

@@ -259,6 +259,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
     this.garbage.locks.scanned(region, maxVersion);
   }
 
+  heartbeatArrived(startTs: number): void {
+    this.commands.ttls.heartbeat(startTs);
+  }
+
   /** The newest timestamp that PD has issued. */
   get newestTs(): number {
     return this.pd.newestTs;

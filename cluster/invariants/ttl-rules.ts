@@ -53,9 +53,14 @@ export class TtlRules {
     });
   }
 
+  heartbeat(startTs: number): void {
+    const lastMs = this.lastHeartbeatMs.get(startTs) ?? 0;
+    this.lastHeartbeatMs.set(startTs, Math.max(lastMs, this.facts.ageMs(startTs)));
+  }
+
   /** A lock that is gone needs no more heartbeats. */
-  heartbeat(startTs: number, isGone: boolean): void {
-    this.lastHeartbeatMs.set(startTs, isGone ? MAX_AGE_MS : this.facts.ageMs(startTs));
+  lockGone(startTs: number): void {
+    this.lastHeartbeatMs.set(startTs, MAX_AGE_MS);
   }
 
   /** A live client must send heartbeats for its primary lock, or others would roll it back. */

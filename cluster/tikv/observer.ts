@@ -104,6 +104,8 @@ export interface StoreObserver {
   scanned(at: PeerState, start: string, end: string, readTs: number): void;
   /** The locks of transactions that began by `maxVersion` were listed. */
   locksScanned(region: RegionInfo, maxVersion: number): void;
+  /** A transaction's heartbeat has arrived; a busy store may execute it much later. */
+  heartbeatArrived(startTs: number): void;
   /** A row was read at `readTs`, whether or not it exists. */
   readRow(at: PeerState, key: Key, readTs: number): void;
   /** A peer applied a split of its region into `after`. */
