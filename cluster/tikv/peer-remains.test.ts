@@ -2,8 +2,11 @@ import { expect, test } from 'vitest';
 import { KvCluster, keyOf } from '../../testing/kv-cluster.ts';
 import { confOf } from '../raft/index.ts';
 import { draft } from '../raft/message.ts';
+import { NO_BUGS } from '../shared/bugs.ts';
 import { SECOND_US } from '../shared/time-units.ts';
+import type { Peer } from './peer.ts';
 import { PeerStorage } from './peer-storage.ts';
+import { IGNORE_OUTCOME } from './proposer.ts';
 import { takeSnapshot } from './region/snapshot.ts';
 import type { RegionInfo } from './request.ts';
 
@@ -70,6 +73,21 @@ test('an uninitialized peer that a split replaces acknowledges nothing more', ()
   const early = store.adopt(PeerStorage.uninitialised(52, 50));
   store.adopt(PeerStorage.created(52, region(1, 51, 52)));
   expect(early.destroyed).toBe(true);
+});
+
+test('a merge is rolled back if only a follower of its source sees the target change', () => {
+  const cluster = new KvCluster('1', NO_BUGS, true);
+  cluster.pass(SECOND_US);
+  const source = cluster.leaderOf('a');
+  const { storage, region: target } = cluster.leaderOf('z');
+  const { store, region: before } = source;
+  store.destroy(store.peers.get(target.id) as Peer, undefined);
+  storage.region = { ...target, epoch: { ...target.epoch, confVer: target.epoch.confVer + 1 } };
+  const minIndex = source.raft.lastIndex + 1;
+  source.propose({ kind: 'prepare-merge', epoch: before.epoch, target, minIndex }, IGNORE_OUTCOME);
+  cluster.pass(5 * SECOND_US);
+  expect(source.storage.merging).toBeUndefined();
+  expect(source.region.epoch.version).toBe(before.epoch.version + 2);
 });
 
 test('the new region of a split drops its in-memory locks if another peer is elected', () => {

@@ -31,7 +31,20 @@ export interface CheckStalePeerMessage {
   readonly region: RegionInfo;
 }
 
-export type StoreMessage = RegionMessage | GcPeerMessage | CheckStalePeerMessage;
+/** A follower of a merge's source has seen the target change (TiKV `MsgWantRollbackMerge`). */
+interface WantRollbackMergeMessage {
+  readonly kind: 'want-rollback-merge';
+  /** The source. */
+  readonly region: RegionInfo;
+  /** Index of its prepare-merge. */
+  readonly commit: number;
+}
+
+export type StoreMessage =
+  | RegionMessage
+  | GcPeerMessage
+  | CheckStalePeerMessage
+  | WantRollbackMergeMessage;
 
 /**
  * All pending messages from one store to another. As in TiKV's `BatchRaftMessage`, regions share a

@@ -77,8 +77,8 @@ export function applyPrepareMerge(source: Peer, command: PrepareMerge, index: nu
 
 /**
  * Called periodically for each peer of a frozen source. It proposes commit-merge to the local
- * target, which succeeds on the target's leader. If the target has changed, the source's leader
- * rolls back.
+ * target, which succeeds on the target's leader. If the target has changed, it has the source's
+ * leader roll back.
  */
 export function checkMerge(source: Peer): void {
   const { merging } = source.storage;
@@ -89,7 +89,7 @@ export function checkMerge(source: Peer): void {
   const epoch = (target ?? storage.tombstones.get(merging.target.id))?.region.epoch;
   if (epoch === undefined) return;
   if (!sameEpoch(epoch, merging.target.epoch)) {
-    if (source.isLeader && isOlder(merging.target.epoch, epoch)) rollBack(source);
+    if (isOlder(merging.target.epoch, epoch)) requestRollback(source, merging.commit);
     return;
   }
   if (target?.isLeader !== true) return;
@@ -114,11 +114,21 @@ export function checkMerge(source: Peer): void {
   );
 }
 
-function rollBack(source: Peer): void {
-  const { merging } = source.storage;
-  if (merging === undefined) return;
-  const { epoch } = source.region;
-  source.propose({ kind: 'rollback-merge', epoch, commit: merging.commit }, IGNORE_OUTCOME);
+/** The leader's store may have lost its peer of the target before that saw the change. */
+function requestRollback(source: Peer, commit: number): void {
+  const { store, region, raft } = source;
+  const leaderStore = source.storeOf(raft.leader);
+  if (source.isLeader) rollBackMerge(source, commit);
+  else if (leaderStore !== undefined) {
+    store.post(leaderStore, { kind: 'want-rollback-merge', region, commit });
+    store.flush();
+  }
+}
+
+/** Proposes the rollback, if the peer leads and is frozen by the prepare-merge at `commit`. */
+export function rollBackMerge(source: Peer | undefined, commit: number): void {
+  if (source?.isLeader !== true || source.storage.merging?.commit !== commit) return;
+  source.propose({ kind: 'rollback-merge', epoch: source.region.epoch, commit }, IGNORE_OUTCOME);
 }
 
 /**
