@@ -139,7 +139,7 @@ describe('a run that is busy loading ten million accounts', () => {
   });
 });
 
-test('a run whose accounts do not fit in the heap is unknown, and says what to change', async () => {
+test('a run whose accounts exceed the heap is unknown, and says what to change', async () => {
   const args = [PROGRAM, 'run', 'bank', '--no-config', '--accounts', '20000000'];
   const heap = '--max-old-space-size=48';
   const run = await execa(process.execPath, [heap, ...args], { cwd: folder, reject: false });

@@ -77,10 +77,12 @@ test('an uninitialized peer that a split replaces acknowledges nothing more', ()
 
 test('a merge is rolled back if only a follower of its source sees the target change', () => {
   const cluster = new KvCluster('1', NO_BUGS, true);
-  cluster.pass(SECOND_US);
+  cluster.pass(60 * SECOND_US);
   const source = cluster.leaderOf('a');
   const { storage, region: target } = cluster.leaderOf('z');
   const { store, region: before } = source;
+  expect(cluster.storeOf('z')).not.toBe(store.node);
+  store.wakeGroup(source);
   store.destroy(store.peers.get(target.id) as Peer, undefined);
   storage.region = { ...target, epoch: { ...target.epoch, confVer: target.epoch.confVer + 1 } };
   const minIndex = source.raft.lastIndex + 1;
