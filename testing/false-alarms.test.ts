@@ -53,3 +53,28 @@ test('a merge waits for a peer that lags behind the snapshot of a new one', asyn
   const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'monotonic');
   expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
 });
+
+test('an aggregation whose first chunk exceeds the quota had no chance to spill', async () => {
+  const settings: Settings = {
+    seed: '8027532',
+    runTimeUs: 46 * SECOND_US,
+    preset: 'hot',
+    nemeses: ['storm', 'fault_points'],
+    nemesisMode: 'overlap',
+    tidb: 1,
+    tikv: 5,
+    asyncCommit: 'off',
+    onePhaseCommit: 'off',
+    gcLifeTimeUs: 6 * SECOND_US,
+    splitMergeIntervalUs: 23 * SECOND_US,
+    maxStoreDownTimeUs: 58 * SECOND_US,
+    rateLimitAction: 'on',
+    concurrency: 2,
+    transfersPerSecond: 1.6,
+    thinkUs: 400_000,
+    txnMode: 'optimistic',
+    maxTxnLength: 8,
+  };
+  const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'generated-sql');
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+});

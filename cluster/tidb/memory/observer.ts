@@ -23,8 +23,9 @@ export interface ActionEvent extends DuringStatement {
   readonly forServer: boolean;
   /** For a cancel: the statement's other actions that could still have freed memory. */
   readonly untried: readonly Untried[];
-  /** For a cancel: consumption before the allocation that crossed the quota, and its size. */
+  /** For a cancel: consumption before the allocation that crossed the quota. */
   readonly crossedFrom: number | undefined;
+  /** For a cancel: the largest allocation since then, that one included. */
   readonly crossedBy: number | undefined;
 }
 
