@@ -67,8 +67,8 @@ const SERVER_INTERNALS =
 const LOGS_NOT_SCANNED =
   'Logs: panics are detected at the recover sites; the logs are not scanned.';
 const LATER_COMMANDS =
-  'Transactions: only the first 4,000 commands of the stores are compared with their full ' +
-  'postconditions; the other invariants cover the whole run.';
+  'Transactions: postconditions and key ranges are checked only for the first 4,000 commands of ' +
+  'the stores, and the records that GC keeps only for a sample.';
 const OTHER_RESULTS =
   'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
   'and compared.';
