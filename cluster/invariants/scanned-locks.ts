@@ -1,7 +1,5 @@
 import { countBefore } from '../shared/binary-search.ts';
-import type { RegionInfo } from '../tikv/request.ts';
-
-type KeyRange = Pick<RegionInfo, 'startKey' | 'endKey'>;
+import type { RegionRange } from '../tikv/request.ts';
 
 /** The keys from `startKey` to the start of the next segment. */
 interface Segment {
@@ -17,18 +15,18 @@ export class ScannedLocks {
   /** In key order. */
   private readonly segments: Segment[] = [{ startKey: '', scannedTs: 0 }];
 
-  scanned(range: KeyRange, maxVersion: number): void {
+  scanned(range: RegionRange, maxVersion: number): void {
     for (const segment of this.segmentsOf(range)) {
       segment.scannedTs = Math.max(segment.scannedTs, maxVersion);
     }
   }
 
   /** The timestamp up to which all keys of the range have been scanned. */
-  scannedTs(range: KeyRange): number {
+  scannedTs(range: RegionRange): number {
     return this.segmentsOf(range).reduce((ts, { scannedTs }) => Math.min(ts, scannedTs), Infinity);
   }
 
-  private segmentsOf({ startKey, endKey }: KeyRange): Segment[] {
+  private segmentsOf({ startKey, endKey }: RegionRange): Segment[] {
     const first = this.splitAt(startKey);
     return this.segments.slice(first, endKey === '' ? undefined : this.splitAt(endKey));
   }

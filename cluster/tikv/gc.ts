@@ -1,6 +1,6 @@
 import type { Engine } from './columns/engine.ts';
 import { boundsIn } from './region/snapshot.ts';
-import type { RegionInfo } from './request.ts';
+import type { RegionInfo, RegionRange } from './request.ts';
 
 /**
  * Drops a region's records that no reader at or after `safePoint` needs. Returns how many.
@@ -9,11 +9,7 @@ import type { RegionInfo } from './request.ts';
  * set the overlapped-rollback flag) therefore finds the same state everywhere, and needs no GC
  * fence, unlike in TiKV, whose stores run GC independently.
  */
-export function collectGarbage(
-  engine: Engine,
-  region: Pick<RegionInfo, 'startKey' | 'endKey'>,
-  safePoint: number,
-): number {
+export function collectGarbage(engine: Engine, region: RegionRange, safePoint: number): number {
   engine.safePoint = Math.max(engine.safePoint, safePoint);
   let dropped = 0;
   for (const tree of engine.allTrees()) dropped += tree.gc(...boundsIn(tree, region), safePoint);

@@ -50,6 +50,9 @@ export interface RegionInfo {
   readonly peers: readonly PeerInfo[];
 }
 
+/** The keys of a region. */
+export type RegionRange = Pick<RegionInfo, 'startKey' | 'endKey'>;
+
 /** Point read of one key. */
 export interface GetRequest {
   readonly kind: 'get';

@@ -4,7 +4,7 @@ import { decodeBound } from '../columns/bound.ts';
 import type { Engine } from '../columns/engine.ts';
 import type { Leaf } from '../columns/leaf.ts';
 import type { Tree } from '../columns/tree.ts';
-import type { RegionInfo } from '../request.ts';
+import type { RegionInfo, RegionRange } from '../request.ts';
 
 /** Above every encoded key. */
 const INFINITY_KEY = prefixEnd('');
@@ -22,10 +22,7 @@ export interface RegionSnapshot {
 }
 
 /** The bounds of a region within a tree. */
-export function boundsIn(
-  { space }: Tree,
-  region: Pick<RegionInfo, 'startKey' | 'endKey'>,
-): [start: Bound, end: Bound] {
+export function boundsIn({ space }: Tree, region: RegionRange): [start: Bound, end: Bound] {
   const end = region.endKey === '' ? INFINITY_KEY : region.endKey;
   return [decodeBound(space, region.startKey), decodeBound(space, end)];
 }
