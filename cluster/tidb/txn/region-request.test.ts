@@ -94,6 +94,19 @@ test('EpochNotMatch from a lagging store: the client only backs off', () => {
   expect(pauseUs).toBeGreaterThanOrEqual(2000);
 });
 
+test('EpochNotMatch that omits the key while PD lags: the client backs off, then gives up', () => {
+  const cluster = new KvCluster();
+  cluster.run(write(cluster, 'a', 'z'));
+  cluster.pass(SECOND);
+  const { info } = cluster.run(cluster.client.sender.regions.locate(keyOf('a').encoded));
+  const epoch = { ...info.epoch, version: info.epoch.version + 2 };
+  const afterSplits = { ...info, startKey: keyOf('c').encoded, epoch };
+  const tap = new KvTap(cluster);
+  tap.rule = first(1000, 'get', refuse({ kind: 'EpochNotMatch', currentRegions: [afterSplits] }));
+  expect(() => cluster.run(read(cluster, 'a'))).toThrow('Region is unavailable');
+  expect(tap.received.length).toBeLessThan(100);
+});
+
 test('keys of several regions are written in parallel', () => {
   const cluster = new KvCluster();
   cluster.run(write(cluster, 'a', 'z'));
