@@ -97,6 +97,11 @@ function* settingValue(
   bound: BoundStatement,
 ): Wait<Datum> {
   if (expression.kind === 'column') return expression.name;
+  // Most values are plain literals, which need no query.
+  if (expression.kind === 'literal' && expression.ordinal === undefined) {
+    const { type, value } = expression;
+    if (type === 'int' || type === 'string') return value as Datum;
+  }
   return yield* session.evaluate(expression, bound);
 }
 
