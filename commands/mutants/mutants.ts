@@ -157,8 +157,8 @@ class MutantRuns {
     const { timeoutMs, stop, keep = false } = this.request;
     const options = optionsOf(recipe, seed, bugs);
     const command = replayCommand(options, writtenPlan(place, options.plan) ?? '');
-    const limits = { timeoutMs, graceMs: GRACE_MS, stop, isBrief: !keep };
-    const end = await runInWorker(this.pool, options, place, limits);
+    const limits = { timeoutMs, graceMs: GRACE_MS, stop };
+    const end = await runInWorker(this.pool, options, place, limits, { isBrief: !keep });
     const run = { seed, bugs, command, ...finding(end) };
     const expected = bugs.length === recipe.bugs.length ? 'invalid' : 'valid';
     const isKept = keep && run.verdict === 'invalid' && end.kind === 'verdict';

@@ -46,7 +46,7 @@ export function localSeeds(program: WorkerProgram): SeedRunner {
   return { run: (seed, request) => runSeed(seed, { ...request, pool }), close: () => pool.close() };
 }
 
-type PooledSeedRequest = Omit<SeedRequest, 'keepPassing'> & { readonly pool: WorkerPool };
+type PooledSeedRequest = SeedRequest & { readonly pool: WorkerPool };
 
 /**
  * Runs a seed with its generated settings, twice if determinism is checked. Undefined if it was
@@ -62,9 +62,11 @@ export async function runSeed(
   seed: string,
   request: PooledSeedRequest,
 ): Promise<SeedEnd | undefined> {
-  const { plan, pool, limits, out } = request;
+  const { plan, pool, limits, out, keepPassing } = request;
   const options = optionsOfSeed(seed, plan);
-  const end = await runInWorker(pool, options, out, limits);
+  // The replay of a valid run reads its folder, and may turn it into a failure.
+  const discardsValid = !keepPassing && !plan.checkDeterminism;
+  const end = await runInWorker(pool, options, out, limits, { discardsValid });
   if (end.kind === 'stopped') return undefined;
   if (end.kind !== 'verdict') keepStderr(out, end.stderr);
   const first = findingOfRun(end);

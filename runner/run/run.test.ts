@@ -74,6 +74,16 @@ describe('a run', () => {
     expect(history.trimEnd().split('\n')).toHaveLength(10);
   });
 
+  test('that will be discarded if it is valid gets a report only if it is not', async () => {
+    const request = { options, out, progress: SILENT, discardsValid: true };
+    const { summary: valid } = await run({ ...request, stopping: () => false });
+    expect(valid).toMatchObject({ verdict: 'valid', report: '' });
+    expect(readdirSync(valid.runDir)).not.toContain('report.json');
+    const { summary: unknown } = await run({ ...request, stopping: () => true });
+    expect(unknown.verdict).toBe('unknown');
+    expect(readdirSync(unknown.runDir)).toContain('report.json');
+  });
+
   test('that is interrupted is unknown, and everything up to then is written', async () => {
     let asked = 0;
     const { summary } = await runHere(() => ++asked > 80);

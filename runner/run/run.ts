@@ -56,6 +56,8 @@ export interface RunRequest {
   readonly progress: Progress;
   /** Skips the step-by-step trace of a failure, for a report that nobody will read. */
   readonly isBrief?: boolean;
+  /** Writes no report if the run is valid, for a caller that then deletes the folder. */
+  readonly discardsValid?: boolean;
   /** Waits for real servers to become available, and restores them afterwards. */
   readonly isUnattended?: boolean;
   /** Whether the user has asked to stop. */
@@ -126,6 +128,9 @@ export async function run(request: RunRequest): Promise<RunReport> {
   });
   await write(() => folder.writeJson(FILES.run, { ...record, summary: report.summary }));
   request.onVerdict?.(report.summary);
+  if (request.discardsValid && report.summary.verdict === 'valid') {
+    return withExistingPage(folder, report);
+  }
   await write(() => {
     if (input.evidence !== undefined) folder.writeCheckpoints(input.evidence.checkpoints);
     folder.writeJson(FILES.metrics, report.series);

@@ -4,7 +4,7 @@ import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from './finding-on-disk.ts';
-import { isRunSummary } from './task.ts';
+import { isRunSummary, type Reporting } from './task.ts';
 import type { WorkerPool } from './worker-pool.ts';
 import type { TaskEnd, TaskLimits } from './worker-process.ts';
 
@@ -26,9 +26,9 @@ export async function runInWorker(
   options: RunOptions,
   out: string,
   limits: TaskLimits,
+  reporting: Reporting = {},
 ): Promise<RunEnd> {
-  const { isBrief = false } = limits;
-  const task = { run: options, out, isBrief };
+  const task = { run: options, out, reporting };
   const since = new Date().toISOString();
   const attempt = async (alone: boolean): Promise<[RunEnd, warm: boolean]> => {
     const end = await pool.perform(task, limits, alone);

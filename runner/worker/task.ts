@@ -1,12 +1,16 @@
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
+import type { RunRequest } from '../run/run.ts';
 import type { Branch, TrialAnswer } from '../run/trial.ts';
 import type { RunOptions } from '../settings/options.ts';
 
+/** How much of its report a run writes. */
+export type Reporting = Pick<RunRequest, 'isBrief' | 'discardsValid'>;
+
 /** Task of a worker process. Plain JSON. */
 export type WorkerTask =
-  /** Run and save in a subfolder of `out`; `isBrief` skips the costly parts of the report. */
-  | { readonly run: RunOptions; readonly out: string; readonly isBrief?: boolean }
+  /** Run and save in a subfolder of `out`. */
+  | { readonly run: RunOptions; readonly out: string; readonly reporting: Reporting }
   /** Replay the run in this folder and compare the traces. */
   | { readonly replay: string }
   /** Run in memory and report the failures. */

@@ -56,8 +56,8 @@ async function perform(task: WorkerTask, stopping: () => boolean): Promise<FromW
 
 async function runTask(task: WorkerTask, stopping: () => boolean): Promise<WorkerAnswer> {
   if ('run' in task) {
-    const { run: options, out, isBrief = false } = task;
-    const how = { progress: progressToParent(), stopping, isBrief, isUnattended: true };
+    const { run: options, out, reporting } = task;
+    const how = { progress: progressToParent(), stopping, isUnattended: true, ...reporting };
     return (await run({ options, out, ...how })).summary;
   }
   if ('trial' in task) return trial(task.trial, stopping, task.branch);

@@ -29,8 +29,6 @@ export interface TaskLimits {
   readonly stop: AbortSignal;
   /** When aborted, the worker is killed. */
   readonly kill?: AbortSignal;
-  /** Skips the costly parts of the report, for runs whose report is not read. */
-  readonly isBrief?: boolean;
   /** Called repeatedly with the progress of the run, 0 to 1. */
   readonly reached?: (part: number) => void;
 }

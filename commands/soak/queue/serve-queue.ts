@@ -78,7 +78,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
     const out = mkdtempSync(join(tmpdir(), 'wavetank-seed-'));
     try {
       const limits = { timeoutMs, graceMs: GRACE_MS, stop };
-      const end = await runSeed(seed, { plan, pool, limits, out });
+      const end = await runSeed(seed, { plan, pool, limits, out, keepPassing });
       if (end === undefined) return undefined;
       service.done(seed, end.outcome);
       const kept = keepPassing || end.outcome !== 'valid';
