@@ -48,7 +48,7 @@ export class KvCluster {
   private readonly stores = new Map<number, StoreStorage>();
   private readonly running = new Map<number, Store>();
   readonly log: string[] = [];
-  private readonly observer = new Invariants(
+  readonly observer = new Invariants(
     () => this.world.nowUs,
     (id) => `node ${id}`,
   );
