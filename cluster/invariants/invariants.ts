@@ -46,7 +46,7 @@ const TERMS_KEPT = 16;
  * The decisions of a run that are compared with the full specification. That costs as much as the
  * decision, so it covers most seeds of a soak, but only the beginning of a long run.
  */
-const SPECIFIED_DECISIONS = 4000;
+export const SPECIFIED_DECISIONS = 4000;
 
 /** The remembered state of one region. */
 class RegionState {

@@ -2,6 +2,7 @@ import { type Case, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
+import { SPECIFIED_DECISIONS } from '../../cluster/invariants/invariants.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
@@ -67,8 +68,9 @@ const SERVER_INTERNALS =
 const LOGS_NOT_SCANNED =
   'Logs: panics are detected at the recover sites; the logs are not scanned.';
 const LATER_COMMANDS =
-  'Transactions: postconditions and key ranges are checked only for the first 4,000 commands of ' +
-  'the stores, and the records that GC keeps only for a sample.';
+  'Transactions: postconditions and key ranges are checked only for the first ' +
+  `${SPECIFIED_DECISIONS.toLocaleString('en')} commands of the stores, and the records that ` +
+  'GC keeps only for a sample.';
 const OTHER_RESULTS =
   'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
   'and compared.';
