@@ -129,7 +129,8 @@ test.each([
   ['bank', '8882f2d632326026'],
 ])('a soak of 0.2.0 of the case %s resumes with its original generator', (name, digest) => {
   const nemeses = ['random_kill', 'loss', 'pause', 'storm', 'region-shuffle'];
-  const plan = { ...ANY, case: name, swarm: { ...OF_VERSION_2.swarm, nemeses } };
+  const runTime = { fromUs: 4_000_000, toUs: 900_000_000 };
+  const plan = { ...ANY, case: name, swarm: { ...OF_VERSION_2.swarm, nemeses, runTime } };
   const commands = SEEDS.slice(0, 200).map((seed) => replayCommand(optionsOfSeed(seed, plan), ''));
   expect(createHash('sha256').update(commands.join('\n')).digest('hex').slice(0, 16)).toBe(digest);
 });

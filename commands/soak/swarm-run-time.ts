@@ -10,8 +10,11 @@ export interface RunTimeRange {
 /** Short runs find as much per CPU second as long ones, and lose less if a worker fails. */
 export const SHORT_RUNS: RunTimeRange = { fromUs: 30 * SECOND_US, toUs: 120 * SECOND_US };
 
-/** The load of these runs is bounded, so even 15 virtual minutes cost only seconds. */
-export const ANY_RUNS: RunTimeRange = { fromUs: 4 * SECOND_US, toUs: 900 * SECOND_US };
+/**
+ * The load of these runs is bounded, so even the longest cost only seconds. Overlapping faults can
+ * keep the cluster down throughout, so it ends before the ledger's verification bound of 15 min.
+ */
+export const ANY_RUNS: RunTimeRange = { fromUs: 4 * SECOND_US, toUs: 780 * SECOND_US };
 
 /** Real servers run on wall time, and most faults last one to three minutes. */
 export const REAL_RUNS: RunTimeRange = { fromUs: 60 * SECOND_US, toUs: 300 * SECOND_US };
