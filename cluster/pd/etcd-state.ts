@@ -46,7 +46,8 @@ export function applyEtcd(state: EtcdState, command: EtcdCommand): EtcdResult {
       return { state: { ...state, leader: undefined }, ok: true };
     case 'save-timestamp':
       if (state.leader !== command.member) return { state, ok: false };
-      return { state: { ...state, savedMs: command.savedMs }, ok: true };
+      // A save that timed out can be applied after a later one. Source: PD v7 `SaveTimestamp`.
+      return { state: { ...state, savedMs: Math.max(state.savedMs, command.savedMs) }, ok: true };
     case 'allocate-ids':
       return { state: { ...state, nextId: state.nextId + command.count }, ok: true };
     case 'set-schedulers':
