@@ -149,12 +149,16 @@ test('a running transaction sends heartbeats for its primary lock, until that is
     ageMs = ms;
     decide(body, {}, lockOf(20), checker)();
   };
-  const write = (ttlMs: number) => ({ ...prewrite(20), forUpdateTs: 20, ttlMs });
+  const write = (ttlMs: number, pessimisticLock = true) => {
+    const mutations = [{ op: 'put', key: A, value: [], pessimisticLock }] as const;
+    return { ...prewrite(20), mutations, forUpdateTs: 20, ttlMs };
+  };
   expect(at(14_000, write(20_000))).not.toThrow();
   // It counts on arrival, even if a busy store has not executed it yet.
   ageMs = 10_000;
   checker.ttls.heartbeat(20);
   expect(at(24_000, write(40_000))).not.toThrow();
+  expect(at(30_000, write(40_000, false))).not.toThrow();
   expect(at(30_000, write(40_000))).toThrow(
     /20 was still running, but had sent no heartbeat .* for 20.0 s$/,
   );

@@ -50,7 +50,9 @@ export class CommandRules {
     switch (body.kind) {
       case 'prewrite':
         this.ttls.checkTtl(body);
-        if (body.forUpdateTs > 0) this.ttls.checkHeartbeats(body, false);
+        // A pessimistic transaction may have released all its locks, and then needs no heartbeat.
+        if (body.mutations.some(({ pessimisticLock }) => pessimisticLock))
+          this.ttls.checkHeartbeats(body, false);
         if (reply.kind === 'prewrite' && reply.errors.length > 0)
           this.conflicts.refused(body, reply.errors);
         else this.conflicts.prewritten(body, decision);
