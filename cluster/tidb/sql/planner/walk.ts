@@ -58,15 +58,11 @@ export function nodesIn(tree: unknown, enters: Test = () => true): Node[] {
   const found: Node[] = [];
   const visit = (part: unknown): void => {
     if (typeof part !== 'object' || part === null) return;
-    if (Array.isArray(part)) {
-      for (const member of part) visit(member);
-      return;
-    }
     if ('kind' in part) {
       found.push(part as Node);
       if (!enters(part as Node)) return;
     }
-    for (const name in part) visit(part[name as keyof typeof part]);
+    for (const member of Array.isArray(part) ? part : Object.values(part)) visit(member);
   };
   visit(tree);
   return found;
