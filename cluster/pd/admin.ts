@@ -1,4 +1,3 @@
-import { isIntact } from './inventory/region-view.ts';
 import {
   mergeOperators,
   movePeerOperator,
@@ -46,9 +45,6 @@ export function adminOperators(
       if (target === undefined) return `no region ${request.target}`;
       if (!context.cluster.neighbours(region).includes(target))
         return 'the regions are not adjacent';
-      // TiKV relies on this: a source would wait forever for a target peer that was never created.
-      const abnormal = [region, target].find((one) => !isIntact(one, context.config.maxReplicas));
-      if (abnormal !== undefined) return `region ${abnormal.region.id} has an abnormal peer`;
       return mergeOperators(context, purpose, region, target);
     }
   }

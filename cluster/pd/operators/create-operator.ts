@@ -5,6 +5,7 @@ import type { RegionHeartbeat } from '../heartbeat.ts';
 import {
   isDownOrPending,
   isInJointState,
+  isIntact,
   isVoter,
   leaderPeer,
   leaderStore,
@@ -82,14 +83,15 @@ export function mergeOperators(
   source: RegionHeartbeat,
   target: RegionHeartbeat,
 ): readonly [Operator, Operator] | Refusal {
-  if (isInJointState(source) || isInJointState(target)) return 'a region is in a joint state';
+  const { bugs, nowUs, config } = context;
+  // TiKV relies on this: a source would wait forever for a target peer that was never created.
+  const abnormal = [source, target].find((one) => !isIntact(one, config.maxReplicas));
+  if (abnormal !== undefined) return `region ${abnormal.region.id} has an abnormal peer`;
   const stores = voterStores(target);
-  if (stores.length !== target.region.peers.length) return 'the target has learners';
   const [from, to] = [source.region, target.region];
   const isAligned = from.peers.length === stores.length && stores.every((id) => peerOn(source, id));
   const move = isAligned ? [] : routeTo(context, source, stores);
   if (typeof move === 'string') return move;
-  const { bugs, nowUs, config } = context;
   const counted = bugs.has('pd.mergeLimitIgnored') ? 0 : OperatorKind.merge;
   const steps = [...move, mergeRegion(from, to, false)];
   const { description, priority } = purpose;

@@ -66,7 +66,6 @@ export function randomMerge(context: ScheduleContext): readonly Operator[] {
   let target = behind;
   if (!config.oneWayMerge) target = rng.chance(1, 2) ? (before ?? behind) : (behind ?? before);
   if (target === undefined) return [];
-  if (!isIntact(region, config.maxReplicas) || !isIntact(target, config.maxReplicas)) return [];
   const purpose = { description: 'random-merge', kind: 0, priority };
   return unlessRefused(mergeOperators(context, purpose, region, target));
 }
