@@ -158,6 +158,14 @@ export class KvCluster {
     return undefined;
   }
 
+  /** Locks a key in a new pessimistic transaction, which stays open. Returns its start_ts. */
+  lockInMemory(name: string): number {
+    const txn = this.run(this.storage.begin(true));
+    const options = { waitUs: 1_000_000, returnValues: false, retry: false };
+    this.run(txn.lockKeys([keyOf(name)], { ...options, forUpdateTs: txn.startTs }));
+    return txn.startTs;
+  }
+
   /** Kills a store: unsynced writes may be lost. */
   killStore(store: number): void {
     this.world.kill(store);

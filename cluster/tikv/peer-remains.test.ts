@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { KvCluster, keyOf } from '../../testing/kv-cluster.ts';
+import { KvCluster } from '../../testing/kv-cluster.ts';
 import { confOf } from '../raft/index.ts';
 import { draft } from '../raft/message.ts';
 import { NO_BUGS } from '../shared/bugs.ts';
@@ -14,12 +14,6 @@ import type { RegionInfo } from './request.ts';
 function region(confVer: number, ...ids: number[]): RegionInfo {
   const peers = ids.map((id) => ({ id, store: 9, role: 'voter' as const }));
   return { id: 50, startKey: 'x', endKey: 'y', epoch: { version: 1, confVer }, peers };
-}
-
-function lockInMemory(cluster: KvCluster, name: string): void {
-  const txn = cluster.run(cluster.storage.begin(true));
-  const options = { waitUs: SECOND_US, returnValues: false, retry: false };
-  cluster.run(txn.lockKeys([keyOf(name)], { ...options, forUpdateTs: txn.startTs }));
 }
 
 test('a new peer survives a response of PD from before it was added, but not from after', () => {
@@ -94,7 +88,7 @@ test('a merge is rolled back if only a follower of its source sees the target ch
 
 test('the new region of a split drops its in-memory locks if another peer is elected', () => {
   const cluster = new KvCluster();
-  lockInMemory(cluster, 'a');
+  cluster.lockInMemory('a');
   const parent = cluster.leaderOf('a');
   const part = parent.store.adopt(PeerStorage.created(52, { ...region(1, 51, 52), startKey: '' }));
   parent.locks.handOver(part.region, part.locks);
@@ -106,14 +100,14 @@ test('the new region of a split drops its in-memory locks if another peer is ele
 
 test('a leader transfer also waits for a lock that came after the first ones were proposed', () => {
   const cluster = new KvCluster();
-  lockInMemory(cluster, 'a');
+  cluster.lockInMemory('a');
   const leader = cluster.leaderOf('a');
   for (const disk of cluster.disks.values()) disk.impose('stall', { kind: 'stall' });
   const remaining: number[] = [];
   leader.withLocksProposed(() => remaining.push(leader.locks.toPropose().length));
   // As the timer of an earlier transfer does.
   leader.locks.open = true;
-  lockInMemory(cluster, 'b');
+  cluster.lockInMemory('b');
   for (const disk of cluster.disks.values()) disk.lift('stall');
   cluster.pass(SECOND_US);
   expect(remaining).toEqual([0]);
