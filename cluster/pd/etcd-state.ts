@@ -46,7 +46,7 @@ export function applyEtcd(state: EtcdState, command: EtcdCommand): EtcdResult {
       return { state: { ...state, leader: undefined }, ok: true };
     case 'save-timestamp':
       if (state.leader !== command.member) return { state, ok: false };
-      // A save that timed out can be applied after a later one. Source: PD v7 `SaveTimestamp`.
+      // A save that timed out can be applied after a later one. Source: PD `SaveTimestamp`.
       return { state: { ...state, savedMs: Math.max(state.savedMs, command.savedMs) }, ok: true };
     case 'allocate-ids':
       return { state: { ...state, nextId: state.nextId + command.count }, ok: true };
