@@ -23,7 +23,7 @@ import { Contender, sharedTableSql } from './contention/contender.ts';
 import { SharedRows } from './contention/shared-rows.ts';
 import { Choices } from './generate/choices.ts';
 import { ScriptReducer } from './reduce-script.ts';
-import { featuresOf, SESSION_SETTINGS, type Server } from './server.ts';
+import { featuresOf, type Server, sessionSettings } from './server.ts';
 import { type Failure, SqlClient } from './sql-client.ts';
 
 export interface GeneratedSqlOptions extends Omit<TransactionOptions, 'isolation' | 'readLock'> {
@@ -42,6 +42,9 @@ export const GENERATED_SQL_DEFAULTS: GeneratedSqlOptions = {
 
 /** The limit of each client's recovery, and of the reduction of a failure. */
 const BOUND_US = 120 * SECOND_US;
+
+const NOT_CHECKED_ON_MYSQL =
+  'not checked: SQL with known wrong results in MariaDB or MySQL; see docs/generated-sql.md';
 
 export class GeneratedSqlCase implements Case {
   readonly name = 'generated-sql';
@@ -63,10 +66,11 @@ export class GeneratedSqlCase implements Case {
   async setup(ctx: CaseContext): Promise<void> {
     const { txnMode, quotaProbe, concurrency } = this.options;
     const { dialect = 'tidb' } = ctx.source;
+    if (dialect !== 'tidb') ctx.log(NOT_CHECKED_ON_MYSQL);
     const client = this.client(ctx, this.processes - 1);
     // Waits until the cluster serves requests.
     const shared = concurrency > 1 ? sharedTableSql(new Choices(ctx.rng('shared-table'))) : [];
-    for (const sql of [...SESSION_SETTINGS, 'DROP TABLE IF EXISTS reduced_t0', ...shared]) {
+    for (const sql of [...sessionSettings(dialect), 'DROP TABLE IF EXISTS reduced_t0', ...shared]) {
       await executeWithRetry(client, sql);
     }
     const session = await client.open(ctx.nowUs() + BOUND_US);

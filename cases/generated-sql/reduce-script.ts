@@ -10,7 +10,7 @@ import { Judge } from './judge.ts';
 import type { Select } from './model/select.ts';
 import { NAME_PREFIX } from './model/tables.ts';
 import type { Write } from './model/write.ts';
-import { SESSION_SETTINGS, type Server } from './server.ts';
+import { type Server, sessionSettings } from './server.ts';
 import type { Failure } from './sql-client.ts';
 import type { Step } from './step.ts';
 import { MismatchFound, Transcript } from './transcript.ts';
@@ -119,7 +119,7 @@ export class ScriptReducer {
     const transcript = new Transcript(session, 'reduced_');
     const judge = new Judge(this.server);
     try {
-      for (const sql of SESSION_SETTINGS) await transcript.execute(sql);
+      for (const sql of sessionSettings(this.server.dialect)) await transcript.execute(sql);
       await transcript.execute(`DROP TABLE IF EXISTS ${tablesOf(steps).join(', ')}`);
       for (const step of steps) await judge.run(step, transcript);
       return false;

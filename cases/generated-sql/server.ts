@@ -18,12 +18,28 @@ export interface Server extends Features {
 }
 
 /** The model assumes these settings, whatever the server's defaults are. */
-export const SESSION_SETTINGS = [
+const SESSION_SETTINGS = [
   'SET NAMES utf8mb4 COLLATE utf8mb4_bin',
   "SET sql_mode = 'STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE', time_zone = '+00:00', " +
     'group_concat_max_len = 1000000, autocommit = 1',
   'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ',
 ];
+
+/** Optimizations with which MariaDB 10.11 returns wrong results. */
+const DISABLED_IN_MARIADB = [
+  // Returns the result for 'a' when it is asked for 'a '.
+  'subquery_cache=off',
+  // Forgets that an outer join makes the expressions of a derived table nullable.
+  'derived_merge=off',
+  // Loses groups of a derived table that is filtered by an IN subquery.
+  'split_materialized=off',
+];
+/** MySQL ignores this comment. */
+const MARIADB_SETTINGS = `/*M! SET optimizer_switch = '${DISABLED_IN_MARIADB.join()}' */`;
+
+export function sessionSettings(dialect: Dialect): readonly string[] {
+  return dialect === 'tidb' ? SESSION_SETTINGS : [...SESSION_SETTINGS, MARIADB_SETTINGS];
+}
 
 export function beginSql({ dialect, isOptimistic }: Server): string {
   if (dialect !== 'tidb') return 'BEGIN';

@@ -7,7 +7,7 @@ import { COMMITTED, giveUp, type TransactionEnd } from '../responses.ts';
 import type { Choices } from './generate/choices.ts';
 import { OperationGenerator } from './generate/operations.ts';
 import { Judge } from './judge.ts';
-import { SESSION_SETTINGS, type Server } from './server.ts';
+import { type Server, sessionSettings } from './server.ts';
 import type { Operation, Step } from './step.ts';
 import { MismatchFound, Transcript } from './transcript.ts';
 
@@ -120,7 +120,8 @@ export class SqlClient extends PacedClient {
   /** Sets the session's variables, and before a new round drops the tables of earlier ones. */
   private async prepare(transcript: Transcript, newRound: Round | undefined): Promise<void> {
     if (this.prepared !== transcript.session) {
-      for (const sql of SESSION_SETTINGS) await transcript.executeAside(sql);
+      for (const sql of sessionSettings(this.options.server.dialect))
+        await transcript.executeAside(sql);
       this.prepared = transcript.session;
     }
     if (newRound === undefined) return;

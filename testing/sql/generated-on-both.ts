@@ -7,7 +7,7 @@ import type { Choices } from '../../cases/generated-sql/generate/choices.ts';
 import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';
 import { Judge } from '../../cases/generated-sql/judge.ts';
 import { comparisonOf, differenceOf, serverRows } from '../../cases/generated-sql/results.ts';
-import { SESSION_SETTINGS } from '../../cases/generated-sql/server.ts';
+import { sessionSettings } from '../../cases/generated-sql/server.ts';
 import type { Step } from '../../cases/generated-sql/step.ts';
 import { Transcript } from '../../cases/generated-sql/transcript.ts';
 import { queryResultOf, type Result, type SqlOracle, sessionOver } from './sql-oracle.ts';
@@ -44,7 +44,7 @@ export class GeneratedOnBoth {
         await judge.run(step, new Transcript(session, prefix));
       }
     };
-    for (const sql of SESSION_SETTINGS) await this.onBoth(sql, { kind: 'begin' });
+    for (const sql of sessionSettings(SERVER.dialect)) await this.onBoth(sql, { kind: 'begin' });
     await run(generator.first().steps);
     for (let turn = 0; turn < operations; turn++) {
       const { f, steps } = generator.next(judge.committed);
@@ -74,13 +74,9 @@ function agree(ours: Result, theirs: Result, step: Step): boolean {
   return differenceOf(left, right, comparison ?? { columns: [], isOrdered: false }) === undefined;
 }
 
-/** `a = b`, and later `a <=> b`. */
-const BOTH_EQUALITIES = /\(([\w.]+) = ([\w.]+)\).*\((?:\1 <=> \2|\2 <=> \1)\)/;
-
 /** Why the responses may differ; undefined if they must not. */
 function allowance(ours: Result, theirs: Result, step: Step, sql: string): string | undefined {
   if (step.kind === 'query') {
-    if (BOTH_EQUALITIES.test(sql)) return 'MariaDB joins on NULL';
     const { isModelled, isLarge, variants } = step;
     const inVariant = variants.some((each) => each.check === 'partitions' && each.usesLibrary);
     const isRejected = ours.kind === 'error' || theirs.kind === 'error';

@@ -5,7 +5,7 @@ import { type ArrivalSchedule, PacedClient } from '../../pacing.ts';
 import { COMMITTED, failureText, giveUp, numberOf } from '../../responses.ts';
 import type { Choices } from '../generate/choices.ts';
 import { NAME_PREFIX } from '../model/tables.ts';
-import { beginSql, isInternalError, SESSION_SETTINGS, type Server } from '../server.ts';
+import { beginSql, isInternalError, type Server, sessionSettings } from '../server.ts';
 import { MismatchFound, Transcript } from '../transcript.ts';
 import type { Conflict, SharedRow, SharedRows } from './shared-rows.ts';
 
@@ -104,7 +104,7 @@ export class Contender extends PacedClient {
   private async prepare(transcript: Transcript): Promise<void> {
     const { number, server } = this.options;
     if (this.prepared === transcript.session) return;
-    for (const sql of SESSION_SETTINGS) await transcript.executeAside(sql);
+    for (const sql of sessionSettings(server.dialect)) await transcript.executeAside(sql);
     try {
       if (server.dialect === 'tidb' && number % 2 === 1) {
         await transcript.execute('SET tidb_constraint_check_in_place_pessimistic = OFF');

@@ -25,11 +25,13 @@ import {
   logical,
   not,
   OPERATORS,
+  type Operator,
   pairComparison,
   RANGE_OPERATORS,
   test,
 } from './comparisons.ts';
 import type { Scope } from './scope.ts';
+import { opaque, widened } from './workarounds.ts';
 
 /** A template, and the function of its operands that it computes. */
 type Form<Operand> = readonly [template: string, compute: (a: Operand, b: Operand) => Value];
@@ -96,7 +98,9 @@ export function randomExpression(scope: Scope, depth: number, column = scope.col
   const forms = FORMS[kind];
   if (forms === undefined || choices.oneIn(3)) return conditional(scope, first, second);
   const [template, compute] = choices.pick(forms) as Form<bigint | string>;
-  return strictCall(kind, template, [first, second].slice(0, compute.length), compute);
+  const result = strictCall(kind, template, [first, second].slice(0, compute.length), compute);
+  // In MariaDB, a DECIMAL remainder can be -0.00, which is not equal to 0.
+  return kind === 'decimal' && template.includes('%') ? widened(scope, result) : result;
 }
 
 function conditional(scope: Scope, a: Expression, b: Expression): Expression {
@@ -130,6 +134,17 @@ export function randomCondition(scope: Scope, depth: number, other?: () => Expre
   ]);
 }
 
+/** The optimizers of MariaDB and MySQL confuse `<=>` with an `=` on the same columns. */
+export function compared(
+  scope: Scope,
+  left: Expression,
+  operator: Operator,
+  right: Expression,
+): Expression {
+  const condition = comparison(left, operator, right);
+  return operator === '<=>' ? opaque(scope, condition) : condition;
+}
+
 function simpleCondition(scope: Scope, depth: number): Expression {
   const { choices } = scope;
   const value = randomExpression(scope, depth);
@@ -144,14 +159,13 @@ function simpleCondition(scope: Scope, depth: number): Expression {
   };
   const mixed = (): Expression => scope.find('int', 'decimal', 'bigint') ?? literal();
   return choices.weighted([
-    [6, () => comparison(value, choices.pick(OPERATORS), operand())],
-    [kind === 'decimal' ? 2 : 0, () => comparison(value, choices.pick(OPERATORS), mixed())],
+    [6, () => compared(scope, value, choices.pick(OPERATORS), operand())],
+    [kind === 'decimal' ? 2 : 0, () => compared(scope, value, choices.pick(OPERATORS), mixed())],
     [1, () => between(value, literal(), literal())],
     [1, () => inList(value, choices.list(1, 3, operand), choices.oneIn(3))],
     [1, () => inList(value, choices.list(4, 12, literal), choices.oneIn(3))],
     [2, () => isNull(value, choices.oneIn(2))],
-    // MariaDB assumes that a comparison of rows is never NULL.
-    [Number(scope.statement.isForTidb), pair],
+    [Number(scope.statement.comparesRows), pair],
     [COLLATED.includes(kind) ? 3 : 0, () => like(value, choices.pick(PATTERNS))],
   ]);
 }
@@ -191,7 +205,7 @@ export function joinCondition(left: Scope, right: Scope): Expression {
   const equality = (): Expression => {
     const [a, b] = choices.pick(pairs);
     const key = choices.oneIn(8) ? randomExpression(left, 1, a) : a;
-    return comparison(key, choices.oneIn(10) ? '<=>' : '=', b);
+    return compared(left, key, choices.oneIn(10) ? '<=>' : '=', b);
   };
   return choices.weighted([
     [5, equality],

@@ -7,6 +7,7 @@ import type { Select } from '../model/select.ts';
 import { type Kind, TRUE } from '../model/values.ts';
 import { randomFrom } from './queries.ts';
 import type { Scope, Statement } from './scope.ts';
+import { withSafeLiterals } from './workarounds.ts';
 
 /**
  * In a template, `#` and a letter stand for an operand: a number (n), string (s), date (d), time
@@ -141,7 +142,7 @@ function expand(scope: Scope, template: string, depth: number): string {
       choices.pick(alternatives.split('|')),
     );
   }
-  return text.replace(/#(\w)/g, (_, letter: string) => {
+  return withSafeLiterals(scope, text).replace(/#(\w)/g, (_, letter: string) => {
     const type = letter === 'x' ? choices.pick([...'nnnssddtj']) : letter;
     const { columns, literals, calls } = OPERANDS[type] as Operands;
     if (depth > 1 || (depth > 0 && choices.oneIn(2))) {
@@ -160,8 +161,9 @@ function unmodelled(sql: string): Expression {
 export function libraryCondition(scope: Scope): Expression {
   const { choices } = scope;
   const sql = expand(scope, choices.pick(CONDITIONS), choices.between(1, 2));
+  const isForTidb = scope.statement.dialect === 'tidb';
   // MariaDB's optimizer may evaluate a condition on an invalid date otherwise than its negation.
-  return unmodelled(scope.statement.isForTidb ? sql : `NULLIF(COALESCE((${sql}), 2), 2)`);
+  return unmodelled(isForTidb ? sql : `NULLIF(COALESCE((${sql}), 2), 2)`);
 }
 
 export function libraryQuery(statement: Statement): Select {

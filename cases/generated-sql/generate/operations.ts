@@ -66,7 +66,7 @@ export class OperationGenerator {
       { kind: 'rollback-to' },
     ];
     const transient = (): Step[] =>
-      transientRow(choices, this.anyTable(database).table, this.spread).map((each) => ({
+      transientRow(this.writeStatement([]), this.anyTable(database).table).map((each) => ({
         kind: 'write',
         write: each,
       }));
@@ -86,7 +86,7 @@ export class OperationGenerator {
   private write(database: Database): WriteStep {
     const target = this.anyTable(database);
     const others = tablesOf(database).filter((table) => table !== target.table);
-    return { kind: 'write', write: randomWrite(this.choices, target, others, this.spread) };
+    return { kind: 'write', write: randomWrite(this.writeStatement(others), target) };
   }
 
   private alteration(database: Database): Step {
@@ -126,7 +126,14 @@ export class OperationGenerator {
   }
 
   private statement(database: Database): Statement {
-    return new Statement(this.choices, tablesOf(database), this.spread, this.isForTidb);
+    const { choices, spread, features } = this;
+    // MariaDB assumes that a comparison of rows is never NULL.
+    return new Statement(choices, tablesOf(database), spread, features.dialect, this.isForTidb);
+  }
+
+  /** MySQL refuses a subquery on the table that is being changed, so it reads only the others. */
+  private writeStatement(others: readonly Table[]): Statement {
+    return new Statement(this.choices, others, this.spread, this.features.dialect);
   }
 
   private get isForTidb(): boolean {

@@ -102,7 +102,9 @@ function groupedQuery(scope: Scope, aggregate: (scope: Scope) => Expression): Se
   const items = [...groupBy, ...choices.list(1, 3, () => aggregate(scope))];
   const having = (): Expression => {
     const some = basicAggregate(scope);
-    const left = NUMERIC.includes(some.kind) ? some : COUNT_ALL;
+    // Without GROUP BY, MariaDB takes MIN and MAX from an index even if the join is empty.
+    const isSafe = groupBy.length > 0 || scope.statement.dialect === 'tidb';
+    const left = NUMERIC.includes(some.kind) && isSafe ? some : COUNT_ALL;
     return comparison(left, choices.pick(OPERATORS), scope.literal(left.kind));
   };
   const select = { items, from: scope.sources, where: randomWhere(scope), groupBy };

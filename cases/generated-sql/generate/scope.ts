@@ -1,3 +1,4 @@
+import type { Dialect } from '../../../cluster/shared/session.ts';
 import { constant, type Expression } from '../model/expression.ts';
 import { columnsOf, type Relation, type Source, tableRelation } from '../model/select.ts';
 import type { Table } from '../model/tables.ts';
@@ -15,8 +16,9 @@ export class Statement {
     readonly tables: readonly Table[],
     /** Roughly the number of distinct values in a column. */
     readonly spread: number,
-    /** Whether it may use SQL that TiDB evaluates correctly and MariaDB does not. */
-    readonly isForTidb = false,
+    readonly dialect: Dialect,
+    /** Whether its conditions may compare rows, as in `(a, b) < (1, 2)`. */
+    readonly comparesRows = false,
   ) {}
 
   /** Gives a relation an alias; by default, a random table. */

@@ -3,18 +3,10 @@ import type { Cursor, Expression } from '../model/expression.ts';
 import { evaluate, type Select, selectSql } from '../model/select.ts';
 import { COLLATED, truth, type Value } from '../model/values.ts';
 import { basicAggregate, COUNT_ALL, extreme } from './aggregates.ts';
-import {
-  allOf,
-  anyOf,
-  comparison,
-  logical,
-  negated,
-  OPERATORS,
-  type Operator,
-  test,
-} from './comparisons.ts';
-import { joinCondition, randomCondition } from './expressions.ts';
+import { allOf, anyOf, logical, negated, OPERATORS, type Operator, test } from './comparisons.ts';
+import { compared, joinCondition, randomCondition } from './expressions.ts';
 import type { Scope } from './scope.ts';
+import { opaque, widened } from './workarounds.ts';
 
 /** A server may run a correlated subquery for each row, which costs far more than a join. */
 const CORRELATED_COST = 8;
@@ -65,7 +57,8 @@ export function subqueryCondition(outer: Scope): Expression {
   const item = inner.find(candidate.kind);
   const isNegated = choices.oneIn(3);
   const negation = isNegated ? 'NOT ' : '';
-  const select = { ...query, items: [item ?? inner.column()] };
+  // MariaDB ignores the NULLs of a subquery if the candidate is out of the range of its column.
+  const select = { ...query, items: [item ? widened(inner, item) : inner.column()] };
   const condition = (words: string, holds: (values: Value[], own: Value) => Value): Expression => ({
     kind: 'int',
     sql: `(${words} (${selectSql(select)}))`,
@@ -84,13 +77,15 @@ export function subqueryCondition(outer: Scope): Expression {
   const quantified = (): Expression => {
     const operator = choices.pick(['=', '<>', '<', '>=']);
     const [word, combine] = choices.pick([['ANY', anyOf] as const, ['ALL', allOf] as const]);
-    return condition(`${candidate.sql} ${operator} ${word}`, (values, own) =>
+    const holds = condition(`${candidate.sql} ${operator} ${word}`, (values, own) =>
       combine(tests(values, own, operator)),
     );
+    // MariaDB's rewrite to MIN or MAX ignores UNSIGNED, and a sort can turn NULL into 0.
+    return opaque(outer, holds);
   };
-  const compared = (): Expression => {
+  const withExtreme = (): Expression => {
     const limit = scalar(query, extreme(choices.pick(['MIN', 'MAX']), item));
-    return comparison(candidate, choices.pick(OPERATORS), limit);
+    return compared(outer, candidate, choices.pick(OPERATORS), limit);
   };
-  return choices.pick([exists, exists, among, among, among, quantified, compared])();
+  return choices.pick([exists, exists, among, among, among, quantified, withExtreme])();
 }

@@ -18,6 +18,9 @@ export function randomVariants(statement: Statement, select: Select): Variant[] 
   if (tables.length > 0 && !select.forUpdate && choices.oneIn(2)) {
     variants.push(partition(statement, choices.pick(tables)));
   }
+  // With a small tmp_table_size, MariaDB's DISTINCT aggregates count a value twice.
+  const hasDistinct = select.items.some(({ sql }) => sql.includes('(DISTINCT '));
+  if (hasDistinct && statement.dialect !== 'tidb') return variants;
   const quota = { percent: choices.between(30, 95), concurrency: choices.pick(CONCURRENCIES) };
   const joins = select.from.slice(1).map(({ alias }) => `HASH_JOIN(${alias}) `);
   const hint = choices.oneIn(4) ? '' : `/*+ ${joins.join('')}HASH_AGG() */`;

@@ -16,7 +16,7 @@ import { comparison, inList, logical } from './comparisons.ts';
 import { indexCondition, joinCondition, randomExpression } from './expressions.ts';
 import { randomWhere } from './queries.ts';
 import { invalidValue, validValue } from './schema.ts';
-import { Scope, Statement } from './scope.ts';
+import { Scope, type Statement } from './scope.ts';
 
 /** A table with fewer rows mostly gets INSERTs. */
 const FEW_ROWS = 6;
@@ -29,14 +29,8 @@ export function initialRows(choices: Choices, table: Table, count: number, sprea
   return { kind: 'insert', verb: 'INSERT IGNORE', table, columns: [...table.columns.keys()], rows };
 }
 
-/** @param others the other tables; MySQL refuses a subquery on the table that is being changed */
-export function randomWrite(
-  choices: Choices,
-  { table, rows }: Contents,
-  others: readonly Table[],
-  spread: number,
-): Write {
-  const statement = new Statement(choices, others, spread);
+export function randomWrite(statement: Statement, { table, rows }: Contents): Write {
+  const { choices } = statement;
   const target = statement.source(tableRelation(table));
   const hasFew = rows.length < FEW_ROWS;
   return choices.weighted<Write>([
@@ -48,8 +42,8 @@ export function randomWrite(
 }
 
 /** Inserts a row, which often is a duplicate, and deletes it again. */
-export function transientRow(choices: Choices, table: Table, spread: number): Write[] {
-  const statement = new Statement(choices, [], spread);
+export function transientRow(statement: Statement, table: Table): Write[] {
+  const { choices, spread } = statement;
   const from = [{ ...statement.source(tableRelation(table)), alias: table.name }];
   const row = table.columns.map((column) => validValue(choices, column, spread));
   const [id] = statement.scope(from).columns as [Expression];

@@ -1,0 +1,26 @@
+/**
+ * Keeps generated SQL clear of known wrong results of MariaDB and MySQL, which would end every run
+ * on them within minutes. Where possible, an expression is replaced by an equivalent one, so that
+ * the server still checks the model. TiDB gets every expression unchanged.
+ */
+import type { Expression } from '../model/expression.ts';
+import { NUMERIC } from '../model/values.ts';
+import type { Scope } from './scope.ts';
+
+/** Hides an expression from the optimizer's rewrites and index lookups, and makes it nullable. */
+export function opaque({ statement }: Scope, expression: Expression): Expression {
+  if (statement.dialect === 'tidb') return expression;
+  return { ...expression, sql: `IF(TRUE, ${expression.sql}, NULL)` };
+}
+
+/** Gives a number the widest type of its kind, and removes the sign of a zero. */
+export function widened({ statement }: Scope, expression: Expression): Expression {
+  if (statement.dialect === 'tidb' || !NUMERIC.includes(expression.kind)) return expression;
+  return { ...expression, sql: `(${expression.sql} + 0)` };
+}
+
+/** MariaDB modifies these literals as it evaluates them, so only the first row is right. */
+export function withSafeLiterals({ statement }: Scope, sql: string): string {
+  if (statement.dialect === 'tidb') return sql;
+  return sql.replaceAll('$[last]', '$[1]').replace(/\bx'(\w+)'/g, "UNHEX('$1')");
+}
