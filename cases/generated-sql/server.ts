@@ -33,6 +33,9 @@ const DISABLED_IN_MARIADB = [
   'derived_merge=off',
   // Loses groups of a derived table that is filtered by an IN subquery.
   'split_materialized=off',
+  // Both ignore the NULLs of a NOT IN subquery if the value is out of the range of its column.
+  'partial_match_rowid_merge=off',
+  'partial_match_table_scan=off',
 ];
 /** MySQL ignores this comment. */
 const MARIADB_SETTINGS = `/*M! SET optimizer_switch = '${DISABLED_IN_MARIADB.join()}' */`;

@@ -18,9 +18,10 @@ const OBSERVED_IN = '10.11.19';
 
 const TABLES = [
   'CREATE TABLE t (id INT PRIMARY KEY, a INT, small TINYINT, d DECIMAL(6,2), u BIGINT UNSIGNED, ' +
-    's VARCHAR(6), KEY (a), KEY (small)) COLLATE utf8mb4_general_ci',
+    's VARCHAR(6), KEY (a), KEY (small), KEY (u)) COLLATE utf8mb4_general_ci',
   "INSERT INTO t VALUES (1, NULL, NULL, -2.00, 7, 'a'), " +
     "(501, 1, 1, 0.50, 18446744073709551612, 'a ')",
+  'CREATE TABLE many (id INT PRIMARY KEY, a INT) SELECT seq AS id, seq AS a FROM seq_1_to_100',
 ];
 
 function expression(sql: string): Expression {
@@ -54,6 +55,11 @@ const WRONG_RESULTS: [title: string, query: (scope: Scope) => string, rows: unkn
     [],
   ],
   [
+    'NOT IN with a value out of the range of a materialized subquery',
+    () => 'SELECT id FROM t WHERE id * 1000000.00 NOT IN (SELECT NULLIF(y.d, 0.50) FROM t y)',
+    [],
+  ],
+  [
     'a JSON path with last',
     (scope) => withSafeLiterals(scope, "SELECT HEX(JSON_EXTRACT('[1, 2]', '$[last]')) FROM t"),
     ['32', '32'],
@@ -75,6 +81,13 @@ const WRONG_RESULTS: [title: string, query: (scope: Scope) => string, rows: unkn
       'ON x.id = 3 WHERE y.r NOT IN (SELECT id FROM t z WHERE z.id = x.id)',
     [],
   ],
+  [
+    'IN on a grouped derived table',
+    () =>
+      'SELECT x.n FROM (SELECT id, COUNT(*) AS n FROM many GROUP BY id, a) x ' +
+      'WHERE x.id IN (SELECT id % 499 FROM t)',
+    ['1', '1'],
+  ],
 ];
 
 describe('MariaDB returns the right rows only with the workaround', () => {
@@ -92,16 +105,25 @@ describe('MariaDB returns the right rows only with the workaround', () => {
     return (rows as unknown[][]).flat();
   }
 
+  async function writtenFor(dialect: Dialect, query: (scope: Scope) => string): Promise<unknown[]> {
+    const settings = ['SET optimizer_switch = DEFAULT', ...sessionSettings(dialect)];
+    for (const sql of settings) await server.connection.query(sql);
+    const statement = new Statement(new Choices(new Rng('1', 'unused')), [], NARROW, dialect);
+    return columnOf(query(statement.scope([])));
+  }
+
   test.each(WRONG_RESULTS)('%s', async (_, query, rows) => {
-    const writtenFor = async (dialect: Dialect): Promise<unknown[]> => {
-      const settings = ['SET optimizer_switch = DEFAULT', ...sessionSettings(dialect)];
-      for (const sql of settings) await server.connection.query(sql);
-      const statement = new Statement(new Choices(new Rng('1', 'unused')), [], NARROW, dialect);
-      return columnOf(query(statement.scope([])));
-    };
-    expect(await writtenFor('mysql')).toEqual(rows);
+    expect(await writtenFor('mysql', query)).toEqual(rows);
     const [version] = await columnOf('SELECT VERSION()');
-    if (String(version).startsWith(OBSERVED_IN)) expect(await writtenFor('tidb')).not.toEqual(rows);
+    if (!String(version).startsWith(OBSERVED_IN)) return;
+    expect(await writtenFor('tidb', query)).not.toEqual(rows);
+  });
+
+  test('a widened integer above the signed range is still found in an index', async () => {
+    const query = (scope: Scope): string =>
+      `SELECT id FROM t WHERE u IN (SELECT ${widened(scope, expression('y.u')).sql} ` +
+      'FROM t y WHERE y.u = 18446744073709551612)';
+    expect(await writtenFor('mysql', query)).toEqual([501]);
   });
 });
 
@@ -121,7 +143,7 @@ describe('only TiDB is sent', () => {
   test.each([
     ['<=> between columns', /(?<!IF\(TRUE, )\(x\d+\.\w+ <=> x/],
     ['ANY or ALL', /(?<!IF\(TRUE, )\(x\d+\.\w+ \S+ (ANY|ALL) /],
-    ['a DECIMAL remainder', /% -?\d+\.\d\d\)(?! \+ 0\))/],
+    ['a DECIMAL remainder', /% -?\d+\.\d\d\)(?! \+ 0\.0\))/],
     ['IN with a subquery on an integer column', / IN \(SELECT x\d+\.id /],
     ['a JSON path with last', /\[last\]/],
     ['a hexadecimal literal', /x'61'/],

@@ -13,10 +13,13 @@ export function opaque({ statement }: Scope, expression: Expression): Expression
   return { ...expression, sql: `IF(TRUE, ${expression.sql}, NULL)` };
 }
 
-/** Gives a number the widest type of its kind, and removes the sign of a zero. */
+/**
+ * Makes an integer a DECIMAL, and removes the sign of a zero. With `+ 0`, MariaDB would miss index
+ * entries above the signed range once it has replaced the column with a constant.
+ */
 export function widened({ statement }: Scope, expression: Expression): Expression {
   if (statement.dialect === 'tidb' || !NUMERIC.includes(expression.kind)) return expression;
-  return { ...expression, sql: `(${expression.sql} + 0)` };
+  return { ...expression, sql: `(${expression.sql} + 0.0)` };
 }
 
 /** MariaDB modifies these literals as it evaluates them, so only the first row is right. */
