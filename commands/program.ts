@@ -4,7 +4,7 @@ import { UsageError } from '../runner/settings/usage-error.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
-import { withOut, withOutput, withSettings } from './flags/setting-options.ts';
+import { withOut, withOutput, withSettings, withVerbose } from './flags/setting-options.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
 import { withQuotaOptions } from './quota/quota-options.ts';
 import { withReportOptions } from './report/report-options.ts';
@@ -57,7 +57,7 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   const add = (heading: string, usage: string) => program.command(usage).helpGroup(heading);
   // For the workers of a soak, which must not outlive it.
   const tied = new Option('--tied', 'stop when standard input closes').hideHelp();
-  withOutput(withSettings(add(TEST, 'run [case]')))
+  withVerbose(withOutput(withSettings(add(TEST, 'run [case]'))))
     .description('run a case under faults and check its history')
     .option('--plan <file>', 'inject the faults of this plan file')
     .addOption(tied)

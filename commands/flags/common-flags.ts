@@ -5,6 +5,8 @@ export const DEFAULT_CASE = 'ledger';
 export interface OutputFlags {
   readonly json?: true;
   readonly quiet?: true;
+  /** Print all statistics, not only the verdict and its cause. */
+  readonly verbose?: true;
   /** Treat the end of standard input as an interrupt, so that a child stops with its parent. */
   readonly tied?: true;
 }

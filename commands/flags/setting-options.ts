@@ -58,6 +58,11 @@ export function withOutput(command: Command): Command {
     .option('--quiet', 'print no progress');
 }
 
+/** For a command whose default output is only the verdict, its cause and the next command. */
+export function withVerbose(command: Command): Command {
+  return command.option('--verbose', 'also print the statistics and the evidence');
+}
+
 export function jobsOption(usual: number | string = 'one per core'): Option {
   return new Option('--jobs <n>', `number of worker processes (default: ${usual})`);
 }

@@ -12,6 +12,7 @@ import {
   timeoutOption,
   withOut,
   withOutput,
+  withVerbose,
 } from '../flags/setting-options.ts';
 import { ISSUE_RUN, QUICK } from './issue-32624.ts';
 
@@ -41,5 +42,5 @@ export function withReproduceOptions(command: Command): Command {
     .addOption(timeoutOption('run', REPRODUCE_DEFAULTS.timeoutMs))
     .addOption(settingOption(SETTINGS.target))
     .addOption(settingOption(SETTINGS.passwordFile));
-  return withOutput(command);
+  return withVerbose(withOutput(command));
 }

@@ -8,11 +8,12 @@ export function sayFor({ quiet }: OutputFlags): (text: string) => void {
 
 /** Prints a result as JSON, or as text whose commands can be pasted into this shell. */
 export function printResult(
-  { json }: OutputFlags,
+  { json, verbose }: OutputFlags,
   result: unknown,
-  render: (options: { readonly colour: boolean }) => string,
+  render: (options: { readonly colour: boolean; readonly verbose: boolean }) => string,
 ): void {
-  const text = json ? `${JSON.stringify(result)}\n` : pasteable(render({ colour: hasColour() }));
+  const look = { colour: hasColour(), verbose: verbose === true };
+  const text = json ? `${JSON.stringify(result)}\n` : pasteable(render(look));
   process.stdout.write(text);
 }
 

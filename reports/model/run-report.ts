@@ -17,6 +17,8 @@ import type { Sequence } from './sequence.ts';
  */
 export interface RunReport {
   readonly summary: RunSummary;
+  /** Present while the run is in progress: its verdict and checks are then only those so far. */
+  readonly running?: Running;
   /** Every resolved option, in the order of the help text, as name and printed value. */
   readonly configuration: readonly Setting[];
   readonly versions: Versions;
@@ -55,6 +57,12 @@ export interface RunReport {
   readonly options?: object;
   /** Shell commands for further investigation, the most useful first. */
   readonly commands: readonly NextCommand[];
+}
+
+/** Marks the data of a run or a soak that has not ended. */
+export interface Running {
+  /** When the data was written, in ISO 8601. */
+  readonly updatedAt: string;
 }
 
 /** The result of a check. Reports of release 0.2.0 and earlier do not count the cases. */

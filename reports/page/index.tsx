@@ -11,6 +11,7 @@ import { Finding } from './evidence/finding.tsx';
 import { Pictures } from './evidence/pictures.tsx';
 import { hasMemorySection, Memory } from './memory/memory.tsx';
 import { mount } from './parts/mount.tsx';
+import { RunningNote } from './parts/running-note.tsx';
 import type { SectionLink } from './parts/sections.ts';
 import { TopBar } from './parts/top-bar.tsx';
 import { AtCursor } from './run/at-cursor.tsx';
@@ -45,6 +46,7 @@ function Page(data: PageData): JSX.Element {
         </TimeBar>
       </TopBar>
       <main>
+        {report.running !== undefined && <RunningNote what="run" {...report.running} />}
         <Verdict {...run} />
         {ledger !== undefined && <LedgerResults {...run} ledger={ledger} />}
         <div class="workspace">

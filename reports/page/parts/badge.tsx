@@ -4,7 +4,8 @@ import { signed } from '../../wording.ts';
 
 interface BadgeProps {
   readonly id?: string;
-  readonly verdict: VerdictKind;
+  /** `running`: there is no verdict yet. */
+  readonly verdict: VerdictKind | 'running';
   /** Replaces the name of the verdict. */
   readonly label?: string | undefined;
 }
@@ -13,7 +14,7 @@ interface BadgeProps {
 export function Badge({ verdict, label, ...rest }: BadgeProps): JSX.Element {
   return (
     <span {...rest} class={`badge ${verdict}`}>
-      {signed(verdict, label)}
+      {verdict === 'running' ? `… ${label ?? verdict}` : signed(verdict, label)}
     </span>
   );
 }

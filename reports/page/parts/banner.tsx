@@ -4,7 +4,7 @@ import { asSentence, short } from '../../wording.ts';
 import { Badge } from './badge.tsx';
 
 interface BannerProps {
-  readonly verdict: VerdictKind;
+  readonly verdict: VerdictKind | 'running';
   /** Replaces the name of the verdict. */
   readonly label?: string;
   /** The subject of the verdict, beside it. */

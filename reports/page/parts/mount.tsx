@@ -1,4 +1,5 @@
 import { type JSX, render } from 'preact';
+import { restorePosition } from './reload.ts';
 
 /**
  * Renders a page from its embedded data. `name` appears in the error message if the data cannot be
@@ -9,6 +10,7 @@ export async function mount<Data>(name: string, draw: (data: Data) => JSX.Elemen
   if (place === null) return;
   try {
     render(draw((await unpack('data')) as Data), place);
+    restorePosition();
   } catch (error) {
     render(<main>{`This ${name} cannot be read: ${error}`}</main>, place);
     throw error;

@@ -27,7 +27,7 @@ export function followAddress(view: View): void {
   let timer: number | undefined;
   const write = (): void => {
     clearTimeout(timer);
-    timer = setTimeout(() => history.replaceState(null, '', linkTo(view)), WRITE_DELAY_MS);
+    timer = setTimeout(() => history.replaceState(history.state, '', linkTo(view)), WRITE_DELAY_MS);
   };
   read();
   addEventListener('hashchange', () => {
