@@ -41,6 +41,9 @@ test('a different result is invalid, and the cause shows the first differing val
   expect(resultOf([query(hashes)]).cause).toContain('60 rows that differ from those without it');
   const fewer = { answer: '60 rows, ab12', unlimited: '90 rows, ab13' };
   expect(resultOf([query(fewer)]).cause).toContain('returned 60 rows instead of 90 ');
+  const none = resultOf([query({ ...fewer, answer: '', unlimited: '(3235, 7)' })]);
+  expect(none.cause).toContain('returned no row instead of (3235, 7) ');
+  expect(none.evidence?.observed).toBe('no row');
 });
 
 test('the check is unknown if no query succeeded', () => {

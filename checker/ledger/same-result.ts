@@ -52,11 +52,14 @@ function isComparable({ outcome, value }: OpWith<ReaderQueryValue>): boolean {
 
 /** The digest of a long result is its row count followed by a hash. */
 export function withoutHash(digest: string): string {
-  return digest.replace(/^(\d+ rows), .*/, '$1');
+  return digest === '' ? 'no row' : digest.replace(/^(\d+ rows), .*/, '$1');
 }
 
 /** The first value that differs. Of a long result only the row count and a hash are known. */
 function difference(actual: string, expected: string): string {
+  if (actual.startsWith('(') !== expected.startsWith('(') || actual === '' || expected === '') {
+    return `${withoutHash(actual)} instead of ${withoutHash(expected)}`;
+  }
   const [rows = actual] = actual.split(',');
   const [expectedRows = expected] = expected.split(',');
   if (!actual.startsWith('(')) {

@@ -137,7 +137,7 @@ describe('no panic', () => {
     expect(first?.atUs).toBe(5_000_000);
     expect(first?.cause).toBe(
       'tidb-0, connection 103: exceeding the memory quota caused a panic: ' +
-        '"copIteratorWork meet panic"',
+        '"Out Of Memory Quota!"',
     );
   });
 

@@ -230,16 +230,16 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const expected = 'error 8175 or 8176, and the session stays usable';
   for (const panic of panics.filter(isSessionPanic)) {
-    const { atUs, message, errorCode } = panic;
+    const { atUs, message, errorCode, errorText } = panic;
     const statement = ended.get(nameOf(panic));
     if (expectsKnownPanic && isKnownPanic(panic, statement, version)) {
       known.add(nameOf(panic));
       continue;
     }
     blame(findings, statement ?? panic, atUs, {
-      text: `exceeding the memory quota caused a panic: "${message}"`,
+      text: `exceeding the memory quota caused a panic: "${withoutAdvice(errorText)}"`,
       expected: 'its workers stop with the typed error 8175 or 8176',
-      observed: `a worker panicked with the generic error ${errorCode}`,
+      observed: `a worker panicked with the generic error ${errorCode}, and logged "${message}"`,
     });
   }
   for (const statement of statements) {
@@ -252,6 +252,11 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
     findings.note = `${counted(known.size, 'statement')} ended in the known panic of ${version}`;
   }
   return statements.filter(isBreach).length;
+}
+
+/** A quota error without the advice and the connection id that follow its first sentence. */
+function withoutAdvice(errorText: string): string {
+  return errorText.replace(/ Please try .*|\[conn(?:_id)?=\d+\]$/, '');
 }
 
 /**
