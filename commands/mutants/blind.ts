@@ -23,6 +23,8 @@ const GROUP_SIZE = 12;
 /** A run that exceeds this wall time (ms) does not count as a detection. */
 const TIMEOUT_MS = 900_000;
 const GRACE_MS = 1000;
+/** The search gives up after this many seeds in a row whose worker failed without any defect. */
+const UNANSWERED_MAX = 3;
 
 /** The plan of an ordinary soak. */
 const PLAN: SoakPlan = {
@@ -87,6 +89,7 @@ class BlindSearch {
   private readonly falseAlarms: string[] = [];
   private hidden: readonly string[];
   private spent = 0;
+  private lastFailure = '';
 
   constructor(
     private readonly request: BlindRequest,
@@ -99,11 +102,16 @@ class BlindSearch {
     const { cpuSeconds, jobs, stop, say } = this.request;
     const limit = pLimit(jobs);
     let seeds = 0;
+    let unanswered = 0;
     // Warm-up: a fresh process is several times slower.
     await this.runTrial('0', []);
     while (this.spent < cpuSeconds && this.hidden.length > 0 && !stop.aborted) {
       const seed = String(++seeds);
       const clean = await this.runTrial(seed, []);
+      // Such seeds use none of the budget, so the search would never end.
+      unanswered = clean === undefined && !stop.aborted ? unanswered + 1 : 0;
+      if (unanswered === UNANSWERED_MAX)
+        throw new Error(`the workers of ${unanswered} seeds in a row failed: ${this.lastFailure}`);
       this.spent += clean?.cpuSeconds ?? 0;
       if (clean?.verdict === 'invalid') this.falseAlarms.push(seed);
       if (clean?.verdict !== 'valid') continue;
@@ -164,6 +172,7 @@ class BlindSearch {
     const { stop } = this.request;
     const limits = { timeoutMs: TIMEOUT_MS, graceMs: GRACE_MS, stop };
     const end = await this.pool.perform({ trial: { ...optionsOfSeed(seed, PLAN), bugs } }, limits);
+    if ('cause' in end) this.lastFailure = end.cause;
     return end.kind === 'answered' && end.answer.schema === 'wavetank.trial/1'
       ? end.answer
       : undefined;

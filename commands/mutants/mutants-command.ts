@@ -6,7 +6,7 @@ import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { makeFolder } from '../../runner/store/make-folder.ts';
+import { newFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
@@ -37,7 +37,7 @@ export async function mutantsCommand(
   const keep = names.length > 0;
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? MUTANTS_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? MUTANTS_DEFAULTS.timeoutMs;
-  const folder = newFolder(await outOf(flags));
+  const folder = newFolder(join(await outOf(flags), 'mutants'), '', new Date().toISOString());
   const startedMs = performance.now();
   let ended = 0;
   const work = new LongWork(flags, () => ({
@@ -80,13 +80,6 @@ function chosen(names: readonly string[]): readonly MutantRecipe[] {
   }
   if (names.length === 0) return MUTANT_RECIPES;
   return MUTANT_RECIPES.filter(({ bugs }) => bugs.some((bug) => names.includes(bug)));
-}
-
-function newFolder(out: string): string {
-  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
-  const folder = join(out, 'mutants', time);
-  StoreError.guard(folder, () => makeFolder(folder));
-  return folder;
 }
 
 function oneLineOf(result: MutantResult): string {

@@ -7,7 +7,8 @@ import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { counted } from '../../reports/wording.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { FILES, newFolder } from '../../runner/store/run-folder.ts';
+import { newFolder } from '../../runner/store/make-folder.ts';
+import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { warn } from '../shared/output.ts';
 

@@ -98,7 +98,10 @@ async function fill({ source }: RealWorld, stop: AbortSignal): Promise<void> {
     }
   };
   const others = await Promise.all(Array.from({ length: LOADERS - 1 }, () => source.connect()));
-  await Promise.all([first, ...others].map(load));
+  // When one loader fails, the others find no batch left.
+  await Promise.all([first, ...others].map(load)).finally(() => {
+    at = rows;
+  });
   if (!stop.aborted) await first.execute('ANALYZE TABLE ledger_accounts');
   for (const session of [first, ...others]) session.close();
 }

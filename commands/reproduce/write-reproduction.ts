@@ -1,12 +1,13 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import type { ReproductionPicture } from '../../reports/page-data.ts';
 import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
+import { newFolder } from '../../runner/store/make-folder.ts';
+import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
-import { StoreError } from '../../runner/store/store-error.ts';
 
 /** Folder of all reproductions inside the store. */
 export const REPRODUCTIONS = 'reproduce';
@@ -17,14 +18,10 @@ export const REPRODUCTIONS = 'reproduce';
  * ISO 8601. Throws a `StoreError` if it cannot write.
  */
 export function writeReproduction(out: string, startedAt: string, report: Reproduction): string {
-  const time = startedAt.replace(/[-:]|\.\d+/g, '');
-  const folder = join(out, REPRODUCTIONS, `${time}-${report.issue}-${report.seed}`);
+  const folder = newFolder(join(out, REPRODUCTIONS), `${report.issue}-${report.seed}`, startedAt);
   const page = join(folder, FILES.html);
-  StoreError.guard(folder, () => {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, FILES.report), `${JSON.stringify(report, null, 2)}\n`);
-    writeFileSync(page, reproductionPage(folder, report));
-  });
+  replaceFile(join(folder, FILES.report), `${JSON.stringify(report, null, 2)}\n`);
+  replaceFile(page, reproductionPage(folder, report));
   return page;
 }
 

@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { newFolder } from '../../runner/store/run-folder.ts';
+import { newFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 
 /**

@@ -41,7 +41,7 @@ export async function contributionsTo(
     const others = plan.faults.filter((fault) => fault !== part);
     return { part, without: await result({ ...options, plan: { faults: others } }) };
   });
-  const known = await Promise.all(faults);
+  const [known, ofDefects] = await Promise.all([Promise.all(faults), Promise.all(defects)]);
   const limited = known.map(async ({ part, without }): Promise<Contribution> => {
     const failsWith = async (changed: PlannedFault): Promise<boolean | undefined> => {
       const changedPlan = plan.faults.map((fault) => (fault === part ? changed : fault));
@@ -50,7 +50,7 @@ export async function contributionsTo(
     };
     return { part, without, limits: await limitsOf(part, failsWith) };
   });
-  return [...(await Promise.all(limited)), ...(await Promise.all(defects))];
+  return [...(await Promise.all(limited)), ...ofDefects];
 }
 
 function describeResult(answer: TrialAnswer, anomaly: Anomaly): string {

@@ -85,7 +85,7 @@ export class Trials {
     return first?.run;
   }
 
-  /** Stops the workers. Call when no trial is running. */
+  /** Stops the workers, and with them any trial that is still running. */
   close(): Promise<void> {
     return this.pool.close();
   }

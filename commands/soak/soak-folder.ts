@@ -1,7 +1,7 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import { makeFolder } from '../../runner/store/make-folder.ts';
+import { makeFolder, newFolder } from '../../runner/store/make-folder.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
@@ -80,10 +80,9 @@ export class SoakFolder {
       project: process.cwd(),
       ...(shard === undefined ? {} : { shard }),
     };
-    const folder = new SoakFolder(path ?? unusedPath(out, startedAt), record);
-    StoreError.guard(folder.path, () => makeFolder(folder.path));
-    folder.write(SOAK_FILES.record, `${JSON.stringify(record, null, 2)}\n`);
-    return folder;
+    const place = path ?? newFolder(join(out, SOAKS), '', startedAt);
+    claimFolder(place, `${JSON.stringify(record, null, 2)}\n`);
+    return new SoakFolder(place, record);
   }
 
   /** Opens a folder that holds a soak. Throws a `UsageError` if it does not. */
@@ -166,11 +165,18 @@ export class SoakFolder {
   }
 }
 
-function unusedPath(out: string, startedAt: string): string {
-  const wanted = join(out, SOAKS, startedAt.replace(/[-:]|\.\d+/g, ''));
-  let path = wanted;
-  for (let n = 2; existsSync(path); n++) path = `${wanted}-${n}`;
-  return path;
+/** Fails if another soak has begun in the folder since it was found empty. */
+function claimFolder(path: string, record: string): void {
+  const file = join(path, SOAK_FILES.record);
+  StoreError.guard(path, () => makeFolder(path));
+  try {
+    writeFileSync(file, record, { flag: 'wx' });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST')
+      throw new UsageError(`another soak has just begun in ${path}: name a new folder`);
+    rmSync(file, { force: true });
+    throw new StoreError(file, error);
+  }
 }
 
 function parseRecord(file: string, text: string): SoakRecord {

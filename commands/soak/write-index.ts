@@ -1,11 +1,13 @@
-import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderAddedRun, renderStoreHtml } from '../../reports/html.ts';
 import { AppendFile } from '../../runner/store/append-file.ts';
 import { makeFolder } from '../../runner/store/make-folder.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
+import { FILES, runsIn } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { indexRun, readStore } from './read-store.ts';
+import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 
 /** The page that lists all runs and soaks of a store. */
 export const INDEX = 'index.html';
@@ -20,6 +22,7 @@ export function writeIndex(
   notify: (text: string) => void,
 ): void {
   const path = join(out, INDEX);
+  const [runsBefore, soaksBefore] = [runStates(out), soakStates(out)];
   let text: string;
   try {
     text = renderStoreHtml(readStore(out, soaks));
@@ -31,6 +34,37 @@ export function writeIndex(
   }
   StoreError.guard(out, () => makeFolder(out));
   replaceFile(path, text);
+  // What other processes added to the old page while this one was rendered has just been replaced.
+  if (soakStates(out) !== soaksBefore) writeIndex(out, soaks, notify);
+  else {
+    const changed = [...runStates(out)].filter(([run, state]) => runsBefore.get(run) !== state);
+    for (const [run] of changed) append(out, run);
+  }
+}
+
+/** For each run, a value that changes when it finishes and when it gets its page. */
+function runStates(out: string): Map<string, string> {
+  const stateOf = (run: string): string =>
+    `${sizeOf(join(run, FILES.run))} ${existsSync(join(run, FILES.html))}`;
+  return new Map(runsIn(out).map((run) => [run, stateOf(run)]));
+}
+
+/** A value that changes when a soak begins or ends. */
+function soakStates(out: string): string {
+  return SoakFolder.all(out)
+    .map((soak) => sizeOf(join(soak, SOAK_FILES.summary)))
+    .join();
+}
+
+function sizeOf(file: string): number {
+  return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+}
+
+/** The page shows the last row of a run. */
+function append(out: string, run: string): void {
+  const page = new AppendFile(join(out, INDEX));
+  page.append(indexRun(out, run, '').map(renderAddedRun).join(''));
+  page.close();
 }
 
 /**
@@ -40,11 +74,8 @@ export function writeIndex(
 export function addToIndex(out: string, run: string, notify: (text: string) => void): void {
   const path = join(out, INDEX);
   try {
-    if (existsSync(path) && !isClosed(path)) {
-      const page = new AppendFile(path);
-      page.append(indexRun(out, run, '').map(renderAddedRun).join(''));
-      page.close();
-    } else writeIndex(out, [], notify);
+    if (existsSync(path) && !isClosed(path)) append(out, run);
+    else writeIndex(out, [], notify);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     notify(error.message);

@@ -171,7 +171,7 @@ mount<StorePageData>('index', (data) => {
   // Runs that finished after the page was written are appended to it as script elements.
   const scripts = [...document.querySelectorAll('script.run')];
   const added = scripts.map(({ textContent }) => JSON.parse(textContent ?? '') as IndexedRun);
-  const runs = [...added, ...data.runs];
+  const runs = [...new Map([...data.runs, ...added].map((run) => [run.folder, run])).values()];
   runs.sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
   return <Page {...data} runs={runs} />;
 });

@@ -60,6 +60,7 @@ export class WorkerProcess {
   private readonly gone: Promise<TaskEnd>;
   private stderr = '';
   private answered: (message: FromWorker) => void = () => {};
+  private stopTask: () => void = () => {};
 
   constructor(program: WorkerProgram) {
     const stdio = ['ignore', 'ignore', 'pipe', 'ipc'] as const;
@@ -85,6 +86,7 @@ export class WorkerProcess {
       this.send('stop');
       killer ??= setTimeout(this.kill, graceMs);
     };
+    this.stopTask = end;
     const cancelTimeout = setLongTimeout(() => {
       late = true;
       end();
@@ -110,6 +112,12 @@ export class WorkerProcess {
     if (result.kind === 'answered' || result.kind === 'unwritable') return result;
     if (late) return { kind: 'hung', cause: timeoutCause(timeoutMs), stderr: this.stderr };
     return stop.aborted ? { kind: 'stopped' } : result;
+  }
+
+  /** Stops the running task as its `stop` signal would; resolves when the process has exited. */
+  async interrupt(): Promise<void> {
+    this.stopTask();
+    await this.gone;
   }
 
   /** Asks an idle worker to disconnect; if the parent did, Node would not emit `close`. */
