@@ -41,7 +41,7 @@ interface Assertions {
   readonly events: number;
 }
 
-/** Reports the assertions of `cluster/invariants/`. Its cause begins with the invariant's name. */
+/** Reports the assertions of `cluster/checks/events/`. Its cause begins with the invariant's name. */
 export const INVARIANT_CHECK: Check<Assertions> = {
   name: 'cluster.invariants',
   rule: 'no invariant of the cluster was violated',

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
-import { AuditLog } from '../cluster/audit/audit-log.ts';
+import { AuditLog } from '../cluster/checks/state/audit-log.ts';
 import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';

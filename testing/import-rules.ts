@@ -14,7 +14,7 @@ interface Direction {
 }
 
 /** Files that assemble the cluster or expose it; none of its modules may import them. */
-const ASSEMBLY = '^cluster/(?:(?:admin|audit|inspect|invariants)/)?[\\w-]+\\.ts$';
+const ASSEMBLY = '^cluster/(?:(?:admin|inspect|checks(?:/\\w+)?)/)?[\\w-]+\\.ts$';
 /** Definitions that all modules share: keys, columns, datums, errors, seeded defects, costs, … */
 const SHARED = '^cluster/shared/';
 const SIM = '^cluster/sim/';

@@ -4,7 +4,7 @@
  */
 
 import { bootstrapCluster } from '../cluster/bootstrap.ts';
-import { Invariants } from '../cluster/invariants/invariants.ts';
+import { Invariants } from '../cluster/checks/events/invariants.ts';
 import type { Lock } from '../cluster/mvcc/index.ts';
 import { EtcdStorage, PdMember, RegionStorage, scheduleConfig } from '../cluster/pd/index.ts';
 import { type Bugs, NO_BUGS } from '../cluster/shared/bugs.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Fate } from '../../cluster/invariants/transaction-rules.ts';
+import type { Fate } from '../../cluster/checks/events/transaction-rules.ts';
 import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
 import { runCheck } from '../check.ts';
 import type { Op } from '../history.ts';

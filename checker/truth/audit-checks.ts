@@ -1,4 +1,4 @@
-/** Reports the audits of the simulated cluster's own state (`cluster/audit/`). */
+/** Reports the audits of the simulated cluster's own state (`cluster/checks/state/`). */
 import type { AuditCheck, AuditRecord, AuditRule } from '../../cluster/inspect/audit-record.ts';
 import type { Check } from '../check.ts';
 

@@ -1,6 +1,6 @@
 import type { Evidence } from '../shared/evidence.ts';
 
-/** The checks that report the audits of `cluster/audit/`, each with its sub-rules. */
+/** The checks that report the audits of `cluster/checks/state/`, each with its sub-rules. */
 interface SubRules {
   'state.raft': 'disk' | 'monotonic' | 'membership' | 'progress';
   'state.regions': 'ranges' | 'metadata' | 'data' | 'in-memory-locks';

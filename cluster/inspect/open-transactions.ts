@@ -1,4 +1,4 @@
-import type { OpenTransaction } from '../invariants/safe-point-rules.ts';
+import type { OpenTransaction } from '../checks/events/safe-point-rules.ts';
 import type { TidbShared } from '../tidb/index.ts';
 
 /** The transactions of the live sessions, except stale reads, which GC does not wait for. */

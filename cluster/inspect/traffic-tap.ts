@@ -1,4 +1,4 @@
-import type { Invariants } from '../invariants/invariants.ts';
+import type { Invariants } from '../checks/events/invariants.ts';
 import type { PdRequest } from '../pd/request.ts';
 import type { RaftMessage } from '../raft/index.ts';
 import type { NodeKind } from '../shared/node-kind.ts';

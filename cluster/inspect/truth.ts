@@ -1,6 +1,6 @@
-import { CommitOrder, type Misorder } from '../invariants/commit-order.ts';
-import type { Invariants } from '../invariants/invariants.ts';
-import type { Fate } from '../invariants/transaction-rules.ts';
+import { CommitOrder, type Misorder } from '../checks/events/commit-order.ts';
+import type { Invariants } from '../checks/events/invariants.ts';
+import type { Fate } from '../checks/events/transaction-rules.ts';
 import type { Key } from '../shared/key.ts';
 import { virtualUs } from '../shared/timestamp.ts';
 import type { TidbShared } from '../tidb/index.ts';

@@ -1,6 +1,6 @@
 import { CHECK_RULES, SHARED_RULES } from '../../checker/check-rules.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
-import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
+import { INVARIANTS } from '../../cluster/checks/events/invariant-names.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { MUTANT_RECIPES } from './mutant-recipes.ts';
 import { isProved, type MutantResult } from './mutants.ts';

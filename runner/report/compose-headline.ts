@@ -2,7 +2,7 @@ import { CHECK_SUB_RULES, ruleOfCheck } from '../../checker/check-rules.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import { INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
-import { INVARIANTS, SUB_RULES } from '../../cluster/invariants/invariant-names.ts';
+import { INVARIANTS, SUB_RULES } from '../../cluster/checks/events/invariant-names.ts';
 import type { Evidence } from '../../cluster/shared/evidence.ts';
 import { virtualUs } from '../../cluster/shared/timestamp.ts';
 import type { Headline } from '../../reports/model/run-report.ts';

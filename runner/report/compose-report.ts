@@ -2,7 +2,7 @@ import { type Case, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
-import { SPECIFIED_DECISIONS } from '../../cluster/invariants/invariants.ts';
+import { SPECIFIED_DECISIONS } from '../../cluster/checks/events/invariants.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Case } from '../../cases/case.ts';
 import type { Op } from '../../checker/history.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
-import { InvariantViolation } from '../../cluster/invariants/violation.ts';
+import { InvariantViolation } from '../../cluster/checks/events/violation.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';

@@ -1,6 +1,6 @@
 import { INVARIANT_CHECK, type Violation } from '../../checker/run-checks.ts';
-import { INVARIANTS } from '../../cluster/invariants/invariant-names.ts';
-import { InvariantViolation } from '../../cluster/invariants/violation.ts';
+import { INVARIANTS } from '../../cluster/checks/events/invariant-names.ts';
+import { InvariantViolation } from '../../cluster/checks/events/violation.ts';
 import { RaftInvariantError } from '../../cluster/raft/index.ts';
 
 export type { Violation };

@@ -3,8 +3,8 @@
  * `cluster/tikv/testdata` run on them.
  */
 import { bootstrapCluster } from '../../cluster/bootstrap.ts';
-import { Invariants } from '../../cluster/invariants/invariants.ts';
-import { InvariantViolation } from '../../cluster/invariants/violation.ts';
+import { Invariants } from '../../cluster/checks/events/invariants.ts';
+import { InvariantViolation } from '../../cluster/checks/events/violation.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import { Dictionary } from '../../cluster/shared/columns/dictionary.ts';
 import { costsAtScale } from '../../cluster/shared/costs.ts';

@@ -8,7 +8,7 @@ import {
   SHARED_RULES,
 } from '../../checker/check-rules.ts';
 import { SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
-import { INVARIANTS, SUB_RULES } from '../../cluster/invariants/invariant-names.ts';
+import { INVARIANTS, SUB_RULES } from '../../cluster/checks/events/invariant-names.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { FAULT_POINTS } from '../../cluster/shared/fault-points.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';

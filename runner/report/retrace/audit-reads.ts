@@ -1,6 +1,7 @@
 /** The rules of `audit.ts` on timestamps and locks of reads. */
+
+import { nameOfKey, older } from '../../../cluster/checks/message-parts.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import { nameOfKey, older } from '../../../cluster/invariants/message-parts.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { Key } from '../../../cluster/shared/key.ts';
 import { MAX_TS } from '../../../cluster/shared/timestamp.ts';

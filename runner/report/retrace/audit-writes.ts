@@ -1,7 +1,8 @@
 /** The rules of `audit.ts` that compare the statements of a transaction with its mutations. */
+
+import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
 import type { TableShape, Truth } from '../../../cluster/inspect/truth.ts';
-import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
 import type { Mutation } from '../../../cluster/mvcc/request.ts';
 import { counted } from '../../../reports/wording.ts';
 import type { Flaw, Setting } from './audit-reads.ts';

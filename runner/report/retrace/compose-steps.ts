@@ -1,6 +1,6 @@
+import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import type { StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
-import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
 import type { Key } from '../../../cluster/shared/key.ts';
 import { MAX_TS, virtualUs } from '../../../cluster/shared/timestamp.ts';
 import type { Retraced, RetracedRequest, RetracedRow } from '../../../reports/model/run-report.ts';

@@ -1,6 +1,6 @@
 import { involved } from '../../../checker/evidence-parts.ts';
 import type { Op } from '../../../checker/history.ts';
-import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
+import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { Audit } from './audit.ts';
 import type { Flaw } from './audit-reads.ts';

@@ -1,6 +1,7 @@
 /** Follows the wait of a client that made no progress: to its statement, its request and beyond. */
+
+import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
 import type { Lock } from '../../../cluster/mvcc/records.ts';
 import type { WaitLink } from '../../../cluster/shared/evidence.ts';
 import { virtualUs } from '../../../cluster/shared/timestamp.ts';

@@ -1,7 +1,8 @@
 /** The keys and the outcome of a recorded store request, in facts and in words. */
+
+import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import type { StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
-import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
 import type { Lock } from '../../../cluster/mvcc/records.ts';
 import type { Key } from '../../../cluster/shared/key.ts';
 import { clockMs } from '../../../reports/virtual-time.ts';

@@ -1,7 +1,8 @@
 /** The statements and store requests of transactions, as events of a sequence diagram. */
+
+import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
-import { nameOfKey } from '../../../cluster/invariants/message-parts.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type {
   SequenceArrow,

@@ -1,0 +1,181 @@
+import { describe, expect, test } from 'vitest';
+import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
+import { drain } from '../../runner/run/run.ts';
+import { runInMemory } from '../../testing/run-in-memory.ts';
+import { createCluster } from '../cluster.ts';
+import type { AuditRule } from '../inspect/audit-record.ts';
+import { PutWrite } from '../mvcc/engine.ts';
+import { type Lock, WRITE_PUT } from '../mvcc/records.ts';
+import { makeKey } from '../shared/key.ts';
+import { SECOND_US } from '../shared/time-units.ts';
+import type { Peer } from '../tikv/peer.ts';
+import type { Auditor } from './auditor.ts';
+import { AUDIT_SPACE } from './final/audit-keys.ts';
+import { AuditLog } from './state/audit-log.ts';
+import { type PdLeader, pdLeaderOf, regionsOf } from './state/audited-cluster.ts';
+
+const KEY = makeKey(AUDIT_SPACE, [0, 0]);
+const LOCK: Lock = {
+  key: KEY,
+  type: 'pessimistic',
+  primary: KEY,
+  startTs: 1,
+  ttlMs: 3000,
+  forUpdateTs: 1,
+  minCommitTs: 2,
+  txnSize: 1,
+  value: null,
+};
+const RECORD = {
+  type: WRITE_PUT,
+  startTs: 1,
+  commitTs: 2,
+  overlappedRollback: false,
+  protectedRollback: false,
+} as const;
+
+/** An idle cluster with one region, which has been audited once without a finding. */
+function idleCluster() {
+  const shape = { tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 } as const;
+  const cluster = createCluster({ ...shape, seed: '1', bugs: [], drain });
+  const { auditor } = cluster as unknown as { auditor: Auditor };
+  cluster.world.scheduler.runUntil(30 * SECOND_US);
+  auditor.audit();
+  expect(auditor.log.findings.size).toBe(0);
+  const peers = regionsOf(auditor.cluster).current[0]?.map(({ peer }) => peer) ?? [];
+  const leader = peers.find((peer) => peer?.isLeader) as Peer;
+  const follower = peers.find((peer) => peer !== leader) as Peer;
+  const rules = () => [...auditor.log.findings.values()].map(({ evidence }) => evidence.subRule);
+  return { cluster, auditor, leader, follower, pd: pdLeaderOf(auditor.cluster) as PdLeader, rules };
+}
+
+type Damage = readonly [
+  state: string,
+  rule: AuditRule,
+  damage: (idle: ReturnType<typeof idleCluster>) => unknown,
+];
+
+describe('an audit objects to a wrong state before it has harmed anyone', () => {
+  test.each<Damage>([
+    [
+      'an applied index beyond the log',
+      'state.raft.disk',
+      ({ follower }) => Object.assign(follower.storage, { applied: 99 }),
+    ],
+    [
+      'a term that differs between memory and disk',
+      'state.raft.disk',
+      ({ follower: { storage } }) =>
+        Object.assign(storage, { hardState: { ...storage.hardState, term: 99 } }),
+    ],
+    [
+      'a forgotten vote',
+      'state.raft.monotonic',
+      ({ leader: { storage } }) =>
+        Object.assign(storage, { hardState: { ...storage.hardState, vote: 0 } }),
+    ],
+    [
+      'a match index beyond the log of a follower',
+      'state.raft.progress',
+      ({ leader, follower }) =>
+        Object.assign(leader.raft.progress(follower.id) ?? {}, { match: 99 }),
+    ],
+    [
+      'a replica with another conf_ver',
+      'state.regions.metadata',
+      ({ follower: { storage } }) =>
+        Object.assign(storage, {
+          region: { ...storage.region, epoch: { version: 1, confVer: 2 } },
+        }),
+    ],
+    [
+      'a write record on one replica',
+      'state.regions.data',
+      ({ follower }) => follower.store.engine.apply([new PutWrite(KEY, RECORD, [1])]),
+    ],
+    [
+      'an in-memory lock on a follower',
+      'state.regions.in-memory-locks',
+      ({ follower }) => follower.locks.take([{ kind: 'put-lock', lock: LOCK }]),
+    ],
+    [
+      "a drift in PD's size of a store",
+      'state.pd.accounting',
+      ({ pd }) => Object.assign(pd.coordinator.cluster.stores[0] ?? {}, { regionBytes: 7 }),
+    ],
+  ])('%s: %s', (_, rule, damage) => {
+    const idle = idleCluster();
+    damage(idle);
+    idle.auditor.audit();
+    expect(idle.rules()).toContain(rule);
+  });
+});
+
+describe('the final audit finds what no client of the run has met', () => {
+  const stores = ({ auditor }: ReturnType<typeof idleCluster>) => [
+    ...auditor.cluster.stores.values(),
+  ];
+
+  test.each<Damage>([
+    [
+      'a leader that accepts no proposal',
+      'liveness.regions.write',
+      ({ leader }) => Object.assign(leader.raft, { propose: () => undefined }),
+    ],
+    [
+      'a latch that is never released',
+      'liveness.regions.requests',
+      (idle) => stores(idle)[0]?.latches.acquire({ latchKeys: [KEY], missing: 0, start() {} }),
+    ],
+    [
+      'stores that ignore the steps of operators',
+      'liveness.pd.effect',
+      (idle) => stores(idle).map(({ raft }) => Object.assign(raft.pd, { onResponse() {} })),
+    ],
+    [
+      'lock waiters that are not woken',
+      'liveness.transactions.waiters',
+      (idle) => stores(idle).map(({ locks }) => Object.assign(locks, { released() {} })),
+    ],
+    [
+      'resolved timestamps that reach no follower',
+      'liveness.regions.safe-ts',
+      (idle) => stores(idle).map(({ resolvedTs }) => Object.assign(resolvedTs, { want() {} })),
+    ],
+  ])('%s: %s', (_, rule, damage) => {
+    const idle = idleCluster();
+    damage(idle);
+    idle.cluster.finalAudit();
+    expect(idle.rules()).toEqual([rule]);
+  });
+
+  test('it examines every component of a valid run, and takes none of its time', async () => {
+    const settings = { accounts: 4, concurrency: 1, nemeses: [], runTimeUs: SECOND_US };
+    const { result, verdict, ops } = await runInMemory({ ...settings, quotaProbe: 'off' }, drain);
+    expect(verdict.verdict).toBe('valid');
+    for (const { name } of AUDIT_CHECKS) {
+      expect(result.checks.find((check) => check.name === name)?.examined, name).toBeGreaterThan(0);
+    }
+    expect(result.simulatedUs - (ops.at(-1)?.completedAtUs ?? 0)).toBeLessThan(SECOND_US);
+  });
+});
+
+test('a transient state is overdue only if it outlasts its bound while no fault is active', () => {
+  const time = { nowUs: 0, calmSinceUs: 0 };
+  const log = new AuditLog(
+    () => time.nowUs,
+    () => time.calmSinceUs,
+  );
+  const facts = { expected: 'an election' };
+  const isOverdue = (identity: string, nowUs: number): boolean => {
+    time.nowUs = nowUs;
+    log.beginAudit();
+    log.transient(identity, { rule: 'liveness.regions.leader', boundUs: 10, message: '', facts });
+    return log.findings.size > 0;
+  };
+  expect([isOverdue('term 6', 0), isOverdue('term 7', 20), isOverdue('term 7', 30)]).not.toContain(
+    true,
+  );
+  time.calmSinceUs = 25;
+  expect([isOverdue('term 7', 35), isOverdue('term 7', 36)]).toEqual([false, true]);
+});

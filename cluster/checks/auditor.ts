@@ -1,0 +1,83 @@
+/**
+ * # Audits of the cluster's state
+ *
+ * An invariant checks a step that a node reports. An audit reads the nodes' memory and disks
+ * between two events, so it also finds the effect of a step that is missing.
+ *
+ * - *State rules* (`*-state.ts`, `replica-data.ts`) hold at all times, also during faults.
+ * - *Liveness rules* (`*-liveness.ts`) bound how long a transient state lasts while no fault is
+ *   active; see `bounds.ts`.
+ * - The *final audit* (`final-audit.ts`) follows a run. It probes every region and service, and
+ *   waits until the transient states have ended.
+ *
+ * Only the final audit causes events, and it starts after the trace hash has been taken.
+ */
+import type { TxnClient } from '../tidb/index.ts';
+import { FinalAudit } from './final/final-audit.ts';
+import { AuditLog } from './state/audit-log.ts';
+import { type Audit, type AuditedCluster, pdLeaderOf, regionsOf } from './state/audited-cluster.ts';
+import { auditClients } from './state/client-state.ts';
+import { watchPd } from './state/pd-liveness.ts';
+import { auditPd } from './state/pd-state.ts';
+import { RaftState } from './state/raft-state.ts';
+import { watchRegion, watchRequests } from './state/region-liveness.ts';
+import { auditRegions } from './state/region-state.ts';
+import { auditData } from './state/replica-data.ts';
+
+/** Events between two audits, per region. It bounds their share of a run's cost. */
+const EVENTS_PER_REGION = 400;
+/** A long run is audited less often: the interval grows with this many events, up to a limit. */
+const EVENTS_PER_SLOWDOWN = 50_000;
+const MAX_SLOWDOWN = 8;
+
+export class Auditor implements Audit {
+  readonly log: AuditLog;
+  private readonly raft: RaftState;
+  private dueEvents = 0;
+  private audits = 0;
+
+  constructor(readonly cluster: AuditedCluster) {
+    const { world, invariants } = cluster;
+    this.log = new AuditLog(
+      () => world.nowUs,
+      () => invariants.calmSinceUs,
+    );
+    this.raft = new RaftState(this.log);
+    invariants.raft.onRestored = (region) => {
+      const replicas = regionsOf(cluster).byId.get(region);
+      if (replicas !== undefined) auditData(this.log, replicas);
+    };
+  }
+
+  auditIfDue(): void {
+    if (this.cluster.world.scheduler.trace.events >= this.dueEvents) this.audit();
+  }
+
+  /** @param isIdle no client is left, so all requests must drain */
+  audit(isIdle = false): void {
+    const { cluster, log } = this;
+    const regions = regionsOf(cluster);
+    const { byId, current } = regions;
+    const leader = pdLeaderOf(cluster);
+    const { events } = cluster.world.scheduler.trace;
+    const slowdown = Math.min(MAX_SLOWDOWN, 1 + events / EVENTS_PER_SLOWDOWN);
+    this.dueEvents = events + slowdown * EVENTS_PER_REGION * (byId.size + 4);
+    for (const replicas of byId.values()) this.raft.audit(replicas);
+    auditRegions(log, regions);
+    const inTurn = current[this.audits++ % current.length];
+    if (inTurn !== undefined) auditData(log, inTurn);
+    auditPd(this, leader, current);
+    auditClients(this);
+    log.beginAudit();
+    if (cluster.invariants.calmMs < 0) return;
+    for (const replicas of current) watchRegion(this, replicas);
+    if (leader !== undefined) watchPd(this, leader, current);
+    if (isIdle) watchRequests(this, current);
+  }
+
+  /** Runs the final audit through a client of its own. Throws if an invariant is violated. */
+  finish(client: TxnClient): void {
+    new FinalAudit(this, client, () => this.audit(true)).run();
+    for (const replicas of regionsOf(this.cluster).current) auditData(this.log, replicas);
+  }
+}

@@ -1,0 +1,115 @@
+import { WRITE_DELETE, WRITE_PUT } from '../../mvcc/records.ts';
+import { makeKey } from '../../shared/key.ts';
+import type { Leaf } from '../../tikv/columns/leaf.ts';
+import type { Tree } from '../../tikv/columns/tree.ts';
+import type { Engine } from '../../tikv/index.ts';
+import { boundsIn } from '../../tikv/region/snapshot.ts';
+import type { RegionInfo } from '../../tikv/request.ts';
+import { nameOfKey } from '../message-parts.ts';
+import type { Fail } from './violation.ts';
+
+/** Records that one run compares. The budget grows with every round, so late ones are seen too. */
+const INITIAL_BUDGET = 50_000;
+const BUDGET_PER_ROUND = 200;
+
+/** GC changes no read at or above its safe point, and drops no record above it. */
+export class CollectionRules {
+  private budget = INITIAL_BUDGET;
+  private before: readonly { readonly tree: Tree; readonly leaves: readonly Leaf[] }[] = [];
+
+  constructor(private readonly fail: Fail) {}
+
+  /** A peer is about to run GC. Its leaves are copied on write, so keeping them is cheap. */
+  collecting(engine: Engine, region: RegionInfo): void {
+    this.budget += BUDGET_PER_ROUND;
+    const trees = [...engine.allTrees()];
+    const records = trees.reduce(
+      (sum, tree) => sum + tree.countRecords(...boundsIn(tree, region)),
+      0,
+    );
+    if (records > this.budget) return;
+    this.budget -= records;
+    this.before = trees.map((tree) => ({ tree, leaves: tree.share(...boundsIn(tree, region)) }));
+  }
+
+  collected(region: RegionInfo, safePoint: number): void {
+    const { before } = this;
+    this.before = [];
+    for (const { tree, leaves } of before) {
+      const after = tree.share(...boundsIn(tree, region));
+      if (rowsIn(after) === rowsIn(leaves)) continue;
+      const [old, kept] = [new Needed(leaves, safePoint), new Needed(after, safePoint)];
+      while (old.commitTs === kept.commitTs && old.leaf !== undefined) {
+        old.next();
+        kept.next();
+      }
+      if (old.commitTs !== kept.commitTs) this.changed(tree, old, kept, safePoint);
+    }
+  }
+
+  private changed({ space }: Tree, old: Needed, kept: Needed, safePoint: number): never {
+    const isRevealed = old.key === undefined || (kept.key !== undefined && kept.key < old.key);
+    const { leaf, position, commitTs } = isRevealed ? kept : old;
+    const values = space.keyKinds.map((_, at) => leaf?.columns[at]?.get(leaf.order[position] ?? 0));
+    const key = makeKey(
+      space,
+      values.map((value) => value ?? null),
+    );
+    const record = `the record of ${nameOfKey(key)} at ts ${commitTs}`;
+    const observed = isRevealed
+      ? `dropped a delete, and made ${record} visible again`
+      : `dropped ${record}, which a read at or above the safe point needs`;
+    this.fail('txn.garbage.reads', `GC at safe point ${safePoint} ${observed}`, {
+      component: 'gc',
+      expected: 'every read at or above the safe point returns the same rows as before',
+      observed: `GC ${observed}`,
+      keys: [key],
+      transactions: [{ startTs: leaf?.startTs(position) ?? 0, commitTs, role: 'wrote the record' }],
+    });
+  }
+}
+
+function rowsIn(leaves: readonly Leaf[]): number {
+  return leaves.reduce((sum, { rows }) => sum + rows, 0);
+}
+
+/** A cursor over the records above a safe point, and the puts that are visible at it. */
+class Needed {
+  /** Undefined at the end, where the commit timestamp is 0. */
+  leaf: Leaf | undefined;
+  position = -1;
+  commitTs = 0;
+  private index = 0;
+  private isSettled = false;
+
+  constructor(
+    private readonly leaves: readonly Leaf[],
+    private readonly safePoint: number,
+  ) {
+    this.leaf = leaves[0];
+    this.next();
+  }
+
+  get key(): string | undefined {
+    return this.leaf?.keyAt(this.position);
+  }
+
+  next(): void {
+    for (let { leaf } = this; leaf !== undefined; leaf = this.leaf) {
+      while (++this.position < leaf.rows) if (this.isNeeded(leaf, this.position)) return;
+      this.leaf = this.leaves[++this.index];
+      this.position = -1;
+    }
+    this.commitTs = 0;
+  }
+
+  private isNeeded(leaf: Leaf, position: number): boolean {
+    if (!leaf.continues(position)) this.isSettled = false;
+    if (this.isSettled) return false;
+    this.commitTs = leaf.commitTs(position);
+    if (this.commitTs > this.safePoint) return true;
+    const type = leaf.type(position);
+    this.isSettled = type === WRITE_PUT || type === WRITE_DELETE;
+    return type === WRITE_PUT;
+  }
+}

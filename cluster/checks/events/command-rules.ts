@@ -1,0 +1,249 @@
+import type { Modify } from '../../mvcc/engine.ts';
+import { type Lock, WRITE_ROLLBACK } from '../../mvcc/records.ts';
+import type {
+  CheckSecondaryLocksRequest,
+  CheckTxnStatusRequest,
+  TxnStatus,
+} from '../../mvcc/request.ts';
+import type { Key } from '../../shared/key.ts';
+import { Latest } from '../../shared/latest.ts';
+import { MAX_TS, physicalMs } from '../../shared/timestamp.ts';
+import type { Decision } from '../../tikv/index.ts';
+import { duration, nameOfKey } from '../message-parts.ts';
+import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
+import { ConflictRules } from './conflict-rules.ts';
+import { TtlRules } from './ttl-rules.ts';
+import type { Fail } from './violation.ts';
+
+/**
+ * Checks each decision of a store about a transaction against the state of the whole cluster. A
+ * wrong decision usually causes an anomaly only if another transaction races with it; here it is
+ * detected on its own.
+ */
+export class CommandRules {
+  private readonly conflicts: ConflictRules;
+  readonly ttls: TtlRules;
+  /** Transactions that were found rolled back, by their primary or by a missing secondary lock. */
+  private readonly aborted = new Latest<true>(TRANSACTIONS_KEPT);
+
+  constructor(
+    private readonly facts: ClusterFacts,
+    private readonly fail: Fail,
+  ) {
+    this.conflicts = new ConflictRules(facts, fail);
+    this.ttls = new TtlRules(facts, fail);
+  }
+
+  /** A write command was applied for the first time. */
+  applied(modifies: readonly Modify[]): void {
+    this.conflicts.applied(modifies);
+  }
+
+  decided(decision: Decision): void {
+    const { body, executed, reader } = decision;
+    const { reply, modifies } = executed;
+    for (let i = 0; i < modifies.length; i++) {
+      const modify = modifies[i] as Modify;
+      if (modify.kind === 'put-lock')
+        this.checkReplacement(reader.lock(modify.lock.key), modify.lock);
+    }
+    switch (body.kind) {
+      case 'prewrite':
+        this.ttls.checkTtl(body);
+        // A pessimistic transaction may have released all its locks, and then needs no heartbeat.
+        if (body.mutations.some(({ pessimisticLock }) => pessimisticLock))
+          this.ttls.checkHeartbeats(body, false);
+        if (reply.kind === 'prewrite' && reply.errors.length > 0)
+          this.conflicts.refused(body, reply.errors);
+        else this.conflicts.prewritten(body, decision);
+        break;
+      case 'pessimistic-lock':
+        this.ttls.checkTtl(body);
+        this.ttls.checkHeartbeats(body, body.isFirstLock);
+        this.conflicts.locked(body, decision);
+        break;
+      case 'txn-heart-beat':
+        if (reply.kind === body.kind && reply.error !== undefined) this.ttls.lockGone(body.startTs);
+        break;
+      case 'resolve-lock':
+        if (body.commitTs === 0) this.rolledBack(body.startTs, decision);
+        else this.committed(body.startTs, decision);
+        break;
+      case 'commit':
+        this.committed(body.startTs, decision);
+        break;
+      case 'check-txn-status':
+        if (reply.kind === 'check-txn-status') this.checkStatus(body, reply.status, decision);
+        break;
+      case 'check-secondary-locks':
+        if (reply.kind !== 'check-secondary-locks' || reply.status.kind !== 'rolled-back') break;
+        this.aborted.set(body.startTs, true);
+        this.checkRollbackRecord(body, decision);
+    }
+  }
+
+  /** Replacing a lock must not lower its TTL or min_commit_ts, or undo its prewrite. */
+  private checkReplacement(before: Lock | undefined, after: Lock): void {
+    if (before === undefined || before.startTs !== after.startTs) return;
+    const isKept = after.ttlMs >= before.ttlMs && after.minCommitTs >= before.minCommitTs;
+    if (isKept && (after.type !== 'pessimistic' || before.type === 'pessimistic')) return;
+    const change = `from ${describeLock(before)} to ${describeLock(after)}`;
+    this.fail('txn.decision.lock-downgrade', `${nameOfLock(after)} was downgraded ${change}`, {
+      expected: `a lock at least as strong as ${describeLock(before)}`,
+      observed: describeLock(after),
+      keys: [after.key],
+      transactions: [{ startTs: after.startTs, role: 'holds the lock' }],
+    });
+  }
+
+  private committed(startTs: number, { body, executed, reader }: Decision): void {
+    const { modifies } = executed;
+    /** The primary key, once it is known to be among the keys of this command. */
+    let checkedPrimary = '';
+    for (let at = 0; at < modifies.length; at++) {
+      const modify = modifies[at] as Modify;
+      if (modify.kind !== 'put-write') continue;
+      const { key, write } = modify;
+      const lock = reader.lock(key);
+      if (lock === undefined || lock.startTs !== startTs) continue;
+      const next = modifies[at + 1];
+      const isGone = next?.kind === 'delete-lock' && next.key.encoded === key.encoded;
+      if (!isGone) this.wrongCommit(lock, 'without releasing its lock', 'the lock is deleted');
+      if (lock.type === 'pessimistic') {
+        this.wrongCommit(lock, 'from a pessimistic lock, without a prewrite', 'a prewrite first');
+      }
+      if (lock.secondaries !== undefined || lock.primary.encoded === key.encoded) continue;
+      if (
+        this.facts.commitTsOf(startTs) === write.commitTs ||
+        lock.primary.encoded === checkedPrimary
+      )
+        continue;
+      checkedPrimary = lock.primary.encoded;
+      if ('keys' in body && body.keys?.some(({ encoded }) => encoded === checkedPrimary)) continue;
+      const how = `before its primary key, ${nameOfKey(lock.primary)}`;
+      this.wrongCommit(lock, how, 'the primary key is committed first');
+    }
+  }
+
+  private rolledBack(startTs: number, { executed }: Decision): void {
+    if (this.aborted.get(startTs) === true) return;
+    const lost = executed.modifies.find(({ kind }) => kind === 'delete-lock');
+    if (lost?.kind !== 'delete-lock') return;
+    const rolledBack = `${nameOfLock({ startTs, key: lost.key })} was rolled back`;
+    const message = `${rolledBack}, although the transaction had not been found aborted`;
+    this.fail('txn.decision.rollback', message, {
+      expected: 'its primary key shows the rollback first',
+      observed: 'the lock was rolled back without that',
+      keys: [lost.key],
+      transactions: [{ startTs, role: 'held the lock' }],
+    });
+  }
+
+  /**
+   * An async commit that is rolled back for a missing lock must get a rollback record on that key.
+   */
+  private checkRollbackRecord(
+    { keys, startTs }: CheckSecondaryLocksRequest,
+    { executed, reader }: Decision,
+  ): void {
+    const missing = keys.find((key) => {
+      const lock = reader.lock(key);
+      return lock?.startTs !== startTs || lock.type === 'pessimistic';
+    });
+    if (missing === undefined) return;
+    const isWritten = executed.modifies.some(
+      (modify) => modify.kind === 'put-write' && modify.key.encoded === missing.encoded,
+    );
+    const record = reader.writes(missing, startTs);
+    const isThere = record.valid && record.commitTs === startTs;
+    if (isWritten || (isThere && (record.type === WRITE_ROLLBACK || record.overlappedRollback)))
+      return;
+    const open = `${nameOfKey(missing)} got no rollback record and can still be prewritten`;
+    const message = `transaction ${startTs} was reported as rolled back, but ${open}`;
+    this.fail('txn.decision.rollback', message, {
+      expected: 'a rollback record on the key that has no lock',
+      observed: 'no record',
+      keys: [missing],
+      transactions: [{ startTs, role: 'was reported as rolled back' }],
+    });
+  }
+
+  private checkStatus(
+    request: CheckTxnStatusRequest,
+    status: TxnStatus | undefined,
+    { executed, reader }: Decision,
+  ): void {
+    if (status === undefined) return;
+    const lock = reader.lock(request.primary);
+    if (lock?.startTs === request.lockTs) {
+      this.checkPrimary(lock);
+      this.checkBypass(lock, request.callerStartTs, status);
+      const isRemoved = executed.modifies.some(({ kind }) => kind === 'delete-lock');
+      if (isRemoved && request.currentTs !== MAX_TS) this.checkExpired(lock);
+    }
+    const { lockTtlMs, commitTs, action } = status;
+    if (lockTtlMs > 0 || commitTs > 0) return;
+    if (action === 'TTLExpirePessimisticRollback' || action === 'LockNotExistDoNothing') return;
+    this.aborted.set(request.lockTs, true);
+  }
+
+  private checkPrimary({ key, primary, startTs }: Lock): void {
+    if (primary.encoded === key.encoded) return;
+    const keys = `${nameOfKey(key)}, but its primary is ${nameOfKey(primary)}`;
+    this.fail(
+      'txn.decision.status',
+      `the status of transaction ${startTs} was decided at ${keys}`,
+      {
+        expected: 'PrimaryMismatch',
+        observed: 'a status decided at a secondary lock',
+        keys: [key, primary],
+        transactions: [{ startTs, role: 'holds both locks' }],
+      },
+    );
+  }
+
+  private checkBypass(lock: Lock, readTs: number, status: TxnStatus): void {
+    const { minCommitTs = 0 } = status.lock ?? {};
+    if (status.action !== 'MinCommitTSPushed' || readTs === MAX_TS || minCommitTs > readTs) return;
+    const bound = `its min_commit_ts ${minCommitTs} is not above the read`;
+    const message = `a read at ts ${readTs} bypassed ${nameOfLock(lock)}, although ${bound}`;
+    this.fail('txn.decision.status', message, {
+      expected: `min_commit_ts above ${readTs}`,
+      observed: `min_commit_ts ${minCommitTs}`,
+      keys: [lock.key],
+      transactions: [
+        { readTs, role: 'bypassed the lock' },
+        { startTs: lock.startTs, role: 'holds the lock' },
+      ],
+    });
+  }
+
+  private checkExpired(lock: Lock): void {
+    const leftMs = physicalMs(lock.startTs) + lock.ttlMs - physicalMs(this.facts.newestTs);
+    if (leftMs < 0) return;
+    const early = `rolled back ${duration(leftMs * 1000)} before its TTL expired`;
+    this.fail('txn.decision.rollback', `${nameOfLock(lock)} was ${early}`, {
+      expected: `the lock stays for its TTL of ${duration(lock.ttlMs * 1000)}`,
+      observed: early,
+      keys: [lock.key],
+      transactions: [{ startTs: lock.startTs, role: 'held the lock' }],
+    });
+  }
+
+  private wrongCommit({ key, startTs }: Lock, how: string, expected: string): never {
+    this.fail('txn.decision.commit', `transaction ${startTs} committed ${nameOfKey(key)} ${how}`, {
+      expected,
+      observed: `committed ${how}`,
+      keys: [key],
+      transactions: [{ startTs, role: 'committed the key' }],
+    });
+  }
+}
+
+function nameOfLock({ startTs, key }: { readonly startTs: number; readonly key: Key }): string {
+  return `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
+}
+
+function describeLock({ type, ttlMs, minCommitTs }: Lock): string {
+  return `(${type}, TTL ${ttlMs} ms, min_commit_ts ${minCommitTs})`;
+}

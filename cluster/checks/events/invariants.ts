@@ -1,0 +1,395 @@
+/**
+ * Invariants that are checked in every run. They are cheap, are checked when the event happens, and
+ * live outside the simulated nodes, so that no seeded defect can affect them. A violation ends the
+ * run at that event.
+ */
+
+import { RegionCounters } from '../../inspect/region-counters.ts';
+import { MAX_TS } from '../../mvcc/engine.ts';
+import type { Key } from '../../shared/key.ts';
+import { LogWindow } from '../../shared/log-window.ts';
+import type { MemoryLeak } from '../../tidb/index.ts';
+import type { RaftCommand } from '../../tikv/command.ts';
+import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/index.ts';
+import { isOlder } from '../../tikv/region/epoch.ts';
+import type { RegionInfo } from '../../tikv/request.ts';
+import { borderChange, duration, held } from '../message-parts.ts';
+import { CollectionRules } from './collection-rules.ts';
+import { CommandRules } from './command-rules.ts';
+import { CommitterRules } from './committer-rules.ts';
+import { LogRules } from './log-rules.ts';
+import { checkCalculatedTs } from './max-ts-rules.ts';
+import { PdRules } from './pd-rules.ts';
+import { checkPostconditions } from './postconditions.ts';
+import { RaftRules } from './raft-rules.ts';
+import { ReadRules, RegionReads } from './read-rules.ts';
+import {
+  checkDisjoint,
+  checkEpochs,
+  checkMerge,
+  checkPeers,
+  checkRead,
+  contains,
+  type RegionChange,
+  sameRange,
+} from './region-rules.ts';
+import { RowRules } from './row-rules.ts';
+import { SafePointRules } from './safe-point-rules.ts';
+import { TransactionRules } from './transaction-rules.ts';
+import { type Fail, InvariantViolation } from './violation.ts';
+
+/** Characters of a statement that a headline quotes. */
+const SQL_SHOWN = 120;
+/** Terms of a region that are remembered. */
+const TERMS_KEPT = 16;
+/**
+ * The decisions of a run that are compared with the full specification. That costs as much as the
+ * decision, so it covers most seeds of a soak, but only the beginning of a long run.
+ */
+export const SPECIFIED_DECISIONS = 4000;
+
+/** The remembered state of one region. */
+class RegionState {
+  readonly leaders = new Map<number, number>();
+  readonly log = new LogWindow();
+  appliedTerm = 0;
+  /** The region as it was last checked for overlaps. */
+  compared: RegionInfo | undefined = undefined;
+  readonly reads = new RegionReads();
+  /** PD's newest timestamp when the current leader was elected. */
+  electedTs = 0;
+  /** The store that was elected in the highest term. */
+  leader = 0;
+  constructor(public region: RegionInfo) {}
+
+  /** Whether a store has led the region, but another has been elected since. */
+  isDeposed(store: number): boolean {
+    if (store === this.leader) return false;
+    return [...this.leaders.values()].includes(store);
+  }
+}
+
+/** Observes the stores and PD. Every method may throw an {@link InvariantViolation}. */
+export class Invariants extends RegionCounters implements StoreObserver {
+  readonly raft: RaftRules;
+  readonly pd: PdRules;
+  readonly transactions: TransactionRules;
+  readonly garbage: SafePointRules;
+  /** Since when no fault has been active, apart from mild ones. */
+  calmSinceUs = 0;
+  hasShortTtls = (): boolean => false;
+  private readonly rows: RowRules;
+  private readonly reads: ReadRules;
+  private readonly commands: CommandRules;
+  private readonly committers: CommitterRules;
+  private readonly entries: LogRules;
+  private readonly collections: CollectionRules;
+  private decisions = 0;
+  /**
+   * The last entry of each region that any peer has applied. Merged regions are kept too, because
+   * their last peers may still have to apply old entries.
+   */
+  private readonly appliedIndex = new Map<number, number>();
+  private readonly regions = new Map<number, RegionState>();
+  /** The region of the event that is being checked. */
+  private activeRegion = 0;
+
+  /** @param activeNode the node on which the current event happens; by default the violator */
+  constructor(
+    nowUs: () => number,
+    readonly nameOf: (node: number) => string,
+    private readonly activeNode: () => number = () => 0,
+  ) {
+    super(nowUs);
+    const { fail, failInRegion } = this;
+    this.raft = new RaftRules(nameOf, nowUs, fail, (region) => this.stateOf(region).appliedTerm);
+    const leads = (node: number): void => this.onTrigger('pd-leader', node);
+    this.pd = new PdRules(nameOf, nowUs, fail, leads);
+    this.transactions = new TransactionRules(failInRegion);
+    this.garbage = new SafePointRules(this, failInRegion);
+    this.rows = new RowRules(failInRegion);
+    this.reads = new ReadRules(failInRegion);
+    this.commands = new CommandRules(this, failInRegion);
+    this.committers = new CommitterRules(this, failInRegion);
+    this.entries = new LogRules(failInRegion);
+    this.collections = new CollectionRules(failInRegion);
+  }
+
+  private readonly fail: Fail = (rule, message, facts) => {
+    const nodes = [this.nameOf(this.activeNode())];
+    throw new InvariantViolation(rule, this.nowUs(), message, { nodes, ...facts });
+  };
+
+  private readonly failInRegion: Fail = (rule, message, facts) =>
+    this.fail(rule, message, { region: this.activeRegion, ...facts });
+
+  override elected(region: RegionInfo, term: number, store: number): void {
+    super.elected(region, term, store);
+    const state = this.stateOf(region);
+    const { leaders } = state;
+    if (term >= Math.max(...leaders.keys())) {
+      state.electedTs = this.newestTs;
+      state.leader = store;
+    }
+    const other = leaders.get(term);
+    if (other !== undefined && other !== store) {
+      const both = `${this.nameOf(other)} and ${this.nameOf(store)}`;
+      const message = `${both} both became leader of region ${region.id} in term ${term}`;
+      this.failInRegion('raft.one-leader', message, {
+        kind: 'symptom',
+        expected: `one leader in term ${term}`,
+        observed: both,
+        nodes: [store, other].map(this.nameOf),
+      });
+    }
+    leaders.set(term, store);
+    if (leaders.size > TERMS_KEPT) leaders.delete(Math.min(...leaders.keys()));
+  }
+
+  applied(
+    region: RegionInfo,
+    index: number,
+    term: number,
+    store: number,
+    command: RaftCommand | undefined,
+    leads: boolean,
+  ): void {
+    const state = this.stateOf(region);
+    const known = state.log.termAt(index);
+    if (known !== undefined && known !== term) {
+      const entries = `an entry of term ${term}, but another peer applied one of term ${known}`;
+      const where = `at index ${index} of region ${region.id}`;
+      this.failInRegion('raft.same-log', `${where} ${this.nameOf(store)} applied ${entries}`, {
+        kind: 'symptom',
+        expected: `entry ${index} of term ${known}`,
+        observed: `entry ${index} of term ${term}`,
+      });
+    }
+    if (known === undefined) state.log.applied(index, term);
+    if (term > state.appliedTerm) state.appliedTerm = term;
+    if (command !== undefined) this.checkBorders(region, store, command, known === undefined);
+    if (index > (this.appliedIndex.get(region.id) ?? 0)) {
+      this.appliedIndex.set(region.id, index);
+      this.entries.applied(region, index, command);
+      if (command?.kind === 'gc') this.collections.collected(region, command.safePoint);
+      if (command?.kind === 'write') {
+        this.rows.applied(command.modifies, this.garbage.safePoint);
+        this.commands.applied(command.modifies);
+        this.transactions.applied(command.modifies, this.garbage.safePoint);
+        // On the first peer to apply it: a follower may serve it before a slow leader has.
+        this.reads.committed(state.reads, command.modifies);
+        state.reads.changed(index, command.modifies);
+      } else if (command?.kind === 'gc') this.garbage.collected(region, command.safePoint);
+    }
+    if (leads) state.log.led(index, this.nowUs());
+  }
+
+  collecting({ region, applied }: PeerState, engine: Engine): void {
+    const isFirst = applied === this.appliedIndex.get(region.id);
+    if (isFirst) this.collections.collecting(engine, region);
+  }
+
+  read(region: RegionInfo, store: number, applied: number, requestedUs: number): void {
+    const state = this.stateOf(region);
+    const next = applied + 1;
+    const appliedUs = state.log.ledAt(next);
+    if (appliedUs === undefined || appliedUs >= requestedUs) return;
+    const read = `${this.nameOf(store)} served a read of region ${region.id}`;
+    const earlier = `${duration(requestedUs - appliedUs)} before the read began`;
+    const message = `${read} without entry ${next}, which was applied ${earlier}`;
+    this.failInRegion('raft.fresh-read', message, {
+      kind: 'symptom',
+      expected: `an applied index of at least ${next}`,
+      observed: `applied index ${applied}`,
+    });
+  }
+
+  scanned({ region, applied }: PeerState, start: string, end: string, readTs: number): void {
+    this.reads.scanned(this.stateOf(region).reads, applied, start, end, readTs);
+    if (this.decisions < SPECIFIED_DECISIONS) checkRead(region, start, end, this.failInRegion);
+  }
+
+  readRow({ region, applied }: PeerState, key: Key, readTs: number): void {
+    this.reads.readRow(this.stateOf(region).reads, applied, key, readTs);
+    if (contains(region, key)) return;
+    checkRead(region, key.encoded, `${key.encoded}\0`, this.failInRegion);
+  }
+
+  followerRead({ id }: RegionInfo, readTs: number, maxTs: number): void {
+    if (readTs <= maxTs || readTs === MAX_TS) return;
+    const leader = `${this.nameOf(this.activeNode())}, the leader of region ${id},`;
+    const read = `granted a follower read at ts ${readTs} without advancing its max_ts`;
+    const risk = 'a later commit could land below that read';
+    this.fail('txn.max-ts.follower-read', `${leader} ${read}; ${risk}`, {
+      expected: `max_ts of at least ${readTs}`,
+      observed: `the read was granted, but max_ts stayed at ${maxTs}`,
+      region: id,
+      transactions: [{ readTs, role: 'read on a follower' }],
+    });
+  }
+
+  resolved({ region, applied }: PeerState, resolvedTs: number): void {
+    this.stateOf(region).reads.resolved(applied, resolvedTs);
+    // Locks from entries that only other peers have applied do not concern this one.
+    if (applied < (this.appliedIndex.get(region.id) ?? 0)) return;
+    this.rows.resolved(region, resolvedTs);
+  }
+
+  safeTsAdvanced({ region, applied }: PeerState, ts: number): void {
+    if (this.stateOf(region).reads.isResolved(applied, ts)) return;
+    const replica = `${this.nameOf(this.activeNode())} advanced the safe_ts of region ${region.id}`;
+    const early = `it had applied only entry ${applied}, less than the leader had for that timestamp`;
+    this.failInRegion('txn.snapshot.safe-ts', `${replica} to ${ts}, but ${early}`, {
+      expected: 'safe_ts waits for the applied index that the leader sent with it',
+      observed: `safe_ts ${ts} at applied index ${applied}`,
+    });
+  }
+
+  leaves({ id }: RegionInfo, locks: number): void {
+    if (locks === 0) return;
+    const lost = `region ${id} lost ${locks} in-memory pessimistic lock${locks === 1 ? '' : 's'}`;
+    this.fail('txn.lock.in-memory', `${lost} in a leader transfer or a merge`, {
+      expected: 'all in-memory locks are proposed first',
+      observed: `${locks} remained only in the memory of the old leader`,
+      region: id,
+    });
+  }
+
+  locksScanned(region: RegionInfo, maxVersion: number): void {
+    this.garbage.locks.scanned(region, maxVersion);
+  }
+
+  heartbeatArrived(startTs: number): void {
+    this.commands.ttls.heartbeat(startTs);
+  }
+
+  /** The newest timestamp that PD has issued. */
+  get newestTs(): number {
+    return this.pd.newestTs;
+  }
+
+  /** For how long no fault has been active, ms. */
+  get calmMs(): number {
+    return (this.nowUs() - this.calmSinceUs) / 1000;
+  }
+
+  /** How long ago a timestamp was issued, ms. */
+  ageMs(ts: number): number {
+    return this.pd.ageMs(ts);
+  }
+
+  override decided(region: RegionInfo, decision: Decision): void {
+    super.decided(region, decision);
+    if (this.garbage.isForgotten(decision.body)) return;
+    const { memoryLocks } = decision.executed;
+    const state = this.stateOf(region);
+    const { reads, electedTs } = state;
+    const { kind } = decision.body;
+    // A confirmation that was delayed lets a deposed leader grant locks, which can never persist.
+    const isVoid =
+      (kind === 'prewrite' || kind === 'pessimistic-lock') && state.isDeposed(this.activeNode());
+    if (memoryLocks.length > 0 && !isVoid) {
+      const { maxTs } = decision;
+      const bounds = { maxTs, electedTs, newestTs: this.newestTs, readTs: reads.readTs };
+      for (const lock of memoryLocks) checkCalculatedTs(lock, bounds, this.failInRegion);
+    }
+    if (!isVoid) this.commands.decided(decision);
+    if (this.decisions++ >= SPECIFIED_DECISIONS) return;
+    checkPostconditions(region, decision, this.failInRegion);
+    this.committers.decided(decision);
+  }
+
+  commitTsOf(startTs: number): number | undefined {
+    return this.transactions.commitTsOf(startTs);
+  }
+
+  override split(before: RegionInfo, after: readonly RegionInfo[], leads: boolean): void {
+    super.split(before, after, leads);
+    const { reads, region: known } = this.stateOf(before);
+    for (const region of after) {
+      this.changed(region, 'a split');
+      const state = this.stateOf(region);
+      // A lagging peer reports the split late, when the parent has been read without these keys.
+      if (known.epoch.version <= before.epoch.version) state.reads.readUpTo(reads.readTs);
+    }
+  }
+
+  override merged(target: RegionInfo, source: RegionInfo, leads: boolean, missing: number): void {
+    super.merged(target, source, leads, missing);
+    checkMerge(target, source, missing, this.fail);
+    const state = this.stateOf(target);
+    const gone = this.regions.get(source.id);
+    // Each peer of the target reports the same merge.
+    if (gone !== undefined && isOlder(state.region.epoch, target.epoch)) {
+      state.reads.readUpTo(gone.reads.readTs);
+      // Another store may have led the source, so the leader must sync its max_ts again.
+      if (leads) state.electedTs = this.newestTs;
+    }
+    this.regions.delete(source.id);
+    this.changed(target, 'a merge');
+  }
+
+  override membersChanged(before: RegionInfo, after: RegionInfo, leads: boolean): void {
+    super.membersChanged(before, after, leads);
+    this.changed(after, 'a membership change');
+    checkPeers(after, this.fail);
+  }
+
+  private changed(region: RegionInfo, change: RegionChange): void {
+    const state = this.stateOf(region);
+    const was = state.region;
+    checkEpochs(was, region, change, this.fail);
+    if (isOlder(region.epoch, was.epoch)) return; // A lagging peer.
+    if (region.epoch.version !== was.epoch.version) state.reads.scanTs = 0;
+    state.region = region;
+    // Each peer of a region reports the same change.
+    if (state.compared !== undefined && sameRange(state.compared, region)) return;
+    state.compared = region;
+    for (const other of this.regions.values())
+      checkDisjoint(region, other.region, change, this.fail);
+  }
+
+  /** Checks that a write is applied in the epoch in which it was proposed. */
+  private checkBorders(
+    region: RegionInfo,
+    store: number,
+    command: RaftCommand,
+    first: boolean,
+  ): void {
+    const change = first ? borderChange(command) : undefined;
+    if (change !== undefined) this.leaders.bordersChanged(region.id, change, this.nowUs());
+    if (command.kind !== 'write' || command.epoch.version === region.epoch.version) return;
+    const since = this.leaders.bordersOf(region.id).at(-1)?.text ?? 'changed its key range';
+    const applied = `${this.nameOf(store)} applied a write to region ${region.id}`;
+    const message = `${applied}, which had ${since} since the write was proposed`;
+    this.failInRegion('region.stale-write', message, {
+      expected: 'EpochNotMatch',
+      observed: `a write proposed at version ${command.epoch.version} was applied at version ${region.epoch.version}`,
+    });
+  }
+
+  /** A TiDB node found tracked memory or a file of a finished statement. */
+  leaked({ node, connection, sql, beganUs, memory, disk, operators }: MemoryLeak): never {
+    const left = [held(memory, 'of memory', operators), held(disk, 'on disk', operators)].filter(
+      (part) => part !== '',
+    );
+    const statement = sql.length > SQL_SHOWN ? `${sql.slice(0, SQL_SHOWN)}…` : sql;
+    const ended = `after this statement of connection ${connection} had ended: ${statement}`;
+    this.fail('memory.baseline', `${node} still tracked ${left.join(' and ')} ${ended}`, {
+      expected: '0 bytes tracked after the statement',
+      observed: left.join(' and '),
+      nodes: [node],
+      statement: { sql, node, connection, beganUs },
+    });
+  }
+
+  private stateOf(region: RegionInfo): RegionState {
+    this.activeRegion = region.id;
+    let state = this.regions.get(region.id);
+    if (state === undefined) {
+      state = new RegionState(region);
+      this.regions.set(region.id, state);
+    }
+    return state;
+  }
+}

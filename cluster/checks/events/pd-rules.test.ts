@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
+import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
+import { Operator, OperatorKind } from '../../pd/operators/operator.ts';
+import { mergeRegion } from '../../pd/operators/steps.ts';
+import { scheduleConfig } from '../../pd/schedule-config.ts';
+import { PdRules } from './pd-rules.ts';
+
+const SECOND_US = 1_000_000;
+
+/** PD's invariants, with the clock fixed at `nowUs`. */
+function rulesAt(nowUs: number): PdRules {
+  const fail = (invariant: string, message: string): never => {
+    throw new Error(`${invariant}: ${message}`);
+  };
+  return new PdRules(
+    (node) => `pd-${node}`,
+    () => nowUs,
+    fail,
+    () => {},
+  );
+}
+
+function heartbeat(confVer: number): RegionHeartbeat {
+  const region = { id: 1, startKey: '', endKey: '', peers: [], epoch: { version: 1, confVer } };
+  const stats = { approximateSizeBytes: 1, approximateKeys: 1, downPeers: [], pendingPeers: [] };
+  return { region, leader: 1, ...stats } as unknown as RegionHeartbeat;
+}
+
+/** One operator of a merge; `twin` is the other. */
+function merge(kind: number, twin?: Operator): Operator {
+  const region = heartbeat(1);
+  const steps = [mergeRegion(region.region, region.region, true)];
+  const operator = new Operator({ description: 'merge', kind }, region, steps, 0, scheduleConfig());
+  operator.start(0);
+  operator.twin = twin;
+  return operator;
+}
+
+function checked(operator: Operator, confVer = 1): () => void {
+  const cluster = { region: () => heartbeat(confVer) } as unknown as BasicCluster;
+  return () => rulesAt(0).scheduled([operator], cluster, 1);
+}
+
+test('an operator ends with its merge twin, and when its region has changed', () => {
+  const ended = merge(OperatorKind.merge);
+  expect(checked(merge(OperatorKind.merge, ended))).not.toThrow();
+  expect(checked(merge(OperatorKind.merge), 2)).toThrow(
+    /another operation had changed the membership$/,
+  );
+  ended.status = 'cancelled';
+  expect(checked(merge(OperatorKind.merge, ended))).toThrow(
+    /the other operator of the merge had ended$/,
+  );
+  expect(checked(merge(OperatorKind.region))).toThrow(
+    /it was not counted against the merge limit$/,
+  );
+});
+
+test('a lease is renewed only with a quorum', () => {
+  const rules = rulesAt(5 * SECOND_US);
+  expect(() => rules.leased(1, 8 * SECOND_US, 3)).toThrow(
+    /without a quorum: 1 of 3 members had confirmed its leadership$/,
+  );
+  rules.heard(1, 2);
+  expect(() => rules.leased(1, 7 * SECOND_US, 3)).not.toThrow();
+});
+
+test('a renewal that is confirmed after its lease has expired makes no second leader', () => {
+  const rules = rulesAt(100 * SECOND_US);
+  rules.leased(0, 102 * SECOND_US, 1);
+  expect(() => rules.leased(1, 60 * SECOND_US, 1)).not.toThrow();
+  expect(() => rules.leased(1, 101 * SECOND_US, 1)).toThrow(/^pd.one-leader/);
+});

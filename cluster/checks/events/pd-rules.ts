@@ -1,0 +1,184 @@
+import { LEASE_US } from '../../pd/etcd.ts';
+import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
+import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
+import type { PdObserver } from '../../pd/observer.ts';
+import { type Operator, OperatorKind } from '../../pd/operators/operator.ts';
+import { physicalMs } from '../../shared/timestamp.ts';
+import { duration, older } from '../message-parts.ts';
+import { HeartbeatRules } from './heartbeat-rules.ts';
+import type { Fail } from './violation.ts';
+
+/** Smaller differences are not clock jumps, because the oracle reads its clock only every 50 ms. */
+const JUMP_MS = 100;
+
+/** Invariants of PD's timestamps, leadership and operators. */
+export class PdRules implements PdObserver {
+  /** The newest timestamp that was issued, and when. */
+  newestTs = 0;
+  issuedUs = 0;
+  /** The last member that issued timestamps, and the end of its window. */
+  private issuer = -1;
+  private savedMs = 0;
+  private pdLeader = -1;
+  private pdLeaseUntilUs = 0;
+  /** How far the oracle was behind true time, from each of these timestamps on. */
+  private readonly jumps: { readonly ts: number; readonly behindMs: number }[] = [];
+  /** When a member last received a message from another, by the ids of both. */
+  private readonly heardUs = new Map<number, Map<number, number>>();
+  private readonly heartbeats: HeartbeatRules;
+  /** The inventory by which each member last scheduled, and those of leaderships that ended. */
+  private readonly inventories = new Map<number, BasicCluster>();
+  private readonly deposed = new WeakSet<BasicCluster>();
+
+  constructor(
+    private readonly nameOf: (node: number) => string,
+    private readonly nowUs: () => number,
+    private readonly fail: Fail,
+    private readonly onLeader: (node: number) => void,
+  ) {
+    this.heartbeats = new HeartbeatRules(fail);
+  }
+
+  holdsLease(node: number): boolean {
+    return node === this.pdLeader && this.nowUs() < this.pdLeaseUntilUs;
+  }
+
+  granted(ts: number, count: number, savedMs: number, node: number): void {
+    const first = ts - count + 1;
+    if (!this.holdsLease(node)) this.withoutLease(node);
+    if (node !== this.issuer && physicalMs(first) <= this.savedMs) {
+      const issued = `${this.nameOf(node)} issued a timestamp`;
+      this.fail('tso.saved', `${issued} from the window of the previous leader`, {
+        expected: `a physical time above ${this.savedMs} ms, the end of that window`,
+        observed: `physical time ${physicalMs(first)} ms`,
+        nodes: [node, this.issuer].filter((id) => id >= 0).map(this.nameOf),
+      });
+    }
+    this.issuer = node;
+    this.savedMs = savedMs;
+    if (first <= this.newestTs) {
+      const issued = `${this.nameOf(node)} issued a timestamp ${older(first, this.newestTs)}`;
+      this.fail('tso.increasing', `${issued} one already issued`, {
+        expected: `a timestamp above ${this.newestTs}`,
+        observed: `timestamp ${first}`,
+      });
+    }
+    if (physicalMs(ts) > savedMs) {
+      const beyond = duration((physicalMs(ts) - savedMs) * 1000);
+      const issued = `${this.nameOf(node)} issued a timestamp ${beyond} beyond the window it had persisted`;
+      this.fail('tso.saved', `${issued}: the next leader may issue it again`, {
+        expected: `a physical time of at most ${savedMs} ms, the end of the persisted window`,
+        observed: `physical time ${physicalMs(ts)} ms`,
+      });
+    }
+    this.newestTs = ts;
+    this.issuedUs = this.nowUs();
+    const behindMs = this.nowUs() / 1000 - physicalMs(ts);
+    if (Math.abs(behindMs - (this.jumps.at(-1)?.behindMs ?? Number.POSITIVE_INFINITY)) < JUMP_MS)
+      return;
+    this.jumps.push({ ts: first, behindMs });
+  }
+
+  heard(node: number, from: number): void {
+    const heard = this.heardUs.get(node) ?? new Map<number, number>();
+    this.heardUs.set(node, heard.set(from, this.nowUs()));
+  }
+
+  leased(node: number, untilUs: number, members: number): void {
+    const lengthUs = untilUs - this.nowUs();
+    // A member that was paused gets the confirmation of a renewal after that lease has expired.
+    if (lengthUs <= 0) return;
+    if (lengthUs > LEASE_US) {
+      const lease = `a lease of ${duration(lengthUs)} (expected at most ${duration(LEASE_US)})`;
+      this.fail('pd.lease', `${this.nameOf(node)} assumed ${lease}`, {
+        expected: `a lease of at most ${duration(LEASE_US)}`,
+        observed: `a lease of ${duration(lengthUs)}`,
+      });
+    }
+    const requestedUs = untilUs - LEASE_US;
+    let agree = 1;
+    for (const atUs of this.heardUs.get(node)?.values() ?? []) if (atUs > requestedUs) agree++;
+    if (agree * 2 <= members) {
+      const alone = `without a quorum: ${agree} of ${members} members had confirmed its leadership`;
+      this.fail('pd.lease', `${this.nameOf(node)} renewed its lease ${alone}`, {
+        expected: `confirmation by at least ${Math.floor(members / 2) + 1} of ${members} members`,
+        observed: `confirmation by ${agree} of ${members}`,
+      });
+    }
+    if (node !== this.pdLeader && this.pdLeaseUntilUs > this.nowUs()) {
+      const both = `${this.nameOf(this.pdLeader)} and ${this.nameOf(node)}`;
+      this.fail('pd.one-leader', `${both} held the PD leader lease at the same time`, {
+        kind: 'symptom',
+        expected: 'one lease at a time',
+        observed: `the earlier lease had ${duration(this.pdLeaseUntilUs - this.nowUs())} left`,
+        nodes: [node, this.pdLeader].map(this.nameOf),
+      });
+    }
+    if (node !== this.pdLeader) this.onLeader(node);
+    this.pdLeader = node;
+    this.pdLeaseUntilUs = untilUs;
+  }
+
+  released(node: number): void {
+    if (node === this.pdLeader) this.pdLeaseUntilUs = 0;
+    const inventory = this.inventories.get(node);
+    if (inventory !== undefined) this.deposed.add(inventory);
+  }
+
+  /** How long ago a timestamp was issued in true time; the oracle's clock may have been skewed. */
+  ageMs(ts: number): number {
+    const jump = this.jumps.findLast((one) => one.ts <= ts);
+    return this.nowUs() / 1000 - physicalMs(ts) - (jump?.behindMs ?? 0);
+  }
+
+  reported(heartbeats: readonly RegionHeartbeat[], cluster: BasicCluster): void {
+    this.heartbeats.received(heartbeats, cluster);
+  }
+
+  scheduled(operators: Iterable<Operator>, cluster: BasicCluster, node: number): void {
+    this.heartbeats.handled(cluster);
+    this.inventories.set(node, cluster);
+    if (this.deposed.has(cluster)) {
+      this.fail('pd.deposed', `${this.nameOf(node)} kept scheduling after it had resigned`, {
+        expected: 'schedulers and operators stop with the leadership that started them',
+        observed: 'the coordinator of an earlier leadership was still running',
+        nodes: [this.nameOf(node)],
+      });
+    }
+    for (const operator of operators) {
+      const problem = problemOf(operator, cluster);
+      if (problem === undefined) continue;
+      const { description, region } = operator;
+      const message = `${description} of region ${region} kept running although ${problem}`;
+      this.fail('pd.operators', message, {
+        expected: `${description} is cancelled or refused`,
+        observed: `it kept running although ${problem}`,
+        region,
+      });
+    }
+  }
+
+  private withoutLease(node: number): never {
+    const [issuer, leader] = [this.nameOf(node), this.nameOf(this.pdLeader)];
+    const isReplaced = node !== this.pdLeader && this.pdLeader >= 0;
+    this.fail('pd.lease', `${issuer} issued a timestamp after its leader lease had expired`, {
+      expected: 'the request is rejected with "not leader"',
+      observed: `a timestamp was issued ${isReplaced ? `after ${leader} had taken over` : 'without a lease'}`,
+      nodes: isReplaced ? [issuer, leader] : [issuer],
+    });
+  }
+}
+
+function problemOf(operator: Operator, cluster: BasicCluster): string | undefined {
+  const { twin, steps, epoch } = operator;
+  if (twin !== undefined && twin.status !== 'started' && twin.status !== 'finished') {
+    return 'the other operator of the merge had ended';
+  }
+  const merges = steps.some((step) => step.merges);
+  if (merges && !operator.is(OperatorKind.merge))
+    return 'it was not counted against the merge limit';
+  const region = cluster.region(operator.region);
+  if (region === undefined) return undefined;
+  const foreign = region.region.epoch.confVer - epoch.confVer - operator.confVerChanged(region);
+  return foreign > 0 ? 'another operation had changed the membership' : undefined;
+}

@@ -1,0 +1,100 @@
+import type { Key } from '../../shared/key.ts';
+import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
+import type { RegionInfo } from '../../tikv/request.ts';
+import type { Fail } from './violation.ts';
+
+/** The step that gave a region its new epoch. */
+export type RegionChange = 'a split' | 'a merge' | 'a membership change';
+
+/** Two epochs of one region must be ordered. */
+export function checkEpochs(
+  was: RegionInfo,
+  region: RegionInfo,
+  change: RegionChange,
+  fail: Fail,
+): void {
+  if (!isOlder(region.epoch, was.epoch) || !isOlder(was.epoch, region.epoch)) return;
+  const epochs = `from (${epochOf(was)}) to (${epochOf(region)})`;
+  fail('region.epoch', `${change} moved part of the epoch of region ${region.id} back: ${epochs}`, {
+    expected: `an epoch of at least ${epochOf(was)}`,
+    observed: epochOf(region),
+    region: region.id,
+  });
+}
+
+/** Two regions of one epoch version must not overlap. */
+export function checkDisjoint(
+  region: RegionInfo,
+  other: RegionInfo,
+  change: RegionChange,
+  fail: Fail,
+): void {
+  const { id, epoch } = region;
+  if (other.id === id || other.epoch.version !== epoch.version || !overlaps(other, region)) return;
+  const both = `region ${id} and region ${other.id}`;
+  fail(
+    'region.disjoint',
+    `after ${change}, ${both} overlap, both at epoch version ${epoch.version}`,
+    {
+      expected: 'disjoint key ranges',
+      observed: `${both} have keys in common`,
+      region: id,
+    },
+  );
+}
+
+export function checkPeers({ id, peers }: RegionInfo, fail: Fail): void {
+  const stores = new Set(peers.map(({ store }) => store)).size;
+  if (stores === peers.length) return;
+  fail('region.members', `region ${id} has two peers on one store`, {
+    expected: 'one peer per store',
+    observed: `${peers.length} peers on ${stores} stores`,
+    region: id,
+  });
+}
+
+/** @param missing entries of the source that the merging store has not applied */
+export function checkMerge(
+  target: RegionInfo,
+  source: RegionInfo,
+  missing: number,
+  fail: Fail,
+): void {
+  if (missing <= 0) return;
+  const both = `region ${target.id} absorbed region ${source.id}`;
+  fail('region.merge', `${both} on a store that had not applied ${missing} of its entries`, {
+    expected: `all entries of region ${source.id} are applied first`,
+    observed: `${missing} were not applied`,
+    region: target.id,
+  });
+}
+
+export function sameRange(a: RegionInfo, b: RegionInfo): boolean {
+  const sameVersion = a.epoch.version === b.epoch.version;
+  return sameVersion && a.startKey === b.startKey && a.endKey === b.endKey;
+}
+
+export function samePeers({ peers }: RegionInfo, other: RegionInfo): boolean {
+  if (peers.length !== other.peers.length) return false;
+  return peers.every(
+    ({ id, role }, at) => id === other.peers[at]?.id && role === other.peers[at].role,
+  );
+}
+
+export function contains({ startKey, endKey }: RegionInfo, { encoded }: Key): boolean {
+  return encoded >= startKey && (endKey === '' || encoded < endKey);
+}
+
+/** A read beyond the region returns data that this peer does not keep up to date. */
+export function checkRead(region: RegionInfo, start: string, end: string, fail: Fail): void {
+  const { id, startKey, endKey } = region;
+  if (start >= end || (start >= startKey && (endKey === '' || end <= endKey))) return;
+  fail('region.key-range', `region ${id} served a read of keys outside its range`, {
+    expected: 'EpochNotMatch',
+    observed: `the read was served at (${epochOf(region)})`,
+  });
+}
+
+export function epochOf({ epoch }: Pick<RegionInfo, 'epoch'>): string {
+  return `version ${epoch.version}, conf_ver ${epoch.confVer}`;
+}

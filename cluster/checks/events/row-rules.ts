@@ -1,0 +1,154 @@
+import type { Modify } from '../../mvcc/engine.ts';
+import { type Lock, WRITE_ROLLBACK, type WriteRecord } from '../../mvcc/records.ts';
+import type { Key } from '../../shared/key.ts';
+import { KeyMap } from '../../shared/key-map.ts';
+import { Latest } from '../../shared/latest.ts';
+import type { RegionInfo } from '../../tikv/request.ts';
+import { nameOfKey, older } from '../message-parts.ts';
+import type { Fail } from './violation.ts';
+
+const ROLLBACKS_KEPT = 20_000;
+
+/**
+ * Percolator's invariants for the locks and records of a single row, checked as they are written. A
+ * violation usually causes no anomaly unless a second transaction relies on the invariant.
+ *
+ * It receives every write command once, in the order of its region's log.
+ */
+export class RowRules {
+  /** Excludes the pessimistic locks that a leader keeps in memory. */
+  private readonly locks = new KeyMap<Lock>();
+  /** Rows with a protected rollback, by the start timestamp of its transaction. */
+  private readonly rolledBack = new Latest<Key[]>(ROLLBACKS_KEPT);
+
+  constructor(private readonly fail: Fail) {}
+
+  /** @param safePoint below it, GC removes protected rollbacks too */
+  applied(modifies: readonly Modify[], safePoint = 0): void {
+    for (let at = 0; at < modifies.length; at++) {
+      const modify = modifies[at] as Modify;
+      switch (modify.kind) {
+        case 'put-lock':
+          this.locked(modify.lock);
+          break;
+        case 'put-write':
+          this.written(modify.key, modify.write);
+          break;
+        case 'delete-lock':
+          this.released(modify.key, at, modifies);
+          break;
+        case 'delete-write':
+          if (modify.commitTs >= safePoint && this.isRolledBack(modify.key, modify.commitTs))
+            this.lostRollback(modify.key, modify.commitTs, 'was deleted');
+      }
+    }
+  }
+
+  /**
+   * A leader promises that nothing more will be committed in its region at or below a timestamp.
+   */
+  resolved({ id, startKey, endKey }: RegionInfo, ts: number): void {
+    for (const { key, type, startTs } of this.locks.values()) {
+      const { encoded } = key;
+      const isInside = encoded >= startKey && (endKey === '' || encoded < endKey);
+      if (!isInside || type === 'pessimistic' || startTs >= ts) continue;
+      const lock = `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
+      const message = `region ${id} advanced its resolved_ts to ${ts} past ${lock}`;
+      this.fail('txn.lock.resolved-ts', message, {
+        expected: `resolved_ts at most ${startTs}`,
+        observed: `resolved_ts ${ts}`,
+        keys: [key],
+        transactions: [{ startTs, role: 'holds the lock' }],
+      });
+    }
+  }
+
+  private locked(lock: Lock): void {
+    const { key, startTs } = lock;
+    const existing = this.locks.set(key, lock);
+    if (existing !== undefined && existing.startTs !== startTs) {
+      const other = `the lock of transaction ${existing.startTs} on ${nameOfKey(key)}`;
+      this.fail('txn.lock.exclusive', `transaction ${startTs} overwrote ${other}`, {
+        expected: 'KeyIsLocked',
+        observed: 'the existing lock was replaced',
+        keys: [key],
+        transactions: [
+          { startTs, role: 'overwrote the lock' },
+          { startTs: existing.startTs, role: 'held the lock' },
+        ],
+      });
+    }
+    if (!this.isRolledBack(key, startTs)) return;
+    const again = `acquired a lock again on ${nameOfKey(key)}`;
+    this.fail('txn.lock.rollback', `transaction ${startTs} had been rolled back, but ${again}`, {
+      expected: 'the rollback record rejects the lock',
+      observed: 'the lock was written',
+      keys: [key],
+      transactions: [{ startTs, role: 'locked the key after its rollback' }],
+    });
+  }
+
+  private written(key: Key, write: WriteRecord): void {
+    const { type, startTs, commitTs, overlappedRollback, protectedRollback } = write;
+    if (type === WRITE_ROLLBACK) {
+      if (protectedRollback) {
+        const rows = this.rolledBack.get(startTs);
+        if (rows === undefined) this.rolledBack.set(startTs, [key]);
+        else rows.push(key);
+      }
+      return;
+    }
+    const lock = this.locks.get(key);
+    if (lock?.startTs !== startTs) return;
+    if (commitTs < lock.minCommitTs) {
+      const below = `${older(commitTs, lock.minCommitTs)} the min_commit_ts of its lock`;
+      const message = `transaction ${startTs} has a commit_ts that is ${below} on ${nameOfKey(key)}`;
+      this.fail('txn.lock.min-commit-ts', message, {
+        expected: `commit_ts at least ${lock.minCommitTs}`,
+        observed: `commit_ts ${commitTs}`,
+        keys: [key],
+        transactions: [{ startTs, commitTs, role: 'committed below its min_commit_ts' }],
+      });
+    }
+    if (overlappedRollback || lock.rollbackTs?.includes(commitTs) !== true) return;
+    this.lostRollback(key, commitTs, 'was overwritten by a commit with the same timestamp');
+  }
+
+  /** The lock of a committed transaction must become a record, even if the row is unchanged. */
+  private released(key: Key, at: number, modifies: readonly Modify[]): void {
+    const lock = this.locks.delete(key);
+    const before = at === 0 ? undefined : modifies[at - 1];
+    const leaves = before?.kind === 'put-write' && before.key.encoded === key.encoded;
+    if (leaves || lock === undefined || lock.type === 'pessimistic') return;
+    const isCommitted = modifies.some(
+      (one) =>
+        one.kind === 'put-write' &&
+        one.write.startTs === lock.startTs &&
+        one.write.type !== WRITE_ROLLBACK,
+    );
+    if (!isCommitted) return;
+    const { startTs } = lock;
+    const message = `the commit of transaction ${startTs} left no write record on ${nameOfKey(key)}`;
+    this.fail('txn.lock.write-record', message, {
+      expected: 'a write record in place of the lock',
+      observed: `the lock of type "${lock.type}" was deleted without a record`,
+      keys: [key],
+      transactions: [{ startTs, role: 'locked the key and committed' }],
+    });
+  }
+
+  private isRolledBack(key: Key, startTs: number): boolean {
+    const rows = this.rolledBack.get(startTs);
+    return rows?.some(({ encoded }) => encoded === key.encoded) === true;
+  }
+
+  private lostRollback(key: Key, startTs: number, how: string): never {
+    const rollback = `the protected rollback of transaction ${startTs} on ${nameOfKey(key)}`;
+    this.fail('txn.lock.rollback', `${rollback} ${how}`, {
+      expected: 'the rollback record stays',
+      observed: `it ${how}`,
+      keys: [key],
+      transactions: [{ startTs, role: 'was rolled back' }],
+    });
+  }
+}

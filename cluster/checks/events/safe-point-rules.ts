@@ -1,0 +1,66 @@
+import type { RegionInfo, WriteRequestBody } from '../../tikv/request.ts';
+import { duration } from '../message-parts.ts';
+import type { ClusterFacts } from './cluster-facts.ts';
+import { transactionOf } from './effects.ts';
+import { ScannedLocks } from './scanned-locks.ts';
+import type { Fail } from './violation.ts';
+
+/** GC may overtake an older transaction, if its node has stopped reporting it. */
+const PROTECTED_MS = 600_000;
+
+export interface OpenTransaction {
+  /** Name of its TiDB node. */
+  readonly node: string;
+  readonly startTs: number;
+}
+
+/** GC never removes versions that an open transaction may read, or that a lock depends on. */
+export class SafePointRules {
+  /** The highest safe point at which any region has run GC. */
+  safePoint = 0;
+  readonly locks = new ScannedLocks();
+  /** Read from the sessions, not from the reports that GC relies on. */
+  openTransactions: () => readonly OpenTransaction[] = () => [];
+
+  constructor(
+    private readonly facts: ClusterFacts,
+    private readonly fail: Fail,
+  ) {}
+
+  /** A region has run GC. */
+  collected(region: RegionInfo, safePoint: number): void {
+    this.checkScanned(region, safePoint);
+    if (safePoint <= this.safePoint) return;
+    this.safePoint = safePoint;
+    for (const { node, startTs } of this.openTransactions()) {
+      const ageMs = this.facts.ageMs(startTs);
+      if (startTs >= safePoint || ageMs >= PROTECTED_MS) continue;
+      const open = `transaction ${startTs} had been open for ${duration(ageMs * 1000)} on ${node}`;
+      this.fail('txn.garbage.safe-point', `GC ran at safe point ${safePoint}, although ${open}`, {
+        component: 'gc',
+        expected: `a safe point of at most ${startTs}`,
+        observed: `safe point ${safePoint}`,
+        nodes: [node],
+        transactions: [{ startTs, role: 'was still open' }],
+      });
+    }
+  }
+
+  private checkScanned(region: RegionInfo, safePoint: number): void {
+    const scannedTs = this.locks.scannedTs(region);
+    if (safePoint <= scannedTs) return;
+    const gc = `region ${region.id} ran GC at safe point ${safePoint}`;
+    this.fail('txn.garbage', `${gc}, but its locks had been scanned only up to ts ${scannedTs}`, {
+      expected: `locks scanned up to ${safePoint}`,
+      observed: `locks scanned up to ${scannedTs}`,
+    });
+  }
+
+  /**
+   * Whether a delayed request concerns a transaction below the safe point. All of its locks are
+   * resolved and its records may be gone, so the store's response is arbitrary and has no effect.
+   */
+  isForgotten(body: WriteRequestBody): boolean {
+    return transactionOf(body) < this.safePoint;
+  }
+}

@@ -1,0 +1,85 @@
+import type { Key } from '../../shared/key.ts';
+import { Latest } from '../../shared/latest.ts';
+import { duration } from '../message-parts.ts';
+import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
+import type { Fail } from './violation.ts';
+
+/** Minimum lock TTL, and the maximum that may remain when it is requested: 20 s and a margin. */
+const MIN_TTL_MS = 3000;
+const MAX_TTL_MS = 21_000;
+
+/** A client sends a heartbeat every 10 s; 5 s more allow for delays. */
+const HEARTBEAT_MS = 15_000;
+/** Time that a node may need to resume heartbeats after a fault. */
+const RECOVERY_MS = 30_000;
+/** Older transactions are not checked. */
+const MAX_AGE_MS = 3_600_000;
+
+/** A request that locks keys. */
+interface Locking {
+  readonly startTs: number;
+  readonly ttlMs: number;
+  readonly primary: Key;
+}
+
+/**
+ * The TTLs that clients request for their locks. The store that receives the request is not at
+ * fault, so the evidence names no node.
+ */
+export class TtlRules {
+  /** A transaction's age at its last heartbeat, or at its first lock. */
+  private readonly lastHeartbeatMs = new Latest<number>(TRANSACTIONS_KEPT);
+
+  constructor(
+    private readonly facts: ClusterFacts,
+    private readonly fail: Fail,
+  ) {}
+
+  /** The remaining TTL is measured in true time, so that a skewed clock cannot hide a wrong one. */
+  checkTtl({ startTs, ttlMs, primary }: Locking): void {
+    const leftMs = ttlMs - this.facts.ageMs(startTs);
+    if (leftMs <= MAX_TTL_MS && (ttlMs >= MIN_TTL_MS || this.facts.hasShortTtls?.())) return;
+    const [observed, expected] =
+      leftMs > MAX_TTL_MS
+        ? [`${duration(leftMs * 1000)} from now`, `at most ${duration(MAX_TTL_MS * 1000)}`]
+        : [`${ttlMs} ms`, `at least ${MIN_TTL_MS} ms`];
+    const message = `transaction ${startTs} requested a lock TTL of ${observed} (expected ${expected})`;
+    this.fail('txn.decision.lock-ttl', message, {
+      expected: `a lock TTL of ${expected}`,
+      observed: `a lock TTL of ${observed}`,
+      nodes: [],
+      keys: [primary],
+      transactions: [{ startTs, role: 'requested the lock' }],
+    });
+  }
+
+  heartbeat(startTs: number): void {
+    const lastMs = this.lastHeartbeatMs.get(startTs) ?? 0;
+    this.lastHeartbeatMs.set(startTs, Math.max(lastMs, this.facts.ageMs(startTs)));
+  }
+
+  /** A lock that is gone needs no more heartbeats. */
+  lockGone(startTs: number): void {
+    this.lastHeartbeatMs.set(startTs, MAX_AGE_MS);
+  }
+
+  /** A live client must send heartbeats for its primary lock, or others would roll it back. */
+  checkHeartbeats({ startTs, primary }: Locking, isFirst: boolean): void {
+    const ageMs = this.facts.ageMs(startTs);
+    if (isFirst) this.lastHeartbeatMs.set(startTs, ageMs);
+    if (ageMs < HEARTBEAT_MS || ageMs > MAX_AGE_MS) return;
+    // A transaction without a lock needs no heartbeat.
+    const sinceMs = ageMs - (this.lastHeartbeatMs.get(startTs) ?? ageMs);
+    // After a fault in that period, its node may have stopped the heartbeats legitimately.
+    if (sinceMs <= HEARTBEAT_MS || sinceMs >= this.facts.calmMs - RECOVERY_MS) return;
+    const silence = `no heartbeat for its primary lock for ${duration(sinceMs * 1000)}`;
+    const message = `transaction ${startTs} was still running, but had sent ${silence}`;
+    this.fail('txn.decision.heartbeat', message, {
+      expected: `a heartbeat at least every ${duration(HEARTBEAT_MS * 1000)}`,
+      observed: silence,
+      nodes: [],
+      keys: [primary],
+      transactions: [{ startTs, role: 'stopped sending heartbeats' }],
+    });
+  }
+}

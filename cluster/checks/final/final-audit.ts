@@ -1,0 +1,124 @@
+import { SAVE_INTERVAL_MS } from '../../pd/tso.ts';
+import { SECOND_US } from '../../shared/time-units.ts';
+import type { TxnClient } from '../../tidb/index.ts';
+import type { AuditLog } from '../state/audit-log.ts';
+import { type Audit, type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';
+import { AbandonedTransactions } from './abandoned-transactions.ts';
+import { REGION_KEYS } from './audit-keys.ts';
+import { gcProbe, lockProbe, sessionProbe } from './lock-probes.ts';
+import { lockWaitProbe } from './lock-wait-probe.ts';
+import { hurryOperators, operatorProbe } from './operator-probe.ts';
+import { type Probe, type Probing, RunningProbe } from './probe.ts';
+import {
+  followerProbe,
+  safeTsProbe,
+  splitProbe,
+  timestampProbe,
+  writeProbe,
+} from './service-probes.ts';
+
+/** Virtual time between two looks at the probes. */
+const STEP_US = SECOND_US / 50;
+/** The longest pause between two audits while transient states remain. */
+const MAX_PAUSE_US = 8 * SECOND_US;
+/** A hibernating region repairs nothing, so remaining states get a write this often. */
+const WAKE_US = 61 * SECOND_US;
+
+/**
+ * The exercises cost more than the rest of the audit, and depend little on the run before them. So
+ * one seed in four has them, which is still dozens in a short soak.
+ */
+function hasExercises(seed: string): boolean {
+  return Number(seed.slice(-2)) % 4 === 1;
+}
+
+/**
+ * The audit after a run, when all faults are healed. The clients' workload touches only some
+ * regions and leaves few locks, so this one touches all regions and resolves all locks. It
+ * ends at the first finding, or as soon as everything has been seen to work.
+ */
+export class FinalAudit implements Probing {
+  readonly cluster: AuditedCluster;
+  readonly log: AuditLog;
+
+  constructor(
+    { cluster, log }: Audit,
+    readonly client: TxnClient,
+    private readonly audit: () => void,
+  ) {
+    this.cluster = cluster;
+    this.log = log;
+  }
+
+  run(): void {
+    // The cluster's own GC must not overtake the transactions of the probes.
+    this.cluster.tidb.gc.report(this.client.process.node, 0, Number.POSITIVE_INFINITY);
+    this.complete([sessionProbe(this), followerProbe(this), ...this.writeProbes()]);
+    this.audit();
+    const wokenUs = this.cluster.world.nowUs;
+    if (hasExercises(this.cluster.world.seed)) this.exercise();
+    else this.complete([timestampProbe(this, 0), lockProbe(this)]);
+    this.awaitTransients(wokenUs);
+  }
+
+  /** Creates the situations that a workload leaves only by chance, in regions of its own. */
+  private exercise(): void {
+    const abandoned = new AbandonedTransactions(this);
+    const timestamps = timestampProbe(this, SAVE_INTERVAL_MS * 1000);
+    const safeTs = safeTsProbe(this, REGION_KEYS[0]);
+    this.complete([splitProbe(this)]);
+    this.complete([lockWaitProbe(this), ...abandoned.probes(4)]);
+    this.complete([timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)]);
+    this.complete(abandoned.probes(3));
+    this.complete([gcProbe(this)]);
+    if (!this.hasFinding) abandoned.auditOutcomes();
+  }
+
+  private get hasFinding(): boolean {
+    return this.log.findings.size > 0;
+  }
+
+  private writeProbes(): Probe[] {
+    return regionsOf(this.cluster).current.map(([{ storage }]) => writeProbe(this, storage.region));
+  }
+
+  /** Runs probes side by side, until all have succeeded or one is overdue. */
+  private complete(probes: readonly Probe[]): void {
+    if (this.hasFinding) return;
+    const { world } = this.cluster;
+    const sinceUs = world.nowUs;
+    let open = probes.map((probe) => new RunningProbe(probe, this.client));
+    while (open.length > 0 && !this.hasFinding) {
+      this.advance(STEP_US);
+      open = open.filter(({ isDone }) => !isDone);
+      const late = open.find(({ probe }) => world.nowUs - sinceUs > probe.boundUs);
+      if (late === undefined) continue;
+      const { probe, lastFailure } = late;
+      const message =
+        lastFailure === undefined ? probe.message : `${probe.message} (${lastFailure})`;
+      this.log.overdue({ ...probe, message }, world.nowUs - sinceUs);
+    }
+  }
+
+  /** PD's balancers may start new work forever, so only the states of that time are awaited. */
+  private awaitTransients(sinceUs: number): void {
+    const { world } = this.cluster;
+    let wokenUs = sinceUs;
+    this.audit();
+    for (let pauseUs = SECOND_US / 4; !this.hasFinding && this.log.hasTransientFrom(sinceUs); ) {
+      if (world.nowUs - wokenUs > WAKE_US) {
+        this.complete(this.writeProbes());
+        wokenUs = world.nowUs;
+      }
+      hurryOperators(this.cluster);
+      this.advance(pauseUs);
+      pauseUs = Math.min(2 * pauseUs, MAX_PAUSE_US);
+      this.audit();
+    }
+  }
+
+  private advance(us: number): void {
+    const { scheduler, nowUs } = this.cluster.world;
+    while (scheduler.runUntil(nowUs + us));
+  }
+}

@@ -1,0 +1,79 @@
+import type { AdminRequest } from '../../pd/admin.ts';
+import type { Key } from '../../shared/key.ts';
+import { SECOND_US } from '../../shared/time-units.ts';
+import { Rng, sleep } from '../../sim/index.ts';
+import type { Peer } from '../../tikv/peer.ts';
+import { contains } from '../events/region-rules.ts';
+import {
+  type AuditedCluster,
+  claimedLeadersOf,
+  leaderOf,
+  pdLeaderOf,
+  regionsOf,
+} from '../state/audited-cluster.ts';
+import { RECOVERY_BOUND_US } from '../state/bounds.ts';
+import type { Attempt, Probe, Probing } from './probe.ts';
+
+/** An undisturbed operator on an empty region takes a few round trips. */
+const OPERATOR_US = SECOND_US / 50;
+
+const OPERATIONS = ['transfer-leader', 'merge-region'] as const;
+
+/**
+ * An operator that times out ends too, so only a probe shows that operators take effect. It has a
+ * seeded operator change the region of the first key, which the region of the second key follows.
+ */
+export function operatorProbe(probing: Probing, keys: readonly [Key, Key]): Probe {
+  const rng = new Rng(probing.cluster.world.seed, 'audit/operator');
+  const kind = OPERATIONS[rng.nextInt(OPERATIONS.length)] ?? 'transfer-leader';
+  const from = leaderAt(probing.cluster, keys[0]);
+  return {
+    rule: 'liveness.pd.effect',
+    boundUs: RECOVERY_BOUND_US,
+    message: `the operator ${kind} has had no effect on an idle region`,
+    facts: { component: 'region', expected: 'the leader executes the steps that PD sends' },
+    attempt: () => operate(probing, kind, keys, from),
+  };
+}
+
+/** @param from the leader before the first attempt */
+function* operate(
+  { client, cluster }: Probing,
+  kind: (typeof OPERATIONS)[number],
+  [key, nextKey]: readonly [Key, Key],
+  from: Peer | undefined,
+): Attempt {
+  const [leader, next] = [leaderAt(cluster, key), leaderAt(cluster, nextKey)];
+  const pd = pdLeaderOf(cluster);
+  if (leader === undefined || next === undefined || pd === undefined) return 'no leader';
+  const { id: region, peers } = leader.region;
+  const store = peers.find(({ id, role }) => id !== leader.id && role === 'voter')?.store;
+  let request: AdminRequest;
+  if (kind === 'merge-region') {
+    if (leader === next) return undefined;
+    request = { kind, region, target: next.region.id };
+  } else if (leader !== from || store === undefined) return undefined;
+  else request = { kind, region, store };
+  const refusal = pd.placement.addOperator(request);
+  // PD refuses while it believes that a peer is down, which a hibernating leader may have reported.
+  for (const peer of [leader, next]) {
+    peer.noteContacts();
+    peer.store.pd.reportRegion(peer);
+  }
+  yield* sleep(client.process, OPERATOR_US);
+  return refusal ?? 'it was started';
+}
+
+/** Has the leaders of regions with an operator report now, instead of within a minute. */
+export function hurryOperators(cluster: AuditedCluster): void {
+  for (const { region } of pdLeaderOf(cluster)?.coordinator.operators.operators() ?? []) {
+    for (const peer of claimedLeadersOf(cluster, region)) peer.store.pd.reportRegion(peer);
+  }
+}
+
+function leaderAt(cluster: AuditedCluster, key: Key): Peer | undefined {
+  const replicas = regionsOf(cluster).current.find(([{ storage }]) =>
+    contains(storage.region, key),
+  );
+  return replicas && leaderOf(replicas);
+}

@@ -1,0 +1,117 @@
+import type { EtcdStorage, PdMember, RegionStorage } from '../../pd/index.ts';
+import type { World } from '../../sim/index.ts';
+import type { TidbShared } from '../../tidb/index.ts';
+import type { PeerStorage, Store, StoreStorage } from '../../tikv/index.ts';
+import type { Peer } from '../../tikv/peer.ts';
+import type { Invariants } from '../events/invariants.ts';
+import type { AuditLog } from './audit-log.ts';
+
+/** The parts of a cluster that audits read. Maps are by node id. */
+export interface AuditedCluster {
+  readonly world: World;
+  readonly disks: ReadonlyMap<number, StoreStorage>;
+  /** The latest incarnations, even if they are dead. */
+  readonly stores: ReadonlyMap<number, Store>;
+  readonly members: ReadonlyMap<number, PdMember>;
+  readonly etcd: ReadonlyMap<number, EtcdStorage>;
+  readonly routes: ReadonlyMap<number, RegionStorage>;
+  readonly tidb: TidbShared;
+  readonly invariants: Invariants;
+}
+
+/** The input of every audit. */
+export interface Audit {
+  readonly cluster: AuditedCluster;
+  readonly log: AuditLog;
+}
+
+/** An initialized replica of a region. */
+export interface Replica {
+  readonly store: number;
+  readonly name: string;
+  readonly disk: StoreStorage;
+  readonly storage: PeerStorage;
+  /** Undefined while its store is down. */
+  readonly peer: Peer | undefined;
+}
+
+/** The replicas of one region; the first has applied the most, so its metadata is the region's. */
+export type Replicas = readonly [Replica, ...Replica[]];
+
+/** The regions as the disks of the stores have them, bypassing PD. */
+export interface Regions {
+  /** Includes regions that have been merged away, as long as a replica does not know it. */
+  readonly byId: ReadonlyMap<number, Replicas>;
+  /** The regions that exist now, in key order. It ends early if there is a gap. */
+  readonly current: readonly Replicas[];
+}
+
+export function regionsOf({ disks, stores, invariants }: AuditedCluster): Regions {
+  const byId = new Map<number, [Replica, ...Replica[]]>();
+  for (const [store, disk] of disks) {
+    const raft = stores.get(store)?.raft;
+    const name = invariants.nameOf(store);
+    for (const [id, storage] of disk.peers) {
+      if (!storage.initialised) continue;
+      const peer = raft?.process.alive === true ? raft.peers.get(id) : undefined;
+      const replica = { store, name, disk, storage, peer };
+      const others = byId.get(id);
+      if (others === undefined) byId.set(id, [replica]);
+      else if (storage.applied > others[0].storage.applied) others.unshift(replica);
+      else others.push(replica);
+    }
+  }
+  return { byId, current: currentOf(byId.values()) };
+}
+
+/** Of the regions that start at one key, the one with the highest version owns it. */
+function currentOf(regions: Iterable<Replicas>): Replicas[] {
+  const byStart = new Map<string, Replicas>();
+  for (const replicas of regions) {
+    const { startKey, epoch } = replicas[0].storage.region;
+    const rival = byStart.get(startKey)?.[0].storage.region.epoch.version ?? 0;
+    if (epoch.version > rival) byStart.set(startKey, replicas);
+  }
+  const current: Replicas[] = [];
+  for (let next = byStart.get(''); next !== undefined; ) {
+    current.push(next);
+    const { startKey, endKey } = next[0].storage.region;
+    next = endKey > startKey ? byStart.get(endKey) : undefined;
+  }
+  return current;
+}
+
+/** The live peer that leads in the highest term. */
+export function leaderOf(replicas: Replicas): Peer | undefined {
+  let leader: Peer | undefined;
+  for (const { peer } of replicas) {
+    if (peer?.isLeader === true && peer.raft.term > (leader?.raft.term ?? 0)) leader = peer;
+  }
+  return leader;
+}
+
+/** The live peers that believe that they lead a region. */
+export function claimedLeadersOf({ stores }: AuditedCluster, region: number): Peer[] {
+  return [...stores.values()].flatMap(({ raft }) => {
+    const peer = raft.peers.get(region);
+    return raft.process.alive && peer?.isLeader === true ? peer : [];
+  });
+}
+
+/** The PD member that holds the leader lease and schedules, if there is one. */
+export function pdLeaderOf({ members, routes, world, invariants }: AuditedCluster) {
+  for (const [node, { placement }] of members) {
+    const isAlive = world.process(node)?.alive === true;
+    if (placement === undefined || !isAlive || !invariants.pd.holdsLease(node)) continue;
+    const { coordinator } = placement;
+    return {
+      name: invariants.nameOf(node),
+      placement,
+      coordinator,
+      routes: routes.get(node) as RegionStorage,
+    };
+  }
+  return undefined;
+}
+
+export type PdLeader = NonNullable<ReturnType<typeof pdLeaderOf>>;

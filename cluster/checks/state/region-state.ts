@@ -1,0 +1,100 @@
+/** Audits of the regions' metadata, and of the locks that leaders keep in memory. */
+
+import type { PeerStorage } from '../../tikv/index.ts';
+import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
+import type { RegionInfo } from '../../tikv/request.ts';
+import { contains, samePeers, sameRange } from '../events/region-rules.ts';
+import { nameOfKey } from '../message-parts.ts';
+import type { AuditLog } from './audit-log.ts';
+import type { Regions, Replica, Replicas } from './audited-cluster.ts';
+
+export function auditRegions(log: AuditLog, { byId, current }: Regions): void {
+  auditCover(log, current);
+  const newest = new Set(current);
+  for (const replicas of byId.values()) {
+    log.examined['state.regions']++;
+    const [first] = replicas;
+    for (const replica of replicas) {
+      if (replica !== first) auditMetadata(log, first, replica);
+      auditInMemoryLocks(log, replica);
+      // The current ranges are disjoint, so any overlap involves a replica with another range.
+      const isCurrent =
+        newest.has(replicas) && sameRange(replica.storage.region, first.storage.region);
+      if (!isCurrent) auditOverlap(log, replica);
+    }
+  }
+}
+
+function auditCover(log: AuditLog, current: readonly Replicas[]): void {
+  const last = current.at(-1)?.[0].storage.region;
+  if (last?.endKey === '') return;
+  const where = last === undefined ? 'at the first key' : `where region ${last.id} ends`;
+  log.report('state.regions.ranges', `no store has a region that starts ${where}`, {
+    expected: 'every key belongs to a region',
+    observed: `no region starts ${where}`,
+    ...(last && { region: last.id }),
+  });
+}
+
+function auditOverlap(log: AuditLog, { disk, storage, name }: Replica): void {
+  const { region } = storage;
+  for (const other of disk.peers.values()) {
+    if (other === storage || !other.initialised || !overlaps(other.region, region)) continue;
+    const both = `region ${region.id} and region ${other.region.id}`;
+    log.report('state.regions.ranges', `${name} has overlapping peers of ${both}`, {
+      expected: 'each key of a store belongs to one peer',
+      observed: `${both} have keys in common`,
+      nodes: [name],
+      region: region.id,
+    });
+  }
+}
+
+function auditMetadata(log: AuditLog, first: Replica, other: Replica): void {
+  const [a, b] = [first.storage, other.storage];
+  const agrees =
+    a.applied === b.applied
+      ? isSame(a.region, b.region) && a.merging?.commit === b.merging?.commit
+      : !isOlder(a.region.epoch, b.region.epoch);
+  if (agrees) return;
+  const { id } = a.region;
+  const states = `${describe(b)} on ${other.name}, but ${describe(a)} on ${first.name}`;
+  log.report('state.regions.metadata', `the replicas of region ${id} disagree: ${states}`, {
+    expected: 'the same entries lead to the same key range, epoch, peers and merge state',
+    observed: states,
+    nodes: [other.name, first.name],
+    region: id,
+  });
+}
+
+function isSame(a: RegionInfo, b: RegionInfo): boolean {
+  return a.epoch.confVer === b.epoch.confVer && sameRange(a, b) && samePeers(a, b);
+}
+
+function describe({ applied, region: { epoch, peers }, merging }: PeerStorage): string {
+  const state = `version ${epoch.version}, conf_ver ${epoch.confVer}`;
+  const members = `peers ${peers.map(({ id }) => id).join(' ')}`;
+  return `(applied ${applied}, ${state}, ${members}${merging === undefined ? '' : ', merging'})`;
+}
+
+/** A lock that survives in a follower comes back when it leads again, however stale it is. */
+function auditInMemoryLocks(log: AuditLog, { peer, name }: Replica): void {
+  if (peer === undefined || peer.locks.size === 0) return;
+  const { raft, region, due } = peer;
+  // A peer learns of its new role at the next poll.
+  const follows = !peer.isLeader && raft.leader !== 0 && !due;
+  const lock = peer.locks.inRange('', '').find(({ key }) => follows || !contains(region, key));
+  if (lock === undefined) return;
+  const { key, startTs } = lock;
+  const why = follows ? `it no longer leads region ${region.id}` : `the key has left its region`;
+  const held = `the in-memory lock of transaction ${startTs} on ${nameOfKey(key)}`;
+  log.report('state.regions.in-memory-locks', `${name} still holds ${held}, although ${why}`, {
+    component: 'transaction',
+    expected: "an in-memory lock exists only on the leader of the key's region",
+    observed: `the lock was kept although ${why}`,
+    nodes: [name],
+    region: region.id,
+    keys: [key],
+    transactions: [{ startTs, role: 'acquired the lock' }],
+  });
+}

@@ -1,0 +1,88 @@
+/** Compares the locks and write records of replicas, including those that no read returns. */
+
+import type { Lock } from '../../mvcc/records.ts';
+import { boundsIn } from '../../tikv/region/snapshot.ts';
+import { nameOfKey } from '../message-parts.ts';
+import type { AuditLog } from './audit-log.ts';
+import type { Replica, Replicas } from './audited-cluster.ts';
+
+/** The records of a larger region are only counted. */
+const HASHED_RECORDS = 5000;
+
+export function auditData(log: AuditLog, [first, ...others]: Replicas): void {
+  let expected: string | undefined;
+  for (const other of others) {
+    if (other.storage.region.epoch.version !== first.storage.region.epoch.version) continue;
+    const changed = keysChangedAfter(other.storage.applied, first);
+    if (changed === undefined) continue;
+    compareLocks(log, first, other, changed);
+    compareLocks(log, other, first, changed);
+    if (other.storage.applied !== first.storage.applied) continue;
+    expected ??= recordsOf(first);
+    const observed = recordsOf(other);
+    if (observed === expected) continue;
+    const { applied, region } = first.storage;
+    const differ = `${other.name} and ${first.name} have different write records`;
+    log.report('state.regions.data', `${differ} in region ${region.id} at entry ${applied}`, {
+      kind: 'symptom',
+      expected: `${expected}, as on ${first.name}`,
+      observed: `${observed} on ${other.name}`,
+      nodes: [other.name, first.name],
+      region: region.id,
+    });
+  }
+}
+
+/** The keys whose locks a replica has changed after an entry; undefined if that is not known. */
+function keysChangedAfter(index: number, { storage }: Replica): Set<string> | undefined {
+  if (index < storage.log.truncatedIndex) return undefined;
+  const keys = new Set<string>();
+  for (let at = index + 1; at <= storage.applied; at++) {
+    const command = storage.log.at(at)?.payload;
+    if (command?.kind !== 'write') continue;
+    for (const modify of command.modifies) {
+      keys.add((modify.kind === 'put-lock' ? modify.lock : modify).key.encoded);
+    }
+  }
+  return keys;
+}
+
+function compareLocks(log: AuditLog, holder: Replica, other: Replica, changed: Set<string>): void {
+  const { id, startKey, endKey } = holder.storage.region;
+  for (const lock of holder.disk.engine.locks.inRange(startKey, endKey)) {
+    const { key, startTs } = lock;
+    if (changed.has(key.encoded) || isSame(lock, other.disk.engine.lock(key))) continue;
+    const held = `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
+    log.report('state.regions.data', `${holder.name} has ${held}, but ${other.name} does not`, {
+      kind: 'symptom',
+      expected: 'the same lock on both replicas, which have applied the same entries for its key',
+      observed: `the lock is only on ${holder.name}`,
+      nodes: [other.name, holder.name],
+      region: id,
+      keys: [key],
+      transactions: [{ startTs, role: 'holds the lock' }],
+    });
+  }
+}
+
+function isSame(a: Lock, b: Lock | undefined): boolean {
+  if (a.startTs !== b?.startTs) return false;
+  return a.type === b.type && a.ttlMs === b.ttlMs && a.minCommitTs === b.minCommitTs;
+}
+
+function recordsOf({ disk, storage }: Replica): string {
+  const spans = [...disk.engine.allTrees()].map((tree) => {
+    return { tree, bounds: boundsIn(tree, storage.region) };
+  });
+  const count = spans.reduce((sum, { tree, bounds }) => sum + tree.countRecords(...bounds), 0);
+  if (count > HASHED_RECORDS) return `${count} records`;
+  let sum = 0;
+  for (const { tree, bounds } of spans) {
+    tree.eachLeaf(...bounds, (leaf, from, to) => {
+      for (let at = from; at < to; at++) {
+        sum = (sum + Math.imul(leaf.commitTs(at) | 0, 2 * leaf.type(at) + 1)) | 0;
+      }
+    });
+  }
+  return `${count} records with checksum ${(sum >>> 0).toString(16)}`;
+}
