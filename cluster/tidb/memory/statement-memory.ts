@@ -70,6 +70,8 @@ export interface StatementMemory extends RecoverContext {
   onReaderChange(change: 1 | -1, tokens?: number): void;
   /** Records rows that were spilled when no action had requested it. */
   onUnaskedSpill(rows: number): void;
+  /** Consecutive spills of row containers that could not bring the statement below its quota. */
+  futileSpills: number;
   /** An action lets an allocation over the quota pass, because its effect is still to come. */
   onDeferred(): void;
   /** Called when a response of `bytes` arrives. */

@@ -9,6 +9,8 @@ type Problem = Pick<AuditViolation, 'expected' | 'observed'>;
 
 /** The soft limit as a fraction of the quota. Stated again, so that the tracker's is checked. */
 const SOFT_LIMIT_RATIO = 0.8;
+/** Well above the number of operators that can spill in one statement. */
+const MAX_FUTILE_REQUESTS = 64;
 
 /**
  * Audits the quota and the actions of one statement. The checks of `checker/quota/` see only the
@@ -24,6 +26,8 @@ export class ActionAudit {
   private hasSoftAction = false;
   private couldSpill = false;
   private hasLogged = false;
+  /** Consecutive requests for a spill that could not end the breach. */
+  private futileRequests = 0;
   /** Consumption after an allocation that has yet to trigger the actions. */
   private untriggeredAt: number | undefined = undefined;
 
@@ -98,6 +102,23 @@ export class ActionAudit {
     const observed = 'the log action ran twice';
     if (this.hasLogged) this.fail('trigger', { expected: 'one log line per statement', observed });
     this.hasLogged = true;
+  }
+
+  /** Spills that are each in order may still keep the quota from ever being enforced. */
+  requested(action: MemoryAction): void {
+    const { limited } = this;
+    const { quota } = this.statement;
+    if (limited === undefined || quota <= 0) return;
+    const freed = action.untried(limited)?.bytes;
+    const isFutile = freed !== undefined && limited.consumed - freed >= quota;
+    this.futileRequests = isFutile ? this.futileRequests + 1 : 0;
+    if (this.futileRequests <= MAX_FUTILE_REQUESTS) return;
+    this.fail('spill', {
+      expected: 'spills that cannot end a breach give way to the next action',
+      observed:
+        `a statement grew to ${limited.consumed} bytes under a quota of ${quota}, ` +
+        `through ${this.futileRequests} spills that could not end the breach`,
+    });
   }
 
   requestedTwice(action: MemoryAction): void {

@@ -1,8 +1,9 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { SimulatedSql } from '../../../../testing/sql/simulated-sql.ts';
 import type { BugName } from '../../../shared/bugs.ts';
 import type { FaultPointName } from '../../../shared/fault-points.ts';
 import { PROFILE_NAMES, type ProfileName } from '../../../shared/profiles.ts';
+import { SpillDiskAction } from '../actions/spill-disk-action.ts';
 import type { Holder } from './holders.ts';
 
 const ROWS = 500;
@@ -105,6 +106,32 @@ test('a HashAgg without groups offers nothing to spill, so a cancellation is nee
   await run('SET tidb_executor_concurrency = 1, tidb_mem_quota_query = 800');
   await expect(run(GROUPS)).rejects.toMatchObject({ code: 8175 });
   expect(server.memory.actions[0]?.untried).toEqual([{ action: 'agg-spill', bytes: 0 }]);
+});
+
+describe('a recursive CTE that refills a container in each iteration', () => {
+  const WALK =
+    'WITH RECURSIVE w (n, s) AS (SELECT 1, s FROM t WHERE id < 3 ' +
+    'UNION ALL SELECT n + 1, s FROM w WHERE n < 200) SELECT COUNT(s) FROM w';
+
+  test.each(PROFILE_NAMES)('spills its result or is cancelled on %s', async (profile) => {
+    for (const quota of [2000, 500_000]) {
+      const { server, run, failures } = await open(profile);
+      await run(`SET tidb_mem_quota_query = ${quota}`);
+      await run(WALK).catch((error: unknown) => expect(String(error)).toMatch(/memory/i));
+      expect(server.memory.peakTracked).toBeLessThan(quota + 2 ** 20);
+      expect(failures()).toEqual([]);
+    }
+  });
+
+  test('fails the audit if those spills take every trigger', async () => {
+    const action = SpillDiskAction.prototype as unknown as { isFutile(): boolean };
+    const spy = vi.spyOn(action, 'isFutile').mockReturnValue(false);
+    onTestFinished(() => spy.mockRestore());
+    const { run, failures } = await open('v8.5.0');
+    await run('SET tidb_mem_quota_query = 500000');
+    await run(WALK);
+    expect(failures().at(-1)).toMatch(/^spill: .* through 65 spills that could not end the breach/);
+  });
 });
 
 describe('an operator tracks', () => {

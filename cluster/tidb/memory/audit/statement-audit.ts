@@ -112,6 +112,7 @@ export class StatementAudit implements MemoryAudit {
 
   requested(action: MemoryAction, isPending: boolean): void {
     if (isPending) this.actions.requestedTwice(action);
+    else this.actions.requested(action);
   }
 
   spilled(tracker: Tracker, rowsLeft: number): void {
