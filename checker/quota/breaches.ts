@@ -1,5 +1,5 @@
 import { isSessionPanic } from './quota.ts';
-import { NO_SPACE } from './quota-cancel.ts';
+import { NO_SPACE } from './quota-errors.ts';
 import {
   type Episode,
   episodesOf,

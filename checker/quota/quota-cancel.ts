@@ -1,5 +1,6 @@
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { Findings } from '../check.ts';
+import { NO_SPACE } from './quota-errors.ts';
 import {
   amount,
   atLeast,
@@ -35,12 +36,6 @@ const QUERY = {
  */
 const OTHERS: ReadonlySet<number> = new Set([
   1317, 9001, 9002, 9003, 9004, 9005, 9010, 9011, 9012, 9013,
-]);
-
-/** Errors of a spill that exceeds the disk quota; they may also win that race. */
-export const NO_SPACE: ReadonlySet<string> = new Set([
-  'Out Of Quota For Local Temporary Space!',
-  'Out Of Global Storage Quota!',
 ]);
 
 /**

@@ -1,31 +1,61 @@
-/** How a memory limit shows in the errors and the log of a real TiDB. */
+/**
+ * The definition of a clean cancellation, for every command and every version of TiDB.
+ *
+ * TiDB stops a statement at a memory limit with a Go panic, which it recovers. Up to v7.5 the value
+ * of that panic is a string, so the client receives the generic error 1105: a *session panic*. From
+ * v7.6 it is the typed error 8175 or 8176: a *clean cancellation*. Only the type decides, because
+ * v6.5.4 and v7.1 already gave the string the wording of the typed errors.
+ * Source: TiDB `util/memory/action.go` and `util/sqlkiller`.
+ */
 
-/** Errors as a history records them: the code, then the message. */
-const PANIC_ERROR = /^1105 .*Out Of Memory Quota!/;
-/** Before v7.6 all memory errors have code 1105, and later some workers lose the type. */
-const CANCEL_ERROR = /^(817[56] |1105 .*cancelled due to exceeding|1105 Out Of )/;
-const RUNTIME_ERROR = /^1105 .*runtime error/;
+/** The errors of the query quota and of the server limit. */
+const TYPED_CODES: ReadonlySet<number> = new Set([8175, 8176]);
+const GENERIC_CODE = 1105;
 
-/** From v7.6 workers also log a cancellation as a panic, but with a typed error. */
-const PANIC_LOG_LINE = /Out Of Memory Quota!|^panic: .*exceeding the allowed memory limit/;
+/**
+ * The type in the text of an error: `[executor:8175]`, also in the JSON of a log field. A spill
+ * worker passes a typed error on as such a text, with code 1105 (`util/chunk/row_container.go`).
+ */
+const TYPE_IN_TEXT = /executor:817[56]/;
+
+/** The messages of the memory limits. Spaces are optional, because line wrapping removes them. */
+const MEMORY_MESSAGE =
+  /Out ?Of ?(?:Memory ?Quota|Global ?Memory ?Limit)!|exceeding ?the ?allowed ?memory ?limit/;
+
+/** Errors of a spill that exceeds the disk quota. They are untyped in every version. */
+export const NO_SPACE: ReadonlySet<string> = new Set([
+  'Out Of Quota For Local Temporary Space!',
+  'Out Of Global Storage Quota!',
+]);
 
 /** A single lost connection may have any cause. */
 export const SUSPICIOUS_LOSSES = 2;
 
+/** Whether an error that ended a statement at a limit is anything but a clean cancellation. */
+export function isPanicError(code: number, message: string): boolean {
+  return !TYPED_CODES.has(code) && !TYPE_IN_TEXT.test(message) && !NO_SPACE.has(message);
+}
+
 /**
  * How a memory limit ended a statement; undefined for any other error.
  *
+ * @param error as a history records it: the code, then the message
  * @param isUnderQuota whether its quota was lowered on purpose, which explains a runtime error
  */
 export function quotaEnding(
   error: string,
   isUnderQuota: boolean,
 ): 'panicked' | 'cancelled' | undefined {
-  if (PANIC_ERROR.test(error) || (isUnderQuota && RUNTIME_ERROR.test(error))) return 'panicked';
-  return CANCEL_ERROR.test(error) ? 'cancelled' : undefined;
+  const code = Number.parseInt(error, 10);
+  if (TYPED_CODES.has(code)) return 'cancelled';
+  if (code !== GENERIC_CODE) return undefined;
+  if (isUnderQuota && error.includes('runtime error')) return 'panicked';
+  if (logsQuotaPanic(error)) return 'panicked';
+  const isOutOfSpace = [...NO_SPACE].some((message) => error.includes(message));
+  return isOutOfSpace || TYPE_IN_TEXT.test(error) ? 'cancelled' : undefined;
 }
 
-/** Whether text from TiDB's log shows the session panic of a quota. */
+/** Whether text from TiDB's log shows a session panic, or a cancellation that nothing recovered. */
 export function logsQuotaPanic(text: string): boolean {
-  return PANIC_LOG_LINE.test(text);
+  return MEMORY_MESSAGE.test(text) && (!TYPE_IN_TEXT.test(text) || text.startsWith('panic: '));
 }

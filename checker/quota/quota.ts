@@ -8,13 +8,8 @@ import { type Check, type CheckInfo, type Findings, runChecks } from '../check.t
 import type { CheckResult } from '../checker.ts';
 import { counted } from '../counted.ts';
 import { checkAudit } from './quota-audit.ts';
-import {
-  checkCleanCancel,
-  checkNoNeedlessCancel,
-  checkOrder,
-  NO_SPACE,
-  OLD,
-} from './quota-cancel.ts';
+import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
+import { isPanicError, NO_SPACE } from './quota-errors.ts';
 import {
   amount,
   cancelsWithoutPanic,
@@ -210,12 +205,8 @@ function describeOvershoot(statement: StatementEvent, allowed: number): Problem 
   };
 }
 
-/** From v7.6, these errors say which memory limit cancelled a statement. */
-const TYPED: ReadonlySet<number> = new Set([8175, 8176]);
-
-/** A full disk is not a panic, although its error is untyped in every version. */
 export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
-  return !TYPED.has(errorCode) && !NO_SPACE.has(errorText);
+  return isPanicError(errorCode, errorText);
 }
 
 /**

@@ -254,3 +254,8 @@ export const PROFILES = Object.fromEntries(
 export function serverVersion(profile: ProfileName): string {
   return `${PROFILES[profile].mysqlVersion}-TiDB-${profile}`;
 }
+
+/** `SELECT tidb_version()`, without the lines about a build. Source: TiDB `util/printer`. */
+export function buildInfo(profile: ProfileName): string {
+  return `Release Version: ${profile}\nEdition: Community\nStore: tikv`;
+}

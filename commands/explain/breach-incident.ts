@@ -55,9 +55,7 @@ export function endingOf(breach: Breach): Ending {
   if (!hasEnded && breach.hungMs > 0) return 'hung';
   if (breach.runtimeError !== undefined) return 'panicked';
   if (limit === 'server' || limit === 'server quota') return hasEnded ? 'killed' : 'unknown';
-  // A client sees the text of the panic, but its log is no evidence of one.
-  const isFromServer = failure !== undefined || steps.has('worker panic');
-  if (error?.isPanicText === true && isFromServer) return 'panicked';
+  if (error?.isPanic === true && (hasEnded || steps.has('worker panic'))) return 'panicked';
   if (!hasEnded) return 'unknown';
   if (limit === 'spill' || limit === 'tiflash') return 'failed';
   if (error !== undefined) return 'cancelled';
@@ -96,7 +94,7 @@ function resultOf(breach: Breach, ending: Ending): string {
     case 'cancelled':
       return ' and was cancelled';
     case 'killed':
-      return ' and was killed';
+      return error?.isPanic === true ? ' and was killed with a panic' : ' and was killed';
     case 'panicked':
       return breach.runtimeError === undefined ? ' and panicked' : ' and hit a runtime error';
     case 'crashed':

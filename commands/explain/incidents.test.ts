@@ -68,7 +68,7 @@ test('a kill for the server limit names it, and an alarm says where its records 
   ]);
   const titles = incidentsIn([...kill, ...FAILED, ...alarm]).map(({ title }) => title);
   expect(titles).toEqual([
-    `connection 7 ${VICTIM} (2 GiB) and was killed`,
+    `connection 7 ${VICTIM} (2 GiB) and was killed with a panic`,
     'the server raised a memory alarm: its usage exceeded 70 % of the limit',
   ]);
 });
@@ -204,7 +204,7 @@ describe('a log reports', () => {
         failed('00:05.000', 5, "[schema:1146]Table 'memory' doesn't exist"),
       ],
       [
-        'killed: connection 1 reached the limit server-memory-quota and was killed',
+        'killed: connection 1 reached the limit server-memory-quota and was killed with a panic',
         'cancelled: connection 2 exceeded tmp-storage-quota while spilling and was cancelled',
         `killed: connection 3 ${VICTIM} and was killed`,
         'cancelled: connection 4 was denied memory by the global memory arbitrator and was cancelled',

@@ -1,3 +1,4 @@
+import { logsQuotaPanic } from '../../checker/quota/quota-errors.ts';
 import { type LogEntry, withoutSpaces } from './log-entry.ts';
 
 /** The limit that a statement reached. `spill`: its temporary file could not be used. */
@@ -14,8 +15,8 @@ export type Limit =
 /** An error that denies a statement memory or temporary disk space. */
 export interface LimitError {
   readonly limit: Limit;
-  /** Whether it is `Out Of Memory Quota!`, the text of a recovered panic. */
-  readonly isPanicText: boolean;
+  /** Whether it is known to be a session panic, and no clean cancellation. */
+  readonly isPanic: boolean;
   /** Whether a MySQL driver formatted it, so that the log is a client's. */
   readonly isFromClient: boolean;
   /** The first line of the error. */
@@ -23,13 +24,14 @@ export interface LimitError {
   readonly connection: string | undefined;
 }
 
-const PANIC_TEXT = /OutOfMemoryQuota!/;
+/** Only versions without typed errors have this message. */
+const SHORT_MESSAGE = /OutOfMemoryQuota!/;
 const FILE_ERROR =
   /nosuchfile|nospaceleft|permissiondenied|toomanyopenfiles|read-onlyfile|diskquota|input\/output|filetoolarge|alreadyclosed|notadirectory/;
 
 /** Error texts without their spaces. The first match counts. */
 const ERRORS: readonly (readonly [text: RegExp, limit: Limit])[] = [
-  [PANIC_TEXT, 'quota'],
+  [SHORT_MESSAGE, 'quota'],
   [/OutOfGlobalMemoryLimit!/, 'server quota'],
   [/OutOfGlobalAnalyzeMemoryLimit!|analyzepanicduetomemoryquota/, 'analyze'],
   [/OutOfGlobalStorageQuota!|OutOfQuotaForLocalTemporarySpace!/, 'disk'],
@@ -46,6 +48,7 @@ const MAY_HAVE_ERROR =
   /(?:Quota|Limit|Space)!|:81\d\d\]|tidb-server|exceed|arbitrator|accuracy|tmp-storage|InDisk|OnExceed/;
 /** `Error 8175 (HY000): `, `(8175, '`, `errno: 1105` and JDBC's exceptions. */
 const DRIVER_FORMAT = /\berr(?:or|no)\W{0,3}(?:1105|81\d\d)\b|\((?:1105|81\d\d),|SQL\w*Exception/i;
+const GENERIC_ERROR = /(?<![=\d])1105\b/;
 
 /** Fields that hold an error, or the value of a panic. */
 const ERROR_FIELDS = [
@@ -76,7 +79,7 @@ export function errorsIn(entry: LogEntry): string[] {
 export function limitErrorIn(entry: LogEntry): LimitError | undefined {
   if (!entry.has(MAY_HAVE_ERROR)) return undefined;
   for (const error of errorsIn(entry)) {
-    const found = parseLimitError(error);
+    const found = parseLimitError(error, entry.message !== 'client error');
     if (found !== undefined) return found;
   }
   // Some workers log only their stack. The global limits have another action.
@@ -84,22 +87,28 @@ export function limitErrorIn(entry: LogEntry): LimitError | undefined {
   if (runtimeErrorIn(entry) !== undefined) return undefined;
   return {
     limit: 'quota',
-    isPanicText: true,
+    // Later versions have the same stack for a clean cancellation, and moved it to `pkg/` in v7.4.
+    isPanic: !entry.has(/pkg\/util\/memory/),
     isFromClient: false,
     text: '',
     connection: undefined,
   };
 }
 
-export function parseLimitError(error: string): LimitError | undefined {
+/** @param isLogged whether TiDB may have logged it, which would have included its type */
+export function parseLimitError(error: string, isLogged = false): LimitError | undefined {
   if (!MAY_HAVE_ERROR.test(error)) return undefined;
   const compact = withoutSpaces(error.slice(0, ERROR_CHARS));
   const limit = ERRORS.find(([pattern]) => pattern.test(compact))?.[1];
   if (limit === undefined) return undefined;
+  const isFromClient = DRIVER_FORMAT.test(firstLine(error));
+  // A client may have dropped the code, without which the long message could be either ending.
+  const showsType =
+    (isLogged && !isFromClient) || GENERIC_ERROR.test(error) || SHORT_MESSAGE.test(compact);
   return {
     limit,
-    isPanicText: PANIC_TEXT.test(compact),
-    isFromClient: DRIVER_FORMAT.test(firstLine(error)),
+    isPanic: showsType && logsQuotaPanic(compact),
+    isFromClient,
     text: firstLine(error),
     connection: /\[conn(?:_id)?=(\d+)\]/.exec(compact)?.[1],
   };
@@ -110,7 +119,7 @@ export function fileErrorIn(entry: LogEntry): LimitError | undefined {
   const text = firstLine(entry.text('err') ?? '');
   const isLocal = /^(?:open|write|read|mkdir|stat) \//.test(text);
   if (!isLocal || !FILE_ERROR.test(withoutSpaces(text))) return undefined;
-  return { limit: 'spill', isPanicText: false, isFromClient: false, text, connection: undefined };
+  return { limit: 'spill', isPanic: false, isFromClient: false, text, connection: undefined };
 }
 
 /** A bug in TiDB's code, such as a nil pointer dereference. */

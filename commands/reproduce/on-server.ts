@@ -1,4 +1,6 @@
 import { createLedger, DROP_TABLE, insertAccounts, VERIFY } from '../../cases/ledger/ledger-sql.ts';
+import { failureText } from '../../cases/responses.ts';
+import { quotaEnding } from '../../checker/quota/quota-errors.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
@@ -22,7 +24,6 @@ const QUOTA = 40 * 2 ** 20;
 const MIN_QUOTA = 2 ** 20;
 /** The log lags behind the response. */
 const LOG_DELAY_US = SECOND_US;
-const TYPED_CANCEL = 8175;
 
 export interface ServerRequest {
   readonly issue: string;
@@ -134,7 +135,11 @@ async function verifyUnder(world: RealWorld, quota: number) {
 function endingOf(failure: Error | undefined): Ending {
   if (failure === undefined) return 'answered';
   if (!(failure instanceof SqlError)) return 'crashed';
-  return failure.code === TYPED_CANCEL ? 'cancelled' : 'panicked';
+  const ending = quotaEnding(failureText(failure), true);
+  if (ending !== undefined) return ending;
+  throw new UsageError(
+    `--target: the verification failed, but not at its quota: ${failureText(failure)}`,
+  );
 }
 
 function isKnown(version: string, ending: Ending): boolean {

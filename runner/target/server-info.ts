@@ -36,14 +36,18 @@ export async function freeConnections(session: Session, { product }: ServerVersi
   return free - RESERVED_CONNECTIONS;
 }
 
-/** VERSION() looks like `8.0.11-TiDB-v8.5.0`, `10.11.6-MariaDB-0+deb12u1` or `8.0.36`. */
+/**
+ * Only `tidb_version()` identifies TiDB, because its setting `server-version` replaces VERSION().
+ * That looks like `8.0.11-TiDB-v8.5.0`, `10.11.6-MariaDB-0+deb12u1` or `8.0.36`.
+ */
 export async function readServerVersion(session: Session): Promise<ServerVersion> {
-  const { rows } = await session.execute('SELECT VERSION()');
-  const text = String(rows[0]?.[0]);
-  const tidb = /-TiDB-(v?[\w.-]+)/.exec(text);
-  if (tidb !== null) {
-    const hasEmbeddedStore = (await storeOf(session)) === 'unistore';
-    return { product: 'TiDB', name: `TiDB ${tidb[1]}`, hasEmbeddedStore };
+  const text = await textOf(session, 'SELECT VERSION()');
+  const build = await textOf(session, 'SELECT tidb_version()');
+  const release =
+    /^Release Version: (v?\d[\w.-]*)/m.exec(build)?.[1] ?? /-TiDB-([\w.-]+)/.exec(text)?.[1];
+  if (build !== '' || release !== undefined) {
+    const hasEmbeddedStore = (await storeOf(session, build)) === 'unistore';
+    return { product: 'TiDB', name: `TiDB ${release ?? 'of unknown version'}`, hasEmbeddedStore };
   }
   const number = /^(?:5\.5\.5-)?([\d.]+)/.exec(text)?.[1] ?? text;
   const product = /mariadb/i.test(text) ? 'MariaDB' : 'MySQL';
@@ -51,15 +55,17 @@ export async function readServerVersion(session: Session): Promise<ServerVersion
 }
 
 /** `tidb_version()` names the store since v6.2; before that only the configuration does. */
-async function storeOf(session: Session): Promise<string | undefined> {
-  for (const sql of ['SELECT tidb_version()', 'SELECT @@tidb_config']) {
-    try {
-      const { rows } = await session.execute(sql);
-      const [, store] = /(?:^Store: |"store": ?")(\w+)/m.exec(String(rows[0]?.[0])) ?? [];
-      if (store !== undefined) return store;
-    } catch (error) {
-      if (!(error instanceof SqlError)) throw error;
-    }
+async function storeOf(session: Session, build: string): Promise<string | undefined> {
+  const named = /^Store: (\w+)/m.exec(build)?.[1];
+  return named ?? /"store": ?"(\w+)/.exec(await textOf(session, 'SELECT @@tidb_config'))?.[1];
+}
+
+/** Empty if the server refuses the query. */
+async function textOf(session: Session, sql: string): Promise<string> {
+  try {
+    return String((await session.execute(sql)).rows[0]?.[0] ?? '');
+  } catch (error) {
+    if (error instanceof SqlError) return '';
+    throw error;
   }
-  return undefined;
 }

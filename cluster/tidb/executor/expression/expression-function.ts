@@ -3,7 +3,7 @@
 import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { charsetName } from '../../../shared/charsets.ts';
 import { notSimulated } from '../../../shared/errors.ts';
-import type { Profile } from '../../../shared/profiles.ts';
+import { buildInfo, type Profile } from '../../../shared/profiles.ts';
 import {
   BIGINT,
   BYTES,
@@ -85,6 +85,7 @@ const FUNCTIONS: FunctionTable = {
   USER: [0, 0, () => constant(TEXT, account)],
   UUID: [0, 0, () => varying(TEXT, uuid)],
   VERSION: [0, 0, (_, session) => fixedText(session.systemVariable('version').value)],
+  TIDB_VERSION: [0, 0, (_, session) => fixedText(buildInfo(session.profile.name))],
 };
 
 /**

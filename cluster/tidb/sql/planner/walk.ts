@@ -128,6 +128,7 @@ const SESSION_FUNCTIONS: ReadonlySet<string> = new Set([
   'CURRENT_USER',
   'DATABASE',
   'VERSION',
+  'TIDB_VERSION',
   'GET_LOCK',
   'RELEASE_LOCK',
   'RELEASE_ALL_LOCKS',
