@@ -12,14 +12,14 @@ export function hasPassed(check: Counted): boolean {
   return check.verdict === 'valid' && !isNotExercised(check);
 }
 
-/** `25 passed, 3 not exercised, 0 unknown, 0 invalid`. */
-export function checkCounts(checks: readonly Counted[]): string {
+/** `25 passed, 3 not exercised, 0 unknown, 0 invalid`. While running, unknown is `pending`. */
+export function checkCounts(checks: readonly Counted[], isRunning = false): string {
   const unknown = checks.filter(({ verdict }) => verdict === 'unknown');
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   return [
     `${checks.filter(hasPassed).length} passed`,
     `${checks.filter(isNotExercised).length} not exercised`,
-    `${unknown.length} unknown`,
+    `${unknown.length} ${isRunning ? 'pending' : 'unknown'}`,
     `${invalid.length} invalid`,
   ].join(', ');
 }

@@ -3,7 +3,7 @@ import { isNotExercised } from './check-counts.ts';
 import { groupBy } from './group-by.ts';
 import type { ReportedCheck } from './model/run-report.ts';
 
-const RESULTS = ['invalid', 'unknown', 'passed', 'not exercised'] as const;
+const RESULTS = ['invalid', 'unknown', 'pending', 'passed', 'not exercised'] as const;
 
 export interface CheckRow {
   readonly check: ReportedCheck;
@@ -25,20 +25,26 @@ const TITLES: ReadonlyMap<string, string> = new Map([
   ['ledger', 'Ledger'],
   ['quota', 'Memory quota'],
   ['truth', 'Clients’ results against the cluster’s state'],
+  ['state', 'State of the nodes'],
   ['progress', 'Liveness'],
+  ['liveness', 'Liveness'],
   ['cluster', 'Cluster'],
   ['servers', 'Cluster'],
   ['run', 'Run and faults'],
   ['faults', 'Run and faults'],
 ]);
 
-export function checkGroups(checks: readonly ReportedCheck[]): CheckGroup[] {
-  const rank = (check: ReportedCheck): number => RESULTS.indexOf(resultOf(check));
+/** @param isRunning whether the run is in progress, so that undecided checks are only pending */
+export function checkGroups(checks: readonly ReportedCheck[], isRunning = false): CheckGroup[] {
+  const isPending = ({ verdict }: ReportedCheck): boolean => isRunning && verdict === 'unknown';
+  const rank = (check: ReportedCheck): number =>
+    RESULTS.indexOf(isPending(check) ? 'passed' : resultOf(check));
   const titles = [...TITLES.values()];
   const order = (check: ReportedCheck): number => titles.indexOf(titleOf(check));
   const sorted = checks.toSorted((a, b) => rank(a) - rank(b) || order(a) - order(b));
   const firstWith = new Map<string, string>();
   const rowOf = (check: ReportedCheck): CheckRow => {
+    if (isPending(check)) return { check, result: 'pending', remark: '' };
     const [result, remark] = [resultOf(check), remarkOf(check)];
     const sameAs = firstWith.get(remark);
     if (sameAs !== undefined) return { check, result, remark: '', sameAs };

@@ -16,6 +16,11 @@ test.each([
       'money conserved in 203 verifications; no quota breach',
   ],
   [
+    { ...LEDGER, breaches: { ...NO_BREACH, total: 9, cancelled: 9, cancelledAfterSpill: 7 } },
+    '12,832 transfers under 31 faults; money conserved in 203 verifications; ' +
+      '9 quota breaches: 7 spilled and were then cancelled, 2 cancelled without a spill, no panic',
+  ],
+  [
     { transfers: 0, operations: 90, faults: 0, verifications: 0, breaches: NO_BREACH },
     '90 operations without faults',
   ],

@@ -28,8 +28,17 @@ export function describeBreaches(breaches: BreachCounts, panic = 'panic'): strin
   const { total, spilled, cancelled, panicked } = breaches;
   if (total === 0) return 'no quota breach';
   const other = total - spilled - cancelled - panicked;
-  const outcomes = [`${count(spilled)} spilled`, `${count(cancelled)} cancelled`];
+  const outcomes = degradations(breaches);
   if (other > 0) outcomes.push(`${count(other)} other`);
   outcomes.push(panicked === 0 ? 'no panic' : counted(panicked, panic));
   return `${counted(total, 'quota breach')}: ${outcomes.join(', ')}`;
+}
+
+/** Beside statements that spilled before their cancellation, "0 spilled" would be misleading. */
+function degradations({ spilled, cancelled, cancelledAfterSpill: both = 0 }: BreachCounts) {
+  if (spilled > 0 || both === 0) {
+    return [`${count(spilled)} spilled`, `${count(cancelled)} cancelled`];
+  }
+  const rest = both < cancelled ? [`${count(cancelled - both)} cancelled without a spill`] : [];
+  return [`${count(both)} spilled and ${both === 1 ? 'was' : 'were'} then cancelled`, ...rest];
 }

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { RunReport } from './model/run-report.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
 import { type ShrunkRun, type StorePageData, toPageData } from './page-data.ts';
+import { standingOf } from './standing.ts';
 import { escapeHtml, fillPage, readTemplate, simulationPath } from './template.ts';
 import { renderText } from './text/text.ts';
 import { signed } from './wording.ts';
@@ -17,8 +18,8 @@ export function renderHtml(
 ): string {
   const { summary } = report;
   return fillPage(template, {
-    title: `${summary.verdict} · ${summary.case} · seed ${summary.seed} · Wavetank`,
-    plain: renderText(report, { colour: false }),
+    title: `${standingOf(report).verdict} · ${summary.case} · seed ${summary.seed} · Wavetank`,
+    plain: renderText(report, { colour: false, verbose: true }),
     data: toPageData(report, shrunk),
     ...(report.options === undefined ? {} : { simulation: readFileSync(simulationPath(), 'utf8') }),
   });

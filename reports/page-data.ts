@@ -1,12 +1,12 @@
 import type { Op } from '../checker/history.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
-import { hasPassed } from './check-counts.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './drawing/ledger-progress.ts';
 import type { Reproduction } from './model/reproduction.ts';
 import type { MemoryReport, OperationSeries, RunReport, Violation } from './model/run-report.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';
+import { isMoneyConserved, standingOf } from './standing.ts';
 import { operationWords } from './text/operation-words.ts';
 
 /**
@@ -18,7 +18,7 @@ export interface PageData {
   readonly report: Omit<RunReport, 'series' | 'keyOperations' | 'logSample'>;
   /** The lines around the first violation, or else a sample of the whole run. */
   readonly log: Pick<Violation, 'logs' | 'logsOmitted'>;
-  /** Present for a valid run of the ledger. */
+  /** Present for a run of the ledger whose checks have found nothing. */
   readonly ledger?: LedgerProgress;
   readonly operations: readonly PageSeries[];
   readonly keyOperations: readonly PageOperation[];
@@ -85,8 +85,6 @@ const KEEP_AROUND_US = 60_000_000;
 const TEXT_LIMIT = 4_000;
 const WORDS_LIMIT = 400;
 
-const TOTAL_CHECK = 'ledger.total-zero';
-
 export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
   const { series, keyOperations, logSample, ...rest } = report;
   const first = report.firstViolation;
@@ -95,12 +93,11 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
     toUs: first.untilUs + KEEP_AROUND_US,
   };
   const { logs = [], logsOmitted = 0 } = first ?? logSample ?? {};
-  // A user's case can have the name "ledger" too, so the check decides.
-  const isConserved = report.checks.some((one) => one.name === TOTAL_CHECK && hasPassed(one));
+  const isHealthy = !standingOf(report).isFinding && report.summary.verdict !== 'invalid';
   return {
     report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs: [] } },
     log: { logs: logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })), logsOmitted },
-    ...(isConserved && report.summary.verdict === 'valid' && { ledger: ledgerProgress(series) }),
+    ...(isHealthy && isMoneyConserved(report) && { ledger: ledgerProgress(series) }),
     operations: series.operations.map((one) => thin(one, series.bucketUs, keep)),
     keyOperations: keyOperations.map(({ op }) => {
       const { value: _, ...facts } = op;

@@ -15,7 +15,7 @@ export function renderReproductionHtml(
   const { words: outcome } = outcomeOf(report);
   return fillPage(template, {
     title: `${outcome} · TiDB issue ${report.issue} · seed ${report.seed} · Wavetank`,
-    plain: renderReproduction(report, { colour: false }),
+    plain: renderReproduction(report, { colour: false, verbose: true }),
     data,
   });
 }

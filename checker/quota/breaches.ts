@@ -14,6 +14,8 @@ export interface QuotaBreach {
   readonly untilUs: number;
   /** `other`: it was only throttled or logged, a fault ended it, or its spill was not visible. */
   readonly outcome: 'spilled' | 'cancelled' | 'panicked' | 'other';
+  /** Whether it wrote to disk, whatever its outcome; absent if that was not visible. */
+  readonly hasSpilled?: boolean;
 }
 
 /** The breaches of a simulated run. A statement that spilled and was then cancelled counts once. */
@@ -24,6 +26,7 @@ export function breachesIn(evidence: QuotaEvidence): QuotaBreach[] {
     fromUs: statement.beganUs,
     untilUs: statement.endedUs,
     outcome: panicked.has(nameOf(statement)) ? 'panicked' : outcomeOf(statement),
+    hasSpilled: statement.maxDisk > 0,
   }));
 }
 

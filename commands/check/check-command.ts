@@ -75,7 +75,11 @@ export function renderHistory(history: CheckedHistory, colour: boolean): string 
     JSON.parse(JSON.stringify(history), (_, value) =>
       typeof value === 'string' ? oneLine(value) : value,
     );
-  const label = painted({ colour }, verdict, signed(verdict));
+  // A green verdict must not be the first thing that is read about a run that failed.
+  const label =
+    history.runVerdict === 'invalid'
+      ? `${painted({ colour }, 'invalid', signed('invalid', 'invalid run'))}, ${verdict} history`
+      : painted({ colour }, verdict, signed(verdict));
   const size = `${counted(operations.all, 'operation')}, ${count(operations.ok)} ok`;
   const lines = [`${label}  ${file}: ${workload}, ${size}`];
   if (problem !== '') lines.push(`  ${problem}`);

@@ -23,6 +23,8 @@ export interface CheckedHistory {
   readonly workload: string;
   /** Verdict on this history. */
   readonly verdict: VerdictKind;
+  /** Present if this is the history of a run that was invalid for a reason outside it. */
+  readonly runVerdict?: 'invalid';
   /** Reason for the verdict `unknown`; otherwise empty. */
   readonly problem: string;
   /** Number of operations, and of successful ones. */

@@ -71,7 +71,9 @@ describe('a run is checked against its own contract', () => {
       verdict: 'valid',
       notes: [expect.stringContaining('a panic')],
     });
-    expect(renderHistory(checked, false)).toContain('a worker hit a panic');
+    expect(renderHistory(checked, false)).toMatch(
+      /^✗ invalid run, valid history .*\n.*a worker hit a panic/,
+    );
   });
 
   test('also if only a file of its history is named', async () => {

@@ -22,7 +22,7 @@ export async function checkRun(name: string, request: CheckRequest): Promise<Che
   const checked = await checkAgain(folder.path, options, request);
   if (summary?.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;
   const note = `the run itself was invalid, for a reason outside its history: ${summary.cause}`;
-  return { ...checked, notes: [...checked.notes, note] };
+  return { ...checked, runVerdict: 'invalid', notes: [...checked.notes, note] };
 }
 
 async function checkAgain(

@@ -21,10 +21,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 test('the printed command gives the same run in a folder with another configuration', async () => {
   const node = [process.execPath, PROGRAM];
-  const args = ['run', '--plan', 'my plan.yaml', '--quiet'];
+  const args = ['run', '--plan', 'my plan.yaml', '--quiet', '--verbose'];
   const first = await execa({ cwd: join(folder, 'here') })`${node} ${args}`;
   const [, command = ''] = /^Run it in any folder: (.*)$/m.exec(first.stdout) ?? [];
-  const again = await execa(`${command} --quiet`, { shell: true, cwd: join(folder, 'there') });
+  const again = await execa(`${command} --quiet --verbose`, {
+    shell: true,
+    cwd: join(folder, 'there'),
+  });
   const hashOf = (text: string) => /\(hash (\w+)\)/.exec(text)?.[1];
   expect(hashOf(first.stdout)).toMatch(/^\w{16}$/);
   expect(hashOf(again.stdout)).toBe(hashOf(first.stdout));

@@ -76,7 +76,7 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
     done: [...parts.values()].reduce((sum, part) => sum + part, 0) / parts.size,
   }));
   const { say, stop } = work;
-  say(wrap(ISSUE_SUMMARY));
+  if (flags.verbose) say(wrap(ISSUE_SUMMARY));
   const hint = flags.quick ? '' : '; this takes minutes, --quick takes seconds';
   say(`simulating ${parts.size} runs with seed ${seed}${hint}`);
   const report = await reproduce({
@@ -94,8 +94,9 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
       say(wrap(oneLine(column)));
     },
   }).finally(() => work.end());
-  say(`comparison: ${writeReproduction(out, startedAt, report)}`);
-  printResult(flags, report, (look) => renderReproduction(report, look));
+  const page = writeReproduction(out, startedAt, report);
+  if (flags.json) say(`comparison: ${page}`);
+  printResult(flags, report, (look) => renderReproduction(report, look, page));
   if (report.interrupted === true) return EXIT.unknown;
   return report.reproduced ? EXIT.valid : EXIT.invalid;
 }

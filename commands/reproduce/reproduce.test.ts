@@ -89,7 +89,16 @@ describe('the issue is reproduced', () => {
     ]);
     for (const { command } of report.columns) expect(command).toContain('--quota-probe=off');
     expect(report.issueLog.every(({ found }) => found)).toBe(true);
-    const text = renderReproduction(report, { colour: false });
+    const brief = renderReproduction(report, { colour: false }, 'a.html').trimEnd().split('\n');
+    expect(brief).toEqual([
+      expect.stringMatching(/^✓ reproduced/),
+      'v5.5.0-nightly is invalid: cause of invalid',
+      'v8.5.0, the same table is valid: cause of valid',
+      'v8.5.0 as it ships is valid: cause of valid',
+      'report: a.html',
+      'Open the report: npx wavetank report',
+    ]);
+    const text = renderReproduction(report, { colour: false, verbose: true });
     expect(text).toContain('✓ reproduced');
     expect(text).toContain('destroy one token now × 3');
     expect(text.split('\n').filter((line) => line.length > 100)).toEqual([]);

@@ -1,3 +1,4 @@
+import type { TextOptions } from '../../reports/text/terminal.ts';
 import type { OutputFlags } from '../flags/common-flags.ts';
 import { pasteable } from '../flags/pasteable.ts';
 
@@ -10,9 +11,10 @@ export function sayFor({ quiet }: OutputFlags): (text: string) => void {
 export function printResult(
   { json, verbose }: OutputFlags,
   result: unknown,
-  render: (options: { readonly colour: boolean; readonly verbose: boolean }) => string,
+  render: (options: TextOptions) => string,
 ): void {
-  const look = { colour: hasColour(), verbose: verbose === true };
+  const { columns } = process.stdout;
+  const look = { colour: hasColour(), verbose: verbose === true, ...(columns > 0 && { columns }) };
   const text = json ? `${JSON.stringify(result)}\n` : pasteable(render(look));
   process.stdout.write(text);
 }

@@ -51,7 +51,7 @@ test(
     const again = ['run', `--config=${config}`, `--plan=${plan}`, '--quiet'];
     expect(report.command).toBe(`npx wavetank ${again.slice(0, -1).join(' ')}`);
     const failing = await wavetankIn(home, ...again);
-    expect([failing.exitCode, failing.stdout]).toEqual([1, expect.stringContaining(`✗ ${check}`)]);
+    expect([failing.exitCode, failing.stdout]).toEqual([1, expect.stringContaining(check)]);
     writeFileSync(config, readFileSync(config, 'utf8').replace(/^bugs:.*\n/m, ''));
     const { exitCode } = await wavetankIn(home, ...again);
     expect(exitCode).toBe(0);

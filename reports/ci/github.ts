@@ -1,5 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Headline, RunReport } from '../model/run-report.ts';
+import { panicLine } from '../panics.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { printable } from '../text/printable.ts';
 import { oneLine } from '../text/terminal.ts';
@@ -22,7 +23,7 @@ export function githubNoteOfRun(report: RunReport): GithubNote {
   }
   const { sentence, violated, rule } = headline;
   const broken = rule && `${violatedOrNot(verdict)}: ${violated}, ${rule}.`;
-  const details = [broken, seededDefects(summary)].filter((line) => line !== '');
+  const details = [broken, panicLine(report), seededDefects(summary)].filter((line) => line !== '');
   const blocks = [
     `**${markdown(sentence)}**`,
     ...details.map(markdown),

@@ -1,6 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
 import type { Headline, ReportedCheck, RunReport } from '../model/run-report.ts';
+import { panicLine } from '../panics.ts';
 import { escapeHtml } from '../template.ts';
 import { evidenceLines, headlineLines } from '../text/evidence-text.ts';
 import { clockMs } from '../virtual-time.ts';
@@ -29,6 +30,7 @@ export function renderJunit(run: RunReport): string {
         check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
         rules[check.name] ? `rule: ${rules[check.name]}` : '',
         ...findingLines(check.name === firstViolation?.check ? headline : undefined, check),
+        check.name === 'quota.no-panic' ? panicLine(run) : '',
         seededDefects(summary),
         `run it again: ${replayCommand}`,
       ],

@@ -20,6 +20,8 @@ export interface BreachCounts {
   readonly spilled: number;
   /** Cancelled with an error, without a session panic. */
   readonly cancelled: number;
+  /** Of the cancelled, those that had spilled before; absent if there were none. */
+  readonly cancelledAfterSpill?: number;
   /** Ended in a session panic. */
   readonly panicked: number;
   /** Of the total, those that overlapped a fault. */

@@ -218,7 +218,10 @@ export interface MemoryReport {
   readonly worst?: WorstStatement;
 }
 
-/** A quota action (`rate-limit`, `spill`, `cancel`, …) and the bytes tracked at that time. */
+/**
+ * A quota action (`rate-limit`, `spill`, `cancel`, …) and the bytes tracked at that time. A `cancel`
+ * that ended in a session panic is called `panic`.
+ */
 export interface QuotaAction {
   readonly atUs: number;
   readonly node: string;

@@ -1,9 +1,10 @@
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-report.ts';
+import { actionCounts, describePanics } from '../panics.ts';
 import { costOf, formatLineRun, logNotes, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { bytes, count, describeVerifications, signed } from '../wording.ts';
 import { framed } from './framed.ts';
-import { joined, painted, type TextOptions } from './terminal.ts';
+import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
 import { TERMINAL_COLUMNS, wrap, wrapCommand } from './wrap.ts';
 
 /** Table rows for a run that has a result. */
@@ -12,8 +13,8 @@ const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
   verifications: ({ verifications }) => describeVerifications(verifications),
   'peak memory': ({ memory }) =>
     memory === undefined ? '' : `${bytes(memory.peakTracked)}, quota ${bytes(memory.quota)}`,
-  actions: ({ memory }) =>
-    Object.entries(memory?.actions ?? {})
+  actions: (summary) =>
+    actionCounts(summary)
       .map(([name, times]) => `${name} ${count(times)}`)
       .join(', '),
   cost: costOf,
@@ -22,12 +23,39 @@ const ROWS: Readonly<Record<string, (summary: RunSummary) => string>> = {
 const LABEL_WIDTH = 15;
 
 /**
- * The runs side by side: their figures, then the log of the worst statement next to the log in the
- * issue. It ends by saying whether the issue was reproduced. Only a long path exceeds the width.
+ * Whether the issue was reproduced, what each run showed, the page and the next command. `verbose`
+ * puts {@link detailsOf} before that. Only a long path exceeds the width.
+ *
+ * @param page path of the page that compares the runs
  */
-export function renderReproduction(report: Reproduction, options: TextOptions): string {
-  const { columns, quick } = report;
+export function renderReproduction(report: Reproduction, options: TextOptions, page = ''): string {
   const { verdict, words, cause } = outcomeOf(report);
+  const width = Math.min(options.columns ?? TERMINAL_COLUMNS, TERMINAL_COLUMNS);
+  const result = joined([
+    painted(options, verdict, wrap(signed(verdict, `${words}: ${cause}`), width)),
+    ...report.columns.map((column) => wrap(oneLine(resultOf(column)), width)),
+    page !== '' && `report: ${page}`,
+    nextCommand(report),
+  ]);
+  return `${joined([options.verbose === true && detailsOf(report), result], '\n\n')}\n`;
+}
+
+function resultOf({ title, summary, trouble }: ColumnResult): string {
+  if (summary === undefined) return `${title}: ${trouble}`;
+  const { verdict, cause, headline } = summary;
+  const shown = joined([headline?.sentence ?? cause, headline && describePanics(summary)], '; ');
+  return `${title} is ${verdict}: ${shown}`;
+}
+
+function nextCommand({ issue, quick }: Reproduction): string {
+  return quick === undefined
+    ? 'Open the report: npx wavetank report'
+    : `Run the full scenario, where the table grows into the quota: npx wavetank reproduce ${issue}`;
+}
+
+/** The runs side by side: their figures, then the log of the worst statement beside the issue's. */
+function detailsOf(report: Reproduction): string {
+  const { columns, quick } = report;
   const deviations = quick?.map((text) => wrap(`- ${text}`));
   const parts = [
     figures(columns),
@@ -35,9 +63,8 @@ export function renderReproduction(report: Reproduction, options: TextOptions): 
     wrap(logNotes(report).join('\n')),
     ...columns.map(nextSteps),
     deviations && ['--quick differs from the full scenario:', ...deviations].join('\n'),
-    painted(options, verdict, wrap(signed(verdict, `${words}: ${cause}`))),
   ];
-  return `${joined(parts, '\n\n')}\n`;
+  return joined(parts, '\n\n');
 }
 
 function figures(columns: readonly ColumnResult[]): string {

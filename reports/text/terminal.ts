@@ -1,14 +1,24 @@
 import { Chalk } from 'chalk';
 import { printable } from './printable.ts';
+import { wrap } from './wrap.ts';
 
 export interface TextOptions {
   /** Whether to use colour; true only for a terminal that supports it. */
   readonly colour: boolean;
+  /** Whether to print the statistics and the evidence, too. */
+  readonly verbose?: boolean;
+  /** Width of the terminal; absent for a file or a pipe, where a sentence stays one line. */
+  readonly columns?: number;
 }
 
 /** A cause must stay one line, even if an error message has several. */
 export function oneLine(text: string): string {
   return printable(text.replace(/\s*[\r\n]+\s*/g, ' '));
+}
+
+/** Breaks prose between words, because a terminal would break it inside one. */
+export function fitted({ columns }: TextOptions, text: string): string {
+  return columns === undefined ? text : wrap(text, columns);
 }
 
 const PAINT = new Chalk({ level: 1 });

@@ -1,38 +1,63 @@
 import { describe, expect, it } from 'vitest';
 import { sampleReport } from '../../testing/samples/sample-report.ts';
-import { lastLines, renderText } from './text.ts';
+import { renderText } from './text.ts';
 
 const plain = { colour: false };
+const verbose = { colour: false, verbose: true };
 /** First character of every terminal colour sequence. */
 const ESCAPE = String.fromCharCode(27);
 
 describe('the report on a terminal', () => {
-  it('ends with the verdict, the cause, the report path and follow-up commands', () => {
-    const lines = renderText(sampleReport({ verdict: 'invalid' }), plain)
-      .trimEnd()
-      .split('\n');
-    expect(lines.slice(-4)).toEqual([
+  it('is the verdict, the cause, the faults at that time, the report and the next command', () => {
+    const lines = renderText(sampleReport({ verdict: 'invalid' }), plain).split('\n');
+    expect(lines).toEqual([
       '✗ invalid',
       'The balances of all accounts sum to 97 instead of 0: posting #41234 credited account 17 ' +
         'but did not debit account 4.',
+      'Violated: ledger.sum-is-zero, the balances of all accounts sum to 0.',
+      expect.stringMatching(/^First seen at 0:37:12.123\. .*the last, kill tidb-1, had ended/),
       'report: store/ledger/20261121T070000-7/report.html',
       "Run it again: npx wavetank replay 'store/ledger/20261121T070000-7'",
+      '',
     ]);
   });
 
+  it('breaks sentences between words at the width of the terminal, but no command', () => {
+    const report = sampleReport({ verdict: 'invalid' });
+    const narrow = renderText(report, { ...plain, columns: 60 });
+    expect(narrow.split(/\s+/)).toEqual(renderText(report, plain).split(/\s+/));
+    const long = narrow.split('\n').filter((line) => line.length > 60);
+    expect(long).toEqual([expect.stringContaining('npx wavetank replay')]);
+  });
+
+  it('calls a run that is in progress running, and not unknown', () => {
+    const report = { ...sampleReport({ verdict: 'unknown' }), running: { updatedAt: '' } };
+    expect(renderText(report, plain)).toMatch(/^… running\nno violation so far.*\nreport: .*\n$/);
+    expect(renderText(report, verbose)).not.toContain('unknown');
+  });
+
+  it('keeps the cause on one line, even if an error message has several', () => {
+    const report = sampleReport({ verdict: 'unknown' });
+    const headline = { sentence: 'first\n  second\r\nthird', violated: '', rule: '' };
+    expect(renderText({ ...report, headline }, plain)).toContain('\nfirst second third\n');
+  });
+
+  it('uses colour only on request', () => {
+    const report = sampleReport({ verdict: 'unknown' });
+    expect(renderText(report, plain)).not.toContain(ESCAPE);
+    expect(renderText(report, { colour: true })).toContain(ESCAPE);
+  });
+});
+
+describe('with --verbose it', () => {
   it('lists each check that did not pass, with its time, and none that passed', () => {
-    const text = renderText(sampleReport({ verdict: 'invalid' }), plain);
+    const text = renderText(sampleReport({ verdict: 'invalid' }), verbose);
     expect(text).toContain('✗ ledger.sum-is-zero at 0:37:12.123: The balances');
     expect(text).not.toContain('ledger.acked-visible');
   });
 
-  it('says what the nemesis was doing at the first violation', () => {
-    const text = renderText(sampleReport({ verdict: 'invalid' }), plain);
-    expect(text).toContain('the last, kill tidb-1, had ended');
-  });
-
   it('counts operations and faults', () => {
-    const text = renderText(sampleReport({ verdict: 'valid' }), plain);
+    const text = renderText(sampleReport({ verdict: 'valid' }), verbose);
     expect(text).toContain('642,113 ok, 1,841 fail, 312 info');
     expect(text).toContain('17 injected, 16 took effect, 17 healed');
     expect(text).toContain('1:00:00 simulated in 3.2 s (1,119×)');
@@ -41,18 +66,6 @@ describe('the report on a terminal', () => {
   it('says how much slower than the clock a run was', () => {
     const { summary, ...rest } = sampleReport({ verdict: 'valid' });
     const slow = { ...summary, simulatedSeconds: 41, wallSeconds: 243 };
-    expect(renderText({ ...rest, summary: slow }, plain)).toContain('in 4 min 03 s (0.2×)');
-  });
-
-  it('keeps the cause on one line, even if an error message has several', () => {
-    const report = sampleReport({ verdict: 'unknown' });
-    const summary = { ...report.summary, cause: 'first\n  second\r\nthird' };
-    expect(lastLines({ ...report, summary }, plain).split('\n')).toHaveLength(4);
-  });
-
-  it('uses colour only on request', () => {
-    const report = sampleReport({ verdict: 'unknown' });
-    expect(renderText(report, plain)).not.toContain(ESCAPE);
-    expect(renderText(report, { colour: true })).toContain(ESCAPE);
+    expect(renderText({ ...rest, summary: slow }, verbose)).toContain('in 4 min 03 s (0.2×)');
   });
 });

@@ -2,62 +2,48 @@ import type { FaultRecord } from '../../nemesis/fault.ts';
 import { checkCounts, isNotExercised } from '../check-counts.ts';
 import { describeBreaches } from '../coverage.ts';
 import type { RunReport, RunSummary } from '../model/run-report.ts';
+import { actionCounts } from '../panics.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
 import { clock, clockMs, span } from '../virtual-time.ts';
 import {
   bytes,
+  type CheckLine,
   count,
   failedLines,
   nameOfLine,
-  seededDefects,
-  signed,
   speedUp,
   VERDICT_SIGN,
   verificationRows,
 } from '../wording.ts';
 import { headlineLines } from './evidence-text.ts';
-import { faultsAround } from './plan-outcome.ts';
+import { resultLines } from './result-text.ts';
 import { statementLines } from './statements-text.ts';
-import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
+import { fitted, joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
 /**
- * Renders a run for a terminal: counters, the checks that did not pass, the time of the first
- * violation and its faults, and finally {@link lastLines}. Ends with a line feed.
+ * Renders a run for a terminal: its {@link resultLines}, and with `verbose` before them its
+ * counters, the checks that did not pass, and the evidence. Ends with a line feed.
  */
 export function renderText(report: RunReport, options: TextOptions): string {
-  const { summary, firstViolation: first } = report;
-  const failed = failedLines(report.checks).map((line) => {
-    const sign = painted(options, line.verdict, VERDICT_SIGN[line.verdict]);
-    const when = line.atUs === undefined ? '' : ` at ${clockMs(line.atUs)}`;
-    return `${sign} ${oneLine(nameOfLine(line))}${when}: ${oneLine(line.cause)}`;
-  });
-  const around = first && faultsAround(report.faults, first.atUs, first.beganUs);
-  const violation =
-    first && `First seen at ${clockMs(first.atUs)} by ${oneLine(first.check)}. ${around}`;
+  const details = options.verbose === true && fitted(options, detailsOf(report, options));
+  return `${joined([details, resultLines(report, options)], '\n\n')}\n`;
+}
+
+function detailsOf(report: RunReport, options: TextOptions): string {
+  const isPending = ({ verdict }: CheckLine): boolean =>
+    report.running !== undefined && verdict === 'unknown';
+  const failed = failedLines(report.checks)
+    .filter((line) => !isPending(line))
+    .map((line) => {
+      const sign = painted(options, line.verdict, VERDICT_SIGN[line.verdict]);
+      const when = line.atUs === undefined ? '' : ` at ${clockMs(line.atUs)}`;
+      return `${sign} ${oneLine(nameOfLine(line))}${when}: ${oneLine(line.cause)}`;
+    });
   const evidence = joined(headlineLines(report.headline));
   const isApplication = report.headline?.evidence?.component === 'application';
   const statements =
     isApplication && report.sequence ? joined(statementLines(report.sequence)) : '';
-  const parts = [
-    counters(report),
-    joined(failed),
-    evidence,
-    statements,
-    violation,
-    seededDefects(summary),
-  ];
-  return `${joined(parts, '\n\n')}\n\n${lastLines(report, options)}\n`;
-}
-
-/** The last lines of every command: verdict, cause, path of the report, and follow-up commands. */
-export function lastLines(report: RunReport, options: TextOptions): string {
-  const { verdict, cause } = report.summary;
-  return [
-    painted(options, verdict, signed(verdict)),
-    oneLine(report.headline?.sentence ?? cause),
-    ...(report.summary.report === '' ? [] : [`report: ${report.summary.report}`]),
-    ...report.commands.map(({ purpose, command }) => `${purpose}: ${command}`),
-  ].join('\n');
+  return joined([counters(report), joined(failed), evidence, statements], '\n\n');
 }
 
 function counters(report: RunReport): string {
@@ -74,7 +60,7 @@ function counters(report: RunReport): string {
     ...clusterRows(summary.cluster),
     ['memory', memory(summary)],
     ...breachRows(summary),
-    ['checks', checkCounts(report.checks)],
+    ['checks', checkCounts(report.checks, report.running !== undefined)],
     ...notExercisedRows(report.checks),
   ];
   return rows.map(([name, value]) => `${name.padEnd(14)}${oneLine(value)}`).join('\n');
@@ -143,10 +129,11 @@ function clusterRows(c: RunSummary['cluster']): [string, string][] {
   ];
 }
 
-function memory({ memory: used, peakMemoryBytes }: RunSummary): string {
+function memory(summary: RunSummary): string {
+  const { memory: used, peakMemoryBytes } = summary;
   const harness = `harness ${bytes(peakMemoryBytes)}`;
   if (used === undefined || used.quota === 0) return harness;
-  const actions = Object.entries(used.actions).map(([name, times]) => `${name} ${times}`);
-  const tracked = `${bytes(used.peakTracked)} tracked at peak, quota ${bytes(used.quota)}`;
+  const actions = actionCounts(summary).map(([name, times]) => `${name} ${count(times)}`);
+  const tracked = `largest statement ${bytes(used.peakTracked)}, quota ${bytes(used.quota)}`;
   return [tracked, ...actions, harness].join(', ');
 }

@@ -14,6 +14,7 @@ export function composeCoverage(
   const duringFaults = breaches.filter(({ fromUs, untilUs }) =>
     effective.some((fault) => fault.atUs <= untilUs && fromUs <= fault.untilUs),
   );
+  const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
   return {
     transfers: tally.transfers,
     operations: tally.operations.ok - tally.transfers,
@@ -23,6 +24,7 @@ export function composeCoverage(
       total: breaches.length,
       spilled: ended('spilled'),
       cancelled: ended('cancelled'),
+      ...(late.length > 0 && { cancelledAfterSpill: late.length }),
       panicked: ended('panicked'),
       duringFaults: duringFaults.length,
     },

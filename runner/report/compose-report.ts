@@ -29,6 +29,7 @@ import { composeCoverage } from './compose-coverage.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
+import { markPanics } from './mark-panics.ts';
 import { sampleLogs } from './sample-logs.ts';
 
 /** Matches an absolute path to a plan, or to a user-defined case or nemesis. */
@@ -113,7 +114,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     composeApplicationSequence(requests, result.faults) ??
     (deciding && sequenceOf(result, deciding, suspects, memory?.worst));
   const replay = replayCommand(options, paths.plan);
-  return {
+  return markPanics({
     summary: summarize(input, headline),
     configuration: configuration(input),
     versions,
@@ -138,7 +139,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     replayCommand: replay,
     ...(canRunInPage(input) ? { options } : {}),
     commands: nextCommands(input, replay, violation !== undefined),
-  };
+  });
 }
 
 /** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */

@@ -8,6 +8,7 @@ import { quoted } from '../settings/replay-command.ts';
 import { UsageError } from '../settings/usage-error.ts';
 import { FILES } from '../store/run-folder.ts';
 import { TRACE_VERSION } from '../store/version.ts';
+import { markPanics } from './mark-panics.ts';
 
 /** Fields that release 0.1.0 did not write. */
 type Later = 'rules' | 'commands';
@@ -40,14 +41,14 @@ export function readStoredReport(folder: string): RunReport {
   const { options, ...saved } = checked(readReportFile(folder), join(folder, FILES.report));
   const headline = saved.headline ?? headlineOf(saved);
   const todays = saved.checks.map(({ name }) => [name, ruleOfCheck(name) ?? '']);
-  return {
+  return markPanics({
     ...saved,
     ...(headline && { headline }),
     ...(options && isRepeatable(saved) && { options }),
     summary: { ...saved.summary, runDir: folder, report: join(folder, FILES.html) },
     rules: { ...Object.fromEntries(todays), ...saved.rules },
     commands: commandsIn(folder, saved),
-  };
+  });
 }
 
 function checked(value: unknown, path: string): SavedReport {

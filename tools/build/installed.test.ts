@@ -117,14 +117,17 @@ describe('an installed copy', () => {
   });
 
   test('reproduces the panic next to spills and cancellations, within 100 columns', async () => {
-    const { exitCode, stdout, stderr } = await wavetank('reproduce 32624 --quick');
+    const { exitCode, stdout, stderr } = await wavetank('reproduce 32624 --quick --verbose');
     expect(stdout).toMatch(/verdict +│ invalid +│ valid /);
     expect(stdout).toContain(
       '--quick differs from the full scenario:\n- The table starts with 4.5 times',
     );
-    expect(stdout).toMatch(/✓ reproduced/);
+    expect(stdout).toMatch(/✓ reproduced.*\n.*Out Of\s+Memory\s+Quota!.*1 session panic/s);
+    expect(stdout).toMatch(/spilled\s+and\s+were\s+then\s+cancelled/);
     expect(exitCode).toBe(0);
-    expect(existsSync(join(home, /comparison: (\S+)/.exec(stderr)?.[1] ?? 'none'))).toBe(true);
+    expect(existsSync(join(home, /report: (\S+reproduce\S+)/.exec(stdout)?.[1] ?? 'none'))).toBe(
+      true,
+    );
     const lines = `${stderr}\n${stdout}`.split('\n').filter((line) => !line.includes(home));
     expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });

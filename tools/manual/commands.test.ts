@@ -65,11 +65,11 @@ describe('commands in the manual', () => {
   });
 
   test.each([
-    ['README.md', 'npx wavetank run bank', /\n✗ invalid\ntidb-\d did not lock bank/],
+    ['README.md', 'npx wavetank run bank', /^✗ invalid\ntidb-\d did not lock bank/],
     ['README.md', 'npx wavetank replay last', /^same: hash .* \(invalid\)$/],
     ['README.md', 'npx wavetank shrink last', /^bank\.balances still fails\nbefore: .*\nnow: /],
-    ['docs/memory.md', 'npx wavetank run ledger', /\n✓ valid\n/],
-    ['docs/cases.md', 'npx wavetank run list-append', /\n✓ valid\n/],
+    ['docs/memory.md', 'npx wavetank run ledger', /^✓ valid\n/],
+    ['docs/cases.md', 'npx wavetank run list-append', /^✓ valid\n/],
   ])('in %s, %s… prints what the page says', async (page, begin, printed) => {
     const found = own.find((line) => line.page === page && line.text.startsWith(begin));
     // A quarter of a minute ends as the whole one does.

@@ -1,4 +1,6 @@
 import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { faultStrip } from '../../drawing/fault-strip.ts';
 import type { Backdrop } from '../../page-data.ts';
 import { clock } from '../../virtual-time.ts';
 import { useObserved } from '../parts/observable.ts';
@@ -15,6 +17,7 @@ interface LegendProps {
 export function Legend({ spec, view, report }: LegendProps): JSX.Element {
   const cursor = useObserved(view.cursor);
   const atUs = useObserved(view.hoverUs) ?? cursor?.atUs;
+  const hasStrip = useMemo(() => faultStrip(report.faults).length > 0, [report]);
   const row = atUs === undefined ? -1 : rowAt(spec, atUs);
   const lines = spec.lines.map(({ name, colour, dashed, values }) => {
     const value = dashed === true ? undefined : values[row];
@@ -42,7 +45,7 @@ export function Legend({ spec, view, report }: LegendProps): JSX.Element {
       </div>
       {lines}
       {marks}
-      {report.faults.some(({ tookEffect }) => tookEffect) && (
+      {hasStrip && (
         <span>
           <i class="faults" />
           faults

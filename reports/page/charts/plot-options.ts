@@ -1,8 +1,8 @@
 /** Translates a chart into uPlot's options. uPlot only draws: `TimeArea` handles the pointer. */
 import uPlot from 'uplot';
+import { faultStrip } from '../../drawing/fault-strip.ts';
 import { tickLabels, ticksUs } from '../../drawing/lanes.ts';
 import type { Backdrop } from '../../page-data.ts';
-import { mergedFaults } from '../../text/plan-outcome.ts';
 import { colour } from '../parts/theme.ts';
 import { GUTTER, RIGHT_EDGE, TICK_GAP } from '../time/time-area.tsx';
 import {
@@ -117,7 +117,7 @@ function drawFaults(u: uPlot, report: Backdrop): void {
   const { left, top, width } = u.bbox;
   u.ctx.save();
   u.ctx.fillStyle = colour('--fault');
-  for (const { fromUs, untilUs } of mergedFaults(report.faults)) {
+  for (const { fromUs, untilUs } of faultStrip(report.faults)) {
     const from = Math.max(left, u.valToPos(fromUs, 'x', true));
     const to = Math.min(left + width, u.valToPos(untilUs, 'x', true));
     if (to > from) u.ctx.fillRect(from, top, to - from, STRIP * devicePixelRatio);

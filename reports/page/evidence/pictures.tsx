@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
+import { panickedStatement } from '../../panics.ts';
 import { MemoryCloseUp } from '../memory/memory-close-up.tsx';
+import { Panics } from '../memory/panics.tsx';
 import type { Run } from '../run/run.ts';
 import { AccountEntries } from './account-entries.tsx';
 import { Leaders } from './leaders.tsx';
@@ -37,6 +39,7 @@ export function Pictures(run: Run): JSX.Element {
       {rows && <RowDifferences {...rows} sql={isTraced ? undefined : statement?.sql} />}
       {script && <SqlScript lines={script} />}
       {!rows && chain && <AccountEntries {...chain} />}
+      {memory && panickedStatement(report) && <Panics {...run} memory={memory} />}
       {culprit && (
         <MemoryCloseUp
           worst={culprit}

@@ -1,6 +1,7 @@
 /** The look and the wording of quota actions, wherever they are shown. */
 import type { ComponentChildren, JSX } from 'preact';
-import type { MemorySummary, QuotaAction } from '../../model/run-report.ts';
+import type { QuotaAction, RunSummary } from '../../model/run-report.ts';
+import { actionCounts, PANIC } from '../../panics.ts';
 import { bytes, count } from '../../wording.ts';
 
 interface ActionLook {
@@ -19,6 +20,7 @@ const LOOKS: Readonly<Record<string, ActionLook>> = {
   'sort-spill': SPILL,
   'agg-spill': SPILL,
   cancel: { name: 'cancel', colour: '--vermilion', symbol: '✖' },
+  [PANIC]: { name: PANIC, colour: '--mark', symbol: '✹' },
   'server-kill': { name: 'server-kill', colour: '--mark', symbol: '■' },
 };
 
@@ -26,18 +28,19 @@ export function lookOf(action: string): ActionLook {
   return LOOKS[action] ?? { name: action, colour: '--soft', symbol: '○' };
 }
 
-export function ActionName({ action }: { action: string }): JSX.Element {
+/** An action with its symbol. `label` replaces its name. */
+export function ActionName({ action, label }: { action: string; label?: string }): JSX.Element {
   const { colour, symbol } = lookOf(action);
   return (
     <span class="action" data-symbol={symbol} style={{ '--symbol': `var(${colour})` }}>
-      {action}
+      {label ?? action}
     </span>
   );
 }
 
 /** Each action and how often it was taken. */
-export function actionCounts(memory: MemorySummary | undefined): ComponentChildren {
-  const counts = Object.entries(memory?.actions ?? {}).map(([name, times]) => (
+export function countedActions(summary: RunSummary): ComponentChildren {
+  const counts = actionCounts(summary).map(([name, times]) => (
     <span key={name} class="count">
       <ActionName action={name} /> {count(times)}
     </span>

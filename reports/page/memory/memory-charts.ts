@@ -1,6 +1,9 @@
 import { levelRows } from '../../drawing/downsample.ts';
+import { memoryGrowth } from '../../drawing/memory-growth.ts';
 import { groupBy } from '../../group-by.ts';
 import type { MemoryReport, QuotaAction } from '../../model/run-report.ts';
+import { PANIC } from '../../panics.ts';
+import { span } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import type { ChartLine, ChartMarks, ChartSpec } from '../charts/chart-spec.ts';
 import { lookOf } from './actions.tsx';
@@ -21,7 +24,7 @@ export function bytesChart(memory: MemoryReport): ChartSpec {
   const most = [...memory.levels, ...memory.actions].reduce((a, b) => Math.max(a, b.consumed), 0);
   if (memory.quota <= most * FAR_ABOVE) lines.push(quotaLine(atUs, memory.quota));
   const marks = marksOf(memory.actions, ({ consumed }) => consumed);
-  const name = `Tracked memory, peak per ${memory.levelUs / 1e6} s`;
+  const name = `Memory of all statements of a node, peak per ${span(memory.levelUs)}`;
   return { name, kind: 'bytes', atUs, stepped: true, lines, marks };
 }
 
@@ -48,10 +51,38 @@ export function shareOfQuotaChart(memory: MemoryReport): ChartSpec {
     stepped: true,
     limit: MOST_PERCENT,
     lines: [
-      { name: `peak, of ${bytes(memory.quota)}`, colour: '--blue', values, filled: true },
+      {
+        name: `all statements of a node, of ${bytes(memory.quota)}`,
+        colour: '--blue',
+        values,
+        filled: true,
+      },
       quotaLine(atUs, 100),
     ],
     marks,
+  };
+}
+
+/** The peaks of all nodes as one curve over the whole run, with each panic. */
+export function growthChart(memory: MemoryReport, untilUs: number): ChartSpec {
+  const height = 140;
+  const panics = memory.actions.filter(({ action }) => action === PANIC);
+  // Statements with quotas of their own cannot be compared in bytes.
+  if (panics.some(({ quota = memory.quota }) => quota !== memory.quota)) {
+    return { ...shareOfQuotaChart(memory), height };
+  }
+  const { intervalUs, atUs, peaks } = memoryGrowth(memory, untilUs);
+  return {
+    name: `Memory of statements, peak per ${span(intervalUs)}`,
+    kind: 'bytes',
+    height,
+    atUs,
+    stepped: true,
+    lines: [
+      { name: 'tracked', colour: '--blue', values: peaks, filled: true },
+      { ...quotaLine(atUs, memory.quota), name: `quota of ${bytes(memory.quota)}` },
+    ],
+    marks: marksOf(panics, ({ consumed }) => consumed),
   };
 }
 

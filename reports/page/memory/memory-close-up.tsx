@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { Retraced, StatementQuotaAction, WorstStatement } from '../../model/run-report.ts';
+import { PANIC } from '../../panics.ts';
 import { clockMs, span } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
@@ -73,13 +74,14 @@ const RESULT_COLUMNS: Columns<readonly string[]> = [
   ['without a quota', '', ([, unlimited]) => unlimited],
 ];
 
-function endOf({ errorCode, errorText, maxDisk, isLeft }: WorstStatement): string {
+function endOf({ errorCode, errorText, maxDisk, isLeft, actions }: WorstStatement): string {
   const disk = maxDisk > 0 ? `it spilled ${bytes(maxDisk)} to disk; ` : '';
   if (isLeft) return `${disk}it ended without releasing this memory`;
   if (errorText === undefined) return `${disk}it succeeded`;
   // The rest of TiDB's message is advice.
   const [message] = errorText.split('. Please try');
-  return `${disk}it ended with ${errorCode === undefined ? '' : `error ${errorCode}: `}${message}`;
+  const verb = actions.some(({ action }) => action === PANIC) ? 'panicked' : 'ended';
+  return `${disk}it ${verb} with ${errorCode === undefined ? '' : `error ${errorCode}: `}${message}`;
 }
 
 function actionTable({ actions, quota }: WorstStatement, view: View): JSX.Element {
@@ -91,9 +93,13 @@ function actionTable({ actions, quota }: WorstStatement, view: View): JSX.Elemen
     ['tracked', 'num tight', ({ consumed }) => bytes(consumed)],
     quota > 0 && ['of quota', 'num tight', ({ consumed }) => percent(consumed, quota)],
   ];
+  // The list opens at the action that decided the outcome.
+  const rowProps = (one: StatementQuotaAction) => ({
+    class: one === actions.at(-1) ? 'current' : '',
+  });
   return (
     <ScrollBox label="Quota actions" class="low">
-      <Table columns={columns} rows={actions} />
+      <Table columns={columns} rows={actions} rowProps={rowProps} />
     </ScrollBox>
   );
 }

@@ -4,7 +4,7 @@ import { bytes, count } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import { Section } from '../parts/section.tsx';
 import type { Run } from '../run/run.ts';
-import { actionCounts } from './actions.tsx';
+import { countedActions } from './actions.tsx';
 import { bytesChart } from './memory-charts.ts';
 import { MemoryCloseUp } from './memory-close-up.tsx';
 
@@ -34,7 +34,7 @@ export function Memory({ report, view }: Run): JSX.Element | undefined {
     <Section id="memory" class="screen-only" title="Memory" hint={hint}>
       <div class="card">
         <p>
-          {actionCounts(summary.memory)}
+          {countedActions(summary)}
           {actions.length < all && <span class="soft">({count(actions.length)} drawn)</span>}
         </p>
         <Chart spec={spec} report={report} view={view} />

@@ -1,13 +1,14 @@
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import type { StatementQuotaAction, WorstStatement } from '../../model/run-report.ts';
+import { PANIC } from '../../panics.ts';
 import { clockMs } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import { useWidth } from '../parts/use-width.ts';
 import { lookOf } from './actions.tsx';
 
 /** Layout in pixels: the bar of the peak is on the left, and the actions follow in order. */
-const [HEIGHT, TOP, BOTTOM] = [176, 28, 22];
+const [HEIGHT, TOP, BOTTOM] = [156, 28, 22];
 const [BAR_X, BAR_WIDTH, FIRST_X] = [76, 44, 136];
 /** Width that the label of an action needs. */
 const LABEL_WIDTH = 74;
@@ -88,7 +89,12 @@ function actionMarks({ actions }: WorstStatement, width: number, y: (held: numbe
     same.map((one, i) => ({ ...one, x: x(slot, (i + 0.5) / same.length), y: y(one.consumed) })),
   );
   const symbols = points.map(({ action, atUs, consumed, ...place }) => (
-    <text class="symbol" x={place.x} y={place.y} style={{ fill: `var(${lookOf(action).colour})` }}>
+    <text
+      class={`symbol ${action}`}
+      x={place.x}
+      y={place.y}
+      style={{ fill: `var(${lookOf(action).colour})` }}
+    >
       <title>{`${clockMs(atUs)} ${action}, ${bytes(consumed)}`}</title>
       {lookOf(action).symbol}
     </text>
@@ -96,10 +102,11 @@ function actionMarks({ actions }: WorstStatement, width: number, y: (held: numbe
   const labels = slots.map((same, slot) => {
     if ((slots.length - 1 - slot) % every !== 0) return null;
     const most = Math.max(...same.map(({ consumed }) => consumed));
+    const name = same[0]?.action;
     const times = same.length > 1 ? ` ×${same.length}` : '';
     return [
       text(bytes(most), x(slot), y(most) - 10, 'middle', 'outside'),
-      text(`${same[0]?.action}${times}`, x(slot), HEIGHT - 6),
+      text(`${name}${times}`, x(slot), HEIGHT - 6, 'middle', name === PANIC ? PANIC : 'soft'),
     ];
   });
   const stems = points.map((point) => `M${point.x} ${point.y}V${y(0)}`).join('');

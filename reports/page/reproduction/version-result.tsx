@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ColumnResult } from '../../model/reproduction.ts';
 import type { ReproductionPicture } from '../../page-data.ts';
+import { describePanics } from '../../panics.ts';
 import { clockMs } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
@@ -35,6 +36,7 @@ export function VersionResult({ column, picture, view, reach }: VersionResultPro
     );
   }
   const { verdict, cause, memory } = summary;
+  const panics = describePanics(summary);
   return (
     <article class="card">
       <h2>{title}</h2>
@@ -45,11 +47,12 @@ export function VersionResult({ column, picture, view, reach }: VersionResultPro
       </p>
       <p class="what">
         {picture?.firstViolation && `At ${clockMs(picture.firstViolation.atUs)}: `}
-        {cause}
+        {summary.headline?.sentence ?? cause}
       </p>
       {memory && (
         <p class="soft">
           Peak memory {bytes(memory.peakTracked)}, quota {bytes(memory.quota)}
+          {panics && <b class="invalid">; {panics}</b>}
         </p>
       )}
       {picture && spec && <Chart spec={spec} report={picture} view={view} />}

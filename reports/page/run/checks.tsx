@@ -10,7 +10,8 @@ import type { Run } from './run.ts';
 /** Every check with its rule and the cases that it examined, and what no check covers. */
 export function Checks(run: Run): JSX.Element {
   const { checks, notChecked } = run.report;
-  const groups = checkGroups(checks).map(({ title, rows }) => (
+  const isRunning = run.report.running !== undefined;
+  const groups = checkGroups(checks, isRunning).map(({ title, rows }) => (
     <tbody key={title}>
       <tr class="group">
         <th scope="rowgroup" colSpan={4}>
@@ -21,7 +22,7 @@ export function Checks(run: Run): JSX.Element {
     </tbody>
   ));
   return (
-    <Section id="checks" title="Checks" hint={checkCounts(checks)}>
+    <Section id="checks" title="Checks" hint={checkCounts(checks, isRunning)}>
       <div class="framed">
         <table class="stack">
           <thead>
@@ -55,7 +56,7 @@ function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }:
     result === 'not exercised' ? (
       <span class="badge soft">– {result}</span>
     ) : (
-      <Badge verdict={verdict} label={result} />
+      <Badge verdict={result === 'pending' ? 'running' : verdict} label={result} />
     );
   return (
     <tr key={name} class={result === 'passed' ? 'passed' : ''}>

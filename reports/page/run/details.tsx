@@ -59,7 +59,7 @@ function runFacts({ summary }: Report): Term[] {
   ];
 }
 
-function clusterFacts({ summary: { cluster, memory }, nodes }: Report): Term[] {
+function clusterFacts({ summary: { cluster, memory }, nodes, memory: charted }: Report): Term[] {
   const terms: Term[] = [['nodes', nodeCounts(nodes)]];
   if (cluster !== undefined) {
     const { elections, leaderTransfers, splits, merges, peerMoves } = cluster;
@@ -76,10 +76,9 @@ function clusterFacts({ summary: { cluster, memory }, nodes }: Report): Term[] {
   }
   // A quota of 0 means that this run tracked no memory.
   if (memory !== undefined && memory.quota !== 0) {
-    terms.push([
-      'tracked memory',
-      `${bytes(memory.peakTracked)} at peak, quota ${bytes(memory.quota)}`,
-    ]);
+    terms.push(['largest statement', `${bytes(memory.peakTracked)}, quota ${bytes(memory.quota)}`]);
+    const most = charted?.levels.reduce((peak, { consumed }) => Math.max(peak, consumed), 0);
+    if (most) terms.push(['all statements of a node', `${bytes(most)} at peak`]);
   }
   return terms;
 }

@@ -22,7 +22,7 @@ export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Elemen
   const [title, text] = quotaResult(summary);
   return (
     <div class="results">
-      <Card id="money" title={passed('Money was conserved')}>
+      <Card id="money" title={passed(`Money was conserved${report.running ? ' so far' : ''}`)}>
         <p>{moneyResult(run)}</p>
         <Chart spec={money} report={report} view={view} />
       </Card>
@@ -54,7 +54,12 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
   const breaches = coverage?.breaches;
   if (breaches !== undefined && breaches.total > 0) {
     const during = `${count(breaches.duringFaults)} of them overlapped a fault`;
-    const title = passed('No quota breach ended in a session panic');
+    const title =
+      breaches.panicked === 0 ? (
+        passed('No quota breach ended in a session panic')
+      ) : (
+        <span class="unknown">Session panics were expected: --known-panic=expect</span>
+      );
     return [title, `${describeBreaches(breaches)}. ${during}.`];
   }
   // Release 0.2.0 and earlier counted the actions, but not the breaches.

@@ -12,9 +12,7 @@ import { clock, clockMs } from '../../virtual-time.ts';
 import { signed } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { unpack } from '../parts/mount.tsx';
-
-/** Maximum number of faults with a checkbox. For longer plans there is `wavetank shrink`. */
-const FAULTS_LISTED = 40;
+import { ScrollBox } from '../parts/scroll-box.tsx';
 
 interface Outcome {
   readonly without: readonly number[];
@@ -40,8 +38,11 @@ export function Rerun({ report }: PageData): JSX.Element | null {
   const names = plan.map(nameOf);
   const toggle = (fault: number): void =>
     setWithout(without.includes(fault) ? without.filter((f) => f !== fault) : [...without, fault]);
-  const switches = names.slice(0, FAULTS_LISTED).map((name, i) => (
-    <label key={name}>
+  // A long plan scrolls, and opens at the last fault that began before the failure.
+  const failureUs = report.firstViolation?.atUs ?? untilUs;
+  const latest = plan.findLastIndex(({ atUs }) => atUs <= failureUs);
+  const switches = names.map((name, i) => (
+    <label key={i} class={i === latest ? 'current' : ''}>
       <input type="checkbox" checked={!without.includes(i)} onChange={() => toggle(i)} /> {name}
     </label>
   ));
@@ -53,8 +54,10 @@ export function Rerun({ report }: PageData): JSX.Element | null {
       </p>
       {error !== '' && <p role="alert">The run could not be repeated here: {error}</p>}
       <fieldset disabled={running}>
-        <legend>Planned faults</legend>
-        {switches}
+        <legend>Planned faults; the last one before the failure is marked</legend>
+        <ScrollBox label="Planned faults" class="low">
+          {switches}
+        </ScrollBox>
       </fieldset>
       <ol>{outcomes.map((outcome) => resultOf(outcome, names, summary.hash))}</ol>
     </Card>

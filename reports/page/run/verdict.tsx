@@ -1,4 +1,6 @@
 import type { JSX } from 'preact';
+import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
+import { standingOf } from '../../standing.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { clock } from '../../virtual-time.ts';
 import { short, violatedOrNot } from '../../wording.ts';
@@ -9,6 +11,7 @@ import type { Run } from './run.ts';
 /** The top of the page: the verdict, its cause, the violated rule and the faults at that time. */
 export function Verdict({ report, view }: Run): JSX.Element {
   const { summary, headline, faults, firstViolation: first } = report;
+  const { verdict, sentence, isFinding } = standingOf(report);
   const length = clock(summary.simulatedSeconds * 1e6);
   const time = summary.hash === '' ? length : `${length} of virtual time`;
   const context = `${summary.case} on ${summary.profile} · seed ${summary.seed} · ${time}`;
@@ -20,12 +23,8 @@ export function Verdict({ report, view }: Run): JSX.Element {
   ));
   return (
     <section id="summary">
-      <Banner
-        verdict={summary.verdict}
-        context={context}
-        headline={headline?.sentence ?? summary.cause}
-      >
-        {headline !== undefined && headline.rule !== '' && (
+      <Banner verdict={verdict} context={context} headline={sentence}>
+        {isFinding && headline !== undefined && headline.rule !== '' && (
           <p>
             {violatedOrNot(summary.verdict)}: <code>{headline.violated}</code>, {headline.rule}.
           </p>
@@ -36,6 +35,16 @@ export function Verdict({ report, view }: Run): JSX.Element {
             First seen at <TimeLink view={view} atUs={first.atUs} />.{' '}
             {faultsAround(faults, first.atUs, first.beganUs)}
           </p>
+        )}
+        {isKnownIssue(report) ? (
+          <p id="known-issue">
+            <b>
+              This is <a href={KNOWN_ISSUE.url}>{KNOWN_ISSUE.name}</a>.
+            </b>{' '}
+            {KNOWN_ISSUE.fixed}
+          </p>
+        ) : (
+          isFinding && !panickedStatement(report) && <p>{panicLine(report)}</p>
         )}
         {defects.length > 0 && <p class="seeded">This run has a seeded defect: {defects}</p>}
       </Banner>

@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { faultStrip } from '../../drawing/fault-strip.ts';
 import type { Backdrop } from '../../page-data.ts';
-import { mergedFaults } from '../../text/plan-outcome.ts';
 import { clock, clockMs } from '../../virtual-time.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { useObserved } from '../parts/observable.ts';
@@ -90,7 +90,7 @@ function backgroundOf({ view, report, load }: TimeBarProps): JSX.Element {
   const steps = [...peaks].map(
     ([column, rate]) => `H${column}V${HEIGHT * (1 - 0.7 * Math.sqrt(rate / most))}`,
   );
-  const faults = mergedFaults(report.faults).map(
+  const faults = faultStrip(report.faults).map(
     ({ fromUs, untilUs }) => `M${x(fromUs)} 0H${x(untilUs)}v1.8H${x(fromUs)}z`,
   );
   const failureUs = report.firstViolation?.atUs;

@@ -30,7 +30,7 @@ test('a wrong total is traced to the lost update, and that to the missing lock',
   const row = retraced?.rows.indexOf(headline?.evidence?.keys?.[0] ?? '') ?? -1;
   const values = new Set(retraced?.steps.map(({ data }) => data[row]?.row));
   expect(values.size).toBeGreaterThan(1);
-  for (const text of [renderText(report, { colour: false }), renderJunit(report)]) {
+  for (const text of [renderText(report, { colour: false, verbose: true }), renderJunit(report)]) {
     expect(text).toContain(`traced to     ${headline?.sentence}`);
     expect(text).toContain('expected      a pessimistic lock request');
     expect(text).toMatch(/rows {10}Balances in read #\d+/);

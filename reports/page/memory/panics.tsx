@@ -1,0 +1,43 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { stagesOf } from '../../drawing/memory-growth.ts';
+import type { MemoryReport } from '../../model/run-report.ts';
+import { describePanics, PANIC } from '../../panics.ts';
+import { clock } from '../../virtual-time.ts';
+import { counted } from '../../wording.ts';
+import { Chart } from '../charts/chart.tsx';
+import { Card } from '../parts/card.tsx';
+import type { Run } from '../run/run.ts';
+import { View } from '../time/view.ts';
+import { ActionName } from './actions.tsx';
+import { growthChart } from './memory-charts.ts';
+
+/** How many statements panicked, and how memory approached the quota over the whole run. */
+export function Panics({ report, view, memory }: Run & { memory: MemoryReport }): JSX.Element {
+  // The other charts open zoomed in on the failure.
+  const whole = useMemo(() => new View(view.whole, view.cursor), [view]);
+  const spec = useMemo(() => growthChart(memory, view.whole.toUs), [memory]);
+  const { total = 0 } = report.summary.coverage?.breaches ?? {};
+  const panics = describePanics(report.summary);
+  const title = (
+    <span class="invalid">
+      <ActionName action={PANIC} label={panics || 'Session panic'} />
+    </span>
+  );
+  const stages = stagesOf(memory).map(({ name, action, atUs }, i) => (
+    <span key={name}>
+      {i > 0 && <span class="soft"> → </span>}
+      <ActionName action={action} label={`first ${name}`} /> at{' '}
+      <button type="button" class="time" onClick={() => view.moveTo(atUs)}>
+        {clock(atUs)}
+      </button>
+    </span>
+  ));
+  const hint = panics && `in ${counted(total, 'quota breach')}`;
+  return (
+    <Card id="panics" title={title} hint={hint}>
+      <p>{stages}</p>
+      <Chart spec={spec} report={report} view={whole} />
+    </Card>
+  );
+}

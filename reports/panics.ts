@@ -1,0 +1,61 @@
+/** Session panics, as every output names and counts them. */
+import type { RunReport, RunSummary, WorstStatement } from './model/run-report.ts';
+import { counted } from './wording.ts';
+
+/** The name that a report gives to a `cancel` action that ended in a session panic. */
+export const PANIC = 'panic';
+
+/** `131 session panics`; empty if there was none. */
+export function describePanics({ coverage }: RunSummary): string {
+  const panics = coverage?.breaches.panicked ?? 0;
+  return panics === 0 ? '' : counted(panics, 'session panic');
+}
+
+/**
+ * Each quota action, and how often it was taken. TiDB counts a panic as a `cancel` action, once for
+ * every worker that it stops. If there are panics, both are therefore counted by statement.
+ */
+export function actionCounts({ memory, coverage }: RunSummary): [action: string, times: number][] {
+  const actions = Object.entries(memory?.actions ?? {});
+  const { panicked = 0, cancelled = 0 } = coverage?.breaches ?? {};
+  if (panicked === 0) return actions;
+  const milder = actions.filter(([action]) => action !== 'cancel');
+  if (cancelled > 0) milder.push(['cancel', cancelled]);
+  return [...milder, [PANIC, panicked]];
+}
+
+type Facts = Pick<RunReport, 'summary' | 'headline' | 'memory'>;
+
+/** The statement whose session panic is the main finding of a run, if it is one. */
+export function panickedStatement({ headline, memory }: Facts): WorstStatement | undefined {
+  const worst = memory?.worst;
+  return headline?.violated === 'quota.no-panic' && worst?.isCulprit === true ? worst : undefined;
+}
+
+export const KNOWN_ISSUE = {
+  name: 'TiDB issue 32624',
+  url: 'https://github.com/pingcap/tidb/issues/32624',
+  fixed: 'From v7.6 such a statement spills or is cancelled with error 8175, without a panic.',
+  comparison: 'npx wavetank reproduce 32624 --quick',
+} as const;
+
+/**
+ * Whether the main finding is the panic of {@link KNOWN_ISSUE}: the statement reached its own
+ * quota, and ended with the error of the issue. A seeded defect of memory control can imitate that.
+ */
+export function isKnownIssue(report: Facts): boolean {
+  const statement = panickedStatement(report);
+  if (statement === undefined) return false;
+  const { errorCode, errorText, connection, quota, maxConsumed } = statement;
+  const isSeeded = report.summary.seededDefects?.some(({ name }) => name.startsWith('mem.'));
+  const hasItsError =
+    errorCode === 1105 && errorText === `Out Of Memory Quota![conn_id=${connection}]`;
+  return hasItsError && quota > 0 && maxConsumed >= quota && isSeeded !== true;
+}
+
+/** How many panics there were, and whether they are known; empty if there was none. */
+export function panicLine(report: Facts): string {
+  const panics = describePanics(report.summary);
+  const issue = isKnownIssue(report) ? `This is ${KNOWN_ISSUE.name}. ${KNOWN_ISSUE.fixed}` : '';
+  return `${panics && `${panics} in this run.`} ${issue}`.trim();
+}

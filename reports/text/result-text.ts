@@ -1,0 +1,68 @@
+import type { NextCommand, RunReport } from '../model/run-report.ts';
+import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
+import { standingOf } from '../standing.ts';
+import { clockMs } from '../virtual-time.ts';
+import { seededDefects, signed, violatedOrNot } from '../wording.ts';
+import { faultsAround } from './plan-outcome.ts';
+import { fitted, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
+
+/** Characters of the list of active faults; the report has all of them. */
+const FAULTS_SHOWN = 200;
+/** Further violated checks that are named. */
+const NAMES_SHOWN = 4;
+
+/**
+ * The result of a run in about ten lines: the verdict, its cause or what was shown, the path of the
+ * report, and the next command. With `verbose`, all commands.
+ */
+export function resultLines(report: RunReport, options: TextOptions): string {
+  const { summary, commands } = report;
+  const { verdict, sentence, isFinding } = standingOf(report);
+  const isRunning = report.running !== undefined;
+  const label =
+    verdict === 'running'
+      ? painted(options, 'plain', '… running')
+      : painted(options, verdict, signed(verdict) + (isRunning ? ', still running' : ''));
+  const prose = [sentence, ...(isFinding ? findingLines(report) : []), seededDefects(summary)];
+  const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
+  return joined([
+    label,
+    ...prose.map((line) => fitted(options, oneLine(line))),
+    summary.report !== '' && `report: ${summary.report}`,
+    ...next.map(({ purpose, command }) => `${purpose}: ${command}`),
+  ]);
+}
+
+function findingLines(report: RunReport): string[] {
+  const { faults, firstViolation: first } = report;
+  const around = first && shortened(faultsAround(faults, first.atUs, first.beganUs), FAULTS_SHOWN);
+  return [
+    violatedLine(report),
+    alsoViolated(report),
+    first ? `First seen at ${clockMs(first.atUs)}. ${around}` : '',
+    panicLine(report),
+  ];
+}
+
+function violatedLine({ summary, headline }: RunReport): string {
+  if (headline === undefined) return '';
+  const name = joined([headline.violated, headline.rule], ', ');
+  return name && `${violatedOrNot(summary.verdict)}: ${name}.`;
+}
+
+function alsoViolated({ checks, firstViolation: first }: RunReport): string {
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name);
+  const others = invalid.filter((name) => name !== (first?.check ?? invalid[0]));
+  if (others.length === 0) return '';
+  const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
+  return `Also violated: ${others.slice(0, NAMES_SHOWN).join(', ')}${more}.`;
+}
+
+/** A failure is shrunk next, unless it is known. The report lists the other commands. */
+function nextCommand(report: RunReport): readonly NextCommand[] {
+  if (isKnownIssue(report)) {
+    return [{ purpose: 'Compare it with a fixed version', command: KNOWN_ISSUE.comparison }];
+  }
+  const shrink = report.commands.find(({ command }) => command.startsWith('npx wavetank shrink '));
+  return shrink === undefined ? report.commands.slice(0, 1) : [shrink];
+}
