@@ -181,7 +181,7 @@ describe('the report page', () => {
       await section.locator('svg').getByText('avoidable until 48.8 ms').waitFor();
       const text = await section.textContent();
       expect(text).toContain('It still fails with 1 fault, 2 clients, 3 nodes, 12 operations');
-      expect(text).toContain('From 48.8 ms, all 4 re-randomized runs fail');
+      expect(text).toContain('The failure becomes inevitable at 48.8 ms. Continued from there');
       expect(text).toContain('kill tikv-1 from 20ms to 60ms');
       expect(text).toContain(SHRUNK.command);
       expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(390);
@@ -195,7 +195,7 @@ describe('the report page', () => {
     await withPage(async (page) => {
       await page.goto(pathToFileURL(path).href);
       const section = page.locator('#smallest');
-      await section.getByText('From 48.8 ms (in the liveness phase)').waitFor();
+      await section.getByText('at 48.8 ms, during the final operations and reads').waitFor();
       await section.locator('svg').getByText('0:00:00.040').waitFor();
     });
   });

@@ -28,7 +28,10 @@ export interface PageData {
 
 /** The result of shrinking a run, with its contributions formatted for a table. */
 export interface ShrunkRun
-  extends Pick<ShrinkReport, 'before' | 'after' | 'contributions' | 'noReturn' | 'command'> {
+  extends Pick<
+    ShrinkReport,
+    'before' | 'after' | 'contributions' | 'noReturn' | 'command' | 'quota' | 'report'
+  > {
   readonly words: readonly ContributionRow[];
 }
 

@@ -86,6 +86,20 @@ test('a run that never fails again is unchanged', async () => {
   expect(await reduce(start, async () => undefined)).toBe(start);
 });
 
+test('hours of table growth are replaced by a lower quota, without a long trial', async () => {
+  const hours = 4 * 3600 * SECOND_US;
+  const options = { ...largeRun(), runTimeUs: hours };
+  const start: FailingRun = { options, operations: 1, violationAtUs: hours, quotaBytes: 1600 };
+  const lengths: number[] = [];
+  const best = await reduce(start, async (candidates) => {
+    lengths.push(...candidates.map(({ runTimeUs }) => runTimeUs));
+    const found = candidates.find(({ memory }) => (memory.memQuotaBytes ?? 1600) < 500);
+    return found && { options: found, operations: 1 };
+  });
+  expect(best.options.memory.memQuotaBytes).toBe(400);
+  expect(Math.max(...lengths)).toBeLessThan(60 * SECOND_US);
+});
+
 test('delta debugging keeps the parts that are needed together', async () => {
   const parts = fc.uniqueArray(fc.nat(100), { maxLength: 30 });
   const both = parts.chain((all) => fc.tuple(fc.constant(all), fc.subarray(all)));

@@ -2,6 +2,7 @@ import { planProblems } from '../../nemesis/plan-problems.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
+import { lowerQuota } from './lower-quota.ts';
 import { endSooner, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts';
 import { singleEpisode } from './single-episode.ts';
 
@@ -21,7 +22,7 @@ export async function reduce(start: FailingRun, firstFailing: FirstFailing): Pro
   const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
   const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
   const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
-  const shorter = await singleEpisode(start, withFewSeeds);
+  const shorter = await singleEpisode(await lowerQuota(start, possible), withFewSeeds);
   let best = await round(await guessSmallRun(shorter, withFewSeeds), possible);
   for (;;) {
     let smaller = await round(best, withFewSeeds);

@@ -2,7 +2,14 @@ import { fewestParts } from '../../cases/fewest-parts.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
 import { fewerClientsAndRows, fewerOperations, rateOf, withLoad } from './reduce-load.ts';
-import { endedAfter, quietIntervals, roundUp, timeAfter, withoutInterval } from './timeline.ts';
+import {
+  endedAfter,
+  isLate,
+  quietIntervals,
+  roundUp,
+  timeAfter,
+  withoutInterval,
+} from './timeline.ts';
 
 /** Fractions of an interval that are tried in its place, shortest first. */
 const SHARES = [0, 1 / 8, 1 / 4, 1 / 2];
@@ -96,6 +103,7 @@ export const guessSmallRun: Reduction = simplest((run) => {
   const faultSets = [{ ...options, plan: { faults: [] } }, ...withLatestFaults(options), options];
   const loads = smallLoads(options);
   const guesses = faultSets.flatMap((each) => loads.map((load) => withLoad(each, load)));
+  if (isLate(run)) guesses.sort((a, b) => a.runTimeUs - b.runTimeUs);
   const known = JSON.stringify(run.options);
   return guesses.filter((guess) => JSON.stringify(guess) !== known);
 });

@@ -1,7 +1,9 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { framed } from '../../reports/text/framed.ts';
-import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
+import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
+import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import { contributionRow } from '../../runner/report/contribution-row.ts';
@@ -15,30 +17,23 @@ import { runNamed } from '../flags/resolve.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult, warn } from '../shared/output.ts';
 import type { NotReproduced } from './shrink.ts';
-import { BUDGET_MS, type ShrinkFlags } from './shrink-options.ts';
+import type { ShrinkFlags } from './shrink-options.ts';
 
 /** A shorter budget is used up by starting the workers. */
 const BUDGET_MIN_MS = 2000;
 
 /** `wavetank shrink`: the smallest run that still fails. Exit code 3 if it does not fail again. */
 export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
-  const budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS) ?? BUDGET_MS;
+  let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? availableParallelism();
   const folder = await runNamed(run, flags);
   const { shrink } = await import('./shrink.ts');
-  const { sizeOfRun } = await import('./reduce-load.ts');
-  const startedMs = performance.now();
-  let shownSize = '';
-  const elapsedMs = (): number => performance.now() - startedMs;
+  const { ShrinkProgress } = await import('./shrink-progress.ts');
   const farewell =
     'stopping, and saving the smallest run so far (press Ctrl-C again to stop at once)';
-  const state = () => ({
-    parts: [shownSize === '' ? 'running it again' : `smallest so far: ${shownSize}`],
-    done: Math.min(1, elapsedMs() / budgetMs),
-  });
-  const work = new LongWork(flags, state, farewell);
-  const { say, stop } = work;
-  say(`shrinking ${folder.path}, for at most ${formatDuration(budgetMs * 1000)}`);
+  const progress = new ShrinkProgress((text) => work.say(text));
+  const work: LongWork = new LongWork(flags, () => progress.state(), farewell);
+  const { stop } = work;
   const report = await shrink({
     folder,
     budgetMs,
@@ -46,20 +41,18 @@ export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<nu
     program: ownProgram(),
     stop,
     warn,
-    smaller: (found) => {
-      const size = formatRunSize(sizeOfRun(found));
-      // The reduction is too small to show at this precision.
-      if (size === shownSize) return;
-      shownSize = size;
-      const seconds = Math.round(elapsedMs() / 1000);
-      say(`${String(seconds).padStart(3)} s  fails with ${size}`);
+    watcher: progress,
+    begin: (chosenMs, trialMs) => {
+      budgetMs = chosenMs;
+      progress.begin(folder.path, chosenMs, trialMs);
     },
+    smaller: (found) => progress.smaller(found),
   }).finally(() => work.end());
   if ('anomaly' in report) {
-    warn(`${folder.path}: ${whyNotShrunk(report, stop.aborted, budgetMs)}`);
+    warn(`${folder.path}: ${whyNotShrunk(report, stop.aborted, budgetMs ?? 0)}`);
     return EXIT.unknown;
   }
-  printResult(flags, report, () => renderShrinkText(report));
+  printResult(flags, report, (look) => renderShrinkText(report, look));
   return EXIT.valid;
 }
 
@@ -78,7 +71,7 @@ function whyNotShrunk(
   return `${anomalyName(anomaly)} does not fail again: ${instead}`;
 }
 
-function renderShrinkText(report: ShrinkReport): string {
+function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
   const { before, after, contributions, trials, timedOut, wallSeconds, ending, command } = report;
   const words = contributions.map(contributionRow);
   const rows = words.map(({ part, without, breaksAt }) => [part, without, breaksAt.join('\n')]);
@@ -91,10 +84,11 @@ function renderShrinkText(report: ShrinkReport): string {
     `${anomalyName(report)} still fails`,
     `before: ${formatRunSize(before)}`,
     `now:    ${formatRunSize(after)}`,
-    ...describeNoReturn(report),
+    ...explainShrunk(report).map((sentence) => fitted(look, sentence)),
     ...(rows.length === 0 ? [] : [framed(['remaining', 'without it', 'threshold'], rows)]),
     `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`,
     ...(timedOut === undefined ? [] : [`${counted(timedOut, 'trial')} timed out`]),
+    ...(report.report === undefined ? [] : [`report: ${join(report.run, report.report)}`]),
     `run it: ${command}`,
   ].join('\n')}\n`;
 }

@@ -6,14 +6,27 @@ import { jobsOption, withOut, withOutput } from '../flags/setting-options.ts';
 
 export type ShrinkFlags = OutputFlags & OutFlags & Texts<'budget' | 'jobs'>;
 
-/** Default of `--budget`; wall ms. */
-export const BUDGET_MS = 60_000;
+const MINUTE_MS = 60_000;
+/** Trials as long as the saved run for which the default budget has room. */
+const FULL_TRIALS = 5;
+
+/**
+ * Default of `--budget`, in whole minutes; wall ms.
+ *
+ * @param trialMs the wall time that the saved run took up to its failure
+ */
+export function defaultBudgetMs(trialMs: number): number {
+  return MINUTE_MS * Math.max(1, Math.ceil((FULL_TRIALS * trialMs) / MINUTE_MS));
+}
 
 export function withShrinkOptions(command: Command): Command {
   return withOutput(withOut(command))
     .description(
       'find the smallest run with the same failure as a run, given by folder, name, or last',
     )
-    .option('--budget <duration>', `wall time limit (default: ${BUDGET_MS / 1000}s)`)
+    .option(
+      '--budget <duration>',
+      `wall time limit (default: 1m, or ${FULL_TRIALS} times the wall time up to the failure)`,
+    )
     .addOption(jobsOption());
 }

@@ -1,9 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
@@ -37,7 +38,7 @@ test(
     expect(shrunk.stderr).toMatch(/\d+ s {2}fails with \d faults?, \d clients?, /);
     expect(shrunk.exitCode).toBe(0);
     const report = JSON.parse(shrunk.stdout) as ShrinkReport;
-    const { after, contributions, config, plan, check } = report;
+    const { after, contributions, config, plan, check, rule } = report;
     expect(after.faults).toBeLessThanOrEqual(2);
     expect(after.operations).toBeLessThanOrEqual(20);
     expect(contributions.at(-1)).toEqual({
@@ -46,12 +47,26 @@ test(
       limits: [],
     });
 
-    expect(shownIn(join(home, report.run, 'report.html'))).toMatchObject({ after, contributions });
+    expect(shownIn(join(home, report.run, 'report.html'))).toMatchObject({
+      after,
+      contributions,
+      report: report.report,
+    });
+    const page = join(home, report.run, report.report ?? 'none');
+    const { summary } = JSON.parse(
+      readFileSync(page.replace(/html$/, 'json'), 'utf8'),
+    ) as RunReport;
+    const { ok, fail, info } = summary.operations;
+    expect([existsSync(page), summary.verdict, ok + fail + info]).toEqual([
+      true,
+      'invalid',
+      after.operations,
+    ]);
 
     const again = ['run', `--config=${config}`, `--plan=${plan}`, '--quiet'];
     expect(report.command).toBe(`npx wavetank ${again.slice(0, -1).join(' ')}`);
     const failing = await wavetankIn(home, ...again);
-    expect([failing.exitCode, failing.stdout]).toEqual([1, expect.stringContaining(check)]);
+    expect([failing.exitCode, failing.stdout]).toEqual([1, expect.stringContaining(rule || check)]);
     writeFileSync(config, readFileSync(config, 'utf8').replace(/^bugs:.*\n/m, ''));
     const { exitCode } = await wavetankIn(home, ...again);
     expect(exitCode).toBe(0);

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { Anomaly, ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { render } from '../../runner/report/render.ts';
@@ -7,9 +8,14 @@ import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
-import { writeShrinkReport, writeShrunkRun } from '../../runner/store/shrunk-files.ts';
+import {
+  shrunkFolder,
+  writeShrinkReport,
+  writeShrunkRun,
+} from '../../runner/store/shrunk-files.ts';
 import {
   describeTraceChange,
   readStoredRun,
@@ -22,7 +28,8 @@ import type { FailingRun, FirstFailing } from './failing-run.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { reduce } from './reduce.ts';
 import { sizeOfRun } from './reduce-load.ts';
-import { Trials, trialTimeoutMs } from './trials.ts';
+import { defaultBudgetMs } from './shrink-options.ts';
+import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
 
 /**
  * Finds the smallest run that fails in the same way as a saved one.
@@ -36,6 +43,7 @@ import { Trials, trialTimeoutMs } from './trials.ts';
  * 1. The run is cut off just after its first violation, so that all later trials are short.
  * 2. `reductions.ts` proposes smaller runs, simplest first: fewer faults, clients and rows, less
  *    time, fewer nodes, fewer operations. One that fails is the new best, and the search restarts.
+ *    The best is then saved as a run of its own, with a report.
  * 3. `point-of-no-return.ts` finds the time at which the failure became inevitable.
  * 4. `contributions.ts` removes each remaining fault and seeded defect in turn, and finds the
  *    thresholds of the faults' parameters.
@@ -55,13 +63,16 @@ const MARGIN_MS = 1000;
 
 interface ShrinkRequest {
   readonly folder: RunFolder;
-  /** Wall time, in ms. */
-  readonly budgetMs: number;
+  /** Wall time, in ms; absent: {@link defaultBudgetMs}. */
+  readonly budgetMs?: number | undefined;
   /** Number of worker processes. */
   readonly jobs: number;
   readonly program: WorkerProgram;
   /** Aborted on interruption: the smallest run so far is saved. */
   readonly stop: AbortSignal;
+  /** Called first, with the budget and the wall time of the saved run up to its failure, in ms. */
+  readonly begin?: (budgetMs: number, trialMs: number) => void;
+  readonly watcher?: TrialWatcher;
   /** Called with each smaller run that still fails. */
   readonly smaller: (run: FailingRun) => void;
   /** Called with warnings. */
@@ -80,9 +91,11 @@ export interface NotReproduced {
  * did not fail, or that cannot be run again.
  */
 export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
-  const { folder, budgetMs, stop, smaller, warn } = request;
+  const { folder, stop, smaller, warn } = request;
   const startedMs = performance.now();
-  const { start, anomaly, wallSeconds, traceChange } = await failureIn(folder);
+  const { start, anomaly, wallSeconds, trialMs, traceChange } = await failureIn(folder);
+  const { budgetMs = defaultBudgetMs(trialMs) } = request;
+  request.begin?.(budgetMs, trialMs);
   if (traceChange !== undefined) warn(describeTraceChange(traceChange));
   const timeoutMs = trialTimeoutMs(wallSeconds);
   const trials = new Trials({ ...request, anomaly, timeoutMs });
@@ -106,6 +119,12 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     const best = reduced === start ? await confirm(trials, start, anomaly, explaining) : reduced;
     if ('anomaly' in best) return best;
     const paths = writeShrunkRun(folder.path, best.options);
+    const saved =
+      best === start
+        ? undefined
+        : await trials.save(best.options, shrunkFolder(folder.path), explaining);
+    const page = saved?.verdict === 'invalid' && saved.report !== '' ? saved.report : undefined;
+    const quota = quotaChange(start, best);
     const noReturn = await pointOfNoReturn(best, anomaly, (branch) =>
       trials.run(best.options, branching, branch),
     );
@@ -119,22 +138,32 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
       ending,
       before: sizeOfRun(start),
       after: sizeOfRun(best),
+      ...(quota && { quota }),
       contributions,
       ...(noReturn === undefined ? {} : { noReturn }),
       trials: trials.count,
       ...(trials.timedOut === 0 ? {} : { timedOut: trials.timedOut }),
       wallSeconds: (performance.now() - startedMs) / 1000,
       ...paths,
+      ...(page && { report: relative(folder.path, page) }),
     };
     writeShrinkReport(report);
     // An older page embeds the only simulator that can repeat its run, so it is left alone.
-    const saved = traceChange === undefined ? reportOf(folder) : undefined;
-    for (const warning of (saved && render(folder, saved).summary.warnings) ?? []) warn(warning);
+    const original = traceChange === undefined ? reportOf(folder) : undefined;
+    for (const warning of (original && render(folder, original).summary.warnings) ?? [])
+      warn(warning);
     return report;
   } finally {
     limits.cancel();
     await trials.close();
   }
+}
+
+function quotaChange({ quotaBytes: before }: FailingRun, best: FailingRun): ShrinkReport['quota'] {
+  const after = best.options.memory.memQuotaBytes;
+  return before !== undefined && after !== undefined && after < before
+    ? { before, after }
+    : undefined;
 }
 
 /** Runs the saved run itself, however long it takes within the budget. */
@@ -154,6 +183,8 @@ interface SavedFailure {
   readonly start: FailingRun;
   readonly anomaly: Anomaly;
   readonly wallSeconds: number;
+  /** The part of its wall time that passed before the failure; ms. */
+  readonly trialMs: number;
   readonly traceChange: TraceChange | undefined;
 }
 
@@ -177,12 +208,16 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   // Made explicit, because only the definition of a case knows its default number of clients.
   const { concurrency } = loaded.kind.defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
+  const quotaBytes = anomaly.check.startsWith('quota.') ? (summary.memory?.quota ?? 0) : 0;
   const start: FailingRun = {
     options: { ...options, ...NO_NEMESES, caseOverrides, plan: decidePlan(loaded.options) },
     operations: ok + fail + info,
     ...(violationAtUs === undefined ? {} : { violationAtUs }),
+    ...(quotaBytes > 0 && { quotaBytes }),
   };
-  return { start, anomaly, wallSeconds: summary.wallSeconds, traceChange };
+  const { wallSeconds, simulatedSeconds } = summary;
+  const part = Math.min(1, (violationAtUs ?? Infinity) / SECOND_US / simulatedSeconds);
+  return { start, anomaly, wallSeconds, trialMs: wallSeconds * 1000 * part, traceChange };
 }
 
 /** When a saved run failed, in virtual µs from the start of the safety phase. */

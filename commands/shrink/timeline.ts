@@ -1,5 +1,14 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { PlannedOptions } from './failing-run.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import type { FailingRun, PlannedOptions } from './failing-run.ts';
+
+/** From this length on, even a run with little load takes seconds of wall time. */
+const LATE_US = 600 * SECOND_US;
+
+/** Whether a run fails so late that every trial of its length is slow. */
+export function isLate({ options, violationAtUs = options.runTimeUs }: FailingRun): boolean {
+  return violationAtUs > LATE_US;
+}
 
 /** The run cut off at `untilUs`, without the faults that would start later. */
 export function endedAfter(options: PlannedOptions, untilUs: number): PlannedOptions {

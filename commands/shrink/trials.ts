@@ -1,11 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
+import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { Anomaly } from '../../reports/model/shrink-report.ts';
 import { findFailure } from '../../runner/run/anomaly.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
+import { runInWorker } from '../../runner/worker/run-in-worker.ts';
 import type { WorkerTask } from '../../runner/worker/task.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
-import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
+import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-process.ts';
 import type { FailingRun, PlannedOptions } from './failing-run.ts';
 
 /** A worker that ignores the request to stop is killed after this time; wall ms. */
@@ -20,6 +22,15 @@ export function trialTimeoutMs(wallSeconds: number): number {
   return Math.max(20, 5 * wallSeconds) * 1000;
 }
 
+export interface TrialWatcher {
+  /** Called from the start of a trial with the completed fraction of its safety phase. */
+  reached(options: PlannedOptions, part: number): void;
+  ended(options: PlannedOptions, outcome: 'fails' | 'passes' | 'abandoned'): void;
+}
+
+/** A task of a worker that is a trial. */
+type TrialTask = WorkerTask & { readonly trial: PlannedOptions };
+
 export interface TrialsRequest {
   readonly program: WorkerProgram;
   /** Number of worker processes. */
@@ -28,6 +39,7 @@ export interface TrialsRequest {
   readonly anomaly: Anomaly;
   /** Wall time after which a candidate is abandoned; ms. */
   readonly timeoutMs: number;
+  readonly watcher?: TrialWatcher;
 }
 
 /** Runs trials in warm workers, and caches their results. */
@@ -85,6 +97,18 @@ export class Trials {
     return first?.run;
   }
 
+  /** Runs a candidate as `run` would, with a folder in `out`; undefined if it did not finish. */
+  async save(
+    options: PlannedOptions,
+    out: string,
+    stop: AbortSignal,
+  ): Promise<RunSummary | undefined> {
+    if (stop.aborted) return undefined;
+    const limits = { timeoutMs: this.request.timeoutMs, graceMs: GRACE_MS, stop };
+    const end = await runInWorker(this.pool, options, out, limits);
+    return end.kind === 'verdict' ? end.summary : undefined;
+  }
+
   /** Stops the workers, and with them any trial that is still running. */
   close(): Promise<void> {
     return this.pool.close();
@@ -100,25 +124,35 @@ export class Trials {
   }
 
   private async cached(
-    task: WorkerTask,
+    task: TrialTask,
     stop: AbortSignal,
     timeoutMs: number,
   ): Promise<TrialAnswer | undefined> {
     const key = JSON.stringify(task);
     const result =
-      this.known.get(key) ?? (await this.limit(() => this.inWorker(task, stop, timeoutMs)));
+      this.known.get(key) ?? (await this.limit(() => this.watched(task, stop, timeoutMs)));
     if (result !== undefined) this.known.set(key, result);
     return result;
   }
 
-  private async inWorker(
-    task: WorkerTask,
+  private async watched(
+    task: TrialTask,
     stop: AbortSignal,
     timeoutMs: number,
   ): Promise<TrialAnswer | undefined> {
     if (stop.aborted) return undefined;
-    setMaxListeners(0, stop);
-    const end = await this.pool.perform(task, { timeoutMs, graceMs: GRACE_MS, stop });
+    const { watcher, anomaly } = this.request;
+    const reached = (part: number): void => watcher?.reached(task.trial, part);
+    reached(0);
+    const answer = await this.inWorker(task, { timeoutMs, graceMs: GRACE_MS, stop, reached });
+    const outcome = answer && (findFailure(anomaly, answer) ? 'fails' : 'passes');
+    watcher?.ended(task.trial, outcome ?? 'abandoned');
+    return answer;
+  }
+
+  private async inWorker(task: TrialTask, limits: TaskLimits): Promise<TrialAnswer | undefined> {
+    setMaxListeners(0, limits.stop);
+    const end = await this.pool.perform(task, limits);
     if (end.kind === 'hung') this.timedOut++;
     if (end.kind !== 'answered' || end.answer.schema !== 'wavetank.trial/1') return undefined;
     if (end.answer.interrupted) {

@@ -165,8 +165,12 @@ export function shrunkLanes(shrunk: ShrunkRun): Lane[] {
     label: 'failure inevitable',
   };
   const spans: LaneSpan[] = [
-    { ...open, hint: `before ${then} some re-randomized runs pass`, look: 'plain' },
-    { ...lost, hint: `from ${then} on, all re-randomized runs fail`, look: 'down' },
+    {
+      ...open,
+      hint: `before ${then} different random choices can avoid the failure`,
+      look: 'plain',
+    },
+    { ...lost, hint: `from ${then} on, all tried random choices end in the failure`, look: 'down' },
   ];
   return [...lanes, { name: 'outcome', isNode: false, spans: spans.slice(lostAtUs > 0 ? 0 : 1) }];
 }

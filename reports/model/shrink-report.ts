@@ -19,6 +19,8 @@ export interface ShrinkReport extends Anomaly {
   readonly before: RunSize;
   /** Size of the shrunk run. */
   readonly after: RunSize;
+  /** The memory quota in bytes, `before` and `after`, if a lower one replaced hours of growth. */
+  readonly quota?: { readonly before: number; readonly after: number };
   /** How each remaining fault and seeded defect contributes to the failure. */
   readonly contributions: readonly Contribution[];
   /** When the failure became inevitable; absent if it has no timestamp or the budget ran out. */
@@ -33,6 +35,8 @@ export interface ShrinkReport extends Anomaly {
   readonly plan: string;
   /** Path of the configuration file of the shrunk run. */
   readonly config: string;
+  /** Its HTML report, relative to `run`; absent if nothing was removed, or the budget ran out. */
+  readonly report?: string;
   /** Shell command that runs it from any folder. */
   readonly command: string;
 }

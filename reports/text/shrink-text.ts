@@ -1,6 +1,6 @@
 import type { RunSize, ShrinkReport } from '../model/shrink-report.ts';
 import { span } from '../virtual-time.ts';
-import { counted } from '../wording.ts';
+import { bytes, counted } from '../wording.ts';
 
 /** `2 faults, 3 clients, 8 nodes, 31 operations in 1.4 s`. */
 export function formatRunSize({ faults, clients, nodes, operations, seconds }: RunSize): string {
@@ -12,16 +12,33 @@ export function formatRunSize({ faults, clients, nodes, operations, seconds }: R
   ].join(', ');
 }
 
-/** When the failure of a shrunk run became inevitable, as one sentence; none if that is unknown. */
+/** When the failure of a shrunk run became inevitable; nothing if that is unknown. */
 export function describeNoReturn({
   after: { seconds },
   noReturn,
 }: Pick<ShrinkReport, 'after' | 'noReturn'>): string[] {
   if (noReturn === undefined) return [];
   const { lostAtUs, openAtUs, branches, failed } = noReturn;
-  const all = `all ${branches} re-randomized runs fail`;
-  if (openAtUs === undefined) return [`The failure is inevitable from the start: ${all}.`];
-  const phase = lostAtUs > seconds * 1e6 ? ' (in the liveness phase)' : '';
+  const otherwise = 'with different random choices';
+  if (openAtUs === undefined) {
+    return [`The failure does not depend on chance: all ${branches} runs ${otherwise} fail, too.`];
+  }
+  const when = lostAtUs > seconds * 1e6 ? ', during the final operations and reads' : '';
   const earlier = openAtUs === 0 ? 'the start' : span(openAtUs);
-  return [`From ${span(lostAtUs)}${phase}, ${all}; from ${earlier}, ${failed} of ${branches}.`];
+  return [
+    `The failure becomes inevitable at ${span(lostAtUs)}${when}. Continued from there ${otherwise}, ` +
+      `all ${branches} runs fail; from ${earlier}, ${failed === 0 ? 'none' : `only ${failed}`}.`,
+  ];
+}
+
+/** What a reader must know about a shrunk run besides its size, in sentences. */
+export function explainShrunk(
+  shrunk: Pick<ShrinkReport, 'after' | 'noReturn' | 'quota'>,
+): string[] {
+  const { quota } = shrunk;
+  const lowered =
+    quota &&
+    `The memory quota was lowered from ${bytes(quota.before)} to ${bytes(quota.after)}, ` +
+      'so that the table need not grow into it.';
+  return [...(lowered === undefined ? [] : [lowered]), ...describeNoReturn(shrunk)];
 }

@@ -3,7 +3,7 @@ import { Rng } from '../../cluster/sim/rng.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
-import { type SimulationInput, UNWATCHED } from '../simulation/simulation.ts';
+import { type Observer, type SimulationInput, UNWATCHED } from '../simulation/simulation.ts';
 import { type Failure, failuresIn } from './anomaly.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import { drain } from './run.ts';
@@ -35,11 +35,13 @@ export async function trial(
   options: RunOptions,
   stopping: () => boolean,
   branch?: Branch,
+  step: Observer['step'] = UNWATCHED.step,
 ): Promise<TrialAnswer> {
   let interrupted = false;
   const before = process.cpuUsage();
   const observer = {
     ...UNWATCHED,
+    step,
     stopping() {
       interrupted ||= stopping();
       return interrupted;

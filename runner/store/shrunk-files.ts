@@ -16,6 +16,11 @@ const FILES = { plan: 'plan.yaml', config: 'config.yaml', report: 'shrink.json' 
 /** The files of a shrunk run, and the command that runs it. */
 export type ShrunkPaths = Pick<ShrinkReport, 'plan' | 'config' | 'command'>;
 
+/** Where the shrunk run is saved. */
+export function shrunkFolder(runDir: string): string {
+  return join(runDir, SHRUNK);
+}
+
 /** Writes the plan and the configuration of a shrunk run. */
 export function writeShrunkRun(runDir: string, options: RunOptions & { plan: Plan }): ShrunkPaths {
   const folder = resolve(runDir, SHRUNK);

@@ -60,7 +60,7 @@ async function runTask(task: WorkerTask, stopping: () => boolean): Promise<Worke
     const how = { progress: progressToParent(), stopping, isUnattended: true, ...reporting };
     return (await run({ options, out, ...how })).summary;
   }
-  if ('trial' in task) return trial(task.trial, stopping, task.branch);
+  if ('trial' in task) return trial(task.trial, stopping, task.branch, progressToParent().update);
   return replayAnswer(await replay(new RunFolder(task.replay), SILENT, stopping), stopping());
 }
 

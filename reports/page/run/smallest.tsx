@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { shrunkLanes, shrunkTimelineEndUs } from '../../drawing/timeline-lanes.ts';
 import type { ShrunkRun } from '../../page-data.ts';
-import { describeNoReturn, formatRunSize } from '../../text/shrink-text.ts';
+import { explainShrunk, formatRunSize } from '../../text/shrink-text.ts';
 import { Timeline } from '../charts/timeline.tsx';
 import { Card } from '../parts/card.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
@@ -23,11 +23,18 @@ export function Smallest(shrunk: ShrunkRun): JSX.Element {
     <Card id="smallest" title="Smallest failure" hint={`of ${formatRunSize(before)}`}>
       <p>
         It still fails with {formatRunSize(after)}.
-        {describeNoReturn(shrunk).map((words) => ` ${words}`)}
+        {explainShrunk(shrunk).map((words) => ` ${words}`)} <ShrunkLink {...shrunk} />
       </p>
       <Timeline view={view} lanes={shrunkLanes(shrunk)} label="timeline of the smallest failure" />
       {words.length > 0 && <Table class="stack" columns={columns} rows={words} />}
       <CopyableCommand command={command} purpose="Run the smallest failure" />
     </Card>
   );
+}
+
+/** A link to the report of the shrunk run, if it has one. */
+export function ShrunkLink({ report }: ShrunkRun): JSX.Element | null {
+  if (report === undefined) return null;
+  const href = report.split(/[\\/]/).map(encodeURIComponent).join('/');
+  return <a href={href}>Open the report of the shrunk run</a>;
 }

@@ -2,14 +2,16 @@ import type { JSX } from 'preact';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
 import { standingOf } from '../../standing.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
+import { formatRunSize } from '../../text/shrink-text.ts';
 import { clock } from '../../virtual-time.ts';
 import { short, violatedOrNot } from '../../wording.ts';
 import { Banner } from '../parts/banner.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { Run } from './run.ts';
+import { ShrunkLink } from './smallest.tsx';
 
 /** The top of the page: the verdict, its cause, the violated rule and the faults at that time. */
-export function Verdict({ report, view }: Run): JSX.Element {
+export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const { summary, headline, faults, firstViolation: first } = report;
   const { verdict, sentence, isFinding } = standingOf(report);
   const length = clock(summary.simulatedSeconds * 1e6);
@@ -45,6 +47,11 @@ export function Verdict({ report, view }: Run): JSX.Element {
           </p>
         ) : (
           isFinding && !panickedStatement(report) && <p>{panicLine(report)}</p>
+        )}
+        {shrunk?.report !== undefined && (
+          <p id="shrunk">
+            It also fails with only {formatRunSize(shrunk.after)}. <ShrunkLink {...shrunk} />
+          </p>
         )}
         {defects.length > 0 && <p class="seeded">This run has a seeded defect: {defects}</p>}
       </Banner>
