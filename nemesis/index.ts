@@ -1,6 +1,7 @@
 import { ADDITIONS } from './additions.ts';
 import { APPLICATION_NEMESES } from './application.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
+import { JEPSEN_NEMESES } from './jepsen.ts';
 import type { Nemesis } from './nemesis.ts';
 import { stormOf } from './storm.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
@@ -69,7 +70,11 @@ export const NEMESES: readonly Nemesis[] = [
 ];
 
 /** Every nemesis, in the order in which `list nemeses` shows them. */
-export const ALL_NEMESES: readonly Nemesis[] = [...NEMESES, ...APPLICATION_NEMESES];
+export const ALL_NEMESES: readonly Nemesis[] = [
+  ...NEMESES,
+  ...JEPSEN_NEMESES,
+  ...APPLICATION_NEMESES,
+];
 
 /** The nemesis of that name, if there is one. */
 export function findNemesis(name: string): Nemesis | undefined {

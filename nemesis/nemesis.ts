@@ -34,8 +34,8 @@ export interface FaultOfRound extends Omit<UncheckedFault, 'nemesis' | 'paramete
   readonly parameters?: Readonly<Record<string, number | string | undefined>> | undefined;
 }
 
-/** Project that the name and the behaviour come from: tipocket, or this one. */
-export type Origin = 'tipocket' | 'wavetank';
+/** Project that the name and the behaviour come from: tipocket, Jepsen, or this one. */
+export type Origin = 'tipocket' | 'jepsen' | 'wavetank';
 
 /**
  * A generator of faults. A nemesis is a pure function: it injects nothing itself, and only decides

@@ -199,7 +199,6 @@ describe('a plan made by hand', () => {
       );
     expect(wrong(fault('loss', { percent: 101, strength: 3 }))).toEqual([
       'parameters: percent: expected a whole number from 0 to 100, got 101',
-      'parameters: loss needs correlation, a whole number from 0 to 100',
       'parameters: loss has no parameter "strength"',
     ]);
     expect(wrong(fault('partition', { direction: 'up' }))).toEqual([

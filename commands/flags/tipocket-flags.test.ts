@@ -45,6 +45,12 @@ describe('a command line of tipocket', () => {
     ['ledger -interval=2s', 'ledger --interval=2s', ''],
     ['rw-register -read-lock= -txn-mode=mixed', 'rw-register --read-lock=none', '-txn-mode=mixed'],
     ['rw-register --read-lock=', 'rw-register --read-lock=', ''],
+    ['-partition bank -range=false -pk_type string', 'bank', '-partition -range -pk_type'],
+    [
+      'bank -read_committed -update_in_place',
+      'bank --isolation=read-committed',
+      '-update_in_place',
+    ],
     ['-cdc.enable-kafka bank', 'bank', '-cdc.enable-kafka'],
   ])('follows or reports the flags of a case: %s', (line, args, ignored) => {
     const found = understood(`run ${line}`);

@@ -21,6 +21,9 @@ const SWITCHES = [
   'relay-log',
   'no-cleanup-matrix',
   'long-txn',
+  'partition',
+  'range',
+  'update_in_place',
   'abtest.general-log',
   'cdc.enable-kafka',
   'dm.mysql.enable-binlog',
@@ -78,7 +81,7 @@ const CLUSTER_FLAGS = [
   'log-path',
 ];
 
-/** Ignored flags of the cases bank, bank2, pbank, ledger, list-append and rw-register. */
+/** Ignored flags of the cases bank, bank2, pbank, vbank, ledger, list-append and rw-register. */
 const CASE_FLAGS = [
   'checkers',
   'conn_params',
@@ -86,6 +89,7 @@ const CASE_FLAGS = [
   'dbname',
   'max-value-length',
   'min-value-length',
+  'pk_type',
   'retry-limit',
   'table-count',
   'tables',
@@ -111,6 +115,8 @@ export function withoutTipocketFlags(given: readonly string[]): Translated {
     if (arg === '--') return { args: [...args, ...given.slice(i)], ignored };
     if (name === 'pessimistic') {
       args.push(`--txn-mode=${goBoolean(name, inline) ? 'pessimistic' : 'optimistic'}`);
+    } else if (name === 'read_committed') {
+      if (goBoolean(name, inline)) args.push('--isolation=read-committed');
     } else if (IGNORED.has(name) || COMPONENT_FLAG.test(name)) {
       const value = inline ?? (SWITCHES.includes(name) ? 'true' : given[++i]) ?? '';
       const isVersion = VERSION_FLAGS.includes(name);

@@ -91,6 +91,11 @@ describe('a link', () => {
     expect(meanwhile).toEqual(['4>0', '4>1', '4>2', '4>3']);
   });
 
+  test('delays only its links with the nodes of "from", in both directions', () => {
+    const delay = fault('delay', 'tidb-0', { latencyUs: 50_000, from: 'tikv-0,tikv-1' });
+    expect(during(delay, under('delay')).meanwhile).toEqual(['1>2', '1>3', '2>1', '3>1']);
+  });
+
   test('is clogged both ways', () => {
     const { meanwhile } = during(fault('clog', 'tidb-0'), under('clog'));
     expect(meanwhile).toEqual(['0>1', '1>0', '1>2', '1>3', '1>4', '2>1', '3>1', '4>1']);

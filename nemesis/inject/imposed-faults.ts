@@ -2,6 +2,7 @@ import type { Faulty } from '../../cluster/sim/faulty.ts';
 import type { LinkFault } from '../../cluster/sim/link-fault.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../fault.ts';
+import { parametersOf } from '../fault-kinds.ts';
 import {
   type FaultHandler,
   type FaultHost,
@@ -65,10 +66,7 @@ export const bridge: FaultHandler = onNode((middle, host, planned, label) => {
 
 /** Holds all traffic to and from a node. */
 export const clog: FaultHandler = onNode(({ id, name }, host, _, label) => {
-  const ends = allMachinesExcept(host, id).flatMap((other): LinkEnds[] => [
-    [id, other],
-    [other, id],
-  ]);
+  const ends = bothWays(id, allMachinesExcept(host, id));
   return { hit: name, ...onLinks(host, label, ends, { kind: 'clog' }) };
 });
 
@@ -87,12 +85,30 @@ export const delay: FaultHandler = outgoing((planned) => ({
   correlation: integerParameter(planned, 'correlation'),
 }));
 
-/** netem on a node's interface: affects all that it sends, including to the client machine. */
+/**
+ * netem on a node's interface: affects all that it sends, including to the client machine. With
+ * `from` it affects the links between the node and those nodes instead, in both directions.
+ */
 function outgoing(faultOf: (planned: PlannedFault) => LinkFault): FaultHandler {
   return onNode(({ id, name }, host, planned, label) => {
-    const ends = allMachinesExcept(host, id).map((other): LinkEnds => [id, other]);
-    return { hit: name, ...onLinks(host, label, ends, faultOf(planned)) };
+    const parameters = parametersOf(planned);
+    const { from } = parameters;
+    const peers = from === undefined ? undefined : nodesFor(host, planned, String(from));
+    if (typeof peers === 'string') return peers;
+    const others = peers?.map((peer) => peer.id).filter((other) => other !== id);
+    const ends =
+      others === undefined
+        ? allMachinesExcept(host, id).map((other): LinkEnds => [id, other])
+        : bothWays(id, [...new Set(others)]);
+    return { hit: name, ...onLinks(host, label, ends, faultOf({ ...planned, parameters })) };
   });
+}
+
+function bothWays(id: number, others: readonly number[]): LinkEnds[] {
+  return others.flatMap((other): LinkEnds[] => [
+    [id, other],
+    [other, id],
+  ]);
 }
 
 function allMachinesExcept(host: FaultHost, id: number): number[] {

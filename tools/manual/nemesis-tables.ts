@@ -28,10 +28,11 @@ export function nemesisTable(): string {
 }
 
 export function faultCells({ summary, target, parameters }: FaultKind): string[] {
-  const rules = Object.entries(parameters).flatMap(([name, { expected, optional }]) => {
+  const rules = Object.entries(parameters).flatMap(([name, { expected, optional, otherwise }]) => {
     // Durations are accepted in place of microseconds.
     const rule = name.endsWith('Us') ? 'a duration' : expected.replace('a whole number from ', '');
-    return name === 'pick' ? [] : `${code(name)}${optional ? ' (optional)' : ''}: ${rule}`;
+    const absent = otherwise === undefined ? ' (optional)' : ` (default ${otherwise})`;
+    return name === 'pick' ? [] : `${code(name)}${optional ? absent : ''}: ${rule}`;
   });
   return [summary, target.expected, rules.join('; ')];
 }

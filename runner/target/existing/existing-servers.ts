@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import type { CheckResult } from '../../../checker/checker.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import { type Address, parseAddress } from '../../settings/address.ts';
 import { cannotInject, type Diagnosis, subjectOf } from '../diagnosis.ts';
@@ -157,7 +158,7 @@ export class ExistingServers implements Servers {
     const commands = server?.faults[planned.fault];
     if (server === undefined || commands === undefined) return undefined;
     const command = (words: readonly string[]) =>
-      commandFor(server, words, commands.limit / 1000, planned.parameters);
+      commandFor(server, words, commands.limit / 1000, parametersOf(planned));
     const undo = commands.undo && { ...command(commands.undo), fault: subjectOf(planned) };
     return { do: command(commands.do), undo };
   }

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { Target } from '../../../nemesis/targets.ts';
 import { type HostAndPort, hostAndPort } from '../../settings/address.ts';
 import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
@@ -146,7 +147,7 @@ export function commandProblem(planned: PlannedFault, file: ServersFile): string
   }
   try {
     for (const words of [commands.do, commands.undo ?? []])
-      commandFor(server, words, 0, parameters);
+      commandFor(server, words, 0, parametersOf(planned));
   } catch (error) {
     return (error as Error).message.replace('--target: ', '');
   }

@@ -1,4 +1,5 @@
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import { isRole } from '../../../nemesis/targets.ts';
 import { FAULT_SUPPORT, isSupportedBy, type SupportedBy } from '../fault-support.ts';
 import { COMPONENTS, componentOf, type OperatedCluster, POD_LABELS } from './operators.ts';
@@ -31,7 +32,7 @@ const TRANSLATIONS: Readonly<Record<SupportedBy<'chaosMesh'>, Translation>> = {
   corrupt: packetFault,
   duplicate: packetFault,
   delay(planned, cluster) {
-    const { latencyUs, jitterUs, correlation } = planned.parameters;
+    const { latencyUs, jitterUs, correlation } = parametersOf(planned);
     const delay = {
       latency: goDuration(Number(latencyUs)),
       jitter: goDuration(Number(jitterUs)),
@@ -76,14 +77,20 @@ export function podFailure(node: string, cluster: OperatedCluster): Experiment {
 }
 
 function packetFault(planned: PlannedFault, cluster: OperatedCluster): Experiment {
-  const { fault, parameters } = planned;
-  const { percent, correlation } = parameters;
+  const { fault } = planned;
+  const { percent, correlation } = parametersOf(planned);
   const share = { [fault]: String(percent), correlation: String(correlation) };
   return network(planned, cluster, { [fault]: share });
 }
 
-function network({ fault, target }: PlannedFault, cluster: OperatedCluster, details: Spec) {
-  const spec = { action: fault, ...podsOf(target, cluster), direction: 'to', ...details };
+function network(planned: PlannedFault, cluster: OperatedCluster, details: Spec) {
+  const { fault, target } = planned;
+  const { from } = planned.parameters;
+  const links =
+    from === undefined
+      ? { direction: 'to' }
+      : { direction: 'both', target: podsOf(String(from), cluster) };
+  const spec = { action: fault, ...podsOf(target, cluster), ...links, ...details };
   return { kind: 'NetworkChaos', spec } as const;
 }
 

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import { FAULT_SUPPORT, isSupportedBy, type SupportedBy, simulatedOnly } from '../fault-support.ts';
 import { NO_PD_API } from '../pd/pd-faults.ts';
@@ -45,8 +46,8 @@ export const PROCESS_FAULTS: Readonly<Record<SupportedBy<'process'>, ProcessFaul
     isActive: () => !probe.isHealthy || (link.isHeld && probe.isOverdue),
     isOver: () => !link.isHeld && probe.isHealthy,
   }),
-  delay: ({ link, probe, name }, _, { parameters }) => {
-    const { latencyUs, jitterUs, correlation } = parameters;
+  delay: ({ link, probe, name }, _, planned) => {
+    const { latencyUs, jitterUs, correlation } = parametersOf(planned);
     const latencyMs = Number(latencyUs) / 1000;
     const jitterMs = Number(jitterUs) / 1000;
     return {
@@ -76,6 +77,9 @@ export function processProblem(planned: PlannedFault, file: ClusterFile): string
   if (!isSupportedBy('process', fault)) return FAULT_SUPPORT[fault].process;
   if ((fault === 'clog' || fault === 'delay') && !kind.ports.includes('sql')) {
     return 'only client connections can be held or delayed, and it has no port named sql';
+  }
+  if (fault === 'delay' && 'from' in parameters) {
+    return 'only client connections can be delayed: remove "from"';
   }
   if (fault === 'partition') {
     const { direction, from } = parameters;

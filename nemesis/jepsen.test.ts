@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { Rng } from '../cluster/sim/rng.ts';
+import { findNemesis, NEMESES } from './index.ts';
+import { JEPSEN_NEMESES } from './jepsen.ts';
+import { planProblems } from './plan-problems.ts';
+import { topologyOf } from './targets.ts';
+
+const topology = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
+
+function faultsOf(name: string) {
+  const round = findNemesis(name)?.generate({ random: new Rng('1', 'any'), topology, startUs: 0 });
+  return (round?.faults ?? []).map((fault) => ({ ...fault, nemesis: name }));
+}
+
+test.each(JEPSEN_NEMESES.map(({ name }) => name))('%s plans faults that can run', (name) => {
+  const faults = faultsOf(name) as Parameters<typeof planProblems>[0]['faults'];
+  expect(faults).not.toEqual([]);
+  expect(planProblems({ faults }, topology, 1e9)).toEqual([]);
+  expect(NEMESES.map((nemesis) => nemesis.name)).not.toContain(name);
+});
+
+test.each([
+  ['partition-pd-leader', /^partition pd-leader$/],
+  ['partition-half', /^partition [^,]+(,[^,]+){3}$/],
+  ['kill-kv', /^kill tikv-\d$/],
+  ['pause-db', /^pause tidb-\d$/],
+])('%s hits what its name says', (name, expected) => {
+  expect(faultsOf(name).map(({ fault, target }) => `${fault} ${target}`)).toEqual([
+    expect.stringMatching(expected),
+  ]);
+});

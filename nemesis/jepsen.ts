@@ -1,0 +1,78 @@
+/**
+ * The names of Jepsen's TiDB suite (`tidb/core.clj`) for faults that Wavetank has. They keep
+ * Wavetank's durations. A soak does not choose among them, because the other nemeses cover them.
+ */
+
+import type { Nemesis, NemesisEntry } from './nemesis.ts';
+import { roundOf } from './round.ts';
+import { nodesOfKind, oneOf, someOf, type TargetKind } from './targets.ts';
+import { TIPOCKET_NEMESES } from './tipocket.ts';
+
+const PARTITIONS = {
+  'partition-one': sameAs('partition_one'),
+  'partition-pd-leader': {
+    summary: 'partition the PD leader from all other nodes for 60 to 179 s',
+    generate: (occasion) => roundOf(occasion, [partitionOf('pd-leader')]),
+  },
+  'partition-half': {
+    summary: 'partition the nodes into two random halves for 60 to 179 s',
+    generate(occasion) {
+      const { nodes } = occasion.topology;
+      const half = someOf(occasion.random, nodes, Math.ceil(nodes.length / 2));
+      return roundOf(occasion, [partitionOf(half.map(({ name }) => name).join(','))]);
+    },
+  },
+} satisfies Record<string, NemesisEntry>;
+
+const SCHEDULERS = {
+  'shuffle-leader': sameAs('shuffle-leader-scheduler'),
+  'shuffle-region': sameAs('shuffle-region-scheduler'),
+  'random-merge': sameAs('random-merge-scheduler'),
+};
+
+const ENTRIES: Readonly<Record<string, NemesisEntry>> = {
+  kill: sameAs('random_kill'),
+  'kill-db': onComponent('kill', 'tidb', 'TiDB node'),
+  'kill-kv': onComponent('kill', 'tikv', 'TiKV store'),
+  'kill-pd': onComponent('kill', 'pd', 'PD member'),
+  'pause-db': onComponent('pause', 'tidb', 'TiDB node'),
+  'pause-kv': onComponent('pause', 'tikv', 'TiKV store'),
+  'pause-pd': onComponent('pause', 'pd', 'PD member'),
+  ...PARTITIONS,
+  partition: anyOf(PARTITIONS),
+  ...SCHEDULERS,
+  schedules: anyOf(SCHEDULERS),
+  netem: sameAs('delay'),
+  'clock-skew': sameAs('huge_skews'),
+};
+
+export const JEPSEN_NEMESES: readonly Nemesis[] = Object.entries(ENTRIES).map(([name, entry]) => ({
+  name,
+  origin: 'jepsen',
+  ...entry,
+}));
+
+function sameAs(name: keyof typeof TIPOCKET_NEMESES): NemesisEntry {
+  return { ...TIPOCKET_NEMESES[name], summary: `the same as ${name}` };
+}
+
+function anyOf(entries: Readonly<Record<string, NemesisEntry>>): NemesisEntry {
+  return {
+    summary: `in each round one of ${Object.keys(entries).join(', ')}`,
+    generate: (occasion) => oneOf(occasion.random, Object.values(entries)).generate(occasion),
+  };
+}
+
+function onComponent(fault: 'kill' | 'pause', kind: TargetKind, noun: string): NemesisEntry {
+  return {
+    summary: `${fault} one ${noun} for 60 to 179 s`,
+    generate(occasion) {
+      const { name } = oneOf(occasion.random, nodesOfKind(occasion.topology, kind));
+      return roundOf(occasion, [{ fault, target: name }]);
+    },
+  };
+}
+
+function partitionOf(target: string) {
+  return { fault: 'partition', target, parameters: { direction: 'both' } };
+}
