@@ -28,7 +28,7 @@ afterEach(() => {
   rmSync(out, { recursive: true });
 });
 
-test('sixteen processes that run one seed in one store all succeed, and all are in the index', async () => {
+test('sixteen processes with one seed and one store all succeed, and are indexed', async () => {
   const flags = ['--seed=1', '--run-time=10ms', '--nemesis=none', '--no-config', '--quiet'];
   const start = () =>
     promisify(execFile)(process.execPath, [PROGRAM, 'run', 'bank', ...flags, `--out=${out}`]);

@@ -54,7 +54,8 @@ const SOAK: IndexedSoak = {
   unsavedSeeds: 999,
   simulatedSeconds: 90_000,
   wallSeconds: 3000,
-  summary: 'soak/x/summary.txt',
+  shown: '12 transfers under 3 faults',
+  summary: 'soak/x/report.html',
   folder: 'soak/x',
   outcomes: [
     ['valid', 997],
@@ -65,6 +66,7 @@ const SOAK: IndexedSoak = {
       outcome: 'invalid',
       verdict: 'invalid',
       signature: 'x: y',
+      novelty: 'new',
       what: `x: ${HOSTILE}`,
       count: 3,
       seed: '17',
@@ -116,6 +118,21 @@ describe('the index of a store', () => {
         'soak/x/runs/17/report.html',
       );
       expect(await page.getByText('npx wavetank run ledger --seed=17').isVisible()).toBe(true);
+    });
+  });
+
+  it('opens with the worst verdict of the last night, not with an older one', async () => {
+    const at = (day: number) => ({ startedAt: `2026-11-${day}T02:00:00.000Z` });
+    const soaks = [{ ...SOAK, ...at(23), verdict: 'valid', failures: [] } as const, SOAK];
+    const older = run(1, { ...at(22), verdict: 'invalid' });
+    await withPage(async (page) => {
+      await open(page, { soaks, runs: [older] });
+      expect(await page.locator('h1').textContent()).toBe('The latest soak is valid');
+      const link = page.getByRole('link', { name: 'soak of ledger' });
+      expect(await link.getAttribute('href')).toBe('soak/x/report.html');
+      await open(page, { soaks, runs: [run(2, { ...at(23), verdict: 'invalid' }), older] });
+      expect(await page.locator('#verdict').textContent()).toBe('✗ invalid');
+      expect(await page.locator('h1').textContent()).toBe('1 of the 2 latest results is invalid');
     });
   });
 

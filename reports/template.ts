@@ -17,10 +17,11 @@ export function packageRoot(): string {
   return folder;
 }
 
-/** The pages, by name: the report of a run, the index of a store, and a reproduction. */
+/** The pages, by name: of a run, a store, a soak, a reproduction and a quota sweep. */
 export const PAGES = {
   report: { entry: 'index.tsx', file: 'page.html' },
   store: { entry: 'store.tsx', file: 'store.html' },
+  soak: { entry: 'soak.tsx', file: 'soak.html' },
   reproduction: { entry: 'reproduction.tsx', file: 'reproduction.html' },
   quota: { entry: 'quota.tsx', file: 'quota.html' },
 } as const;

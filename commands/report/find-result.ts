@@ -8,11 +8,11 @@ import { type OutFlags, outOf } from '../flags/resolve.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
 import { SoakFolder } from '../soak/soak-folder.ts';
 
-/** A saved result that has a page. That of a soak is the index of a store. */
+/** A saved result that has a page. That of a store is its index. */
 export type SavedResult =
   | { readonly kind: 'run'; readonly folder: string }
   | { readonly kind: 'reproduction'; readonly folder: string; readonly report: Reproduction }
-  | { readonly kind: 'store'; readonly folder: string; readonly soaks: readonly string[] };
+  | { readonly kind: 'soak' | 'store'; readonly folder: string };
 
 /**
  * Finds a result by the path of its folder or of a file in it, by the folder's name, or as `last`.
@@ -23,13 +23,14 @@ export async function findResult(name: string | undefined, flags: OutFlags): Pro
   const isFile = existsSync(name) && !statSync(name).isDirectory();
   const folder = isFile ? dirname(name) : name;
   if (hasReport(folder) || existsSync(join(folder, FILES.run))) return resultIn(folder);
-  if (!isFile && runsIn(name).length + SoakFolder.all(name).length > 0 && !SoakFolder.isOne(name)) {
-    return { kind: 'store', folder, soaks: [] };
+  if (SoakFolder.isOne(folder)) return { kind: 'soak', folder };
+  if (!isFile && runsIn(name).length + SoakFolder.all(name).length > 0) {
+    return { kind: 'store', folder };
   }
   const out = await outOf(flags);
-  if (SoakFolder.isOne(folder)) return { kind: 'store', folder: out, soaks: [folder] };
   const isNamed = (path: string): boolean => basename(path) === name;
-  if (SoakFolder.all(out).some(isNamed)) return { kind: 'store', folder: out, soaks: [] };
+  const soak = SoakFolder.all(out).find(isNamed);
+  if (soak !== undefined) return { kind: 'soak', folder: soak };
   return resultIn(reproductionsIn(out).find(isNamed) ?? RunFolder.find(out, name).path);
 }
 
@@ -40,7 +41,7 @@ function hasReport(folder: string): boolean {
 function resultIn(folder: string): SavedResult {
   if (!hasReport(folder)) {
     throw new UsageError(
-      `${folder} has no ${FILES.report}: the run is still in progress, or was killed\n` +
+      `${folder} has no ${FILES.report}: the run has only just begun, or was killed\n` +
         `to check the history that it has written: npx wavetank check ${folder}`,
     );
   }
@@ -56,17 +57,23 @@ function reproductionsIn(out: string): string[] {
   return names.map((name) => join(parent, name)).filter(hasReport);
 }
 
-/** The newest finished run, unless a soak began after it, or it is part of a reproduction. */
+/**
+ * The run or soak that began last, whether or not it has ended or has a page: an older one would be
+ * mistaken for it. A run that is part of a reproduction stands for that.
+ */
 function newestIn(out: string): SavedResult {
-  const run = runsIn(out).findLast(hasReport);
+  const run = runsIn(out).at(-1);
   const runAt = run === undefined ? '' : new RunFolder(run).readRecord().startedAt;
-  const soaks = SoakFolder.all(out).map((path) => SoakFolder.open(path).record);
-  if (soaks.some(({ startedAt }) => startedAt > runAt)) {
-    return { kind: 'store', folder: out, soaks: [] };
+  const soak = SoakFolder.all(out)
+    .map((path) => SoakFolder.open(path))
+    .sort((a, b) => (a.record.startedAt < b.record.startedAt ? -1 : 1))
+    .at(-1);
+  if (soak !== undefined && soak.record.startedAt > runAt) {
+    return { kind: 'soak', folder: soak.path };
   }
   if (run === undefined) {
     throw new UsageError(
-      `no finished run in ${out}/: name a run's folder, give the store with --out, or make a ` +
+      `no run in ${out}/: name a run's folder, give the store with --out, or make a ` +
         'run with: npx wavetank run ledger',
     );
   }

@@ -1,4 +1,5 @@
 import {
+  appendFileSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -13,6 +14,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
+import { lockFolder } from '../soak/folder-lock.ts';
+import { SoakFolder } from '../soak/soak-folder.ts';
 
 const FAILED = 'store/bank/20261226T062335Z-1';
 const VALID = 'store/ledger/20261226T062338Z-2';
@@ -35,12 +38,52 @@ afterEach(() => {
 });
 
 describe('wavetank report', () => {
-  it('without an argument shows the newest result: a soak, or else a finished run', async () => {
-    expect(await report()).toEqual({ exitCode: 0, stdout: 'report: store/index.html', stderr: '' });
+  it('without an argument shows the newest result, and never an older one instead', async () => {
+    const stdout = `report: ${SOAK}/report.html`;
+    expect(await report()).toEqual({ exitCode: 0, stdout, stderr: '' });
     rmSync(at(SOAK), { recursive: true });
     expect((await report()).stdout).toBe(`report: ${VALID}/report.html`);
     rmSync(at(VALID, 'report.json'));
-    expect((await report()).stdout).toBe(`report: ${FAILED}/report.html`);
+    const stderr = expect.stringContaining(`${VALID} has no report.json`);
+    expect(await report()).toEqual({ exitCode: 2, stdout: '', stderr });
+  });
+
+  it.each([
+    [0, 'this run is still in progress'],
+    [600_000, 'has written nothing for 10 min'],
+  ])('says that a run last updated %i ms ago has not ended', async (ageMs, message) => {
+    const saved = JSON.parse(readFileSync(at(VALID, 'report.json'), 'utf8'));
+    const running = { updatedAt: new Date(Date.now() - ageMs).toISOString() };
+    writeFileSync(at(VALID, 'report.json'), JSON.stringify({ ...saved, running }));
+    writeFileSync(at(VALID, 'report.html'), 'written by the run');
+    const stdout = `report: ${VALID}/report.html`;
+    expect(await report('last')).toMatchObject({
+      stdout,
+      stderr: expect.stringContaining(message),
+    });
+    expect(readFileSync(at(VALID, 'report.html'), 'utf8')).toBe('written by the run');
+  });
+
+  it('tells a running soak from a killed one, and leaves its results log alone', async () => {
+    appendFileSync(at(SOAK, 'ledger.ndjson'), '{"seed":');
+    const release = await lockFolder(at(SOAK, 'soak.pid'), () => {});
+    const running = await report().finally(release);
+    expect(running.stderr).toContain('this soak is still in progress');
+    expect(readFileSync(at(SOAK, 'report.html'), 'utf8')).toContain('<title>running · soak');
+    rmSync(at(SOAK, 'summary.json'));
+    expect((await report()).stderr).toMatch(/this soak was killed. To continue it: .* --resume/);
+    expect(readFileSync(at(SOAK, 'report.html'), 'utf8')).toContain('<title>unknown · soak');
+    expect(readFileSync(at(SOAK, 'ledger.ndjson'), 'utf8')).toMatch(/\{"seed":$/);
+  });
+
+  it('renders a soak of release 0.1.0', async () => {
+    const saved = fileURLToPath(new URL('../../testing/first-trace/kept', import.meta.url));
+    cpSync(saved, at('first'), { recursive: true });
+    const [soak = ''] = SoakFolder.all(at('first'));
+    expect(await report(soak)).toMatchObject({
+      exitCode: 0,
+      stdout: `report: ${soak}/report.html`,
+    });
   });
 
   it('shows the comparison after a reproduction, not its last run', async () => {
@@ -61,8 +104,8 @@ describe('wavetank report', () => {
     ['20261226T062335Z-1', `${FAILED}/report.html`],
     [`${FAILED}/`, `${FAILED}/report.html`],
     [`${FAILED}/report.json`, `${FAILED}/report.html`],
-    [SOAK, 'store/index.html'],
-    ['20261226T062339Z', 'store/index.html'],
+    [SOAK, `${SOAK}/report.html`],
+    ['20261226T062339Z', `${SOAK}/report.html`],
     ['store', 'store/index.html'],
   ])('finds %s', async (name, page) => {
     expect(await report(name)).toMatchObject({ exitCode: 0, stdout: `report: ${page}` });
@@ -122,7 +165,7 @@ describe('wavetank report', () => {
   });
 
   it('says what to do if there is no run, or the run has not ended', async () => {
-    expect((await report('--out=nowhere')).stderr).toContain('no finished run in nowhere/');
+    expect((await report('--out=nowhere')).stderr).toContain('no run in nowhere/');
     rmSync(at(VALID, 'report.json'));
     expect((await report(VALID)).stderr).toContain(`npx wavetank check ${VALID}`);
   });

@@ -1,5 +1,6 @@
 import { printable } from '../../reports/text/printable.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
+import { pasteable } from '../flags/pasteable.ts';
 import { warn } from '../shared/output.ts';
 import { findResult } from './find-result.ts';
 import { openInBrowser } from './open-in-browser.ts';
@@ -8,7 +9,8 @@ import { writePage } from './write-page.ts';
 
 /** `wavetank report`. It exits 0 once the page is written, whatever the verdict of the run. */
 export async function reportCommand(run: string | undefined, flags: ReportFlags): Promise<number> {
-  const page = writePage(await findResult(run, flags), warn);
+  const notify = (text: string): void => warn(printable(pasteable(text)));
+  const page = writePage(await findResult(run, flags), notify);
   process.stdout.write(`report: ${printable(page)}\n`);
   const problem = flags.open ? await openInBrowser(page) : undefined;
   if (problem !== undefined) warn(`${problem}: open the file in a browser; it needs no other file`);

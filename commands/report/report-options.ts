@@ -12,7 +12,7 @@ Examples:
 
 export function withReportOptions(command: Command): Command {
   return withOut(command)
-    .description('render the report of a saved run with this viewer, and open it in a browser')
+    .description('open the report of a run or a soak in a browser, also while it is running')
     .option('--no-open', 'only write the page and print its path')
     .addHelpText('after', EXAMPLES);
 }

@@ -2,35 +2,79 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { renderHtml } from '../../reports/html.ts';
+import type { Running } from '../../reports/model/run-report.ts';
+import { span } from '../../reports/virtual-time.ts';
 import { shrunkRun } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
+import { quoted } from '../../runner/settings/replay-command.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { reproductionPage } from '../reproduce/write-reproduction.ts';
+import { SOAK_FILES, SoakFolder } from '../soak/soak-folder.ts';
+import { renderSoakPage } from '../soak/soak-page.ts';
 import { INDEX, writeIndex } from '../soak/write-index.ts';
 import type { SavedResult } from './find-result.ts';
+import { readSoak } from './soak-state.ts';
 
 /** The page of a run of another trace version, beside its original one. */
 const RENDERED_AGAIN = 'report-current.html';
 
+/** A run rewrites its report far more often than this; wall ms. */
+const SILENCE_MS = 120_000;
+
 type Notify = (text: string) => void;
 
-/** Renders a saved result with today's viewer, and returns the path of the page. */
+/**
+ * Renders a saved result with today's viewer, and returns the path of the page. Says so if the run
+ * or the soak has not ended.
+ */
 export function writePage(result: SavedResult, notify: Notify): string {
   const { folder } = result;
   if (result.kind === 'store') {
-    writeIndex(folder, result.soaks, notify);
+    writeIndex(folder, [], notify);
     return join(folder, INDEX);
   }
   if (result.kind === 'reproduction') {
     return save(join(folder, FILES.html), reproductionPage(folder, result.report), notify);
   }
+  return result.kind === 'soak' ? soakPage(folder, notify) : runPage(folder, notify);
+}
+
+function runPage(folder: string, notify: Notify): string {
   const report = readStoredReport(folder);
+  const { running, summary } = report;
+  if (running !== undefined) {
+    notify(describeRunning(folder, running));
+    // The run rewrites its page, and its last version must not be replaced by an older one.
+    if (existsSync(summary.report)) return summary.report;
+  }
   const html = renderHtml(report, undefined, shrunkRun(new RunFolder(folder)));
   // The original page contains the only simulator that can repeat such a run.
-  const isKept = !isRepeatable(report) && existsSync(report.summary.report);
-  return save(isKept ? join(folder, RENDERED_AGAIN) : report.summary.report, html, notify);
+  const isKept = !isRepeatable(report) && existsSync(summary.report);
+  return save(isKept ? join(folder, RENDERED_AGAIN) : summary.report, html, notify);
+}
+
+function describeRunning(folder: string, { updatedAt }: Running): string {
+  const silentMs = Date.now() - Date.parse(updatedAt);
+  if (silentMs < SILENCE_MS) return 'this run is still in progress; its page reloads until it ends';
+  return (
+    `this run has not ended, and has written nothing for ${span(silentMs * 1000)}: it was ` +
+    `probably killed. To check its history: npx wavetank check ${quoted(folder)}`
+  );
+}
+
+function soakPage(path: string, notify: Notify): string {
+  const folder = SoakFolder.open(path);
+  const page = folder.file(SOAK_FILES.page);
+  const { state, report } = readSoak(folder);
+  if (state === 'running') {
+    notify('this soak is still in progress; its page reloads until it ends');
+    // Only the soak itself knows its running seeds.
+    return existsSync(page) ? page : save(page, renderSoakPage(report, []), notify);
+  }
+  if (state === 'killed') notify(`this soak was killed. To continue it: ${report.resume}`);
+  return save(page, renderSoakPage(report), notify);
 }
 
 /** Falls back to a temporary folder, because an archived run may be read-only. */

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { lives, thisPlace } from '../../runner/store/live-process.ts';
@@ -59,6 +59,19 @@ export async function lockFolder(
     clearInterval(timer);
     if (isMine()) rmSync(path, { force: true });
   };
+}
+
+/**
+ * The state of a lock, without waiting. A holder on another machine is judged by the time of its
+ * last heartbeat, which is good enough for a report but not for taking the lock.
+ */
+export function lockState(path: string): 'free' | 'held' | 'abandoned' {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return 'free';
+  const [pid, place] = read(path).split('\n');
+  const isHeld =
+    place === thisPlace() ? lives(Number(pid)) : Date.now() - stats.mtimeMs < HEARTBEAT.timeoutMs;
+  return isHeld ? 'held' : 'abandoned';
 }
 
 /** Throws a `UsageError` if the holder is alive. On return, another soak may hold the lock. */

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { basename, join, relative, resolve, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { linkTo } from '../../reports/link.ts';
 import type {
   Indexed,
   IndexedRun,
@@ -9,8 +10,9 @@ import type {
 import { labelOf } from '../../runner/settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
-import type { SoakReport } from './soak-report.ts';
+import { noveltyOf, readSummary } from './soak-history.ts';
 import { signaturesOf } from './soak-signature.ts';
+import { shownBy } from './soak-totals.ts';
 
 const COMMIT_CHARS = 8;
 /** Cause shown for a run or a soak that is still running or was killed. */
@@ -71,15 +73,16 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
       commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
       ...(summary === undefined ? { signature: '' } : signaturesOf(summary)),
       ...(defects === undefined ? {} : { defects }),
-      report: existsSync(join(path, FILES.html)) ? link(out, join(path, FILES.html)) : '',
-      folder: link(out, path),
+      report: existsSync(join(path, FILES.html)) ? linkTo(join(path, FILES.html), out) : '',
+      folder: linkTo(path, out),
     };
   });
 }
 
 function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
   const { path, record } = soak;
-  const [report] = readable(() => readReport(path));
+  const report = readSummary(soak);
+  const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);
   const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
   return {
     name: basename(path),
@@ -93,6 +96,7 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     wallSeconds: report?.wallSeconds ?? 0,
     seeds: record.seeds,
     failures: (report?.failures ?? []).map(({ seededDefects, smallest, ...failure }) => ({
+      novelty: report === undefined ? '' : noveltyOf(report, failure),
       outcome: failure.outcome,
       verdict: failure.verdict,
       count: failure.count,
@@ -101,22 +105,15 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
       seed: failure.seeds[0] ?? '',
       command: (smallest ?? failure).command,
       ...(seededDefects === undefined ? {} : { seededDefects }),
-      link: link(out, reportOrFolder(join(path, failure.runDir))),
+      link: linkTo(failure.runDir === '' ? path : reportOrFolder(join(path, failure.runDir)), out),
     })),
-    summary: report === undefined ? '' : link(out, join(path, SOAK_FILES.text)),
-    folder: link(out, path),
+    shown: report === undefined ? '' : shownBy(report),
+    summary: page === undefined ? '' : linkTo(page, out),
+    folder: linkTo(path, out),
   };
-}
-
-function readReport(path: string): SoakReport {
-  return JSON.parse(readFileSync(join(path, SOAK_FILES.summary), 'utf8')) as SoakReport;
 }
 
 function reportOrFolder(path: string): string {
   const html = join(path, FILES.html);
   return existsSync(html) ? html : path;
-}
-
-function link(from: string, to: string): string {
-  return relative(from, to).split(sep).map(encodeURIComponent).join('/');
 }

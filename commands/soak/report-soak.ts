@@ -10,10 +10,12 @@ import { mergeSoaks } from './merge-soaks.ts';
 import type { SoakEnd } from './soak.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import { githubNoteOfSoak } from './soak-github.ts';
+import { historyBefore, withHistory } from './soak-history.ts';
 import { renderSoakJunit } from './soak-junit.ts';
 import type { MergeFlags } from './soak-options.ts';
+import { renderSoakPage } from './soak-page.ts';
 import { composeSoakReport, type SoakReport } from './soak-report.ts';
-import { SEED_RANGE } from './soak-seeds.ts';
+import { SEED_RANGE, type Shard } from './soak-seeds.ts';
 import { renderSoakText } from './soak-text.ts';
 import { MAX_INCONCLUSIVE } from './tolerance.ts';
 import { INDEX, writeIndex } from './write-index.ts';
@@ -31,28 +33,44 @@ export interface EndedSoak {
 }
 
 /**
- * Writes the summary, the JUnit file and the index of the store. A write error is only a warning:
- * the result is still printed, and it is in the results log.
+ * Writes the summary, the JUnit file, the page and the index of the store. A write error is only a
+ * warning: the result is still printed, and it is in the results log.
  */
 export function saveSoakReport(ended: EndedSoak): SoakReport {
   const { folder, end, out } = ended;
-  const report = composeSoakReport({ ...ended, index: join(out, INDEX) });
+  const composed = composeSoakReport({ ...ended, index: join(out, INDEX) });
+  const withoutPage = withHistory(composed, historyBefore(out, folder));
+  const report = { ...withoutPage, page: folder.file(SOAK_FILES.page) };
   try {
     folder.write(SOAK_FILES.summary, `${JSON.stringify(report, null, 2)}\n`);
     folder.write(SOAK_FILES.junit, renderSoakJunit(report, end.results));
-    folder.write(SOAK_FILES.text, renderSoakText(report, { colour: false }));
+    folder.write(SOAK_FILES.text, renderSoakText(report, { colour: false, verbose: true }));
+    const hasPage = writeSoakPage(folder, report);
     writeIndex(out, [folder.path], warn);
+    return hasPage ? report : withoutPage;
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     warn(error.message);
+    // The page from the time when the soak was running would be out of date.
+    return existsSync(report.index) ? withoutPage : { ...withoutPage, index: '' };
   }
-  return existsSync(report.index) ? report : { ...report, index: '' };
+}
+
+/** Returns false, with a warning, if the page cannot be rendered or written. */
+function writeSoakPage(folder: SoakFolder, report: SoakReport): boolean {
+  try {
+    folder.write(SOAK_FILES.page, renderSoakPage(report));
+    return true;
+  } catch (error) {
+    warn(error instanceof Error ? error.message : String(error));
+    return false;
+  }
 }
 
 /** Prints the report and returns the exit code. */
-export function printSoakReport(report: SoakReport, flags: OutputFlags): number {
+export function printSoakReport(report: SoakReport, flags: OutputFlags, shard?: Shard): number {
   printResult(flags, report, (look) => renderSoakText(report, look));
-  writeGithubNote(githubNoteOfSoak(report));
+  writeGithubNote(githubNoteOfSoak(report, shard));
   return report.exitCode;
 }
 

@@ -21,7 +21,7 @@ import { differenceOf, fromProject } from './plan-files.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
-import { SEED_RANGE, SHARD, type Shard, seedsOf } from './soak-seeds.ts';
+import { ENDLESS_SEEDS, SEED_RANGE, SHARD, type Shard, seedsOf } from './soak-seeds.ts';
 import { GENERATOR_VERSION, isGenerated, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
 import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from './swarm-run-time.ts';
 import { MAX_INCONCLUSIVE } from './tolerance.ts';
@@ -104,8 +104,8 @@ async function fromFlags(
   shard: Shard | undefined,
   say: (text: string) => void,
 ): Promise<Place> {
-  const isEndless = flags.untilFailure || flags.target !== undefined;
-  const usual = isEndless ? SOAK_DEFAULTS.seedsEndless : SOAK_DEFAULTS.seeds;
+  const isEndless = flags.untilFailure || flags.for !== undefined || flags.target !== undefined;
+  const usual = isEndless ? ENDLESS_SEEDS : SOAK_DEFAULTS.seeds;
   const { folder: path, seeds = usual } = flags;
   if (path !== undefined) folderAt('--folder', path);
   if (path === undefined || !SoakFolder.isOne(path)) {

@@ -97,6 +97,16 @@ export function readResultsLog(path: string): SeedResult[] {
   const bytes = readFileSync(path);
   const whole = bytes.lastIndexOf('\n') + 1;
   if (whole < bytes.length) StoreError.guard(path, () => truncateSync(path, whole));
+  return resultsIn(path, bytes);
+}
+
+/** Like {@link readResultsLog}, for a log that a soak may be writing: nothing is truncated. */
+export function peekResultsLog(path: string): SeedResult[] {
+  return existsSync(path) ? resultsIn(path, readFileSync(path)) : [];
+}
+
+function resultsIn(path: string, bytes: Buffer): SeedResult[] {
+  const whole = bytes.lastIndexOf('\n') + 1;
   const results: SeedResult[] = [];
   // Line by line: the log of a million seeds is longer than the longest string.
   for (let start = 0; start < whole; ) {

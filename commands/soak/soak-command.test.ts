@@ -245,6 +245,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     expect(files).toEqual([
       'junit.xml',
       'ledger.ndjson',
+      'report.html',
       'runs',
       'soak.json',
       'summary.json',

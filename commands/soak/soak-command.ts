@@ -61,7 +61,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     if (shrunk > 0) report = saveSoakReport({ ...resolved, end });
   }
   interrupt.dispose();
-  return printSoakReport(report, flags);
+  return printSoakReport(report, flags, folder.record.shard);
 }
 
 /** The seed runner, and how many seeds it is given at a time. */

@@ -13,7 +13,7 @@ const TOTALS =
   '10 quota breaches: 6 spilled, 4 cancelled, no panic';
 
 function textOf(...results: SeedResult[]): string {
-  return renderSoakText(sampleSoakReport(results), { colour: false });
+  return renderSoakText(sampleSoakReport(results), { colour: false, verbose: true });
 }
 
 test('a soak adds up its seeds, and names the checks that none of them exercised', () => {

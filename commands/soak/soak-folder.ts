@@ -23,6 +23,8 @@ export const SOAK_FILES = {
   junit: 'junit.xml',
   /** Output of `soak --json`. */
   summary: 'summary.json',
+  /** The page of the soak, which is also updated while it runs. */
+  page: 'report.html',
   /** The summary as text. */
   text: 'summary.txt',
 } as const;

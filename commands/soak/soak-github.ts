@@ -6,24 +6,31 @@ import {
   markdown,
   shellBlock,
 } from '../../reports/ci/github.ts';
-import { shortened } from '../../reports/text/terminal.ts';
-import { count, signed } from '../../reports/wording.ts';
+import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { joined, shortened } from '../../reports/text/terminal.ts';
+import { asSentence, count, signed } from '../../reports/wording.ts';
+import { noveltyOf } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
-import { FAILURES_SHOWN, moreFailures, summaryRows } from './soak-text.ts';
+import { formatShard, type Shard } from './soak-seeds.ts';
+import { FAILURES_SHOWN, moreFailures } from './soak-text.ts';
+import { caseOf, extentOf, notCoveredBy, seedsOf, shownBy, summaryRows } from './soak-totals.ts';
 
-/** A soak for GitHub Actions: what was tested, then each distinct failure and its report. */
-export function githubNoteOfSoak(report: SoakReport): GithubNote {
-  const { verdict, cause, seeds, failures } = report;
+/**
+ * A soak for GitHub Actions, in the order of its page: the verdict, each distinct failure, then
+ * coverage. A shard gets only its verdict, because the merged soak has the rest.
+ */
+export function githubNoteOfSoak(report: SoakReport, shard?: Shard): GithubNote {
+  const { verdict, cause, failures } = report;
   const shown = failures.slice(0, FAILURES_SHOWN);
-  const rows = summaryRows(report).map(([name, value]) => `- **${name}:** ${markdown(value)}`);
-  const blocks = [
-    markdown(cause),
-    rows.join('\n'),
-    ...shown.flatMap(failureBlocks),
-    ...moreFailures(report).map(markdown),
+  const details = [
+    ...shown.flatMap((group) => failureBlocks(report, group)),
+    ...moreFailures(report, FAILURES_SHOWN).map(markdown),
+    ...coverageBlocks(report),
   ];
+  const part = shard === undefined ? '' : `shard ${formatShard(shard)} of the `;
+  const title = `${part}soak of ${caseOf(report)}, ${seedsOf(report)}`;
   return {
-    summary: jobSummary(verdict, `soak of ${report.case}, seeds ${seeds.range}`, blocks),
+    summary: jobSummary(verdict, title, [markdown(cause), ...(shard === undefined ? details : [])]),
     annotations: shown
       .map((group) =>
         annotation(group.verdict, `${group.check}, seed ${group.seeds[0]}`, group.cause),
@@ -32,14 +39,32 @@ export function githubNoteOfSoak(report: SoakReport): GithubNote {
   };
 }
 
-function failureBlocks(group: FailureGroup): string[] {
-  const { verdict, outcome, check, cause, command, report, seeds } = group;
+function failureBlocks(soak: SoakReport, group: FailureGroup): string[] {
+  const { verdict, outcome, check, cause, command, report, seeds, smallest } = group;
   const times = signed(verdict, `${outcome} ×${count(group.count)}`);
+  const head = joined([times, markdown(noveltyOf(soak, group))], ', ');
   const where = report === undefined ? 'no report was saved' : `report: ${report}`;
+  const shrunk = smallest
+    ? [`Shrunk to ${markdown(formatRunSize(smallest.after))}:`, shellBlock(smallest.command)]
+    : [];
   return [
-    `**${times}** ${markdown(`${check}: ${shortened(cause)}`)}`,
+    `**${head}** ${markdown(`${check}: ${shortened(cause)}`)}`,
     ...evidenceBlocks(group.headline),
     markdown(`Seed ${seeds[0]}, ${where}`),
-    `<details><summary>Reproduce</summary>\n\n${shellBlock(command)}\n\n</details>`,
+    ...shrunk,
+    folded('Run the seed again', shellBlock(command)),
   ];
+}
+
+function coverageBlocks(report: SoakReport): string[] {
+  const missing = notCoveredBy(report);
+  const sentences = [extentOf(report), shownBy(report), missing && `not covered: ${missing}`]
+    .filter((sentence) => sentence !== '')
+    .map((sentence) => `${asSentence(sentence)}.`);
+  const rows = summaryRows(report).map(([name, value]) => `- **${name}:** ${markdown(value)}`);
+  return [markdown(sentences.join(' ')), folded('Statistics', rows.join('\n'))];
+}
+
+function folded(title: string, content: string): string {
+  return `<details><summary>${title}</summary>\n\n${content}\n\n</details>`;
 }

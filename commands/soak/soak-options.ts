@@ -10,6 +10,7 @@ import {
   timeoutOption,
   withConfig,
   withOutput,
+  withVerbose,
 } from '../flags/setting-options.ts';
 import { isGenerated, SWARM_DIMENSIONS } from './swarm.ts';
 import { ANY_RUNS, formatRunTime, REAL_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
@@ -28,8 +29,6 @@ export type SoakFlags = RawFlags &
 
 export const SOAK_DEFAULTS = {
   seeds: '1..100',
-  /** For a soak that runs until the first failure, or until it is stopped. */
-  seedsEndless: '1..1000000',
   runTime: SHORT_RUNS,
   /** For a named case other than the ledger; unpaced, one seed would cost as much as fifty. */
   pacing: { transfersPerSecond: 100 },
@@ -40,12 +39,18 @@ export const SOAK_DEFAULTS = {
 /** Settings of a run that `soak` replaces with flags of its own. */
 const OWN_FLAGS: readonly SettingName[] = ['seed', 'runTimeUs'];
 
+const EXAMPLES = `
+Examples:
+  npx wavetank soak --for 10m                       short runs of all cases
+  npx wavetank soak ledger --run-time 6h --for 8h   long runs of the ledger, overnight
+  npx wavetank soak --resume last                   continue after an interrupt`;
+
 export function withSoakOptions(command: Command): Command {
   command
     .description('run many seeds, each with a random configuration, of one case or all')
     .option(
       '--seeds <a..b>',
-      `seeds to run (default: ${SOAK_DEFAULTS.seeds}; with --target: until stopped)`,
+      `seeds to run (default: ${SOAK_DEFAULTS.seeds}; with --for, --until-failure or --target: no limit)`,
     )
     .option('--shard <k/n>', 'run only shard k of n, to divide the seeds among machines')
     .option(
@@ -75,7 +80,8 @@ export function withSoakOptions(command: Command): Command {
     if (!OWN_FLAGS.includes(name))
       command.addOption(settingOption(setting, () => soakDefault(name)));
   }
-  return withOutput(withConfig(command, 'settings for all seeds; flags override them'));
+  withConfig(command, 'settings for all seeds; flags override them');
+  return withVerbose(withOutput(command)).addHelpText('after', EXAMPLES);
 }
 
 /** The default of a run setting in a soak, for the help text. */
@@ -97,6 +103,6 @@ export function describeMerge(command: Command): Command {
     .description('merge the shards of a soak into one result')
     .addHelpText(
       'after',
-      '\nFlags of soak that also work here: --folder, --max-inconclusive, --out, --json, --quiet',
+      '\nFlags of soak that also work here: --folder, --max-inconclusive, --out, --json, --quiet, --verbose',
     );
 }

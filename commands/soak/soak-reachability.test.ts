@@ -14,7 +14,7 @@ function seedThatReached(seed: string, paths: readonly string[], points: readonl
 }
 
 function textOf(...results: SeedResult[]): string {
-  return renderSoakText(sampleSoakReport(results), { colour: false });
+  return renderSoakText(sampleSoakReport(results), { colour: false, verbose: true });
 }
 
 const ALMOST_ALL = seedThatReached(

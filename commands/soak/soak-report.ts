@@ -15,6 +15,7 @@ import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
 import { SOAK_FILES, type SoakFolder, type SoakPlan } from './soak-folder.ts';
+import type { KnownSince } from './soak-history.ts';
 import {
   exitCodeOfOutcome,
   OUTCOMES,
@@ -52,6 +53,8 @@ export interface SoakReport {
     readonly range: string;
     readonly asked: number;
     readonly done: number;
+    /** Finished seeds that `--for`, `--until-failure` or an interrupt cut short; absent if none. */
+    readonly endedEarly?: number;
     readonly outcomes: Readonly<Record<Outcome, number>>;
   };
   /** Total virtual time of all seeds. */
@@ -62,6 +65,8 @@ export interface SoakReport {
   readonly speedMedian: number;
   /** Distinct failures, the worst first, then the most frequent. */
   readonly failures: readonly FailureGroup[];
+  /** Earlier soaks of the store with which the failures were compared. */
+  readonly earlierSoaks?: number;
   /** Inconclusive seeds and their limit; present with `--max-inconclusive`. */
   readonly tolerance?: Tolerance;
   /** Whether `--check-determinism` was given, and how many traces were compared and differed. */
@@ -82,6 +87,8 @@ export interface SoakReport {
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
   readonly folder: string;
+  /** Path of its page; absent if that could not be written. */
+  readonly page?: string;
   /** Path of the JUnit file. */
   readonly junit: string;
   /** Path of the store's index page. */
@@ -102,6 +109,8 @@ export interface FailureGroup {
   readonly signature: string;
   /** Seeded defects enabled with `--bug`; absent if there are none. */
   readonly seededDefects?: readonly string[];
+  /** The first soak of the store that had this failure; absent if no earlier one did. */
+  readonly knownSince?: KnownSince;
   /** How these seeds ended, such as `invalid` or `hung`. */
   readonly outcome: Outcome;
   /** Verdict on the database; `unknown` also for harness errors. */
@@ -322,7 +331,7 @@ function failureGroup(
     command,
     runDir,
     ...(ways.size === 0 ? {} : { also: [...ways] }),
-    ...(existsSync(report) ? { report } : {}),
+    ...(runDir !== '' && existsSync(report) ? { report } : {}),
     ...smallestOf(join(path, runDir)),
   };
 }

@@ -3,6 +3,9 @@ import { parseRange, parseSeed, type Scalar } from '../../runner/settings/scalar
 /** Maximum number of seeds in a soak; all of them are held in memory. */
 const SEEDS_MAX = 1_000_000n;
 
+/** The seeds of a soak that ends with its time, its first failure, or an interrupt. */
+export const ENDLESS_SEEDS = `1..${SEEDS_MAX}`;
+
 /**
  * Seeds and inclusive ranges, separated by commas. Parses to the distinct seeds in the given order,
  * as canonical decimal strings.

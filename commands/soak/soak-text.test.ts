@@ -3,17 +3,27 @@ import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soa
 import { renderSoakText } from './soak-text.ts';
 
 const PLAIN = { colour: false };
+const VERBOSE = { colour: false, verbose: true };
 
 describe('the summary of a soak', () => {
-  it('says in a few lines what failed, how often, and how to reproduce it', () => {
+  it('is the verdict, one line for each failure, the report and the next command', () => {
     expect(renderSoakText(sampleSoakReport(), PLAIN)).toMatchInlineSnapshot(`
-      "seeds          12 of 12 (1..12), ledger
-      outcomes       8 valid, 1 hung, 3 invalid
-      time           16 min 30 s tested in 12 min 34 s, median 30× wall time
-      never reached  not recorded: it needs finished simulated runs of this release
-      nemeses        none in 1 seed; 1 kind used, the rarest random_kill in 11 seeds
-      determinism    11 seeds run twice, 0 with a different trace
-      bound          3 failures in 11: 27 % of the seeds fail
+      "✗ invalid
+      8 passed, 3 failed, 0 inconclusive, 1 harness error (3 distinct causes)
+      ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
+      ✗ invalid ×1  ledger.acked-present: acc17 lost a posting
+      ? hung ×1  worker: no result within 900 s of wall time
+      12 seeds, 16 min 30 s tested in 12 min 34 s
+      report: store/index.html
+      run seed 9 again: npx wavetank run ledger --seed=9
+      "
+    `);
+  });
+
+  it('with --verbose has the commands of each failure before the totals', () => {
+    expect(renderSoakText(sampleSoakReport(), VERBOSE)).toMatchInlineSnapshot(`
+      "✗ invalid
+      8 passed, 3 failed, 0 inconclusive, 1 harness error (3 distinct causes)
 
       ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
         seed 9 (also 11): npx wavetank run ledger --seed=9
@@ -22,30 +32,39 @@ describe('the summary of a soak', () => {
       ? hung ×1  worker: no result within 900 s of wall time
         seed 12: npx wavetank run ledger --seed=12
 
-      ✗ invalid
-      8 passed, 3 failed, 0 inconclusive, 1 harness error (3 distinct causes)
+      seeds          12 of 12 (1..12), ledger
+      outcomes       8 valid, 1 hung, 3 invalid
+      time           16 min 30 s tested in 12 min 34 s, median 30× wall time
+      never reached  not recorded: it needs finished simulated runs of this release
+      nemeses        none in 1 seed; 1 kind used, the rarest random_kill in 11 seeds
+      determinism    11 seeds run twice, 0 with a different trace
+      bound          3 failures in 11: 27 % of the seeds fail
+
       report: store/index.html
-      run it again: npx wavetank run ledger --seed=9
+      run seed 9 again: npx wavetank run ledger --seed=9
       "
     `);
   });
 
+  it('of three seeds claims no bound on the failure rate', () => {
+    const report = sampleSoakReport(['1', '2', '3'].map((seed) => sampleResult(seed)));
+    expect(renderSoakText(report, VERBOSE)).toContain('0 failures in 3: too few seeds to bound');
+  });
+
   it('of a clean soak gives a confidence bound on the failure rate', () => {
     const results = Array.from({ length: 300 }, (_, i) => sampleResult(String(i + 1)));
-    const text = renderSoakText(sampleSoakReport(results), PLAIN);
+    const text = renderSoakText(sampleSoakReport(results), VERBOSE);
     expect(text).toMatch(
       /0 failures in 300: with 95 % confidence fewer than 1 % of the seeds fail/,
     );
-    expect(text).toMatch(
-      /✓ valid\n300 passed, 0 failed, 0 inconclusive\nreport: store\/index.html\n$/,
-    );
+    expect(text).toMatch(/^✓ valid\n300 passed, 0 failed, 0 inconclusive\n/);
   });
 
   it('of an interrupted soak ends with the command that resumes it', () => {
     const results = [sampleResult('1')];
     const report = sampleSoakReport(results, { ending: 'stopped', seeds: ['1', '2', '3'] });
     expect(renderSoakText(report, PLAIN)).toMatch(
-      /\? unknown\n.*the soak was interrupted\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
+      /\? unknown\n.*the soak was interrupted\n.*\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
     );
   });
 
@@ -55,8 +74,8 @@ describe('the summary of a soak', () => {
       return sampleResult(String(i + 1), { outcome: 'invalid', check: 'x', cause });
     });
     const lines = renderSoakText(sampleSoakReport(results), PLAIN).split('\n');
-    expect(lines.length).toBeLessThan(40);
-    expect(lines.some((line) => /^and 90 more causes in /.test(line))).toBe(true);
+    expect(lines.length).toBeLessThanOrEqual(11);
+    expect(lines.some((line) => /^and 96 more causes in /.test(line))).toBe(true);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(220);
   });
 });

@@ -1,4 +1,3 @@
-import { describeCoverage } from '../../reports/coverage.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
@@ -8,170 +7,73 @@ import {
   shortened,
   type TextOptions,
 } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { count, counted, factor, signed } from '../../reports/wording.ts';
+import { count, counted, signed } from '../../reports/wording.ts';
+import { noveltyOf } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
+import { extentOf, notCoveredBy, shownBy, summaryRows } from './soak-totals.ts';
 
-/** Distinct failures that are shown; `summary.json` has all of them. */
+/** Distinct failures that are shown in full; `summary.json` and the page have all of them. */
 export const FAILURES_SHOWN = 10;
-/** Inconclusive seeds that are listed; `summary.json` has all of them. */
-const SEEDS_SHOWN = 50;
-/** Unreached paths or points that are listed; `summary.json` has all of them. */
-const NAMES_SHOWN = 12;
-
-/** The example of a rare defect affects one seed in this many. */
-const RARE = 1000;
+/** Distinct failures that are named without `--verbose`. */
+const FAILURES_NAMED = 4;
 
 /**
- * The summary of a soak for a terminal: what was tested, each distinct failure with the command
- * that reproduces it, and last the verdict, the report and the next step. Ends with a newline.
+ * The result of a soak for a terminal: the verdict, the failures or what was shown, the report and
+ * the next command. `verbose` adds each failure's commands, and the totals. Ends with a newline.
  */
-export function renderSoakText(report: SoakReport, options: TextOptions): string {
-  const { verdict, cause, index, resume, failures } = report;
-  const shown = failures.slice(0, FAILURES_SHOWN).map((group) => failure(group, options));
-  shown.push(...moreFailures(report));
+export function renderSoakText(
+  report: SoakReport,
+  options: TextOptions & { readonly verbose?: boolean },
+): string {
+  const { verdict, cause, page = report.index } = report;
+  const head = `${painted(options, verdict, signed(verdict))}\n${cause}`;
+  const tail = joined([page && `report: ${page}`, ...nextCommands(report)]);
+  if (options.verbose !== true) return `${joined([head, ...brief(report, options), tail])}\n`;
+  const failures = report.failures
+    .slice(0, FAILURES_SHOWN)
+    .map((group) => joined([titleOf(report, group, options), ...detailsOf(group)], '\n  '));
+  const found = joined([...failures, ...moreFailures(report, FAILURES_SHOWN)]);
   const rows = summaryRows(report).map(([name, value]) => `${name.padEnd(15)}${oneLine(value)}`);
-  const last = [painted(options, verdict, signed(verdict)), cause];
-  if (index !== '') last.push(`report: ${index}`);
-  if (resume !== '') last.push(`resume: ${resume}`);
-  else if (failures[0]?.command) last.push(`run it again: ${failures[0].command}`);
-  return `${joined([rows.join('\n'), shown.join('\n'), last.join('\n')], '\n\n')}\n`;
+  return `${joined([head, found, joined(rows), tail], '\n\n')}\n`;
 }
 
 /** A line that counts the failures that are not shown, if there are any. */
-export function moreFailures({ failures, folder }: SoakReport): string[] {
-  const hidden = failures.length - FAILURES_SHOWN;
+export function moreFailures({ failures, folder }: SoakReport, shown: number): string[] {
+  const hidden = failures.length - shown;
   return hidden > 0 ? [`and ${counted(hidden, 'more cause')} in ${folder}/summary.json`] : [];
 }
 
-const ENDINGS = {
-  complete: '',
-  time: ', until the time limit',
-  failure: ', until the first failure',
-  stopped: ', interrupted',
-  failed: ', aborted',
-};
-
-type Row = readonly [name: string, value: string];
-
-/** The totals of a soak, for the terminal and the job summary. */
-export function summaryRows(report: SoakReport): Row[] {
-  const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
-  const { done, asked, range, outcomes } = report.seeds;
-  const seen = Object.entries(outcomes).filter(([, n]) => n > 0);
-  const speed = `median ${factor(speedMedian)} wall time`;
-  const { compared, mismatches } = determinism;
-  const twice = `${counted(compared, 'seed')} run twice, ${count(mismatches)} with a different trace`;
-  return [
-    ['seeds', `${count(done)} of ${count(asked)} (${range}), ${report.case}${ENDINGS[ending]}`],
-    ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
-    ...inconclusive(report),
-    ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
-    ...coverageRows(report),
-    ...reachabilityRows(report),
-    ...searched(report),
-    ['nemeses', nemeses(report)],
-    ['determinism', determinism.asked ? twice : 'not checked (--check-determinism)'],
-    ['bound', bound(report)],
-  ];
+function brief(report: SoakReport, options: TextOptions): string[] {
+  const { failures, seeds, verdict } = report;
+  if (seeds.done === 0) return [];
+  const named = failures.slice(0, FAILURES_NAMED).map((group) => titleOf(report, group, options));
+  const found = [...named, ...moreFailures(report, FAILURES_NAMED), extentOf(report)];
+  if (verdict === 'invalid') return found;
+  const missing = notCoveredBy(report);
+  return [...found, shownBy(report), missing && `not covered: ${missing}`];
 }
 
-function coverageRows({ coverage, seeds: { done, outcomes } }: SoakReport): Row[] {
-  if (coverage === undefined) return [];
-  const { seeds, passedSeeds, totals, notExercised } = coverage;
-  const among = amongSeeds(seeds, done);
-  const unexercised: Row = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
-  if (passedSeeds === 0) return [unexercised];
-  let scope = '';
-  if (passedSeeds < outcomes.valid) {
-    scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} passed seeds recorded it: `;
-  } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'seed')} that passed: `;
-  return [['coverage', `${scope}${describeCoverage(totals)}`], unexercised];
+function nextCommands({ resume, failures: [worst], verdict }: SoakReport): string[] {
+  const next = resume === '' ? [] : [`resume: ${resume}`];
+  if (worst === undefined || verdict === 'valid') return next;
+  const { smallest, command, seeds } = worst;
+  if (smallest === undefined) return [`run seed ${seeds[0]} again: ${command}`, ...next];
+  return [`run seed ${seeds[0]}, shrunk: ${smallest.command}`, ...next];
 }
 
-function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Row[] {
-  if (done === 0) return [];
-  if (reachability === undefined) {
-    return [['never reached', 'not recorded: it needs finished simulated runs of this release']];
-  }
-  const { seeds, neverReached, neverFired, rarePaths, faultPoints } = reachability;
-  const among = amongSeeds(seeds, done);
-  return [
-    ['never reached', `${missing(neverReached, rarePaths, 'rare path')}${among}`],
-    ['never fired', `${missing(neverFired, faultPoints, 'fault point')}${among}`],
-  ];
+function titleOf(report: SoakReport, group: FailureGroup, options: TextOptions): string {
+  const { outcome, verdict, check, cause } = group;
+  const times = painted(options, verdict, signed(verdict, `${outcome} ×${count(group.count)}`));
+  const head = joined([times, noveltyOf(report, group)], ', ');
+  return `${head}  ${oneLine(check)}: ${shortened(oneLine(cause))}`;
 }
 
-function missing(names: readonly string[], all: object, noun: string): string {
-  const total = Object.keys(all).length;
-  if (names.length === 0) return `none of ${counted(total, noun)}`;
-  if (names.length === total) return `all ${counted(total, noun)}`;
-  const more = names.length > NAMES_SHOWN ? ', … (all in summary.json)' : '';
-  const listed = `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`;
-  return `${count(names.length)} of ${counted(total, noun)}: ${listed}`;
-}
-
-function amongSeeds(seeds: number, done: number): string {
-  return seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
-}
-
-function inconclusive({ tolerance }: SoakReport): Row[] {
-  if (tolerance === undefined || tolerance.seeds.length === 0) return [];
-  const { seeds, allowed, percent } = tolerance;
-  const more = seeds.length > SEEDS_SHOWN ? ', … (all in summary.json)' : '';
-  const limit = `${count(allowed)} allowed by --max-inconclusive ${percent}%`;
-  const listed = `${seeds.slice(0, SEEDS_SHOWN).join(', ')}${more}`;
-  return [['inconclusive', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
-}
-
-/** Empty if no seed recorded these totals, as in soaks of 0.1.0. */
-function searched({ searched, coverage, seeds }: SoakReport): Row[] {
-  const { cases, operations, faults, events } = searched;
-  const names = Object.keys(cases);
-  if (names.length === 0) return [];
-  const load = `${counted(operations, 'operation')} and ${counted(faults, 'fault')}`;
-  const isInCoverage = coverage?.passedSeeds === seeds.done;
-  const line = `${isInCoverage ? '' : `${load} in `}${counted(names.length, 'case')}`;
-  const kinds = Object.entries(events);
-  // Cluster events are not observable on real servers.
-  if (kinds.every(([, n]) => n === 0)) return [['searched', line]];
-  return [['searched', `${line}; ${kinds.map(([name, n]) => `${name} ${count(n)}`).join(', ')}`]];
-}
-
-function nemeses({ nemeses: { none = 0, ...generated } }: SoakReport): string {
-  const kinds = Object.entries(generated).sort(([, a], [, b]) => a - b);
-  const without = `none in ${counted(none, 'seed')}`;
-  const [rarest] = kinds;
-  if (rarest === undefined) return without;
-  const [name, n] = rarest;
-  const rare = `the rarest ${name} in ${counted(n, 'seed')}`;
-  const some = `${counted(kinds.length, 'kind')} used, ${rare}`;
-  return none === 0 ? some : `${without}; ${some}`;
-}
-
-function bound({ bound: { judged, failures, rateBelow } }: SoakReport): string {
-  if (judged === 0) return 'none: no seed passed or failed';
-  const seen = `${counted(failures, 'failure')} in ${count(judged)}`;
-  if (rateBelow === undefined) return `${seen}: ${percent(failures / judged)} of the seeds fail`;
-  const missed = `a defect that affects 1 seed in ${count(RARE)} would be missed with probability`;
-  return (
-    `${seen}: with 95 % confidence fewer than ${percent(rateBelow)} of the seeds fail; ` +
-    `${missed} ${percent((1 - 1 / RARE) ** judged)}`
-  );
-}
-
-function percent(share: number): string {
-  return `${Number((share * 100).toPrecision(2))} %`;
-}
-
-function failure(group: FailureGroup, options: TextOptions): string {
-  const { outcome, verdict, check, cause, command, report, smallest, seededDefects, also } = group;
-  const head = painted(options, verdict, signed(verdict, `${outcome} ×${count(group.count)}`));
+function detailsOf(group: FailureGroup): (string | undefined)[] {
+  const { command, report, smallest, seededDefects, also } = group;
   const [first = '', ...others] = group.seeds;
   const more = group.count > 6 ? ', …' : '';
   const seeds = others.length === 0 ? '' : ` (also ${others.slice(0, 5).join(', ')}${more})`;
-  const lines = [
-    `${head}  ${oneLine(check)}: ${shortened(oneLine(cause))}`,
+  return [
     ...headlineLines(group.headline),
     seededDefects && `seeded defect: ${seededDefects.join(', ')}`,
     smallest && `smallest, ${formatRunSize(smallest.after)}: ${smallest.command}`,
@@ -180,5 +82,4 @@ function failure(group: FailureGroup, options: TextOptions): string {
     report && `report: ${report}`,
     also && `also reported as ${shortened(oneLine(also.join('; ')))}`,
   ];
-  return joined(lines, '\n  ');
 }

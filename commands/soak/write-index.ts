@@ -34,7 +34,7 @@ export function writeIndex(
   }
   StoreError.guard(out, () => makeFolder(out));
   replaceFile(path, text);
-  // What other processes added to the old page while this one was rendered has just been replaced.
+  // Other processes may have added rows to the old page while this one was rendered.
   if (soakStates(out) !== soaksBefore) writeIndex(out, soaks, notify);
   else {
     const changed = [...runStates(out)].filter(([run, state]) => runsBefore.get(run) !== state);

@@ -43,6 +43,9 @@ export interface IndexedSoak extends Indexed {
   /** Finished seeds whose runs were not saved, and so are not among the runs of the index. */
   readonly unsavedSeeds: number;
   readonly failures: readonly IndexedFailure[];
+  /** Coverage of the seeds that passed; empty if none recorded it. */
+  readonly shown: string;
+  /** Its page, or the text of an older soak; empty if it has neither. */
   readonly summary: string;
   readonly folder: string;
 }
@@ -52,6 +55,8 @@ export interface IndexedFailure {
   readonly outcome: string;
   readonly verdict: VerdictKind;
   readonly signature: string;
+  /** `new`, or since when it is known; empty if there was no earlier soak to compare with. */
+  readonly novelty: string;
   /** The check that its smallest run failed, and the cause. */
   readonly what: string;
   /** Absent if there are none. */

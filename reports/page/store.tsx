@@ -7,11 +7,13 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { type Cause, causesOf } from '../causes.ts';
-import type { IndexedFailure, IndexedRun, IndexedSoak } from '../model/store-index.ts';
+import { latestOf, titleOf } from '../latest.ts';
+import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import type { StorePageData } from '../page-data.ts';
 import { span } from '../virtual-time.ts';
 import { count, counted, hasWords, short, signed } from '../wording.ts';
 import { Badge } from './parts/badge.tsx';
+import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
 import { mount } from './parts/mount.tsx';
 import { SearchField } from './parts/search-field.tsx';
@@ -21,6 +23,8 @@ import { type Columns, Table } from './parts/table.tsx';
 import { TopBar } from './parts/top-bar.tsx';
 
 const VERDICTS: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
+/** Results that the top of the page lists, the worst first. */
+const LATEST_LISTED = 6;
 
 function Page(data: StorePageData): JSX.Element {
   const { runs, runsOmitted, soaks } = data;
@@ -28,6 +32,7 @@ function Page(data: StorePageData): JSX.Element {
   const size = `${counted(total, 'run')}, ${counted(soaks.length, 'soak')}`;
   const causes = causesOf(runs, soaks);
   const sections: SectionLink[] = [
+    ['latest', 'Latest'],
     ...(causes.length > 0 ? [['causes', 'Failures'] as const] : []),
     ...(soaks.length > 0 ? [['soaks', 'Soaks'] as const] : []),
     ['saved', 'Runs'],
@@ -36,7 +41,7 @@ function Page(data: StorePageData): JSX.Element {
     <>
       <TopBar title="store" sections={sections} />
       <main>
-        <h1>{size}</h1>
+        <Latest runs={runs} soaks={soaks} size={size} />
         {causes.length > 0 && (
           <Section id="causes" title="Failures by cause" hint={`${count(causes.length)} distinct`}>
             <Table class="stack" columns={CAUSE_COLUMNS} rows={causes} />
@@ -50,6 +55,30 @@ function Page(data: StorePageData): JSX.Element {
         <Runs {...data} />
       </main>
     </>
+  );
+}
+
+/** The verdict of the last night, and a line for each of its soaks and failed runs. */
+function Latest({ runs, soaks, size }: StoreIndex & { readonly size: string }): JSX.Element {
+  const latest = latestOf({ runs, soaks });
+  if (latest === undefined) return <h1 id="latest">{size}</h1>;
+  const { verdict, headline, since, results } = latest;
+  const context = `since ${formatTime(since).slice(0, -3)} UTC · in all ${size}`;
+  return (
+    <section id="latest">
+      <Banner verdict={verdict} context={context} headline={headline}>
+        <ul>{results.slice(0, LATEST_LISTED).map(latestItem)}</ul>
+      </Banner>
+    </section>
+  );
+}
+
+function latestItem(result: IndexedRun | IndexedSoak): JSX.Element {
+  const link = ('seeds' in result ? result.summary : result.report) || result.folder;
+  return (
+    <li>
+      <Badge verdict={result.verdict} /> <a href={link}>{titleOf(result)}</a>: {short(result.cause)}
+    </li>
   );
 }
 
@@ -149,6 +178,7 @@ function soakArticle(soak: IndexedSoak): JSX.Element {
         </span>
       </h2>
       <p>{soak.cause}</p>
+      {soak.shown && <p>{soak.shown}</p>}
       <p class="soft">{outcomes === '' ? 'no result yet' : `${outcomes}; ${times}`}</p>
       {soak.failures.map(failureOfSoak)}
     </article>
@@ -157,7 +187,8 @@ function soakArticle(soak: IndexedSoak): JSX.Element {
 
 function failureOfSoak(failure: IndexedFailure): JSX.Element {
   const { outcome, verdict, what, seed, link, command, seededDefects } = failure;
-  const times = signed(verdict, `${outcome} ×${count(failure.count)}`);
+  const novelty = failure.novelty && `, ${failure.novelty}`;
+  const times = signed(verdict, `${outcome} ×${count(failure.count)}${novelty}`);
   return (
     <div class="failure">
       <b class={verdict}>{times}</b> {short(what)} (smallest: <a href={link}>seed {seed}</a>)

@@ -1,0 +1,35 @@
+import { join } from 'node:path';
+import { lockState } from '../soak/folder-lock.ts';
+import { elapsedSeconds, peekResultsLog, sortBySeed } from '../soak/results-log.ts';
+import { SOAK_FILES, type SoakFolder } from '../soak/soak-folder.ts';
+import { historyBefore, readSummary, withHistory } from '../soak/soak-history.ts';
+import { composeSoakReport, type SoakReport } from '../soak/soak-report.ts';
+import { SEED_RANGE, seedsOf } from '../soak/soak-seeds.ts';
+import { INDEX } from '../soak/write-index.ts';
+
+/** `killed`: its process is gone, and has not summarised all of its results. */
+export type SoakState = 'running' | 'killed' | 'ended';
+
+/** The state of a soak, and its results so far. Changes nothing in its folder. */
+export function readSoak(folder: SoakFolder): { state: SoakState; report: SoakReport } {
+  const lock = lockState(folder.file(SOAK_FILES.lock));
+  const out = folder.store();
+  const index = out === undefined ? '' : join(out, INDEX);
+  const summary = readSummary(folder);
+  if (lock === 'free' && summary !== undefined) {
+    // The folder may have been moved since.
+    return { state: 'ended', report: { ...summary, folder: folder.path, index } };
+  }
+  const state = lock === 'held' ? 'running' : 'killed';
+  const results = sortBySeed(peekResultsLog(folder.file(SOAK_FILES.results)));
+  const ending = state === 'running' ? 'time' : 'stopped';
+  const { seeds: range, shard } = folder.record;
+  const report = composeSoakReport({
+    folder,
+    end: { ending, results, wallSeconds: elapsedSeconds(results) },
+    seeds: seedsOf(shard, SEED_RANGE.parse(range) ?? []),
+    range,
+    index,
+  });
+  return { state, report: out ? withHistory(report, historyBefore(out, folder)) : report };
+}

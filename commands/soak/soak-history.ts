@@ -1,0 +1,93 @@
+import { readFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
+import type { FailureGroup, SoakReport } from './soak-report.ts';
+
+/** The soak that first found a failure. */
+export interface KnownSince {
+  /** Name of its folder. */
+  readonly soak: string;
+  /** Its start, in ISO 8601. */
+  readonly startedAt: string;
+  /** The commit that it tested; absent outside CI. */
+  readonly commit?: string;
+}
+
+/** The failures of the earlier soaks of a store. */
+export interface SoakHistory {
+  readonly soaks: number;
+  /** By signature. */
+  readonly firstSeen: ReadonlyMap<string, KnownSince>;
+}
+
+/**
+ * Reads the summaries of the soaks that began before this one, except its own shards. A summary
+ * passes on since when its failures were known, so that date outlives the soak that set it.
+ */
+export function historyBefore(out: string, { path, record }: SoakFolder): SoakHistory {
+  const earlier = SoakFolder.all(out)
+    .filter((other) => resolve(other) !== resolve(path))
+    .flatMap(summarised)
+    .filter(([{ record: other }]) => other.startedAt < record.startedAt)
+    .filter(([{ record: other }]) => other.shard === undefined || other.seeds !== record.seeds);
+  const firstSeen = new Map<string, KnownSince>();
+  for (const [folder, { failures }] of earlier) {
+    for (const failure of failures) {
+      const since = failure.knownSince ?? sinceOf(folder);
+      for (const signature of signaturesIn(failure)) {
+        const known = firstSeen.get(signature);
+        if (known === undefined || since.startedAt < known.startedAt)
+          firstSeen.set(signature, since);
+      }
+    }
+  }
+  return { soaks: earlier.length, firstSeen };
+}
+
+/** Adds to each failure since when it is known. */
+export function withHistory(report: SoakReport, { soaks, firstSeen }: SoakHistory): SoakReport {
+  const failures = report.failures.map((failure) => {
+    const [knownSince] = signaturesIn(failure)
+      .flatMap((signature) => firstSeen.get(signature) ?? [])
+      .sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
+    return knownSince === undefined ? failure : { ...failure, knownSince };
+  });
+  return { ...report, failures, earlierSoaks: soaks };
+}
+
+/** `new` or `known since 2026-11-21`; empty if there was no earlier soak to compare with. */
+export function noveltyOf({ earlierSoaks = 0 }: SoakReport, { knownSince }: FailureGroup): string {
+  if (knownSince === undefined) return earlierSoaks === 0 ? '' : 'new';
+  const { startedAt, commit } = knownSince;
+  const where = commit === undefined ? '' : ` (commit ${commit.slice(0, 8)})`;
+  return `known since ${startedAt.slice(0, 10)}${where}`;
+}
+
+/** The summary of a soak; undefined if it has not ended, or if the file is damaged. */
+export function readSummary(folder: SoakFolder): SoakReport | undefined {
+  try {
+    const report = JSON.parse(readFileSync(folder.file(SOAK_FILES.summary), 'utf8')) as SoakReport;
+    return Array.isArray(report.failures) ? report : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function summarised(path: string): (readonly [SoakFolder, SoakReport])[] {
+  try {
+    const folder = SoakFolder.open(path);
+    const report = readSummary(folder);
+    return report === undefined ? [] : [[folder, report]];
+  } catch {
+    return [];
+  }
+}
+
+function signaturesIn({ signature, also = [] }: FailureGroup): string[] {
+  return [signature, ...also];
+}
+
+function sinceOf({ path, record: { startedAt, versions } }: SoakFolder): KnownSince {
+  const { commit } = versions;
+  return { soak: basename(path), startedAt, ...(commit === undefined ? {} : { commit }) };
+}

@@ -1,0 +1,100 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { linkTo } from '../../reports/link.ts';
+import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
+import { fillPage, readTemplate } from '../../reports/template.ts';
+import { headlineLines } from '../../reports/text/evidence-text.ts';
+import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { counted } from '../../reports/wording.ts';
+import { FILES } from '../../runner/store/run-folder.ts';
+import { SOAK_FILES } from './soak-folder.ts';
+import { noveltyOf } from './soak-history.ts';
+import type { FailureGroup, SoakReport } from './soak-report.ts';
+import { renderSoakText } from './soak-text.ts';
+import { caseOf, extentOf, notCoveredBy, seedsOf, shownBy, summaryRows } from './soak-totals.ts';
+
+/**
+ * Renders the page of the soak in `report.folder`.
+ *
+ * @param running the seeds in progress, if the soak has not ended
+ */
+export function renderSoakPage(
+  report: SoakReport,
+  running?: readonly RunningSeed[],
+  template: string = readTemplate('soak'),
+): string {
+  const ended = pageOf(report);
+  const data = running === undefined ? ended : whileRunning(ended, report, running);
+  const state = running === undefined || data.verdict === 'invalid' ? data.verdict : 'running';
+  const text = renderSoakText(report, { colour: false, verbose: true });
+  return fillPage(template, {
+    title: `${state} · soak of ${data.case} · Wavetank`,
+    plain: running === undefined ? text : `This soak is in progress: ${data.cause}\n`,
+    data,
+  });
+}
+
+function pageOf(report: SoakReport): SoakPageData {
+  const { verdict, cause, startedAt, resume, folder, index } = report;
+  const files = [
+    ['all runs and soaks', index],
+    ...[SOAK_FILES.summary, SOAK_FILES.junit, SOAK_FILES.results].map(
+      (name) => [name, join(folder, name)] as const,
+    ),
+  ] as const;
+  return {
+    verdict,
+    cause,
+    case: caseOf(report),
+    seeds: seedsOf(report),
+    startedAt,
+    extent: extentOf(report),
+    shown: shownBy(report),
+    notCovered: notCoveredBy(report),
+    failures: report.failures.map((group) => failureOf(report, group)),
+    totals: summaryRows(report),
+    resume,
+    files: files
+      // The index is written after this page.
+      .filter(([, path]) => (path === index ? index !== '' : existsSync(path)))
+      .map(([name, path]) => [name, linkTo(path, folder)]),
+  };
+}
+
+/** A violation in a running seed already decides the verdict. */
+function whileRunning(
+  page: SoakPageData,
+  report: SoakReport,
+  seeds: readonly RunningSeed[],
+): SoakPageData {
+  const failing = seeds.filter(({ violations }) => violations.length > 0).length;
+  const finished = report.seeds.done === 0 ? 'no seed has finished yet' : `so far ${report.cause}`;
+  const found = failing === 0 ? '' : `; violations in ${counted(failing, 'running seed')}`;
+  return {
+    ...page,
+    verdict: failing > 0 ? 'invalid' : page.verdict,
+    cause: finished + found,
+    resume: '',
+    running: { updatedAt: new Date().toISOString(), seeds },
+  };
+}
+
+function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
+  const { verdict, outcome, check, cause, count, seeds, command, runDir, smallest } = group;
+  const page = join(report.folder, runDir, FILES.html);
+  return {
+    verdict,
+    outcome,
+    check,
+    cause,
+    evidence: headlineLines(group.headline),
+    novelty: noveltyOf(report, group),
+    count,
+    seeds,
+    seededDefects: group.seededDefects ?? [],
+    also: group.also ?? [],
+    command,
+    report: runDir !== '' && existsSync(page) ? linkTo(page, report.folder) : '',
+    ...(smallest && { shrunk: { size: formatRunSize(smallest.after), command: smallest.command } }),
+  };
+}

@@ -1,0 +1,183 @@
+import { describeCoverage } from '../../reports/coverage.ts';
+import { joined } from '../../reports/text/terminal.ts';
+import { span } from '../../reports/virtual-time.ts';
+import { count, counted, factor } from '../../reports/wording.ts';
+import { ALL_CASES } from './generate-run.ts';
+import type { SoakReport } from './soak-report.ts';
+import { ENDLESS_SEEDS } from './soak-seeds.ts';
+
+/** Inconclusive seeds that are listed; `summary.json` has all of them. */
+const SEEDS_SHOWN = 50;
+/** Unreached paths or points that are listed; `summary.json` has all of them. */
+const NAMES_SHOWN = 12;
+/** Unexercised checks that the one line on coverage names. */
+const CHECKS_NAMED = 3;
+
+/** The example of a rare defect affects one seed in this many. */
+const RARE = 1000;
+
+export function caseOf(report: SoakReport): string {
+  return report.case === ALL_CASES ? 'all cases' : report.case;
+}
+
+/** `seeds 1..1000`. */
+export function seedsOf({ seeds: { range } }: SoakReport): string {
+  return range === ENDLESS_SEEDS ? 'seeds from 1' : `seeds ${range}`;
+}
+
+/** `12 seeds, 70 h 10 min of virtual time in 8 h 00 min`. */
+export function extentOf({ seeds, simulatedSeconds, wallSeconds }: SoakReport): string {
+  const { done, endedEarly = 0 } = seeds;
+  const early = endedEarly > 0 ? ` (${count(endedEarly)} ended early, with all checks)` : '';
+  const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
+  return `${counted(done, 'seed')}${early}, ${times}`;
+}
+
+/** Coverage of the seeds that passed; empty if none recorded it. */
+export function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): string {
+  if (coverage === undefined || coverage.passedSeeds === 0) return '';
+  const { passedSeeds, totals } = coverage;
+  let scope = '';
+  if (passedSeeds < outcomes.valid) {
+    scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} passed seeds recorded it: `;
+  } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'seed')} that passed: `;
+  return scope + describeCoverage(totals);
+}
+
+/** `2 checks (a, b), 12 of 80 rare paths`; empty if everything was covered, or nothing recorded. */
+export function notCoveredBy({ coverage, reachability }: SoakReport): string {
+  const checks = coverage?.notExercised ?? [];
+  const named = joined(
+    [...checks.slice(0, CHECKS_NAMED), checks.length > CHECKS_NAMED && '…'],
+    ', ',
+  );
+  const share = (names: readonly string[], all: object, noun: string): string | false =>
+    names.length > 0 && `${count(names.length)} of ${counted(Object.keys(all).length, noun)}`;
+  return joined(
+    [
+      checks.length > 0 && `${counted(checks.length, 'check')} (${named})`,
+      reachability && share(reachability.neverReached, reachability.rarePaths, 'rare path'),
+      reachability && share(reachability.neverFired, reachability.faultPoints, 'fault point'),
+    ],
+    ', ',
+  );
+}
+
+const ENDINGS = {
+  complete: '',
+  time: ', until the time limit',
+  failure: ', until the first failure',
+  stopped: ', interrupted',
+  failed: ', aborted',
+};
+
+type Row = readonly [name: string, value: string];
+
+/** The totals of a soak, for the terminal, the page and the job summary. */
+export function summaryRows(report: SoakReport): Row[] {
+  const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
+  const { done, asked, range, outcomes } = report.seeds;
+  const outOf = range === ENDLESS_SEEDS ? '' : ` of ${count(asked)} (${range})`;
+  const seen = Object.entries(outcomes).filter(([, n]) => n > 0);
+  const speed = `median ${factor(speedMedian)} wall time`;
+  const { compared, mismatches } = determinism;
+  const twice = `${counted(compared, 'seed')} run twice, ${count(mismatches)} with a different trace`;
+  return [
+    ['seeds', `${count(done)}${outOf}, ${report.case}${ENDINGS[ending]}`],
+    ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
+    ...inconclusive(report),
+    ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
+    ...coverageRows(report),
+    ...reachabilityRows(report),
+    ...searched(report),
+    ['nemeses', nemeses(report)],
+    ['determinism', determinism.asked ? twice : 'not checked (--check-determinism)'],
+    ['bound', bound(report)],
+  ];
+}
+
+function coverageRows(report: SoakReport): Row[] {
+  if (report.coverage === undefined) return [];
+  const { seeds, notExercised } = report.coverage;
+  const among = amongSeeds(seeds, report.seeds.done);
+  const unexercised: Row = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
+  const shown = shownBy(report);
+  return shown === '' ? [unexercised] : [['coverage', shown], unexercised];
+}
+
+function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Row[] {
+  if (done === 0) return [];
+  if (reachability === undefined) {
+    return [['never reached', 'not recorded: it needs finished simulated runs of this release']];
+  }
+  const { seeds, neverReached, neverFired, rarePaths, faultPoints } = reachability;
+  const among = amongSeeds(seeds, done);
+  return [
+    ['never reached', `${missing(neverReached, rarePaths, 'rare path')}${among}`],
+    ['never fired', `${missing(neverFired, faultPoints, 'fault point')}${among}`],
+  ];
+}
+
+function missing(names: readonly string[], all: object, noun: string): string {
+  const total = Object.keys(all).length;
+  if (names.length === 0) return `none of ${counted(total, noun)}`;
+  if (names.length === total) return `all ${counted(total, noun)}`;
+  const more = names.length > NAMES_SHOWN ? ', … (all in summary.json)' : '';
+  const listed = `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`;
+  return `${count(names.length)} of ${counted(total, noun)}: ${listed}`;
+}
+
+function amongSeeds(seeds: number, done: number): string {
+  return seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
+}
+
+function inconclusive({ tolerance }: SoakReport): Row[] {
+  if (tolerance === undefined || tolerance.seeds.length === 0) return [];
+  const { seeds, allowed, percent } = tolerance;
+  const more = seeds.length > SEEDS_SHOWN ? ', … (all in summary.json)' : '';
+  const limit = `${count(allowed)} allowed by --max-inconclusive ${percent}%`;
+  const listed = `${seeds.slice(0, SEEDS_SHOWN).join(', ')}${more}`;
+  return [['inconclusive', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
+}
+
+/** Empty if no seed recorded these totals, as in soaks of 0.1.0. */
+function searched({ searched, coverage, seeds }: SoakReport): Row[] {
+  if (searched === undefined) return [];
+  const { cases, operations, faults, events } = searched;
+  const names = Object.keys(cases);
+  if (names.length === 0) return [];
+  const load = `${counted(operations, 'operation')} and ${counted(faults, 'fault')}`;
+  const isInCoverage = coverage?.passedSeeds === seeds.done;
+  const line = `${isInCoverage ? '' : `${load} in `}${counted(names.length, 'case')}`;
+  const kinds = Object.entries(events);
+  // Cluster events are not observable on real servers.
+  if (kinds.every(([, n]) => n === 0)) return [['searched', line]];
+  return [['searched', `${line}; ${kinds.map(([name, n]) => `${name} ${count(n)}`).join(', ')}`]];
+}
+
+function nemeses({ nemeses: { none = 0, ...generated } }: SoakReport): string {
+  const kinds = Object.entries(generated).sort(([, a], [, b]) => a - b);
+  const without = `none in ${counted(none, 'seed')}`;
+  const [rarest] = kinds;
+  if (rarest === undefined) return without;
+  const [name, n] = rarest;
+  const rare = `the rarest ${name} in ${counted(n, 'seed')}`;
+  const some = `${counted(kinds.length, 'kind')} used, ${rare}`;
+  return none === 0 ? some : `${without}; ${some}`;
+}
+
+function bound({ bound: { judged, failures, rateBelow } }: SoakReport): string {
+  if (judged === 0) return 'none: no seed passed or failed';
+  const seen = `${counted(failures, 'failure')} in ${count(judged)}`;
+  if (rateBelow === undefined) return `${seen}: ${percent(failures / judged)} of the seeds fail`;
+  if (rateBelow >= 1) return `${seen}: too few seeds to bound the failure rate`;
+  const missed = `a defect that affects 1 seed in ${count(RARE)} would be missed with probability`;
+  return (
+    `${seen}: with 95 % confidence fewer than ${percent(rateBelow)} of the seeds fail; ` +
+    `${missed} ${percent((1 - 1 / RARE) ** judged)}`
+  );
+}
+
+function percent(share: number): string {
+  return `${Number((share * 100).toPrecision(2))} %`;
+}

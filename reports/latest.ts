@@ -1,0 +1,54 @@
+import type { VerdictKind } from '../checker/checker.ts';
+import type { IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
+import { count } from './wording.ts';
+
+/** Results that began within this time before the newest one belong to the same night. */
+const NIGHT_MS = 12 * 3_600_000;
+
+const WORST_FIRST: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
+
+type Result = IndexedRun | IndexedSoak;
+
+/** The results of a store's last night. */
+export interface Latest {
+  /** The worst of their verdicts, so that a valid soak does not hide a failed run beside it. */
+  readonly verdict: VerdictKind;
+  readonly headline: string;
+  /** Start of the first of them, in ISO 8601. */
+  readonly since: string;
+  /** The worst first, then soaks before runs. */
+  readonly results: readonly Result[];
+}
+
+/**
+ * Selects the soaks and standalone runs of the last night; undefined if the store is empty. A later
+ * soak of the same case supersedes an earlier one.
+ */
+export function latestOf({ runs, soaks }: StoreIndex): Latest | undefined {
+  const newestOfCase = soaks.filter((soak) => soaks.find((s) => s.case === soak.case) === soak);
+  const all = [...newestOfCase, ...runs.filter(({ soak }) => soak === '')];
+  const startOf = ({ startedAt }: Result): number => Date.parse(startedAt);
+  const newestMs = Math.max(...all.map(startOf));
+  const results = all
+    .filter((result) => newestMs - startOf(result) <= NIGHT_MS)
+    .sort((a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict));
+  const [worst] = results;
+  if (worst === undefined) return undefined;
+  const since = new Date(Math.min(...results.map(startOf))).toISOString();
+  return { verdict: worst.verdict, headline: headlineOf(worst, results), since, results };
+}
+
+/** `soak of ledger`, `bank, seed 7`. */
+export function titleOf(result: Result): string {
+  if (!('seeds' in result)) return `${result.case}, seed ${result.seed}`;
+  return `soak of ${result.case === 'all' ? 'all cases' : result.case}`;
+}
+
+function headlineOf(worst: Result, results: readonly Result[]): string {
+  const { verdict } = worst;
+  if (results.length === 1) return `The latest ${'seeds' in worst ? 'soak' : 'run'} is ${verdict}`;
+  if (verdict === 'valid') return `The ${count(results.length)} latest results are valid`;
+  const alike = results.filter((result) => result.verdict === verdict).length;
+  const verb = alike === 1 ? 'is' : 'are';
+  return `${count(alike)} of the ${count(results.length)} latest results ${verb} ${verdict}`;
+}

@@ -1,0 +1,59 @@
+import type { VerdictKind } from '../../checker/checker.ts';
+import type { Running } from './run-report.ts';
+
+/** The data of a soak's page. Links are relative to the page, and empty if there is no file. */
+export interface SoakPageData {
+  readonly verdict: VerdictKind;
+  readonly cause: string;
+  readonly case: string;
+  /** The seeds that were asked for, in words. */
+  readonly seeds: string;
+  /** ISO 8601, wall time. */
+  readonly startedAt: string;
+  /** How much ran, in a sentence. */
+  readonly extent: string;
+  /** Coverage of the seeds that passed; empty if none did. */
+  readonly shown: string;
+  /** Checks and paths that no seed exercised; empty if that is not known. */
+  readonly notCovered: string;
+  readonly failures: readonly PageFailure[];
+  readonly totals: readonly (readonly [name: string, value: string])[];
+  /** Shell command that continues the soak; empty if it is complete. */
+  readonly resume: string;
+  readonly files: readonly (readonly [name: string, link: string])[];
+  /** Present until the soak has ended. */
+  readonly running?: Running & { readonly seeds: readonly RunningSeed[] };
+}
+
+/** A distinct failure, represented by its smallest run. */
+export interface PageFailure {
+  readonly verdict: VerdictKind;
+  readonly outcome: string;
+  readonly check: string;
+  readonly cause: string;
+  readonly evidence: readonly string[];
+  /** `new`, or since when it is known; empty if there is no earlier soak to compare with. */
+  readonly novelty: string;
+  readonly count: number;
+  /** The first of them is the smallest run. */
+  readonly seeds: readonly string[];
+  readonly seededDefects: readonly string[];
+  /** The other signatures of these seeds. */
+  readonly also: readonly string[];
+  readonly command: string;
+  readonly report: string;
+  readonly shrunk?: { readonly size: string; readonly command: string };
+}
+
+/** How far a seed has come, and what it has found so far. */
+export interface RunningSeed {
+  readonly seed: string;
+  /** Completed fraction of the safety phase, 0 to 1. */
+  readonly part: number;
+  /** `3:37:54 of 6:00:00 60 %`, or the phase before or after that. */
+  readonly position: string;
+  /** `12 spilled, 3 cancelled, 0 panics`. */
+  readonly breaches: string;
+  /** The first violation of each check. */
+  readonly violations: readonly string[];
+}

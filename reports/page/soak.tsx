@@ -1,0 +1,122 @@
+/** The page of a soak: the verdict, each distinct failure, the seeds that are running, coverage. */
+import type { JSX } from 'preact';
+import type { PageFailure, RunningSeed, SoakPageData } from '../model/soak-page.ts';
+import { asSentence, count, counted, short } from '../wording.ts';
+import { Badge } from './parts/badge.tsx';
+import { Banner } from './parts/banner.tsx';
+import { CopyableCommand } from './parts/copyable-command.tsx';
+import { mount } from './parts/mount.tsx';
+import { RunningNote } from './parts/running-note.tsx';
+import { Section } from './parts/section.tsx';
+import type { SectionLink } from './parts/sections.ts';
+import { type Columns, Table } from './parts/table.tsx';
+import { TopBar } from './parts/top-bar.tsx';
+
+function Page(soak: SoakPageData): JSX.Element {
+  const { verdict, cause, failures, running, extent, shown, notCovered, resume, files } = soak;
+  const started = `${soak.startedAt.slice(0, 16).replace('T', ' ')} UTC`;
+  const sections: SectionLink[] = [
+    ['summary', 'Summary'],
+    ...(failures.length > 0 ? [['failures', 'Failures'] as const] : []),
+    ...(running === undefined ? [] : [['seeds', 'Running'] as const]),
+    ['coverage', 'Coverage'],
+  ];
+  return (
+    <>
+      <TopBar title="soak" sections={sections} />
+      <main>
+        {running && <RunningNote what="soak" updatedAt={running.updatedAt} />}
+        <section id="summary">
+          <Banner
+            verdict={running === undefined || verdict === 'invalid' ? verdict : 'running'}
+            context={`soak of ${soak.case} · ${soak.seeds} · ${started}`}
+            headline={cause}
+          >
+            <p class="soft">{extent}.</p>
+          </Banner>
+        </section>
+        {failures.length > 0 && (
+          <Section id="failures" title="Failures" hint={counted(failures.length, 'distinct cause')}>
+            {failures.map(failureCard)}
+          </Section>
+        )}
+        {running && (
+          <Section id="seeds" title="Running seeds">
+            <Table class="stack" columns={SEED_COLUMNS} rows={running.seeds} />
+          </Section>
+        )}
+        <Section id="coverage" title="Coverage">
+          {shown && <p id="shown">{asSentence(shown)}.</p>}
+          {notCovered && <p id="not-covered">Not covered: {notCovered}.</p>}
+          <dl class="facts totals">
+            {soak.totals.map(([name, value]) => (
+              <div key={name}>
+                <dt>{name}</dt>
+                <dd>{value}</dd>
+              </div>
+            ))}
+          </dl>
+          {resume && labelled('Continue the soak', resume)}
+        </Section>
+        <footer>
+          {files.map(([name, link], i) => [i > 0 && ' · ', <a href={link}>{name}</a>])}
+        </footer>
+      </main>
+    </>
+  );
+}
+
+function failureCard(failure: PageFailure): JSX.Element {
+  const { verdict, outcome, check, cause, evidence, novelty, seeds, report, shrunk } = failure;
+  const { seededDefects, also } = failure;
+  const [first, ...others] = seeds;
+  const more = failure.count > seeds.length ? ', …' : '';
+  return (
+    <article class="card failure">
+      <p>
+        <Badge verdict={verdict} label={`${outcome} ×${count(failure.count)}`} />{' '}
+        {novelty && <span class={novelty === 'new' ? 'badge new' : 'badge'}>{novelty}</span>}{' '}
+        <code>{check}</code>
+      </p>
+      <h3>{asSentence(short(cause))}</h3>
+      {evidence.length > 0 && <pre>{evidence.join('\n')}</pre>}
+      <p>
+        {report ? <a href={report}>Open the report of seed {first}</a> : `Seed ${first}: no report`}
+        {others.length > 0 && (
+          <span class="soft">{` · also seeds ${others.join(', ')}${more}`}</span>
+        )}
+      </p>
+      {seededDefects.length > 0 && <p class="soft">Seeded defect: {seededDefects.join(', ')}</p>}
+      {also.length > 0 && <p class="soft">Also reported as {also.join('; ')}</p>}
+      {shrunk && labelled(`Shrunk to ${shrunk.size}`, shrunk.command)}
+      <details open={shrunk === undefined}>
+        <summary>Run seed {first} again</summary>
+        <CopyableCommand command={failure.command} purpose={`command of seed ${first}`} />
+      </details>
+    </article>
+  );
+}
+
+function labelled(label: string, command: string): JSX.Element {
+  return (
+    <div class="labelled">
+      <p>{label}:</p>
+      <CopyableCommand command={command} purpose={label} />
+    </div>
+  );
+}
+
+const SEED_COLUMNS: Columns<RunningSeed> = [
+  ['seed', 'num', ({ seed }) => seed],
+  ['progress', 'tight', ({ seed, part }) => <progress aria-label={`seed ${seed}`} value={part} />],
+  ['virtual time', 'tight', ({ position }) => position],
+  ['quota breaches', 'tight', ({ breaches }) => breaches],
+  [
+    'violations',
+    'wide',
+    ({ violations }) =>
+      violations.length === 0 ? 'none' : violations.map((one) => <p class="invalid">{one}</p>),
+  ],
+];
+
+mount<SoakPageData>('report', (soak) => <Page {...soak} />);
