@@ -34,6 +34,7 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   explain: async () => (await import('./explain/explain-command.ts')).explainCommand,
   export: async () => (await import('./export/export-command.ts')).exportCommand,
   worker: async () => (await import('./soak/worker-command.ts')).workerCommand,
+  init: async () => (await import('./init/init-command.ts')).initCommand,
   list: async () => (await import('./list-command.ts')).listCommand,
   completion: async () => (await import('./completion-command.ts')).completionCommand,
 };

@@ -82,6 +82,9 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   withReproduceOptions(add(TEST, 'reproduce <issue>'));
   withQuotaOptions(add(TEST, 'quota <query.sql>'));
   withServeOptions(add(INVESTIGATE, 'serve'));
+  add(OTHER, 'init').description(
+    'write harness.config.yaml and a nightly GitHub Actions workflow; overwrites nothing',
+  );
   add(OTHER, 'list <kind>').description(
     'list cases, nemeses, points, paths, checkers, mutants or profiles',
   );

@@ -1,3 +1,5 @@
+# Wavetank's own nightly tests, about 18 runner-hours. For a project, `wavetank init` writes a
+# smaller workflow (examples/nightly.yml).
 name: nightly soak
 
 on:
@@ -5,8 +7,12 @@ on:
     - cron: '17 2 * * *'
   workflow_dispatch:
     inputs:
+      seeds:
+        description: seeds of the soak, such as 7 or 1..1000 (empty for new ones)
       for:
         description: wall time per shard
+        type: choice
+        options: [10m, 1h, 2h, 4h, 5h]
         default: 4h
 
 permissions:
@@ -38,14 +44,15 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci
-      # Each night has its own million seeds, more than the shards can finish.
       - name: soak
         env:
+          # Each night has its own million seeds, more than the shards can finish.
+          SEEDS: ${{ inputs.seeds || format('{0}000000..{0}999999', github.run_number) }}
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
           NAME: shard-${{ matrix.shard }}
           TIME: ${{ inputs.for || '4h' }}
         run: >-
-          npx wavetank soak --seeds "${NIGHT}000000..${NIGHT}999999" --shard "$SHARD"
+          npx wavetank soak --seeds "$SEEDS" --shard "$SHARD"
           --for "$TIME" --check-determinism --max-inconclusive "$MAX_INCONCLUSIVE"
           --folder "store/soak/$NAME"
       # The results log, the summary, and the runs that did not pass.
@@ -56,15 +63,57 @@ jobs:
           path: store/soak
           retention-days: 7
           overwrite: true
-      - name: name the artifact
-        if: always()
-        env:
-          NAME: shard-${{ matrix.shard }}
-        run: >-
-          echo "The reports of this shard are in the artifact \`$NAME\`.
-          The job \`result\` merges all shards." >> "$GITHUB_STEP_SUMMARY"
 
-  # The drivers and ORMs of docs/libraries.md. A project that copies this file can delete the job.
+  # The command of TiDB issue 32624, whose bug needs hours of table growth, on the current version.
+  ledger:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        run: [1, 2, 3, 4]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci
+      - name: six hours of the ledger
+        env:
+          SEED: ${{ github.run_number }}000${{ matrix.run }}
+        run: >-
+          npx wavetank run ledger -run-time=6h -tikv-replicas=4 --seed "$SEED"
+          -nemesis=random_kill,kill_tikv_1node_5min,shuffle-leader-scheduler,shuffle-region-scheduler,random-merge-scheduler,subcritical_skews
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: ledger-${{ matrix.run }}
+          path: store/ledger
+          retention-days: 7
+          overwrite: true
+
+  # Proof that the checks still fire: this job fails unless the affected version panics.
+  reproduce:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci
+      - run: npx wavetank reproduce 32624 --quick
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: reproduce
+          path: store
+          retention-days: 7
+          overwrite: true
+
+  # The drivers and ORMs of docs/libraries.md.
   libraries:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -79,9 +128,9 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci
-      - run: npm run test:libraries --if-present
+      - run: npm run test:libraries
 
-  # The evidence of every seeded defect that has a recipe. A project can delete this job, too.
+  # The evidence of every seeded defect that has a recipe.
   evidence:
     runs-on: ubuntu-latest
     timeout-minutes: 30
@@ -92,17 +141,22 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci
-      - run: npm run test:evidence --if-present
+      - run: npm run test:evidence
 
   result:
-    needs: soak
-    if: always()
+    needs: [soak, ledger]
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      checks: write # to publish the JUnit results
     env:
       # What the index needs of earlier nights. Results logs and JUnit files are too large to keep.
       HISTORY: |
         store/soak/*/soak.json
         store/soak/*/summary.*
+        store/soak/*/report.html
         store/soak/*/runs
       HISTORY_KEY: soak-history-${{ github.run_id }}-${{ github.run_attempt }}
     steps:
@@ -117,6 +171,12 @@ jobs:
         with:
           pattern: shard-*
           path: shards
+          merge-multiple: true
+      # The merge lists these runs in the index.
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: ledger-*
+          path: store/ledger
           merge-multiple: true
       - uses: actions/cache/restore@v4
         with:
@@ -135,7 +195,7 @@ jobs:
           npx wavetank soak merge shards/* --max-inconclusive "$MAX_INCONCLUSIVE"
           --folder "store/soak/night-$NIGHT"
       - uses: actions/cache/save@v4
-        if: always()
+        if: ${{ !cancelled() }}
         with:
           path: ${{ env.HISTORY }}
           key: ${{ env.HISTORY_KEY }}
@@ -155,3 +215,36 @@ jobs:
           echo "The reports are in the artifact [soak]($URL); start with \`index.html\`.
           To use their commands, run \`gh run download $GITHUB_RUN_ID --name soak --dir store\`
           in a checkout of this commit." >> "$GITHUB_STEP_SUMMARY"
+      - uses: mikepenz/action-junit-report@v5
+        if: ${{ !cancelled() }}
+        with:
+          check_name: nightly seeds
+          report_paths: |
+            store/soak/night-${{ github.run_number }}/junit.xml
+            store/ledger/*/junit.xml
+          job_summary: false
+
+  # Opens an issue, or comments on the one that is still open. A job that timed out is "cancelled".
+  notify:
+    needs: [soak, ledger, reproduce, libraries, evidence, result]
+    if: >-
+      !cancelled() &&
+      (contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled'))
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    permissions:
+      issues: write
+    steps:
+      - name: report the failure in an issue
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+          TITLE: The nightly soak failed
+        run: |
+          body="Failures and reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
+          issue=$(gh issue list --search "\"$TITLE\" in:title" --json number --jq '.[0].number // empty')
+          if [ -n "$issue" ]; then
+            gh issue comment "$issue" --body "$body"
+          else
+            gh issue create --title "$TITLE" --body "$body"
+          fi

@@ -5,7 +5,6 @@ import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { parse } from 'yaml';
 import { NEMESES } from '../../nemesis/index.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
@@ -171,25 +170,6 @@ describe('the plan of a soak', () => {
     }
     expect((await resolved(`--resume ${path}`)).out).toBe(folder);
   });
-});
-
-test('the nightly workflow uses a valid command line', async () => {
-  const file = new URL('../../.github/workflows/nightly.yml', import.meta.url);
-  const { env, jobs } = parse(readFileSync(file, 'utf8'));
-  const steps: readonly { readonly run?: string }[] = jobs.soak.steps;
-  const [line = ''] = steps.flatMap(
-    ({ run = '' }) => /^npx wavetank soak (.*)/s.exec(run)?.[1] ?? [],
-  );
-  const given = { NIGHT: '7', SHARD: '2/4', TIME: '4h', MAX_INCONCLUSIVE: env.MAX_INCONCLUSIVE };
-  const filled = Object.entries(given).reduce(
-    (text, [name, value]) => text.replaceAll(new RegExp(`\\$\\{?${name}\\b\\}?`, 'g'), value),
-    line.replaceAll('"', '').replace(/store\S+/, join(folder, 'nightly')),
-  );
-  const nightly = await here(filled.replaceAll('\n', ' '));
-  expect(nightly).toMatchObject({ range: '7000000..7999999', forMs: 4 * 3600 * 1000 });
-  expect(nightly.maxInconclusive).toBe(0.1);
-  expect(nightly.seeds.slice(0, 2)).toEqual(['7000001', '7000005']);
-  expect(nightly.folder.record.plan).toMatchObject({ case: 'all', checkDeterminism: true });
 });
 
 test.each([

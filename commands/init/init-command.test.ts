@@ -1,0 +1,137 @@
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { packageRoot } from '../../reports/template.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { readArguments } from '../flags/arguments.ts';
+import { resolve } from '../flags/resolve.ts';
+import { buildProgram } from '../program.ts';
+import { ISSUE_RUN } from '../reproduce/issue-32624.ts';
+import { resolveSoak } from '../soak/resolve-soak.ts';
+
+const WORKFLOW = '.github/workflows/wavetank-nightly.yml';
+
+let project = '';
+const at = (path: string): string => join(project, path);
+beforeEach(() => {
+  project = mkdtempSync(join(tmpdir(), 'wavetank-init-'));
+});
+afterEach(() => {
+  rmSync(project, { recursive: true });
+});
+
+describe('wavetank init', () => {
+  test('writes a configuration that Wavetank reads, and a workflow', async () => {
+    expect(await wavetankIn(project, 'init')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await wavetankIn(project, 'plan')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(readdirSync(project).sort()).toEqual(['.github', 'harness.config.yaml']);
+    expect(Object.keys(parse(readFileSync(at(WORKFLOW), 'utf8')).jobs)).toEqual(['soak', 'notify']);
+  });
+
+  test('overwrites nothing, and does not write through a broken link', async () => {
+    symlinkSync(at('elsewhere'), at('harness.config.yaml'));
+    await wavetankIn(project, 'init');
+    writeFileSync(at(WORKFLOW), 'mine');
+    const { exitCode, stdout } = await wavetankIn(project, 'init');
+    expect([exitCode, stdout.match(/^kept /gm)?.length]).toEqual([0, 2]);
+    expect(readFileSync(at(WORKFLOW), 'utf8')).toBe('mine');
+    expect(readdirSync(project)).not.toContain('elsewhere');
+  });
+
+  test.each([
+    [undefined, /needs Wavetank in package\.json/],
+    ['file:../wavetank/wavetank-0.2.0.tgz', /cannot install Wavetank from outside the project/],
+    ['file:wavetank-0.2.0.tgz', /commit Wavetank's tarball/],
+    ['git+https://example.com/wavetank.git', /night\ntry it: /],
+  ])('says what CI lacks if Wavetank comes from %s', async (wavetank, message) => {
+    writeFileSync(at('package.json'), JSON.stringify({ devDependencies: { wavetank } }));
+    writeFileSync(at('package-lock.json'), '{}');
+    writeFileSync(at('.gitignore'), 'node_modules\r\nstore/\r\n');
+    expect((await wavetankIn(project, 'init')).stdout).toMatch(message);
+  });
+});
+
+interface Job {
+  readonly 'timeout-minutes'?: number;
+  readonly steps: readonly { readonly run?: string }[];
+}
+
+const VARIABLES: Readonly<Record<string, string>> = {
+  NIGHT: '7',
+  SEEDS: '7000000..7000009',
+  SEED: '70001',
+  SHARD: '2/4',
+  NAME: 'shard-2',
+  TIME: '4h',
+  SHORT_FOR: '1h',
+  LEDGER_FOR: '3h',
+  MAX_INCONCLUSIVE: '0.1%',
+};
+
+function jobsOf(file: string): Job[] {
+  return Object.values(parse(readFileSync(join(packageRoot(), file), 'utf8')).jobs);
+}
+
+function scriptsOf(file: string): string[] {
+  return jobsOf(file).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []));
+}
+
+/** The command, its argument and its flags, for each Wavetank command of a workflow. */
+function commandsOf(file: string): [string, never, never][] {
+  const called: [string, never, never][] = [];
+  for (const script of scriptsOf(file)) {
+    const line = /^npx (?:--no -- )?wavetank (.*)/.exec(script)?.[1];
+    if (line === undefined) continue;
+    const words = line
+      .replace(/\$(\w+)/g, (_, name: string) => VARIABLES[name] ?? expect.unreachable(name))
+      .replaceAll('"', '')
+      .split(' ')
+      .map((word) => word.replace(/^store/, project));
+    const program = buildProgram((name, subject, flags) => called.push([name, subject, flags]));
+    program.parse(readArguments(words).args, { from: 'user' });
+  }
+  return called;
+}
+
+describe('the nightly workflows', () => {
+  const [OURS, USERS] = ['.github/workflows/nightly.yml', 'examples/nightly.yml'];
+
+  test.each([OURS, USERS])('%s limits every job, and puts no expression in a script', (file) => {
+    for (const job of jobsOf(file)) expect(job['timeout-minutes']).toBeLessThanOrEqual(360);
+    expect(scriptsOf(file).filter((script) => script.includes('${{'))).toEqual([]);
+  });
+
+  test('of a project soak all cases, then the ledger for six hours a seed', async () => {
+    const [short, long] = await Promise.all(
+      commandsOf(USERS).map(([, subject, flags]) => resolveSoak(subject, flags)),
+    );
+    expect(short).toMatchObject({ forMs: 3_600_000, folder: { plan: { case: 'all' } } });
+    expect(long?.folder.plan).toMatchObject({
+      case: 'ledger',
+      swarm: { runTime: { fromUs: ISSUE_RUN.runTimeUs } },
+    });
+  });
+
+  test('of Wavetank soak in shards, and run and reproduce TiDB issue 32624', async () => {
+    const [soak, run, ...others] = commandsOf(OURS);
+    if (soak === undefined || run === undefined) return expect.unreachable();
+    const shard = await resolveSoak(soak[1], soak[2]);
+    expect(shard).toMatchObject({ seeds: ['7000001', '7000005', '7000009'], maxInconclusive: 0.1 });
+    expect(shard.folder.plan).toMatchObject({ case: 'all', checkDeterminism: true });
+    const { runTimeUs, nemeses } = ISSUE_RUN;
+    expect((await resolve(run[1], run[2])).options).toMatchObject({ runTimeUs, nemeses });
+    expect(others).toMatchObject([
+      ['reproduce', '32624', { quick: true }],
+      ['merge', ['shards/*'], {}],
+    ]);
+  });
+});
