@@ -2,6 +2,7 @@ import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
 import type { CaseRandom } from './case-definition.ts';
+import type { Deadline } from './deadline.ts';
 
 /** Everything that a case may use: sessions, time, randomness and the history. */
 export interface CaseContext {
@@ -16,7 +17,7 @@ export interface CaseContext {
   readonly isVirtual: boolean;
   /** The random stream with this label. Request each label only once. */
   rng(label: string): CaseRandom;
-  /** Whether the run is ending early; clients must then start no new operation. */
+  /** Whether the run is being aborted; clients must then start no new operation. */
   stopping(): boolean;
   /** Prints a line for the person watching the run. */
   log(text: string): void;
@@ -38,10 +39,10 @@ export interface Case {
   /** Creates the schema and the initial rows, without faults. Rejects if that fails. */
   setup(ctx: CaseContext): Promise<void>;
   /**
-   * The safety phase. Starts every client and resolves at `untilUs`, or once all clients have
+   * The safety phase. Starts every client and resolves at the deadline, or once all clients have
    * stopped because of `ctx.stopping()`. Operations still in flight are collected by `finish`.
    */
-  run(ctx: CaseContext, untilUs: number): Promise<void>;
+  run(ctx: CaseContext, deadline: Deadline): Promise<void>;
   /**
    * The liveness phase, after all faults are healed: every client must succeed again within a time
    * bound, and then the final reads are made. Resolves in bounded virtual time even if the database

@@ -40,6 +40,18 @@ export class Findings {
   private count = 0;
   private first: Outcome | undefined = undefined;
   private doubt: Outcome | undefined = undefined;
+  private totals: Readonly<Record<string, number>> = {};
+
+  /** Adds to a total that a note reports, and returns it. It covers all batches of the input. */
+  total(name: string, more: number): number {
+    const total = (this.totals[name] ?? 0) + more;
+    this.totals = { ...this.totals, [name]: total };
+    return total;
+  }
+
+  copy(): Findings {
+    return Object.assign(new Findings(), this);
+  }
 
   /**
    * Reports a violation. `atUs` is {@link NO_TIME} if its time is not known. `describe` is called
@@ -70,14 +82,36 @@ export const NO_TIME = Number.POSITIVE_INFINITY;
 
 /** Runs a check. One that throws is `unknown`, unless it had already found a violation. */
 export function runCheck<Input>(check: Check<Input>, input: Input): CheckResult {
-  const findings = new Findings();
-  let examined = 0;
-  try {
-    examined = check.run(findings, input);
-  } catch (error) {
-    findings.inconclusive(`the checker itself failed: ${String(error)}`);
+  return new BatchedCheck(check).resultWith(input);
+}
+
+/** A check whose cases are independent, so that a long run can pass them in batches. */
+export class BatchedCheck<Input> {
+  private readonly findings = new Findings();
+  private examined = 0;
+
+  constructor(private readonly check: Check<Input>) {}
+
+  add(batch: Input): void {
+    this.examined += this.run(this.findings, batch);
   }
-  return { name: check.name, ...findings.outcome(), examined, unit: check.unit };
+
+  /** The result of the batches so far and of one more, which is not added. */
+  resultWith(batch: Input): CheckResult {
+    const { name, unit } = this.check;
+    const findings = this.findings.copy();
+    const examined = this.examined + this.run(findings, batch);
+    return { name, ...findings.outcome(), examined, unit };
+  }
+
+  private run(findings: Findings, batch: Input): number {
+    try {
+      return this.check.run(findings, batch);
+    } catch (error) {
+      findings.inconclusive(`the checker itself failed: ${String(error)}`);
+      return 0;
+    }
+  }
 }
 
 /** Runs checks in order. A string in place of the input says why it is missing. */

@@ -47,6 +47,11 @@ export interface CheckResult {
 export interface HistoryChecker {
   /** Takes the next operation; keeps the data it needs. */
   observe(op: Op): void;
+  /**
+   * The results for an unfinished history, if that is cheap. A violation among them is final; the
+   * other results are provisional. Absent if an operation in flight could explain a violation.
+   */
+  soFar?(): readonly CheckResult[];
   /** Checks the observed operations. May be called once. Never throws. */
   conclude(): readonly CheckResult[];
 }

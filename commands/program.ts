@@ -4,6 +4,7 @@ import { UsageError } from '../runner/settings/usage-error.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
+import { withRunLength } from './flags/run-length-flags.ts';
 import { withOut, withOutput, withSettings, withVerbose } from './flags/setting-options.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
 import { withQuotaOptions } from './quota/quota-options.ts';
@@ -29,6 +30,7 @@ Exit codes:
 
 const RUN_EXAMPLES = `
 Examples:
+  npx wavetank run ledger --for 2h            two hours of wall time, then heal and check
   npx wavetank run ledger --preset hot --run-time 10m --seed 7
   npx wavetank run bank --nemesis loss,random_kill --nemesis-mode overlap
   npx wavetank run ./my-case.ts               run a case of your own`;
@@ -57,7 +59,7 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   const add = (heading: string, usage: string) => program.command(usage).helpGroup(heading);
   // For the workers of a soak, which must not outlive it.
   const tied = new Option('--tied', 'stop when standard input closes').hideHelp();
-  withVerbose(withOutput(withSettings(add(TEST, 'run [case]'))))
+  withVerbose(withOutput(withSettings(withRunLength(add(TEST, 'run [case]')))))
     .description('run a case under faults and check its history')
     .option('--plan <file>', 'inject the faults of this plan file')
     .addOption(tied)

@@ -6,16 +6,20 @@ import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
+import type { RunState } from '../runner/simulation/simulation.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
 import type { OutputFlags, RunFlags } from './flags/common-flags.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { type OutFlags, resolve, runNamed } from './flags/resolve.ts';
+import { wallLimitMs } from './flags/run-length-flags.ts';
 import { writeGithubNote } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
 import { printResult, warn } from './shared/output.ts';
 import { addToIndex } from './soak/write-index.ts';
 import { attachToSupervisor, isSupervised, MANY_ACCOUNTS, supervise } from './supervised-run.ts';
+
+const FINISHING = 'finishing the run with all its checks (press Ctrl-C again to stop at once)';
 
 /** `wavetank run`: runs a case, prints the result, and returns the verdict's exit code. */
 export async function runCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
@@ -23,15 +27,21 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   const { accounts = 0 } = options.caseOverrides;
   const isLarge = accounts >= MANY_ACCOUNTS && options.target === undefined;
   if (isLarge && !isSupervised()) return supervise();
-  const shown = flags.quiet === true ? SILENT : progressOn(process.stderr);
+  // On real servers the run time is that limit.
+  const limitMs = options.target === undefined ? wallLimitMs(flags) : undefined;
+  const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, limitMs);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${options.case}, seed ${options.seed}`);
   if (isLarge) progress.say(`loading ${count(accounts)} accounts`);
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../runner/run/run.ts');
   let exitCode: number = EXIT.unknown;
-  const interrupt = new Interrupt(progress.say, flags.tied, () => process.exit(exitCode));
-  const stopping = (): boolean => interrupt.asked;
+  const notify = (): void => progress.say(FINISHING);
+  const interrupt = new Interrupt(notify, flags.tied, () => process.exit(exitCode));
+  const update = (state: RunState): void => {
+    if (state.violations.length > 0) exitCode = EXIT.invalid;
+    progress.update(state);
+  };
   const onVerdict = (summary: RunSummary): void => {
     exitCode = summary.exitCode;
   };
@@ -42,8 +52,11 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   const report = await run({
     options,
     out,
-    progress,
-    stopping,
+    progress: { ...progress, update },
+    isLive: true,
+    wallLimitMs: limitMs,
+    stopping: () => false,
+    finishing: () => (interrupt.asked ? 'interrupt' : undefined),
     onVerdict,
     unwritable,
   }).finally(() => {

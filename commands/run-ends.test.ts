@@ -1,9 +1,10 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { RunReport, RunSummary } from '../reports/model/run-report.ts';
 import type { RunRecord } from '../runner/store/run-folder.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { onFullDisk } from '../testing/full-disk.ts';
@@ -86,24 +87,42 @@ describe('on a full disk a finding still decides, and the missing file is report
   });
 });
 
-test('Ctrl-C ends a run at its next step, and leaves a report that can be replayed', async () => {
+test('a running test has a report, and Ctrl-C ends it with all checks and an exact replay', async () => {
   const running = wavetank(['run', 'ledger', ...SMALL, '--run-time', '300h']);
-  const isUnderWay = (): boolean => {
-    const history = join(runFolder() ?? folder, 'history-000.ndjson');
-    return existsSync(history) && statSync(history).size > 0;
+  const savedReport = (): RunReport | undefined => {
+    const file = join(runFolder() ?? folder, 'report.json');
+    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   };
-  while (!isUnderWay()) await new Promise((go) => setTimeout(go, 50));
+  while (!savedReport()?.summary.operations.ok) await sleep(50);
+  expect(savedReport()).toMatchObject({ running: {}, summary: { verdict: 'unknown' } });
   running.kill('SIGINT');
   const { exitCode, stdout } = await running;
   expect(exitCode).toBe(3);
-  expect(stdout).toMatch(/interrupted in the \w+ phase, at /);
+  expect(stdout).toMatch(/interrupted; all checks passed for the .* that the workload covered/);
   const run = runFolder() ?? '';
   expect(readdirSync(run)).toEqual(
     expect.arrayContaining(['run.json', 'plan.yaml', 'report.json', 'report.html', 'junit.xml']),
   );
-  expect(recordIn(run).summary).toMatchObject({ verdict: 'unknown', exitCode: 3 });
+  expect(savedReport()?.running).toBeUndefined();
+  const { summary } = recordIn(run);
+  expect(summary).toMatchObject({ exitCode: 3, endedEarly: { reason: 'interrupt' } });
+  const undecided = savedReport()?.checks.filter(({ verdict }) => verdict !== 'valid');
+  expect(undecided?.map(({ name }) => name)).toEqual(['run.complete']);
   const again = await wavetankIn(folder, 'replay', 'last', '--quiet');
   expect([again.exitCode, again.stdout.split(':')[0]]).toEqual([0, 'same']);
+});
+
+test('--for ends a run on wall time, and the printed command repeats it exactly', async () => {
+  const args = ['--accounts=50', '--concurrency=4', '--transfers-per-second=2', '--for=1s'];
+  const first = await wavetankIn(folder, 'run', 'ledger', ...args, '--json', '--quiet');
+  const summary: RunSummary = JSON.parse(first.stdout);
+  expect(summary).toMatchObject({ verdict: 'valid', endedEarly: { reason: 'wall-time' } });
+  const file = join(runFolder() ?? '', 'report.json');
+  const { replayCommand }: RunReport = JSON.parse(readFileSync(file, 'utf8'));
+  expect(replayCommand).toMatch(/ --stop-at=\w+ /);
+  expect(replayCommand).not.toContain('--run-time');
+  const again = await wavetankIn(folder, ...replayCommand.split(' ').slice(2), '--json', '--quiet');
+  expect(JSON.parse(again.stdout)).toMatchObject({ verdict: 'valid', hash: summary.hash });
 });
 
 describe('a run that is busy loading ten million accounts', () => {

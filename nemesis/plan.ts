@@ -1,6 +1,6 @@
 import type { PlannedFault } from './fault.ts';
 import { isFaultName, unknownFault } from './fault-kinds.ts';
-import type { Nemesis, RandomSource } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { SECOND_US } from './round.ts';
 import type { Topology } from './targets.ts';
 
@@ -45,42 +45,85 @@ const REST_SECONDS = 60;
 /** Limit on the delay before the first fault. A fault before any commit has nothing to destroy. */
 const MAX_INITIAL_DELAY_US = 10 * SECOND_US;
 
-/**
- * Generates the whole plan. Each round of each nemesis has its own random stream, so that omitting
- * a nemesis changes the times of the others, but not their faults.
- */
+/** Generates the whole plan. */
 export function makePlan(request: PlanRequest): Plan {
-  const { mode, lengthUs } = request;
-  const nemeses = request.nemeses.filter(({ isBackground }) => !isBackground);
-  const background = [
-    ...(request.background ?? []),
-    ...new Set(request.nemeses.filter(({ isBackground }) => isBackground)),
-  ];
-  // In `overlap`, a nemesis that is listed twice runs once.
-  const teams = mode === 'overlap' ? [...new Set(nemeses)].map((each) => [each]) : [nemeses];
-  let faults: PlannedFault[] = [];
-  for (const team of [...teams, ...background.map((each) => [each])])
-    faults = faults.concat(inTurn(team, request, MAX_FAULTS - faults.length));
-  return {
-    faults: faults
-      // Everything is healed when the safety phase ends.
-      .map((fault) => (fault.untilUs <= lengthUs ? fault : { ...fault, untilUs: lengthUs }))
-      .filter((fault) => fault.atUs < lengthUs)
-      .sort((a, b) => a.atUs - b.atUs || a.untilUs - b.untilUs),
-  };
+  return { faults: new PlanGenerator(request).until(request.lengthUs) };
 }
 
 /**
- * The nemeses take turns in the given order; each starts when the previous round is over
+ * Generates a plan round by round, so that a run need not know its length. Each round of each
+ * nemesis has its own random stream, so that omitting a nemesis changes the times of the others,
+ * but not their faults.
+ */
+export class PlanGenerator {
+  private readonly teams: readonly Team[];
+  private generated = 0;
+
+  constructor(private readonly request: PlanRequest) {
+    const nemeses = request.nemeses.filter(({ isBackground }) => !isBackground);
+    const background = [
+      ...(request.background ?? []),
+      ...new Set(request.nemeses.filter(({ isBackground }) => isBackground)),
+    ];
+    // In `overlap`, a nemesis that is listed twice runs once.
+    const teams =
+      request.mode === 'overlap' ? [...new Set(nemeses)].map((each) => [each]) : [nemeses];
+    this.teams = [...teams, ...background.map((each) => [each])]
+      .filter((members) => members.length > 0)
+      .map((members) => new Team(members, request));
+  }
+
+  /**
+   * The faults of the rounds that begin before `untilUs` and were not returned before, in order.
+   * Throws `PlanTooLarge`.
+   */
+  until(untilUs: number): PlannedFault[] {
+    const { lengthUs } = this.request;
+    const faults: PlannedFault[] = [];
+    for (const team of this.teams) {
+      while (team.startUs < Math.min(untilUs, lengthUs)) {
+        for (const fault of team.nextRound()) faults.push(fault);
+        if (this.generated + faults.length > MAX_FAULTS) throw new PlanTooLarge();
+      }
+    }
+    this.generated += faults.length;
+    return endedAt(faults, lengthUs).sort(inOrder);
+  }
+}
+
+/** Everything is healed when the safety phase ends. */
+export function endedAt(faults: readonly PlannedFault[], lengthUs: number): PlannedFault[] {
+  return faults
+    .filter((fault) => fault.atUs < lengthUs)
+    .map((fault) => (fault.untilUs <= lengthUs ? fault : { ...fault, untilUs: lengthUs }));
+}
+
+/** The order of a plan. */
+export function inOrder(a: PlannedFault, b: PlannedFault): number {
+  return a.atUs - b.atUs || a.untilUs - b.untilUs;
+}
+
+/**
+ * Nemeses that take turns in the given order; each starts when the previous round is over
  * (tipocket's `dispatchNemesis`).
  */
-function inTurn(nemeses: readonly Nemesis[], request: PlanRequest, room: number): PlannedFault[] {
-  const { mode, topology, stream, lengthUs } = request;
-  const faults: PlannedFault[] = [];
-  const rounds = new Map<string, number>();
-  let startUs = Math.min(MAX_INITIAL_DELAY_US, Math.ceil(lengthUs / 10));
-  for (let turn = 0; nemeses.length > 0 && startUs < lengthUs; turn++) {
-    const nemesis = nemeses[turn % nemeses.length] as Nemesis;
+class Team {
+  /** When the next round begins. */
+  startUs: number;
+  private turn = 0;
+  private readonly rounds = new Map<string, number>();
+
+  constructor(
+    private readonly members: readonly Nemesis[],
+    private readonly request: PlanRequest,
+  ) {
+    this.startUs = Math.min(MAX_INITIAL_DELAY_US, Math.ceil(request.lengthUs / 10));
+  }
+
+  nextRound(): PlannedFault[] {
+    const { members, rounds, startUs } = this;
+    const { mode, topology, stream, lengthUs } = this.request;
+    const nemesis = members[this.turn++ % members.length] as Nemesis;
     const { name } = nemesis;
     const round = rounds.get(name) ?? 0;
     rounds.set(name, round + 1);
@@ -89,20 +132,20 @@ function inTurn(nemeses: readonly Nemesis[], request: PlanRequest, room: number)
     if (!(made.untilUs > startUs)) {
       throw new Error(`nemesis ${name} takes no time: "untilUs" must be later than "startUs"`);
     }
-    for (const { parameters = {}, ...fault } of made.faults) {
-      const kind = fault.fault;
-      if (!isFaultName(kind)) {
-        throw new Error(`nemesis ${name}, ${kind} of ${fault.target}: ${unknownFault(kind)}`);
-      }
-      const given: Record<string, number | string> = {};
-      for (const [key, value] of Object.entries(parameters)) {
-        if (value !== undefined) given[key] = value;
-      }
-      faults.push({ ...fault, fault: kind, parameters: given, nemesis: name });
-    }
-    if (faults.length > room) throw new PlanTooLarge();
-    startUs = made.untilUs;
-    if (mode === 'overlap') startUs += stream(`${label}/rest`).nextInt(REST_SECONDS) * SECOND_US;
+    const restSeconds = mode === 'overlap' ? stream(`${label}/rest`).nextInt(REST_SECONDS) : 0;
+    this.startUs = made.untilUs + restSeconds * SECOND_US;
+    return made.faults.map((fault) => planned(fault, name));
   }
-  return faults;
+}
+
+function planned({ parameters = {}, ...fault }: FaultOfRound, nemesis: string): PlannedFault {
+  const kind = fault.fault;
+  if (!isFaultName(kind)) {
+    throw new Error(`nemesis ${nemesis}, ${kind} of ${fault.target}: ${unknownFault(kind)}`);
+  }
+  const given: Record<string, number | string> = {};
+  for (const [key, value] of Object.entries(parameters)) {
+    if (value !== undefined) given[key] = value;
+  }
+  return { ...fault, fault: kind, parameters: given, nemesis };
 }

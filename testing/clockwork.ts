@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
+import type { Deadline } from '../cases/deadline.ts';
 import { AuditLog } from '../cluster/checks/state/audit-log.ts';
-import type { MemoryUsage } from '../cluster/inspect/memory-record.ts';
+import { MemoryRecord, type MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
 import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
-import { MemoryAuditLog } from '../cluster/tidb/language.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
 
@@ -68,17 +68,7 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
     return this.events.toString(16).padStart(16, '0');
   }
   memory(): MemoryUsage {
-    const nothing = {
-      actions: [],
-      statements: [],
-      panics: [],
-      picks: [],
-      neglects: [],
-      leaks: [],
-      levels: [],
-      audit: new MemoryAuditLog(),
-    };
-    return { quota: 0, peakTracked: 0, counts: {}, measured: 1, worst: undefined, ...nothing };
+    return Object.assign(new MemoryRecord(() => {}), { measured: 1 });
   }
 
   readonly truth = { ...NOTHING_KNOWN };
@@ -137,9 +127,9 @@ export class Clockwork implements Case {
     await ctx.sleepUs(2 * SECOND_US);
   }
 
-  async run(ctx: CaseContext, untilUs: number): Promise<void> {
+  async run(ctx: CaseContext, deadline: Deadline): Promise<void> {
     this.note('run', ctx);
-    while (ctx.nowUs() < untilUs && !ctx.stopping()) {
+    while (!deadline.hasPassed && !ctx.stopping()) {
       const invokedAtUs = ctx.nowUs();
       await ctx.sleepUs(SECOND_US);
       const outcome = this.world.alive ? 'ok' : 'fail';

@@ -9,6 +9,7 @@ import { assemble } from '../runner/simulation/assemble.ts';
 import { simulate } from '../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import { windowOf } from '../runner/store/log-files.ts';
+import { LogSample } from '../runner/store/log-sample.ts';
 import { versions } from '../runner/store/version.ts';
 
 /** The report of a run as `wavetank run` composes it, before any replay and without files. */
@@ -21,7 +22,7 @@ export async function reportInMemory(options: RunOptions): Promise<RunReport> {
     options,
     result,
     versions: versions(),
-    logs: { add() {}, window: () => windowOf([], 0) },
+    logs: { add() {}, sample: new LogSample(), window: () => windowOf([], 0) },
     wallSeconds: 0,
     peakMemoryBytes: 0,
     find: async (indices) => ops.filter(({ index }) => indices.includes(index)),

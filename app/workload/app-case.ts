@@ -1,3 +1,4 @@
+import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseKind, CaseRandom } from '../../cases/index.ts';
 import { ApplicationChecker } from '../../checker/application/checks.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
@@ -59,8 +60,8 @@ class AppCase<App> implements EmbeddedCase {
     return this.appRun.setup(ctx);
   }
 
-  run(ctx: CaseContext, untilUs: number): Promise<void> {
-    return this.appRun.run(ctx, untilUs);
+  run(ctx: CaseContext, deadline: Deadline): Promise<void> {
+    return this.appRun.run(ctx, deadline);
   }
 
   finish(ctx: CaseContext): Promise<void> {

@@ -1,3 +1,4 @@
+import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { ExaminedRecord } from '../../checker/application/records.ts';
 import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
@@ -107,7 +108,7 @@ export class AppRun<App> implements Embedding {
     this.machine.watchNodes();
   }
 
-  async run(ctx: CaseContext, untilUs: number): Promise<void> {
+  async run(ctx: CaseContext, deadline: Deadline): Promise<void> {
     const { definition, instances, observations } = this;
     this.clients = Array.from({ length: definition.concurrency }, (_, number) => {
       return new Client(ctx, {
@@ -119,7 +120,7 @@ export class AppRun<App> implements Embedding {
       });
     });
     this.clientsDone = Promise.all(this.clients.map((client) => client.run()));
-    await Promise.race([this.clientsDone, this.testFailure, ctx.sleepUs(untilUs - ctx.nowUs())]);
+    await Promise.race([this.clientsDone, this.testFailure, deadline.reached()]);
   }
 
   async finish(ctx: CaseContext): Promise<void> {

@@ -10,6 +10,7 @@
  * as many clients compete for the unique keys of one shared table (`contention/`). The first
  * mismatch ends the safety phase.
  */
+
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
 import { SCRIPT } from '../../checker/generated-sql/records.ts';
@@ -17,6 +18,7 @@ import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { Case, CaseContext } from '../case.ts';
 import { proveProgress } from '../case-client.ts';
 import { Client, executeWithRetry } from '../client.ts';
+import type { Deadline } from '../deadline.ts';
 import { ArrivalSchedule, periodOf } from '../pacing.ts';
 import type { TransactionOptions } from '../transactions/workload.ts';
 import { Contender, sharedTableSql } from './contention/contender.ts';
@@ -88,9 +90,9 @@ export class GeneratedSqlCase implements Case {
     await Promise.all(this.clients.map((each) => each.attempt(ctx.nowUs() + BOUND_US)));
   }
 
-  async run(ctx: CaseContext, untilUs: number): Promise<void> {
-    const loops = [...this.clients, ...this.contenders].map((client) => client.start(untilUs));
-    await Promise.race([Promise.all(loops), ctx.sleepUs(untilUs - ctx.nowUs())]);
+  async run(_ctx: CaseContext, deadline: Deadline): Promise<void> {
+    const loops = [...this.clients, ...this.contenders].map((client) => client.start(deadline));
+    await Promise.race([Promise.all(loops), deadline.reached()]);
   }
 
   async finish(ctx: CaseContext): Promise<void> {

@@ -3,6 +3,7 @@ import type { Session } from '../../cluster/shared/session.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
+import type { Deadline } from '../deadline.ts';
 import { integerOrNull } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY, verifyPart } from './ledger-sql.ts';
@@ -82,11 +83,11 @@ export class LedgerVerifier extends CaseClient {
     return failed === undefined;
   }
 
-  protected async loop(untilUs: number): Promise<void> {
+  protected async loop(deadline: Deadline): Promise<void> {
     const { intervalUs, verificationBoundUs } = this.options;
-    while (await this.pause(intervalUs, untilUs)) {
+    while (await this.pause(intervalUs, deadline)) {
       const isOverdue = this.ctx.nowUs() - this.succeededAtUs > verificationBoundUs / 3;
-      await this.verify(untilUs, this.wasCancelled && isOverdue ? this.parts : 1);
+      await this.verify(deadline.atUs, this.wasCancelled && isOverdue ? this.parts : 1);
     }
   }
 

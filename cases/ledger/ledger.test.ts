@@ -7,6 +7,7 @@ import {
   type ScriptedResponse,
   type Seen,
 } from '../../testing/scripted-database.ts';
+import { Deadline } from '../deadline.ts';
 import {
   formatMemoryMix,
   LEDGER_DEFAULTS,
@@ -39,7 +40,9 @@ async function runLedger(options: LedgerOptions, answer: Responder = healthyServ
   const { context } = database;
   await database.during(ledger.setup(context));
   const setupSeen = database.seen.length;
-  await database.during(ledger.run(context, context.nowUs() + seconds * SECOND_US));
+  await database.during(
+    ledger.run(context, new Deadline(context, context.nowUs() + seconds * SECOND_US)),
+  );
   await database.during(ledger.finish(context));
   return { ops: database.ops, seen: database.seen, setup: database.seen.slice(0, setupSeen) };
 }
@@ -263,7 +266,12 @@ describe('the end of a ledger run', () => {
     const database = new ScriptedDatabase(healthyServer);
     const ledger = new LedgerCase(SMALL);
     await database.during(ledger.setup(database.context));
-    await database.during(ledger.run(database.context, database.context.nowUs() + SECOND_US));
+    await database.during(
+      ledger.run(
+        database.context,
+        new Deadline(database.context, database.context.nowUs() + SECOND_US),
+      ),
+    );
     database.latencyUs = (sql) =>
       /SUM\(balance\)/i.test(sql)
         ? 60 * SECOND_US

@@ -8,12 +8,14 @@
  *
  * The probe changes only session variables and needs no privilege, so it also runs on real servers.
  */
+
 import { LEDGER_F, type ProbeValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { CaseClient } from '../case-client.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
+import type { Deadline } from '../deadline.ts';
 import { failureText, numberOf, rollBack } from '../responses.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
 import { READ_QUERIES, type ReadKind } from './memory-mix.ts';
@@ -96,13 +98,13 @@ export class QuotaProbe extends CaseClient {
     return isComplete;
   }
 
-  protected async loop(untilUs: number): Promise<void> {
+  protected async loop(deadline: Deadline): Promise<void> {
     let pauseUs = FIRST_PAUSE_US;
-    let isComplete = await this.attempt(untilUs);
+    let isComplete = await this.attempt(deadline.atUs);
     // A round that a fault interrupted is repeated soon, while that fault is still active.
-    while (await this.pause(isComplete ? pauseUs : FIRST_PAUSE_US, untilUs)) {
+    while (await this.pause(isComplete ? pauseUs : FIRST_PAUSE_US, deadline)) {
       if (isComplete) pauseUs = Math.min(PAUSE_GROWTH * pauseUs, LONGEST_PAUSE_US);
-      isComplete = await this.attempt(untilUs);
+      isComplete = await this.attempt(deadline.atUs);
     }
   }
 

@@ -7,16 +7,14 @@ import { formatVirtualTime } from '../virtual-time.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
 import type { LedgerLog } from './ledger-log.ts';
 import { INDEX_MISMATCH, type VerifyValue } from './ledger-ops.ts';
-
-/** Maximum number of failed verifications cited; later ones usually fail like the first. */
-const OPS_SHOWN = 5;
+import type { Failures, VerificationLog } from './verification-log.ts';
 
 /** Every successful verification returned 0. */
 export function checkTotalZero(findings: Findings, { verifications }: LedgerLog): number {
-  if (!verifications.some((op) => isOk(op) && op.value)) reportNoSuccess(findings, verifications);
-  for (const op of verifications.filter(isOk)) {
-    const { index, value, completedAtUs } = op;
-    if (!value || value.total === '0') continue;
+  if (verifications.succeeded === 0) reportNoSuccess(findings, verifications);
+  for (const op of verifications.wrong) {
+    const { index, completedAtUs } = op;
+    const value = op.value as VerifyValue;
     const text = `the balances of all accounts summed to ${value.total ?? 'NULL'} instead of 0`;
     findings.add(completedAtUs, () => ({
       cause: `${text} (verification #${index})${compareWithScan(value)}`,
@@ -24,7 +22,7 @@ export function checkTotalZero(findings: Findings, { verifications }: LedgerLog)
       evidence: evidenceOfTotal(op, value),
     }));
   }
-  return verifications.filter(isOk).length;
+  return verifications.succeeded;
 }
 
 function evidenceOfTotal(op: Op, { total, scanTotal, statement }: VerifyValue): Evidence {
@@ -64,13 +62,11 @@ export function withLosingTransfers(results: readonly CheckResult[]): CheckResul
   });
 }
 
-function reportNoSuccess(findings: Findings, verifications: readonly Op[]): void {
-  reportFailures(findings, 'no verification succeeded', verifications);
+function reportNoSuccess(findings: Findings, { failures }: VerificationLog): void {
+  reportFailures(findings, 'no verification succeeded', failures);
 }
 
-function reportFailures(findings: Findings, text: string, failed: readonly Op[]): void {
-  const ops = failed.slice(0, OPS_SHOWN).map(({ index }) => index);
-  const error = failed.at(-1)?.error;
+function reportFailures(findings: Findings, text: string, { ops, error }: Failures): void {
   findings.inconclusive(error ? `${text}; the latest error was: ${error}` : text, ops);
 }
 
@@ -92,7 +88,7 @@ function compareWithScan({ total, scanTotal }: VerifyValue): string {
 export function checkFinalTotal(findings: Findings, ledger: JoinedLedger): number {
   const total = totalOfLast(ledger);
   if (total === 0) return ledger.table.accounts;
-  const last = ledger.log.verifications.findLast(isOk);
+  const last = ledger.log.verifications.latestSuccess;
   const text =
     `the balances of all accounts sum to ${total} instead of 0 at the end; ` +
     `the last verification had returned ${last?.value?.total ?? 'nothing'}`;
@@ -126,25 +122,16 @@ function totalOfLast({ table, order, starts }: JoinedLedger): number {
 export function checkVerificationRate(findings: Findings, log: LedgerLog): number {
   const { verifications, contract, endUs } = log;
   const boundUs = contract.verificationBoundUs;
-  let lastOkUs = verifications[0]?.invokedAtUs ?? 0;
-  let failed: Op[] = [];
-  for (const op of verifications) {
-    if (!isOk(op)) failed.push(op);
-    if (op.completedAtUs - lastOkUs > boundUs) break;
-    if (!isOk(op)) continue;
-    lastOkUs = op.completedAtUs;
-    failed = [];
-  }
-  const inParts = verifications.filter(({ value }) => value?.parts !== undefined).length;
+  const { attempted, succeeded, inParts, succeededAtUs, failures } = verifications;
   const why = 'because the whole query exceeded a memory limit';
-  if (inParts > 0) findings.note = `${inParts} of ${verifications.length} ran in parts, ${why}`;
-  if (verifications.length === 0) findings.inconclusive('no verification was attempted');
-  else if (!verifications.some(isOk)) reportNoSuccess(findings, verifications);
-  else if (endUs - lastOkUs > boundUs) {
-    const span = `${boundUs / 1_000_000} s after ${formatVirtualTime(lastOkUs)}`;
-    reportFailures(findings, `no verification succeeded for more than ${span}`, failed);
+  if (inParts > 0) findings.note = `${inParts} of ${attempted} ran in parts, ${why}`;
+  if (attempted === 0) findings.inconclusive('no verification was attempted');
+  else if (succeeded === 0) reportNoSuccess(findings, verifications);
+  else if (endUs - succeededAtUs > boundUs) {
+    const span = `${boundUs / 1_000_000} s after ${formatVirtualTime(succeededAtUs)}`;
+    reportFailures(findings, `no verification succeeded for more than ${span}`, failures);
   }
-  return verifications.length;
+  return attempted;
 }
 
 /** The final ADMIN CHECK TABLE found no difference between indexes and rows. */

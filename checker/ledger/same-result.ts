@@ -1,6 +1,5 @@
 import type { Findings } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
-import type { OpWith } from '../history.ts';
 import { amount } from '../quota/quota-evidence.ts';
 import type { LedgerLog } from './ledger-log.ts';
 import type { ReaderQueryValue } from './ledger-ops.ts';
@@ -10,11 +9,9 @@ import type { ReaderQueryValue } from './ledger-ops.ts';
  * spilling must not change a result.
  */
 export function checkSameResult(findings: Findings, log: LedgerLog): number {
-  const { readerQueries, probes, contract } = log;
-  const compared = [...readerQueries, ...probes].filter(isComparable);
-  for (const { index, f, value, completedAtUs } of compared) {
+  const { compared, comparedByReaders, spilled, different, latestOfReaders: last } = log.queries;
+  for (const { index, f, value, completedAtUs } of different) {
     const { kind, quota, answer = '', unlimited = '', mismatch } = value as ReaderQueryValue;
-    if (answer === unlimited) continue;
     const under = quota === null ? 'a memory quota' : `a memory quota of ${amount(quota)}`;
     const text = `with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
     findings.add(completedAtUs, () => ({
@@ -32,22 +29,16 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
       },
     }));
   }
-  const spilled = probes.filter((op) => isComparable(op) && (op.value?.diskBytes ?? 0) > 0).length;
   if (spilled > 0) findings.note = `${spilled} of the quota probe's results were spilled`;
   // The readers were requested explicitly, so a run in which none succeeds has missed its purpose.
-  if (contract.memoryMix !== undefined && !readerQueries.some(isComparable)) {
-    const last = readerQueries.at(-1);
+  if (log.contract.memoryMix !== undefined && comparedByReaders === 0) {
     findings.inconclusive(
       last === undefined
         ? 'the run ended before the first query of a reader'
         : `no query of a reader succeeded; the latest error was: ${last.error ?? ''}`,
     );
   }
-  return compared.length;
-}
-
-function isComparable({ outcome, value }: OpWith<ReaderQueryValue>): boolean {
-  return outcome === 'ok' && value?.answer !== undefined && value.unlimited !== undefined;
+  return compared;
 }
 
 /** The digest of a long result is its row count followed by a hash. */

@@ -18,6 +18,8 @@ export interface QuotaBreach {
   readonly hasSpilled?: boolean;
 }
 
+export type BreachCounts = Readonly<Record<QuotaBreach['outcome'], number>>;
+
 /** The breaches of a simulated run. A statement that spilled and was then cancelled counts once. */
 export function breachesIn(evidence: QuotaEvidence): QuotaBreach[] {
   const panicked = new Set(evidence.panics.filter(isSessionPanic).map(nameOf));
@@ -28,6 +30,16 @@ export function breachesIn(evidence: QuotaEvidence): QuotaBreach[] {
     outcome: panicked.has(nameOf(statement)) ? 'panicked' : outcomeOf(statement),
     hasSpilled: statement.maxDisk > 0,
   }));
+}
+
+/** The number of breaches with each outcome, added to earlier counts. */
+export function countByOutcome(
+  breaches: readonly QuotaBreach[],
+  earlier: BreachCounts = { spilled: 0, cancelled: 0, panicked: 0, other: 0 },
+): BreachCounts {
+  const counts = { ...earlier };
+  for (const { outcome } of breaches) counts[outcome]++;
+  return counts;
 }
 
 function outcomeOf({ cancel, picked, errorText, maxDisk }: Episode): QuotaBreach['outcome'] {

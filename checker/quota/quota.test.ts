@@ -7,7 +7,7 @@ import type {
 } from '../../cluster/tidb/index.ts';
 import { MemoryAuditLog } from '../../cluster/tidb/language.ts';
 import type { CheckResult } from '../checker.ts';
-import { checkQuota } from './quota.ts';
+import { QuotaChecker } from './quota-checker.ts';
 import type { QuotaEvidence } from './quota-evidence.ts';
 
 const MIB = 2 ** 20;
@@ -86,7 +86,7 @@ const IN_ORDER = [
 ];
 
 function results(changes: Partial<QuotaEvidence>): CheckResult[] {
-  return checkQuota({
+  const evidence: QuotaEvidence = {
     version: 'v5.5.0-nightly',
     measured: 40,
     actions: IN_ORDER,
@@ -96,7 +96,27 @@ function results(changes: Partial<QuotaEvidence>): CheckResult[] {
     neglects: [],
     audit: new MemoryAuditLog(),
     ...changes,
-  });
+  };
+  const atOnce = checkerOf(evidence).results(evidence);
+  // Every example also shows that a long run, which checks in batches, gets the same results.
+  const batched = checkerOf(evidence);
+  for (let seconds = 0; seconds < 9000; seconds += seconds < 400 ? 1 : 600) {
+    batched.settle(seconds * 1_000_000);
+  }
+  expect(batched.pending.statements).toEqual([]);
+  expect(batched.results(evidence)).toEqual(atOnce);
+  return atOnce;
+}
+
+function checkerOf(evidence: QuotaEvidence): QuotaChecker {
+  const checker = new QuotaChecker(evidence);
+  const { pending } = checker;
+  pending.statements.push(...evidence.statements);
+  pending.actions.push(...evidence.actions);
+  pending.panics.push(...evidence.panics);
+  pending.picks.push(...evidence.picks);
+  pending.neglects.push(...evidence.neglects);
+  return checker;
 }
 
 /** Verdict of a check with its cause, or `valid`. */

@@ -4,8 +4,7 @@
  */
 
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
-import { type Check, type CheckInfo, type Findings, runChecks } from '../check.ts';
-import type { CheckResult } from '../checker.ts';
+import type { Check, CheckInfo, Findings } from '../check.ts';
 import { counted } from '../counted.ts';
 import { checkAudit } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
@@ -15,11 +14,9 @@ import {
   cancelsWithoutPanic,
   type Episode,
   type Episodes,
-  episodesOf,
   isBreach,
   nameOf,
   percentOf,
-  type QuotaEvidence,
   shortSql,
   unstoppable,
 } from './quota-evidence.ts';
@@ -84,12 +81,6 @@ export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
     run: checkServerLimit,
   },
 ];
-
-/** Runs all quota checks. Never throws. */
-export function checkQuota(evidence: QuotaEvidence): CheckResult[] {
-  const episodes = evidence.measured === 0 ? 'no statement used any memory' : episodesOf(evidence);
-  return runChecks(QUOTA_CHECKS, episodes);
-}
 
 /**
  * A finished statement leaves no temporary file, no request in flight, and no token with which its
@@ -185,7 +176,8 @@ function checkOvershoot(findings: Findings, { statements }: Episodes): number {
     blame(findings, statement, atUs, describeOvershoot(statement, allowed));
   }
   const why = 'oom-action=log, a rate limit or a tiny quota sets no bound';
-  if (unbounded > 0) findings.note = `${counted(unbounded, 'statement')} not checked: ${why}`;
+  const skipped = findings.total('unbounded', unbounded);
+  if (skipped > 0) findings.note = `${counted(skipped, 'statement')} not checked: ${why}`;
   return examined;
 }
 
@@ -239,8 +231,9 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
     const text = `exceeding the memory quota closed the connection: ${errorText}`;
     blame(findings, statement, endedUs, { text, expected, observed: 'the connection was closed' });
   }
-  if (known.size > 0) {
-    findings.note = `${counted(known.size, 'statement')} ended in the known panic of ${version}`;
+  const accepted = findings.total('known', known.size);
+  if (accepted > 0) {
+    findings.note = `${counted(accepted, 'statement')} ended in the known panic of ${version}`;
   }
   return statements.filter(isBreach).length;
 }

@@ -21,6 +21,12 @@ export const OUTCOME_CHECK: Check<Outcomes> = {
   run: (findings, { outcomes, atRest }) => outcomes.report(findings, atRest),
 };
 
+/** The same check while the run goes on. */
+export const OUTCOME_CHECK_SO_FAR: Check<AcknowledgedOutcomes> = {
+  ...OUTCOME_CHECK,
+  run: (findings, outcomes) => outcomes.reportSoFar(findings),
+};
+
 /** The outcome that a client recorded for its transaction. */
 interface Claim extends Pick<Op, 'index' | 'f' | 'outcome' | 'error'> {
   readonly startTs: number;
@@ -61,6 +67,14 @@ export class AcknowledgedOutcomes {
     if (++this.added % CLAIMS === 0) this.settle();
   }
 
+  /** Like `report` while the run goes on: it settles no claim. */
+  reportSoFar(findings: Findings): number {
+    if (this.tookEffect > 0) findings.note = `${this.tookEffect} committed without a response`;
+    const { wrong } = this;
+    if (wrong !== undefined) findings.add(wrong.claim.atUs, () => this.describe(wrong));
+    return this.compared;
+  }
+
   /** Reports the first wrong outcome, and returns the number of transactions compared. */
   report(findings: Findings, atRest: boolean): number {
     this.settle();
@@ -70,10 +84,7 @@ export class AcknowledgedOutcomes {
         if (claim.outcome === 'ok' && !undecided.has(claim.startTs)) this.blame(claim, 'lost');
       }
     }
-    if (this.tookEffect > 0) findings.note = `${this.tookEffect} committed without a response`;
-    const { wrong } = this;
-    if (wrong !== undefined) findings.add(wrong.claim.atUs, () => this.describe(wrong));
-    return this.compared;
+    return this.reportSoFar(findings);
   }
 
   private describe({ claim, fate }: Misreport): Finding {

@@ -11,28 +11,16 @@ import type {
   UnattendedEvent,
 } from '../tidb/index.ts';
 import { MemoryAuditLog, snapshotOf } from '../tidb/language.ts';
+import { type MemoryEvents, MemorySamples } from './memory-samples.ts';
 
-/** SQL memory usage since the cluster was created. */
-export interface MemoryUsage {
+/** SQL memory usage since the cluster was created. Its lists of events are samples. */
+export interface MemoryUsage extends MemoryEvents {
   /** The most common quota, bytes; 0 if there was none. */
   readonly quota: number;
   /** The peak of any single statement, bytes. */
   readonly peakTracked: number;
   /** How often each OOM action was triggered. */
   readonly counts: Readonly<Record<string, number>>;
-  /** Actions in order of time, the first {@link EVENTS_KEPT} of them. */
-  readonly actions: readonly ActionEvent[];
-  /**
-   * The first statements that exceeded their quota, triggered an action, were killed by the server
-   * memory limit, or leaked.
-   */
-  readonly statements: readonly StatementEvent[];
-  /** The first workers that panicked. */
-  readonly panics: readonly PanicEvent[];
-  /** The first sessions that the server memory limit killed. */
-  readonly picks: readonly PickEvent[];
-  /** The first times that a node stayed above its limit without a kill. */
-  readonly neglects: readonly UnattendedEvent[];
   /** Finished statements that leaked. */
   readonly leaks: readonly LeakEvent[];
   /** Number of finished statements that tracked memory. */
@@ -41,6 +29,10 @@ export interface MemoryUsage {
   readonly worst: StatementEvent | undefined;
   readonly levels: readonly MemoryLevel[];
   readonly audit: AuditResults;
+  /** From now on every event is also appended to these lists, which their owner empties. */
+  copyEventsTo(events: MemoryEvents): void;
+  /** Keeps the latest statements in the sample, because a violation may be about one of them. */
+  pinLatest(): void;
 }
 
 /** Bytes that a statement had in memory and on disk after it had ended. */
@@ -54,28 +46,23 @@ export interface LeakEvent extends Omit<MemoryLeak, 'memory' | 'disk'> {
 /** The name under which a kill by the server memory limit is counted; it is not an OOM action. */
 export const SERVER_KILL = 'server-kill';
 
-/** Keeps a run that constantly exceeds its quota from exhausting the harness's memory. */
-const EVENTS_KEPT = 100_000;
-
 /** Records the reports of TiDB nodes on their memory. */
-export class MemoryRecord implements MemoryObserver, MemoryUsage {
+export class MemoryRecord extends MemorySamples implements MemoryObserver, MemoryUsage {
   peakTracked = 0;
   worst: StatementEvent | undefined = undefined;
-  readonly actions: ActionEvent[] = [];
-  readonly statements: StatementEvent[] = [];
-  readonly panics: PanicEvent[] = [];
-  readonly picks: PickEvent[] = [];
-  readonly neglects: UnattendedEvent[] = [];
   readonly leaks: LeakEvent[] = [];
   measured = 0;
   readonly levels: MemoryLevel[] = [];
   readonly audit = new MemoryAuditLog();
+  private copy: MemoryEvents | undefined = undefined;
   private readonly byName = new Map<string, number>();
   /** How many statements had which quota. */
   private readonly quotas = new Map<number, number>();
 
   /** @param onLeak ends the run */
-  constructor(private readonly onLeak: (leak: MemoryLeak) => void) {}
+  constructor(private readonly onLeak: (leak: MemoryLeak) => void) {
+    super();
+  }
 
   get quota(): number {
     let most = 0;
@@ -94,22 +81,30 @@ export class MemoryRecord implements MemoryObserver, MemoryUsage {
     return Object.fromEntries(sorted);
   }
 
+  copyEventsTo(events: MemoryEvents): void {
+    this.copy = events;
+  }
+
   acted(event: ActionEvent): void {
     this.count(event.action);
-    if (this.actions.length < EVENTS_KEPT) this.actions.push(event);
+    this.actions.push(event);
+    this.copy?.actions.push(event);
   }
 
   panicked(event: PanicEvent): void {
-    if (this.panics.length < EVENTS_KEPT) this.panics.push(event);
+    this.panics.push(event);
+    this.copy?.panics.push(event);
   }
 
   picked(event: PickEvent): void {
     this.count(SERVER_KILL);
-    if (this.picks.length < EVENTS_KEPT) this.picks.push(event);
+    this.picks.push(event);
+    this.copy?.picks.push(event);
   }
 
   unattended(event: UnattendedEvent): void {
-    if (this.neglects.length < EVENTS_KEPT) this.neglects.push(event);
+    this.neglects.push(event);
+    this.copy?.neglects.push(event);
   }
 
   ended(event: StatementEvent): void {
@@ -121,7 +116,9 @@ export class MemoryRecord implements MemoryObserver, MemoryUsage {
     const over = event.quota > 0 && event.maxConsumed >= event.quota;
     const isLeft = Object.values(left).some((amount) => amount > 0);
     const isNotable = over || event.actions > 0 || picked || lateWrites > 0 || isLeft;
-    if (isNotable && this.statements.length < EVENTS_KEPT) this.statements.push(event);
+    if (!isNotable) return;
+    this.add(event, this.worst);
+    this.copy?.statements.push(event);
   }
 
   private count(name: string): void {

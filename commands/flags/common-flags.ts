@@ -1,4 +1,5 @@
 import type { RawFlags } from './parse-flags.ts';
+import type { RunLengthFlags } from './run-length-flags.ts';
 
 export const DEFAULT_CASE = 'ledger';
 
@@ -13,6 +14,7 @@ export interface OutputFlags {
 
 /** Flags of `run` and `plan`: the unparsed settings, and a few others. */
 export type RunFlags = RawFlags &
+  RunLengthFlags &
   OutputFlags & {
     /** `false`: read no configuration file, not even the default one. */
     readonly config?: string | false;

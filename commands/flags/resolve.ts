@@ -23,6 +23,7 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
+import { withLength } from './run-length-flags.ts';
 
 /** Read from the current folder when no other file is asked for. */
 export const DEFAULT_CONFIG = 'harness.config.yaml';
@@ -57,7 +58,8 @@ export async function resolve(
   const inFile = isForeignFile ? setAmong(['out'], file.settings) : file.settings;
   const settings = located({ ...settingsFor(target, inFile), ...given });
   const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
-  const options = await withTopology(resolveOptions(named, settings, drawSeed, application));
+  const resolved = resolveOptions(named, settings, drawSeed, application);
+  const options = await withTopology(withLength(resolved, flags, given.runTimeUs));
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
   if (flags.plan === undefined) return { options, out };
   const text = readText('--plan', flags.plan, FILE_LIMITS.plan);

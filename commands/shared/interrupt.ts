@@ -14,7 +14,7 @@ const DEBOUNCE_MS = 1000;
 const POLL_MS = 500;
 
 /**
- * Graceful shutdown. On the first interrupt the run stops at its next step, is checked and saved;
+ * Graceful shutdown. On the first interrupt the work ends early, and is checked and saved;
  * on the second the process exits immediately. An interrupt is:
  *
  * 1. SIGINT or SIGTERM.

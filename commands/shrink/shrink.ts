@@ -9,6 +9,7 @@ import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
+import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import {
@@ -19,6 +20,7 @@ import {
 import {
   describeTraceChange,
   readStoredRun,
+  savedPlan,
   type TraceChange,
 } from '../../runner/store/stored-run.ts';
 import { setLongTimeout } from '../../runner/worker/long-timer.ts';
@@ -29,6 +31,7 @@ import { pointOfNoReturn } from './point-of-no-return.ts';
 import { reduce } from './reduce.ts';
 import { sizeOfRun } from './reduce-load.ts';
 import { defaultBudgetMs } from './shrink-options.ts';
+import { endedAfter } from './timeline.ts';
 import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
 
 /**
@@ -209,8 +212,12 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   const { concurrency } = loaded.kind.defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
   const quotaBytes = anomaly.check.startsWith('quota.') ? (summary.memory?.quota ?? 0) : 0;
+  const plan = isOpenEnded(options) ? await savedPlan(folder, options) : decidePlan(loaded.options);
+  const planned = { ...options, ...NO_NEMESES, caseOverrides, plan };
   const start: FailingRun = {
-    options: { ...options, ...NO_NEMESES, caseOverrides, plan: decidePlan(loaded.options) },
+    // A run that ended early is shrunk as one with that run time.
+    options:
+      options.stopAtUs === undefined ? planned : endedAfter(planned, safetyLengthUs(options)),
     operations: ok + fail + info,
     ...(violationAtUs === undefined ? {} : { violationAtUs }),
     ...(quotaBytes > 0 && { quotaBytes }),

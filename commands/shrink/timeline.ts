@@ -10,12 +10,12 @@ export function isLate({ options, violationAtUs = options.runTimeUs }: FailingRu
   return violationAtUs > LATE_US;
 }
 
+import { endedAt, inOrder } from '../../nemesis/plan.ts';
+
 /** The run cut off at `untilUs`, without the faults that would start later. */
 export function endedAfter(options: PlannedOptions, untilUs: number): PlannedOptions {
-  const faults = options.plan.faults
-    .filter(({ atUs }) => atUs < untilUs)
-    .map((fault) => ({ ...fault, untilUs: Math.min(fault.untilUs, untilUs) }));
-  return { ...options, runTimeUs: untilUs, plan: { faults } };
+  const { stopAtUs: _, ...fixed } = options;
+  return { ...fixed, runTimeUs: untilUs, plan: { faults: endedAt(options.plan.faults, untilUs) } };
 }
 
 /**
@@ -64,9 +64,4 @@ export function roundUp(us: number): number {
 /** A run time that still includes the events at `us`. */
 export function timeAfter(us: number): number {
   return roundUp(Math.max(us, 0) + 1000);
-}
-
-/** The order of faults in a plan. */
-function inOrder(a: PlannedFault, b: PlannedFault): number {
-  return a.atUs - b.atUs || a.untilUs - b.untilUs;
 }

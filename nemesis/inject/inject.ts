@@ -41,7 +41,11 @@ interface FaultState {
  * blamed on the database, so every fault leaves a record.
  */
 export class Injector {
-  private readonly faults: readonly FaultState[];
+  private readonly faults: FaultState[] = [];
+  /** Those that wait for an event, and how often each event has happened. */
+  private readonly awaiting = new Set<FaultState>();
+  private readonly seen = new Map<string, number>();
+  private isWatching = false;
   /** Those that are running or ending, in the order in which they began. */
   private readonly active = new Set<FaultState>();
   private begunCount = 0;
@@ -56,14 +60,33 @@ export class Injector {
   constructor(
     private readonly site: FaultSite,
     plan: Plan,
-    startUs: number,
+    private readonly startUs: number,
     private readonly log: (event: string) => void = () => {},
   ) {
-    this.faults = plan.faults.map(initialState);
-    for (const fault of this.faults) {
-      if (fault.planned.after === undefined) this.schedule(fault, startUs);
+    this.extend(plan.faults);
+  }
+
+  /** Every fault that was planned, including those added since the start. */
+  get plan(): Plan {
+    return { faults: this.faults.map(({ planned }) => planned) };
+  }
+
+  get planned(): number {
+    return this.faults.length;
+  }
+
+  /**
+   * Adds faults that are not due yet. One that waits for an event counts its occurrences from now,
+   * and the plan gets the number that counts from the start.
+   */
+  extend(faults: readonly PlannedFault[]): void {
+    for (const given of faults) {
+      const fault = initialState(this.countedFromStart(given));
+      this.faults.push(fault);
+      if (given.after === undefined) this.schedule(fault, this.startUs);
+      else this.awaiting.add(fault);
     }
-    this.watchEvents();
+    if (this.awaiting.size > 0) this.watchEvents();
   }
 
   /** Describes the first fault that could not be healed, once there is one. */
@@ -89,9 +112,19 @@ export class Injector {
     for (const fault of begun) this.end(fault);
   }
 
-  /** The record of every fault that began, in order of the plan. */
-  records(): FaultRecord[] {
-    return this.faults.filter((fault) => fault.atUs >= 0).map(recordOf);
+  /**
+   * The record of every fault that began, in order of the plan.
+   *
+   * @param nowUs the end that an active fault gets; by default its start
+   */
+  records(nowUs?: number): FaultRecord[] {
+    return this.faults.filter((fault) => fault.atUs >= 0).map((fault) => recordOf(fault, nowUs));
+  }
+
+  private countedFromStart(fault: PlannedFault): PlannedFault {
+    const { after } = fault;
+    if (after === undefined) return fault;
+    return { ...fault, after: { ...after, nth: after.nth + (this.seen.get(after.event) ?? 0) } };
   }
 
   private schedule(fault: FaultState, fromUs: number): void {
@@ -99,17 +132,18 @@ export class Injector {
     this.site.at(fromUs + fault.planned.untilUs, () => this.end(fault));
   }
 
-  /** Schedules the faults that wait for an event once it happens. */
-  private watchEvents(): void {
-    const waiting = this.faults.filter(({ planned }) => planned.after !== undefined);
-    if (waiting.length === 0) return;
-    const seen = new Map<string, number>();
+  /** Counts events from now on, and schedules the faults that wait for one once it happens. */
+  watchEvents(): void {
+    if (this.isWatching) return;
+    this.isWatching = true;
+    const { seen, awaiting } = this;
     this.site.watch?.((event, node) => {
       const nth = (seen.get(event) ?? 0) + 1;
       seen.set(event, nth);
-      for (const fault of waiting) {
+      for (const fault of awaiting) {
         const { after } = fault.planned;
         if (after?.event !== event || after.nth !== nth) continue;
+        awaiting.delete(fault);
         if (fault.target === THERE) fault.target = node;
         this.schedule(fault, this.site.nowUs());
       }
@@ -272,12 +306,12 @@ function initialState(planned: PlannedFault): FaultState {
   };
 }
 
-function recordOf(fault: FaultState): FaultRecord {
+function recordOf(fault: FaultState, nowUs = fault.atUs): FaultRecord {
   const { nemesis, fault: kind, target, after } = fault.planned;
   const { atUs, tookEffect, crowdedOut, healed, effect, note } = fault;
   const hit = fault.armed?.hit ?? fault.target;
   // A fault that still runs (an interrupted run) has no end yet.
-  const untilUs = fault.untilUs < 0 ? atUs : fault.untilUs;
+  const untilUs = fault.untilUs < 0 ? nowUs : fault.untilUs;
   const seen = { tookEffect, crowdedOut, healed, effect, note };
   return { nemesis, fault: kind, target, ...(after && { after }), hit, atUs, untilUs, ...seen };
 }

@@ -130,6 +130,8 @@ export interface RunSummary {
   readonly hash: string;
   /** Duration of the run in virtual time; wall time on real servers. */
   readonly simulatedSeconds: number;
+  /** Present if the workload ended before the run time was over. */
+  readonly endedEarly?: EarlyEnd;
   /** Wall time that the run took. */
   readonly wallSeconds: number;
   /** Number of simulated events; 0 on real servers. */
@@ -156,6 +158,27 @@ export interface RunSummary {
   readonly report: string;
   /** One message for each report file that could not be rendered. */
   readonly warnings?: readonly string[];
+}
+
+/** Why a workload ended before its run time was over. */
+export type EarlyEndReason =
+  | 'wall-time'
+  | 'stop-at'
+  | 'panic'
+  | 'interrupt'
+  | 'memory'
+  | 'disk'
+  | 'faults';
+
+/** The early end of a workload, which was followed by the heal, the final reads and all checks. */
+export interface EarlyEnd {
+  /**
+   * Planned: `wall-time` (`--for`), `stop-at` or `panic` (`--on-panic=finish`). Not planned:
+   * `interrupt`, or a shortage of `memory`, of `disk` space or of room for more `faults`.
+   */
+  readonly reason: EarlyEndReason;
+  /** Virtual time since the safety phase began. */
+  readonly atSeconds: number;
 }
 
 /** A check in the summary. Runs of release 0.2.0 and earlier have only the first three fields. */

@@ -8,7 +8,7 @@ import { type LogStore, windowOf } from '../store/log-files.ts';
 import { composeMemory } from './compose-memory.ts';
 
 test('a report has a memory section only if statements used memory', async () => {
-  const logs = { add() {}, window: () => windowOf([], 0) };
+  const logs = { window: () => windowOf([], 0) };
   const memoryOf = async (name: CaseName) => {
     // This version does not track the write buffer.
     const settings = {
@@ -33,7 +33,9 @@ test('the log of the worst statement keeps its memory lines among many others', 
   const lines = memoryLines
     .flatMap((line) => [line, ...Array<string>(500).fill('[TIME_COP_WAIT]')])
     .map((line) => ({ atUs: 0, node: usage.worst?.node ?? '', line }));
-  const logs: LogStore = { add() {}, window: (_from, _until, limit) => windowOf(lines, limit) };
+  const logs: Pick<LogStore, 'window'> = {
+    window: (_from, _until, limit) => windowOf(lines, limit),
+  };
   expect(composeMemory(usage, logs, undefined)?.worst?.logs.map(({ line }) => line)).toEqual(
     memoryLines,
   );

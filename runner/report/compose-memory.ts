@@ -26,7 +26,7 @@ const MEMORY_LINES = 300;
  */
 export function composeMemory(
   usage: MemoryUsage,
-  logs: LogStore,
+  logs: Pick<LogStore, 'window'>,
   culprit: StatementEvent | undefined,
   answers?: WorstStatement['answers'],
 ): MemoryReport | undefined {
@@ -81,7 +81,7 @@ function thin<T extends { readonly action: string }>(all: readonly T[]): T[] {
   return fairSample(all, ({ action }) => action, ACTIONS);
 }
 
-function worstOf(event: ReportedStatement, usage: MemoryUsage, logs: LogStore) {
+function worstOf(event: ReportedStatement, usage: MemoryUsage, logs: Pick<LogStore, 'window'>) {
   const { node, connection, beganUs, endedUs, operators, peak, ...rest } = event;
   const own = actionsOf(usage).filter(
     (one) => one.node === node && one.connection === connection && one.beganUs === beganUs,

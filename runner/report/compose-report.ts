@@ -4,7 +4,6 @@ import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { SPECIFIED_DECISIONS } from '../../cluster/checks/events/invariants.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
-import type { Plan } from '../../nemesis/plan.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
@@ -19,6 +18,7 @@ import { isInProgram, labelOf } from '../settings/case-name.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
+import { isOpenEnded } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { describeOutages } from '../simulation/outages.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
@@ -85,7 +85,6 @@ const OTHER_ANOMALIES = "Isolation: only anomalies that break the ledger's rules
 export interface ReportInput {
   readonly options: RunOptions;
   readonly case: Case;
-  readonly plan: Plan;
   /** Profile of the simulated nodes, or product and version of real servers. */
   readonly version: string;
   readonly result: SimulationResult;
@@ -120,7 +119,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     versions,
     nodes: result.nodes,
     phases: result.phases,
-    plan: input.plan.faults.map((fault) => ({
+    plan: result.plan.faults.map((fault) => ({
       ...fault,
       atUs: fault.atUs + result.planStartUs,
       untilUs: fault.untilUs + result.planStartUs,
@@ -132,12 +131,12 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     checks: result.checks,
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
-    ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs) }),
+    ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs.sample) }),
     ...(sequence && { sequence }),
     keyOperations: operations,
     notChecked: notChecked(input),
     replayCommand: replay,
-    ...(canRunInPage(input) ? { options } : {}),
+    ...(canRunInPage(input) ? { options: withWholePlan(input) } : {}),
     commands: nextCommands(input, replay, violation !== undefined),
   });
 }
@@ -154,10 +153,15 @@ function sequenceOf(
   return composeSequence({ nodes, faults, evidence, atUs, events });
 }
 
+/** The page omits faults by their position in the plan, which an open-ended run lacks at its start. */
+function withWholePlan({ options, result }: ReportInput): RunOptions {
+  return isOpenEnded(options) ? { ...options, plan: result.plan } : options;
+}
+
 /** The page can repeat a failed run without some faults, but it bundles only the built-in cases. */
-function canRunInPage({ result, options, plan }: ReportInput): boolean {
+function canRunInPage({ result, options }: ReportInput): boolean {
   const isBundled = options.target === undefined && kindNamed(options.case) !== undefined;
-  return isBundled && plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
+  return isBundled && result.plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
 }
 
 function summarize(input: ReportInput, headline: RunReport['headline']): RunSummary {
@@ -181,6 +185,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(headline && { headline }),
     hash: result.hash,
     simulatedSeconds: result.simulatedUs / SECOND_US,
+    ...(result.endedEarly && { endedEarly: result.endedEarly }),
     wallSeconds: input.wallSeconds,
     events: result.events,
     peakMemoryBytes: input.peakMemoryBytes,

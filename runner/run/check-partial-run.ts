@@ -12,12 +12,13 @@ import { bucketLengthUs, SeriesCollector, Tally } from '../simulation/series.ts'
 import type { SimulationResult } from '../simulation/simulation.ts';
 import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
+import { LogSample } from '../store/log-sample.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { type Given, loadDefinitions } from './load-definitions.ts';
 
 /** The log files survive, but the virtual times of their lines were lost with the process. */
-const NO_LOGS: LogStore = { add() {}, window: () => windowOf([], 0) };
+const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => windowOf([], 0) };
 
 /**
  * Checks the history of a run that ended without a verdict, because its process died or its disk
@@ -33,11 +34,9 @@ export async function checkPartialRun(
   const workload = caseFor(options, kind);
   const result = await checkHistory(folder, workload, bucketLengthUs(options.runTimeUs));
   if (compose(result.checks).verdict !== 'invalid') return undefined;
-  const plan = decidePlan(options);
   const report = await composeReport({
     options,
-    result,
-    plan,
+    result: { ...result, plan: decidePlan(options) },
     versions,
     case: workload,
     logs: NO_LOGS,
@@ -65,7 +64,7 @@ async function checkHistory(
   { path }: RunFolder,
   workload: ReturnType<typeof caseFor>,
   bucketUs: number,
-): Promise<SimulationResult> {
+): Promise<Omit<SimulationResult, 'plan'>> {
   const checker = workload.checker();
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketUs);
@@ -88,7 +87,7 @@ async function checkHistory(
     events: 0,
     hash: '',
     crashed: false,
-    series: series.finish(simulatedUs),
+    series: series.until(simulatedUs),
     breaches: quota.breaches,
     checks: [
       runCheck(COMPLETE_CHECK, { phases: 0, abortReason: 'the process died before the run ended' }),

@@ -17,6 +17,7 @@ import { isCodeFile, labelOf } from '../settings/case-name.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
 import { isThere } from '../settings/read-text.ts';
+import { isOpenEnded } from '../settings/run-length.ts';
 import { UsageError } from '../settings/usage-error.ts';
 
 /** A run with its case, and with its plan if it has a user-defined nemesis. */
@@ -41,6 +42,11 @@ export async function loadDefinitions(requested: RunOptions, given: Given = {}):
   const { nemeses = options.nemeses } = given;
   if (options.plan !== undefined || nemeses.every((each) => isBuiltIn(each))) {
     return { options, kind };
+  }
+  if (isOpenEnded(options)) {
+    throw new UsageError(
+      'the faults of a user-defined nemesis are planned before the run: add --run-time as an upper limit',
+    );
   }
   const loaded: Nemesis[] = [];
   for (const each of nemeses) loaded.push(await nemesisOf(each));

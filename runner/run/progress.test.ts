@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import { Tally } from '../simulation/series.ts';
 import type { RunState } from '../simulation/simulation.ts';
 import { progressOn, replaceable } from './progress.ts';
@@ -15,6 +16,9 @@ function state(seconds: number): RunState {
     tally,
     faults: { begun: 3, running: 1, planned: 34 },
     events: seconds * 1000,
+    breaches: { spilled: 0, cancelled: 0, panicked: 0, other: 0 },
+    violations: [],
+    resultSoFar: () => expect.unreachable(),
   };
 }
 
@@ -34,6 +38,28 @@ function printed(isTTY: boolean): string[] {
 }
 
 describe('progress', () => {
+  test('prints a violation once, when it is found, and counts panics from then on', () => {
+    const lines: string[] = [];
+    let ms = 0;
+    const progress = progressOn({ write: (text: string) => lines.push(text) }, () => ms);
+    const violations = [{ check: 'quota.no-panic', cause: 'it panicked', atUs: 61 * SECOND_US }];
+    const breaches = { spilled: 3, cancelled: 0, panicked: 120, other: 0 };
+    for (ms of [1, 2, 5000]) progress.update({ ...state(62), violations, breaches });
+    expect(lines).toEqual([
+      '✗ quota.no-panic violated at 0:01:01.000: it panicked\n',
+      expect.stringContaining(' · ✗ invalid · 120 panics · 3 spilled, 0 cancelled · '),
+    ]);
+  });
+
+  test('of a run for a wall time shows the wall time that is left', () => {
+    const lines: string[] = [];
+    let ms = 0;
+    const progress = progressOn({ write: (text: string) => lines.push(text) }, () => ms, 65_000);
+    const safety = { fromUs: 0, untilUs: OPEN_ENDED_US };
+    for (ms of [0, 5000]) progress.update({ ...state(ms), safety });
+    expect(lines[0]).toMatch(/^safety {3}1:23:20 · 1 min 00 s left · .* · faults 3 \(1 now\) · /);
+  });
+
   test('without a terminal is a plain line every few seconds', () => {
     expect(printed(false)).toEqual([
       'safety   0:41:40 of 1:06:40 62 % · 3 s left · 1,234 ok, 0 fail, 0 info · 0 verified · ' +

@@ -1,12 +1,14 @@
 import { printable } from '../../reports/text/printable.ts';
-import { clock, span } from '../../reports/virtual-time.ts';
-import { count } from '../../reports/wording.ts';
-import type { RunState } from '../simulation/simulation.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
+import { clock, clockMs, span } from '../../reports/virtual-time.ts';
+import { count, counted } from '../../reports/wording.ts';
+import { OPEN_ENDED_US } from '../settings/run-length.ts';
+import type { FirstViolation, RunState } from '../simulation/simulation.ts';
 
 /** A terminal line is rewritten this often; wall ms. */
 const TERMINAL_MS = 100;
-/** Without a terminal a line is printed this often; wall ms. */
-const PLAIN_MS = 5000;
+/** Without a terminal, lines become rarer as the run goes on; wall ms. */
+const PLAIN = { leastMs: 5000, ofElapsed: 0.05, mostMs: 60_000 };
 const ERASE_LINE = '\r\u001b[2K';
 const BETWEEN = ' · ';
 
@@ -30,7 +32,7 @@ export function replaceable(parts: readonly string[], { columns }: ProgressStrea
 
 /** Shows the progress of a run: one rewritten line on a terminal, plain lines elsewhere. */
 export interface Progress {
-  /** After each step; prints at most once per interval. */
+  /** After each step. Prints a new violation at once, and the state at most once per interval. */
   update(state: RunState): void;
   /** Prints a separate line. */
   say(text: string): void;
@@ -40,29 +42,43 @@ export interface Progress {
 /** Prints nothing. */
 export const SILENT: Progress = { update() {}, say() {}, done() {} };
 
-export function progressOn(stream: ProgressStream, now = () => performance.now()): Progress {
+/** @param wallLimitMs the wall time after which the workload ends */
+export function progressOn(
+  stream: ProgressStream,
+  now = () => performance.now(),
+  wallLimitMs = Number.POSITIVE_INFINITY,
+): Progress {
   const isTerminal = stream.isTTY === true;
-  const intervalMs = isTerminal ? TERMINAL_MS : PLAIN_MS;
-  let last = { ms: now(), events: 0, nowUs: 0 };
+  const beganMs = now();
+  const plainMs = (ms: number): number =>
+    Math.min(PLAIN.mostMs, Math.max(PLAIN.leastMs, PLAIN.ofElapsed * (ms - beganMs)));
+  const say = (text: string): void => {
+    stream.write(`${isTerminal ? ERASE_LINE : ''}${printable(text)}\n`);
+  };
+  let printed = 0;
+  let last = { ms: beganMs, events: 0, nowUs: 0 };
   /** When the safety phase was first seen, and where it was then. */
   let first: { readonly ms: number; readonly nowUs: number } | undefined;
   return {
     update(state) {
+      for (; printed < state.violations.length; printed++) {
+        const { check, cause, atUs } = state.violations[printed] as FirstViolation;
+        say(`✗ ${check} violated at ${clockMs(atUs)}: ${oneLine(cause)}`);
+      }
       const ms = now();
       if (state.safety !== undefined) first ??= { ms, nowUs: state.nowUs };
-      if (ms - last.ms < intervalMs) return;
+      if (ms - last.ms < (isTerminal ? TERMINAL_MS : plainMs(ms))) return;
       const seconds = (ms - last.ms) / 1000;
       const parts = describe(state, {
         eventsPerSecond: (state.events - last.events) / seconds,
         speed: (state.nowUs - last.nowUs) / 1e6 / seconds,
         meanSpeed: first === undefined ? 0 : (state.nowUs - first.nowUs) / 1e3 / (ms - first.ms),
+        wallLeftMs: wallLimitMs - (ms - (first?.ms ?? ms)),
       });
       last = { ms, events: state.events, nowUs: state.nowUs };
       stream.write(isTerminal ? replaceable(parts, stream) : `${parts.join(BETWEEN)}\n`);
     },
-    say(text) {
-      stream.write(`${isTerminal ? ERASE_LINE : ''}${printable(text)}\n`);
-    },
+    say,
     done() {
       if (isTerminal) stream.write(ERASE_LINE);
     },
@@ -75,6 +91,8 @@ interface Rates {
   readonly speed: number;
   /** The same since the faults began; 0 if that is not known. */
   readonly meanSpeed: number;
+  /** Until the wall time limit; infinite without one. */
+  readonly wallLeftMs: number;
 }
 
 function describe(state: RunState, rates: Rates): string[] {
@@ -83,10 +101,11 @@ function describe(state: RunState, rates: Rates): string[] {
   const now = faults.running > 0 ? ` (${faults.running} now)` : '';
   return [
     `${state.phase.padEnd(8)} ${position(state)}`,
-    ...timeLeft(state, rates.meanSpeed),
+    ...timeLeft(state, rates),
+    ...findings(state),
     `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
     `${tally.verifications.ok} verified`,
-    `faults ${faults.begun}/${faults.planned}${now}`,
+    `faults ${faults.begun}${hasNoEnd(state) ? '' : `/${faults.planned}`}${now}`,
     // On real servers there are no events to count, and time is wall time.
     ...(state.events === 0
       ? []
@@ -97,16 +116,36 @@ function describe(state: RunState, rates: Rates): string[] {
   ];
 }
 
-/** Wall time until the end of the phase with faults; what follows is short. */
-function timeLeft({ nowUs, safety }: RunState, meanSpeed: number): string[] {
-  if (safety === undefined || nowUs >= safety.untilUs || !(meanSpeed > 0)) return [];
-  return [`${span((safety.untilUs - nowUs) / meanSpeed)} left`];
+/** The worst news comes first, because a narrow terminal drops the last parts. */
+function findings({ violations, breaches }: RunState): string[] {
+  const { spilled, cancelled, panicked } = breaches;
+  const verdict = violations.length > 0 ? ['✗ invalid'] : [];
+  if (spilled + cancelled + panicked === 0) return verdict;
+  return [
+    ...verdict,
+    counted(panicked, 'panic'),
+    `${count(spilled)} spilled, ${count(cancelled)} cancelled`,
+  ];
 }
 
-function position({ nowUs, safety }: RunState): string {
-  if (safety === undefined) return clock(nowUs);
+/** Wall time until the end of the phase with faults. */
+function timeLeft(state: RunState, { meanSpeed, wallLeftMs }: Rates): string[] {
+  const { nowUs, safety } = state;
+  if (safety === undefined || nowUs >= safety.untilUs) return [];
+  const isKnown = meanSpeed > 0 && !hasNoEnd(state);
+  const byRunTimeUs = isKnown ? (safety.untilUs - nowUs) / meanSpeed : Number.POSITIVE_INFINITY;
+  const leftUs = Math.max(0, Math.min(byRunTimeUs, wallLeftMs * 1000));
+  return Number.isFinite(leftUs) ? [`${span(leftUs)} left`] : [];
+}
+
+function hasNoEnd({ safety }: RunState): boolean {
+  return safety !== undefined && safety.untilUs - safety.fromUs >= OPEN_ENDED_US;
+}
+
+function position(state: RunState): string {
+  const { nowUs, safety } = state;
   // Later phases have no fixed length.
-  if (nowUs >= safety.untilUs) return clock(nowUs);
+  if (safety === undefined || nowUs >= safety.untilUs || hasNoEnd(state)) return clock(nowUs);
   const share = (nowUs - safety.fromUs) / Math.max(1, safety.untilUs - safety.fromUs);
   const percent = Math.floor(share * 100);
   return `${clock(nowUs)} of ${clock(safety.untilUs)} ${percent} %`;

@@ -1,24 +1,23 @@
 import { setImmediate } from 'node:timers/promises';
 import { kindNamed } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
-import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
+import type { EarlyEnd, RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
 import { failureOf, retrace } from '../report/retrace/retrace.ts';
+import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import type { Observer, SimulationInput, SimulationResult } from '../simulation/simulation.ts';
-import { HistoryFiles } from '../store/history-files.ts';
-import { LogFiles } from '../store/log-files.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
 import { checkPartialRun } from './check-partial-run.ts';
-import { spareMemory } from './compiler.ts';
+import { LiveReport } from './live-report.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
-import type { Progress } from './progress.ts';
+import { type RunControl, RunObserver } from './run-observer.ts';
 
 /**
  * The runner brings a case, a nemesis and a cluster together.
@@ -34,8 +33,8 @@ import type { Progress } from './progress.ts';
  * 2. `options.ts` resolves every default: equal options give equal runs.
  * 3. `assemble.ts` builds a cluster, a case and a plan from them, `simulate.ts` runs the phases,
  *    and `inject.ts` executes the plan. Nothing up to here uses files or wall time.
- * 4. This file saves the output: `history-files.ts` and `log-files.ts` during the run,
- *    `compose-report.ts` at its end, and `run-folder.ts` for the layout.
+ * 4. `run-observer.ts` saves the history and the logs during the run, and ends it on wall time or
+ *    when resources run short. This file saves the report; `run-folder.ts` has the layout.
  * 5. `replay.ts` repeats a run without saving anything, and compares the traces.
  */
 
@@ -44,24 +43,20 @@ const RETRACE_MS = 60_000;
 /** The replay of a symptom may take this many times as long as the run, to find its cause. */
 const SYMPTOM_FACTOR = 3;
 
-/** Time between two flushes of buffered output to the operating system; wall ms. */
-const FLUSH_MS = 100;
-
 /** A run on Node: its options, its folder and its listeners. */
-export interface RunRequest {
+export interface RunRequest extends RunControl {
   readonly options: RunOptions;
   /** A case and nemeses that a program defines, instead of names or files in the options. */
   readonly given?: Given;
   readonly out: string;
-  readonly progress: Progress;
+  /** Rewrites the report every few seconds while the run goes on. */
+  readonly isLive?: boolean;
   /** Skips the step-by-step trace of a failure, for a report that nobody will read. */
   readonly isBrief?: boolean;
   /** Writes no report if the run is valid, for a caller that then deletes the folder. */
   readonly discardsValid?: boolean;
   /** Waits for real servers to become available, and restores them afterwards. */
   readonly isUnattended?: boolean;
-  /** Whether the user has asked to stop. */
-  stopping(): boolean;
   /** Called once the verdict is on disk, before the report is rendered. */
   onVerdict?(summary: RunSummary): void;
   /** Called with a write error that is not thrown because the run is invalid. */
@@ -90,19 +85,33 @@ export function drain(): Promise<void> {
 export async function run(request: RunRequest): Promise<RunReport> {
   const startedMs = performance.now();
   const loaded = await loadDefinitions(request.options, request.given);
-  const { options } = loaded;
-  const record = newRecord(options);
-  const folder = RunFolder.create(request.out, options, record.startedAt);
+  let record = newRecord(loaded.options);
+  const folder = RunFolder.create(request.out, record.options, record.startedAt);
   folder.writeJson(FILES.run, record);
-  const history = new HistoryFiles(folder.path);
-  const logs = new LogFiles(folder.file(FILES.logs));
-  const memory = new PeakMemory();
-  const watch = observer(request, history, logs, memory);
-  const input = await inputOf(loaded, watch, request.isUnattended).catch((error: unknown) => {
+  const observer = new RunObserver(folder, request);
+  const { history, logs } = observer;
+  const input = await inputOf(loaded, observer, request.isUnattended).catch((error: unknown) => {
     folder.discard();
     throw error;
   });
   folder.write(FILES.plan, writePlan(input.plan));
+  const reportOf = (result: SimulationResult): Promise<RunReport> =>
+    composeReport({
+      options: record.options,
+      result,
+      logs,
+      case: input.case,
+      version: input.version,
+      versions: record.versions,
+      wallSeconds: (performance.now() - startedMs) / 1000,
+      peakMemoryBytes: observer.peakMemoryBytes(),
+      find: (indices) => history.find(indices),
+      paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
+    });
+  if (request.isLive) observer.liveReport = new LiveReport(folder, reportOf, request.progress.say);
+  observer.onEarlyEnd = (end) => {
+    record = { ...record, options: stoppedAt(record.options, end) };
+  };
   let result: SimulationResult;
   try {
     result = await simulateOnNode(input);
@@ -113,19 +122,8 @@ export async function run(request: RunRequest): Promise<RunReport> {
   const write = tolerantWriter(compose(result.checks).verdict, request);
   await write(() => history.close());
   await write(() => logs.close());
-  const report = await composeReport({
-    options,
-    result,
-    logs,
-    case: input.case,
-    plan: input.plan,
-    version: input.version,
-    versions: record.versions,
-    wallSeconds: (performance.now() - startedMs) / 1000,
-    peakMemoryBytes: memory.sample(),
-    find: (indices) => history.find(indices),
-    paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
-  });
+  if (input.generator) await write(() => folder.write(FILES.plan, writePlan(result.plan)));
+  const report = await reportOf(result);
   await write(() => folder.writeJson(FILES.run, { ...record, summary: report.summary }));
   request.onVerdict?.(report.summary);
   if (request.discardsValid && report.summary.verdict === 'valid') {
@@ -138,7 +136,7 @@ export async function run(request: RunRequest): Promise<RunReport> {
   const save = async (draft: RunReport): Promise<RunReport> =>
     (await write(() => render(folder, draft))) ?? withExistingPage(folder, draft);
   const saved = await save(report);
-  const traced = await retraceFailure(report, loaded, request);
+  const traced = await retraceFailure(report, { ...loaded, options: record.options }, request);
   if (traced === undefined) return saved;
   const summary = { ...report.summary, ...(traced.headline && { headline: traced.headline }) };
   await write(() => folder.writeJson(FILES.run, { ...record, summary }));
@@ -149,8 +147,10 @@ export async function run(request: RunRequest): Promise<RunReport> {
 async function retraceFailure(
   report: RunReport,
   { options, kind }: Loaded,
-  { progress, stopping, isBrief = false }: RunRequest,
+  request: RunRequest,
 ): ReturnType<typeof retrace> {
+  const { progress, isBrief = false } = request;
+  const stopping = (): boolean => request.stopping() || request.finishing?.() === 'interrupt';
   const failure = failureOf(report);
   if (isBrief || failure === undefined || options.target !== undefined || stopping())
     return undefined;
@@ -195,17 +195,10 @@ function tolerantWriter(verdict: VerdictKind, request: RunRequest) {
   };
 }
 
-/**
- * The peak resident memory during a run. The operating system's figure would cover all runs of the
- * process.
- */
-class PeakMemory {
-  private bytes = 0;
-
-  sample(): number {
-    this.bytes = Math.max(this.bytes, process.memoryUsage.rss());
-    return this.bytes;
-  }
+/** The options that repeat a run which ended early. A panic ends it again without help. */
+function stoppedAt(options: RunOptions, { reason, atSeconds }: EarlyEnd): RunOptions {
+  if (reason === 'panic' || options.target !== undefined) return options;
+  return { ...options, stopAtUs: Math.round(atSeconds * SECOND_US) };
 }
 
 /** Builds the input of a run, for the simulated cluster or for real servers. */
@@ -227,30 +220,5 @@ function newRecord(options: RunOptions): RunRecord {
     versions: versions(),
     platform: `${process.platform} ${process.arch}`,
     options,
-  };
-}
-
-function observer(
-  request: RunRequest,
-  history: HistoryFiles,
-  logs: LogFiles,
-  memory: PeakMemory,
-): Observer {
-  const { progress } = request;
-  let flushedMs = performance.now();
-  return {
-    operation: (op) => history.append(op),
-    log: (line) => logs.add(line),
-    say: (text) => progress.say(text),
-    stopping: () => request.stopping(),
-    step(state) {
-      progress.update(state);
-      const ms = performance.now();
-      if (ms - flushedMs < FLUSH_MS) return;
-      flushedMs = ms;
-      history.flush();
-      logs.flush();
-      spareMemory(memory.sample());
-    },
   };
 }

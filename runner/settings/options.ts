@@ -72,6 +72,11 @@ export interface RunOptions {
   readonly seed: string;
   /** Length of the safety phase in virtual µs. */
   readonly runTimeUs: number;
+  /**
+   * The safety phase ends early, this long after it began; virtual µs. Not the same as a shorter
+   * `runTimeUs`, which the clients and the nemeses know beforehand.
+   */
+  readonly stopAtUs?: number;
   /** Names or files, in the order in which they take turns. */
   readonly nemeses: readonly string[];
   /** Whether they take turns or overlap. */

@@ -4,6 +4,7 @@ import { formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { defaultsFor } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, SIMULATION_SETTINGS } from './options.ts';
+import { isOpenEnded, OPEN_ENDED_US } from './run-length.ts';
 import { formatScale } from './scalar.ts';
 import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
 
@@ -17,6 +18,8 @@ export function replayCommand(options: RunOptions, planFile: string): string {
   const flags = changedSettings(options).map(
     ({ name, flag, value }) => `--${flag}=${inAnyFolder(name, value)}`,
   );
+  const { stopAtUs } = options;
+  if (stopAtUs !== undefined) flags.push(`--stop-at=${formatDuration(stopAtUs)}`);
   const plan = options.plan === undefined ? [] : [`--plan=${resolve(planFile)}`];
   const words = ['npx', 'wavetank', 'run', options.case, ...flags, ...plan, '--no-config'];
   return words.map(quoted).join(' ');
@@ -34,6 +37,8 @@ export function changedSettings(options: RunOptions) {
   const defaults: Settings = {
     ...defaultsFor(options.application),
     scaleDenominator: PRESET_SCALES[options.preset],
+    // `--stop-at` alone makes a run open-ended.
+    ...(options.stopAtUs !== undefined && { runTimeUs: OPEN_ENDED_US }),
   };
   return shownSettings(options).filter(
     ({ name, value }) => value !== printed(name, defaults[name]),
@@ -44,7 +49,10 @@ export function changedSettings(options: RunOptions) {
 export function shownSettings(options: RunOptions) {
   const { caseOverrides, memory, commit, background } = options;
   const values: Settings = { ...options, ...caseOverrides, ...memory, ...commit, ...background };
-  const hidden: readonly string[] = options.target === undefined ? [] : SIMULATION_SETTINGS;
+  const hidden: readonly string[] = [
+    ...(options.target === undefined ? [] : SIMULATION_SETTINGS),
+    ...(isOpenEnded(options) ? ['runTimeUs'] : []),
+  ];
   const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));
   return set.map(([name, { flag }]) => ({ name, flag, value: printed(name, values[name]) }));
 }

@@ -10,7 +10,7 @@ import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
-import { decidePlan } from '../settings/decide-plan.ts';
+import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { UsageError } from '../settings/usage-error.ts';
@@ -68,7 +68,9 @@ export function assemble(
     version: profile,
     case: workload,
     plan: decidePlan(options),
+    generator: generatorOf(options),
     runTimeUs,
+    stopAtUs: options.stopAtUs,
     finishesOnPanic: memory.onPanic === 'finish',
     expectsKnownPanic: memory.knownPanic === 'expect',
     random,

@@ -1,16 +1,25 @@
 import { runCheck, runChecks } from '../../checker/check.ts';
 import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import { breachesIn, type QuotaBreach } from '../../checker/quota/breaches.ts';
+import {
+  type BreachCounts,
+  countByOutcome,
+  type QuotaBreach,
+} from '../../checker/quota/breaches.ts';
 import { ClientQuotaView } from '../../checker/quota/client-view.ts';
-import { checkQuota } from '../../checker/quota/quota.ts';
+import { isSessionPanic } from '../../checker/quota/quota.ts';
+import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
 import {
   COMPLETE_CHECK,
   FAULT_CHECKS,
   INVARIANT_CHECK,
   type Violation,
 } from '../../checker/run-checks.ts';
-import { AcknowledgedOutcomes, OUTCOME_CHECK } from '../../checker/truth/acknowledged-outcomes.ts';
+import {
+  AcknowledgedOutcomes,
+  OUTCOME_CHECK,
+  OUTCOME_CHECK_SO_FAR,
+} from '../../checker/truth/acknowledged-outcomes.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/cluster-state.ts';
 import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
@@ -39,6 +48,7 @@ interface TruthObservers {
   readonly evidence: Evidence;
   readonly outcomes: AcknowledgedOutcomes;
   readonly rows: RowsRead;
+  readonly quota: QuotaChecker;
 }
 
 /** Selects the checks that apply to a run, passes them its operations and logs, and runs them. */
@@ -50,13 +60,15 @@ export class RunChecker {
   private readonly clientQuota: ClientQuotaView | undefined;
 
   constructor(private readonly input: SimulationInput) {
-    const { evidence, version } = input;
+    const { evidence, version, expectsKnownPanic } = input;
     this.history = input.case.checker();
     this.truth = evidence && {
       evidence,
       outcomes: new AcknowledgedOutcomes(evidence.truth),
       rows: new RowsRead(evidence.truth),
+      quota: new QuotaChecker({ version, expectsKnownPanic }),
     };
+    this.truth?.evidence.memory().copyEventsTo(this.truth.quota.pending);
     const isRealTidb = evidence === undefined && version.startsWith('TiDB');
     this.clientQuota = isRealTidb ? new ClientQuotaView() : undefined;
   }
@@ -72,6 +84,41 @@ export class RunChecker {
     if (this.clientQuota === undefined) return;
     const kind = this.input.cluster.nodes().find(({ name }) => name === node)?.kind;
     if (kind !== 'tikv' && kind !== 'pd') this.clientQuota.observeLog(atUs, node, line);
+  }
+
+  /** Whether a session has panicked recently. */
+  get hasNewPanic(): boolean {
+    return this.truth?.quota.pending.panics.some(isSessionPanic) ?? false;
+  }
+
+  /** Checks and drops the records that can no longer change. */
+  settle(nowUs: number): void {
+    this.truth?.quota.settle(nowUs);
+  }
+
+  /** The checks that can fail while the run goes on. A violation among them is final. */
+  soFar(): CheckResult[] {
+    const { truth } = this;
+    const ofHistory = this.history.soFar?.() ?? [];
+    // The faults decide only whether a check is inconclusive.
+    if (truth === undefined) return [...(this.clientQuota?.conclude([]) ?? []), ...ofHistory];
+    return [
+      ...this.simulatedQuotaChecks(truth),
+      ...ofHistory,
+      runCheck(OUTCOME_CHECK_SO_FAR, truth.outcomes),
+      runCheck(ORDER_CHECK, truth.evidence.truth),
+      ...this.audits(),
+    ];
+  }
+
+  breaches(): readonly QuotaBreach[] {
+    const { truth, clientQuota } = this;
+    return truth?.quota.breaches(truth.evidence.memory()) ?? clientQuota?.breaches ?? [];
+  }
+
+  breachCounts(): BreachCounts {
+    const { truth } = this;
+    return truth?.quota.counts(truth.evidence.memory()) ?? countByOutcome(this.breaches());
   }
 
   /** Compares the history with the simulated cluster. Must be called before the cluster stops. */
@@ -90,17 +137,17 @@ export class RunChecker {
   }
 
   /** The checks of the run itself, of the quota, and of the case. */
-  conclude(end: RunEnd): { checks: CheckResult[]; breaches: readonly QuotaBreach[] } {
-    const quota = this.checkQuota(end.faults);
-    const checks = [
+  conclude(end: RunEnd): CheckResult[] {
+    const { truth, clientQuota } = this;
+    const quota = truth ? this.simulatedQuotaChecks(truth) : clientQuota?.conclude(end.faults);
+    return [
       runCheck(COMPLETE_CHECK, end),
       ...(this.truth === undefined ? [] : [checkInvariants(end)]),
       ...runChecks(FAULT_CHECKS, end.faults),
       ...(this.input.cluster.findings?.() ?? []),
-      ...quota.checks,
+      ...(quota ?? []),
       ...this.history.conclude(),
     ];
-    return { checks, breaches: quota.breaches };
   }
 
   /** The cluster's audits so far. The run of an application tests only the application. */
@@ -110,17 +157,9 @@ export class RunChecker {
   }
 
   /** The quota is part of the ledger's contract. Other cases are checked if they used memory. */
-  private checkQuota(faults: readonly FaultRecord[]): ReturnType<RunChecker['conclude']> {
-    const { case: workload, version, expectsKnownPanic } = this.input;
-    const isLedger = workload.name === 'ledger';
-    const memory = this.truth?.evidence.memory();
-    if (memory !== undefined && (isLedger || memory.measured > 0)) {
-      const evidence = { version, expectsKnownPanic, ...memory };
-      return { checks: checkQuota(evidence), breaches: breachesIn(evidence) };
-    }
-    const view = this.clientQuota;
-    if (view === undefined) return { checks: [], breaches: [] };
-    return { checks: view.conclude(faults), breaches: view.breaches };
+  private simulatedQuotaChecks({ evidence, quota }: TruthObservers): CheckResult[] {
+    const memory = evidence.memory();
+    return this.input.case.name === 'ledger' || memory.measured > 0 ? quota.results(memory) : [];
   }
 }
 

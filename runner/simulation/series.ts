@@ -19,28 +19,34 @@ export function bucketLengthUs(lengthUs: number): number {
 /** The operations of one kind that completed in one interval. */
 class Bucket {
   readonly counts = { ok: 0, fail: 0, info: 0 };
-  /** Latencies of all successful operations; after `close`, one value for each of `PERCENTILES`. */
+  /** Latencies of all successful operations, until the bucket is closed. */
   latenciesUs: number[] = [];
+  private closedUs: number[] | undefined = undefined;
 
-  close(): void {
+  /** One value for each of `PERCENTILES`; none without a successful operation. */
+  percentilesUs(): number[] {
+    if (this.closedUs !== undefined) return this.closedUs;
     const sorted = this.latenciesUs.sort((a, b) => a - b);
     const at = (percent: number): number => Math.ceil((sorted.length * percent) / 100) - 1;
-    this.latenciesUs = PERCENTILES.flatMap((percent) => sorted[at(percent)] ?? []);
+    return PERCENTILES.flatMap((percent) => sorted[at(percent)] ?? []);
+  }
+
+  close(): void {
+    this.closedUs = this.percentilesUs();
+    this.latenciesUs = [];
   }
 }
 
-/**
- * Collects throughput and latency over virtual time. Memory grows with the number of buckets, not
- * of operations. Operations must be added in order of completion.
- */
-export class SeriesCollector {
+type Completed = Pick<Op, 'f' | 'outcome' | 'invokedAtUs' | 'completedAtUs'>;
+
+/** The series with one bucket length. */
+class Resolution {
   /** Sparse where no operation completed. Only the last bucket of each kind is open. */
   private readonly byKind = new Map<string, Bucket[]>();
 
-  constructor(private readonly bucketUs: number) {}
+  constructor(readonly bucketUs: number) {}
 
-  add(op: Pick<Op, 'f' | 'outcome' | 'invokedAtUs' | 'completedAtUs'>): void {
-    if (CHECK_RECORDS.includes(op.f)) return;
+  add(op: Completed): void {
     const buckets = entryOf(this.byKind, op.f, () => []);
     const index = Math.floor(op.completedAtUs / this.bucketUs);
     if (index >= buckets.length) {
@@ -52,14 +58,13 @@ export class SeriesCollector {
     if (op.outcome === 'ok') latenciesUs.push(op.completedAtUs - op.invokedAtUs);
   }
 
-  /** The series up to virtual time `untilUs`. The collector must not be used afterwards. */
-  finish(untilUs: number): Series {
+  until(untilUs: number): Series {
     const length = Math.floor(untilUs / this.bucketUs) + 1;
     const operations = [...this.byKind].map(([f, buckets]): OperationSeries => {
-      buckets.at(-1)?.close();
       const all = Array.from({ length }, (_, i) => buckets[i]);
+      const percentiles = all.map((one) => one?.percentilesUs());
       const count = (outcome: Op['outcome']) => all.map((one) => one?.counts[outcome] ?? 0);
-      const latency = (nth: number) => all.map((one) => one?.latenciesUs[nth] ?? null);
+      const latency = (nth: number) => percentiles.map((one) => one?.[nth] ?? null);
       return {
         f,
         ok: count('ok'),
@@ -72,6 +77,45 @@ export class SeriesCollector {
       };
     });
     return { bucketUs: this.bucketUs, operations };
+  }
+}
+
+/**
+ * Collects throughput and latency over virtual time. Memory grows with the number of buckets, not
+ * of operations. Operations must be added in order of completion.
+ *
+ * A run may be shown or ended at any time, and percentiles cannot be merged. Every bucket length
+ * is therefore collected, until it has too many buckets.
+ */
+export class SeriesCollector {
+  /** Finest first. */
+  private readonly resolutions: Resolution[];
+
+  /** @param longestUs the bucket length that suits the whole run */
+  constructor(longestUs: number) {
+    const shorterUs = BUCKET_SECONDS.map((s) => s * SECOND_US).filter((us) => us < longestUs);
+    this.resolutions = [...shorterUs, longestUs].map((us) => new Resolution(us));
+  }
+
+  add(op: Completed): void {
+    if (CHECK_RECORDS.includes(op.f)) return;
+    this.finestFor(op.completedAtUs);
+    for (const resolution of this.resolutions) resolution.add(op);
+  }
+
+  /** The series up to virtual time `untilUs`. */
+  until(untilUs: number): Series {
+    return this.finestFor(untilUs).until(untilUs);
+  }
+
+  /** Drops the resolutions that are too fine for a run of this length. */
+  private finestFor(lengthUs: number): Resolution {
+    const { resolutions } = this;
+    for (;;) {
+      const finest = resolutions[0] as Resolution;
+      if (resolutions.length === 1 || lengthUs / finest.bucketUs <= BUCKETS_MAX) return finest;
+      resolutions.shift();
+    }
   }
 }
 

@@ -1,13 +1,16 @@
 import type { CaseContext } from '../../cases/case.ts';
+import { Deadline } from '../../cases/deadline.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
-import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
-import type { Phase, PhaseName } from '../../reports/model/run-report.ts';
+import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
+import type { EarlyEnd, EarlyEndReason, Phase, PhaseName } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import { composeScene } from './compose-scene.ts';
+import { noteOf, shortfallOf } from './early-end.ts';
+import { LiveFindings } from './live-findings.ts';
 import { explainOutages, Waits } from './outages.ts';
 import { checkInvariants, RunChecker } from './run-checker.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
@@ -57,7 +60,6 @@ interface Ending {
   readonly crashed: boolean;
 }
 
-const CUT_SHORT = 'the workload ended at the first session panic (--on-panic=finish)';
 const FINISHED: Ending = { why: '', crashed: false };
 
 function areValid(checks: readonly CheckResult[]): boolean {
@@ -67,6 +69,7 @@ function areValid(checks: readonly CheckResult[]): boolean {
 class Simulation {
   private readonly context: CaseContext;
   private readonly checker: RunChecker;
+  private readonly live: LiveFindings;
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
   private readonly waits = new Waits();
@@ -74,14 +77,14 @@ class Simulation {
   private injector: Injector | undefined = undefined;
   private operations = 0;
   private stopped = false;
-  /** Number of panics examined so far, and whether one of them ends the safety phase. */
-  private panics = 0;
-  private cutShort = false;
+  private deadline: Deadline | undefined = undefined;
+  private earlyEnd: EarlyEnd | undefined = undefined;
   private violation: Violation | undefined = undefined;
   private observerError: { readonly error: unknown } | undefined = undefined;
 
   constructor(private readonly input: SimulationInput) {
     this.checker = new RunChecker(input);
+    this.live = new LiveFindings(this.checker, input.evidence);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
     this.context = this.makeContext();
@@ -92,16 +95,50 @@ class Simulation {
     const ending = await this.allPhases();
     this.injector?.healAll();
     this.drainLogs();
+    // Read before the cluster stops, because shutdown events are not part of the run.
+    const outcome = { ...this.outcome(), crashed: ending.crashed };
+    const compared = this.checker.compareWithCluster(ending.why === '');
+    await cluster.stop();
+    // Real servers may log more while the remaining faults are healed.
+    if (evidence === undefined) this.drainLogs();
+    const checks = this.checker.conclude({
+      phases: this.phases.length,
+      abortReason: ending.why,
+      note: noteOf(this.earlyEnd),
+      violation: this.violation,
+      faults: outcome.faults,
+      events: outcome.events,
+    });
+    const breaches = this.checker.breaches();
+    const result = { ...outcome, breaches, checks: [...checks, ...compared] };
+    const audited = this.withShortfall(this.withFinalAudit(result));
+    return { ...audited, scene: evidence && composeScene(audited.checks, evidence) };
+  }
+
+  /** A run that covered less than was planned is not complete, whatever the other checks say. */
+  private withShortfall(result: SimulationResult): SimulationResult {
+    const [complete, ...others] = result.checks;
+    const cause = this.earlyEnd && shortfallOf(this.earlyEnd, others);
+    if (cause === undefined || complete?.verdict !== 'valid') return result;
+    return { ...result, checks: [{ ...complete, verdict: 'unknown', cause }, ...others] };
+  }
+
+  /** What has happened so far, without the checks. */
+  private outcome(): Omit<SimulationResult, 'checks' | 'breaches' | 'crashed'> {
+    const { cluster, evidence, embedding, generator, plan } = this.input;
     const faults = this.injector?.records() ?? [];
     const seen = cluster.outagesSeen?.();
     const simulatedUs = cluster.nowUs();
-    const outcome = {
+    const generated = generator && this.injector?.plan.faults.toSorted(inOrder);
+    return {
       phases: this.phases,
       nodes: cluster.nodes().map(({ name, kind }) => ({ name, kind })),
+      plan: generated === undefined ? plan : { faults: generated },
       faults,
+      endedEarly: this.earlyEnd,
       ...(seen === undefined ? {} : { outages: explainOutages(seen, faults, this.waits) }),
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
-      series: this.series.finish(simulatedUs),
+      series: this.series.until(simulatedUs),
       tally: this.tally,
       ...(evidence === undefined
         ? {}
@@ -111,28 +148,27 @@ class Simulation {
             truth: evidence.truth,
           }),
       events: evidence?.events ?? 0,
-      // Read before the cluster stops, because shutdown events are not part of the run.
       hash: evidence?.hash() ?? '',
       simulatedUs,
-      crashed: ending.crashed,
-      embedding: this.input.embedding,
+      embedding,
     };
-    const compared = this.checker.compareWithCluster(ending.why === '');
-    await cluster.stop();
-    // Real servers may log more while the remaining faults are healed.
-    if (evidence === undefined) this.drainLogs();
-    const { checks, breaches } = this.checker.conclude({
-      phases: this.phases.length,
-      abortReason: ending.why,
-      note: this.cutShort ? CUT_SHORT : undefined,
-      violation: this.violation,
-      faults,
-      events: outcome.events,
-    });
-    const result = { ...outcome, breaches, checks: [...checks, ...compared] };
-    const audited = this.withFinalAudit(result);
-    return { ...audited, scene: evidence && composeScene(audited.checks, evidence) };
   }
+
+  private readonly resultSoFar = (): SimulationResult => {
+    const outcome = this.outcome();
+    const nowUs = outcome.simulatedUs;
+    const last = this.phases.at(-1);
+    const untilNow = (phase: Phase): Phase =>
+      phase === last ? { ...phase, untilUs: nowUs } : phase;
+    return {
+      ...outcome,
+      phases: this.phases.map(untilNow),
+      faults: this.injector?.records(nowUs) ?? [],
+      breaches: this.checker.breaches(),
+      checks: this.live.provisionalChecks(),
+      crashed: false,
+    };
+  };
 
   /**
    * Only a run that is valid so far gets the final audit, which changes the cluster's data. Its
@@ -168,8 +204,11 @@ class Simulation {
     const startUs = cluster.nowUs();
     this.injector = new Injector(faults, plan, startUs);
     this.input.safetyBegins?.(startUs);
-    const untilUs = startUs + runTimeUs;
-    const ran = await this.phase('safety', runTimeUs, () => workload.run(this.context, untilUs));
+    if (this.input.generator !== undefined) this.injector.watchEvents();
+    const deadline = new Deadline(this.context, startUs + runTimeUs);
+    this.deadline = deadline;
+    this.planAhead(0);
+    const ran = await this.phase('safety', runTimeUs, () => workload.run(this.context, deadline));
     if (ran.why !== '') return ran;
     this.injector.healAll();
     return this.phase('liveness', 0, async () => {
@@ -200,7 +239,6 @@ class Simulation {
   private async phase(name: PhaseName, dueUs: number, work: () => Promise<void>): Promise<Ending> {
     const { cluster, observer } = this.input;
     const fromUs = cluster.nowUs();
-    const deadlineUs = fromUs + dueUs + PHASE_TIMEOUT_US;
     const phase = { name, fromUs, untilUs: fromUs + dueUs };
     this.phases.push(phase);
     const box: { ending: Ending | undefined } = { ending: undefined };
@@ -223,14 +261,20 @@ class Simulation {
         const why = `${name} failed: a promise was rejected but not awaited: ${messageOf(stray.error)}`;
         box.ending = { why, crashed: true };
       }
-      if (name === 'safety' && this.input.finishesOnPanic) this.lookForPanic();
-      observer.step(this.state(name));
+      this.live.update(cluster.nowUs());
+      const saving = observer.step(this.state(name));
+      if (saving instanceof Promise) await saving;
+      if (name === 'safety' && box.ending === undefined) this.continueOrEnd(phase);
       const obstacle = this.obstacle();
-      if (observer.stopping() || obstacle !== undefined) {
+      // Before the tables are loaded there is nothing to check.
+      const isStopping =
+        observer.stopping() || (name === 'setup' && observer.finishing?.() === 'interrupt');
+      if (isStopping || obstacle !== undefined) {
         this.stopped = true;
         box.ending ??= this.aborted(obstacle ?? 'interrupted', name);
       }
-      if (cluster.nowUs() > deadlineUs) box.ending ??= this.aborted('timed out', name);
+      const isOverdue = cluster.nowUs() > phase.untilUs + PHASE_TIMEOUT_US;
+      if (isOverdue) box.ending ??= this.aborted('timed out', name);
     }
     phase.untilUs = cluster.nowUs();
     return box.ending;
@@ -265,10 +309,35 @@ class Simulation {
     return failure ?? (isGone ? 'no server was left' : undefined);
   }
 
-  private lookForPanic(): void {
-    const panics = this.input.evidence?.memory().panics ?? [];
-    this.cutShort ||= panics.slice(this.panics).some(isSessionPanic);
-    this.panics = panics.length;
+  /** Plans the faults of the next step of the safety phase, or ends its workload early. */
+  private continueOrEnd(safety: { readonly fromUs: number; untilUs: number }): void {
+    const { cluster, observer } = this.input;
+    if (this.deadline === undefined || this.deadline.hasPassed) return;
+    const elapsedUs = cluster.nowUs() - safety.fromUs;
+    const reason = this.reasonToEnd(elapsedUs) ?? this.planAhead(elapsedUs);
+    if (reason === undefined) return;
+    this.earlyEnd = { reason, atSeconds: elapsedUs / SECOND_US };
+    this.deadline.expire();
+    safety.untilUs = cluster.nowUs();
+    observer.endedEarly?.(this.earlyEnd);
+  }
+
+  private reasonToEnd(elapsedUs: number): EarlyEndReason | undefined {
+    const { observer, finishesOnPanic, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
+    if (finishesOnPanic && this.checker.hasNewPanic) return 'panic';
+    return elapsedUs >= stopAtUs ? 'stop-at' : observer.finishing?.();
+  }
+
+  /** Generates the rounds that begin within the next step, unless the plan is full. */
+  private planAhead(elapsedUs: number): 'faults' | undefined {
+    const { generator } = this.input;
+    try {
+      if (generator !== undefined) this.injector?.extend(generator.until(elapsedUs + STEP_US + 1));
+      return undefined;
+    } catch (error) {
+      if (error instanceof PlanTooLarge) return 'faults';
+      throw error;
+    }
   }
 
   private aborted(reason: string, phase: PhaseName): Ending {
@@ -287,7 +356,7 @@ class Simulation {
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.
-      stopping: () => this.stopped || (this.cutShort && this.phases.at(-1) === this.safety()),
+      stopping: () => this.stopped,
       log: (text) => observer.say(text),
     };
   }
@@ -323,15 +392,22 @@ class Simulation {
   }
 
   private state(phase: PhaseName): RunState {
-    const { cluster, evidence, plan } = this.input;
-    const { begun = 0, running = 0 } = this.injector ?? {};
+    const { cluster, evidence, plan, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
+    const safety = this.safety();
+    const { begun = 0, running = 0, planned = plan.faults.length } = this.injector ?? {};
     return {
       phase,
       nowUs: cluster.nowUs(),
-      safety: this.safety(),
+      safety: safety && {
+        fromUs: safety.fromUs,
+        untilUs: Math.min(safety.untilUs, safety.fromUs + stopAtUs),
+      },
       tally: this.tally,
-      faults: { begun, running, planned: plan.faults.length },
+      faults: { begun, running, planned },
       events: evidence?.events ?? 0,
+      breaches: this.live.breaches,
+      violations: this.live.violations,
+      resultSoFar: this.resultSoFar,
     };
   }
 }

@@ -2,15 +2,17 @@ import type { Case } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op, Origin } from '../../checker/history.ts';
-import type { QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { BreachCounts, QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { ClusterCounters, Evidence } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { Plan, PlanGenerator } from '../../nemesis/plan.ts';
 import type {
+  EarlyEnd,
+  EarlyEndReason,
   LogLine,
   Outage,
   Phase,
@@ -39,8 +41,12 @@ export interface SimulationInput {
   /** Only of an application. */
   readonly embedding?: Embedding;
   readonly plan: Plan;
+  /** Adds faults to the plan as an open-ended run goes on. */
+  readonly generator?: PlanGenerator | undefined;
   /** Length of the safety phase in µs. */
   readonly runTimeUs: number;
+  /** Ends the safety phase early, this long after it began; µs. */
+  readonly stopAtUs?: number | undefined;
   /** The first session panic ends the safety phase early. */
   readonly finishesOnPanic?: boolean;
   /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
@@ -59,16 +65,20 @@ export interface SimulationInput {
   readonly stray?: () => { readonly error: unknown } | undefined;
 }
 
-/** Receives the events of a run, synchronously. An observer that throws ends the run. */
+/** Receives the events of a run. An observer that throws ends the run. */
 export interface Observer {
   operation(op: Op, origin?: Origin): void;
   log(line: LogLine): void;
   /** A message from the case to the user. */
   say(text: string): void;
-  /** Called after every step of virtual time. */
-  step(state: RunState): void;
-  /** Whether the run should end now. */
+  /** Called after every step of virtual time. The run waits for a promise that it returns. */
+  step(state: RunState): unknown;
+  /** Whether the run should be aborted now, without its final reads. */
   stopping(): boolean;
+  /** Why the workload should end now, if it should. The run then heals and checks as usual. */
+  finishing?(): EarlyEndReason | undefined;
+  /** Called when the workload ends early. */
+  endedEarly?(end: EarlyEnd): void;
 }
 
 /** An observer that ignores all events and never stops the run. */
@@ -92,12 +102,27 @@ export interface RunState {
     readonly planned: number;
   };
   readonly events: number;
+  readonly breaches: BreachCounts;
+  /** The first violation of each check so far, in the order in which they were found. */
+  readonly violations: readonly FirstViolation[];
+  /** The result of the run so far, in which every check without a violation is `unknown`. */
+  resultSoFar(): SimulationResult;
+}
+
+export interface FirstViolation {
+  readonly check: string;
+  readonly cause: string;
+  /** Virtual µs from the start of the run. */
+  readonly atUs: number;
 }
 
 export interface SimulationResult {
   readonly phases: readonly Phase[];
   readonly nodes: readonly ReportedNode[];
+  /** Complete, also if it was generated during the run. */
+  readonly plan: Plan;
   readonly faults: readonly FaultRecord[];
+  readonly endedEarly?: EarlyEnd | undefined;
   /** Only on real servers: the simulated cluster has no unplanned outages. */
   readonly outages?: readonly Outage[];
   /** When the safety phase began: the plan's time 0. */

@@ -102,6 +102,17 @@ describe('logs on disk', () => {
     expect(logs.window(0, 9, 6)).toMatchObject({ logs: { length: 6 }, logsOmitted: 14 });
     expect(readFileSync(join(folder, 'tikv-0.log'), 'utf8').split('\n')).toHaveLength(11);
   });
+
+  test('are rotated and compressed, and a window spans their files', () => {
+    const logs = new LogFiles(folder, 20);
+    for (let atUs = 0; atUs < 8; atUs++) logs.add({ atUs, node: 'tidb-0', line: `line ${atUs}` });
+    logs.close();
+    expect(readdirSync(folder)).toEqual(['tidb-0-000.log.gz', 'tidb-0-001.log.gz', 'tidb-0.log']);
+    const oldest = gunzipSync(readFileSync(join(folder, 'tidb-0-000.log.gz')));
+    expect(oldest.toString()).toBe('line 0\nline 1\nline 2\n');
+    const lines = logs.window(2, 6, 100).logs.map(({ line }) => line);
+    expect(lines).toEqual(['line 2', 'line 3', 'line 4', 'line 5', 'line 6']);
+  });
 });
 
 describe('series over virtual time', () => {
@@ -111,7 +122,7 @@ describe('series over virtual time', () => {
     series.add(op(1, 'transfer', 2, 9));
     series.add({ ...op(2, 'transfer', 0, 25), outcome: 'info' });
     series.add(op(3, 'verify', 20, 29));
-    expect(series.finish(45)).toEqual({
+    expect(series.until(45)).toEqual({
       bucketUs: 10,
       operations: [
         {

@@ -1,3 +1,4 @@
+import type { Plan } from '../../nemesis/plan.ts';
 import type { RunSummary, Versions } from '../../reports/model/run-report.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';
@@ -30,12 +31,20 @@ export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
   const { trace: recorded = 1 } = record.versions;
   if (recorded === TRACE_VERSION || options.target !== undefined) return record;
   const traceChange = { recorded, current: TRACE_VERSION };
-  if (options.plan !== undefined) return { ...record, traceChange };
+  return {
+    ...record,
+    options: { ...options, plan: await savedPlan(folder, options) },
+    traceChange,
+  };
+}
+
+/** The faults of a saved run. Throws a `UsageError` if its plan is missing or malformed. */
+export async function savedPlan(folder: RunFolder, options: RunOptions): Promise<Plan> {
+  if (options.plan !== undefined) return options.plan;
   const { readPlan } = await import('../settings/plan-file.ts');
   const file = folder.file(FILES.plan);
   const text = readText('the saved plan', file, FILE_LIMITS.plan);
-  const plan = readPlan(file, text, topologyFor(options), options.runTimeUs);
-  return { ...record, options: { ...options, plan }, traceChange };
+  return readPlan(file, text, topologyFor(options), options.runTimeUs);
 }
 
 export function describeTraceChange({ recorded, current }: TraceChange): string {

@@ -1,0 +1,46 @@
+import { renderHtml } from '../../reports/html.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
+import type { RunState, SimulationResult } from '../simulation/simulation.ts';
+import { FILES, type RunFolder } from '../store/run-folder.ts';
+
+/** A run that ends sooner needs no report but its last; wall ms. */
+const FIRST_MS = 2000;
+/** The interval between reports grows with the run, from the page's reload interval; wall ms. */
+const INTERVAL = { leastMs: 5000, ofElapsed: 0.1, mostMs: 30_000 };
+
+/** Rewrites the report while a run goes on, so that `wavetank report` can open it. */
+export class LiveReport {
+  private readonly beganMs = performance.now();
+  private dueMs = this.beganMs + FIRST_MS;
+  private violations = 0;
+
+  constructor(
+    private readonly folder: RunFolder,
+    private readonly compose: (result: SimulationResult) => Promise<RunReport>,
+    private readonly warn: (text: string) => void,
+  ) {}
+
+  /** A new violation is saved at once, so that it survives a kill. */
+  updateIfDue(state: RunState): Promise<void> | undefined {
+    const isNew = state.violations.length > this.violations;
+    if (!isNew && performance.now() < this.dueMs) return undefined;
+    this.violations = state.violations.length;
+    return this.update(state);
+  }
+
+  private async update(state: RunState): Promise<void> {
+    try {
+      const composed = await this.compose(state.resultSoFar());
+      const report = { ...composed, running: { updatedAt: new Date().toISOString() } };
+      this.folder.write(FILES.report, JSON.stringify(report));
+      this.folder.write(FILES.html, renderHtml(report));
+      const ms = performance.now();
+      const { leastMs, ofElapsed, mostMs } = INTERVAL;
+      this.dueMs = ms + Math.min(mostMs, Math.max(leastMs, ofElapsed * (ms - this.beganMs)));
+    } catch (error) {
+      // Hours of testing must not end because of a page.
+      this.dueMs = Number.POSITIVE_INFINITY;
+      this.warn(`warning: the report is not updated until the run ends: ${String(error)}`);
+    }
+  }
+}

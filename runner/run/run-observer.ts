@@ -1,0 +1,102 @@
+import type { Op } from '../../checker/history.ts';
+import type { EarlyEnd, EarlyEndReason, LogLine } from '../../reports/model/run-report.ts';
+import { describeEnding } from '../simulation/early-end.ts';
+import type { Observer, RunState } from '../simulation/simulation.ts';
+import { HistoryFiles } from '../store/history-files.ts';
+import { LogFiles } from '../store/log-files.ts';
+import { FILES, type RunFolder } from '../store/run-folder.ts';
+import { spareMemory } from './compiler.ts';
+import type { LiveReport } from './live-report.ts';
+import type { Progress } from './progress.ts';
+import { measureResources, type Shortage, shortageOf } from './resources.ts';
+
+/** Time between two flushes of buffered output to the operating system; wall ms. */
+const FLUSH_MS = 100;
+/** Time between two measurements of memory and disk; wall ms. */
+const MEASURE_MS = 500;
+
+/** How a caller watches and ends a run. */
+export interface RunControl {
+  readonly progress: Progress;
+  /** Whether to abort the run now, without its final reads. */
+  stopping(): boolean;
+  /** Why the workload should end now, if it should. The run then heals and checks as usual. */
+  finishing?(): EarlyEndReason | undefined;
+  /** The workload ends once it has run for this wall time, in ms. */
+  readonly wallLimitMs?: number | undefined;
+}
+
+/** Connects a simulation to its files, to the wall clock and to the resources of the machine. */
+export class RunObserver implements Observer {
+  readonly history: HistoryFiles;
+  readonly logs: LogFiles;
+  liveReport: LiveReport | undefined = undefined;
+  onEarlyEnd: (end: EarlyEnd) => void = () => {};
+  private peakBytes = 0;
+  private flushedMs = performance.now();
+  private measuredMs = performance.now();
+  /** When the safety phase began. */
+  private loadBeganMs: number | undefined = undefined;
+  private isOutOfTime = false;
+  private shortage: Shortage | undefined = undefined;
+
+  constructor(
+    private readonly folder: RunFolder,
+    private readonly control: RunControl,
+  ) {
+    this.history = new HistoryFiles(folder.path);
+    this.logs = new LogFiles(folder.file(FILES.logs));
+  }
+
+  operation(op: Op): void {
+    this.history.append(op);
+  }
+
+  log(line: LogLine): void {
+    this.logs.add(line);
+  }
+
+  say(text: string): void {
+    this.control.progress.say(text);
+  }
+
+  stopping(): boolean {
+    return this.control.stopping();
+  }
+
+  finishing(): EarlyEndReason | undefined {
+    const timeUp = this.isOutOfTime ? 'wall-time' : undefined;
+    return this.control.finishing?.() ?? timeUp ?? this.shortage?.reason;
+  }
+
+  endedEarly(end: EarlyEnd): void {
+    this.onEarlyEnd(end);
+    if (end.reason === this.shortage?.reason) this.say(`warning: ${this.shortage.text}`);
+    this.say(describeEnding(end));
+  }
+
+  step(state: RunState): Promise<void> | undefined {
+    const { progress, wallLimitMs = Number.POSITIVE_INFINITY } = this.control;
+    progress.update(state);
+    const ms = performance.now();
+    if (state.safety !== undefined) this.loadBeganMs ??= ms;
+    this.isOutOfTime = ms - (this.loadBeganMs ?? ms) >= wallLimitMs;
+    if (ms - this.flushedMs < FLUSH_MS) return undefined;
+    this.flushedMs = ms;
+    this.history.flush();
+    this.logs.flush();
+    spareMemory(this.peakMemoryBytes());
+    if (state.phase === 'safety' && ms - this.measuredMs >= MEASURE_MS) {
+      this.measuredMs = ms;
+      const resources = measureResources(this.folder.path, process.memoryUsage.rss());
+      this.shortage ??= shortageOf(resources, this.history.bytes);
+    }
+    return this.liveReport?.updateIfDue(state);
+  }
+
+  /** Resident memory. The operating system's figure would cover all runs of the process. */
+  peakMemoryBytes(): number {
+    this.peakBytes = Math.max(this.peakBytes, process.memoryUsage.rss());
+    return this.peakBytes;
+  }
+}

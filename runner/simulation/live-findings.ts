@@ -1,0 +1,57 @@
+import type { CheckResult } from '../../checker/checker.ts';
+import { type BreachCounts, countByOutcome } from '../../checker/quota/breaches.ts';
+import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
+import type { Evidence } from '../../cluster/surface.ts';
+import { SECOND_US } from '../settings/duration.ts';
+import type { RunChecker } from './run-checker.ts';
+import type { FirstViolation } from './simulation.ts';
+
+/** The checks are evaluated after this many events, which take a fraction of a wall second. */
+const POLL_EVENTS = 16_384;
+/** On real servers, after this much time. */
+const POLL_US = SECOND_US;
+
+const PENDING = 'the run is still going';
+
+/** What the checks have found while a run goes on. Reading it changes no result and no trace. */
+export class LiveFindings {
+  violations: readonly FirstViolation[] = [];
+  breaches: BreachCounts = countByOutcome([]);
+  private polledEvents = 0;
+  private polledUs = 0;
+
+  /** @param evidence undefined on real servers */
+  constructor(
+    private readonly checker: RunChecker,
+    private readonly evidence: Evidence | undefined,
+  ) {}
+
+  /** Called after every step. */
+  update(nowUs: number): void {
+    const { checker, evidence } = this;
+    const isDue = evidence
+      ? evidence.events - this.polledEvents >= POLL_EVENTS
+      : nowUs - this.polledUs >= POLL_US;
+    if (!isDue) return;
+    this.polledEvents = evidence?.events ?? 0;
+    this.polledUs = nowUs;
+    checker.settle(nowUs);
+    this.breaches = checker.breachCounts();
+    for (const { name, verdict, cause, atUs = nowUs } of checker.soFar()) {
+      if (verdict !== 'invalid' || this.violations.some(({ check }) => check === name)) continue;
+      this.violations = [...this.violations, { check: name, cause, atUs }];
+      evidence?.memory().pinLatest();
+    }
+  }
+
+  /** The checks for a report of the run so far: a violation, or else undecided. */
+  provisionalChecks(): CheckResult[] {
+    const { name, unit } = COMPLETE_CHECK;
+    const pending = { verdict: 'unknown', cause: PENDING, ops: [] } as const;
+    const checks = this.checker.soFar();
+    return [
+      { name, unit, examined: 0, ...pending },
+      ...checks.map((check) => (check.verdict === 'invalid' ? check : { ...check, ...pending })),
+    ];
+  }
+}
