@@ -1,9 +1,22 @@
-import type { Evidence } from '../cluster/shared/evidence.ts';
+import {
+  checkOf,
+  hasSubRules,
+  isRuleId,
+  partsOf,
+  RULES,
+  type RuleId,
+} from '../rules/catalogue/index.ts';
+import { Collector } from '../rules/collector.ts';
+import { renderCause } from '../rules/render.ts';
+import { NO_TIME, type Finding as Stated } from '../rules/violation.ts';
 import type { CheckResult } from './checker.ts';
-import type { ChainExcerpt } from './ledger/chain-excerpt.ts';
+
+export { NO_TIME };
 
 /** Name and wording of a check, as reports and the manual show them. */
 export interface CheckInfo {
+  /** Its rule in the catalogue. */
+  readonly id?: RuleId;
   readonly name: string;
   /** The rule in one line. */
   readonly rule: string;
@@ -11,36 +24,51 @@ export interface CheckInfo {
   readonly unit: string;
 }
 
-/** The one form of every check: a named rule, tested against its input. */
+/** The one form of every check: a rule of the catalogue and its parts, tested against an input. */
 export interface Check<Input> extends CheckInfo {
   /** Reports violations to `findings`, and returns the number of cases that it examined. */
   run(findings: Findings, input: Input): number;
 }
 
-/** A violation, as a check describes it. */
-export interface Finding {
-  /** One sentence; the headline of the report, if this violation decides the verdict. */
-  readonly cause: string;
-  readonly evidence: Evidence;
-  /** Indices of a few operations that show the violation. */
-  readonly ops?: readonly number[];
-  /** The entries of a ledger account that show the violation. */
-  readonly chain?: ChainExcerpt;
+/** @param name differs from that in the catalogue only if it contains the name of a case */
+export function defineCheck<Input>(
+  id: RuleId,
+  run: Check<Input>['run'],
+  name = checkOf(id),
+): Check<Input> {
+  return { id, name, rule: RULES[id].text, unit: RULES[id].unit, run };
 }
+
+export type Finding = Stated | (Omit<Stated, 'message'> & { readonly cause: string });
 
 type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 
-/**
- * Collects the violations that a check finds. Only the earliest is reported in full, because later
- * ones are usually its consequences.
- */
-export class Findings {
+/** The collector of one check, which may also find that it cannot decide. */
+export class Findings extends Collector {
   /** Remark that is reported if the check is valid. */
   note: string | undefined = undefined;
-  private count = 0;
-  private first: Outcome | undefined = undefined;
   private doubt: Outcome | undefined = undefined;
   private totals: Readonly<Record<string, number>> = {};
+
+  constructor(private readonly rule: RuleId = 'case.own-rule') {
+    super();
+  }
+
+  /** Reports a violation of the check's own rule. `atUs` is {@link NO_TIME} if it is not known. */
+  add(atUs: number, describe: () => Finding): void {
+    this.report(this.rule, atUs, () => {
+      const found = describe();
+      if (!('cause' in found)) return found;
+      const { cause, ...rest } = found;
+      return { ...rest, message: [cause] };
+    });
+  }
+
+  /** Takes over the check's rules from the collector of the cluster; returns its own count. */
+  adopt(collector: Collector): number {
+    this.include(collector, [this.rule, ...partsOf(this.rule)]);
+    return collector.examined[this.rule];
+  }
 
   /** Adds to a total that a note reports, and returns it. It covers all batches of the input. */
   total(name: string, more: number): number {
@@ -50,17 +78,10 @@ export class Findings {
   }
 
   copy(): Findings {
-    return Object.assign(new Findings(), this);
-  }
-
-  /**
-   * Reports a violation. `atUs` is {@link NO_TIME} if its time is not known. `describe` is called
-   * at once, but only if the violation is the earliest so far.
-   */
-  add(atUs: number, describe: () => Finding): void {
-    this.count++;
-    if (this.first !== undefined && atUs >= (this.first.atUs ?? NO_TIME)) return;
-    this.first = { verdict: 'invalid', ops: [], ...describe(), ...(atUs !== NO_TIME && { atUs }) };
+    const { rule, note, doubt, totals } = this;
+    const copy: Findings = Object.assign(new Findings(rule), { note, doubt, totals });
+    copy.adopt(this);
+    return copy;
   }
 
   /** Makes the verdict `unknown`, unless a violation is found. */
@@ -69,16 +90,21 @@ export class Findings {
   }
 
   outcome(): Outcome {
-    const { first, count, note } = this;
+    const { violations, note, rule } = this;
+    const { skipped } = this.countsOf(rule);
+    const rules = partsOf(rule)
+      .filter((part) => !hasSubRules(part) || this.examined[part] > 0)
+      .map((part) => this.countsOf(part));
+    const counts = { ...(skipped && { skipped }), ...(rules.length > 0 && { rules }) };
+    const [first] = violations;
     if (first === undefined) {
-      return this.doubt ?? { verdict: 'valid', cause: '', ops: [], ...(note && { note }) };
+      const valid = { verdict: 'valid', cause: '', ops: [], ...(note && { note }) } as const;
+      return { ...(this.doubt ?? valid), ...counts };
     }
-    return count === 1 ? first : { ...first, cause: `${first.cause} (and ${count - 1} more)` };
+    const total = violations.reduce((sum, one) => sum + this.timesViolated(one.rule), 0);
+    return { verdict: 'invalid', cause: renderCause(first, total), ops: [], ...first, ...counts };
   }
 }
-
-/** Time of a violation that has none, such as a difference found after the run. */
-export const NO_TIME = Number.POSITIVE_INFINITY;
 
 /** Runs a check. One that throws is `unknown`, unless it had already found a violation. */
 export function runCheck<Input>(check: Check<Input>, input: Input): CheckResult {
@@ -87,10 +113,12 @@ export function runCheck<Input>(check: Check<Input>, input: Input): CheckResult 
 
 /** A check whose cases are independent, so that a long run can pass them in batches. */
 export class BatchedCheck<Input> {
-  private readonly findings = new Findings();
+  private readonly findings: Findings;
   private examined = 0;
 
-  constructor(private readonly check: Check<Input>) {}
+  constructor(private readonly check: Check<Input>) {
+    this.findings = new Findings(check.id ?? (isRuleId(check.name) ? check.name : undefined));
+  }
 
   add(batch: Input): void {
     this.examined += this.run(this.findings, batch);

@@ -13,15 +13,15 @@
  * output shows it apart from the checks that passed.
  */
 
-import type { Evidence } from '../cluster/shared/evidence.ts';
+import type { RuleCounts } from '../rules/collector.ts';
+import type { Violation } from '../rules/violation.ts';
 import type { Op } from './history.ts';
-import type { ChainExcerpt } from './ledger/chain-excerpt.ts';
 
 /** Ordered valid < unknown < invalid: the worst of several wins. */
 export type VerdictKind = 'valid' | 'unknown' | 'invalid';
 
-/** Result of one check: a verdict, a one-sentence cause, and the evidence. */
-export interface CheckResult {
+/** Result of one check. An invalid one has the fields of its earliest violation. */
+export interface CheckResult extends Partial<Violation> {
   /** Name of the check, e.g. `ledger.causality-contiguous`. */
   readonly name: string;
   readonly verdict: VerdictKind;
@@ -35,12 +35,10 @@ export interface CheckResult {
   readonly note?: string;
   /** Indices of a few operations that show the violation. */
   readonly ops: readonly number[];
-  /** Virtual time of the first violation, if known. */
-  readonly atUs?: number;
-  /** The entries of an account that show the violation. */
-  readonly chain?: ChainExcerpt;
-  /** The facts that show the violation; only if the verdict is invalid. */
-  readonly evidence?: Evidence;
+  /** Number of cases that it left out, for the reason that its rule states; absent if none. */
+  readonly skipped?: number;
+  /** The counts of its sub-rules or invariants, if it has any. */
+  readonly rules?: readonly RuleCounts[];
 }
 
 /** Checks a history one operation at a time, live or from disk. */

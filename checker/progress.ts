@@ -1,4 +1,5 @@
-import type { Check, Findings } from './check.ts';
+import { say } from '../rules/message.ts';
+import { type Check, defineCheck, type Findings } from './check.ts';
 import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
@@ -21,7 +22,7 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
     else {
       const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };
       findings.add(completedAtUs, () => ({
-        cause: text,
+        message: say`${text}`,
         ops: [index],
         evidence: {
           ...symptom(`a success within ${boundUs / 1_000_000} s of the last heal`, error),
@@ -34,9 +35,7 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
 }
 
 /** The liveness check of every case. */
-export const PROGRESS_CHECK: Check<{ readonly progress: readonly Op[] }> = {
-  name: 'progress.after-heal',
-  rule: 'every client succeeds again soon after the last fault is healed',
-  unit: 'client',
-  run: checkProgress,
-};
+export const PROGRESS_CHECK: Check<{ readonly progress: readonly Op[] }> = defineCheck(
+  'progress.after-heal',
+  checkProgress,
+);

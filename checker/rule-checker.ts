@@ -1,4 +1,4 @@
-import { type Check, type Findings, NO_TIME, runCheck, runChecks } from './check.ts';
+import { type Check, defineCheck, type Findings, NO_TIME, runCheck, runChecks } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { entryOf } from './entry-of.ts';
 import { messageOf } from './error-message.ts';
@@ -22,12 +22,13 @@ export class RuleChecker implements HistoryChecker {
 
   /** @param name of the case; the prefix of the names of its checks */
   constructor(name: string, rules: Readonly<Record<string, Rule>>) {
-    this.checks = Object.entries(rules).map(([rule, find]) => ({
-      name: `${name}.${rule}`,
-      rule: '',
-      unit: 'operation',
-      run: (findings, history) => applyRule(findings, history, rule, find),
-    }));
+    this.checks = Object.entries(rules).map(([rule, find]) =>
+      defineCheck(
+        'case.own-rule',
+        (findings, history: History) => applyRule(findings, history, rule, find),
+        `${name}.${rule}`,
+      ),
+    );
   }
 
   observe(op: Op): void {
@@ -67,7 +68,8 @@ function applyRule(findings: Findings, history: History, name: string, rule: Rul
     .flatMap((at) => history.find(({ index }) => index === at) ?? []);
   const transactions = named.map((op) => involved(op, 'was named by the rule'));
   findings.add(named[0]?.completedAtUs ?? NO_TIME, () => ({
-    cause,
+    message: [cause],
+    variant: cause,
     ops,
     evidence: { ...symptom(`the rule "${name}" holds`, cause), transactions },
   }));
@@ -78,20 +80,20 @@ function applyRule(findings: Findings, history: History, name: string, rule: Rul
 const FAILURES_MAX = 10;
 
 /** An operation that never succeeds leaves the rules nothing to check. Often its SQL is wrong. */
-export const EACH_OPERATION_CHECK: Check<History> = {
-  name: 'progress.each-operation',
-  rule: 'each operation of a user-defined case succeeds at least once',
-  unit: 'operation type',
-  run(findings, history) {
+export const EACH_OPERATION_CHECK: Check<History> = defineCheck(
+  'progress.each-operation',
+  (findings, history) => {
     const kinds = new Map<string, Op[]>();
     for (const op of history) entryOf(kinds, op.f, () => []).push(op);
-    for (const [f, ops] of kinds) {
-      if (ops.length < FAILURES_MAX || ops.some(({ outcome }) => outcome === 'ok')) continue;
+    const frequent = [...kinds].filter(([, ops]) => ops.length >= FAILURES_MAX);
+    findings.skipped['progress.each-operation'] += kinds.size - frequent.length;
+    for (const [f, ops] of frequent) {
+      if (ops.some(({ outcome }) => outcome === 'ok')) continue;
       const { index, error } = ops.at(-1) as Op;
       const cause = `no "${f}" succeeded in ${ops.length} attempts; the latest error was: ${error}`;
       findings.inconclusive(cause, [index]);
       break;
     }
-    return kinds.size;
+    return frequent.length;
   },
-};
+);

@@ -1,10 +1,6 @@
-/**
- * Checks of every run, whatever its case. A run that ended early, or whose faults did not work, is
- * `unknown` rather than `invalid`, because the database is not at fault.
- */
-import type { Evidence } from '../cluster/shared/evidence.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
-import { type Check, type Findings, NO_TIME } from './check.ts';
+import { NO_TIME, type Violation } from '../rules/violation.ts';
+import { type Check, defineCheck, type Findings } from './check.ts';
 import { formatVirtualTime } from './virtual-time.ts';
 
 interface Completion {
@@ -16,24 +12,16 @@ interface Completion {
   readonly note?: string | undefined;
 }
 
-export const COMPLETE_CHECK: Check<Completion> = {
-  name: 'run.complete',
-  rule: 'the run completed its setup, safety and liveness phases',
-  unit: 'phase',
-  run(findings, { phases, abortReason, note }) {
+export const COMPLETE_CHECK: Check<Completion> = defineCheck(
+  'run.complete',
+  (findings, { phases, abortReason, note }) => {
     if (abortReason !== '') findings.inconclusive(abortReason);
     findings.note = note;
     return phases;
   },
-};
+);
 
-/** A violated invariant of the simulated cluster. */
-export interface Violation {
-  readonly rule: string;
-  readonly message: string;
-  readonly atUs: number;
-  readonly evidence: Evidence;
-}
+export type { Violation };
 
 interface Assertions {
   /** The violation that ended the run, if one did. */
@@ -41,41 +29,29 @@ interface Assertions {
   readonly events: number;
 }
 
-/** Reports the assertions of `cluster/checks/events/`. Its cause begins with the invariant's name. */
-export const INVARIANT_CHECK: Check<Assertions> = {
-  name: 'cluster.invariants',
-  rule: 'no invariant of the cluster was violated',
-  unit: 'event',
-  run(findings, { violation, events }) {
+/** Reports the assertions of `cluster/checks/events/`. */
+export const INVARIANT_CHECK: Check<Assertions> = defineCheck(
+  'cluster.invariants',
+  (findings, { violation, events }) => {
     if (violation === undefined) return events;
-    const { rule, message, atUs, evidence } = violation;
-    findings.add(atUs, () => ({ cause: `${rule}: ${message}`, evidence }));
+    findings.report(violation.rule, violation.atUs ?? NO_TIME, () => violation);
     return events;
   },
-};
+);
 
 export const FAULT_CHECKS: readonly Check<readonly FaultRecord[]>[] = [
-  {
-    name: 'faults.took-effect',
-    rule: 'every fault affected its target, unless another fault prevented it',
-    unit: 'fault',
-    run(findings, faults) {
-      const injected = faults.filter(({ tookEffect, crowdedOut }) => tookEffect || !crowdedOut);
-      const failed = injected.find(({ tookEffect }) => !tookEffect);
-      reportFault(findings, failed);
-      return injected.length;
-    },
-  },
-  {
-    name: 'faults.healed',
-    rule: 'every fault was observed to end after it was healed',
-    unit: 'fault',
-    run(findings, faults) {
-      const failed = faults.find(({ healed }) => !healed);
-      reportFault(findings, failed);
-      return faults.filter(({ tookEffect }) => tookEffect).length;
-    },
-  },
+  defineCheck('faults.took-effect', (findings, faults) => {
+    const injected = faults.filter(({ tookEffect, crowdedOut }) => tookEffect || !crowdedOut);
+    const failed = injected.find(({ tookEffect }) => !tookEffect);
+    reportFault(findings, failed);
+    findings.skipped['faults.took-effect'] += faults.length - injected.length;
+    return injected.length;
+  }),
+  defineCheck('faults.healed', (findings, faults) => {
+    const failed = faults.find(({ healed }) => !healed);
+    reportFault(findings, failed);
+    return faults.filter(({ tookEffect }) => tookEffect).length;
+  }),
 ];
 
 function reportFault(findings: Findings, record: FaultRecord | undefined): void {
@@ -102,20 +78,19 @@ interface Uptime {
 }
 
 /** A crash of a real server is a finding even if no data is lost. */
-export const UPTIME_CHECK: Check<Uptime> = {
-  name: 'servers.stayed-up',
-  rule: 'no real server crashed or exited unless a fault stopped it',
-  unit: 'server',
-  run(findings, { servers, crash, blindSpot, note }) {
+export const UPTIME_CHECK: Check<Uptime> = defineCheck(
+  'servers.stayed-up',
+  (findings, { servers, crash, blindSpot, note }) => {
     findings.note = note;
     if (blindSpot !== undefined) findings.inconclusive(blindSpot);
     if (crash === undefined) return servers;
     const { node, description } = crash;
     findings.add(NO_TIME, () => ({
-      cause: description,
+      message: [description],
+      variant: description,
       evidence: {
         kind: 'symptom',
-        component: 'server',
+
         expected: `${node} runs until a fault stops it`,
         observed: description,
         nodes: [node],
@@ -123,4 +98,4 @@ export const UPTIME_CHECK: Check<Uptime> = {
     }));
     return servers;
   },
-};
+);

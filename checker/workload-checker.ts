@@ -1,4 +1,7 @@
-import { type Check, type Finding, type Findings, runCheck } from './check.ts';
+import { isRuleId, type RuleId } from '../rules/catalogue/index.ts';
+import { type Message, say } from '../rules/message.ts';
+import type { Finding } from '../rules/violation.ts';
+import { defineCheck, type Findings, runCheck } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
@@ -10,9 +13,6 @@ import { OpFeed, type RecordedChecker } from './recorded/checker.ts';
 import { Scalars } from './recorded/scalars.ts';
 import { BankLosses } from './workload/bank-losses.ts';
 import { type HistoryHints, WORKLOADS, type WorkloadName } from './workloads.ts';
-
-/** The suffix of a cause that counts each anomaly. */
-export const ANOMALY_COUNTS = / \((?:[\w-]+ × \d+(?:, )?)+\)$/;
 
 /** The operation that creates the tables of a case and records the SQL dialect. */
 export const SETUP = 'setup';
@@ -46,6 +46,7 @@ const GUARANTEES: Readonly<Record<SetupValue['dialect'], Readonly<Record<string,
  */
 export class WorkloadChecker implements HistoryChecker {
   private readonly name: string;
+  private readonly rule: RuleId;
   private readonly checker: RecordedChecker;
   private readonly feed: OpFeed;
   private readonly losses: BankLosses | undefined;
@@ -63,7 +64,10 @@ export class WorkloadChecker implements HistoryChecker {
     readonly hints: HistoryHints = {},
   ) {
     const scalars = new Scalars();
-    this.name = `${name}.${CHECKED[workload] ?? workload}`;
+    const checked = CHECKED[workload] ?? workload;
+    const shared = `case.${checked}`;
+    this.name = `${name}.${checked}`;
+    this.rule = isRuleId(shared) ? shared : 'case.own-rule';
     this.checker = WORKLOADS[workload](scalars, { initialValue: { value: null }, ...hints });
     this.feed = new OpFeed(this.checker, scalars);
     const { total } = hints;
@@ -90,13 +94,7 @@ export class WorkloadChecker implements HistoryChecker {
   }
 
   conclude(): readonly CheckResult[] {
-    const { name } = this;
-    const history: Check<undefined> = {
-      name,
-      rule: SHARED_RULES[name.slice(name.indexOf('.') + 1)] ?? '',
-      unit: 'operation',
-      run: (findings) => this.checkHistory(findings),
-    };
+    const history = defineCheck(this.rule, (findings) => this.checkHistory(findings), this.name);
     return [runCheck(history, undefined), runCheck(PROGRESS_CHECK, { progress: this.progress })];
   }
 
@@ -112,8 +110,8 @@ export class WorkloadChecker implements HistoryChecker {
       const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
       const traced = worst.name === 'wrong-total' ? this.losses?.explain() : undefined;
       const finding = traced ?? findingOf(worst, this.model);
-      const cause = `${finding.cause} (${names.join(', ')})`;
-      findings.add(this.seenAtUs(worst), () => ({ ...finding, cause }));
+      const message = say`${finding.message}${{ detail: say` (${names.join(', ')})` }}`;
+      findings.add(this.seenAtUs(worst), () => ({ ...finding, message, variant: worst.name }));
     } else if (problem !== '') findings.inconclusive(this.withLatestError(problem));
     return succeeded;
   }
@@ -139,16 +137,6 @@ export class WorkloadChecker implements HistoryChecker {
   }
 }
 
-/** Rules of the checks that several cases share, by the last part of their names. */
-export const SHARED_RULES: Readonly<Record<string, string>> = {
-  isolation: 'the transactions show no anomaly that their isolation level forbids',
-  balances: 'every read of all accounts sums to the same total',
-  linearizable: 'all operations on a key fit one order that agrees with real time',
-  'one-order': 'all readers see the writes in the same order',
-  'never-back': 'a read never returns an older value than an earlier read did',
-  'in-order': 'a client that sees a write also sees all earlier writes',
-};
-
 /** Names of the checks of cases. */
 const CHECKED: Readonly<Partial<Record<WorkloadName, string>>> = {
   'list-append': 'isolation',
@@ -173,7 +161,7 @@ function findingOf(anomaly: Anomaly, model: ModelName): Finding {
     op: position,
   }));
   return {
-    cause: causeOf(anomaly),
+    message: messageOf(anomaly),
     ops: witnesses.map(({ position }) => position),
     evidence: {
       ...symptom(expected, observed),
@@ -187,14 +175,13 @@ function findingOf(anomaly: Anomaly, model: ModelName): Finding {
  * Describes an anomaly in one sentence. The most common cycle is a fractured read: one transaction
  * saw one write of another and missed a second.
  */
-function causeOf({ text, reasons, witnesses }: Anomaly): string {
-  if (reasons.length === 0) return text;
-  const numberOf = (_: string, i: string): string =>
-    `operation ${witnesses[Number(i) - 1]?.position}`;
-  const steps = reasons.map((reason) => reason.text.replace(/\bT(\d+)\b/g, numberOf)).join('; ');
+function messageOf({ text, reasons, witnesses }: Anomaly): Message {
+  if (reasons.length === 0) return [text];
+  const nameOf = (at: number): string => `operation ${witnesses[at % witnesses.length]?.position}`;
+  const steps = reasons.map(({ describe }, at) => describe(nameOf(at), nameOf(at + 1))).join('; ');
   const missed = reasons.findIndex(({ kind }) => kind === 'rw');
   const saw = reasons.findIndex(({ kind }) => kind === 'wr');
-  if (reasons.length !== 2 || missed < 0 || saw < 0) return `${text}: ${steps}`;
-  const [reader, writer] = [missed, saw].map((i) => witnesses[i]?.position);
-  return `operation ${reader} saw only part of operation ${writer}: ${steps}`;
+  if (reasons.length !== 2 || missed < 0 || saw < 0) return say`${text}: ${steps}`;
+  const [reader, writer] = [nameOf(missed), nameOf(saw)];
+  return say`${reader} saw only part of ${writer}: ${steps}`;
 }

@@ -1,10 +1,10 @@
 import { CASES } from '../cases/index.ts';
-import { CHECK_RULES, RUN_CHECKS } from '../checker/check-rules.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
 import { FAULT_POINTS } from '../cluster/shared/fault-points.ts';
 import { PROFILES } from '../cluster/shared/profiles.ts';
 import { RARE_PATHS } from '../cluster/shared/rare-paths.ts';
 import { ALL_NEMESES } from '../nemesis/index.ts';
+import { CASE_RULES, COMMON_RULES, checksIn, textOf } from '../rules/catalogue/index.ts';
 import { oneNamed } from '../runner/settings/suggest.ts';
 
 type Row = readonly [name: string, summary: string];
@@ -14,7 +14,7 @@ const LISTS: Readonly<Record<string, () => readonly Row[]>> = {
   nemeses: () => ALL_NEMESES.map(({ name, origin, summary }) => [name, `${summary} (${origin})`]),
   points: () => Object.entries(FAULT_POINTS).map(([name, { summary }]) => [name, summary]),
   paths: () => Object.entries(RARE_PATHS),
-  checkers: () => [...Object.entries(RUN_CHECKS), ...Object.entries(CHECK_RULES)],
+  checkers: () => checksIn({ ...COMMON_RULES, ...CASE_RULES }).map((name) => [name, textOf(name)]),
   mutants: () => Object.entries(BUGS),
   profiles: () =>
     Object.values(PROFILES).map(({ name, clusteredIndex }) => [

@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Case, CaseContext } from '../cases/case.ts';
 import type { Deadline } from '../cases/deadline.ts';
-import { AuditLog } from '../cluster/checks/state/audit-log.ts';
 import { MemoryRecord, type MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
 import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
+import { Collector } from '../rules/collector.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
 
@@ -27,6 +27,7 @@ export const NOTHING_KNOWN: Truth = {
 
 /** A cluster of one idle node, in which only time passes. */
 export class EmptyWorld extends BareSurface implements SimulatedCluster {
+  private readonly collector = new Collector();
   readonly source = { nodeCount: 1, connect: () => Promise.reject(new Error('no server')) };
   readonly checkpoints = [];
   events = 0;
@@ -73,11 +74,8 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
 
   readonly truth = { ...NOTHING_KNOWN };
 
-  audits(): AuditLog {
-    return new AuditLog(
-      () => 0,
-      () => 0,
-    );
+  audits(): Collector {
+    return this.collector;
   }
 
   auditIfDue(): void {}

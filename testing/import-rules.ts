@@ -14,9 +14,12 @@ interface Direction {
 }
 
 /** Files that assemble the cluster or expose it; none of its modules may import them. */
-const ASSEMBLY = '^cluster/(?:(?:admin|inspect|checks(?:/\\w+)?)/)?[\\w-]+\\.ts$';
+const ASSEMBLY = '^cluster/(?:admin/|checks/|inspect/|[\\w-]+\\.ts$)';
 /** Definitions that all modules share: keys, columns, datums, errors, seeded defects, costs, … */
 const SHARED = '^cluster/shared/';
+/** Time units, plurals and `UsageError`, and the rules: every folder may import them. */
+const BASE = '^base/';
+const RULES = '^rules/';
 const SIM = '^cluster/sim/';
 const RAFT = '^cluster/raft/';
 const MVCC = '^cluster/mvcc/';
@@ -36,6 +39,8 @@ const CLUSTER = '^cluster/';
 const TESTS = '(\\.test\\.tsx?$|^testing/)';
 
 const DIRECTIONS: Readonly<Record<string, Direction>> = {
+  base: { from: BASE, may: [], mayKnow: [] },
+  rules: { from: RULES, may: [], mayKnow: [] },
   sim: { from: SIM, may: [], mayKnow: [] },
   raft: { from: RAFT, may: [], mayKnow: [SIM] },
   // The list of seeded defects includes those that the Raft module declares.
@@ -75,7 +80,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
 
 function directionRules(name: string, direction: Direction): IForbiddenRuleType[] {
   const { from, may, mayKnow } = direction;
-  const known = [from, ...may, ...mayKnow];
+  const known = [from, BASE, ...(from === BASE ? [] : [RULES]), ...may, ...mayKnow];
   const rules: IForbiddenRuleType[] = [
     {
       name: `${name}-imports-only-what-it-may`,
@@ -128,7 +133,7 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   {
     name: 'the-core-imports-no-node-builtin',
     severity: 'error',
-    from: { path: [CLUSTER, CHECKER, CASES, NEMESIS], pathNot: TESTS },
+    from: { path: [BASE, RULES, CLUSTER, CHECKER, CASES, NEMESIS], pathNot: TESTS },
     to: { dependencyTypes: ['core'] },
   },
   {

@@ -2,12 +2,13 @@
 import type { WaitLink } from '../../cluster/shared/evidence.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
+import { say } from '../../rules/message.ts';
 import type { Machine } from '../runtime/machine.ts';
 import type { Crash } from '../runtime/process.ts';
 import { type Statement, textOf } from '../sql/statement.ts';
+import type { AppFinding } from './app-finding.ts';
 import type { Client, SentRequest } from './client.ts';
 import { summaryOf } from './connection-findings.ts';
-import type { Violation } from './violation.ts';
 
 /** Idle connections whose last requests are shown. */
 const IDLE_SHOWN = 3;
@@ -18,12 +19,13 @@ export function crashed(
   crash: Crash,
   failed: Statement | undefined,
   atUs: number,
-): Violation {
+): AppFinding {
   const activity = crash.request ?? failed?.activity;
   return {
     kind: 'cause',
     atUs,
-    cause: `${instance} ${crash.cause}`,
+    message: say`${{ node: instance }} ${crash.cause}`,
+    variant: crash.cause,
     expected: 'the application handles the error and keeps running',
     observed: `the process ${crash.cause}`,
     instance,
@@ -31,7 +33,7 @@ export function crashed(
   };
 }
 
-export function hung<App>(client: Client<App>, request: SentRequest, machine: Machine): Violation {
+export function hung<App>(client: Client<App>, request: SentRequest, machine: Machine): AppFinding {
   const { activity, invokedAtUs: sinceUs } = request;
   const { name: instance, process } = client.options.instance;
   const last = activity.statements.at(-1);
@@ -49,28 +51,28 @@ export function hung<App>(client: Client<App>, request: SentRequest, machine: Ma
   } as const;
   const never = `${activity.name} never returned`;
   if (last?.response !== undefined)
-    return { ...base, cause: `${never}: its last statement was ${summaryOf(last)}` };
+    return { ...base, message: say`${never}: its last statement was ${summaryOf(last)}` };
   if (last !== undefined) {
     const link = { waiter: instance, waitsFor: textOf(last), on: last.node, sinceUs: last.atUs };
     return {
       ...base,
-      cause: `${never}: it still waits for ${summaryOf(last)}`,
+      message: say`${never}: it still waits for ${summaryOf(last)}`,
       wait: [waiting, link],
     };
   }
   const idle = machine.connectionsOf(process).flatMap(({ session }) => session?.last ?? []);
   const [first] = idle;
-  if (first === undefined) return { ...base, cause: `${never}, and sent no SQL` };
+  if (first === undefined) return { ...base, message: say`${never}, and sent no SQL` };
   const held = `${instance} holds ${counted(idle.length, 'connection')}, as with an exhausted pool`;
   return {
     ...base,
-    cause: `${never} and sent no SQL, while ${held}; connection ${first.connection} was last used for ${summaryOf(first)}`,
+    message: say`${never} and sent no SQL, while ${held}; connection ${first.connection} was last used for ${summaryOf(first)}`,
     activities: [...new Set([activity, ...idle.slice(0, IDLE_SHOWN).map((each) => each.activity)])],
     statement: first,
   };
 }
 
-export function notRecovered<App>(client: Client<App>, atUs: number): Violation {
+export function notRecovered<App>(client: Client<App>, atUs: number): AppFinding {
   const { failure, attempts, healedUs, options } = client;
   const { name: instance, trouble } = options.instance;
   const isDown = failure === undefined || attempts === 0;
@@ -87,7 +89,7 @@ export function notRecovered<App>(client: Client<App>, atUs: number): Violation 
   return {
     kind: 'symptom',
     atUs,
-    cause: `5 min after the last fault, ${state}`,
+    message: say`5 min after the last fault, ${state}`,
     expected: 'a request succeeds once the database is healthy',
     observed: isDown ? state : `${counted(attempts, 'request')} in a row threw`,
     instance,

@@ -1,10 +1,11 @@
 /** The violations that are found on a connection. */
 import { shortened } from '../../reports/text/terminal.ts';
 import { clockMs, span } from '../../reports/virtual-time.ts';
+import { say } from '../../rules/message.ts';
 import { type Statement, textOf } from '../sql/statement.ts';
-import type { Violation } from './violation.ts';
+import type { AppFinding } from './app-finding.ts';
 
-export function nestedBegin(statement: Statement, open: Statement): Violation {
+export function nestedBegin(statement: Statement, open: Statement): AppFinding {
   const { instance, connection, activity, atUs, startTs } = statement;
   const isOwn = open.activity === activity;
   const whose = isOwn
@@ -14,7 +15,7 @@ export function nestedBegin(statement: Statement, open: Statement): Violation {
   return {
     kind: 'cause',
     atUs,
-    cause: `${instance} sent ${textOf(statement)} inside ${whose} on connection ${connection}, which ${effect}`,
+    message: say`${{ node: instance }} sent ${textOf(statement)} inside ${whose} on connection ${connection}, which ${effect}`,
     expected: 'COMMIT or ROLLBACK before the next BEGIN',
     observed: `BEGIN in a transaction that was open since ${clockMs(open.atUs)}`,
     activities: [...new Set([open.activity, activity])],
@@ -22,13 +23,13 @@ export function nestedBegin(statement: Statement, open: Statement): Violation {
   };
 }
 
-export function openTransaction(begin: Statement, last: Statement, nowUs: number): Violation {
+export function openTransaction(begin: Statement, last: Statement, nowUs: number): AppFinding {
   const { instance, connection, activity, atUs } = begin;
   const statement = activity.statements.findLast((each) => each.connection === connection) ?? last;
   return {
     kind: 'cause',
     atUs: statement.atUs,
-    cause: `${activity.name} left a transaction open (${instance}, connection ${connection}) after ${summaryOf(statement)}`,
+    message: say`${activity.name} left a transaction open (${{ node: instance }}, connection ${connection}) after ${summaryOf(statement)}`,
     expected: 'COMMIT or ROLLBACK on every path',
     observed: `the transaction was still open ${span(nowUs - atUs)} after it began`,
     activities: [...new Set([activity, last.activity])],
@@ -36,12 +37,12 @@ export function openTransaction(begin: Statement, last: Statement, nowUs: number
   };
 }
 
-export function leakedConnection(last: Statement, replacements: number): Violation {
+export function leakedConnection(last: Statement, replacements: number): AppFinding {
   const { instance, connection, activity, atUs } = last;
   return {
     kind: 'symptom',
     atUs,
-    cause: `${instance} leaked connection ${connection}, last used by ${activity.name} for ${summaryOf(last)}`,
+    message: say`${{ node: instance }} leaked connection ${connection}, last used by ${activity.name} for ${summaryOf(last)}`,
     expected: 'the connection is released to its pool, or closed',
     observed: `it stayed open and unused while ${replacements} later requests each opened a new one`,
     activities: [activity],

@@ -8,9 +8,9 @@ import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { AppRequest } from '../definition.ts';
 import type { DatabaseConnection } from '../sql/database-connection.ts';
 import type { Statement } from '../sql/statement.ts';
+import type { AppFinding } from './app-finding.ts';
 import { leakedConnection } from './connection-findings.ts';
 import type { Running } from './instance.ts';
-import type { Violation } from './violation.ts';
 
 /** New connections in a row that prove a leak. Several pools, chosen by key, explain only a few. */
 const REPLACEMENTS = 24;
@@ -29,7 +29,7 @@ interface Suspect {
 export interface ProbeResult {
   /** Connections that were found to be in use, or leaked. */
   readonly examined: number;
-  readonly leak?: Violation;
+  readonly leak?: AppFinding;
 }
 
 export async function probeForLeak<App>(

@@ -14,8 +14,8 @@ import { unscoped } from '../node/scope.ts';
 import { addToTrace, type MachineObserver } from '../runtime/machine.ts';
 import { refusalOf } from '../sql/refusal.ts';
 import { type Activity, kindOf, type Statement } from '../sql/statement.ts';
+import { type AppFinding, eventsOf, recordOf } from './app-finding.ts';
 import { nestedBegin } from './connection-findings.ts';
-import { eventsOf, findingOf, type Violation } from './violation.ts';
 
 /** Collects the requests, statements and findings of a run, and records them in its history. */
 export class Observations implements MachineObserver {
@@ -32,7 +32,7 @@ export class Observations implements MachineObserver {
   isProbing = false;
   /** Set by `setup`. */
   ctx: CaseContext | undefined = undefined;
-  private readonly violations = new Map<ApplicationCheck, Violation | undefined>();
+  private readonly violations = new Map<ApplicationCheck, AppFinding | undefined>();
   private recorded = 0;
 
   constructor(
@@ -73,11 +73,11 @@ export class Observations implements MachineObserver {
   }
 
   /** Only the first violation of a check is kept, because later ones tend to follow from it. */
-  violated(check: ApplicationCheck, violation: Violation): void {
+  violated(check: ApplicationCheck, finding: AppFinding): void {
     if (this.violations.has(check) || this.skipped.includes(check)) return;
-    this.violations.set(check, violation);
-    const { atUs } = violation;
-    this.recordFinding({ check, atUs, violation: findingOf(violation, this.cluster.truth) });
+    this.violations.set(check, finding);
+    const { atUs } = finding;
+    this.recordFinding({ check, atUs, violation: recordOf(finding, this.cluster.truth) });
   }
 
   doubt(check: ApplicationCheck, doubt: string): void {
@@ -92,8 +92,8 @@ export class Observations implements MachineObserver {
   }
 
   eventsOf(check: string): SequenceEvent[] {
-    const [, violation] = [...this.violations].find(([name]) => `app.${name}` === check) ?? [];
-    return violation === undefined ? [] : eventsOf(violation, this.cluster.truth);
+    const [, finding] = [...this.violations].find(([name]) => `app.${name}` === check) ?? [];
+    return finding === undefined ? [] : eventsOf(finding, this.cluster.truth);
   }
 
   private recordFinding(record: FindingRecord): void {

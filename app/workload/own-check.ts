@@ -5,12 +5,13 @@ import type { Datum } from '../../cluster/shared/datum.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { datumText } from '../../cluster/wire/rows.ts';
+import { say } from '../../rules/message.ts';
 import type { AppDefinition, Query } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
+import { type AppFinding, roleOf, turningPoint } from './app-finding.ts';
 import type { Observations } from './observations.ts';
 import { SUSPECTS_SHOWN, suspectsIn } from './suspects.ts';
-import { roleOf, turningPoint, type Violation } from './violation.ts';
 
 /** Requests whose statements are shown. */
 const ACTIVITIES_MAX = 4;
@@ -26,7 +27,7 @@ export async function runOwnCheck(
     const query = queryOn(session, observations);
     const result = process.call(() => check(query, observations.history));
     const breach = breachIn(await result.catch(failedAssertion));
-    if (breach) observations.violated('check', violationOf(breach, observations, cluster));
+    if (breach) observations.violated('check', findingOfBreach(breach, observations, cluster));
   } catch (error) {
     observations.doubt('check', `the application's check failed: ${messageOf(error)}`);
   } finally {
@@ -68,11 +69,11 @@ function breachIn(result: unknown): Breach | undefined {
   throw new Error('it must return nothing, a string or { cause, ops }');
 }
 
-function violationOf(
+function findingOfBreach(
   breach: Breach,
   observations: Observations,
   cluster: SimulatedCluster,
-): Violation {
+): AppFinding {
   const { cause, ops = [] } = breach;
   const { truth } = cluster;
   const named = ops.flatMap((index) => observations.activities.get(index) ?? []);
@@ -80,16 +81,17 @@ function violationOf(
     kind: 'symptom',
     expected: "the application's check passes",
     observed: cause,
+    variant: cause,
   } as const;
   if (named.length === 0) {
     const expected = `${base.expected}. ${SUSPECTS_SHOWN}`;
     const activities = suspectsIn(observations.statements, truth).slice(-ACTIVITIES_MAX);
-    return { ...base, expected, cause, atUs: cluster.nowUs(), activities };
+    return { ...base, expected, message: [cause], atUs: cluster.nowUs(), activities };
   }
   const activities = named.slice(0, ACTIVITIES_MAX);
   const [statement] = activities.flatMap((activity) => turningPoint(activity, truth) ?? []);
   const course = statement && `; ${statement.activity.name} ${roleOf(statement.activity, truth)}`;
   const last = observations.history.findLast(({ index }) => ops.includes(index));
   const atUs = last?.completedAtUs ?? cluster.nowUs();
-  return { ...base, cause: cause + (course ?? ''), atUs, activities, statement };
+  return { ...base, message: say`${cause}${course ?? ''}`, atUs, activities, statement };
 }

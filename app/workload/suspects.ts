@@ -1,6 +1,6 @@
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import { type Activity, kindOf, type Statement, textOf, touchesRows } from '../sql/statement.ts';
-import { hasCommittedUnseen } from './violation.ts';
+import { hasCommittedUnseen } from './app-finding.ts';
 
 export const SUSPECTS_SHOWN = 'The check names no request in "ops", so these are only suspects';
 

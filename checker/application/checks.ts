@@ -1,4 +1,6 @@
-import { type Check, type Findings, runCheck, runChecks } from '../check.ts';
+import { APPLICATION_RULES } from '../../rules/catalogue/application.ts';
+import { idsOf } from '../../rules/catalogue/index.ts';
+import { defineCheck, type Findings, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import type { Op } from '../history.ts';
 import { EACH_OPERATION_CHECK } from '../rule-checker.ts';
@@ -16,29 +18,10 @@ interface Observations {
   readonly examined: ExaminedRecord | undefined;
 }
 
-/** The checks of the simulation come first: if one of them is unknown, it explains the rest. */
-const RULES: Readonly<Record<ApplicationCheck, readonly [rule: string, unit: string]>> = {
-  sql: ['Wavetank simulates every statement that the application sent', 'statement'],
-  repeatable: ['the application used no real I/O that the seed does not control', 'process'],
-  'no-crash': ['no instance exits, or has an uncaught exception or rejection', 'process'],
-  answers: ['every request returns or throws, at the latest 5 min after the last fault', 'request'],
-  recovers: ['every client succeeds again within 5 min after the last fault', 'client'],
-  'no-leaked-connection': ['every connection of a request is released or closed', 'connection'],
-  'no-open-transaction': ['no transaction stays open after the last request', 'transaction'],
-  'no-nested-begin': [
-    'no BEGIN is sent inside a transaction, which would commit it',
-    'transaction',
-  ],
-  check: ["the application's own check of its rows and its history passes", 'request'],
-};
-
-export const APPLICATION_CHECKS: readonly Check<Observations>[] = Object.entries(RULES).map(
-  ([check, [rule, unit]]) => ({
-    name: `app.${check}`,
-    rule,
-    unit,
-    run: (findings, observations) => report(check as ApplicationCheck, findings, observations),
-  }),
+export const APPLICATION_CHECKS = idsOf(APPLICATION_RULES).map((id) =>
+  defineCheck(id, (findings, observations: Observations) =>
+    report(id.slice('app.'.length) as ApplicationCheck, findings, observations),
+  ),
 );
 
 function report(check: ApplicationCheck, findings: Findings, observations: Observations): number {
@@ -49,10 +32,11 @@ function report(check: ApplicationCheck, findings: Findings, observations: Obser
   if (record === undefined) return cases;
   const distortion = found.get('sql') ?? found.get('repeatable');
   if ('doubt' in record) findings.inconclusive(record.doubt);
-  else if (distortion === undefined) findings.add(record.atUs, () => record.violation);
   else {
-    const { cause, ops } = record.violation;
-    findings.inconclusive(`${cause}; this may be an effect of app.${distortion.check}`, ops);
+    const { cause, message = [cause], ...rest } = record.violation;
+    const doubt = `${cause}; this may be an effect of app.${distortion?.check}`;
+    if (distortion === undefined) findings.add(record.atUs, () => ({ ...rest, message }));
+    else findings.inconclusive(doubt, rest.ops);
   }
   return Math.max(1, cases);
 }

@@ -12,10 +12,10 @@ export function explainCycle(
   order: VersionOrder,
   steps: readonly Step[],
 ): CycleEdge[] {
-  const names = new Map(steps.map(({ from }, i) => [from, `T${i + 1}`]));
-  return steps.map((step) => ({
+  return steps.map((step, at) => ({
     kind: Object.entries(KINDS).find(([, bit]) => (step.kind & bit) !== 0)?.[0] ?? '',
-    ...reasonFor(data, order, step, names),
+    ...reasonFor(data, order, step, `T${at + 1}`, `T${((at + 1) % steps.length) + 1}`),
+    describe: (from, to) => reasonFor(data, order, step, from, to).text,
   }));
 }
 
@@ -23,9 +23,9 @@ function reasonFor(
   data: Transactions,
   order: VersionOrder,
   { from, to, kind }: Step,
-  names: ReadonlyMap<number, string>,
-): Omit<CycleEdge, 'kind'> {
-  const [a, b] = [names.get(from), names.get(to)];
+  a: string,
+  b: string,
+): Pick<CycleEdge, 'text' | 'key'> {
   const { process, completedAt, invokedAt } = data.operations;
   if ((kind & (WW | WR | RW)) === 0) {
     if ((kind & PROCESS) !== 0)

@@ -15,6 +15,8 @@ export interface CycleEdge {
   readonly text: string;
   /** The key of a `ww`, `wr` or `rw` edge. */
   readonly key?: string;
+  /** The sentence with other names for the two transactions. */
+  describe(from: string, to: string): string;
 }
 
 /** Behaviour that some consistency model forbids, with the evidence for it. */

@@ -1,62 +1,54 @@
 /** Checks of the simulated cluster's own state at the end of a run. */
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import { type Check, NO_TIME } from '../check.ts';
+import { say, txn } from '../../rules/message.ts';
+import { type Check, defineCheck, NO_TIME } from '../check.ts';
 import { evidenceOfReplicas } from './replica-rows.ts';
 
-export const ORDER_CHECK: Check<Truth> = {
-  name: 'truth.order',
-  rule: "a transaction's commit_ts is greater than every timestamp issued before its COMMIT began",
-  unit: 'commit',
-  run(findings, truth) {
-    const found = truth.misorder();
-    if (found !== undefined) {
-      const { startTs, askedUs, commitTs, issuedTs } = found;
-      const cause =
-        `transaction ${startTs} committed at ${commitTs}, although PD had issued timestamp ` +
-        `${issuedTs} before its COMMIT began`;
-      findings.add(askedUs, () => ({
-        cause,
-        evidence: {
-          kind: 'cause',
-          component: 'transaction',
-          expected: `commit_ts above ${issuedTs}`,
-          observed: `commit_ts ${commitTs}`,
-          transactions: [
-            { name: 'T1', role: 'committed at a timestamp from the past', startTs, commitTs },
-          ],
-        },
-      }));
-    }
-    return truth.commitsOrdered();
-  },
-};
+export const ORDER_CHECK: Check<Truth> = defineCheck('truth.order', (findings, truth) => {
+  const found = truth.misorder();
+  if (found !== undefined) {
+    const { startTs, askedUs, commitTs, issuedTs } = found;
+    const message = [
+      ...say`${txn(startTs)} committed at ${commitTs}, although PD had issued timestamp `,
+      ...say`${issuedTs} before its COMMIT began`,
+    ];
+    findings.add(askedUs, () => ({
+      message,
+      evidence: {
+        kind: 'cause',
+
+        expected: `commit_ts above ${issuedTs}`,
+        observed: `commit_ts ${commitTs}`,
+        transactions: [
+          { name: 'T1', role: 'committed at a timestamp from the past', startTs, commitTs },
+        ],
+      },
+    }));
+  }
+  return truth.commitsOrdered();
+});
 
 /** For a cluster at rest. Entries that a replica has not applied yet are left out. */
-export const REPLICA_CHECK: Check<Truth> = {
-  name: 'truth.replicas',
-  rule: 'all replicas of a table hold the same rows at the end',
-  unit: 'replica',
-  run(findings, truth) {
-    let compared = 0;
-    for (const { name, columns } of truth.tables()) {
-      for (const { id, replicas } of truth.held(name)) {
-        const [latest, ...others] = replicas;
-        for (const other of others) {
-          compared++;
-          const { completeTs, store } = other;
-          const expected = digestOf(latest, columns, completeTs);
-          if (digestOf(other, columns, completeTs) === expected) continue;
-          const cause = `${store} and ${latest.store} have different rows of ${name} in region ${id}`;
-          const replicas = { region: id, latest, other, columns, readTs: completeTs };
-          findings.add(NO_TIME, () => ({ cause, evidence: evidenceOfReplicas(replicas) }));
-          return compared;
-        }
+export const REPLICA_CHECK: Check<Truth> = defineCheck('truth.replicas', (findings, truth) => {
+  let compared = 0;
+  for (const { name, columns } of truth.tables()) {
+    for (const { id, replicas } of truth.held(name)) {
+      const [latest, ...others] = replicas;
+      for (const other of others) {
+        compared++;
+        const { completeTs, store } = other;
+        const expected = digestOf(latest, columns, completeTs);
+        if (digestOf(other, columns, completeTs) === expected) continue;
+        const message = say`${{ node: store }} and ${{ node: latest.store }} have different rows of ${name} in region ${id}`;
+        const replicas = { region: id, latest, other, columns, readTs: completeTs };
+        findings.add(NO_TIME, () => ({ message, evidence: evidenceOfReplicas(replicas) }));
+        return compared;
       }
     }
-    return compared;
-  },
-};
+  }
+  return compared;
+});
 
 interface Statements {
   readonly truth: Truth;
@@ -64,19 +56,17 @@ interface Statements {
   readonly statements: number;
 }
 
-export const AT_REST_CHECK: Check<Statements> = {
-  name: 'truth.at-rest',
-  rule: 'no worker of a statement is still running after all clients have finished',
-  unit: 'statement',
-  run(findings, { truth, statements }) {
+export const AT_REST_CHECK: Check<Statements> = defineCheck(
+  'truth.at-rest',
+  (findings, { truth, statements }) => {
     const found = truth.stranded();
     if (found !== undefined) {
       const { workers, node } = found;
       findings.add(NO_TIME, () => ({
-        cause: `${workers} workers of ${node} are still running after all statements ended`,
+        message: say`${{ count: workers, unit: 'worker' }} of ${{ node }} are still running after all statements ended`,
         evidence: {
           kind: 'symptom',
-          component: 'sql',
+
           expected: 'no coprocessor worker without a running statement',
           observed: `${workers} coprocessor workers`,
           nodes: [node],
@@ -85,7 +75,7 @@ export const AT_REST_CHECK: Check<Statements> = {
     }
     return statements;
   },
-};
+);
 
 function digestOf(held: HeldRows, names: readonly string[], readTs: number): string {
   let rows = 0;

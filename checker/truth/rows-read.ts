@@ -1,7 +1,9 @@
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
-import type { Check, Finding, Findings } from '../check.ts';
+import { say } from '../../rules/message.ts';
+import type { Finding } from '../../rules/violation.ts';
+import { type Check, defineCheck, type Findings } from '../check.ts';
 import { counted } from '../counted.ts';
 import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
@@ -14,12 +16,9 @@ const COLUMNS = ['account_id', 'posting_group_id', 'causality_id', 'amount', 'ba
 const ACCOUNTS_SHOWN = 8;
 const TWO_32 = 4294967296;
 
-export const ROWS_CHECK: Check<RowsRead> = {
-  name: 'truth.rows',
-  rule: "the ledger's final read returned the rows that every replica holds at its timestamp",
-  unit: 'row',
-  run: (findings, rows) => rows.report(findings),
-};
+export const ROWS_CHECK: Check<RowsRead> = defineCheck('truth.rows', (findings, rows) =>
+  rows.report(findings),
+);
 
 /** An order-independent digest of rows: their count and the sum of their hashes. */
 class Digest {
@@ -130,8 +129,8 @@ export class RowsRead {
     const stored = (held.all.get(account) ?? none).rows;
     const difference =
       returned === stored
-        ? `entries of ${account} that differ from those in the stores`
-        : `${returned} ${returned === 1 ? 'entry' : 'entries'} of ${account}, but the stores hold ${stored}`;
+        ? say`entries of ${{ key: account }} that differ from those in the stores`
+        : say`${{ count: returned, unit: 'entry' }} of ${{ key: account }}, but the stores hold ${stored}`;
     const more = wrong.length === 1 ? '' : ` (and ${wrong.length - 1} more accounts differ)`;
     const shown = wrong.slice(0, ACCOUNTS_SHOWN);
     const rowOf = (name: string, { rows, sum } = none): string[] => [
@@ -150,7 +149,7 @@ export class RowsRead {
     };
     const observed = `${counted(wrong.length, 'account')} with other entries`;
     return {
-      cause: `the final read returned ${difference}${more}`,
+      message: say`the final read returned ${difference}${more}`,
       ops: [op],
       evidence: { ...symptom('the rows that the stores hold', observed), keys: shown, rows },
     };
@@ -163,10 +162,11 @@ function describeReplicas(replicas: DivergedReplicas): Finding {
   const { rows, total } = evidence.rows;
   const [account, , entry] = rows.find(({ observed }) => observed === undefined)?.expected ?? [];
   const example = account === undefined ? '' : `, and has lost entry ${entry} of ${account}`;
-  const cause =
-    `${other.store} differs from ${latest.store} in ${counted(total, 'row')} of region ${region}` +
-    `${example}, although it has applied the same writes`;
-  return { cause, evidence };
+  const message = [
+    ...say`${{ node: other.store }} differs from ${{ node: latest.store }} in ${{ count: total, unit: 'row' }} of region ${region}`,
+    ...say`${example}, although it has applied the same writes`,
+  ];
+  return { message, evidence };
 }
 
 /** The rows of a replica, added to `accounts` one by one. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { render } from '../../rules/render.ts';
 import { BankLosses } from './bank-losses.ts';
 
 type Step = readonly [invokedAtUs: number, completedAtUs: number, value: object];
@@ -24,7 +25,7 @@ test('a wrong total points at two transfers that started from the same balance',
     [11, 21, transfer(0, 2, 3, 100, 101)],
     [30, 31, { 0: 97, 1: 103, 2: 104 }],
   );
-  expect(found?.cause).toBe(
+  expect(render(found?.message ?? [])).toBe(
     'transfer #2 overwrote the update of transfer #1 to account 0 (-4); ' +
       'the balances in read #3 sum up to 304, not 300',
   );
@@ -41,7 +42,7 @@ test('a read that saw half of a transfer is a symptom, even if that completes la
     [11, 15, { 0: 96, 1: 100, 2: 100 }],
     [10, 20, transfer(0, 1, 4, 100, 100)],
   );
-  expect(found?.cause).toMatch(
+  expect(render(found?.message ?? [])).toMatch(
     /^only half of transfer #1 is visible: the \+4 on account 1 is missing/,
   );
   expect(found?.evidence).toMatchObject({ kind: 'symptom', component: 'unknown' });

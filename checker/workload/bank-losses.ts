@@ -1,5 +1,6 @@
 import type { DifferingRows } from '../../cluster/shared/evidence.ts';
-import type { Finding } from '../check.ts';
+import { say } from '../../rules/message.ts';
+import type { Finding } from '../../rules/violation.ts';
 import { counted } from '../counted.ts';
 import { involved, symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
@@ -154,11 +155,12 @@ function describeLostUpdates(losses: readonly Loss[], totals: Totals): Finding |
   ]);
   const transactions = roles.filter(({ op }, at) => roles.findIndex((one) => one.op === op) === at);
   const more = losses.length > 1 ? `with ${counted(losses.length - 1, 'more lost update')}, ` : '';
-  const cause =
-    `transfer #${rival.op.index} overwrote the update of transfer #${update.op.index} to account ` +
-    `${update.account} (${signedOf(update)}); ${more}${describeTotal(totals)}`;
+  const message = [
+    ...say`transfer #${rival.op.index} overwrote the update of transfer #${update.op.index} to account `,
+    ...say`${update.account} (${signedOf(update)}); ${more}${describeTotal(totals)}`,
+  ];
   return {
-    cause,
+    message,
     ops: [...transactions.flatMap(({ op }) => op ?? []), totals.read.index],
     evidence: {
       kind: 'cause',
@@ -176,7 +178,7 @@ function describeHalf(loss: Loss, totals: Totals): Finding {
   const { op, account } = loss.update;
   const half = `the ${signedOf(loss.update)} on account ${account} is missing`;
   return {
-    cause: `only half of transfer #${op.index} is visible: ${half}; ${describeTotal(totals)}`,
+    message: say`only half of transfer #${op.index} is visible: ${half}; ${describeTotal(totals)}`,
     ops: [op.index, read.index],
     evidence: {
       ...symptom(`total ${total}`, `total ${sum}`),

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
+import type { AuditRuleId } from '../../rules/catalogue/index.ts';
+import { Collector } from '../../rules/collector.ts';
 import { drain } from '../../runner/run/run.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { createCluster } from '../cluster.ts';
-import type { AuditRule } from '../inspect/audit-record.ts';
 import { PutWrite } from '../mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from '../mvcc/records.ts';
 import { makeKey } from '../shared/key.ts';
@@ -41,17 +42,17 @@ function idleCluster() {
   const { auditor } = cluster as unknown as { auditor: Auditor };
   cluster.world.scheduler.runUntil(30 * SECOND_US);
   auditor.audit();
-  expect(auditor.log.findings.size).toBe(0);
+  expect(auditor.log.hasFinding).toBe(false);
   const peers = regionsOf(auditor.cluster).current[0]?.map(({ peer }) => peer) ?? [];
   const leader = peers.find((peer) => peer?.isLeader) as Peer;
   const follower = peers.find((peer) => peer !== leader) as Peer;
-  const rules = () => [...auditor.log.findings.values()].map(({ evidence }) => evidence.subRule);
+  const rules = () => cluster.audits().violations.map(({ rule }) => rule);
   return { cluster, auditor, leader, follower, pd: pdLeaderOf(auditor.cluster) as PdLeader, rules };
 }
 
 type Damage = readonly [
   state: string,
-  rule: AuditRule,
+  rule: AuditRuleId,
   damage: (idle: ReturnType<typeof idleCluster>) => unknown,
 ];
 
@@ -163,6 +164,7 @@ describe('the final audit finds what no client of the run has met', () => {
 test('a transient state is overdue only if it outlasts its bound while no fault is active', () => {
   const time = { nowUs: 0, calmSinceUs: 0 };
   const log = new AuditLog(
+    new Collector(),
     () => time.nowUs,
     () => time.calmSinceUs,
   );
@@ -170,8 +172,8 @@ test('a transient state is overdue only if it outlasts its bound while no fault 
   const isOverdue = (identity: string, nowUs: number): boolean => {
     time.nowUs = nowUs;
     log.beginAudit();
-    log.transient(identity, { rule: 'liveness.regions.leader', boundUs: 10, message: '', facts });
-    return log.findings.size > 0;
+    log.transient(identity, { rule: 'liveness.regions.leader', boundUs: 10, message: [], facts });
+    return log.hasFinding;
   };
   expect([isOverdue('term 6', 0), isOverdue('term 7', 20), isOverdue('term 7', 30)]).not.toContain(
     true,

@@ -1,16 +1,7 @@
 /**
- * # Audits of the cluster's state
- *
- * An invariant checks a step that a node reports. An audit reads the nodes' memory and disks
- * between two events, so it also finds the effect of a step that is missing.
- *
- * - *State rules* (`*-state.ts`, `replica-data.ts`) hold at all times, also during faults.
- * - *Liveness rules* (`*-liveness.ts`) bound how long a transient state lasts while no fault is
- *   active; see `bounds.ts`.
- * - The *final audit* (`final-audit.ts`) follows a run. It probes every region and service, and
- *   waits until the transient states have ended.
- *
- * Only the final audit causes events, and it starts after the trace hash has been taken.
+ * Runs the audits. *State rules* (`state/*-state.ts`, `state/replica-data.ts`) hold at all times,
+ * also during faults. *Liveness rules* (`state/*-liveness.ts`) bound how long a transient state
+ * lasts while no fault is active; see `state/bounds.ts`.
  */
 import type { TxnClient } from '../tidb/index.ts';
 import { FinalAudit } from './final/final-audit.ts';
@@ -39,6 +30,7 @@ export class Auditor implements Audit {
   constructor(readonly cluster: AuditedCluster) {
     const { world, invariants } = cluster;
     this.log = new AuditLog(
+      invariants.collector,
       () => world.nowUs,
       () => invariants.calmSinceUs,
     );

@@ -1,7 +1,8 @@
-/** Phrases shared by the messages of violated invariants. */
+/** Phrases shared by the messages of the cluster's checks. */
 
+import { type Message, type Part, say, txn } from '../../rules/message.ts';
 import type { Key } from '../shared/key.ts';
-import { physicalMs } from '../shared/timestamp.ts';
+import { physicalMs, virtualUs } from '../shared/timestamp.ts';
 import type { MemoryLeak, Tracker } from '../tidb/index.ts';
 import { formatBytes, TRACKER_NAMES } from '../tidb/language.ts';
 import type { RaftCommand } from '../tikv/command.ts';
@@ -28,6 +29,25 @@ export function newerThan(timestamp: number, olderTs: number): string {
 /** A row or index entry: `ledger_accounts(7)`. */
 export function nameOfKey(key: Key): string {
   return `${key.space.name}(${key.values.map((value) => value ?? 'NULL').join(', ')})`;
+}
+
+export function keyPart(key: Key): Part {
+  return { key: nameOfKey(key) };
+}
+
+export function lockPart({
+  startTs,
+  key,
+}: {
+  readonly startTs: number;
+  readonly key: Key;
+}): Message {
+  return say`the lock of ${txn(startTs)} on ${keyPart(key)}`;
+}
+
+/** The time of a commit timestamp. */
+export function commitTime(commitTs: number): Part {
+  return { atUs: virtualUs(commitTs) };
 }
 
 /** The change that a command makes to a region's key range; undefined if it makes none. */

@@ -1,2 +1,1 @@
-/** Virtual time is counted in microseconds. */
-export const SECOND_US = 1_000_000;
+export * from '../../base/time-units.ts';

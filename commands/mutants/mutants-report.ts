@@ -1,6 +1,12 @@
-import { CHECK_RULES, SHARED_RULES } from '../../checker/check-rules.ts';
-import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
-import { INVARIANTS } from '../../cluster/checks/events/invariant-names.ts';
+import {
+  AUDIT_RULES,
+  CASE_RULES,
+  checksIn,
+  INVARIANTS,
+  idsOf,
+  isSubRule,
+} from '../../rules/catalogue/index.ts';
+import { WORKLOAD_RULES } from '../../rules/catalogue/workloads.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { MUTANT_RECIPES } from './mutant-recipes.ts';
 import { isProved, type MutantResult } from './mutants.ts';
@@ -67,15 +73,17 @@ function neverAlone(results: readonly MutantResult[]): string[] {
     if (outcome !== 'killed' || others.length > 0) continue;
     alone.add(name).add(name.slice(name.indexOf('.') + 1));
   }
-  const known = [CHECK_RULES, SHARED_RULES, INVARIANTS].flatMap((rules) => Object.keys(rules));
+  const shared = idsOf(WORKLOAD_RULES).filter((id) => id !== 'case.own-rule');
   return [
-    ...known,
+    ...checksIn(CASE_RULES),
+    ...shared.map((id) => id.slice('case.'.length)),
+    ...idsOf(INVARIANTS).filter((id) => !isSubRule(id)),
     'truth.outcomes',
     'truth.rows',
     'truth.order',
     'truth.replicas',
     'truth.at-rest',
-    ...AUDIT_CHECKS.map(({ name }) => name),
+    ...checksIn(AUDIT_RULES),
   ].filter((name) => !alone.has(name));
 }
 

@@ -82,7 +82,7 @@ if (verdict === 'crash') throw new RangeError('out of range');
 const runDir = join(out, 'ledger', seed);
 mkdirSync(runDir, { recursive: true });
 const cause = verdict === 'valid' ? 'all checks passed' : 'tso.increasing: node 1 gave 7';
-const checks = [{ name: 'cluster.invariants', verdict, cause, ops: [], atUs: 15_000_000 }];
+const checks = [{ name: 'cluster.invariants', rule: 'tso.increasing', verdict, cause, ops: [], atUs: 15_000_000 }];
 const phases = [{ name: 'setup', fromUs: 0 }, { name: 'safety', fromUs: 10_000_000 }];
 const summary = { schema: 'wavetank.run/1', verdict, cause, runDir, checks, wallSeconds: 2 };
 writeFileSync(join(runDir, 'report.json'), JSON.stringify({ summary, checks, phases }));

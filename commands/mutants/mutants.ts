@@ -2,10 +2,10 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { entryOf } from '../../checker/entry-of.ts';
-import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
+import type { ReportedCheck, RunReport, RunSummary } from '../../reports/model/run-report.ts';
+import { anomalyIn } from '../../runner/run/anomaly.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { writePlan } from '../../runner/settings/write-yaml.ts';
-import { ruleIn } from '../../runner/simulation/violation.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
@@ -195,14 +195,19 @@ function finding(end: RunEnd): Finding {
   return { verdict, wallSeconds, ...firstAlarm(report) };
 }
 
+/** The invariant that a check reports, or else its own name. */
+function alarmOf(check: ReportedCheck): string {
+  return anomalyIn(check).rule || check.name;
+}
+
 /** The deciding check, which saw the earliest violation, and all checks that failed. */
 function firstAlarm(report: RunReport): Pick<Finding, 'check' | 'cause' | 'alarms' | 'detectedUs'> {
   const { cause } = report.summary;
   const invalid = report.checks.filter(({ verdict }) => verdict === 'invalid');
-  const alarms = invalid.map((each) => ruleIn(each.name, each.cause) || each.name);
+  const alarms = invalid.map(alarmOf);
   const culprit = invalid.find((check) => check.cause === cause);
-  const { name = 'run', atUs } = culprit ?? {};
-  const check = ruleIn(name, cause) || name;
+  const atUs = culprit?.atUs;
+  const check = culprit === undefined ? 'run' : alarmOf(culprit);
   const startUs = report.phases.find((phase) => phase.name === 'safety')?.fromUs ?? 0;
   return {
     check,

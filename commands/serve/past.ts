@@ -1,5 +1,6 @@
 import { serverVersion } from '../../cluster/shared/profiles.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
+import { renderCause } from '../../rules/render.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { Progress } from '../../runner/run/progress.ts';
 import { rerun } from '../../runner/run/rerun.ts';
@@ -69,7 +70,7 @@ export async function pastOf(
     isPaused = true;
     const { violation } = error;
     const onViolation = (later: Violation): void =>
-      progress.say(`violated after the pause: ${later.rule}: ${later.message}`);
+      progress.say(`violated after the pause: ${renderCause(later)}`);
     const version = serverVersion(options.profile);
     return { cluster: input.cluster, version, violation, clock: { idle: 'paused', onViolation } };
   } finally {

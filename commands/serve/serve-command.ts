@@ -3,6 +3,8 @@ import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
 import { simulatedSite } from '../../nemesis/inject/index.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
+import { mainRuleOf } from '../../rules/catalogue/index.ts';
+import { render } from '../../rules/render.ts';
 import { progressOn } from '../../runner/run/progress.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
@@ -137,8 +139,10 @@ async function past(flags: ServeFlags, at: string): Promise<Subject> {
     when: `, as at ${clockMs(atUs)}`,
     async world() {
       const found = await pastOf(options, atUs, progress);
-      const { rule, message } = found.violation ?? {};
-      if (rule !== undefined) violation = `${rule} was violated here: ${message}`;
+      if (found.violation !== undefined) {
+        const { rule, message, evidence } = found.violation;
+        violation = `${mainRuleOf(rule)} was violated here: ${render(message, evidence)}`;
+      }
       return found;
     },
     opened(cluster) {

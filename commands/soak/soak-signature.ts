@@ -1,4 +1,3 @@
-import { ANOMALY_COUNTS } from '../../checker/workload-checker.ts';
 import type { Signatures } from '../../reports/causes.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 
@@ -12,7 +11,7 @@ const SIGNATURE_CHARS = 160;
 const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
   [/\s+/g, ' '],
   [/ \((?:and \d+ more|operation \d+)\)/g, ''],
-  [ANOMALY_COUNTS, ''],
+  [/ \((?:[\w-]+ × \d+(?:, )?)+\)$/, ''],
   // The fault that was active on a node.
   [/\b((?:tikv|tidb|pd)-\d+), [a-z ]+ \d[^,]*,/g, '$1'],
   [/\b(no answer|no response) within .*/, '$1'],

@@ -103,17 +103,17 @@ const LONGEST_US = 60_000_000;
 const SHORTEST_US = 1_000_000;
 
 /**
- * A lane for each node that led or that the headline names, and below it one for its faults in that
- * time.
+ * A lane for each node that led or that the evidence blames, and below it one for its faults in
+ * that time.
  */
 export function drawScene(
   { reigns }: Scene,
   faults: readonly FaultRecord[],
   atUs: number,
-  sentence: string,
+  blamed: readonly string[],
 ): TimeWindow & { readonly lanes: readonly Lane[] } {
   const shown = reigns.slice(-TERMS_DRAWN);
-  const blamed = sentence.match(/\b(?:tikv|pd)-\d+\b/g) ?? [];
+
   const nodes = [...new Set([...shown.map(({ node }) => node), ...blamed])].sort();
   const hits = faults.filter((fault) => fault.tookEffect && fault.atUs <= atUs);
   const suspects = hits.filter(({ hit }) => nodes.some((node) => hit.split(',').includes(node)));

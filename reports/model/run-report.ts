@@ -5,6 +5,7 @@ import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { MemoryLevel, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type { TargetKind } from '../../nemesis/targets.ts';
+import type { RuleCounts } from '../../rules/collector.ts';
 import type { Coverage } from './coverage.ts';
 import type { Sequence } from './sequence.ts';
 
@@ -95,6 +96,8 @@ export interface Headline {
   readonly evidence?: Evidence;
   /** The check's own finding, if the sentence states a cause that was traced from it. */
   readonly symptom?: string;
+  /** A faulty step without a proven link to the finding; the evidence is then of that step. */
+  readonly suspect?: string;
 }
 
 export interface NextCommand {
@@ -195,6 +198,14 @@ export interface SummaryCheck {
   readonly unit?: string;
   /** False if it is valid only because it examined no case. */
   readonly exercised?: boolean;
+  /** Number of cases that it left out, for the reason that its rule states; absent if none. */
+  readonly skipped?: number;
+  /** The counts of its sub-rules or invariants, if it has any. */
+  readonly rules?: readonly RuleCounts[];
+  /** Id of the violated rule, if it is invalid. */
+  readonly rule?: string;
+  /** Tells apart violations of that rule: the name of an anomaly, or the words of a server. */
+  readonly variant?: string;
 }
 
 /** A defect that was deliberately enabled in the simulated cluster. */

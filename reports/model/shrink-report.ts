@@ -5,6 +5,8 @@ export interface Anomaly {
   readonly check: string;
   /** The cluster invariant that was violated; empty for other checks. */
   readonly rule: string;
+  /** The sub-rule that was violated, if the check or the invariant has any. */
+  readonly subRule?: string;
 }
 
 /** Output of `shrink --json`, also saved with the shrunk run. */

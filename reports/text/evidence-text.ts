@@ -36,12 +36,12 @@ export function locationOf({ kind, component, nodes = [], region }: Evidence): s
   return `${kind} in ${COMPONENT_NAMES[component]}${where}`;
 }
 
-/** The evidence of a headline, after the cause that was traced from a check's finding, if any. */
+/** The evidence of a headline, after the cause or the suspect that a replay found, if any. */
 export function headlineLines(headline: Headline | undefined): string[] {
   if (headline?.evidence === undefined) return [];
-  const { sentence, symptom, evidence } = headline;
-  const traced =
-    symptom === undefined ? [] : [`${'traced to'.padEnd(LABEL_COLUMNS)}${oneLine(sentence)}`];
+  const { sentence, symptom, suspect, evidence } = headline;
+  const [label, step] = symptom === undefined ? ['suspect', suspect] : ['traced to', sentence];
+  const traced = step === undefined ? [] : [`${label.padEnd(LABEL_COLUMNS)}${oneLine(step)}`];
   return [...traced, ...evidenceLines(evidence)];
 }
 

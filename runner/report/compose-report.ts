@@ -11,6 +11,7 @@ import type {
   KeyOperation,
   RunReport,
   RunSummary,
+  SummaryCheck,
   Violation,
   WorstStatement,
 } from '../../reports/model/run-report.ts';
@@ -199,16 +200,25 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(result.counters === undefined ? {} : { cluster: result.counters }),
     ...(memory === undefined ? {} : { memory }),
     coverage,
-    checks: result.checks.map(({ name, verdict, cause, examined, unit }) => ({
-      name,
-      verdict,
-      cause,
-      examined,
-      unit,
-      exercised: !isNotExercised({ verdict, examined }),
-    })),
+    checks: result.checks.map(summaryOfCheck),
     runDir: paths.folder,
     report: paths.html,
+  };
+}
+
+function summaryOfCheck(check: CheckResult): SummaryCheck {
+  const { name, verdict, cause, examined, unit, skipped, rules, rule, variant } = check;
+  return {
+    name,
+    verdict,
+    cause,
+    examined,
+    unit,
+    exercised: !isNotExercised(check),
+    ...(skipped && { skipped }),
+    ...(rules && { rules }),
+    ...(rule && { rule }),
+    ...(variant && { variant }),
   };
 }
 

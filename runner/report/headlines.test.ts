@@ -1,9 +1,7 @@
 import { expect, test } from 'vitest';
-import { symptom } from '../../checker/evidence-parts.ts';
 import { type MutantRecipe, optionsOf } from '../../commands/mutants/mutant-recipe.ts';
 import { MUTANT_RECIPES } from '../../commands/mutants/mutant-recipes.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { invalid } from '../../testing/check-results.ts';
 import { DEFECT_EVIDENCE, QUICK_DEFECTS } from '../../testing/defect-evidence.ts';
 import { reportInMemory, retracedInMemory } from '../../testing/failure-in-memory.ts';
 import { checkScript } from '../../testing/ledger-notation.ts';
@@ -46,7 +44,9 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     const { component, keys = [], transactions = [] } = headline?.evidence ?? {};
     const says = DEFECT_EVIDENCE[bug]?.[3] ?? '';
     expect([component, keys.length, transactions.length, says]).toEqual(DEFECT_EVIDENCE[bug]);
-    expect(headline?.sentence).toContain(says);
+    expect(headline?.suspect ?? headline?.sentence).toContain(says);
+    expect(headline?.suspect !== undefined).toBe(headline?.evidence?.kind === 'suspect');
+    expect(JSON.stringify(headline)).not.toContain('[object Object]');
     expect(JSON.stringify([headline, sequence])).not.toContain(bug);
     expect(sequence?.events.filter(({ violating }) => violating)).toHaveLength(1);
     // The transactions of the final audit have no statements that a replay could show.
@@ -78,23 +78,4 @@ test('the headline of a committed transfer that was reported as failed states it
       'transfer #1 was reported as failed, but is in the table: ' +
       '+5 on acc1 (entry 1) and -5 on acc2 (entry 1)',
   });
-});
-
-test('a headline leaves the number of anomalies to the list of checks', () => {
-  const cause = 'operation 9 saw 3 (lost-update × 14, G-single-process × 2)';
-  const headline = composeHeadline([invalid('a.b', cause)]);
-  expect(headline?.sentence).toBe('operation 9 saw 3');
-});
-
-test('a headline names transactions as its evidence does, and formats counts and commits', () => {
-  const transactions = [{ name: 'T1', role: 'committed', startTs: 7143686147 }];
-  const evidence = { ...symptom('', ''), transactions };
-  const sentenceOf = (cause: string): string | undefined =>
-    composeHeadline([invalid('a.b', cause, { evidence })])?.sentence;
-  expect(sentenceOf('the sort query returned 8064 rows instead of 19146')).toBe(
-    'the sort query returned 8,064 rows instead of 19,146',
-  );
-  expect(sentenceOf('transaction 7143686147 was committed at 7235436551')).toBe(
-    'transaction T1 was committed at 0:00:26.601',
-  );
 });

@@ -1,8 +1,8 @@
 /** Reads the saved report of a run of any release, in the form that today's viewer expects. */
 import { join } from 'node:path';
-import { ruleOfCheck } from '../../checker/check-rules.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Headline, NextCommand, RunReport } from '../../reports/model/run-report.ts';
+import { textOf } from '../../rules/catalogue/index.ts';
 import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
 import { quoted } from '../settings/replay-command.ts';
 import { UsageError } from '../settings/usage-error.ts';
@@ -40,7 +40,7 @@ export function isRepeatable({ versions }: Pick<RunReport, 'versions'>): boolean
 export function readStoredReport(folder: string): RunReport {
   const { options, ...saved } = checked(readReportFile(folder), join(folder, FILES.report));
   const headline = saved.headline ?? headlineOf(saved);
-  const todays = saved.checks.map(({ name }) => [name, ruleOfCheck(name) ?? '']);
+  const todays = saved.checks.map(({ name }) => [name, textOf(name)]);
   return markPanics({
     ...saved,
     ...(headline && { headline }),
@@ -67,7 +67,7 @@ function checked(value: unknown, path: string): SavedReport {
 function headlineOf({ checks }: SavedReport): Headline | undefined {
   const { verdict, check, cause } = compose(checks);
   if (verdict === 'valid') return undefined;
-  return { sentence: cause, violated: check, rule: ruleOfCheck(check) ?? '' };
+  return { sentence: cause, violated: check, rule: textOf(check) };
 }
 
 function commandsIn(folder: string, saved: SavedReport): NextCommand[] {

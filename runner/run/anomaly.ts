@@ -1,10 +1,10 @@
 import { type CheckResult, compose } from '../../checker/checker.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
 import type { Anomaly } from '../../reports/model/shrink-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
-import { ruleIn } from '../simulation/violation.ts';
+import { isRuleId, isSubRule, mainRuleOf } from '../../rules/catalogue/index.ts';
 
-/** Two runs fail in the same way if the same check fails, and the same invariant if it has any. */
+/** Two runs fail in the same way if they violate the same rule. */
 
 /** A failed check of a run. */
 export interface Failure extends Anomaly {
@@ -13,10 +13,22 @@ export interface Failure extends Anomaly {
 }
 
 /** The anomaly that decided the verdict of an invalid run; undefined for any other run. */
-export function anomalyOf({ verdict, cause, checks }: RunSummary): Anomaly | undefined {
+export function anomalyOf({ verdict, cause, checks, headline }: RunSummary): Anomaly | undefined {
   if (verdict !== 'invalid') return undefined;
   const culprit = checks.find((check) => check.verdict === 'invalid' && check.cause === cause);
-  return culprit && { check: culprit.name, rule: ruleIn(culprit.name, cause) };
+  if (culprit === undefined || culprit.rule !== undefined) return culprit && anomalyIn(culprit);
+  // Older releases saved no rule. Their format is fixed: an invariant's name begins the cause.
+  const [invariant = ''] = cause.split(':');
+  return anomalyIn({ name: culprit.name, rule: headline?.evidence?.subRule ?? invariant });
+}
+
+/** The anomaly of a failed check. */
+export function anomalyIn({ name, rule = name }: Pick<SummaryCheck, 'name' | 'rule'>): Anomaly {
+  return {
+    check: name,
+    rule: name === 'cluster.invariants' ? mainRuleOf(rule) : '',
+    ...(isRuleId(rule) && isSubRule(rule) && { subRule: rule }),
+  };
 }
 
 /**
@@ -29,22 +41,26 @@ export function failuresIn(checks: readonly CheckResult[], startUs: number): Fai
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
     .sort((a, b) => Number(b.name === deciding) - Number(a.name === deciding))
-    .map(({ name, cause, atUs }) => ({
-      check: name,
-      rule: ruleIn(name, cause),
+    .map(({ atUs, ...check }) => ({
+      ...anomalyIn(check),
       ...(atUs === undefined ? {} : { atUs: atUs - startUs }),
     }));
 }
 
-/** The failure that matches an anomaly, if there is one. */
+/** The failure that matches an anomaly, if any. That of an older release may lack its sub-rule. */
 export function findFailure(
-  { check, rule }: Anomaly,
+  { check, rule, subRule }: Anomaly,
   { failures }: { readonly failures: readonly Failure[] },
 ): Failure | undefined {
-  return failures.find((failure) => failure.check === check && failure.rule === rule);
+  return failures.find(
+    (failure) =>
+      failure.check === check &&
+      failure.rule === rule &&
+      (subRule === undefined || failure.subRule === subRule),
+  );
 }
 
-/** The name of the invariant, or else of the check, safe for a terminal. */
-export function anomalyName({ check, rule }: Anomaly): string {
-  return oneLine(rule === '' ? check : rule);
+/** The name of the sub-rule, the invariant or the check, safe for a terminal. */
+export function anomalyName({ check, rule, subRule }: Anomaly): string {
+  return oneLine(subRule ?? (rule || check));
 }

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { say } from '../../rules/message.ts';
+import { render } from '../../rules/render.ts';
 import { withCircumstance } from './circumstance.ts';
 
 function fault(kind: string, hit: string, from: number, until: number): FaultRecord {
@@ -20,10 +22,12 @@ function fault(kind: string, hit: string, from: number, until: number): FaultRec
 }
 
 describe('a sentence about a node', () => {
-  const issued = 'pd-0 issued a timestamp 10.0 s older than one already issued';
+  const issued = say`${{ node: 'pd-0' }} issued a timestamp 10.0 s older than one already issued`;
+  const issuedAfter = (faults: FaultRecord[], atUs: number): string =>
+    render(withCircumstance(issued, faults, atUs));
 
   test('mentions the fault that the node has recovered from', () => {
-    const sentence = withCircumstance(issued, [fault('pause', 'pd-0', 5, 15)], 16 * SECOND_US);
+    const sentence = issuedAfter([fault('pause', 'pd-0', 5, 15)], 16 * SECOND_US);
     expect(sentence).toBe(
       'pd-0, back from a pause of 10 s, issued a timestamp 10.0 s older than one already issued',
     );
@@ -31,14 +35,14 @@ describe('a sentence about a node', () => {
 
   test('prefers an active fault to one that has ended', () => {
     const faults = [fault('skew', 'pd-0', 10, 20), fault('pause', 'pd-0', 5, 9)];
-    expect(withCircumstance(issued, faults, 12 * SECOND_US)).toContain(
+    expect(issuedAfter(faults, 12 * SECOND_US)).toContain(
       'pd-0, whose clock had been skewed for the last 2 s, issued',
     );
   });
 
   test('mentions a fault that has just begun, and one that also hit other nodes', () => {
     const cut = fault('partition', 'pd-1,pd-0', 10, 20);
-    expect(withCircumstance(issued, [cut], 10_001_000)).toContain('pd-0, partitioned for 1 ms,');
+    expect(issuedAfter([cut], 10_001_000)).toContain('pd-0, partitioned for 1 ms,');
   });
 
   test.each([
@@ -47,6 +51,6 @@ describe('a sentence about a node', () => {
     ['began later', fault('pause', 'pd-0', 500, 515)],
     ['had no effect', { ...fault('pause', 'pd-0', 90, 99), tookEffect: false }],
   ])('leaves out a fault that %s', (_, other) => {
-    expect(withCircumstance(issued, [other], 100 * SECOND_US)).toBe(issued);
+    expect(issuedAfter([other], 100 * SECOND_US)).toBe(render(issued));
   });
 });

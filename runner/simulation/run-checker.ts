@@ -170,7 +170,7 @@ export function checkInvariants({
 }: Pick<RunEnd, 'violation' | 'faults' | 'events'>): CheckResult {
   const explained = violation && {
     ...violation,
-    message: withCircumstance(violation.message, faults, violation.atUs),
+    message: withCircumstance(violation.message, faults, violation.atUs ?? 0),
   };
   return runCheck(INVARIANT_CHECK, { violation: explained, events });
 }

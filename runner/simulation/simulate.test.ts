@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Case } from '../../cases/case.ts';
+import { symptom } from '../../checker/evidence-parts.ts';
 import type { Op } from '../../checker/history.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
-import { InvariantViolation } from '../../cluster/checks/events/violation.ts';
+import { InvariantError } from '../../cluster/checks/index.ts';
 import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import { violationOf } from '../../rules/violation.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from '../run/run.ts';
@@ -169,10 +171,8 @@ describe('a simulation', () => {
   test('an invariant violation ends the run immediately and decides its verdict', async () => {
     const world = new EmptyWorld();
     world.at(5 * SECOND_US, () => {
-      throw new InvariantViolation('raft.lease', 5 * SECOND_US, 'region 7: seen', {
-        expected: 'a lease',
-        observed: 'none',
-      });
+      const finding = { message: ['region 7: seen'], evidence: symptom('a lease', 'none') };
+      throw new InvariantError(violationOf('raft.lease', 5 * SECOND_US, finding));
     });
     const { phases, result } = await watched(world, new Clockwork(world));
     expect([...phases]).not.toContain('liveness');

@@ -35,6 +35,8 @@ export function withEmbeddedStoreNote(workload: Case): Case {
 function annotated(checks: readonly CheckResult[]): readonly CheckResult[] {
   return checks.map((check) => {
     if (check.name !== SYMPTOM || check.verdict !== 'invalid') return check;
-    return { ...check, cause: `${check.cause} (a known cause: ${DEFECT}; ${REMEDY})` };
+    const remark = ` (a known cause: ${DEFECT}; ${REMEDY})`;
+    const { cause, message } = check;
+    return { ...check, cause: cause + remark, ...(message && { message: [...message, remark] }) };
   });
 }

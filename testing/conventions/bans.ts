@@ -50,7 +50,7 @@ const MEMBERS: ReadonlyMap<string, string> = new Map([
 /** Whether the file belongs to the deterministic core. */
 export function isCore(path: string): boolean {
   if (!isCode(path) || isTest(path) || /^cluster\/wire\//.test(path)) return false;
-  return /^(cluster|nemesis|checker|cases)\//.test(path);
+  return /^(base|rules|cluster|nemesis|checker|cases)\//.test(path);
 }
 
 /** The platform's clocks, timers, randomness, locale and inexact mathematics. */

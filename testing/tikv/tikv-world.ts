@@ -4,7 +4,7 @@
  */
 import { bootstrapCluster } from '../../cluster/bootstrap.ts';
 import { Invariants } from '../../cluster/checks/events/invariants.ts';
-import { InvariantViolation } from '../../cluster/checks/events/violation.ts';
+import { InvariantError } from '../../cluster/checks/index.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import { Dictionary } from '../../cluster/shared/columns/dictionary.ts';
 import { costsAtScale } from '../../cluster/shared/costs.ts';
@@ -12,6 +12,7 @@ import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import { Disk, type Process, type RpcError, World } from '../../cluster/sim/index.ts';
 import { Store, StoreStorage } from '../../cluster/tikv/index.ts';
 import type { KvReply, KvRequest, RegionInfo } from '../../cluster/tikv/request.ts';
+import { renderCause } from '../../rules/render.ts';
 import { keyOf } from '../mvcc/mvcc-world.ts';
 import { ScriptedPd } from '../pd/scripted-pd.ts';
 import { rangeOf } from './tikv-show.ts';
@@ -202,8 +203,8 @@ export class TikvWorld {
     try {
       action();
     } catch (error) {
-      if (!(error instanceof InvariantViolation)) throw error;
-      this.report(`VIOLATED ${error.invariant}: ${error.message}`);
+      if (!(error instanceof InvariantError)) throw error;
+      this.report(`VIOLATED ${renderCause(error.violation)}`);
     }
   }
 

@@ -1,14 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CASES } from '../../cases/index.ts';
-import {
-  CHECK_RULES,
-  CHECK_SUB_RULES,
-  RUN_CHECKS,
-  SHARED_RULES,
-} from '../../checker/check-rules.ts';
 import { SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
-import { INVARIANTS, SUB_RULES } from '../../cluster/checks/events/invariant-names.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { FAULT_POINTS } from '../../cluster/shared/fault-points.ts';
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
@@ -17,6 +10,18 @@ import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
 import { TRIGGER_EVENTS } from '../../nemesis/trigger-events.ts';
 import { packageRoot } from '../../reports/template.ts';
+import {
+  CASE_RULES,
+  COMMON_RULES,
+  checksIn,
+  INVARIANTS,
+  idsOf,
+  isSubRule,
+  RULES,
+  type RuleId,
+} from '../../rules/catalogue/index.ts';
+import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
+import { WORKLOAD_RULES } from '../../rules/catalogue/workloads.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { commandTable, optionTable } from './command-tables.ts';
 import { type Member, membersOf } from './declarations.ts';
@@ -37,15 +42,20 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   faults: () => namedTable(['fault', 'effect', 'target', 'parameters'], FAULT_KINDS, faultCells),
   points: () => namedTable(['fault point', 'effect', 'delay'], FAULT_POINTS, pointCells),
   paths: () => namedTable(['rare path', 'when'], RARE_PATHS),
-  'run-checks': () => namedTable(['check', 'rule'], RUN_CHECKS),
-  'case-checks': caseCheckTable,
+  'run-checks': () => ruleTable('check', checksIn(COMMON_RULES)),
+  'case-checks': () => ruleTable('check', [...checksIn(CASE_RULES), ...idsOf(WORKLOAD_RULES)]),
   'sweep-checks': () =>
     table(
       ['check', 'rule'],
       SWEEP_CHECKS.map(({ name, rule }) => [code(name), rule]),
     ),
-  invariants: () => namedTable(['invariant', 'rule'], INVARIANTS),
-  'sub-rules': () => namedTable(['sub-rule', 'rule'], { ...SUB_RULES, ...CHECK_SUB_RULES }),
+  invariants: () =>
+    ruleTable(
+      'invariant',
+      idsOf(INVARIANTS).filter((id) => !isSubRule(id)),
+    ),
+  'sub-rules': () => ruleTable('sub-rule', idsOf(RULES).filter(isSubRule)),
+  'request-rules': () => ruleTable('id', idsOf(REQUEST_RULES)),
   defects: () => namedTable(['defect', 'effect'], BUGS),
   profiles: profileTable,
   /** The fields of an interface, which is the shape of a JSON object. */
@@ -59,10 +69,14 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   files: (file, name) => table(['file', 'content'], membersOf(file, name).map(memberCells)),
 };
 
-/** Checks of the cases' histories; `…` stands for the name of a case. */
-function caseCheckTable(): string {
-  const shared = Object.entries(SHARED_RULES).map(([name, rule]) => [`….${name}`, rule]);
-  return namedTable(['check', 'rule'], { ...CHECK_RULES, ...Object.fromEntries(shared) });
+/** `…` stands for the name of a case. */
+function ruleTable(heading: string, ids: readonly RuleId[]): string {
+  const rows = ids.map((id) => {
+    const { text, skips } = RULES[id];
+    const name = id === 'case.own-rule' ? '….…' : id.replace(/^case\./, '….');
+    return [code(name), skips === undefined ? text : `${text} (skipped if ${skips})`];
+  });
+  return table([heading, 'rule'], rows);
 }
 
 function memberCells({ text, optional, comment }: Member): string[] {

@@ -1,3 +1,4 @@
+import { say } from '../../../rules/message.ts';
 import { WRITE_DELETE, WRITE_PUT } from '../../mvcc/records.ts';
 import { makeKey } from '../../shared/key.ts';
 import type { Leaf } from '../../tikv/columns/leaf.ts';
@@ -5,8 +6,8 @@ import type { Tree } from '../../tikv/columns/tree.ts';
 import type { Engine } from '../../tikv/index.ts';
 import { boundsIn } from '../../tikv/region/snapshot.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
-import { nameOfKey } from '../message-parts.ts';
-import type { Fail } from './violation.ts';
+import { keyPart } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 
 /** Records that one run compares. The budget grows with every round, so late ones are seen too. */
 const INITIAL_BUDGET = 50_000;
@@ -17,7 +18,7 @@ export class CollectionRules {
   private budget = INITIAL_BUDGET;
   private before: readonly { readonly tree: Tree; readonly leaves: readonly Leaf[] }[] = [];
 
-  constructor(private readonly fail: Fail) {}
+  constructor(private readonly rules: Assertions) {}
 
   /** A peer is about to run GC. Its leaves are copied on write, so keeping them is cheap. */
   collecting(engine: Engine, region: RegionInfo): void {
@@ -27,7 +28,10 @@ export class CollectionRules {
       (sum, tree) => sum + tree.countRecords(...boundsIn(tree, region)),
       0,
     );
-    if (records > this.budget) return;
+    if (records > this.budget) {
+      this.rules.skipped['txn.garbage.reads']++;
+      return;
+    }
     this.budget -= records;
     this.before = trees.map((tree) => ({ tree, leaves: tree.share(...boundsIn(tree, region)) }));
   }
@@ -35,9 +39,11 @@ export class CollectionRules {
   collected(region: RegionInfo, safePoint: number): void {
     const { before } = this;
     this.before = [];
+    let hasDropped = false;
     for (const { tree, leaves } of before) {
       const after = tree.share(...boundsIn(tree, region));
       if (rowsIn(after) === rowsIn(leaves)) continue;
+      hasDropped = true;
       const [old, kept] = [new Needed(leaves, safePoint), new Needed(after, safePoint)];
       while (old.commitTs === kept.commitTs && old.leaf !== undefined) {
         old.next();
@@ -45,6 +51,7 @@ export class CollectionRules {
       }
       if (old.commitTs !== kept.commitTs) this.changed(tree, old, kept, safePoint);
     }
+    if (hasDropped) this.rules.examined['txn.garbage.reads']++;
   }
 
   private changed({ space }: Tree, old: Needed, kept: Needed, safePoint: number): never {
@@ -55,14 +62,14 @@ export class CollectionRules {
       space,
       values.map((value) => value ?? null),
     );
-    const record = `the record of ${nameOfKey(key)} at ts ${commitTs}`;
+    const record = say`the record of ${keyPart(key)} at ts ${commitTs}`;
     const observed = isRevealed
-      ? `dropped a delete, and made ${record} visible again`
-      : `dropped ${record}, which a read at or above the safe point needs`;
-    this.fail('txn.garbage.reads', `GC at safe point ${safePoint} ${observed}`, {
+      ? say`dropped a delete, and made ${record} visible again`
+      : say`dropped ${record}, which a read at or above the safe point needs`;
+    this.rules.fail('txn.garbage.reads', say`GC at safe point ${safePoint} ${observed}`, {
       component: 'gc',
       expected: 'every read at or above the safe point returns the same rows as before',
-      observed: `GC ${observed}`,
+      observed: say`GC ${observed}`,
       keys: [key],
       transactions: [{ startTs: leaf?.startTs(position) ?? 0, commitTs, role: 'wrote the record' }],
     });

@@ -1,3 +1,4 @@
+import { type Message, say, txn } from '../../../rules/message.ts';
 import type { Modify } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import type {
@@ -5,15 +6,14 @@ import type {
   CheckTxnStatusRequest,
   TxnStatus,
 } from '../../mvcc/request.ts';
-import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
 import { MAX_TS, physicalMs } from '../../shared/timestamp.ts';
 import type { Decision } from '../../tikv/index.ts';
-import { duration, nameOfKey } from '../message-parts.ts';
+import { duration, keyPart, lockPart } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
 import { ConflictRules } from './conflict-rules.ts';
 import { TtlRules } from './ttl-rules.ts';
-import type { Fail } from './violation.ts';
 
 /**
  * Checks each decision of a store about a transaction against the state of the whole cluster. A
@@ -28,10 +28,10 @@ export class CommandRules {
 
   constructor(
     private readonly facts: ClusterFacts,
-    private readonly fail: Fail,
+    private readonly rules: Assertions,
   ) {
-    this.conflicts = new ConflictRules(facts, fail);
-    this.ttls = new TtlRules(facts, fail);
+    this.conflicts = new ConflictRules(facts, rules);
+    this.ttls = new TtlRules(facts, rules);
   }
 
   /** A write command was applied for the first time. */
@@ -40,6 +40,7 @@ export class CommandRules {
   }
 
   decided(decision: Decision): void {
+    this.rules.examined['txn.decision']++;
     const { body, executed, reader } = decision;
     const { reply, modifies } = executed;
     for (let i = 0; i < modifies.length; i++) {
@@ -85,15 +86,20 @@ export class CommandRules {
   /** Replacing a lock must not lower its TTL or min_commit_ts, or undo its prewrite. */
   private checkReplacement(before: Lock | undefined, after: Lock): void {
     if (before === undefined || before.startTs !== after.startTs) return;
+    this.rules.examined['txn.decision.lock-downgrade']++;
     const isKept = after.ttlMs >= before.ttlMs && after.minCommitTs >= before.minCommitTs;
     if (isKept && (after.type !== 'pessimistic' || before.type === 'pessimistic')) return;
     const change = `from ${describeLock(before)} to ${describeLock(after)}`;
-    this.fail('txn.decision.lock-downgrade', `${nameOfLock(after)} was downgraded ${change}`, {
-      expected: `a lock at least as strong as ${describeLock(before)}`,
-      observed: describeLock(after),
-      keys: [after.key],
-      transactions: [{ startTs: after.startTs, role: 'holds the lock' }],
-    });
+    this.rules.fail(
+      'txn.decision.lock-downgrade',
+      say`${lockPart(after)} was downgraded ${change}`,
+      {
+        expected: `a lock at least as strong as ${describeLock(before)}`,
+        observed: describeLock(after),
+        keys: [after.key],
+        transactions: [{ startTs: after.startTs, role: 'holds the lock' }],
+      },
+    );
   }
 
   private committed(startTs: number, { body, executed, reader }: Decision): void {
@@ -106,6 +112,7 @@ export class CommandRules {
       const { key, write } = modify;
       const lock = reader.lock(key);
       if (lock === undefined || lock.startTs !== startTs) continue;
+      this.rules.examined['txn.decision.commit']++;
       const next = modifies[at + 1];
       const isGone = next?.kind === 'delete-lock' && next.key.encoded === key.encoded;
       if (!isGone) this.wrongCommit(lock, 'without releasing its lock', 'the lock is deleted');
@@ -120,18 +127,19 @@ export class CommandRules {
         continue;
       checkedPrimary = lock.primary.encoded;
       if ('keys' in body && body.keys?.some(({ encoded }) => encoded === checkedPrimary)) continue;
-      const how = `before its primary key, ${nameOfKey(lock.primary)}`;
+      const how = say`before its primary key, ${keyPart(lock.primary)}`;
       this.wrongCommit(lock, how, 'the primary key is committed first');
     }
   }
 
   private rolledBack(startTs: number, { executed }: Decision): void {
-    if (this.aborted.get(startTs) === true) return;
     const lost = executed.modifies.find(({ kind }) => kind === 'delete-lock');
     if (lost?.kind !== 'delete-lock') return;
-    const rolledBack = `${nameOfLock({ startTs, key: lost.key })} was rolled back`;
-    const message = `${rolledBack}, although the transaction had not been found aborted`;
-    this.fail('txn.decision.rollback', message, {
+    this.rules.examined['txn.decision.rollback']++;
+    if (this.aborted.get(startTs) === true) return;
+    const rolledBack = say`${lockPart({ startTs, key: lost.key })} was rolled back`;
+    const message = say`${rolledBack}, although the transaction had not been found aborted`;
+    this.rules.fail('txn.decision.rollback', message, {
       expected: 'its primary key shows the rollback first',
       observed: 'the lock was rolled back without that',
       keys: [lost.key],
@@ -151,6 +159,7 @@ export class CommandRules {
       return lock?.startTs !== startTs || lock.type === 'pessimistic';
     });
     if (missing === undefined) return;
+    this.rules.examined['txn.decision.rollback']++;
     const isWritten = executed.modifies.some(
       (modify) => modify.kind === 'put-write' && modify.key.encoded === missing.encoded,
     );
@@ -158,9 +167,9 @@ export class CommandRules {
     const isThere = record.valid && record.commitTs === startTs;
     if (isWritten || (isThere && (record.type === WRITE_ROLLBACK || record.overlappedRollback)))
       return;
-    const open = `${nameOfKey(missing)} got no rollback record and can still be prewritten`;
-    const message = `transaction ${startTs} was reported as rolled back, but ${open}`;
-    this.fail('txn.decision.rollback', message, {
+    const open = say`${keyPart(missing)} got no rollback record and can still be prewritten`;
+    const message = say`${txn(startTs)} was reported as rolled back, but ${open}`;
+    this.rules.fail('txn.decision.rollback', message, {
       expected: 'a rollback record on the key that has no lock',
       observed: 'no record',
       keys: [missing],
@@ -176,6 +185,7 @@ export class CommandRules {
     if (status === undefined) return;
     const lock = reader.lock(request.primary);
     if (lock?.startTs === request.lockTs) {
+      this.rules.examined['txn.decision.status']++;
       this.checkPrimary(lock);
       this.checkBypass(lock, request.callerStartTs, status);
       const isRemoved = executed.modifies.some(({ kind }) => kind === 'delete-lock');
@@ -189,10 +199,10 @@ export class CommandRules {
 
   private checkPrimary({ key, primary, startTs }: Lock): void {
     if (primary.encoded === key.encoded) return;
-    const keys = `${nameOfKey(key)}, but its primary is ${nameOfKey(primary)}`;
-    this.fail(
+    const keys = say`${keyPart(key)}, but its primary is ${keyPart(primary)}`;
+    this.rules.fail(
       'txn.decision.status',
-      `the status of transaction ${startTs} was decided at ${keys}`,
+      say`the status of ${txn(startTs)} was decided at ${keys}`,
       {
         expected: 'PrimaryMismatch',
         observed: 'a status decided at a secondary lock',
@@ -206,8 +216,8 @@ export class CommandRules {
     const { minCommitTs = 0 } = status.lock ?? {};
     if (status.action !== 'MinCommitTSPushed' || readTs === MAX_TS || minCommitTs > readTs) return;
     const bound = `its min_commit_ts ${minCommitTs} is not above the read`;
-    const message = `a read at ts ${readTs} bypassed ${nameOfLock(lock)}, although ${bound}`;
-    this.fail('txn.decision.status', message, {
+    const message = say`a read at ts ${readTs} bypassed ${lockPart(lock)}, although ${bound}`;
+    this.rules.fail('txn.decision.status', message, {
       expected: `min_commit_ts above ${readTs}`,
       observed: `min_commit_ts ${minCommitTs}`,
       keys: [lock.key],
@@ -219,10 +229,11 @@ export class CommandRules {
   }
 
   private checkExpired(lock: Lock): void {
+    this.rules.examined['txn.decision.rollback']++;
     const leftMs = physicalMs(lock.startTs) + lock.ttlMs - physicalMs(this.facts.newestTs);
     if (leftMs < 0) return;
     const early = `rolled back ${duration(leftMs * 1000)} before its TTL expired`;
-    this.fail('txn.decision.rollback', `${nameOfLock(lock)} was ${early}`, {
+    this.rules.fail('txn.decision.rollback', say`${lockPart(lock)} was ${early}`, {
       expected: `the lock stays for its TTL of ${duration(lock.ttlMs * 1000)}`,
       observed: early,
       keys: [lock.key],
@@ -230,18 +241,14 @@ export class CommandRules {
     });
   }
 
-  private wrongCommit({ key, startTs }: Lock, how: string, expected: string): never {
-    this.fail('txn.decision.commit', `transaction ${startTs} committed ${nameOfKey(key)} ${how}`, {
+  private wrongCommit({ key, startTs }: Lock, how: Message | string, expected: string): never {
+    this.rules.fail('txn.decision.commit', say`${txn(startTs)} committed ${keyPart(key)} ${how}`, {
       expected,
-      observed: `committed ${how}`,
+      observed: say`committed ${how}`,
       keys: [key],
       transactions: [{ startTs, role: 'committed the key' }],
     });
   }
-}
-
-function nameOfLock({ startTs, key }: { readonly startTs: number; readonly key: Key }): string {
-  return `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
 }
 
 function describeLock({ type, ttlMs, minCommitTs }: Lock): string {

@@ -1,11 +1,12 @@
+import { type Message, say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { PrewriteRequest } from '../../mvcc/request.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
 import type { Decision } from '../../tikv/index.ts';
-import { nameOfKey } from '../message-parts.ts';
+import { commitTime, keyPart } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
-import type { Fail } from './violation.ts';
 
 /** The prewrite of one transaction, over all stores. */
 class Prewrites {
@@ -31,7 +32,7 @@ export class CommitterRules {
 
   constructor(
     private readonly facts: ClusterFacts,
-    private readonly fail: Fail,
+    private readonly rules: Assertions,
   ) {}
 
   decided({ body, executed: { reply, modifies }, reader }: Decision): void {
@@ -48,6 +49,7 @@ export class CommitterRules {
   private prewritten(request: PrewriteRequest, reply: { readonly onePcCommitTs: number }): void {
     const { startTs, primary, mutations, txnSize, isRetry } = request;
     if (this.facts.commitTsOf(startTs) !== undefined || this.committing.get(startTs)) return;
+    this.rules.examined['txn.decision.committer']++;
     if (reply.onePcCommitTs > 0 && mutations.length !== txnSize) {
       const observed = `was committed in one phase with ${mutations.length} of its ${txnSize} keys`;
       this.blame(startTs, primary, 'one-phase commit only with all keys in one request', observed);
@@ -56,7 +58,7 @@ export class CommitterRules {
     if (reply.onePcCommitTs > 0) this.open.delete(startTs);
     else this.open.set(startTs, known);
     if (known.first.primary.encoded !== primary.encoded) {
-      const observed = `also named ${nameOfKey(known.first.primary)} as its primary key`;
+      const observed = say`also named ${keyPart(known.first.primary)} as its primary key`;
       this.blame(startTs, primary, 'all prewrites name the same primary key', observed);
     }
     for (const { key } of mutations) {
@@ -78,6 +80,7 @@ export class CommitterRules {
     if (known === undefined) return;
     this.open.delete(startTs);
     this.committing.set(startTs, true);
+    this.rules.examined['txn.decision.committer']++;
     const { first, keys, completeTs } = known;
     const { size } = keys;
     if (size !== first.txnSize) {
@@ -90,15 +93,15 @@ export class CommitterRules {
       this.blame(startTs, key, 'recovery can find every key in the primary lock', observed);
     }
     if (secondaries !== undefined || commitTs > completeTs) return;
-    const observed = `was committed at ${commitTs}, which PD had issued before its last prewrite`;
+    const observed = say`was committed at ${commitTime(commitTs)}, which PD had issued before its last prewrite`;
     this.blame(startTs, key, `a commit_ts above ${completeTs}`, observed);
   }
 
   /** The store that receives the request is not at fault, so the evidence names no node. */
-  private blame(startTs: number, key: Key, expected: string, observed: string): never {
-    this.fail('txn.decision.committer', `transaction ${startTs} ${observed}`, {
+  private blame(startTs: number, key: Key, expected: string, observed: Message | string): never {
+    this.rules.fail('txn.decision.committer', say`${txn(startTs)} ${observed}`, {
       expected,
-      observed: `it ${observed}`,
+      observed: say`it ${observed}`,
       nodes: [],
       keys: [key],
       transactions: [{ startTs, role: 'broke the commit protocol' }],

@@ -1,3 +1,4 @@
+import { type Message, say, txn } from '../../../rules/message.ts';
 import type { Modify, MvccReader } from '../../mvcc/engine.ts';
 import { WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import type { KeyError, PessimisticLockRequest, PrewriteRequest } from '../../mvcc/request.ts';
@@ -5,9 +6,10 @@ import type { Key } from '../../shared/key.ts';
 import { RowTimes } from '../../shared/latest.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
 import type { Decision } from '../../tikv/index.ts';
-import { nameOfKey } from '../message-parts.ts';
+import type { Facts } from '../facts.ts';
+import { commitTime, keyPart } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
-import type { Facts, Fail } from './violation.ts';
 
 /** The decisions of a store on prewrites and pessimistic locks: it must detect write conflicts. */
 export class ConflictRules {
@@ -16,7 +18,7 @@ export class ConflictRules {
 
   constructor(
     private readonly facts: ClusterFacts,
-    private readonly fail: Fail,
+    private readonly rules: Assertions,
   ) {}
 
   /** A write command was applied for the first time. */
@@ -33,6 +35,8 @@ export class ConflictRules {
   prewritten(body: PrewriteRequest, { executed, reader }: Decision): void {
     const { reply } = executed;
     const isOpen = this.facts.commitTsOf(body.startTs) === undefined;
+    // Had it been refused, `refused` would have objected.
+    if (!isOpen) this.rules.examined['txn.decision.prewrite-response']++;
     if (reply.kind === 'prewrite' && reply.minCommitTs > 0 && isOpen)
       this.checkProtocol(body, reader);
     if (executed.modifies.length === 0) return;
@@ -43,18 +47,18 @@ export class ConflictRules {
       if (!isHeld && (pessimisticLock || body.isRetry)) {
         this.checkMissingLock(startTs, key, pessimisticLock, reader);
       }
-      const changedTs = this.changed.since(key, startTs + 1);
-      if (changedTs === 0) continue;
       // Index entries are protected by the lock on their row.
-      const follows = forUpdateTs > 0 && !pessimisticLock && op !== 'insert';
-      if (isHeld ? changedTs <= forUpdateTs : follows) continue;
-      const prewrote = `transaction ${startTs} prewrote ${nameOfKey(key)}`;
+      if (!isHeld && forUpdateTs > 0 && !pessimisticLock && op !== 'insert') continue;
+      this.rules.examined['txn.decision.write-conflict']++;
+      const changedTs = this.changed.since(key, startTs + 1);
+      if (changedTs === 0 || (isHeld && changedTs <= forUpdateTs)) continue;
+      const prewrote = say`${txn(startTs)} prewrote ${keyPart(key)}`;
       const facts = rivals({ startTs, role: 'prewrote the key' }, key, changedTs, reader);
       const conflict = newerCommit(facts, changedTs);
       const bound = isHeld ? `for_update_ts ${forUpdateTs}` : `start_ts ${startTs}`;
-      this.fail(
+      this.rules.fail(
         'txn.decision.write-conflict',
-        `${prewrote} despite a write conflict: ${conflict}`,
+        say`${prewrote} despite a write conflict: ${conflict}`,
         {
           expected: `WriteConflict, because commit_ts ${changedTs} is above ${bound}`,
           observed: 'the prewrite succeeded',
@@ -68,13 +72,14 @@ export class ConflictRules {
     for (const modify of executed.modifies) {
       if (modify.kind !== 'put-lock') continue;
       const { key } = modify.lock;
+      this.rules.examined['txn.decision.write-conflict']++;
       const changedTs = this.changed.since(key, forUpdateTs + 1);
       if (changedTs === 0) continue;
       if (reader.lock(key) !== undefined) continue;
-      const locked = `transaction ${startTs} was granted the lock on ${nameOfKey(key)}`;
+      const locked = say`${txn(startTs)} was granted the lock on ${keyPart(key)}`;
       const facts = rivals({ startTs, role: 'locked the row' }, key, changedTs, reader);
-      const message = `${locked} despite a write conflict: ${newerCommit(facts, changedTs)}`;
-      this.fail('txn.decision.write-conflict', message, {
+      const message = say`${locked} despite a write conflict: ${newerCommit(facts, changedTs)}`;
+      this.rules.fail('txn.decision.write-conflict', message, {
         expected: `WriteConflict, because commit_ts ${changedTs} is above for_update_ts ${forUpdateTs}`,
         observed: 'the lock was granted',
         ...facts,
@@ -88,9 +93,9 @@ export class ConflictRules {
     if (error?.kind !== 'WriteConflict' && error?.kind !== 'PessimisticLockNotFound') return;
     const commitTs = this.facts.commitTsOf(startTs);
     if (commitTs === undefined || this.changed.since(error.key, commitTs) !== commitTs) return;
-    const retry = `a retried prewrite of ${nameOfKey(error.key)} failed with ${error.kind}`;
-    const message = `transaction ${startTs} was committed at ${commitTs}, but ${retry}`;
-    this.fail('txn.decision.prewrite-response', message, {
+    const retry = say`a retried prewrite of ${keyPart(error.key)} failed with ${error.kind}`;
+    const message = say`${txn(startTs)} was committed at ${commitTime(commitTs)}, but ${retry}`;
+    this.rules.fail('txn.decision.prewrite-response', message, {
       expected: `success, with commit_ts ${commitTs}`,
       observed: error.kind,
       keys: [error.key],
@@ -108,6 +113,7 @@ export class ConflictRules {
     wasLocked: boolean,
     reader: MvccReader,
   ): void {
+    this.rules.examined['txn.decision.lost-lock']++;
     const newest = reader.writes(key, wasLocked ? MAX_TS : startTs);
     if (!newest.valid || newest.commitTs < startTs) return;
     const isEnded = newest.commitTs === startTs && newest.type === WRITE_ROLLBACK;
@@ -115,8 +121,8 @@ export class ConflictRules {
     const why = isEnded
       ? 'after it had been rolled back'
       : `without holding its lock, although the key has a newer record (ts ${newest.commitTs})`;
-    const message = `transaction ${startTs} prewrote ${nameOfKey(key)} ${why}`;
-    this.fail('txn.decision.lost-lock', message, {
+    const message = say`${txn(startTs)} prewrote ${keyPart(key)} ${why}`;
+    this.rules.fail('txn.decision.lost-lock', message, {
       expected: wasLocked ? 'PessimisticLockNotFound' : 'WriteConflict',
       observed: 'the prewrite succeeded',
       ...rivals({ startTs, role: 'prewrote the key without a lock' }, key, newest.commitTs, reader),
@@ -128,10 +134,12 @@ export class ConflictRules {
     for (const { key } of mutations) {
       const lock = reader.lock(key);
       const isWritten = lock?.startTs === startTs && lock.type !== 'pessimistic';
-      if (!isWritten || lock.secondaries !== undefined) continue;
-      const lockSays = `its lock on ${nameOfKey(key)} had fallen back to two-phase commit`;
-      const message = `transaction ${startTs} got an async commit response, but ${lockSays}`;
-      this.fail('txn.decision.prewrite-response', message, {
+      if (!isWritten) continue;
+      this.rules.examined['txn.decision.prewrite-response']++;
+      if (lock.secondaries !== undefined) continue;
+      const lockSays = say`its lock on ${keyPart(key)} had fallen back to two-phase commit`;
+      const message = say`${txn(startTs)} got an async commit response, but ${lockSays}`;
+      this.rules.fail('txn.decision.prewrite-response', message, {
         expected: 'a response for two-phase commit, like the lock',
         observed: 'a response with a min_commit_ts',
         keys: [key],
@@ -159,7 +167,8 @@ function rivals(
   return { keys: [key], transactions: [violator, rival] };
 }
 
-function newerCommit({ transactions: [, rival] = [] }: Partial<Facts>, commitTs: number): string {
-  if (rival === undefined) return `the key has a newer commit at ${commitTs}`;
-  return `transaction ${rival.startTs} had committed a newer record`;
+function newerCommit({ transactions: [, rival] = [] }: Partial<Facts>, commitTs: number): Message {
+  if (rival?.startTs === undefined)
+    return say`the key has a newer commit at ${commitTime(commitTs)}`;
+  return say`${txn(rival.startTs)} had committed a newer record`;
 }

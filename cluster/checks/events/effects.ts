@@ -4,7 +4,7 @@ import type { Key, Stored } from '../../shared/key.ts';
 import type { Decision } from '../../tikv/index.ts';
 
 /** A postcondition that a command violated on one key. */
-export interface Breach {
+export interface Unmet {
   readonly key: Key;
   readonly expected: string;
   /** A clause about the command: `left the lock in place`. */
@@ -119,18 +119,18 @@ export function sameValue(
   return a.length === b.length && a.every((value, at) => Object.is(value, b[at]));
 }
 
-/** The first breach on any of the items. */
-export function firstBreach<Item>(
+/** The first unmet postcondition of any of the items. */
+export function firstUnmet<Item>(
   items: readonly Item[],
-  check: (item: Item, at: number) => Breach | undefined,
-): Breach | undefined {
+  check: (item: Item, at: number) => Unmet | undefined,
+): Unmet | undefined {
   for (let at = 0; at < items.length; at++) {
-    const breach = check(items[at] as Item, at);
-    if (breach !== undefined) return breach;
+    const found = check(items[at] as Item, at);
+    if (found !== undefined) return found;
   }
   return undefined;
 }
 
-export function breach(key: Key, expected: string, observed: string): Breach {
+export function unmet(key: Key, expected: string, observed: string): Unmet {
   return { key, expected, observed };
 }

@@ -1,21 +1,26 @@
+import type { InvariantId } from '../../../rules/catalogue/index.ts';
 import type { RaftMessage } from '../../raft/index.ts';
 import { cached } from '../../shared/cached.ts';
 import type { ObservedPeer } from '../../tikv/index.ts';
-import type { InvariantName } from './invariant-names.ts';
-import type { Facts } from './violation.ts';
+import type { Facts } from '../facts.ts';
+import type { Assertions } from './assertions.ts';
 
-type Blame = (peer: ObservedPeer, invariant: InvariantName, what: string, facts: Facts) => never;
+type Blame = (peer: ObservedPeer, invariant: InvariantId, what: string, facts: Facts) => never;
 
 /** Checks elections against the votes that have really left their stores, across restarts. */
 export class ElectionRules {
   /** The candidate that each peer has voted for, by term. */
   private readonly votes = new Map<number, Map<number, number>>();
 
-  constructor(private readonly blame: Blame) {}
+  constructor(
+    private readonly rules: Assertions,
+    private readonly blame: Blame,
+  ) {}
 
   /** A peer has sent its vote to a candidate. */
   granted(peer: ObservedPeer, term: number, candidate: number): void {
     const votes = cached(this.votes, peer.id, () => new Map<number, number>());
+    this.rules.examined['raft.vote']++;
     const earlier = votes.get(term) ?? candidate;
     votes.set(term, candidate);
     if (earlier === candidate) return;
@@ -31,6 +36,7 @@ export class ElectionRules {
     if (kind === 'vote') this.granted(peer, term, id);
     // It may have given up while the request waited for the disk.
     if (raft.role !== (kind === 'vote' ? 'candidate' : 'pre-candidate')) return;
+    this.rules.examined['raft.members']++;
     for (let index = raft.applied + 1; index <= commit; index++) {
       if (raft.log.at(index)?.kind !== 'conf-change') continue;
       this.blame(peer, 'raft.members', 'campaigned with a stale configuration', {

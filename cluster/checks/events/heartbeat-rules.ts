@@ -1,8 +1,9 @@
+import { say } from '../../../rules/message.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
+import type { Assertions } from './assertions.ts';
 import { epochOf } from './region-rules.ts';
-import type { Fail } from './violation.ts';
 
 /** Regions from the start of a heartbeat's range that are compared with it. */
 const OVERLAPS_EXAMINED = 16;
@@ -12,7 +13,7 @@ export class HeartbeatRules {
   /** The heartbeats being handled that are stale, each with the newer one that PD had. */
   private stale: (readonly [stale: RegionHeartbeat, newer: RegionHeartbeat])[] = [];
 
-  constructor(private readonly fail: Fail) {}
+  constructor(private readonly rules: Assertions) {}
 
   received(heartbeats: readonly RegionHeartbeat[], cluster: BasicCluster): void {
     for (const heartbeat of heartbeats) {
@@ -21,18 +22,20 @@ export class HeartbeatRules {
       const mayBeEvicted = heartbeats.some(
         (other) => other !== heartbeat && overlaps(other.region, newer.region),
       );
-      if (!mayBeEvicted) this.stale.push([heartbeat, newer]);
+      if (mayBeEvicted) this.rules.skipped['pd.heartbeats']++;
+      else this.stale.push([heartbeat, newer]);
     }
   }
 
   handled(cluster: BasicCluster): void {
     if (this.stale.length === 0) return;
+    this.rules.examined['pd.heartbeats'] += this.stale.length;
     const accepted = this.stale.find(([stale]) => cluster.region(stale.region.id) === stale);
     this.stale = [];
     if (accepted === undefined) return;
     const [stale, newer] = accepted;
     const replaced = `${describe(newer)} by the stale heartbeat of ${describe(stale)}`;
-    this.fail('pd.heartbeats', `PD replaced ${replaced}`, {
+    this.rules.fail('pd.heartbeats', say`PD replaced ${replaced}`, {
       expected: `${describe(newer)} is kept`,
       observed: `${describe(stale)} was accepted`,
       region: stale.region.id,

@@ -40,7 +40,7 @@ function writeBelowRead(overlappedRollback: boolean): void {
 
 test('a commit below the timestamp of a read that missed it is detected', () => {
   expect(() => writeBelowRead(false)).toThrow(
-    /^a read at ts 20 missed the write of transaction 9 to bank\(\), which has commit_ts 10$/,
+    /^a read at ts 20 missed the write of transaction T2 to bank\(\), which has commit_ts 10$/,
   );
 });
 
@@ -64,7 +64,7 @@ test('resolved_ts does not pass the lock of an older transaction', () => {
   invariants.applied(REGION, 1, 1, 0, { kind: 'write', epoch: REGION.epoch, modifies }, true);
   expect(() => invariants.resolved({ region: REGION, applied: 1 }, 9)).not.toThrow();
   expect(() => invariants.resolved({ region: REGION, applied: 1 }, 10)).toThrow(
-    /^region 1 advanced its resolved_ts to 10 past the lock of transaction 9 on bank\(\)$/,
+    /^region 1 advanced its resolved_ts to 10 past the lock of transaction T1 on bank\(\)$/,
   );
 });
 

@@ -1,9 +1,5 @@
-/**
- * Invariants that are checked in every run. They are cheap, are checked when the event happens, and
- * live outside the simulated nodes, so that no seeded defect can affect them. A violation ends the
- * run at that event.
- */
-
+import { Collector } from '../../../rules/collector.ts';
+import { say } from '../../../rules/message.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
 import { MAX_TS } from '../../mvcc/engine.ts';
 import type { Key } from '../../shared/key.ts';
@@ -13,7 +9,9 @@ import type { RaftCommand } from '../../tikv/command.ts';
 import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/index.ts';
 import { isOlder } from '../../tikv/region/epoch.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import { type Facts, findingOf } from '../facts.ts';
 import { borderChange, duration, held } from '../message-parts.ts';
+import { type Assertions, InvariantError } from './assertions.ts';
 import { CollectionRules } from './collection-rules.ts';
 import { CommandRules } from './command-rules.ts';
 import { CommitterRules } from './committer-rules.ts';
@@ -36,7 +34,6 @@ import {
 import { RowRules } from './row-rules.ts';
 import { SafePointRules } from './safe-point-rules.ts';
 import { TransactionRules } from './transaction-rules.ts';
-import { type Fail, InvariantViolation } from './violation.ts';
 
 /** Characters of a statement that a headline quotes. */
 const SQL_SHOWN = 120;
@@ -69,8 +66,10 @@ class RegionState {
   }
 }
 
-/** Observes the stores and PD. Every method may throw an {@link InvariantViolation}. */
+/** Observes the stores and PD. Every method may throw an {@link InvariantError}. */
 export class Invariants extends RegionCounters implements StoreObserver {
+  /** Shared with the other checks of the cluster. */
+  readonly collector = new Collector();
   readonly raft: RaftRules;
   readonly pd: PdRules;
   readonly transactions: TransactionRules;
@@ -84,6 +83,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
   private readonly committers: CommitterRules;
   private readonly entries: LogRules;
   private readonly collections: CollectionRules;
+  private readonly rules: Assertions = this.assertions(() => ({}));
+  private readonly inRegion: Assertions = this.assertions(() => ({ region: this.activeRegion }));
   private decisions = 0;
   /**
    * The last entry of each region that any peer has applied. Merged regions are kept too, because
@@ -101,27 +102,30 @@ export class Invariants extends RegionCounters implements StoreObserver {
     private readonly activeNode: () => number = () => 0,
   ) {
     super(nowUs);
-    const { fail, failInRegion } = this;
-    this.raft = new RaftRules(nameOf, nowUs, fail, (region) => this.stateOf(region).appliedTerm);
+    const { rules, inRegion } = this;
+    this.raft = new RaftRules(nameOf, nowUs, rules, (region) => this.stateOf(region).appliedTerm);
     const leads = (node: number): void => this.onTrigger('pd-leader', node);
-    this.pd = new PdRules(nameOf, nowUs, fail, leads);
-    this.transactions = new TransactionRules(failInRegion);
-    this.garbage = new SafePointRules(this, failInRegion);
-    this.rows = new RowRules(failInRegion);
-    this.reads = new ReadRules(failInRegion);
-    this.commands = new CommandRules(this, failInRegion);
-    this.committers = new CommitterRules(this, failInRegion);
-    this.entries = new LogRules(failInRegion);
-    this.collections = new CollectionRules(failInRegion);
+    this.pd = new PdRules(nameOf, nowUs, rules, leads);
+    this.transactions = new TransactionRules(inRegion);
+    this.garbage = new SafePointRules(this, inRegion);
+    this.rows = new RowRules(inRegion);
+    this.reads = new ReadRules(inRegion);
+    this.commands = new CommandRules(this, inRegion);
+    this.committers = new CommitterRules(this, inRegion);
+    this.entries = new LogRules(inRegion);
+    this.collections = new CollectionRules(inRegion);
   }
 
-  private readonly fail: Fail = (rule, message, facts) => {
-    const nodes = [this.nameOf(this.activeNode())];
-    throw new InvariantViolation(rule, this.nowUs(), message, { nodes, ...facts });
-  };
-
-  private readonly failInRegion: Fail = (rule, message, facts) =>
-    this.fail(rule, message, { region: this.activeRegion, ...facts });
+  /** @param place the facts that a violation has unless it states others */
+  private assertions(place: () => Pick<Facts, 'region'>): Assertions {
+    const { collector } = this;
+    const fail: Assertions['fail'] = (rule, message, facts) => {
+      const nodes = [this.nameOf(this.activeNode())];
+      const finding = findingOf(message, { nodes, ...place(), ...facts });
+      throw new InvariantError(collector.report(rule, this.nowUs(), () => finding));
+    };
+    return { examined: collector.examined, skipped: collector.skipped, fail };
+  }
 
   override elected(region: RegionInfo, term: number, store: number): void {
     super.elected(region, term, store);
@@ -131,11 +135,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
       state.electedTs = this.newestTs;
       state.leader = store;
     }
+    this.rules.examined['raft.one-leader']++;
     const other = leaders.get(term);
     if (other !== undefined && other !== store) {
-      const both = `${this.nameOf(other)} and ${this.nameOf(store)}`;
-      const message = `${both} both became leader of region ${region.id} in term ${term}`;
-      this.failInRegion('raft.one-leader', message, {
+      const both = say`${{ node: this.nameOf(other) }} and ${{ node: this.nameOf(store) }}`;
+      const message = say`${both} both became leader of region ${region.id} in term ${term}`;
+      this.inRegion.fail('raft.one-leader', message, {
         kind: 'symptom',
         expected: `one leader in term ${term}`,
         observed: both,
@@ -156,14 +161,19 @@ export class Invariants extends RegionCounters implements StoreObserver {
   ): void {
     const state = this.stateOf(region);
     const known = state.log.termAt(index);
+    if (known !== undefined) this.rules.examined['raft.same-log']++;
     if (known !== undefined && known !== term) {
       const entries = `an entry of term ${term}, but another peer applied one of term ${known}`;
       const where = `at index ${index} of region ${region.id}`;
-      this.failInRegion('raft.same-log', `${where} ${this.nameOf(store)} applied ${entries}`, {
-        kind: 'symptom',
-        expected: `entry ${index} of term ${known}`,
-        observed: `entry ${index} of term ${term}`,
-      });
+      this.inRegion.fail(
+        'raft.same-log',
+        say`${where} ${{ node: this.nameOf(store) }} applied ${entries}`,
+        {
+          kind: 'symptom',
+          expected: `entry ${index} of term ${known}`,
+          observed: `entry ${index} of term ${term}`,
+        },
+      );
     }
     if (known === undefined) state.log.applied(index, term);
     if (term > state.appliedTerm) state.appliedTerm = term;
@@ -191,13 +201,14 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   read(region: RegionInfo, store: number, applied: number, requestedUs: number): void {
     const state = this.stateOf(region);
+    this.rules.examined['raft.fresh-read']++;
     const next = applied + 1;
     const appliedUs = state.log.ledAt(next);
     if (appliedUs === undefined || appliedUs >= requestedUs) return;
-    const read = `${this.nameOf(store)} served a read of region ${region.id}`;
+    const read = say`${{ node: this.nameOf(store) }} served a read of region ${region.id}`;
     const earlier = `${duration(requestedUs - appliedUs)} before the read began`;
-    const message = `${read} without entry ${next}, which was applied ${earlier}`;
-    this.failInRegion('raft.fresh-read', message, {
+    const message = say`${read} without entry ${next}, which was applied ${earlier}`;
+    this.inRegion.fail('raft.fresh-read', message, {
       kind: 'symptom',
       expected: `an applied index of at least ${next}`,
       observed: `applied index ${applied}`,
@@ -206,21 +217,24 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   scanned({ region, applied }: PeerState, start: string, end: string, readTs: number): void {
     this.reads.scanned(this.stateOf(region).reads, applied, start, end, readTs);
-    if (this.decisions < SPECIFIED_DECISIONS) checkRead(region, start, end, this.failInRegion);
+    if (this.decisions < SPECIFIED_DECISIONS) checkRead(region, start, end, this.inRegion);
+    else this.rules.skipped['region.key-range']++;
   }
 
   readRow({ region, applied }: PeerState, key: Key, readTs: number): void {
     this.reads.readRow(this.stateOf(region).reads, applied, key, readTs);
-    if (contains(region, key)) return;
-    checkRead(region, key.encoded, `${key.encoded}\0`, this.failInRegion);
+    if (contains(region, key)) this.rules.examined['region.key-range']++;
+    else checkRead(region, key.encoded, `${key.encoded}\0`, this.inRegion);
   }
 
   followerRead({ id }: RegionInfo, readTs: number, maxTs: number): void {
-    if (readTs <= maxTs || readTs === MAX_TS) return;
-    const leader = `${this.nameOf(this.activeNode())}, the leader of region ${id},`;
+    if (readTs === MAX_TS) return;
+    this.rules.examined['txn.max-ts.follower-read']++;
+    if (readTs <= maxTs) return;
+    const leader = say`${{ node: this.nameOf(this.activeNode()) }}, the leader of region ${id},`;
     const read = `granted a follower read at ts ${readTs} without advancing its max_ts`;
     const risk = 'a later commit could land below that read';
-    this.fail('txn.max-ts.follower-read', `${leader} ${read}; ${risk}`, {
+    this.rules.fail('txn.max-ts.follower-read', say`${leader} ${read}; ${risk}`, {
       expected: `max_ts of at least ${readTs}`,
       observed: `the read was granted, but max_ts stayed at ${maxTs}`,
       region: id,
@@ -231,24 +245,32 @@ export class Invariants extends RegionCounters implements StoreObserver {
   resolved({ region, applied }: PeerState, resolvedTs: number): void {
     this.stateOf(region).reads.resolved(applied, resolvedTs);
     // Locks from entries that only other peers have applied do not concern this one.
-    if (applied < (this.appliedIndex.get(region.id) ?? 0)) return;
-    this.rows.resolved(region, resolvedTs);
+    if (applied < (this.appliedIndex.get(region.id) ?? 0))
+      this.rules.skipped['txn.lock.resolved-ts']++;
+    else this.rows.resolved(region, resolvedTs);
   }
 
   safeTsAdvanced({ region, applied }: PeerState, ts: number): void {
-    if (this.stateOf(region).reads.isResolved(applied, ts)) return;
-    const replica = `${this.nameOf(this.activeNode())} advanced the safe_ts of region ${region.id}`;
+    const { reads } = this.stateOf(region);
+    if (!reads.remembers(ts)) {
+      this.rules.skipped['txn.snapshot.safe-ts']++;
+      return;
+    }
+    this.rules.examined['txn.snapshot.safe-ts']++;
+    if (reads.isResolved(applied, ts)) return;
+    const replica = say`${{ node: this.nameOf(this.activeNode()) }} advanced the safe_ts of region ${region.id}`;
     const early = `it had applied only entry ${applied}, less than the leader had for that timestamp`;
-    this.failInRegion('txn.snapshot.safe-ts', `${replica} to ${ts}, but ${early}`, {
+    this.inRegion.fail('txn.snapshot.safe-ts', say`${replica} to ${ts}, but ${early}`, {
       expected: 'safe_ts waits for the applied index that the leader sent with it',
       observed: `safe_ts ${ts} at applied index ${applied}`,
     });
   }
 
   leaves({ id }: RegionInfo, locks: number): void {
+    this.rules.examined['txn.lock.in-memory']++;
     if (locks === 0) return;
-    const lost = `region ${id} lost ${locks} in-memory pessimistic lock${locks === 1 ? '' : 's'}`;
-    this.fail('txn.lock.in-memory', `${lost} in a leader transfer or a merge`, {
+    const lost = say`region ${id} lost ${{ count: locks, unit: 'in-memory pessimistic lock' }}`;
+    this.rules.fail('txn.lock.in-memory', say`${lost} in a leader transfer or a merge`, {
       expected: 'all in-memory locks are proposed first',
       observed: `${locks} remained only in the memory of the old leader`,
       region: id,
@@ -280,7 +302,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override decided(region: RegionInfo, decision: Decision): void {
     super.decided(region, decision);
-    if (this.garbage.isForgotten(decision.body)) return;
+    if (this.garbage.isForgotten(decision.body)) {
+      this.rules.skipped['txn.decision']++;
+      return;
+    }
     const { memoryLocks } = decision.executed;
     const state = this.stateOf(region);
     const { reads, electedTs } = state;
@@ -291,11 +316,17 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (memoryLocks.length > 0 && !isVoid) {
       const { maxTs } = decision;
       const bounds = { maxTs, electedTs, newestTs: this.newestTs, readTs: reads.readTs };
-      for (const lock of memoryLocks) checkCalculatedTs(lock, bounds, this.failInRegion);
+      for (const lock of memoryLocks) checkCalculatedTs(lock, bounds, this.inRegion);
     }
-    if (!isVoid) this.commands.decided(decision);
-    if (this.decisions++ >= SPECIFIED_DECISIONS) return;
-    checkPostconditions(region, decision, this.failInRegion);
+    if (isVoid) this.rules.skipped['txn.decision']++;
+    else this.commands.decided(decision);
+    if (this.decisions++ >= SPECIFIED_DECISIONS) {
+      this.rules.skipped['txn.decision.postcondition']++;
+      if (kind === 'prewrite' || kind === 'commit') this.rules.skipped['txn.decision.committer']++;
+      this.rules.skipped['region.key-range']++;
+      return;
+    }
+    checkPostconditions(region, decision, this.inRegion);
     this.committers.decided(decision);
   }
 
@@ -316,7 +347,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override merged(target: RegionInfo, source: RegionInfo, leads: boolean, missing: number): void {
     super.merged(target, source, leads, missing);
-    checkMerge(target, source, missing, this.fail);
+    checkMerge(target, source, missing, this.rules);
     const state = this.stateOf(target);
     const gone = this.regions.get(source.id);
     // Each peer of the target reports the same merge.
@@ -332,13 +363,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
   override membersChanged(before: RegionInfo, after: RegionInfo, leads: boolean): void {
     super.membersChanged(before, after, leads);
     this.changed(after, 'a membership change');
-    checkPeers(after, this.fail);
+    checkPeers(after, this.rules);
   }
 
   private changed(region: RegionInfo, change: RegionChange): void {
     const state = this.stateOf(region);
     const was = state.region;
-    checkEpochs(was, region, change, this.fail);
+    checkEpochs(was, region, change, this.rules);
     if (isOlder(region.epoch, was.epoch)) return; // A lagging peer.
     if (region.epoch.version !== was.epoch.version) state.reads.scanTs = 0;
     state.region = region;
@@ -346,7 +377,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (state.compared !== undefined && sameRange(state.compared, region)) return;
     state.compared = region;
     for (const other of this.regions.values())
-      checkDisjoint(region, other.region, change, this.fail);
+      checkDisjoint(region, other.region, change, this.rules);
   }
 
   /** Checks that a write is applied in the epoch in which it was proposed. */
@@ -358,11 +389,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
   ): void {
     const change = first ? borderChange(command) : undefined;
     if (change !== undefined) this.leaders.bordersChanged(region.id, change, this.nowUs());
-    if (command.kind !== 'write' || command.epoch.version === region.epoch.version) return;
+    if (command.kind !== 'write') return;
+    if (first) this.rules.examined['region.stale-write']++;
+    if (command.epoch.version === region.epoch.version) return;
     const since = this.leaders.bordersOf(region.id).at(-1)?.text ?? 'changed its key range';
-    const applied = `${this.nameOf(store)} applied a write to region ${region.id}`;
-    const message = `${applied}, which had ${since} since the write was proposed`;
-    this.failInRegion('region.stale-write', message, {
+    const applied = say`${{ node: this.nameOf(store) }} applied a write to region ${region.id}`;
+    const message = say`${applied}, which had ${since} since the write was proposed`;
+    this.inRegion.fail('region.stale-write', message, {
       expected: 'EpochNotMatch',
       observed: `a write proposed at version ${command.epoch.version} was applied at version ${region.epoch.version}`,
     });
@@ -373,14 +406,18 @@ export class Invariants extends RegionCounters implements StoreObserver {
     const left = [held(memory, 'of memory', operators), held(disk, 'on disk', operators)].filter(
       (part) => part !== '',
     );
-    const statement = sql.length > SQL_SHOWN ? `${sql.slice(0, SQL_SHOWN)}…` : sql;
-    const ended = `after this statement of connection ${connection} had ended: ${statement}`;
-    this.fail('memory.baseline', `${node} still tracked ${left.join(' and ')} ${ended}`, {
-      expected: '0 bytes tracked after the statement',
-      observed: left.join(' and '),
-      nodes: [node],
-      statement: { sql, node, connection, beganUs },
-    });
+    const detail = say`: ${sql.length > SQL_SHOWN ? `${sql.slice(0, SQL_SHOWN)}…` : sql}`;
+    const ended = say`after this statement of connection ${connection} had ended${{ detail }}`;
+    this.rules.fail(
+      'memory.baseline',
+      say`${{ node }} still tracked ${left.join(' and ')} ${ended}`,
+      {
+        expected: '0 bytes tracked after the statement',
+        observed: left.join(' and '),
+        nodes: [node],
+        statement: { sql, node, connection, beganUs },
+      },
+    );
   }
 
   private stateOf(region: RegionInfo): RegionState {

@@ -1,7 +1,8 @@
+import { say } from '../../../rules/message.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import type { Assertions } from './assertions.ts';
 import { epochOf, samePeers } from './region-rules.ts';
-import type { Fail } from './violation.ts';
 
 /** A region after its latest entry. */
 interface Applied {
@@ -24,7 +25,7 @@ export class LogRules {
   /** The region, or the region and the store of a peer, that each id was first used for. */
   private readonly owners = new Map<number, string>();
 
-  constructor(private readonly fail: Fail) {}
+  constructor(private readonly rules: Assertions) {}
 
   applied(region: RegionInfo, index: number, command: RaftCommand | undefined): void {
     const known = this.regions.get(region.id);
@@ -36,11 +37,12 @@ export class LogRules {
     const before = known.region;
     known.region = region;
     if (command === undefined || command.kind === 'compact-log') return;
+    if (known.frozenAt > 0) this.rules.examined['region.merge']++;
     if (known.frozenAt > 0 && (known.isAbsorbed || command.kind !== 'rollback-merge')) {
       const state = known.isAbsorbed ? 'it had been absorbed' : 'it was frozen for a merge';
-      this.fail(
+      this.rules.fail(
         'region.merge',
-        `region ${region.id} applied a ${command.kind}, although ${state}`,
+        say`region ${region.id} applied a ${command.kind}, although ${state}`,
         {
           expected: 'after prepare-merge, only a rollback that excludes the merge is applied',
           observed: `${command.kind} at index ${index}`,
@@ -63,25 +65,35 @@ export class LogRules {
   private checkEpochs(before: RegionInfo, after: RegionInfo, { kind, epoch }: RaftCommand): void {
     const changesRange = CHANGES_RANGE.includes(kind);
     const changesPeers = kind === 'change-peer';
+    this.rules.examined['region.stale-write']++;
     const isStale =
       (!changesPeers && epoch.version !== before.epoch.version) ||
       ((changesPeers || changesRange) && epoch.confVer !== before.epoch.confVer);
     const applied = `region ${after.id} applied a ${kind}`;
     if (isStale) {
       const proposed = `proposed at (${epochOf({ epoch })})`;
-      this.fail('region.stale-write', `${applied} at (${epochOf(before)}) that was ${proposed}`, {
-        expected: 'EpochNotMatch',
-        observed: `a command ${proposed} was applied`,
-      });
+      this.rules.fail(
+        'region.stale-write',
+        say`${applied} at (${epochOf(before)}) that was ${proposed}`,
+        {
+          expected: 'EpochNotMatch',
+          observed: `a command ${proposed} was applied`,
+        },
+      );
     }
+    if (changesRange || !samePeers(before, after)) this.rules.examined['region.epoch']++;
     const isRaised =
       (!changesRange || after.epoch.version > before.epoch.version) &&
       (samePeers(before, after) || after.epoch.confVer > before.epoch.confVer);
     if (isRaised) return;
-    this.fail('region.epoch', `${applied} without raising its epoch, so stale requests match it`, {
-      expected: `a higher ${changesPeers ? 'conf_ver' : 'version'} than in (${epochOf(before)})`,
-      observed: epochOf(after),
-    });
+    this.rules.fail(
+      'region.epoch',
+      say`${applied} without raising its epoch, so stale requests match it`,
+      {
+        expected: `a higher ${changesPeers ? 'conf_ver' : 'version'} than in (${epochOf(before)})`,
+        observed: epochOf(after),
+      },
+    );
   }
 
   private absorbed(target: RegionInfo, source: RegionInfo, commit: number): void {
@@ -90,15 +102,15 @@ export class LogRules {
     known.isAbsorbed = true;
     const both = `region ${target.id} absorbed region ${source.id}`;
     if (known.frozenAt !== commit) {
-      this.fail('region.merge', `${both}, which had rolled the merge back`, {
+      this.rules.fail('region.merge', say`${both}, which had rolled the merge back`, {
         expected: `the source is frozen by its entry ${commit}`,
         observed: 'the source had resumed',
       });
     }
     if (target.epoch.version > source.epoch.version) return;
-    this.fail(
+    this.rules.fail(
       'region.epoch',
-      `${both} without exceeding its version, so PD may prefer the source`,
+      say`${both} without exceeding its version, so PD may prefer the source`,
       {
         expected: `a version above ${source.epoch.version}`,
         observed: epochOf(target),
@@ -111,10 +123,11 @@ export class LogRules {
   }
 
   private claim(id: number, owner: string): void {
+    if (!this.owners.has(id)) this.rules.examined['pd.ids']++;
     const first = this.owners.get(id) ?? owner;
     this.owners.set(id, first);
     if (first === owner) return;
-    this.fail('pd.ids', `PD allocated id ${id} for ${first}, and again for ${owner}`, {
+    this.rules.fail('pd.ids', say`PD allocated id ${id} for ${first}, and again for ${owner}`, {
       expected: 'every id is allocated once',
       observed: `id ${id} was used twice`,
       nodes: [],

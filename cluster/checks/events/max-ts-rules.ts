@@ -1,7 +1,9 @@
+import { type Message, say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
-import { nameOfKey, newerThan } from '../message-parts.ts';
-import type { Facts, Fail } from './violation.ts';
+import type { Facts } from '../facts.ts';
+import { keyPart, newerThan } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 
 /** The timestamps that bound a commit_ts which a store calculates. */
 export interface CommitBounds {
@@ -15,33 +17,42 @@ export interface CommitBounds {
 }
 
 /** Checks the commit_ts that a store has calculated for an async commit or 1PC. */
-export function checkCalculatedTs(lock: Lock, bounds: CommitBounds, fail: Fail): void {
+export function checkCalculatedTs(lock: Lock, bounds: CommitBounds, rules: Assertions): void {
   const { startTs, minCommitTs, ttlMs, secondaries } = lock;
   const { maxTs, electedTs, newestTs, readTs } = bounds;
+  rules.examined['txn.max-ts.sync']++;
+  rules.examined['txn.max-ts.commit-ts']++;
   if (secondaries !== undefined && physicalMs(minCommitTs) > physicalMs(startTs) + ttlMs) {
     const late = `min_commit_ts ${minCommitTs}, after the lock's TTL of ${ttlMs} ms had expired`;
     const facts = factsOf(lock, 'a fallback to two-phase commit');
-    fail('txn.max-ts.commit-ts', `${prewrote(lock)} with ${late}`, facts);
+    rules.fail('txn.max-ts.commit-ts', say`${prewrote(lock)} with ${late}`, facts);
   }
   if (maxTs <= electedTs) {
     const unsynced = `a new leader that had not yet synced its max_ts (${maxTs}) with PD`;
     const facts = factsOf(lock, `MaxTimestampNotSynced until max_ts is above ${electedTs}`);
-    fail('txn.max-ts.sync', `${prewrote(lock)} on ${unsynced}`, facts);
+    rules.fail('txn.max-ts.sync', say`${prewrote(lock)} on ${unsynced}`, facts);
   }
   if (minCommitTs > readTs && physicalMs(minCommitTs) <= physicalMs(newestTs) + 1) return;
-  const calculated = `${prewrote(lock)} with a calculated commit_ts that is`;
+  const calculated = say`${prewrote(lock)} with a calculated commit_ts that is`;
   if (minCommitTs > readTs) {
-    const ahead = `${calculated} ${newerThan(minCommitTs, newestTs)} PD's newest timestamp`;
-    fail('txn.max-ts.commit-ts', ahead, factsOf(lock, `a commit_ts not ahead of ${newestTs}`));
+    const ahead = say`${calculated} ${newerThan(minCommitTs, newestTs)} PD's newest timestamp`;
+    rules.fail(
+      'txn.max-ts.commit-ts',
+      say`${ahead}`,
+      factsOf(lock, `a commit_ts not ahead of ${newestTs}`),
+    );
   }
-  const below = `${calculated} not above an earlier read, so that read can miss it`;
+  const below = say`${calculated} not above an earlier read, so that read can miss it`;
   const facts = factsOf(lock, `a commit_ts above the read at ${readTs}`);
   const reader = { readTs, role: 'had already read the region' };
-  fail('txn.max-ts.commit-ts', below, { ...facts, transactions: [...facts.transactions, reader] });
+  rules.fail('txn.max-ts.commit-ts', say`${below}`, {
+    ...facts,
+    transactions: [...facts.transactions, reader],
+  });
 }
 
-function prewrote({ startTs, key }: Lock): string {
-  return `transaction ${startTs} prewrote ${nameOfKey(key)}`;
+function prewrote({ startTs, key }: Lock): Message {
+  return say`${txn(startTs)} prewrote ${keyPart(key)}`;
 }
 
 function factsOf({ key, startTs, minCommitTs }: Lock, expected: string) {

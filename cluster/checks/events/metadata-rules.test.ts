@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { say } from '../../../rules/message.ts';
+import { throwingAssertions } from '../../../testing/assertions.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
@@ -7,11 +9,8 @@ import type { RegionInfo } from '../../tikv/request.ts';
 import { ElectionRules } from './election-rules.ts';
 import { HeartbeatRules } from './heartbeat-rules.ts';
 import { LogRules } from './log-rules.ts';
-import type { Fail } from './violation.ts';
 
-const fail: Fail = (rule, message) => {
-  throw new Error(`${rule}: ${message}`);
-};
+const assertions = throwingAssertions();
 
 function region(version: number, id = 1): RegionInfo {
   const peers = [{ id: id + 1, store: 4, role: 'voter' }] as const;
@@ -20,7 +19,7 @@ function region(version: number, id = 1): RegionInfo {
 
 /** Region 1 applies commands from version 1 on; each comes with the version that it leads to. */
 function apply(...entries: (readonly [RaftCommand, version: number])[]): () => void {
-  const rules = new LogRules(fail);
+  const rules = new LogRules(assertions);
   rules.applied(region(1), 6, undefined);
   return () => {
     for (const [at, [command, version]] of entries.entries()) {
@@ -55,7 +54,7 @@ test('PD must not accept the heartbeat of a deposed leader', () => {
   const heartbeat = (term: number) => ({ region: region(1), term }) as RegionHeartbeat;
   const knowing = (known: RegionHeartbeat) => ({ region: () => known }) as unknown as BasicCluster;
   const [stale, newer] = [heartbeat(6), heartbeat(7)];
-  const rules = new HeartbeatRules(fail);
+  const rules = new HeartbeatRules(assertions);
   rules.received([stale], knowing(newer));
   expect(() => rules.handled(knowing(newer))).not.toThrow();
   rules.received([stale], knowing(newer));
@@ -63,7 +62,9 @@ test('PD must not accept the heartbeat of a deposed leader', () => {
 });
 
 test('a leader needs the votes of both halves of a joint configuration, each given once', () => {
-  const rules = new ElectionRules((_, rule, what, facts) => fail(rule, what, facts));
+  const rules = new ElectionRules(assertions, (_, rule, what, facts) =>
+    assertions.fail(rule, say`${what}`, facts),
+  );
   const conf = { voters: [1, 2, 3], outgoing: [1, 4, 5] };
   const peer = (id: number) => ({ id, raft: { term: 7, conf } }) as unknown as ObservedPeer;
   for (const voter of [1, 2]) rules.granted(peer(voter), 7, 1);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { throwingAssertions } from '../../../testing/assertions.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import { Operator, OperatorKind } from '../../pd/operators/operator.ts';
@@ -10,13 +11,11 @@ const SECOND_US = 1_000_000;
 
 /** PD's invariants, with the clock fixed at `nowUs`. */
 function rulesAt(nowUs: number): PdRules {
-  const fail = (invariant: string, message: string): never => {
-    throw new Error(`${invariant}: ${message}`);
-  };
+  const assertions = throwingAssertions();
   return new PdRules(
     (node) => `pd-${node}`,
     () => nowUs,
-    fail,
+    assertions,
     () => {},
   );
 }

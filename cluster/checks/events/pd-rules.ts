@@ -1,3 +1,4 @@
+import { say } from '../../../rules/message.ts';
 import { LEASE_US } from '../../pd/etcd.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
@@ -5,8 +6,8 @@ import type { PdObserver } from '../../pd/observer.ts';
 import { type Operator, OperatorKind } from '../../pd/operators/operator.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
 import { duration, older } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 import { HeartbeatRules } from './heartbeat-rules.ts';
-import type { Fail } from './violation.ts';
 
 /** Smaller differences are not clock jumps, because the oracle reads its clock only every 50 ms. */
 const JUMP_MS = 100;
@@ -29,14 +30,15 @@ export class PdRules implements PdObserver {
   /** The inventory by which each member last scheduled, and those of leaderships that ended. */
   private readonly inventories = new Map<number, BasicCluster>();
   private readonly deposed = new WeakSet<BasicCluster>();
+  private hasDeposed = false;
 
   constructor(
     private readonly nameOf: (node: number) => string,
     private readonly nowUs: () => number,
-    private readonly fail: Fail,
+    private readonly rules: Assertions,
     private readonly onLeader: (node: number) => void,
   ) {
-    this.heartbeats = new HeartbeatRules(fail);
+    this.heartbeats = new HeartbeatRules(rules);
   }
 
   holdsLease(node: number): boolean {
@@ -45,10 +47,13 @@ export class PdRules implements PdObserver {
 
   granted(ts: number, count: number, savedMs: number, node: number): void {
     const first = ts - count + 1;
+    this.rules.examined['pd.lease']++;
+    this.rules.examined['tso.saved']++;
+    this.rules.examined['tso.increasing']++;
     if (!this.holdsLease(node)) this.withoutLease(node);
     if (node !== this.issuer && physicalMs(first) <= this.savedMs) {
-      const issued = `${this.nameOf(node)} issued a timestamp`;
-      this.fail('tso.saved', `${issued} from the window of the previous leader`, {
+      const issued = say`${{ node: this.nameOf(node) }} issued a timestamp`;
+      this.rules.fail('tso.saved', say`${issued} from the window of the previous leader`, {
         expected: `a physical time above ${this.savedMs} ms, the end of that window`,
         observed: `physical time ${physicalMs(first)} ms`,
         nodes: [node, this.issuer].filter((id) => id >= 0).map(this.nameOf),
@@ -57,16 +62,16 @@ export class PdRules implements PdObserver {
     this.issuer = node;
     this.savedMs = savedMs;
     if (first <= this.newestTs) {
-      const issued = `${this.nameOf(node)} issued a timestamp ${older(first, this.newestTs)}`;
-      this.fail('tso.increasing', `${issued} one already issued`, {
+      const issued = say`${{ node: this.nameOf(node) }} issued a timestamp ${older(first, this.newestTs)}`;
+      this.rules.fail('tso.increasing', say`${issued} one already issued`, {
         expected: `a timestamp above ${this.newestTs}`,
         observed: `timestamp ${first}`,
       });
     }
     if (physicalMs(ts) > savedMs) {
       const beyond = duration((physicalMs(ts) - savedMs) * 1000);
-      const issued = `${this.nameOf(node)} issued a timestamp ${beyond} beyond the window it had persisted`;
-      this.fail('tso.saved', `${issued}: the next leader may issue it again`, {
+      const issued = say`${{ node: this.nameOf(node) }} issued a timestamp ${beyond} beyond the window it had persisted`;
+      this.rules.fail('tso.saved', say`${issued}: the next leader may issue it again`, {
         expected: `a physical time of at most ${savedMs} ms, the end of the persisted window`,
         observed: `physical time ${physicalMs(ts)} ms`,
       });
@@ -88,9 +93,11 @@ export class PdRules implements PdObserver {
     const lengthUs = untilUs - this.nowUs();
     // A member that was paused gets the confirmation of a renewal after that lease has expired.
     if (lengthUs <= 0) return;
+    this.rules.examined['pd.lease']++;
+    if (node !== this.pdLeader && this.pdLeader >= 0) this.rules.examined['pd.one-leader']++;
     if (lengthUs > LEASE_US) {
       const lease = `a lease of ${duration(lengthUs)} (expected at most ${duration(LEASE_US)})`;
-      this.fail('pd.lease', `${this.nameOf(node)} assumed ${lease}`, {
+      this.rules.fail('pd.lease', say`${{ node: this.nameOf(node) }} assumed ${lease}`, {
         expected: `a lease of at most ${duration(LEASE_US)}`,
         observed: `a lease of ${duration(lengthUs)}`,
       });
@@ -100,14 +107,14 @@ export class PdRules implements PdObserver {
     for (const atUs of this.heardUs.get(node)?.values() ?? []) if (atUs > requestedUs) agree++;
     if (agree * 2 <= members) {
       const alone = `without a quorum: ${agree} of ${members} members had confirmed its leadership`;
-      this.fail('pd.lease', `${this.nameOf(node)} renewed its lease ${alone}`, {
+      this.rules.fail('pd.lease', say`${{ node: this.nameOf(node) }} renewed its lease ${alone}`, {
         expected: `confirmation by at least ${Math.floor(members / 2) + 1} of ${members} members`,
         observed: `confirmation by ${agree} of ${members}`,
       });
     }
     if (node !== this.pdLeader && this.pdLeaseUntilUs > this.nowUs()) {
-      const both = `${this.nameOf(this.pdLeader)} and ${this.nameOf(node)}`;
-      this.fail('pd.one-leader', `${both} held the PD leader lease at the same time`, {
+      const both = say`${{ node: this.nameOf(this.pdLeader) }} and ${{ node: this.nameOf(node) }}`;
+      this.rules.fail('pd.one-leader', say`${both} held the PD leader lease at the same time`, {
         kind: 'symptom',
         expected: 'one lease at a time',
         observed: `the earlier lease had ${duration(this.pdLeaseUntilUs - this.nowUs())} left`,
@@ -122,7 +129,9 @@ export class PdRules implements PdObserver {
   released(node: number): void {
     if (node === this.pdLeader) this.pdLeaseUntilUs = 0;
     const inventory = this.inventories.get(node);
-    if (inventory !== undefined) this.deposed.add(inventory);
+    if (inventory === undefined) return;
+    this.deposed.add(inventory);
+    this.hasDeposed = true;
   }
 
   /** How long ago a timestamp was issued in true time; the oracle's clock may have been skewed. */
@@ -138,19 +147,25 @@ export class PdRules implements PdObserver {
   scheduled(operators: Iterable<Operator>, cluster: BasicCluster, node: number): void {
     this.heartbeats.handled(cluster);
     this.inventories.set(node, cluster);
+    if (this.hasDeposed) this.rules.examined['pd.deposed']++;
     if (this.deposed.has(cluster)) {
-      this.fail('pd.deposed', `${this.nameOf(node)} kept scheduling after it had resigned`, {
-        expected: 'schedulers and operators stop with the leadership that started them',
-        observed: 'the coordinator of an earlier leadership was still running',
-        nodes: [this.nameOf(node)],
-      });
+      this.rules.fail(
+        'pd.deposed',
+        say`${{ node: this.nameOf(node) }} kept scheduling after it had resigned`,
+        {
+          expected: 'schedulers and operators stop with the leadership that started them',
+          observed: 'the coordinator of an earlier leadership was still running',
+          nodes: [this.nameOf(node)],
+        },
+      );
     }
     for (const operator of operators) {
+      this.rules.examined['pd.operators']++;
       const problem = problemOf(operator, cluster);
       if (problem === undefined) continue;
       const { description, region } = operator;
-      const message = `${description} of region ${region} kept running although ${problem}`;
-      this.fail('pd.operators', message, {
+      const message = say`${description} of region ${region} kept running although ${problem}`;
+      this.rules.fail('pd.operators', message, {
         expected: `${description} is cancelled or refused`,
         observed: `it kept running although ${problem}`,
         region,
@@ -161,11 +176,15 @@ export class PdRules implements PdObserver {
   private withoutLease(node: number): never {
     const [issuer, leader] = [this.nameOf(node), this.nameOf(this.pdLeader)];
     const isReplaced = node !== this.pdLeader && this.pdLeader >= 0;
-    this.fail('pd.lease', `${issuer} issued a timestamp after its leader lease had expired`, {
-      expected: 'the request is rejected with "not leader"',
-      observed: `a timestamp was issued ${isReplaced ? `after ${leader} had taken over` : 'without a lease'}`,
-      nodes: isReplaced ? [issuer, leader] : [issuer],
-    });
+    this.rules.fail(
+      'pd.lease',
+      say`${{ node: issuer }} issued a timestamp after its leader lease had expired`,
+      {
+        expected: 'the request is rejected with "not leader"',
+        observed: `a timestamp was issued ${isReplaced ? `after ${leader} had taken over` : 'without a lease'}`,
+        nodes: isReplaced ? [issuer, leader] : [issuer],
+      },
+    );
   }
 }
 

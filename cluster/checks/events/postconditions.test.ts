@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { throwingAssertions } from '../../../testing/assertions.ts';
 import { keyOf } from '../../../testing/kv-cluster.ts';
 import { MemoryEngine } from '../../../testing/tikv/memory-engine.ts';
 import type { Modify } from '../../mvcc/engine.ts';
@@ -11,15 +12,12 @@ import type { RegionInfo, WriteRequestBody } from '../../tikv/request.ts';
 import { CommitterRules } from './committer-rules.ts';
 import { Invariants } from './invariants.ts';
 import { checkPostconditions } from './postconditions.ts';
-import type { Fail } from './violation.ts';
 
 const [A, B] = [keyOf('a'), keyOf('b')];
 const EPOCH = { version: 1, confVer: 1 };
 const REGION: RegionInfo = { id: 1, startKey: '', endKey: '', epoch: EPOCH, peers: [] };
 
-const fail: Fail = (rule, message) => {
-  throw new Error(`${rule}: ${message}`);
-};
+const assertions = throwingAssertions();
 
 function prewrite(more: Partial<PrewriteRequest> = {}, key = A): PrewriteRequest {
   const mutations = [{ op: 'put', key, value: [1], pessimisticLock: false }] as const;
@@ -44,11 +42,11 @@ function play(requests: readonly WriteRequestBody[], change = (executed: Execute
   const reader = new MemoryEngine();
   const concurrency = new ConcurrencyManager(NO_BUGS);
   const facts = { commitTsOf: () => undefined, ageMs: () => 0, calmMs: 0, newestTs: 15 };
-  const committers = new CommitterRules(facts, fail);
+  const committers = new CommitterRules(facts, assertions);
   for (const [at, body] of requests.entries()) {
     const result = execute(reader, concurrency, body, NO_BUGS);
     const executed = at === requests.length - 1 ? change(result) : result;
-    checkPostconditions(REGION, { body, executed, reader, maxTs: 0 }, fail);
+    checkPostconditions(REGION, { body, executed, reader, maxTs: 0 }, assertions);
     committers.decided({ body, executed, reader, maxTs: 0 });
     reader.apply(executed.modifies);
   }

@@ -2,12 +2,15 @@
  * Compares every decision of a store with the specification of its command: the response must
  * describe the state that the command leaves, and the command may change nothing else.
  */
+
+import { say, txn } from '../../../rules/message.ts';
 import type { Modify, MvccReader } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import type { Decision } from '../../tikv/index.ts';
 import type { RegionInfo, WriteRequestBody } from '../../tikv/request.ts';
-import { nameOfKey } from '../message-parts.ts';
-import { type Breach, breach, Effects, firstBreach, sameValue, transactionOf } from './effects.ts';
+import { keyPart } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
+import { Effects, firstUnmet, sameValue, transactionOf, type Unmet, unmet } from './effects.ts';
 import {
   checkExtended,
   checkLocked,
@@ -23,37 +26,47 @@ import {
 } from './outcome-postconditions.ts';
 import { checkRefusal } from './refusal-postconditions.ts';
 import { contains } from './region-rules.ts';
-import type { Fail } from './violation.ts';
 
-export function checkPostconditions(region: RegionInfo, decision: Decision, fail: Fail): void {
+export function checkPostconditions(
+  region: RegionInfo,
+  decision: Decision,
+  rules: Assertions,
+): void {
   const { body, executed, reader } = decision;
   const startTs = transactionOf(body);
   const { modifies } = executed;
+  if (modifies.length > 0) rules.examined['region.key-range']++;
   for (const modify of modifies) {
     const { key } = modify.kind === 'put-lock' ? modify.lock : modify;
     if (contains(region, key)) continue;
-    fail('region.key-range', `region ${region.id} changed ${nameOfKey(key)}, outside its range`, {
-      expected: 'EpochNotMatch',
-      observed: `a ${body.kind} request was executed`,
-      keys: [key],
-      transactions: [{ startTs, role: 'sent the request' }],
-    });
+    rules.fail(
+      'region.key-range',
+      say`region ${region.id} changed ${keyPart(key)}, outside its range`,
+      {
+        expected: 'EpochNotMatch',
+        observed: `a ${body.kind} request was executed`,
+        keys: [key],
+        transactions: [{ startTs, role: 'sent the request' }],
+      },
+    );
   }
+  rules.examined['txn.decision.postcondition']++;
   const found =
-    firstBreach(modifies, (modify) => checkOthersKept(modify, reader, startTs, body)) ??
+    firstUnmet(modifies, (modify) => checkOthersKept(modify, reader, startTs, body)) ??
     checkCommand(new Effects(decision, startTs), decision);
   if (found === undefined) return;
   const { key, expected, observed } = found;
-  const command = `the ${body.kind} of transaction ${startTs} on ${nameOfKey(key)}`;
-  fail('txn.decision.postcondition', `${command} ${observed} (expected: ${expected})`, {
+  const command = say`the ${body.kind} of ${txn(startTs)} on ${keyPart(key)}`;
+  rules.fail('txn.decision.postcondition', say`${command} ${observed} (expected: ${expected})`, {
     expected,
     observed: `it ${observed}`,
+    variant: body.kind,
     keys: [key],
     transactions: [{ startTs, role: `is the subject of the ${body.kind} request` }],
   });
 }
 
-function checkCommand(effects: Effects, decision: Decision): Breach | undefined {
+function checkCommand(effects: Effects, decision: Decision): Unmet | undefined {
   const { body } = decision;
   const { reply } = decision.executed;
   const error = 'errors' in reply ? reply.errors[0] : undefined;
@@ -70,11 +83,11 @@ function checkCommand(effects: Effects, decision: Decision): Breach | undefined 
     case 'commit':
       return checkCommitted(effects, body.keys, body.commitTs, true);
     case 'batch-rollback':
-      return firstBreach(body.keys, (key) => checkRolledBack(effects, key));
+      return firstUnmet(body.keys, (key) => checkRolledBack(effects, key));
     case 'resolve-lock': {
       const { keys = [], commitTs } = body;
       if (commitTs > 0) return checkCommitted(effects, keys, commitTs, false);
-      return firstBreach(keys, (key) => checkRolledBack(effects, key));
+      return firstUnmet(keys, (key) => checkRolledBack(effects, key));
     }
     case 'check-txn-status':
       return reply.kind === body.kind ? checkStatus(effects, body, reply.status) : undefined;
@@ -89,20 +102,20 @@ function checkOthersKept(
   reader: MvccReader,
   startTs: number,
   { kind }: WriteRequestBody,
-): Breach | undefined {
+): Unmet | undefined {
   if (modify.kind === 'put-lock') {
     const { lock } = modify;
     const before = reader.lock(lock.key);
     const isAcquired = kind === 'prewrite' || kind === 'pessimistic-lock';
     if (before === undefined ? isAcquired : isKept(before, lock, isAcquired)) return undefined;
     const observed = `replaced ${describeLock(before)} by ${describeLock(lock)}`;
-    return breach(lock.key, 'a lock keeps its transaction, contents and rollbacks', observed);
+    return unmet(lock.key, 'a lock keeps its transaction, contents and rollbacks', observed);
   }
   const { key } = modify;
   if (modify.kind === 'delete-lock') {
     const owner = reader.lock(key)?.startTs ?? startTs;
     if (owner === startTs) return undefined;
-    return breach(key, 'only its own lock is removed', `removed the lock of transaction ${owner}`);
+    return unmet(key, 'only its own lock is removed', `removed the lock of transaction ${owner}`);
   }
   const write = modify.kind === 'put-write' ? modify.write : undefined;
   // A commit timestamp is above all records of the key that it could replace.
@@ -112,7 +125,7 @@ function checkOthersKept(
   if (!record.valid || record.commitTs !== commitTs || record.type === WRITE_ROLLBACK) return;
   if (write?.startTs === record.startTs && write.type === record.type) return undefined;
   const observed = `destroyed the commit record of transaction ${record.startTs}`;
-  return breach(key, 'a commit record stays until GC', observed);
+  return unmet(key, 'a commit record stays until GC', observed);
 }
 
 function isKept(before: Lock, after: Lock, isAcquired: boolean): boolean {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { throwingAssertions } from '../../../testing/assertions.ts';
 import { draft, type MessageKind, type RaftMessage } from '../../raft/message.ts';
 import type { ObservedPeer, RaftStatus } from '../../tikv/index.ts';
 import { RaftRules } from './raft-rules.ts';
@@ -25,13 +26,11 @@ function peer(raft: object = {}): ObservedPeer {
 }
 
 function rulesAt(clock: { us: number }): RaftRules {
-  const fail = (invariant: string, message: string): never => {
-    throw new Error(`${invariant}: ${message}`);
-  };
+  const assertions = throwingAssertions();
   return new RaftRules(
     (node) => `tikv-${node}`,
     () => clock.us,
-    fail,
+    assertions,
     () => 6,
   );
 }

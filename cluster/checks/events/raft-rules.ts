@@ -1,12 +1,14 @@
+import type { InvariantId } from '../../../rules/catalogue/index.ts';
+import { type Message, say } from '../../../rules/message.ts';
 import type { RaftMessage } from '../../raft/index.ts';
 import { cached } from '../../shared/cached.ts';
 import type { ObservedPeer, RaftObserver, RaftStatus } from '../../tikv/index.ts';
 import { LEASE_US } from '../../tikv/lease.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import type { Facts } from '../facts.ts';
 import { duration } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 import { ElectionRules } from './election-rules.ts';
-import type { InvariantName } from './invariant-names.ts';
-import type { Facts, Fail } from './violation.ts';
 
 /** Logs begin at this index, as in TiKV. */
 const INITIAL_INDEX = 5;
@@ -37,17 +39,19 @@ export class RaftRules implements RaftObserver {
   onRestored: (region: number) => void = () => {};
   private isRestoring = false;
   private readonly peers = new Map<number, PeerRecord>();
-  private readonly elections = new ElectionRules((...violation) => this.blame(...violation));
+  private readonly elections: ElectionRules;
   /** Term and number of each peer's last hibernation; a restart forgets it. */
   private readonly hibernations = new WeakMap<ObservedPeer, string>();
 
   constructor(
     private readonly nameOf: (node: number) => string,
     private readonly nowUs: () => number,
-    private readonly fail: Fail,
+    private readonly rules: Assertions,
     /** Term of the last entry that any peer of a region has applied. */
     private readonly appliedTermOf: (region: RegionInfo) => number,
-  ) {}
+  ) {
+    this.elections = new ElectionRules(rules, (...violation) => this.blame(...violation));
+  }
 
   saved({ peer, log, region }: ObservedPeer['storage']): void {
     this.of(peer).lastOnDisk = log.lastIndex;
@@ -62,6 +66,8 @@ export class RaftRules implements RaftObserver {
     if (kind === 'vote-response') this.elections.granted(peer, term, to);
     else if (kind === 'vote' || kind === 'pre-vote') this.elections.campaigned(peer, message);
     else if (message.mark === 'hibernate') this.hibernates(peer, message);
+    if (kind === 'vote-response' || kind === 'append-response')
+      this.rules.examined['raft.durable']++;
     const { hardState, log } = peer.storage;
     if (kind === 'vote-response' && hardState.term <= term) {
       if (hardState.term === term && hardState.vote === to) return;
@@ -81,6 +87,7 @@ export class RaftRules implements RaftObserver {
   }
 
   applies(peer: ObservedPeer, index: number): void {
+    this.rules.examined['raft.durable']++;
     const { lastIndex } = peer.storage.log;
     if (index <= lastIndex) return;
     const what = `applied entry ${index} before persisting it`;
@@ -97,6 +104,7 @@ export class RaftRules implements RaftObserver {
         observed: `its commit index ${commit} is of an earlier term`,
       });
     }
+    this.countRead(peer);
     if (this.isFollowed(peer, requestedUs)) return;
     const what = 'served a read without confirming its leadership with a quorum';
     this.blame(peer, 'raft.lease', what, {
@@ -107,6 +115,7 @@ export class RaftRules implements RaftObserver {
 
   readLocally(peer: ObservedPeer): void {
     const { raft, region } = peer;
+    this.countRead(peer);
     const read = 'served a lease read';
     if (raft.transferee !== 0) {
       this.blame(peer, 'raft.lease', `${read} during a leader transfer`, {
@@ -134,8 +143,8 @@ export class RaftRules implements RaftObserver {
     this.isRestoring = true;
     if (index >= applied) return;
     const rolledBack = `rolled its state back from entry ${applied} to entry ${index}`;
-    const message = `a peer of region ${region.id} ${rolledBack} by installing a stale snapshot`;
-    this.fail('raft', message, {
+    const message = say`a peer of region ${region.id} ${rolledBack} by installing a stale snapshot`;
+    this.rules.fail('raft', message, {
       expected: `a snapshot below applied index ${applied} is ignored`,
       observed: `the snapshot at index ${index} was installed`,
       region: region.id,
@@ -144,6 +153,7 @@ export class RaftRules implements RaftObserver {
 
   stepped(peer: ObservedPeer, before: RaftStatus, message: RaftMessage<unknown>): void {
     const { raft } = peer;
+    this.rules.examined.raft++;
     switch (message.kind) {
       case 'append-response':
       case 'heartbeat-response':
@@ -163,6 +173,7 @@ export class RaftRules implements RaftObserver {
         if (raft.hibernated && !before.hibernated) this.hibernated(peer, message);
         break;
       case 'pre-vote':
+        this.rules.examined['raft.term']++;
         if (raft.term === before.term) return;
         this.blame(peer, 'raft.term', `moved to term ${raft.term} on a pre-vote request`, {
           expected: `term ${before.term} is kept`,
@@ -175,6 +186,7 @@ export class RaftRules implements RaftObserver {
   }
 
   proposedMembers(peer: ObservedPeer, index: number): void {
+    this.rules.examined['raft.members']++;
     const { log, applied } = peer.raft;
     for (let at = applied + 1; at < index; at++) {
       if (log.at(at)?.kind !== 'conf-change') continue;
@@ -188,12 +200,19 @@ export class RaftRules implements RaftObserver {
 
   changedMembers(peer: ObservedPeer): void {
     const passing = peer.region.peers.some(({ role }) => role === 'incoming-voter');
-    if (!passing || peer.raft.conf.outgoing.length > 0) return;
+    if (!passing) return;
+    this.rules.examined['raft.members']++;
+    if (peer.raft.conf.outgoing.length > 0) return;
     const what = 'replaced several voters in one step, without joint consensus';
     this.blame(peer, 'raft.members', what, {
       expected: 'a joint configuration of the old and the new voters',
       observed: `only the new voters: ${peer.raft.conf.voters.map((id) => this.nameOfPeer(peer, id)).join(', ')}`,
     });
+  }
+
+  /** A single voter is its own quorum. */
+  private countRead({ raft }: ObservedPeer): void {
+    if (raft.conf.voters.length > 1) this.rules.examined['raft.lease']++;
   }
 
   private lastResponse({ id, raft }: ObservedPeer): string {
@@ -225,6 +244,7 @@ export class RaftRules implements RaftObserver {
     const { raft } = peer;
     const last = entries.at(-1);
     if (last === undefined || raft.term !== term || index < commit) return;
+    this.rules.examined['raft.append']++;
     const { log } = raft;
     if (lastTerm === term && log.lastIndex < lastIndex) {
       const dropped = 'dropping entries from the current leader';
@@ -255,6 +275,7 @@ export class RaftRules implements RaftObserver {
 
   /** Nothing would repair a follower that lags when the heartbeats stop. */
   private hibernates(peer: ObservedPeer, { to, commit }: RaftMessage<unknown>): void {
+    this.rules.examined['raft.sleep']++;
     const { lastOnDisk } = this.of(to);
     if (lastOnDisk >= commit) return;
     const what = `hibernated although ${this.nameOfPeer(peer, to)} lacked entry ${commit}`;
@@ -271,6 +292,7 @@ export class RaftRules implements RaftObserver {
   }
 
   private hibernated(peer: ObservedPeer, { term, context }: RaftMessage<unknown>): void {
+    this.rules.examined['raft.sleep']++;
     const hibernation = `${term} ${context}`;
     if (this.hibernations.get(peer) === hibernation) {
       this.blame(peer, 'raft.sleep', 'hibernated on a stale message from before it was woken', {
@@ -312,6 +334,7 @@ export class RaftRules implements RaftObserver {
 
   /** Checks a commit index that a leader advanced by counting responses. */
   private committed(peer: ObservedPeer): void {
+    this.rules.examined['raft.quorum']++;
     const { commit, term, log, conf } = peer.raft;
     if (log.term(commit) !== term) {
       const what = `committed entry ${commit} of an earlier term by counting replicas`;
@@ -341,9 +364,18 @@ export class RaftRules implements RaftObserver {
     return cached(this.peers, peer, () => new PeerRecord());
   }
 
-  private blame(peer: ObservedPeer, invariant: InvariantName, what: string, facts: Facts): never {
+  private blame(
+    peer: ObservedPeer,
+    invariant: InvariantId,
+    what: Message | string,
+    facts: Facts,
+  ): never {
     const [node, region] = [this.nameOf(peer.store.node), peer.region.id];
-    this.fail(invariant, `${node} ${what} (region ${region})`, { ...facts, nodes: [node], region });
+    this.rules.fail(invariant, say`${{ node }} ${what} (region ${region})`, {
+      ...facts,
+      nodes: [node],
+      region,
+    });
   }
 }
 

@@ -1,9 +1,11 @@
+import { say, txn } from '../../../rules/message.ts';
 import { MAX_TS, type Modify } from '../../mvcc/engine.ts';
 import { WRITE_DELETE, WRITE_PUT, type WriteRecord } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { RowTimes } from '../../shared/latest.ts';
-import { nameOfKey } from '../message-parts.ts';
-import type { Facts, Fail } from './violation.ts';
+import type { Facts } from '../facts.ts';
+import { keyPart } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 
 /** Changes remembered per region, to check reads on lagging replicas. */
 const CHANGES_KEPT = 256;
@@ -40,14 +42,17 @@ export class RegionReads {
     if (this.resolvedTimes.length > RESOLVED_KEPT) this.resolvedTimes.shift();
   }
 
-  /** Whether a replica with this applied index has everything that is visible at a timestamp. */
-  isResolved(applied: number, readTs: number): boolean {
+  /** Whether the resolved timestamps around this one are still known. */
+  remembers(readTs: number): boolean {
     const { resolvedTimes } = this;
     // A merged region is forgotten, but its last peers may serve reads for a while.
-    if (resolvedTimes.length === 0) return true;
-    const isForgotten =
-      resolvedTimes.length === RESOLVED_KEPT && readTs <= (resolvedTimes[0]?.ts ?? 0);
-    return isForgotten || resolvedTimes.some((one) => one.ts >= readTs && one.applied <= applied);
+    if (resolvedTimes.length === 0) return false;
+    return resolvedTimes.length < RESOLVED_KEPT || readTs > (resolvedTimes[0]?.ts ?? 0);
+  }
+
+  /** Whether a replica with this applied index has everything that is visible at a timestamp. */
+  isResolved(applied: number, readTs: number): boolean {
+    return this.resolvedTimes.some((one) => one.ts >= readTs && one.applied <= applied);
   }
 
   /** Records the changes of a command, and periodically drops old ones. */
@@ -69,7 +74,7 @@ export class ReadRules {
   /** The newest timestamp at which single rows were read. */
   private readonly rowReadAt = new RowTimes();
 
-  constructor(private readonly fail: Fail) {}
+  constructor(private readonly rules: Assertions) {}
 
   /** A peer that has applied the log up to `applied` has read all that is visible in a range. */
   scanned(reads: RegionReads, applied: number, start: string, end: string, readTs: number): void {
@@ -95,6 +100,7 @@ export class ReadRules {
     for (const modify of modifies) {
       if (modify.kind !== 'put-write' || !changesRow(modify.write)) continue;
       const { key, write } = modify;
+      if (reads.readTs > 0) this.rules.examined['txn.snapshot.missed-write']++;
       const { scanTs, scanStart, scanEnd } = reads;
       if (write.commitTs <= scanTs && key.encoded >= scanStart && key.encoded < scanEnd)
         this.missed(scanTs, write, key, COMMITTED_LATER);
@@ -116,6 +122,7 @@ export class ReadRules {
     for (let i = changes.length - 1; i >= 0; i--) {
       const { index, write, key } = changes[i] as Change;
       if (index <= applied) break;
+      this.rules.examined['txn.snapshot.missed-write']++;
       if (write.commitTs > readTs || key.encoded < start || key.encoded >= end) continue;
       const observed = `the replica had applied entry ${applied}, but the write is entry ${index}`;
       this.missed(readTs, write, key, { component: 'region', observed });
@@ -123,9 +130,9 @@ export class ReadRules {
   }
 
   private missed(readTs: number, { startTs, commitTs }: WriteRecord, key: Key, how: Miss): never {
-    const write = `the write of transaction ${startTs} to ${nameOfKey(key)}`;
-    const message = `a read at ts ${readTs} missed ${write}, which has commit_ts ${commitTs}`;
-    this.fail('txn.snapshot.missed-write', message, {
+    const write = say`the write of ${txn(startTs)} to ${keyPart(key)}`;
+    const message = say`a read at ts ${readTs} missed ${write}, which has commit_ts ${commitTs}`;
+    this.rules.fail('txn.snapshot.missed-write', message, {
       ...how,
       kind: 'symptom',
       expected: 'the read returns the write, or waits for its lock',

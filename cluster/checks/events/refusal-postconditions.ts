@@ -1,20 +1,20 @@
 /** An error must have its cause in the state of its key, or it aborts a transaction needlessly. */
 import type { KeyError } from '../../mvcc/request.ts';
 import type { Decision } from '../../tikv/index.ts';
-import { type Breach, breach, type Effects } from './effects.ts';
+import { type Effects, type Unmet, unmet } from './effects.ts';
 
 export function checkRefusal(
   effects: Effects,
   decision: Decision,
   error: KeyError,
-): Breach | undefined {
+): Unmet | undefined {
   const key = 'lock' in error ? error.lock.key : 'key' in error ? error.key : error.primary;
   if (decision.executed.modifies.length > 0) {
-    return breach(key, 'a command that fails changes nothing', `failed with ${error.kind} halfway`);
+    return unmet(key, 'a command that fails changes nothing', `failed with ${error.kind} halfway`);
   }
   if (hasCause(effects, decision, error)) return undefined;
   const observed = `failed with ${error.kind}, for which its lock and records give no reason`;
-  return breach(key, `no ${error.kind}`, observed);
+  return unmet(key, `no ${error.kind}`, observed);
 }
 
 function hasCause(effects: Effects, { body, reader }: Decision, error: KeyError): boolean {

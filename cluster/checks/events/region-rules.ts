@@ -1,7 +1,8 @@
+import { say } from '../../../rules/message.ts';
 import type { Key } from '../../shared/key.ts';
 import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
-import type { Fail } from './violation.ts';
+import type { Assertions } from './assertions.ts';
 
 /** The step that gave a region its new epoch. */
 export type RegionChange = 'a split' | 'a merge' | 'a membership change';
@@ -11,15 +12,19 @@ export function checkEpochs(
   was: RegionInfo,
   region: RegionInfo,
   change: RegionChange,
-  fail: Fail,
+  rules: Assertions,
 ): void {
   if (!isOlder(region.epoch, was.epoch) || !isOlder(was.epoch, region.epoch)) return;
   const epochs = `from (${epochOf(was)}) to (${epochOf(region)})`;
-  fail('region.epoch', `${change} moved part of the epoch of region ${region.id} back: ${epochs}`, {
-    expected: `an epoch of at least ${epochOf(was)}`,
-    observed: epochOf(region),
-    region: region.id,
-  });
+  rules.fail(
+    'region.epoch',
+    say`${change} moved part of the epoch of region ${region.id} back: ${epochs}`,
+    {
+      expected: `an epoch of at least ${epochOf(was)}`,
+      observed: epochOf(region),
+      region: region.id,
+    },
+  );
 }
 
 /** Two regions of one epoch version must not overlap. */
@@ -27,14 +32,16 @@ export function checkDisjoint(
   region: RegionInfo,
   other: RegionInfo,
   change: RegionChange,
-  fail: Fail,
+  rules: Assertions,
 ): void {
   const { id, epoch } = region;
-  if (other.id === id || other.epoch.version !== epoch.version || !overlaps(other, region)) return;
+  if (other.id === id || other.epoch.version !== epoch.version) return;
+  rules.examined['region.disjoint']++;
+  if (!overlaps(other, region)) return;
   const both = `region ${id} and region ${other.id}`;
-  fail(
+  rules.fail(
     'region.disjoint',
-    `after ${change}, ${both} overlap, both at epoch version ${epoch.version}`,
+    say`after ${change}, ${both} overlap, both at epoch version ${epoch.version}`,
     {
       expected: 'disjoint key ranges',
       observed: `${both} have keys in common`,
@@ -43,10 +50,11 @@ export function checkDisjoint(
   );
 }
 
-export function checkPeers({ id, peers }: RegionInfo, fail: Fail): void {
+export function checkPeers({ id, peers }: RegionInfo, rules: Assertions): void {
+  rules.examined['region.members']++;
   const stores = new Set(peers.map(({ store }) => store)).size;
   if (stores === peers.length) return;
-  fail('region.members', `region ${id} has two peers on one store`, {
+  rules.fail('region.members', say`region ${id} has two peers on one store`, {
     expected: 'one peer per store',
     observed: `${peers.length} peers on ${stores} stores`,
     region: id,
@@ -58,15 +66,20 @@ export function checkMerge(
   target: RegionInfo,
   source: RegionInfo,
   missing: number,
-  fail: Fail,
+  rules: Assertions,
 ): void {
+  rules.examined['region.merge']++;
   if (missing <= 0) return;
   const both = `region ${target.id} absorbed region ${source.id}`;
-  fail('region.merge', `${both} on a store that had not applied ${missing} of its entries`, {
-    expected: `all entries of region ${source.id} are applied first`,
-    observed: `${missing} were not applied`,
-    region: target.id,
-  });
+  rules.fail(
+    'region.merge',
+    say`${both} on a store that had not applied ${missing} of its entries`,
+    {
+      expected: `all entries of region ${source.id} are applied first`,
+      observed: `${missing} were not applied`,
+      region: target.id,
+    },
+  );
 }
 
 export function sameRange(a: RegionInfo, b: RegionInfo): boolean {
@@ -86,10 +99,12 @@ export function contains({ startKey, endKey }: RegionInfo, { encoded }: Key): bo
 }
 
 /** A read beyond the region returns data that this peer does not keep up to date. */
-export function checkRead(region: RegionInfo, start: string, end: string, fail: Fail): void {
+export function checkRead(region: RegionInfo, start: string, end: string, rules: Assertions): void {
   const { id, startKey, endKey } = region;
-  if (start >= end || (start >= startKey && (endKey === '' || end <= endKey))) return;
-  fail('region.key-range', `region ${id} served a read of keys outside its range`, {
+  if (start >= end) return;
+  rules.examined['region.key-range']++;
+  if (start >= startKey && (endKey === '' || end <= endKey)) return;
+  rules.fail('region.key-range', say`region ${id} served a read of keys outside its range`, {
     expected: 'EpochNotMatch',
     observed: `the read was served at (${epochOf(region)})`,
   });

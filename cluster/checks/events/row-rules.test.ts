@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { throwingAssertions } from '../../../testing/assertions.ts';
 import { type Modify, PutWrite } from '../../mvcc/engine.ts';
 import {
   type Lock,
@@ -37,9 +38,7 @@ const RELEASE: Modify = { kind: 'delete-lock', key: KEY };
 /** Commands on one row, in the order of its log. */
 function checked(...commands: readonly (readonly Modify[])[]): () => void {
   return () => {
-    const rules = new RowRules((invariant, message) => {
-      throw new Error(`${invariant}: ${message}`);
-    });
+    const rules = new RowRules(throwingAssertions());
     for (const modifies of commands) rules.applied(modifies);
   };
 }
@@ -91,9 +90,7 @@ describe('it is detected at once', () => {
 });
 
 test('a rollback record may be deleted once GC has passed its transaction', () => {
-  const rules = new RowRules((_invariant, message) => {
-    throw new Error(message);
-  });
+  const rules = new RowRules(throwingAssertions());
   const deletion: Modify = { kind: 'delete-write', key: KEY, commitTs: 4 };
   rules.applied([record(WRITE_ROLLBACK, 4, 4, true)]);
   expect(() => rules.applied([deletion], 5)).not.toThrow();

@@ -1,11 +1,12 @@
+import { say, txn } from '../../../rules/message.ts';
 import type { Modify } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_ROLLBACK, type WriteRecord } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 import { Latest } from '../../shared/latest.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
-import { nameOfKey, older } from '../message-parts.ts';
-import type { Fail } from './violation.ts';
+import { keyPart, older } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 
 const ROLLBACKS_KEPT = 20_000;
 
@@ -21,7 +22,7 @@ export class RowRules {
   /** Rows with a protected rollback, by the start timestamp of its transaction. */
   private readonly rolledBack = new Latest<Key[]>(ROLLBACKS_KEPT);
 
-  constructor(private readonly fail: Fail) {}
+  constructor(private readonly rules: Assertions) {}
 
   /** @param safePoint below it, GC removes protected rollbacks too */
   applied(modifies: readonly Modify[], safePoint = 0): void {
@@ -51,10 +52,12 @@ export class RowRules {
     for (const { key, type, startTs } of this.locks.values()) {
       const { encoded } = key;
       const isInside = encoded >= startKey && (endKey === '' || encoded < endKey);
-      if (!isInside || type === 'pessimistic' || startTs >= ts) continue;
-      const lock = `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
-      const message = `region ${id} advanced its resolved_ts to ${ts} past ${lock}`;
-      this.fail('txn.lock.resolved-ts', message, {
+      if (!isInside || type === 'pessimistic') continue;
+      this.rules.examined['txn.lock.resolved-ts']++;
+      if (startTs >= ts) continue;
+      const lock = say`the lock of ${txn(startTs)} on ${keyPart(key)}`;
+      const message = say`region ${id} advanced its resolved_ts to ${ts} past ${lock}`;
+      this.rules.fail('txn.lock.resolved-ts', message, {
         expected: `resolved_ts at most ${startTs}`,
         observed: `resolved_ts ${ts}`,
         keys: [key],
@@ -65,10 +68,11 @@ export class RowRules {
 
   private locked(lock: Lock): void {
     const { key, startTs } = lock;
+    this.rules.examined['txn.lock.exclusive']++;
     const existing = this.locks.set(key, lock);
     if (existing !== undefined && existing.startTs !== startTs) {
-      const other = `the lock of transaction ${existing.startTs} on ${nameOfKey(key)}`;
-      this.fail('txn.lock.exclusive', `transaction ${startTs} overwrote ${other}`, {
+      const other = say`the lock of ${txn(existing.startTs)} on ${keyPart(key)}`;
+      this.rules.fail('txn.lock.exclusive', say`${txn(startTs)} overwrote ${other}`, {
         expected: 'KeyIsLocked',
         observed: 'the existing lock was replaced',
         keys: [key],
@@ -79,8 +83,8 @@ export class RowRules {
       });
     }
     if (!this.isRolledBack(key, startTs)) return;
-    const again = `acquired a lock again on ${nameOfKey(key)}`;
-    this.fail('txn.lock.rollback', `transaction ${startTs} had been rolled back, but ${again}`, {
+    const again = say`acquired a lock again on ${keyPart(key)}`;
+    this.rules.fail('txn.lock.rollback', say`${txn(startTs)} had been rolled back, but ${again}`, {
       expected: 'the rollback record rejects the lock',
       observed: 'the lock was written',
       keys: [key],
@@ -92,6 +96,7 @@ export class RowRules {
     const { type, startTs, commitTs, overlappedRollback, protectedRollback } = write;
     if (type === WRITE_ROLLBACK) {
       if (protectedRollback) {
+        this.rules.examined['txn.lock.rollback']++;
         const rows = this.rolledBack.get(startTs);
         if (rows === undefined) this.rolledBack.set(startTs, [key]);
         else rows.push(key);
@@ -100,10 +105,11 @@ export class RowRules {
     }
     const lock = this.locks.get(key);
     if (lock?.startTs !== startTs) return;
+    if (lock.minCommitTs > 0) this.rules.examined['txn.lock.min-commit-ts']++;
     if (commitTs < lock.minCommitTs) {
       const below = `${older(commitTs, lock.minCommitTs)} the min_commit_ts of its lock`;
-      const message = `transaction ${startTs} has a commit_ts that is ${below} on ${nameOfKey(key)}`;
-      this.fail('txn.lock.min-commit-ts', message, {
+      const message = say`${txn(startTs)} has a commit_ts that is ${below} on ${keyPart(key)}`;
+      this.rules.fail('txn.lock.min-commit-ts', message, {
         expected: `commit_ts at least ${lock.minCommitTs}`,
         observed: `commit_ts ${commitTs}`,
         keys: [key],
@@ -119,7 +125,9 @@ export class RowRules {
     const lock = this.locks.delete(key);
     const before = at === 0 ? undefined : modifies[at - 1];
     const leaves = before?.kind === 'put-write' && before.key.encoded === key.encoded;
-    if (leaves || lock === undefined || lock.type === 'pessimistic') return;
+    if (lock === undefined || lock.type === 'pessimistic') return;
+    this.rules.examined['txn.lock.write-record']++;
+    if (leaves) return;
     const isCommitted = modifies.some(
       (one) =>
         one.kind === 'put-write' &&
@@ -128,8 +136,8 @@ export class RowRules {
     );
     if (!isCommitted) return;
     const { startTs } = lock;
-    const message = `the commit of transaction ${startTs} left no write record on ${nameOfKey(key)}`;
-    this.fail('txn.lock.write-record', message, {
+    const message = say`the commit of ${txn(startTs)} left no write record on ${keyPart(key)}`;
+    this.rules.fail('txn.lock.write-record', message, {
       expected: 'a write record in place of the lock',
       observed: `the lock of type "${lock.type}" was deleted without a record`,
       keys: [key],
@@ -139,12 +147,14 @@ export class RowRules {
 
   private isRolledBack(key: Key, startTs: number): boolean {
     const rows = this.rolledBack.get(startTs);
-    return rows?.some(({ encoded }) => encoded === key.encoded) === true;
+    if (rows === undefined) return false;
+    this.rules.examined['txn.lock.rollback']++;
+    return rows.some(({ encoded }) => encoded === key.encoded);
   }
 
   private lostRollback(key: Key, startTs: number, how: string): never {
-    const rollback = `the protected rollback of transaction ${startTs} on ${nameOfKey(key)}`;
-    this.fail('txn.lock.rollback', `${rollback} ${how}`, {
+    const rollback = say`the protected rollback of ${txn(startTs)} on ${keyPart(key)}`;
+    this.rules.fail('txn.lock.rollback', say`${rollback} ${how}`, {
       expected: 'the rollback record stays',
       observed: `it ${how}`,
       keys: [key],

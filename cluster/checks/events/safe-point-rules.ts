@@ -1,9 +1,10 @@
+import { say, txn } from '../../../rules/message.ts';
 import type { RegionInfo, WriteRequestBody } from '../../tikv/request.ts';
 import { duration } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { transactionOf } from './effects.ts';
 import { ScannedLocks } from './scanned-locks.ts';
-import type { Fail } from './violation.ts';
 
 /** GC may overtake an older transaction, if its node has stopped reporting it. */
 const PROTECTED_MS = 600_000;
@@ -24,7 +25,7 @@ export class SafePointRules {
 
   constructor(
     private readonly facts: ClusterFacts,
-    private readonly fail: Fail,
+    private readonly rules: Assertions,
   ) {}
 
   /** A region has run GC. */
@@ -34,26 +35,40 @@ export class SafePointRules {
     this.safePoint = safePoint;
     for (const { node, startTs } of this.openTransactions()) {
       const ageMs = this.facts.ageMs(startTs);
-      if (startTs >= safePoint || ageMs >= PROTECTED_MS) continue;
-      const open = `transaction ${startTs} had been open for ${duration(ageMs * 1000)} on ${node}`;
-      this.fail('txn.garbage.safe-point', `GC ran at safe point ${safePoint}, although ${open}`, {
-        component: 'gc',
-        expected: `a safe point of at most ${startTs}`,
-        observed: `safe point ${safePoint}`,
-        nodes: [node],
-        transactions: [{ startTs, role: 'was still open' }],
-      });
+      if (ageMs >= PROTECTED_MS) {
+        this.rules.skipped['txn.garbage.safe-point']++;
+        continue;
+      }
+      this.rules.examined['txn.garbage.safe-point']++;
+      if (startTs >= safePoint) continue;
+      const open = say`${txn(startTs)} had been open for ${duration(ageMs * 1000)} on ${{ node }}`;
+      this.rules.fail(
+        'txn.garbage.safe-point',
+        say`GC ran at safe point ${safePoint}, although ${open}`,
+        {
+          component: 'gc',
+          expected: `a safe point of at most ${startTs}`,
+          observed: `safe point ${safePoint}`,
+          nodes: [node],
+          transactions: [{ startTs, role: 'was still open' }],
+        },
+      );
     }
   }
 
   private checkScanned(region: RegionInfo, safePoint: number): void {
+    this.rules.examined['txn.garbage']++;
     const scannedTs = this.locks.scannedTs(region);
     if (safePoint <= scannedTs) return;
     const gc = `region ${region.id} ran GC at safe point ${safePoint}`;
-    this.fail('txn.garbage', `${gc}, but its locks had been scanned only up to ts ${scannedTs}`, {
-      expected: `locks scanned up to ${safePoint}`,
-      observed: `locks scanned up to ${scannedTs}`,
-    });
+    this.rules.fail(
+      'txn.garbage',
+      say`${gc}, but its locks had been scanned only up to ts ${scannedTs}`,
+      {
+        expected: `locks scanned up to ${safePoint}`,
+        observed: `locks scanned up to ${scannedTs}`,
+      },
+    );
   }
 
   /**

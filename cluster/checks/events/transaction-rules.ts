@@ -1,9 +1,10 @@
+import { type Message, say, txn } from '../../../rules/message.ts';
 import type { Modify } from '../../mvcc/engine.ts';
 import { WRITE_ROLLBACK, type WriteRecord } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
-import { nameOfKey, older } from '../message-parts.ts';
-import type { Fail } from './violation.ts';
+import { commitTime, keyPart, older } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 
 /** Outcome of a transaction. */
 export type Fate = 'committed' | 'rolled back';
@@ -17,7 +18,7 @@ export class TransactionRules {
   /** Commit timestamps, by start timestamp. */
   private readonly fates = new Latest<number>(TRANSACTIONS_KEPT);
 
-  constructor(private readonly fail: Fail) {}
+  constructor(private readonly rules: Assertions) {}
 
   /** @param safePoint below it, a late lock resolver may roll back a commit that GC has removed */
   applied(modifies: readonly Modify[], safePoint = 0): void {
@@ -32,10 +33,12 @@ export class TransactionRules {
       if (startTs === lastTs && fate === lastFate) continue;
       lastTs = startTs;
       lastFate = fate;
+      if (fate !== ROLLED_BACK) this.rules.examined['txn.order']++;
       if (fate !== ROLLED_BACK && commitTs <= startTs) this.misordered(modify.key, modify.write);
       const known = this.fates.get(startTs);
       if (known === undefined) this.fates.set(startTs, fate);
-      else if (known !== fate) this.torn(startTs, modify.key, known, fate);
+      else if (known === fate) this.rules.examined['txn.atomic']++;
+      else this.torn(startTs, modify.key, known, fate);
     }
   }
 
@@ -51,21 +54,25 @@ export class TransactionRules {
   }
 
   private misordered(key: Key, { startTs, commitTs }: WriteRecord): never {
-    const committed = `transaction ${startTs} was committed at ${commitTs}`;
-    this.fail('txn.order', `${committed}, which is ${older(commitTs, startTs)} its start_ts`, {
-      expected: `commit_ts above start_ts ${startTs}`,
-      observed: `commit_ts ${commitTs}`,
-      keys: [key],
-      transactions: [{ startTs, commitTs, role: 'committed at or below its start_ts' }],
-    });
+    const committed = say`${txn(startTs)} was committed at ${commitTime(commitTs)}`;
+    this.rules.fail(
+      'txn.order',
+      say`${committed}, which is ${older(commitTs, startTs)} its start_ts`,
+      {
+        expected: `commit_ts above start_ts ${startTs}`,
+        observed: `commit_ts ${commitTs}`,
+        keys: [key],
+        transactions: [{ startTs, commitTs, role: 'committed at or below its start_ts' }],
+      },
+    );
   }
 
   private torn(startTs: number, key: Key, known: number, fate: number): never {
     const [first, second] = [describeOutcome(known), describeOutcome(fate)];
-    const fates = `${first} for one row, but ${second} for ${nameOfKey(key)}`;
-    this.fail('txn.atomic', `transaction ${startTs} was ${fates}`, {
+    const fates = say`${first} for one row, but ${second} for ${keyPart(key)}`;
+    this.rules.fail('txn.atomic', say`${txn(startTs)} was ${fates}`, {
       kind: 'symptom',
-      expected: `${first}, like its other row`,
+      expected: say`${first}, like its other row`,
       observed: second,
       keys: [key],
       transactions: [{ startTs, role: 'has two outcomes' }],
@@ -73,6 +80,6 @@ export class TransactionRules {
   }
 }
 
-function describeOutcome(fate: number): string {
-  return fate === ROLLED_BACK ? 'rolled back' : `committed at ${fate}`;
+function describeOutcome(fate: number): Message {
+  return fate === ROLLED_BACK ? say`rolled back` : say`committed at ${fate}`;
 }

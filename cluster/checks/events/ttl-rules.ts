@@ -1,8 +1,9 @@
+import { say, txn } from '../../../rules/message.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
 import { duration } from '../message-parts.ts';
+import type { Assertions } from './assertions.ts';
 import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
-import type { Fail } from './violation.ts';
 
 /** Minimum lock TTL, and the maximum that may remain when it is requested: 20 s and a margin. */
 const MIN_TTL_MS = 3000;
@@ -32,19 +33,24 @@ export class TtlRules {
 
   constructor(
     private readonly facts: ClusterFacts,
-    private readonly fail: Fail,
+    private readonly rules: Assertions,
   ) {}
 
   /** The remaining TTL is measured in true time, so that a skewed clock cannot hide a wrong one. */
   checkTtl({ startTs, ttlMs, primary }: Locking): void {
     const leftMs = ttlMs - this.facts.ageMs(startTs);
-    if (leftMs <= MAX_TTL_MS && (ttlMs >= MIN_TTL_MS || this.facts.hasShortTtls?.())) return;
+    if (leftMs <= MAX_TTL_MS && ttlMs < MIN_TTL_MS && this.facts.hasShortTtls?.()) {
+      this.rules.skipped['txn.decision.lock-ttl']++;
+      return;
+    }
+    this.rules.examined['txn.decision.lock-ttl']++;
+    if (leftMs <= MAX_TTL_MS && ttlMs >= MIN_TTL_MS) return;
     const [observed, expected] =
       leftMs > MAX_TTL_MS
         ? [`${duration(leftMs * 1000)} from now`, `at most ${duration(MAX_TTL_MS * 1000)}`]
         : [`${ttlMs} ms`, `at least ${MIN_TTL_MS} ms`];
-    const message = `transaction ${startTs} requested a lock TTL of ${observed} (expected ${expected})`;
-    this.fail('txn.decision.lock-ttl', message, {
+    const message = say`${txn(startTs)} requested a lock TTL of ${observed} (expected ${expected})`;
+    this.rules.fail('txn.decision.lock-ttl', message, {
       expected: `a lock TTL of ${expected}`,
       observed: `a lock TTL of ${observed}`,
       nodes: [],
@@ -67,14 +73,20 @@ export class TtlRules {
   checkHeartbeats({ startTs, primary }: Locking, isFirst: boolean): void {
     const ageMs = this.facts.ageMs(startTs);
     if (isFirst) this.lastHeartbeatMs.set(startTs, ageMs);
-    if (ageMs < HEARTBEAT_MS || ageMs > MAX_AGE_MS) return;
+    if (ageMs < HEARTBEAT_MS || isFirst) return;
     // A transaction without a lock needs no heartbeat.
-    const sinceMs = ageMs - (this.lastHeartbeatMs.get(startTs) ?? ageMs);
+    const sinceMs = ageMs - (this.lastHeartbeatMs.get(startTs) ?? MAX_AGE_MS);
+    if (sinceMs < 0) return;
     // After a fault in that period, its node may have stopped the heartbeats legitimately.
-    if (sinceMs <= HEARTBEAT_MS || sinceMs >= this.facts.calmMs - RECOVERY_MS) return;
+    if (sinceMs >= this.facts.calmMs - RECOVERY_MS || ageMs > MAX_AGE_MS) {
+      this.rules.skipped['txn.decision.heartbeat']++;
+      return;
+    }
+    this.rules.examined['txn.decision.heartbeat']++;
+    if (sinceMs <= HEARTBEAT_MS) return;
     const silence = `no heartbeat for its primary lock for ${duration(sinceMs * 1000)}`;
-    const message = `transaction ${startTs} was still running, but had sent ${silence}`;
-    this.fail('txn.decision.heartbeat', message, {
+    const message = say`${txn(startTs)} was still running, but had sent ${silence}`;
+    this.rules.fail('txn.decision.heartbeat', message, {
       expected: `a heartbeat at least every ${duration(HEARTBEAT_MS * 1000)}`,
       observed: silence,
       nodes: [],

@@ -1,3 +1,4 @@
+import { say, txn } from '../../../rules/message.ts';
 import { type Key, makeKey } from '../../shared/key.ts';
 import { composeTs } from '../../shared/timestamp.ts';
 import { Rng, type Wait } from '../../sim/index.ts';
@@ -52,7 +53,7 @@ export class AbandonedTransactions {
       return {
         rule: 'liveness.regions.write',
         boundUs: RECOVERY_BOUND_US,
-        message: 'a new region has accepted no lock',
+        message: say`a new region has accepted no lock`,
         facts: { expected: 'a lock is written' },
         attempt: () => this.abandon(states),
       };
@@ -63,11 +64,12 @@ export class AbandonedTransactions {
   auditOutcomes(): void {
     const { cluster, log } = this.probing;
     for (const { keys, states, startTs, isCommitted } of this.left) {
+      log.examined['liveness.transactions.outcome']++;
       if (isCommitted === (cluster.invariants.commitTsOf(startTs) !== undefined)) continue;
       const expected = isCommitted ? 'committed' : 'rolled back';
       const observed = isCommitted ? 'not committed' : 'committed';
-      const abandoned = `transaction ${startTs} was abandoned with its keys (${states.join(', ')})`;
-      log.report('liveness.transactions.outcome', `${abandoned}, but was ${observed}`, {
+      const abandoned = say`${txn(startTs)} was abandoned with its keys (${states.join(', ')})`;
+      log.report('liveness.transactions.outcome', say`${abandoned}, but was ${observed}`, {
         expected: `the resolution of its locks leaves it ${expected}`,
         observed: `it was ${observed}`,
         keys,

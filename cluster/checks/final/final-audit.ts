@@ -1,3 +1,4 @@
+import { say } from '../../../rules/message.ts';
 import { SAVE_INTERVAL_MS } from '../../pd/tso.ts';
 import { SECOND_US } from '../../shared/time-units.ts';
 import type { TxnClient } from '../../tidb/index.ts';
@@ -32,6 +33,16 @@ function hasExercises(seed: string): boolean {
   return Number(seed.slice(-2)) % 4 === 1;
 }
 
+/** The rules that only the exercises test. */
+const EXERCISED = [
+  'liveness.regions.safe-ts',
+  'liveness.pd.effect',
+  'liveness.pd.split',
+  'liveness.transactions.waiters',
+  'liveness.transactions.outcome',
+  'liveness.transactions.gc',
+] as const;
+
 /**
  * The audit after a run, when all faults are healed. The clients' workload touches only some
  * regions and leaves few locks, so this one touches all regions and resolves all locks. It
@@ -57,7 +68,10 @@ export class FinalAudit implements Probing {
     this.audit();
     const wokenUs = this.cluster.world.nowUs;
     if (hasExercises(this.cluster.world.seed)) this.exercise();
-    else this.complete([timestampProbe(this, 0), lockProbe(this)]);
+    else {
+      for (const rule of EXERCISED) this.log.skipped[rule]++;
+      this.complete([timestampProbe(this, 0), lockProbe(this)]);
+    }
     this.awaitTransients(wokenUs);
   }
 
@@ -75,7 +89,7 @@ export class FinalAudit implements Probing {
   }
 
   private get hasFinding(): boolean {
-    return this.log.findings.size > 0;
+    return this.log.hasFinding;
   }
 
   private writeProbes(): Probe[] {
@@ -95,7 +109,7 @@ export class FinalAudit implements Probing {
       if (late === undefined) continue;
       const { probe, lastFailure } = late;
       const message =
-        lastFailure === undefined ? probe.message : `${probe.message} (${lastFailure})`;
+        lastFailure === undefined ? probe.message : say`${probe.message} (${lastFailure})`;
       this.log.overdue({ ...probe, message }, world.nowUs - sinceUs);
     }
   }

@@ -1,11 +1,12 @@
 /** Probes that remove what transactions have left: sessions, locks and garbage. */
 
+import { say } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { SECOND_US } from '../../shared/time-units.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
 import { sleep } from '../../sim/index.ts';
 import { GcWorker } from '../../tidb/index.ts';
-import { nameOfKey } from '../message-parts.ts';
+import { lockPart } from '../message-parts.ts';
 import { type AuditedCluster, leaderOf, regionsOf } from '../state/audited-cluster.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
 import type { Attempt, Probe, Probing } from './probe.ts';
@@ -24,15 +25,16 @@ export function sessionProbe(probing: Probing): Probe {
   return {
     rule: 'liveness.transactions.sessions',
     boundUs: RECOVERY_BOUND_US,
-    message: 'a killed session has not ended',
+    message: say`a killed session has not ended`,
     facts: { component: 'sql', expected: 'KILL ends the session' },
     attempt: () => killSessions(probing),
   };
 }
 
-function* killSessions({ client, cluster }: Probing): Attempt {
+function* killSessions({ client, cluster, log }: Probing): Attempt {
   const nodes = [...cluster.tidb.instances.values()].filter(({ parts }) => parts.process.alive);
   const sessions = () => nodes.flatMap((node) => [...node.sessions.values()]);
+  log.examined['liveness.transactions.sessions'] += sessions().length;
   for (const session of sessions()) session.kill('connection');
   yield* sleep(client.process, 0);
   const [left] = sessions();
@@ -45,7 +47,7 @@ export function lockProbe(probing: Probing): Probe {
   return {
     rule: 'liveness.transactions.locks',
     boundUs: RECOVERY_BOUND_US,
-    message: 'locks without a client have remained',
+    message: say`locks without a client have remained`,
     facts: { expected: 'they expire and are resolved' },
     attempt: () => resolveAll(probing, resolutions),
   };
@@ -58,27 +60,33 @@ function* resolveAll(probing: Probing, resolutions: Map<string, number>): Attemp
   const lasting = all.filter((lock) => expiryOf(lock) > cluster.world.nowUs + MAX_WAIT_US);
   const locks = all.filter((lock) => !lasting.some(({ startTs }) => startTs === lock.startTs));
   const [first] = locks;
-  if (first === undefined) return undefined;
+  if (first === undefined) {
+    probing.log.skipped['liveness.transactions.locks'] += all.length;
+    return undefined;
+  }
   const expiryUs = locks.reduce((latest, lock) => Math.max(latest, expiryOf(lock)), 0);
   yield* sleep(client.process, Math.max(0, expiryUs + TSO_LAG_US - cluster.world.nowUs));
   const readTs = yield* client.pd.timestamp();
-  if (virtualUs(readTs) <= expiryUs) return `${nameOfLock(first)} has not expired`;
+  if (virtualUs(readTs) <= expiryUs) return say`${lockPart(first)} has not expired`;
   // Secondaries first: once the primary is resolved, they only follow it.
   for (const lock of locks.reverse()) {
     const identity = `${lock.startTs} ${lock.ttlMs} ${lock.key.encoded}`;
     const done = resolutions.get(identity) ?? 0;
     if (done === RESOLUTIONS) reportUnresolved(probing, lock);
-    if (done === 0) probing.log.examined['liveness.transactions']++;
+    if (done === 0) {
+      probing.log.examined['liveness.transactions']++;
+      probing.log.examined['liveness.transactions.locks']++;
+    }
     yield* client.resolver.resolve([lock], readTs);
     resolutions.set(identity, done + 1);
   }
-  return nameOfLock(first);
+  return lockPart(first);
 }
 
 function reportUnresolved({ log }: Probing, lock: Lock): void {
   const { key, primary, startTs } = lock;
   const observed = `it was still there after ${RESOLUTIONS} resolutions`;
-  log.report('liveness.transactions.locks', `${nameOfLock(lock)} had expired, but ${observed}`, {
+  log.report('liveness.transactions.locks', say`${lockPart(lock)} had expired, but ${observed}`, {
     expected: 'the lock resolver commits or rolls back an expired lock',
     observed,
     keys: key.encoded === primary.encoded ? [key] : [key, primary],
@@ -91,7 +99,7 @@ export function gcProbe(probing: Probing): Probe {
   return {
     rule: 'liveness.transactions.gc',
     boundUs: RECOVERY_BOUND_US,
-    message: 'a round of GC has not completed',
+    message: say`a round of GC has not completed`,
     facts: { component: 'gc', expected: 'the round completes' },
     attempt: () => collect(probing),
   };
@@ -101,11 +109,12 @@ function* collect({ client, cluster, log }: Probing): Attempt {
   const safePoint = yield* client.pd.timestamp();
   const worker = new GcWorker(client, () => ({ enabled: true, lifeMs: 0, intervalMs: 0 }));
   yield* worker.resolveLocks(safePoint);
+  log.examined['liveness.transactions.gc']++;
   // GC does not scan the pessimistic locks in memory, and a leader transfer may persist them.
   const lock = locksOf(cluster).find(({ type }) => type !== 'pessimistic');
   if (lock !== undefined) {
     const { key, startTs } = lock;
-    log.report('liveness.transactions.gc', `GC did not resolve ${nameOfLock(lock)}`, {
+    log.report('liveness.transactions.gc', say`GC did not resolve ${lockPart(lock)}`, {
       component: 'gc',
       expected: `no lock below the safe point ${safePoint}`,
       observed: 'the lock was still there when GC was about to drop versions',
@@ -131,8 +140,4 @@ function locksOf(cluster: AuditedCluster): Lock[] {
     const inMemory = leaderOf(replicas)?.locks.inRange(startKey, endKey) ?? [];
     return [...disk.engine.locks.inRange(startKey, endKey), ...inMemory];
   });
-}
-
-function nameOfLock({ startTs, key }: Lock): string {
-  return `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
 }

@@ -1,3 +1,4 @@
+import { say } from '../../../rules/message.ts';
 import { type Key, makeKey } from '../../shared/key.ts';
 import { SECOND_US } from '../../shared/time-units.ts';
 import { settleAll, sleep, type Wait } from '../../sim/index.ts';
@@ -20,13 +21,13 @@ export function lockWaitProbe(probing: Probing): Probe {
   return {
     rule: 'liveness.transactions.waiters',
     boundUs: RECOVERY_BOUND_US,
-    message: 'lock waits have ended only by their timeout',
+    message: say`lock waits have ended only by their timeout`,
     facts: { expected: 'a deadlock is detected, and a released lock wakes all its waiters' },
     attempt: () => contend(probing),
   };
 }
 
-function* contend({ client, cluster }: Probing): Attempt {
+function* contend({ client, cluster, log }: Probing): Attempt {
   const victim = yield* client.pd.timestamp();
   const rival = yield* client.pd.timestamp();
   const bystander = yield* client.pd.timestamp();
@@ -40,7 +41,9 @@ function* contend({ client, cluster }: Probing): Attempt {
   ]);
   yield* release(client, b, rival);
   const [cycle, ...waits] = results.map((result) => (result.ok ? result.value : 'an error'));
-  if (cycle !== 'Deadlock' && canFindDetector(cluster)) return `a cycle of waits got ${cycle}`;
+  if (cycle === 'Deadlock') log.examined['liveness.transactions.waiters']++;
+  else if (canFindDetector(cluster)) return `a cycle of waits got ${cycle}`;
+  else log.skipped['liveness.transactions.waiters']++;
   const unwoken = waits.find((outcome) => outcome !== 'WriteConflict');
   return unwoken && `a waiter for a released lock got ${unwoken}`;
 }

@@ -1,3 +1,4 @@
+import { say } from '../../../rules/message.ts';
 import type { AdminRequest } from '../../pd/admin.ts';
 import type { Key } from '../../shared/key.ts';
 import { SECOND_US } from '../../shared/time-units.ts';
@@ -30,7 +31,7 @@ export function operatorProbe(probing: Probing, keys: readonly [Key, Key]): Prob
   return {
     rule: 'liveness.pd.effect',
     boundUs: RECOVERY_BOUND_US,
-    message: `the operator ${kind} has had no effect on an idle region`,
+    message: say`the operator ${kind} has had no effect on an idle region`,
     facts: { component: 'region', expected: 'the leader executes the steps that PD sends' },
     attempt: () => operate(probing, kind, keys, from),
   };
@@ -38,7 +39,7 @@ export function operatorProbe(probing: Probing, keys: readonly [Key, Key]): Prob
 
 /** @param from the leader before the first attempt */
 function* operate(
-  { client, cluster }: Probing,
+  { client, cluster, log }: Probing,
   kind: (typeof OPERATIONS)[number],
   [key, nextKey]: readonly [Key, Key],
   from: Peer | undefined,
@@ -55,6 +56,7 @@ function* operate(
   } else if (leader !== from || store === undefined) return undefined;
   else request = { kind, region, store };
   const refusal = pd.placement.addOperator(request);
+  if (refusal === undefined) log.examined['liveness.pd.effect']++;
   // PD refuses while it believes that a peer is down, which a hibernating leader may have reported.
   for (const peer of [leader, next]) {
     peer.noteContacts();

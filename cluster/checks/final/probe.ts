@@ -1,3 +1,4 @@
+import type { Message } from '../../../rules/message.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { SECOND_US } from '../../shared/time-units.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
@@ -11,7 +12,7 @@ export interface Probing extends Audit {
 }
 
 /** Returns why it failed, or undefined. */
-export type Attempt = Wait<string | undefined>;
+export type Attempt = Wait<Message | string | undefined>;
 
 /** Work that a healthy cluster completes. The state describes a cluster that does not. */
 export interface Probe extends Transient {
@@ -21,7 +22,7 @@ export interface Probe extends Transient {
 /** Repeats a probe until it succeeds. */
 export class RunningProbe {
   isDone = false;
-  lastFailure: string | undefined = undefined;
+  lastFailure: Message | string | undefined = undefined;
 
   constructor(
     readonly probe: Probe,

@@ -1,5 +1,6 @@
 /** Probes of the regions and of PD. */
 
+import { say } from '../../../rules/message.ts';
 import type { PdReply } from '../../pd/index.ts';
 import { Key } from '../../shared/key.ts';
 import { SECOND_US } from '../../shared/time-units.ts';
@@ -23,10 +24,11 @@ const RPC_TIMEOUT_US = 3 * SECOND_US;
 export function writeProbe(probing: Probing, { id, startKey }: RegionInfo): Probe {
   const key = new Key(`${startKey}\0`, AUDIT_SPACE, [id, 0]);
   probing.log.examined['liveness.regions']++;
+  probing.log.examined['liveness.regions.write']++;
   return {
     rule: 'liveness.regions.write',
     boundUs: RECOVERY_BOUND_US,
-    message: `region ${id} has accepted no write`,
+    message: say`region ${id} has accepted no write`,
     facts: { expected: 'a write is applied', region: id },
     attempt: () => write(probing, key),
   };
@@ -51,10 +53,11 @@ function* emptyWrite(peer: Peer): Wait<RegionError | undefined> {
 /** Timestamps must reach a time in the future; one window ahead, that needs a save. */
 export function timestampProbe(probing: Probing, aheadUs: number): Probe {
   const goalUs = probing.cluster.world.nowUs + aheadUs;
+  probing.log.examined['liveness.pd.timestamps']++;
   return {
     rule: 'liveness.pd.timestamps',
     boundUs: ELECTION_BOUND_US,
-    message: "PD's timestamps have not advanced",
+    message: say`PD's timestamps have not advanced`,
     facts: { expected: 'the physical time follows the clock' },
     attempt: () => passTime(probing, goalUs),
   };
@@ -71,7 +74,7 @@ export function followerProbe(probing: Probing): Probe {
   return {
     rule: 'state.pd.follower',
     boundUs: ELECTION_BOUND_US,
-    message: 'a PD member has not responded',
+    message: say`a PD member has not responded`,
     facts: { expected: 'a response' },
     attempt: () => askFollowers(probing),
   };
@@ -84,21 +87,27 @@ function* askFollowers({ client, cluster, log }: Probing): Attempt {
     client.process.request(node, { kind: 'get-region', key: '' }, 0, RPC_TIMEOUT_US);
     const reply = (yield) as PdReply | RpcError;
     if (isRpcError(reply)) return nameOf(node);
+    log.examined['state.pd.follower']++;
     if (reply.kind !== 'region' || pd.holdsLease(node)) continue;
-    log.report('state.pd.follower', `${nameOf(node)} served a request without the lease`, {
-      expected: 'the request is rejected with "not leader"',
-      observed: 'it returned a region',
-      nodes: [nameOf(node)],
-    });
+    log.report(
+      'state.pd.follower',
+      say`${{ node: nameOf(node) }} served a request without the lease`,
+      {
+        expected: 'the request is rejected with "not leader"',
+        observed: 'it returned a region',
+        nodes: [nameOf(node)],
+      },
+    );
   }
   return undefined;
 }
 
 export function splitProbe(probing: Probing): Probe {
+  probing.log.examined['liveness.pd.split']++;
   return {
     rule: 'liveness.pd.split',
     boundUs: RECOVERY_BOUND_US,
-    message: 'a split of the last region has not completed',
+    message: say`a split of the last region has not completed`,
     facts: { expected: 'PD allocates the ids of the new regions' },
     attempt: () => split(probing),
   };
@@ -115,13 +124,13 @@ export function safeTsProbe(probing: Probing, key: Key): Probe {
   return {
     rule: 'liveness.regions.safe-ts',
     boundUs: RECOVERY_BOUND_US,
-    message: 'the safe_ts of a follower has stayed behind a stale read',
+    message: say`the safe_ts of a follower has stayed behind a stale read`,
     facts: { component: 'transaction', expected: 'resolved_ts advances and reaches the follower' },
     attempt: () => readStale(probing, key, readTs),
   };
 }
 
-function* readStale({ client }: Probing, key: Key, readTs: number): Attempt {
+function* readStale({ client, log }: Probing, key: Key, readTs: number): Attempt {
   const body = { kind: 'get', key, readTs, bypass: [] } as const;
   // A read on the leader brings the cached region up to date.
   yield* send(client, key, body);
@@ -135,5 +144,6 @@ function* readStale({ client }: Probing, key: Key, readTs: number): Attempt {
   const failure = isRpcError(reply) ? reply.reason : reply.regionError?.kind;
   // The follower may have been moved, which a read on the leader does not reveal.
   if (failure !== undefined) client.sender.regions.invalidate(cached);
+  else log.examined['liveness.regions.safe-ts']++;
   return failure;
 }

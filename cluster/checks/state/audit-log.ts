@@ -1,59 +1,42 @@
-import type {
-  AuditCheck,
-  AuditFinding,
-  AuditRecord,
-  AuditRule,
-} from '../../inspect/audit-record.ts';
-import type { Component } from '../../shared/evidence.ts';
-import { evidenceOf, type Facts } from '../events/violation.ts';
+import type { AuditRuleId } from '../../../rules/catalogue/index.ts';
+import type { Collector } from '../../../rules/collector.ts';
+import { type Message, say } from '../../../rules/message.ts';
+import { type Facts, findingOf } from '../facts.ts';
 import { duration } from '../message-parts.ts';
-
-const COMPONENTS: Readonly<Record<AuditCheck, Component>> = {
-  'state.raft': 'raft',
-  'state.regions': 'region',
-  'state.pd': 'pd',
-  'state.transactions': 'transaction',
-  'liveness.regions': 'region',
-  'liveness.pd': 'pd',
-  'liveness.transactions': 'transaction',
-};
 
 /** A state that the protocol must leave within a bound, once no fault is active. */
 export interface Transient {
-  readonly rule: AuditRule;
+  readonly rule: AuditRuleId;
   readonly boundUs: number;
   /** A sentence about the state, to which its duration is appended. */
-  readonly message: string;
+  readonly message: Message;
   readonly facts: Omit<Facts, 'observed'>;
 }
 
-/** Collects findings, and measures how long transient states last. */
-export class AuditLog implements AuditRecord {
-  readonly examined: Record<AuditCheck, number> = {
-    'state.raft': 0,
-    'state.regions': 0,
-    'state.pd': 0,
-    'state.transactions': 0,
-    'liveness.regions': 0,
-    'liveness.pd': 0,
-    'liveness.transactions': 0,
-  };
-  readonly findings = new Map<AuditCheck, AuditFinding>();
+/** Reports the findings of audits, and measures how long transient states last. */
+export class AuditLog {
+  readonly examined: Collector['examined'];
+  readonly skipped: Collector['skipped'];
+  hasFinding = false;
   /** When each transient state was first seen: those of this audit, and of the previous one. */
   private seen = new Map<unknown, number>();
   private seenBefore = new Map<unknown, number>();
 
   /** @param calmSinceUs since when no fault has been active; infinite while one is */
   constructor(
+    private readonly collector: Collector,
     private readonly nowUs: () => number,
     private readonly calmSinceUs: () => number,
-  ) {}
+  ) {
+    this.examined = collector.examined;
+    this.skipped = collector.skipped;
+  }
 
-  report(rule: AuditRule, cause: string, facts: Facts): void {
-    const check = rule.slice(0, rule.lastIndexOf('.')) as AuditCheck;
-    if (this.findings.has(check)) return;
-    const evidence = { ...evidenceOf(facts, COMPONENTS[check]), subRule: rule };
-    this.findings.set(check, { atUs: this.nowUs(), cause, evidence });
+  /** A wrong state stays until the next audit, so a rule is reported only once. */
+  report(rule: AuditRuleId, message: Message, facts: Facts): void {
+    this.hasFinding = true;
+    if (this.collector.timesViolated(rule) > 0) return;
+    this.collector.report(rule, this.nowUs(), () => findingOf(message, facts));
   }
 
   /** Transient states that this audit does not see again have ended. */
@@ -70,16 +53,17 @@ export class AuditLog implements AuditRecord {
     const nowUs = this.nowUs();
     const sinceUs = this.seenBefore.get(identity) ?? nowUs;
     this.seen.set(identity, sinceUs);
+    this.examined[state.rule]++;
     const lastedUs = nowUs - Math.max(sinceUs, this.calmSinceUs());
     if (lastedUs > state.boundUs) this.overdue(state, lastedUs);
   }
 
   overdue({ rule, boundUs, message, facts }: Transient, lastedUs: number): void {
-    const observed = `${message} for ${duration(lastedUs)}`;
-    this.report(rule, `${observed}, although no fault was active`, {
+    const observed = say`${message} for ${duration(lastedUs)}`;
+    this.report(rule, say`${observed}, although no fault was active`, {
       kind: 'symptom',
       ...facts,
-      expected: `${facts.expected} within ${duration(boundUs)}`,
+      expected: say`${facts.expected} within ${duration(boundUs)}`,
       observed,
     });
   }

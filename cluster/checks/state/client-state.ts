@@ -1,3 +1,4 @@
+import { say, txn } from '../../../rules/message.ts';
 import type { Audit } from './audited-cluster.ts';
 
 /** Audits the transaction clients of the TiDB nodes for remains of finished transactions. */
@@ -8,8 +9,9 @@ export function auditClients({ cluster, log }: Audit): void {
     log.examined['state.transactions']++;
     const { running, renewed } = parts.storage.transactions;
     for (const { startTs, primary } of renewed) {
+      log.examined['state.transactions.heartbeats']++;
       if (running.has(startTs)) continue;
-      const message = `${name} still renews the lock TTL of transaction ${startTs}, which has ended`;
+      const message = say`${{ node: name }} still renews the lock TTL of ${txn(startTs)}, which has ended`;
       log.report('state.transactions.heartbeats', message, {
         expected: 'heartbeats stop when the transaction ends, so that its locks can expire',
         observed: 'its heartbeats are still scheduled',
@@ -19,9 +21,11 @@ export function auditClients({ cluster, log }: Audit): void {
       });
     }
     const [startTs] = running;
-    if (sessions.size > 0 || startTs === undefined) continue;
-    const leaked = `${name} has no session, but still reports transaction ${startTs} as running`;
-    log.report('state.transactions.running', `${leaked}, which holds back the GC safe point`, {
+    if (sessions.size > 0) continue;
+    log.examined['state.transactions.running']++;
+    if (startTs === undefined) continue;
+    const leaked = say`${{ node: name }} has no session, but still reports ${txn(startTs)} as running`;
+    log.report('state.transactions.running', say`${leaked}, which holds back the GC safe point`, {
       expected: 'every transaction ends with its session',
       observed: 'the transaction was neither committed nor rolled back',
       nodes: [name],

@@ -1,4 +1,6 @@
 /** The transient states of PD: its timestamps, its operators, and its knowledge of regions. */
+
+import { say } from '../../../rules/message.ts';
 import { isReplicated } from '../../pd/inventory/region-view.ts';
 import { fastStepUs } from '../../pd/operators/steps.ts';
 import { SECOND_US } from '../../shared/time-units.ts';
@@ -26,7 +28,7 @@ function watchTimestamps({ cluster, log }: Audit, { name }: PdLeader): void {
   log.transient(`tso ${physicalMs(newestTs)}`, {
     rule: 'liveness.pd.timestamps',
     boundUs: TSO_BOUND_US,
-    message: `${name} has issued timestamps with the same physical time`,
+    message: say`${{ node: name }} has issued timestamps with the same physical time`,
     facts: { expected: 'the physical time follows the clock', nodes: [name] },
   });
 }
@@ -40,7 +42,7 @@ function watchOperators(log: AuditLog, { name, coordinator }: PdLeader): void {
     log.transient(step ?? operator, {
       rule: 'liveness.pd.operators',
       boundUs: timeoutUs + OPERATOR_GRACE_US,
-      message: `the operator ${description} of region ${region} has stayed ${where}`,
+      message: say`the operator ${description} of region ${region} has stayed ${where}`,
       facts: { expected: 'the step finishes or times out', nodes: [name], region },
     });
   }
@@ -62,7 +64,7 @@ function watchView(log: AuditLog, { name, coordinator, routes }: PdLeader, repli
     log.transient(`view ${id} ${epoch.version} ${epoch.confVer} ${raft.term}`, {
       rule: 'liveness.pd.view',
       boundUs: HEARTBEAT_BOUND_US,
-      message: `${name} has not known the current epoch and leader of region ${id}`,
+      message: say`${{ node: name }} has not known the current epoch and leader of region ${id}`,
       facts: {
         expected: "a heartbeat of the region's leader updates PD",
         nodes: [name, leader.store.process.name],
@@ -74,7 +76,7 @@ function watchView(log: AuditLog, { name, coordinator, routes }: PdLeader, repli
     log.transient(`replicas ${id} ${epoch.confVer}`, {
       rule: 'liveness.pd.replicas',
       boundUs: REPAIR_BOUND_US,
-      message: `region ${id} has kept the peers (${roles})`,
+      message: say`region ${id} has kept the peers (${roles})`,
       facts: { expected: "PD's checkers repair the region", nodes: [name], region: id },
     });
   }

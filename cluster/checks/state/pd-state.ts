@@ -1,4 +1,6 @@
 /** Audits of PD's persisted state, and of the leader's inventory. */
+
+import { say } from '../../../rules/message.ts';
 import { type Operator, OperatorKind } from '../../pd/operators/operator.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import type { AuditLog } from './audit-log.ts';
@@ -35,12 +37,17 @@ export function auditPd(audit: Audit, leader: PdLeader | undefined, current: rea
 }
 
 function auditCount(log: AuditLog, { name }: PdLeader, what: string, count: number, real: number) {
+  log.examined['state.pd.accounting']++;
   if (count === real) return;
-  log.report('state.pd.accounting', `${name} counts ${count} ${what}, but knows of ${real}`, {
-    expected: `${real} ${what}`,
-    observed: `a count of ${count}`,
-    nodes: [name],
-  });
+  log.report(
+    'state.pd.accounting',
+    say`${{ node: name }} counts ${count} ${what}, but knows of ${real}`,
+    {
+      expected: `${real} ${what}`,
+      observed: `a count of ${count}`,
+      nodes: [name],
+    },
+  );
 }
 
 function auditOrder(
@@ -50,9 +57,10 @@ function auditOrder(
 ): void {
   let before: RegionInfo | undefined;
   for (const { region } of reports) {
+    if (before !== undefined) log.examined['state.pd.view']++;
     if (before !== undefined && (before.endKey === '' || before.endKey > region.startKey)) {
       const both = `region ${before.id} and region ${region.id}`;
-      log.report('state.pd.view', `${name} maps the same keys to ${both}`, {
+      log.report('state.pd.view', say`${{ node: name }} maps the same keys to ${both}`, {
         expected: 'a report replaces all regions that it overlaps',
         observed: `${both} overlap`,
         nodes: [name],
@@ -71,18 +79,20 @@ function auditEtcd({ cluster, log }: Audit, current: readonly Replicas[]): void 
   const [node, { applied, state }] = latest;
   for (const [other, storage] of others) {
     if (storage.applied !== applied) continue;
+    log.examined['state.pd.etcd']++;
     const [expected, observed] = [JSON.stringify(state), JSON.stringify(storage.state)];
     if (expected === observed) continue;
     const nodes = [nameOf(other), nameOf(node)];
-    const message = `${nodes.join(' and ')} have different states at entry ${applied} of etcd`;
+    const message = say`${nodes.join(' and ')} have different states at entry ${applied} of etcd`;
     log.report('state.pd.etcd', message, { expected, observed, nodes });
   }
   for (const [{ storage }] of current) {
     const { id, peers } = storage.region;
     const highest = peers.reduce((most, peer) => Math.max(most, peer.id), id);
+    log.examined['state.pd.etcd']++;
     if (highest < state.nextId) continue;
     const unsaved = `id ${highest}, but PD has persisted only the ids below ${state.nextId}`;
-    log.report('state.pd.etcd', `region ${id} uses ${unsaved}: the next leader may reuse it`, {
+    log.report('state.pd.etcd', say`region ${id} uses ${unsaved}: the next leader may reuse it`, {
       expected: `an id below ${state.nextId}`,
       observed: `id ${highest}`,
       region: id,

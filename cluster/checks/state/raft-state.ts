@@ -1,4 +1,5 @@
-import type { AuditRule } from '../../inspect/audit-record.ts';
+import type { AuditRuleId } from '../../../rules/catalogue/index.ts';
+import { type Message, say } from '../../../rules/message.ts';
 import type { ConfState, HardState } from '../../raft/index.ts';
 import type { PeerStorage } from '../../tikv/index.ts';
 import type { Peer } from '../../tikv/peer.ts';
@@ -15,7 +16,9 @@ interface Earlier {
 }
 
 /** A violated rule, what it expects, and what the peer has instead. */
-type Problem = readonly [rule: AuditRule, expected: string, observed: string] | undefined;
+type Problem =
+  | readonly [rule: AuditRuleId, expected: Message | string, observed: Message | string]
+  | undefined;
 
 /** Audits the Raft state of each peer. Most of these states do harm only after a restart. */
 export class RaftState {
@@ -26,15 +29,17 @@ export class RaftState {
   audit(replicas: Replicas): void {
     for (const { storage, peer, name } of replicas) {
       this.log.examined['state.raft']++;
+      this.log.examined['state.raft.disk']++;
+      this.log.examined['state.raft.membership']++;
       const problem =
         logProblem(storage) ??
         this.regression(storage) ??
         confProblem(storage.conf, storage.region, 'on disk') ??
-        (peer && (memoryProblem(peer) ?? progressProblem(peer, replicas)));
+        (peer && (memoryProblem(peer) ?? progressProblem(this.log, peer, replicas)));
       if (problem === undefined) continue;
       const [rule, expected, observed] = problem;
       const region = storage.region.id;
-      const message = `the peer of region ${region} on ${name} has ${observed}`;
+      const message = say`the peer of region ${region} on ${{ node: name }} has ${observed}`;
       this.log.report(rule, message, { expected, observed, nodes: [name], region });
     }
   }
@@ -45,6 +50,7 @@ export class RaftState {
     if (was?.hardState === hardState && was.applied === applied && was.region === region) return;
     this.earlier.set(storage, { hardState, applied, region });
     if (was === undefined) return undefined;
+    this.log.examined['state.raft.monotonic']++;
     const { term, vote } = was.hardState;
     const keepsVote = hardState.term > term || vote === 0 || hardState.vote === vote;
     const isLater = applied >= was.applied && !isOlder(region.epoch, was.region.epoch);
@@ -131,17 +137,22 @@ function describeRaft(
   return `(term ${term}, vote ${vote}, ${last}, applied ${applied})`;
 }
 
-function progressProblem({ raft, isLeader }: Peer, replicas: readonly Replica[]): Problem {
+function progressProblem(
+  { examined }: AuditLog,
+  { raft, isLeader }: Peer,
+  replicas: readonly Replica[],
+): Problem {
   if (!isLeader) return undefined;
   for (const { storage, name } of replicas) {
     const { log, hardState, peer } = storage;
     const match = raft.progress(peer)?.match ?? 0;
     // A later leader may have replaced the entries.
     if (hardState.term > raft.term || match <= log.truncatedIndex) continue;
+    if (peer !== raft.id) examined['state.raft.progress']++;
     const term = log.term(match);
     if (term !== undefined && term === (raft.log.term(match) ?? term)) continue;
-    const observed = `counted entry ${match} as replicated to ${name}, which does not have it`;
-    return ['state.raft.progress', `entry ${match} on the disk of ${name}`, observed];
+    const observed = say`counted entry ${match} as replicated to ${{ node: name }}, which does not have it`;
+    return ['state.raft.progress', say`entry ${match} on the disk of ${{ node: name }}`, observed];
   }
   return undefined;
 }

@@ -1,4 +1,6 @@
 /** The transient states of regions and stores. */
+
+import { say } from '../../../rules/message.ts';
 import type { Store } from '../../tikv/index.ts';
 import type { AuditLog } from './audit-log.ts';
 import { type Audit, leaderOf, type Replicas } from './audited-cluster.ts';
@@ -13,7 +15,7 @@ export function watchRegion({ cluster, log }: Audit, replicas: Replicas): void {
     log.transient(`merge ${id} ${merging.commit}`, {
       rule: 'liveness.regions.merge',
       boundUs: RECOVERY_BOUND_US,
-      message: `region ${id} has been frozen for its merge into region ${merging.target.id}`,
+      message: say`region ${id} has been frozen for its merge into region ${merging.target.id}`,
       facts: { expected: 'the merge is committed or rolled back', region: id },
     });
   }
@@ -25,7 +27,7 @@ export function watchRegion({ cluster, log }: Audit, replicas: Replicas): void {
     log.transient(`lag ${peer.id} ${own}`, {
       rule: 'liveness.regions.catch-up',
       boundUs: RECOVERY_BOUND_US,
-      message: `the replica of region ${id} on ${name} has stayed ${state}`,
+      message: say`the replica of region ${id} on ${{ node: name }} has stayed ${state}`,
       facts: { component: 'raft', expected: 'it makes progress', nodes: [name], region: id },
     });
   }
@@ -40,7 +42,7 @@ function watchElection(log: AuditLog, replicas: Replicas): void {
   log.transient(`election ${region.id} ${applied}`, {
     rule: 'liveness.regions.leader',
     boundUs: ELECTION_BOUND_US,
-    message: `region ${region.id} has had no leader`,
+    message: say`region ${region.id} has had no leader`,
     facts: { component: 'raft', expected: 'an election succeeds', nodes, region: region.id },
   });
 }
@@ -53,15 +55,22 @@ export function watchRequests({ cluster, log }: Audit, current: readonly Replica
   for (const store of cluster.stores.values()) {
     const { alive, name } = store.context.process;
     const busy = [...store.raft.peers.values()].filter((peer) => peer.pendingRequests > 0);
+    if (!alive) continue;
     // A peer that was removed while it was unreachable keeps its requests until it learns of that.
-    if (!alive || busy.some(({ id }) => !members.has(id))) continue;
+    if (busy.some(({ id }) => !members.has(id))) {
+      log.skipped['liveness.regions.requests']++;
+      continue;
+    }
     const [peer] = busy;
     const left = peer ? `a pending proposal or read of region ${peer.region.id}` : leftIn(store);
-    if (left === undefined) continue;
+    if (left === undefined) {
+      log.examined['liveness.regions.requests']++;
+      continue;
+    }
     log.transient(`requests ${name}`, {
       rule: 'liveness.regions.requests',
       boundUs: RECOVERY_BOUND_US,
-      message: `${name} has no clients, but has kept ${left}`,
+      message: say`${{ node: name }} has no clients, but has kept ${left}`,
       facts: {
         component: peer ? 'region' : 'transaction',
         expected: 'every request ends and releases what it holds',

@@ -1,10 +1,11 @@
 /** Audits of the regions' metadata, and of the locks that leaders keep in memory. */
 
+import { say, txn } from '../../../rules/message.ts';
 import type { PeerStorage } from '../../tikv/index.ts';
 import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import { contains, samePeers, sameRange } from '../events/region-rules.ts';
-import { nameOfKey } from '../message-parts.ts';
+import { keyPart } from '../message-parts.ts';
 import type { AuditLog } from './audit-log.ts';
 import type { Regions, Replica, Replicas } from './audited-cluster.ts';
 
@@ -26,10 +27,11 @@ export function auditRegions(log: AuditLog, { byId, current }: Regions): void {
 }
 
 function auditCover(log: AuditLog, current: readonly Replicas[]): void {
+  log.examined['state.regions.ranges']++;
   const last = current.at(-1)?.[0].storage.region;
   if (last?.endKey === '') return;
   const where = last === undefined ? 'at the first key' : `where region ${last.id} ends`;
-  log.report('state.regions.ranges', `no store has a region that starts ${where}`, {
+  log.report('state.regions.ranges', say`no store has a region that starts ${where}`, {
     expected: 'every key belongs to a region',
     observed: `no region starts ${where}`,
     ...(last && { region: last.id }),
@@ -37,11 +39,12 @@ function auditCover(log: AuditLog, current: readonly Replicas[]): void {
 }
 
 function auditOverlap(log: AuditLog, { disk, storage, name }: Replica): void {
+  log.examined['state.regions.ranges']++;
   const { region } = storage;
   for (const other of disk.peers.values()) {
     if (other === storage || !other.initialised || !overlaps(other.region, region)) continue;
     const both = `region ${region.id} and region ${other.region.id}`;
-    log.report('state.regions.ranges', `${name} has overlapping peers of ${both}`, {
+    log.report('state.regions.ranges', say`${{ node: name }} has overlapping peers of ${both}`, {
       expected: 'each key of a store belongs to one peer',
       observed: `${both} have keys in common`,
       nodes: [name],
@@ -51,6 +54,7 @@ function auditOverlap(log: AuditLog, { disk, storage, name }: Replica): void {
 }
 
 function auditMetadata(log: AuditLog, first: Replica, other: Replica): void {
+  log.examined['state.regions.metadata']++;
   const [a, b] = [first.storage, other.storage];
   const agrees =
     a.applied === b.applied
@@ -58,8 +62,8 @@ function auditMetadata(log: AuditLog, first: Replica, other: Replica): void {
       : !isOlder(a.region.epoch, b.region.epoch);
   if (agrees) return;
   const { id } = a.region;
-  const states = `${describe(b)} on ${other.name}, but ${describe(a)} on ${first.name}`;
-  log.report('state.regions.metadata', `the replicas of region ${id} disagree: ${states}`, {
+  const states = say`${describe(b)} on ${{ node: other.name }}, but ${describe(a)} on ${{ node: first.name }}`;
+  log.report('state.regions.metadata', say`the replicas of region ${id} disagree: ${states}`, {
     expected: 'the same entries lead to the same key range, epoch, peers and merge state',
     observed: states,
     nodes: [other.name, first.name],
@@ -80,6 +84,7 @@ function describe({ applied, region: { epoch, peers }, merging }: PeerStorage): 
 /** A lock that survives in a follower comes back when it leads again, however stale it is. */
 function auditInMemoryLocks(log: AuditLog, { peer, name }: Replica): void {
   if (peer === undefined || peer.locks.size === 0) return;
+  log.examined['state.regions.in-memory-locks']++;
   const { raft, region, due } = peer;
   // A peer learns of its new role at the next poll.
   const follows = !peer.isLeader && raft.leader !== 0 && !due;
@@ -87,14 +92,18 @@ function auditInMemoryLocks(log: AuditLog, { peer, name }: Replica): void {
   if (lock === undefined) return;
   const { key, startTs } = lock;
   const why = follows ? `it no longer leads region ${region.id}` : `the key has left its region`;
-  const held = `the in-memory lock of transaction ${startTs} on ${nameOfKey(key)}`;
-  log.report('state.regions.in-memory-locks', `${name} still holds ${held}, although ${why}`, {
-    component: 'transaction',
-    expected: "an in-memory lock exists only on the leader of the key's region",
-    observed: `the lock was kept although ${why}`,
-    nodes: [name],
-    region: region.id,
-    keys: [key],
-    transactions: [{ startTs, role: 'acquired the lock' }],
-  });
+  const held = say`the in-memory lock of ${txn(startTs)} on ${keyPart(key)}`;
+  log.report(
+    'state.regions.in-memory-locks',
+    say`${{ node: name }} still holds ${held}, although ${why}`,
+    {
+      component: 'transaction',
+      expected: "an in-memory lock exists only on the leader of the key's region",
+      observed: `the lock was kept although ${why}`,
+      nodes: [name],
+      region: region.id,
+      keys: [key],
+      transactions: [{ startTs, role: 'acquired the lock' }],
+    },
+  );
 }

@@ -1,8 +1,9 @@
 /** Compares the locks and write records of replicas, including those that no read returns. */
 
+import { say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { boundsIn } from '../../tikv/region/snapshot.ts';
-import { nameOfKey } from '../message-parts.ts';
+import { keyPart } from '../message-parts.ts';
 import type { AuditLog } from './audit-log.ts';
 import type { Replica, Replicas } from './audited-cluster.ts';
 
@@ -19,14 +20,16 @@ export function auditData(log: AuditLog, [first, ...others]: Replicas): void {
     compareLocks(log, other, first, changed);
     if (other.storage.applied !== first.storage.applied) continue;
     expected ??= recordsOf(first);
+    if (countRecords(first) > HASHED_RECORDS) log.skipped['state.regions.data']++;
+    else log.examined['state.regions.data']++;
     const observed = recordsOf(other);
     if (observed === expected) continue;
     const { applied, region } = first.storage;
-    const differ = `${other.name} and ${first.name} have different write records`;
-    log.report('state.regions.data', `${differ} in region ${region.id} at entry ${applied}`, {
+    const differ = say`${{ node: other.name }} and ${{ node: first.name }} have different write records`;
+    log.report('state.regions.data', say`${differ} in region ${region.id} at entry ${applied}`, {
       kind: 'symptom',
-      expected: `${expected}, as on ${first.name}`,
-      observed: `${observed} on ${other.name}`,
+      expected: say`${expected}, as on ${{ node: first.name }}`,
+      observed: say`${observed} on ${{ node: other.name }}`,
       nodes: [other.name, first.name],
       region: region.id,
     });
@@ -52,16 +55,20 @@ function compareLocks(log: AuditLog, holder: Replica, other: Replica, changed: S
   for (const lock of holder.disk.engine.locks.inRange(startKey, endKey)) {
     const { key, startTs } = lock;
     if (changed.has(key.encoded) || isSame(lock, other.disk.engine.lock(key))) continue;
-    const held = `the lock of transaction ${startTs} on ${nameOfKey(key)}`;
-    log.report('state.regions.data', `${holder.name} has ${held}, but ${other.name} does not`, {
-      kind: 'symptom',
-      expected: 'the same lock on both replicas, which have applied the same entries for its key',
-      observed: `the lock is only on ${holder.name}`,
-      nodes: [other.name, holder.name],
-      region: id,
-      keys: [key],
-      transactions: [{ startTs, role: 'holds the lock' }],
-    });
+    const held = say`the lock of ${txn(startTs)} on ${keyPart(key)}`;
+    log.report(
+      'state.regions.data',
+      say`${{ node: holder.name }} has ${held}, but ${{ node: other.name }} does not`,
+      {
+        kind: 'symptom',
+        expected: 'the same lock on both replicas, which have applied the same entries for its key',
+        observed: say`the lock is only on ${{ node: holder.name }}`,
+        nodes: [other.name, holder.name],
+        region: id,
+        keys: [key],
+        transactions: [{ startTs, role: 'holds the lock' }],
+      },
+    );
   }
 }
 
@@ -70,15 +77,19 @@ function isSame(a: Lock, b: Lock | undefined): boolean {
   return a.type === b.type && a.ttlMs === b.ttlMs && a.minCommitTs === b.minCommitTs;
 }
 
-function recordsOf({ disk, storage }: Replica): string {
-  const spans = [...disk.engine.allTrees()].map((tree) => {
-    return { tree, bounds: boundsIn(tree, storage.region) };
-  });
-  const count = spans.reduce((sum, { tree, bounds }) => sum + tree.countRecords(...bounds), 0);
+function countRecords({ disk, storage }: Replica): number {
+  let count = 0;
+  for (const tree of disk.engine.allTrees())
+    count += tree.countRecords(...boundsIn(tree, storage.region));
+  return count;
+}
+
+function recordsOf(replica: Replica): string {
+  const count = countRecords(replica);
   if (count > HASHED_RECORDS) return `${count} records`;
   let sum = 0;
-  for (const { tree, bounds } of spans) {
-    tree.eachLeaf(...bounds, (leaf, from, to) => {
+  for (const tree of replica.disk.engine.allTrees()) {
+    tree.eachLeaf(...boundsIn(tree, replica.storage.region), (leaf, from, to) => {
       for (let at = from; at < to; at++) {
         sum = (sum + Math.imul(leaf.commitTs(at) | 0, 2 * leaf.type(at) + 1)) | 0;
       }

@@ -173,7 +173,7 @@ describe.each(CASES)('$bug', ({ bug, title, act, sound, broken }) => {
       expect(act(new Set([bug]))).toEqual(broken);
     } catch (error) {
       // An invariant may catch the defect first.
-      expect(String(error)).toMatch(/^InvariantViolation: /);
+      expect(String(error)).toMatch(/^InvariantError: /);
     }
   });
 });

@@ -30,6 +30,7 @@ export function Finding({ report, transactions }: Run): JSX.Element | null {
   return (
     <Card id="finding" title={titleOf(evidence)}>
       {kind === 'symptom' && <p class="soft">The faulty step itself was not observed.</p>}
+      {kind === 'suspect' && <p class="soft">Its link to the failure is not proven.</p>}
       <Terms class="facts" terms={terms.filter((term) => term !== false)} />
       {roles.length > 0 && <ul>{roles}</ul>}
     </Card>
@@ -37,6 +38,6 @@ export function Finding({ report, transactions }: Run): JSX.Element | null {
 }
 
 function titleOf({ kind, component }: Evidence): string {
-  const name = kind === 'cause' ? 'Cause' : 'Symptom';
+  const name = { cause: 'Cause', symptom: 'Symptom', suspect: 'Suspect' }[kind];
   return component === 'unknown' ? name : `${name} in ${COMPONENT_NAMES[component]}`;
 }

@@ -24,7 +24,7 @@ export function Pictures(run: Run): JSX.Element {
     <SequenceDiagram {...run} sequence={sequence} />
   );
   // If a cause was traced from a symptom, the diagram shows the cause and the rows the symptom.
-  const isTraced = headline?.symptom !== undefined && culprit === undefined;
+  const isTraced = (headline?.symptom ?? headline?.suspect) !== undefined && culprit === undefined;
   return (
     <>
       {wait.length > 0 && (

@@ -32,6 +32,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
           </p>
         )}
         {headline?.symptom !== undefined && <p>Symptom: {short(headline.symptom)}.</p>}
+        {headline?.suspect !== undefined && <p>Suspect: {short(headline.suspect)}.</p>}
         {first !== undefined && (
           <p>
             First seen at <TimeLink view={view} atUs={first.atUs} />.{' '}

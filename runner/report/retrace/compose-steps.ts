@@ -1,12 +1,5 @@
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
-import type { StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import type { Truth } from '../../../cluster/inspect/truth.ts';
-import type { Key } from '../../../cluster/shared/key.ts';
-import { MAX_TS, virtualUs } from '../../../cluster/shared/timestamp.ts';
-import type { Retraced, RetracedRequest, RetracedRow } from '../../../reports/model/run-report.ts';
-import { clockMs } from '../../../reports/virtual-time.ts';
-import type { NamedTrace } from './recorder.ts';
-import { endOf, sqlOf } from './statements.ts';
+import { endOf, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import {
   commitTsOf,
   isReplicaRead,
@@ -17,7 +10,14 @@ import {
   rejectionOf,
   subjectOf,
   wasExecuted,
-} from './store-requests.ts';
+} from '../../../cluster/inspect/store-requests.ts';
+import type { StoreRequest } from '../../../cluster/inspect/traffic.ts';
+import type { Truth } from '../../../cluster/inspect/truth.ts';
+import type { Key } from '../../../cluster/shared/key.ts';
+import { MAX_TS, virtualUs } from '../../../cluster/shared/timestamp.ts';
+import type { Retraced, RetracedRequest, RetracedRow } from '../../../reports/model/run-report.ts';
+import { clockMs } from '../../../reports/virtual-time.ts';
+import type { NamedTrace } from './recorder.ts';
 
 /** Maximum number of rows shown, of those that the transactions touched. */
 const ROWS = 12;

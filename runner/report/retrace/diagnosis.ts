@@ -1,9 +1,9 @@
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { NamedTrace } from './recorder.ts';
 
-/** The cause or blocker that a replay found behind the finding of a check. */
+/** The cause, suspect or blocker that a replay found behind the finding of a check. */
 export interface Diagnosis {
-  /** It replaces the headline. */
+  /** It replaces the headline, unless it is only a suspect. */
   readonly sentence: string;
   readonly evidence: Evidence;
   /** The operations that show it. */

@@ -1,6 +1,8 @@
 /** Follows the wait of a client that made no progress: to its statement, its request and beyond. */
 
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
+import { endOf, involvedStatement, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
+import { blockingLockOf, isResolving, subjectOf } from '../../../cluster/inspect/store-requests.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Lock } from '../../../cluster/mvcc/records.ts';
 import type { WaitLink } from '../../../cluster/shared/evidence.ts';
@@ -9,8 +11,6 @@ import { shortened } from '../../../reports/text/terminal.ts';
 import { span } from '../../../reports/virtual-time.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import type { Trace } from './recorder.ts';
-import { endOf, involvedStatement, sqlOf } from './statements.ts';
-import { blockingLockOf, isResolving, subjectOf } from './store-requests.ts';
 import {
   type Blocker,
   blockedByPd,

@@ -1,5 +1,6 @@
 import { entryOf } from '../../../checker/entry-of.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
+import { isResolving, readTsOf, startTsOf } from '../../../cluster/inspect/store-requests.ts';
 import type {
   PdCall,
   PeerMessage,
@@ -8,7 +9,6 @@ import type {
   TrafficListener,
 } from '../../../cluster/inspect/traffic.ts';
 import type { Evidence, InvolvedTransaction } from '../../../cluster/shared/evidence.ts';
-import { isResolving, readTsOf, startTsOf } from './store-requests.ts';
 
 /** Raft messages are recorded for this long before the violation; µs. */
 const MESSAGES_US = 30_000_000;

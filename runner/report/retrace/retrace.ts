@@ -7,20 +7,22 @@
  */
 import type { CaseKind } from '../../../cases/index.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
+import { RequestAudit } from '../../../cluster/checks/index.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { LoadableCluster } from '../../../cluster/surface.ts';
 import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
+import { type Message, say } from '../../../rules/message.ts';
+import { render } from '../../../rules/render.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { assemble } from '../../simulation/assemble.ts';
 import { withCircumstance } from '../../simulation/circumstance.ts';
 import { Halted, simulate } from '../../simulation/simulate.ts';
 import { UNWATCHED } from '../../simulation/simulation.ts';
 import { composeSequence } from '../compose-sequence.ts';
-import { Audit } from './audit.ts';
 import { composeSteps } from './compose-steps.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { explain } from './explain.ts';
-import { FlawFinder } from './find-flaw.ts';
+import { CauseFinder } from './find-cause.ts';
 import { followWait } from './follow-wait.ts';
 import { leaderEvents, nodeEvents } from './node-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
@@ -32,6 +34,7 @@ const AFTER_US = 200_000;
 /** The part of a report that a replay starts from. */
 export type Failure = Pick<RunReport, 'nodes' | 'faults' | 'keyOperations' | 'memory'> & {
   readonly headline: Headline & { readonly evidence: Evidence };
+  readonly message: Message;
   /** When the violation was seen. */
   readonly atUs: number;
 };
@@ -43,6 +46,7 @@ export function failureOf(report: RunReport): Failure | undefined {
   return {
     ...report,
     headline: { ...headline, evidence: headline.evidence },
+    message: report.checks.find(({ name }) => name === firstViolation.check)?.message ?? [],
     atUs: firstViolation.atUs,
   };
 }
@@ -90,7 +94,7 @@ function isNamed({ index }: Op, { headline }: Failure): boolean {
 /** Watches the replay of a failure, and draws the conclusions. */
 class Tracer {
   private readonly recorder: Recorder;
-  private readonly flaws: FlawFinder;
+  private readonly causes: CauseFinder;
   private wait: Diagnosis | undefined = undefined;
 
   constructor(
@@ -101,10 +105,10 @@ class Tracer {
       headline: { evidence },
       atUs,
     } = failure;
-    const audit = new Audit(cluster.truth);
+    const audit = new RequestAudit(cluster.truth);
     this.recorder = new Recorder(evidence, atUs, (statement) => audit.observe(statement));
     cluster.watchTraffic(this.recorder);
-    this.flaws = new FlawFinder(audit, evidence, atUs);
+    this.causes = new CauseFinder(audit, evidence, atUs);
   }
 
   completed(op: Op, origin: Origin | undefined): void {
@@ -114,7 +118,7 @@ class Tracer {
     } = this.failure;
     const trace = this.recorder.completed(op, origin);
     const [link] = evidence.wait ?? [];
-    if (link === undefined) this.flaws.completed(op, trace);
+    if (link === undefined) this.causes.completed(op, trace);
     else if (
       origin &&
       keyOperations.some((one) => one.why === violated && one.op.index === op.index)
@@ -129,7 +133,7 @@ class Tracer {
   conclude(): Pick<RunReport, 'headline' | 'retraced' | 'sequence'> {
     const { cluster, recorder, failure } = this;
     const involved = recorder.involved();
-    const diagnosis = this.wait ?? this.flaws.diagnosis(involved);
+    const diagnosis = this.wait ?? this.causes.diagnosis(involved);
     const traces = diagnosis?.traces ?? involved;
     const headline = diagnosis
       ? diagnosed(failure.headline, diagnosis)
@@ -155,21 +159,27 @@ class Tracer {
 }
 
 function diagnosed(headline: Headline, { sentence, evidence }: Diagnosis): Failure['headline'] {
+  if (evidence.kind === 'suspect') return { ...headline, evidence, suspect: sentence };
   return { ...headline, sentence, evidence, symptom: headline.sentence };
 }
 
 /** A store does not know which TiDB node sent a request. If the sender is at fault, names it. */
 function withServer(
-  { headline, faults, atUs }: Failure,
+  { headline, message, faults, atUs }: Failure,
   [first]: readonly NamedTrace[],
 ): Failure['headline'] {
-  const { sentence, evidence } = headline;
+  const { evidence } = headline;
   const server = first?.statements.at(-1)?.to;
   if (first === undefined || server === undefined || evidence.nodes?.length !== 0) return headline;
-  const named = sentence.replace(first.name, `${first.name} on ${server}`);
+  const { startTs } = evidence.transactions?.find(({ name }) => name === first.name) ?? {};
+  const named = message.flatMap((part) =>
+    typeof part === 'object' && 'transaction' in part && part.transaction === startTs
+      ? say`${part} on ${{ node: server }}`
+      : [part],
+  );
   return {
     ...headline,
-    sentence: withCircumstance(named, faults, atUs),
+    sentence: render(withCircumstance(named, faults, atUs), evidence),
     evidence: { ...evidence, nodes: [server] },
   };
 }

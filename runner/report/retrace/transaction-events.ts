@@ -1,19 +1,7 @@
 /** The statements and store requests of transactions, as events of a sequence diagram. */
 
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
-import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import type { Truth } from '../../../cluster/inspect/truth.ts';
-import type { Evidence } from '../../../cluster/shared/evidence.ts';
-import type {
-  SequenceArrow,
-  SequenceEvent,
-  SequenceNote,
-  SequenceResponse,
-} from '../../../reports/model/sequence.ts';
-import { counted } from '../../../reports/wording.ts';
-import type { Recording } from './compose-steps.ts';
-import type { NamedTrace } from './recorder.ts';
-import { endOf, sqlOf } from './statements.ts';
+import { endOf, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import {
   commitTsOf,
   isReplicaRead,
@@ -26,7 +14,19 @@ import {
   startTsOf,
   subjectOf,
   wasExecuted,
-} from './store-requests.ts';
+} from '../../../cluster/inspect/store-requests.ts';
+import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
+import type { Truth } from '../../../cluster/inspect/truth.ts';
+import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import type {
+  SequenceArrow,
+  SequenceEvent,
+  SequenceNote,
+  SequenceResponse,
+} from '../../../reports/model/sequence.ts';
+import { counted } from '../../../reports/wording.ts';
+import type { Recording } from './compose-steps.ts';
+import type { NamedTrace } from './recorder.ts';
 
 /** Of the requests of one kind that a statement made, only the first and the last few are shown. */
 const LAST_SHOWN = 2;

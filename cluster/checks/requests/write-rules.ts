@@ -1,12 +1,13 @@
-/** The rules of `audit.ts` that compare the statements of a transaction with its mutations. */
+/** The rules that compare the statements of a transaction with its mutations. */
 
-import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
-import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
-import type { TableShape, Truth } from '../../../cluster/inspect/truth.ts';
-import type { Mutation } from '../../../cluster/mvcc/request.ts';
-import { counted } from '../../../reports/wording.ts';
-import type { Flaw, Setting } from './audit-reads.ts';
-import { resultOf } from './statements.ts';
+import { counted } from '../../../base/counted.ts';
+import { say } from '../../../rules/message.ts';
+import { resultOf } from '../../inspect/sent-statements.ts';
+import type { SentStatement } from '../../inspect/traffic.ts';
+import type { TableShape, Truth } from '../../inspect/truth.ts';
+import type { Mutation } from '../../mvcc/request.ts';
+import { keyPart } from '../message-parts.ts';
+import type { AuditedOperation, FaultyStatement } from './audited-operation.ts';
 
 /** An INSERT of literal rows, each of which becomes a new row. */
 const PLAIN_INSERT = /^\s*insert\s+into\s+`?(\w+)`?\s*(?:\([^)]*\))?\s*values\s*\(/i;
@@ -14,7 +15,7 @@ const PLAIN_UPDATE = /^\s*update\s+`?(\w+)`?\s+set\b/i;
 const NO_WRITE = /^\s*(select|begin|start|commit|set)\b/i;
 
 /** The writes of a transaction to one table. */
-interface Written {
+interface Written extends AuditedOperation {
   readonly table: TableShape;
   readonly inserts: readonly SentStatement[];
   readonly updates: readonly SentStatement[];
@@ -24,11 +25,11 @@ interface Written {
 }
 
 /** Examines only a committed transaction whose writes are plain INSERT and UPDATE statements. */
-export function flawOfWrites(
+export function checkWrites(
   statements: readonly SentStatement[],
   truth: Truth,
-  settings: ReadonlySet<Setting>,
-): Flaw | undefined {
+  audited: AuditedOperation,
+): FaultyStatement | undefined {
   const last = statements.at(-1);
   const reply = last?.response?.reply;
   if (last === undefined || reply?.kind !== 'result' || reply.state.inTransaction) return undefined;
@@ -38,9 +39,18 @@ export function flawOfWrites(
   const isCommit = /^\s*commit/i.test(last.sql);
   const writes = statements.filter(({ sql }) => !NO_WRITE.test(sql));
   const isWhole = !isCommit || /^\s*(begin|start)/i.test(statements[0]?.sql ?? '');
-  if (!isWhole || !writes.every(isPlainWrite) || settings.has('schema changes')) return undefined;
+
   // An autocommit statement may have been retried, with other keys.
-  if (new Set(prewrites.map(({ startTs }) => startTs)).size > 1) return undefined;
+  const isRetried = new Set(prewrites.map(({ startTs }) => startTs)).size > 1;
+  if (
+    !isWhole ||
+    isRetried ||
+    !writes.every(isPlainWrite) ||
+    audited.settings.has('schema changes')
+  ) {
+    if (prewrites.length > 0) audited.skipped['requests.rows-sent']++;
+    return undefined;
+  }
   const all = prewrites.flatMap(({ mutations }) => mutations);
   const mutations = [...new Map(all.map((one) => [one.key.encoded, one])).values()];
   const seenTs = Math.max(
@@ -54,9 +64,10 @@ export function flawOfWrites(
       );
     const inserts = of(PLAIN_INSERT);
     const inserted = inserts.reduce((sum, one) => sum + rowsIn(one), 0);
-    const written = { table, inserts, updates: of(PLAIN_UPDATE), inserted, mutations };
-    const flaw = lostRows(written) ?? overwrittenRow(written, truth, seenTs) ?? wrongIndex(written);
-    if (flaw !== undefined) return flaw;
+    const written = { ...audited, table, inserts, updates: of(PLAIN_UPDATE), inserted, mutations };
+    const faulty =
+      lostRows(written) ?? overwrittenRow(written, truth, seenTs) ?? wrongIndex(written);
+    if (faulty !== undefined) return faulty;
   }
   return undefined;
 }
@@ -88,26 +99,32 @@ function putsIn({ mutations }: Written, space: string): Mutation[] {
   );
 }
 
-function lostRows(written: Written): Flaw | undefined {
+function lostRows(written: Written): FaultyStatement | undefined {
   const {
     table,
     inserts: [statement],
     inserted,
   } = written;
   const sent = putsIn(written, table.name).length;
-  if (statement === undefined || sent >= inserted) return undefined;
+  if (statement === undefined) return undefined;
+  written.examined['requests.rows-sent']++;
+  if (sent >= inserted) return undefined;
   const rows = counted(inserted, 'row');
   return {
     statement,
-    component: 'sql',
-    text: `acknowledged the INSERT of ${rows} into ${table.name} by {}, but sent ${sent || 'none'} of them to the stores`,
+    rule: 'requests.rows-sent',
+    clause: say`acknowledged the INSERT of ${rows} into ${table.name} by ${written.operation}, but sent ${sent || 'none'} of them to the stores`,
     expected: `a prewrite of ${rows}`,
     observed: sent === 0 ? 'no row was prewritten' : `a prewrite of ${counted(sent, 'row')}`,
     keys: [],
   };
 }
 
-function overwrittenRow(written: Written, truth: Truth, seenTs: number): Flaw | undefined {
+function overwrittenRow(
+  written: Written,
+  truth: Truth,
+  seenTs: number,
+): FaultyStatement | undefined {
   const {
     table,
     inserts: [statement],
@@ -116,12 +133,13 @@ function overwrittenRow(written: Written, truth: Truth, seenTs: number): Flaw | 
   if (statement === undefined || updates.length > 0) return undefined;
   // The store itself checks that the key of an `insert` is absent.
   for (const { key } of putsIn(written, table.name).filter(({ op }) => op === 'put')) {
+    written.examined['requests.no-overwrite']++;
     const [{ row = '' } = {}] = truth.rowAt(key, seenTs);
     if (row === '') continue;
     return {
       statement,
-      component: 'sql',
-      text: `overwrote the existing row ${nameOfKey(key)} with the INSERT of {}`,
+      rule: 'requests.no-overwrite',
+      clause: say`overwrote the existing row ${keyPart(key)} with the INSERT of ${written.operation}`,
       expected: 'a new row under an unused key',
       observed: `the key already held (${row})`,
       keys: [key],
@@ -130,7 +148,7 @@ function overwrittenRow(written: Written, truth: Truth, seenTs: number): Flaw | 
   return undefined;
 }
 
-function wrongIndex(written: Written): Flaw | undefined {
+function wrongIndex(written: Written): FaultyStatement | undefined {
   const {
     table,
     inserts: [insert],
@@ -139,13 +157,14 @@ function wrongIndex(written: Written): Flaw | undefined {
     mutations,
   } = written;
   for (const index of table.indexes) {
+    if (insert ?? update) written.examined['requests.index-entries']++;
     const puts = putsIn(written, index);
     const deletes = mutations.filter(({ key, op }) => key.space.name === index && op === 'delete');
     if (insert !== undefined && puts.length < inserted) {
       return {
         statement: insert,
-        component: 'sql',
-        text: `inserted ${counted(inserted, 'row')} for {} without their entries in the index ${index}`,
+        rule: 'requests.index-entries',
+        clause: say`inserted ${counted(inserted, 'row')} for ${written.operation} without their entries in the index ${index}`,
         expected: `one entry in ${index} for each of the ${inserted}`,
         observed: `the prewrites had ${puts.length}`,
         keys: putsIn(written, table.name).map(({ key }) => key),
@@ -154,8 +173,8 @@ function wrongIndex(written: Written): Flaw | undefined {
     if (update === undefined || puts.length - deletes.length <= inserted) continue;
     return {
       statement: update,
-      component: 'sql',
-      text: `added entries to the index ${index} for the UPDATE of {}, but did not delete the old ones`,
+      rule: 'requests.index-entries',
+      clause: say`added entries to the index ${index} for the UPDATE of ${written.operation}, but did not delete the old ones`,
       expected: 'one deleted index entry for each added one',
       observed: `${puts.length - inserted} added, ${deletes.length} deleted`,
       keys: puts.map(({ key }) => key),

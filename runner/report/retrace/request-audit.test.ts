@@ -1,32 +1,33 @@
 import { expect, test } from 'vitest';
 import { CASES, type CaseName } from '../../../cases/index.ts';
-import { symptom } from '../../../checker/evidence-parts.ts';
+import { involved, symptom } from '../../../checker/evidence-parts.ts';
+import { RequestAudit } from '../../../cluster/checks/requests/request-audit.ts';
+import { render } from '../../../rules/render.ts';
 import { drain } from '../../run/run.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { assemble } from '../../simulation/assemble.ts';
 import { simulate } from '../../simulation/simulate.ts';
 import { type Observer, UNWATCHED } from '../../simulation/simulation.ts';
-import { Audit } from './audit.ts';
 import { Recorder } from './recorder.ts';
 
 async function audited(name: CaseName, settings: Settings, isTapped = true) {
   const small = { preset: 'hot', nemeses: [], runTimeUs: 60_000, concurrency: 5 } as const;
   const options = resolveOptions(name, { ...small, ...settings }, () => '1');
   const { cluster, ...input } = assemble(options, UNWATCHED, drain);
-  const audit = new Audit(cluster.truth);
+  const audit = new RequestAudit(cluster.truth);
   const recorder = new Recorder(symptom('', ''), 0, (statement) => audit.observe(statement));
   if (isTapped) cluster.watchTraffic(recorder);
-  const flaws: string[] = [];
+  const violations: string[] = [];
   let statements = 0;
   const operation: Observer['operation'] = (op, origin) => {
     const trace = recorder.completed(op, origin);
     statements += trace.statements.length;
-    const flaw = audit.flawOf(trace.statements);
-    if (flaw !== undefined) flaws.push(flaw.text);
+    const violation = audit.check(trace.statements, involved(op, ''));
+    if (violation !== undefined) violations.push(render(violation.message));
   };
   const { hash } = await simulate({ ...input, cluster, observer: { ...UNWATCHED, operation } });
-  return { flaws, statements, hash };
+  return { violations, statements, hash };
 }
 
 const OTHER_CASES = Object.keys(CASES).filter((name) => name !== 'ledger') as CaseName[];
@@ -38,11 +39,11 @@ const RUNS: readonly (readonly [CaseName, Settings])[] = [
 ];
 
 test.each(RUNS)(
-  'the audit finds no flaw in a healthy run of %s with %j',
+  'the audit finds no violation in a healthy run of %s with %j',
   async (name, settings) => {
-    const { flaws, statements } = await audited(name, settings);
+    const { violations, statements } = await audited(name, settings);
     expect(statements).toBeGreaterThan(30);
-    expect(flaws).toEqual([]);
+    expect(violations).toEqual([]);
   },
 );
 

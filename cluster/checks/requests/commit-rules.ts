@@ -1,9 +1,14 @@
-/** The rules of `audit.ts` on the requests of a COMMIT that succeeded. */
-import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import type { Flaw } from './audit-reads.ts';
-import { isRow, keysOf, startTsOf, wasExecuted } from './store-requests.ts';
+/** The rules of `request-audit.ts` on the requests of a COMMIT that succeeded. */
 
-export function flawOfCommit(statements: readonly SentStatement[]): Flaw | undefined {
+import { say } from '../../../rules/message.ts';
+import { isRow, keysOf, startTsOf, wasExecuted } from '../../inspect/store-requests.ts';
+import type { SentStatement, StoreRequest } from '../../inspect/traffic.ts';
+import type { AuditedOperation, FaultyStatement } from './audited-operation.ts';
+
+export function checkCommit(
+  statements: readonly SentStatement[],
+  { operation, examined }: AuditedOperation,
+): FaultyStatement | undefined {
   const statement = statements.at(-1);
   if (statement?.response?.reply.kind !== 'result' || !/^\s*commit/i.test(statement.sql))
     return undefined;
@@ -11,13 +16,17 @@ export function flawOfCommit(statements: readonly SentStatement[]): Flaw | undef
   const ended = statement.requests.filter(({ end }) => end !== undefined && end.atUs <= atUs);
   const ofKind = (kind: string) => ended.filter(({ request }) => request.body.kind === kind);
   const prewrites = ofKind('prewrite');
+  if (prewrites.length > 0) {
+    examined['requests.no-blind-retry']++;
+    examined['requests.commit-confirmed']++;
+  }
   const isAsync = prewrites.some(
     ({ request: { body } }) => 'secondaries' in body && body.secondaries,
   );
   return (
-    blindRetry(statement, prewrites) ??
-    unconfirmed(statement, prewrites) ??
-    (isAsync ? undefined : unconfirmed(statement, primaryCommits(ofKind('commit'))))
+    blindRetry(operation, statement, prewrites) ??
+    unconfirmed(operation, statement, prewrites) ??
+    (isAsync ? undefined : unconfirmed(operation, statement, primaryCommits(ofKind('commit'))))
   );
 }
 
@@ -31,15 +40,16 @@ function hasSucceeded(request: StoreRequest): boolean {
 }
 
 function blindRetry(
+  operation: string,
   statement: SentStatement,
   prewrites: readonly StoreRequest[],
-): Flaw | undefined {
+): FaultyStatement | undefined {
   const [first, second] = new Set(prewrites.map(startTsOf));
   if (second === undefined) return undefined;
   return {
     statement,
-    component: 'transaction',
-    text: 'committed the writes of {} in a new transaction, without repeating its reads',
+    rule: 'requests.no-blind-retry',
+    clause: say`committed the writes of ${operation} in a new transaction, without repeating its reads`,
     expected: `COMMIT fails when start_ts ${first} cannot commit`,
     observed: `the writes were prewritten again with start_ts ${second}`,
     keys: prewrites.slice(0, 1).flatMap(keysOf),
@@ -48,18 +58,19 @@ function blindRetry(
 
 /** Each key of these requests needs a successful response. */
 function unconfirmed(
+  operation: string,
   statement: SentStatement,
   requests: readonly StoreRequest[],
-): Flaw | undefined {
+): FaultyStatement | undefined {
   const succeeded = requests.filter(hasSucceeded);
   const confirmed = new Set(succeeded.flatMap(keysOf).map(({ encoded }) => encoded));
   const keys = requests.flatMap(keysOf).filter(({ encoded }) => !confirmed.has(encoded));
   const kind = requests[0]?.request.body.kind;
-  if (keys.length === 0) return undefined;
+  if (kind === undefined || keys.length === 0) return undefined;
   return {
     statement,
-    component: 'client',
-    text: `reported the COMMIT of {} as successful, although no store had confirmed its ${kind}`,
+    rule: 'requests.commit-confirmed',
+    clause: say`reported the COMMIT of ${operation} as successful, although no store had confirmed its ${kind}`,
     expected: 'an error, or an undetermined result',
     observed: `success after ${requests.length - succeeded.length} failed ${kind} requests`,
     keys: keys.some(isRow) ? keys.filter(isRow) : keys,

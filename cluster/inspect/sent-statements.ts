@@ -1,9 +1,10 @@
 /** The text and the outcome of a recorded statement. */
-import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
-import type { InvolvedStatement } from '../../../cluster/shared/evidence.ts';
-import type { QueryResult } from '../../../cluster/shared/session.ts';
-import { textOf } from '../../../cluster/tidb/language.ts';
-import { counted } from '../../../reports/wording.ts';
+
+import { counted } from '../../base/counted.ts';
+import type { InvolvedStatement } from '../shared/evidence.ts';
+import type { QueryResult } from '../shared/session.ts';
+import { textOf } from '../tidb/language.ts';
+import type { SentStatement } from './traffic.ts';
 
 /** Maximum number of characters shown of a result's rows. */
 const RESULT_CHARS = 160;

@@ -1,11 +1,11 @@
 /** The keys and the outcome of a recorded store request, in facts and in words. */
 
-import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
-import type { StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import type { Truth } from '../../../cluster/inspect/truth.ts';
-import type { Lock } from '../../../cluster/mvcc/records.ts';
-import type { Key } from '../../../cluster/shared/key.ts';
-import { clockMs } from '../../../reports/virtual-time.ts';
+import { clockMs } from '../../base/virtual-time.ts';
+import { nameOfKey } from '../checks/message-parts.ts';
+import type { Lock } from '../mvcc/records.ts';
+import type { Key } from '../shared/key.ts';
+import type { StoreRequest } from './traffic.ts';
+import type { Truth } from './truth.ts';
 
 /** Keys that the text of a request names. */
 const KEYS_SHOWN = 3;

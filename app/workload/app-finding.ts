@@ -1,14 +1,17 @@
-import type { Finding } from '../../checker/check.ts';
+import type { RecordedFinding } from '../../checker/application/records.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import { counted } from '../../reports/wording.ts';
+import type { Message } from '../../rules/message.ts';
+import { render } from '../../rules/render.ts';
 import { type Activity, kindOf, type Statement, textOf } from '../sql/statement.ts';
 
 /** A violation by the application, with the requests and statements that show it. */
-export interface Violation extends Pick<Evidence, 'kind' | 'expected' | 'observed' | 'wait'> {
+export interface AppFinding extends Pick<Evidence, 'kind' | 'expected' | 'observed' | 'wait'> {
   readonly atUs: number;
-  readonly cause: string;
+  readonly message: Message;
+  readonly variant?: string;
   /** The instance in which it was observed. */
   readonly instance?: string;
   readonly activities: readonly Activity[];
@@ -20,8 +23,9 @@ export interface Violation extends Pick<Evidence, 'kind' | 'expected' | 'observe
 const STATEMENTS_MAX = 24;
 const COMMITTED = 'it had committed';
 
-export function findingOf(violation: Violation, truth: Truth): Finding {
-  const { cause, kind, expected, observed, wait, instance, activities, statement } = violation;
+export function recordOf(finding: AppFinding, truth: Truth): RecordedFinding {
+  const { message, variant, kind, expected, observed, wait, instance, activities, statement } =
+    finding;
   const nodes = [instance ?? statement?.instance, statement?.node].flatMap((name) => name ?? []);
   const transactions = activities.map((activity) => ({
     name: activity.name,
@@ -44,12 +48,13 @@ export function findingOf(violation: Violation, truth: Truth): Finding {
     ...(involved && { statement: involved }),
     ...(wait && { wait }),
   };
-  return { cause, evidence, ops: activities.flatMap(({ op }) => op ?? []) };
+  const ops = activities.flatMap(({ op }) => op ?? []);
+  return { cause: render(message, evidence), message, evidence, ops, ...(variant && { variant }) };
 }
 
 /** Called at the end of the run, when the fate of every transaction is known. */
-export function eventsOf(violation: Violation, truth: Truth): SequenceEvent[] {
-  const { activities, statement: violating, instance, atUs, observed } = violation;
+export function eventsOf(finding: AppFinding, truth: Truth): SequenceEvent[] {
+  const { activities, statement: violating, instance, atUs, observed } = finding;
   const shown = new Set(activities.flatMap(({ statements }) => latestOf(statements, violating)));
   if (violating !== undefined) shown.add(violating);
   const arrows = [...shown].map((statement): SequenceEvent => {

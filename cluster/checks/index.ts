@@ -1,0 +1,28 @@
+/**
+ * # The checks of the simulated cluster
+ *
+ * A client sees a defect only if it does harm, and that usually takes a coincidence: a crash at the
+ * wrong moment, or a second transaction on the same row. These checks see inside the nodes, so they
+ * find the defect without the coincidence. They differ in when they look.
+ *
+ * - `events/`: *invariants*. Stores and PD report each step to an observer, and never read from it.
+ *   A violation ends the run at that event.
+ * - `state/`: *audits*. An invariant cannot see a step that is missing. An audit reads the nodes'
+ *   memory and disks between two events, so it finds the effect of one. It also bounds how long a
+ *   transient state lasts while no fault is active. `auditor.ts` decides when.
+ * - `final/`: *probes*. A workload touches only some regions and leaves few locks. After a valid
+ *   run, a client of its own uses every region and service. Only these checks cause events, and
+ *   they start after the trace hash has been taken.
+ * - `requests/`: the requests that a TiDB node makes for a statement. Recording them is too slow
+ *   for every run, so they are checked in the replay of a failure.
+ *
+ * Every rule is declared in `rules/catalogue/`, and counts its cases in the cluster's collector. A
+ * case is counted after the conditions that exempt it, so a count of 0 means that the rule tested
+ * nothing. No check uses the code that it checks, so no seeded defect can affect one.
+ *
+ * The checks of the clients' history are in `checker/`.
+ */
+export { Auditor } from './auditor.ts';
+export { InvariantError, violationIn } from './events/assertions.ts';
+export { Invariants } from './events/invariants.ts';
+export { RequestAudit } from './requests/request-audit.ts';

@@ -1,0 +1,40 @@
+import { declareRules } from '../rule.ts';
+
+/** Rules of the case `generated-sql`, whose clients compare each response at once. */
+export const GENERATED_SQL_RULES = declareRules(
+  { when: 'event', component: 'unknown' },
+  {
+    'generated-sql.writes': {
+      text: 'a write fails exactly if it violates a constraint, and affects the right number of rows',
+      unit: 'write',
+      skips: 'a memory quota cancelled it',
+    },
+    'generated-sql.contents': {
+      text: 'a table and its indexes hold the effects of all committed writes, and of no others',
+      unit: 'full scan',
+    },
+    'generated-sql.results': {
+      text: 'a query returns the rows that the reference model computes',
+      unit: 'result',
+      skips: 'it used SQL that the server lacks',
+    },
+    'generated-sql.plans': {
+      text: 'a query returns the same rows with other indexes, joins and aggregations',
+      unit: 'alternative plan',
+    },
+    'generated-sql.partitions': {
+      text: 'a table equals its rows for which a condition is true, false and NULL',
+      unit: 'partitioned result',
+      skips: 'the server rejected the arguments of a function',
+    },
+    'generated-sql.quota': {
+      text: 'a query returns the same rows with little memory, unless it is cancelled',
+      unit: 'result',
+      skips: 'the query was cancelled',
+    },
+    'generated-sql.conflicts': {
+      text: 'concurrent writes keep unique keys unique, lose no inserted row, and delete a row once',
+      unit: 'read',
+    },
+  },
+);

@@ -1,0 +1,134 @@
+import { declareRules } from '../rule.ts';
+
+/** The contract of a memory quota. */
+export const QUOTA_RULES = declareRules(
+  { when: 'end', component: 'memory' },
+  {
+    'quota.no-panic': {
+      text: 'a memory quota ends a statement with an error, not with a panic or a lost session',
+      unit: 'quota breach',
+    },
+    'quota.order': {
+      text: 'a statement is throttled, then spills to disk, and only then is cancelled',
+      unit: 'quota breach',
+    },
+    'quota.order.no-action': {
+      text: 'an action is in effect whenever a statement allocates above its quota',
+      unit: 'quota breach',
+    },
+    'quota.order.after-cancel': {
+      text: 'a cancelled statement is not throttled or spilled again',
+      unit: 'cancellation',
+    },
+    'quota.order.rate-limit': {
+      text: 'the rate limit throttles only active readers, and delegates at their last token',
+      unit: 'action',
+    },
+    'quota.order.cancel-last': {
+      text: 'a statement is cancelled only after the milder actions were tried',
+      unit: 'cancellation',
+    },
+    'quota.overshoot': {
+      text: 'a statement exceeds its quota by no more than the work already in flight',
+      unit: 'quota breach',
+    },
+    'quota.clean-cancel': {
+      text: 'a cancelled statement returns the right error and keeps its transaction open',
+      unit: 'cancellation',
+    },
+    'quota.no-leak': {
+      text: 'a statement leaks no file or request, and spills only when an action requests it',
+      unit: 'statement',
+    },
+    'quota.no-leak.resources': {
+      text: 'a finished statement leaves no file, request or token',
+      unit: 'statement',
+    },
+    'quota.no-leak.spill': {
+      text: 'rows are spilled only while a spill action is in effect',
+      unit: 'spilling statement',
+    },
+    'quota.audit': {
+      text: 'operators track exactly the memory that they hold, and it counts against the quota',
+      unit: 'comparison',
+      when: 'event',
+    },
+    'quota.audit.held': {
+      text: 'the bytes that an operator tracks are the bytes that it holds',
+      unit: 'comparison',
+      when: 'event',
+    },
+    'quota.audit.tree': {
+      text: 'every tracker is attached, and each total is the sum of its parts',
+      unit: 'tracker',
+      when: 'event',
+    },
+    'quota.audit.chain': {
+      text: 'a statement has its own quota and all its actions, the mildest first',
+      unit: 'comparison',
+      when: 'event',
+    },
+    'quota.audit.trigger': {
+      text: 'every allocation at a limit, or after a kill signal, runs the actions',
+      unit: 'allocation',
+      when: 'event',
+    },
+    'quota.audit.spill': {
+      text: 'a spill is requested once, starts at the next chunk, and frees the rows',
+      unit: 'spill step',
+      when: 'event',
+    },
+    'quota.audit.session': {
+      text: 'no tracker, byte or kill signal is left for the next statement',
+      unit: 'statement',
+      when: 'event',
+    },
+    'quota.no-needless-cancel': {
+      text: 'no statement is cancelled if spilling to disk could have saved it',
+      unit: 'cancellation',
+    },
+    'quota.tmp-storage': {
+      text: 'a statement stops writing temporary files once the node reaches tmp-storage-quota',
+      unit: 'disk quota breach',
+    },
+    'quota.server-limit': {
+      text: 'a node above its memory limit cancels its largest sessions, one at a time',
+      unit: 'server limit breach',
+    },
+    'quota.server-limit.reaction': {
+      text: 'a node above its memory limit kills a session within 1 s',
+      unit: 'server limit breach',
+    },
+    'quota.server-limit.victim': {
+      text: 'the victim is the largest eligible session, one at a time',
+      unit: 'victim',
+    },
+    'quota.server-limit.kill': {
+      text: 'a killed session stops growing and receives the right error',
+      unit: 'victim',
+    },
+  },
+);
+
+/** Further rules of `wavetank quota`, which runs one query under falling quotas. */
+export const SWEEP_RULES = declareRules(
+  { when: 'end', component: 'memory' },
+  {
+    'quota.ends': {
+      text: 'a statement ends within its time limit, or at the latest after KILL',
+      unit: 'execution',
+    },
+    'quota.same-answer': {
+      text: 'a query returns the same rows under every quota at which it completes',
+      unit: 'result',
+    },
+    'quota.no-leak.files': {
+      text: 'a statement leaves no temporary file behind',
+      unit: 'quota breach',
+    },
+    'quota.sweep-complete': {
+      text: 'the sweep exceeded a quota, and did not end early',
+      unit: 'quota breach',
+    },
+  },
+);

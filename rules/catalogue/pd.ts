@@ -1,0 +1,41 @@
+import { declareRules } from '../rule.ts';
+
+/** Invariants of PD's timestamps, leadership and operators. */
+export const PD_INVARIANTS = declareRules(
+  { when: 'event', component: 'pd', check: 'cluster.invariants' },
+  {
+    'tso.increasing': {
+      text: 'PD issues strictly increasing timestamps',
+      unit: 'timestamp request',
+    },
+    'tso.saved': {
+      text: 'PD issues timestamps only from a window that the current leader has persisted',
+      unit: 'timestamp request',
+    },
+    'pd.lease': {
+      text: 'the PD leader issues timestamps only within its lease, which lasts 3 s and is renewed only with a quorum',
+      unit: 'step',
+    },
+    'pd.one-leader': {
+      text: 'at most one PD member holds the leader lease',
+      unit: 'leader change',
+    },
+    'pd.deposed': {
+      text: 'a PD member stops scheduling when it loses the leadership',
+      unit: 'scheduling step',
+    },
+    'pd.heartbeats': {
+      text: 'PD ignores a heartbeat with an older term or epoch than it knows',
+      unit: 'stale heartbeat',
+      skips: 'another heartbeat of the same batch may have evicted the newer region',
+    },
+    'pd.ids': {
+      text: 'no id is used for two regions or peers',
+      unit: 'id',
+    },
+    'pd.operators': {
+      text: 'a PD operator is cancelled when its region changes, counts against the right limit, and ends with the other operator of its merge',
+      unit: 'operator state',
+    },
+  },
+);

@@ -1,0 +1,62 @@
+import { declareRules } from '../rule.ts';
+
+/** Rules for the requests that a TiDB node makes for a statement. */
+export const REQUEST_RULES = declareRules(
+  { when: 'replay', component: 'transaction' },
+  {
+    'requests.fresh-snapshot': {
+      text: 'a transaction reads above every timestamp that PD had issued before its BEGIN',
+      unit: 'read',
+      component: 'pd',
+      skips: 'a session of the run uses stale reads',
+    },
+    'requests.statement-snapshot': {
+      text: 'all reads of a SELECT have the same timestamp',
+      unit: 'statement',
+    },
+    'requests.transaction-snapshot': {
+      text: 'under REPEATABLE READ, every SELECT of a transaction reads at its snapshot',
+      unit: 'read',
+      skips: 'a session of the run uses a weaker isolation level',
+    },
+    'requests.for-update-locks': {
+      text: 'in a pessimistic transaction, SELECT … FOR UPDATE locks the rows that it returns',
+      unit: 'statement',
+    },
+    'requests.for-update-current': {
+      text: 'SELECT … FOR UPDATE reads at the timestamp at which it locks, or above',
+      unit: 'statement',
+    },
+    'requests.own-writes': {
+      text: 'a transaction reads the rows that it has written from its write buffer',
+      unit: 'statement',
+      component: 'sql',
+    },
+    'requests.no-blind-retry': {
+      text: 'a COMMIT does not repeat the writes of its transaction with a new start_ts',
+      unit: 'commit',
+    },
+    'requests.commit-confirmed': {
+      text: 'a COMMIT succeeds only after the stores have confirmed its prewrites and its primary key',
+      unit: 'commit',
+      component: 'client',
+    },
+    'requests.rows-sent': {
+      text: 'every row of a committed INSERT is prewritten',
+      unit: 'table write',
+      component: 'sql',
+      skips:
+        'the transaction had other writes than plain INSERT and UPDATE, was retried, or ran during schema changes',
+    },
+    'requests.no-overwrite': {
+      text: 'an INSERT does not overwrite an existing row',
+      unit: 'row',
+      component: 'sql',
+    },
+    'requests.index-entries': {
+      text: 'an INSERT adds an entry to each index, and an UPDATE deletes the entries that it replaces',
+      unit: 'index write',
+      component: 'sql',
+    },
+  },
+);

@@ -1,0 +1,55 @@
+import { declareRules } from '../rule.ts';
+
+/** Rules of every run, whatever its case. */
+export const RUN_RULES = declareRules(
+  { when: 'end', component: 'unknown' },
+  {
+    'run.complete': {
+      text: 'the run completed its setup, safety and liveness phases',
+      unit: 'phase',
+    },
+    'cluster.invariants': {
+      text: 'no invariant of the cluster was violated',
+      unit: 'event',
+      when: 'event',
+    },
+    'truth.outcomes': {
+      text: 'the outcome that a client received is the outcome of its transaction in the cluster',
+      unit: 'transaction',
+      component: 'client',
+    },
+    'truth.rows': {
+      text: "the ledger's final read returned the rows that every replica holds at its timestamp",
+      unit: 'row',
+    },
+    'truth.order': {
+      text: "a transaction's commit_ts is greater than every timestamp issued before its COMMIT began",
+      unit: 'commit',
+      component: 'transaction',
+    },
+    'truth.replicas': {
+      text: 'all replicas of a table hold the same rows at the end',
+      unit: 'replica',
+      component: 'region',
+    },
+    'truth.at-rest': {
+      text: 'no worker of a statement is still running after all clients have finished',
+      unit: 'statement',
+      component: 'sql',
+    },
+    'faults.took-effect': {
+      text: 'every fault affected its target, unless another fault prevented it',
+      unit: 'fault',
+      skips: 'another fault prevented it',
+    },
+    'faults.healed': {
+      text: 'every fault was observed to end after it was healed',
+      unit: 'fault',
+    },
+    'servers.stayed-up': {
+      text: 'no real server crashed or exited unless a fault stopped it',
+      unit: 'server',
+      component: 'server',
+    },
+  },
+);

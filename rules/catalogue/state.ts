@@ -1,0 +1,95 @@
+import { declareRules } from '../rule.ts';
+
+/** Rules for the nodes' memory and disks, which hold also during faults. */
+export const STATE_RULES = declareRules(
+  { when: 'state', component: 'raft' },
+  {
+    'state.raft': {
+      text: 'the Raft state of a peer is consistent, in memory and on disk',
+      unit: 'peer state',
+    },
+    'state.raft.disk': {
+      text: 'the applied index lies within the log, and an idle peer has its term, vote and log on disk',
+      unit: 'peer state',
+    },
+    'state.raft.monotonic': {
+      text: 'the term, the applied index and the epoch on disk never go back, and a vote never changes',
+      unit: 'changed peer state',
+    },
+    'state.raft.membership': {
+      text: "Raft's configuration matches the peers of the region, and only a voter leads",
+      unit: 'peer state',
+    },
+    'state.raft.progress': {
+      text: 'a leader counts only entries that a follower has on its disk',
+      unit: 'follower state',
+    },
+    'state.regions': {
+      text: 'regions tile the key space, and their replicas agree',
+      unit: 'region state',
+      component: 'region',
+    },
+    'state.regions.ranges': {
+      text: 'the regions cover all keys, and the peers of one store do not overlap',
+      unit: 'comparison',
+      component: 'region',
+    },
+    'state.regions.metadata': {
+      text: 'replicas at the same applied index have the same range, epoch, peers and merge state',
+      unit: 'replica pair',
+      component: 'region',
+    },
+    'state.regions.data': {
+      text: 'replicas at the same applied index have the same locks and write records',
+      unit: 'replica pair',
+      component: 'region',
+      skips: 'the region had more than 5,000 records, which are only counted',
+    },
+    'state.regions.in-memory-locks': {
+      text: 'only a leader holds in-memory pessimistic locks, and only on keys of its region',
+      unit: 'lock table',
+      component: 'transaction',
+    },
+    'state.pd': {
+      text: "PD's members agree, and the leader's statistics match its regions",
+      unit: 'PD state',
+      component: 'pd',
+    },
+    'state.pd.view': {
+      text: 'the regions that PD knows do not overlap',
+      unit: 'region pair',
+      component: 'pd',
+    },
+    'state.pd.accounting': {
+      text: "PD's counts of peers, leaders and operators match what they count",
+      unit: 'count',
+      component: 'pd',
+    },
+    'state.pd.etcd': {
+      text: 'members at the same applied index have the same state, and every id in use is persisted',
+      unit: 'comparison',
+      component: 'pd',
+    },
+    'state.pd.follower': {
+      text: 'a PD member without the leader lease serves no request',
+      unit: 'request',
+      component: 'pd',
+      when: 'end',
+    },
+    'state.transactions': {
+      text: 'a TiDB node keeps nothing of a finished transaction',
+      unit: 'node state',
+      component: 'transaction',
+    },
+    'state.transactions.heartbeats': {
+      text: 'only a running transaction has its lock TTL renewed',
+      unit: 'renewed lock',
+      component: 'transaction',
+    },
+    'state.transactions.running': {
+      text: 'no transaction holds back the GC safe point after its session has closed',
+      unit: 'idle node state',
+      component: 'transaction',
+    },
+  },
+);

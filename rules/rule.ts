@@ -1,0 +1,34 @@
+import type { Component } from './evidence.ts';
+
+/**
+ * When a rule is evaluated: at the `event` that could violate it, on the `state` of the nodes
+ * between two events, at the `end` of the run, or in the `replay` of a failure.
+ */
+export type When = 'event' | 'state' | 'end' | 'replay';
+
+/** A rule of the catalogue. An id with three parts is a sub-rule of its first two. */
+export interface RuleDeclaration {
+  /** The rule in one line. */
+  readonly text: string;
+  /** Singular noun for one case, which counts as examined only if it could have failed. */
+  readonly unit: string;
+  /** The condition under which a case is skipped. Only a rule that states one can skip any. */
+  readonly skips?: string;
+  /** The component of a violation, unless its evidence names another. */
+  readonly component: Component;
+  readonly when: When;
+  /** The check that reports it. By default, that is the first two parts of its id. */
+  readonly check?: string;
+}
+
+type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check'>;
+type Entry = Omit<RuleDeclaration, keyof Defaults> & Partial<Defaults>;
+
+/** Declares rules by id, each with the defaults unless it states its own. */
+export function declareRules<Entries extends Record<string, Entry>>(
+  defaults: Defaults,
+  entries: Entries,
+) {
+  const rules = Object.entries(entries).map(([id, entry]) => [id, { ...defaults, ...entry }]);
+  return Object.fromEntries(rules) as { readonly [Id in keyof Entries]: Entries[Id] & Defaults };
+}

@@ -1,0 +1,35 @@
+import { isSubRule, RULES, type RuleId } from './catalogue/index.ts';
+import type { ChainExcerpt, Evidence } from './evidence.ts';
+import type { Message } from './message.ts';
+
+/** A violated rule. It is plain data, which is saved as JSON. */
+export interface Violation {
+  readonly rule: RuleId;
+  /** Virtual time, if it is known. */
+  readonly atUs?: number;
+  readonly message: Message;
+  readonly evidence: Evidence;
+  /**
+   * Tells apart the violations of one rule that have different causes: the name of an anomaly, the
+   * kind of a request, or the words of a server or a user. It is never wording of Wavetank.
+   */
+  readonly variant?: string;
+  /** Indices of a few operations that show it. */
+  readonly ops?: readonly number[];
+  /** The entries of a ledger account that show it. */
+  readonly chain?: ChainExcerpt;
+}
+
+/** A violation as its site states it, without the parts that follow from its rule. */
+export type Finding = Omit<Violation, 'rule' | 'atUs' | 'evidence'> & {
+  readonly evidence: Omit<Evidence, 'component'> & Partial<Pick<Evidence, 'component'>>;
+};
+
+/** Time of a violation that has none, such as a difference found after the run. */
+export const NO_TIME = Number.POSITIVE_INFINITY;
+
+export function violationOf(rule: RuleId, atUs: number, finding: Finding): Violation {
+  const { kind, component = RULES[rule].component, ...facts } = finding.evidence;
+  const evidence = { kind, component, ...facts, ...(isSubRule(rule) && { subRule: rule }) };
+  return { ...finding, rule, evidence, ...(atUs !== NO_TIME && { atUs }) };
+}

@@ -1,0 +1,97 @@
+import { involved } from '../../../checker/evidence-parts.ts';
+import type { Op } from '../../../checker/history.ts';
+import type { RequestAudit } from '../../../cluster/checks/index.ts';
+import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
+import { keysOf } from '../../../cluster/inspect/store-requests.ts';
+import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import { render } from '../../../rules/render.ts';
+import type { Violation } from '../../../rules/violation.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import type { NamedTrace, Trace } from './recorder.ts';
+
+/** Operations that the evidence does not name are audited this long before the violation; µs. */
+const AUDITED_US = 300_000_000;
+const KEYS_SHOWN = 4;
+const SUSPECTS_KEPT = 200;
+
+/** Roles of an operation that the check did not name. */
+const SAME_KEY = 'ran the statement, on a key of the symptom';
+const UNLINKED = 'ran the first faulty statement before the symptom';
+
+interface Found {
+  readonly violation: Violation;
+  readonly trace: Trace;
+  readonly op: Op;
+}
+
+/** Audits the operations of a replay for the step that caused a check's finding. */
+export class CauseFinder {
+  /** The first violation by an operation that the evidence names. */
+  private cause: Found | undefined = undefined;
+  /** Of the violations by other operations, the first and the latest. */
+  private readonly suspects: Found[] = [];
+
+  constructor(
+    private readonly audit: RequestAudit,
+    private readonly evidence: Evidence,
+    private readonly atUs: number,
+  ) {}
+
+  completed(op: Op, trace: Trace): void {
+    const { transactions = [], component } = this.evidence;
+    const known = transactions.find((one) => one.op === op.index);
+    const examine = (): Found | undefined => {
+      const violation = this.audit.check(trace.statements, known ?? involved(op, UNLINKED));
+      return violation && { violation, trace, op };
+    };
+    const agoUs = this.atUs - op.completedAtUs;
+    if (known !== undefined) this.cause ??= examine();
+    else if (component === 'unknown' && agoUs >= 0 && agoUs < AUDITED_US) {
+      const found = examine();
+      if (found && this.suspects.push(found) > SUSPECTS_KEPT) this.suspects.splice(1, 1);
+    }
+  }
+
+  /** @param traces of the operations that the evidence names */
+  diagnosis(traces: readonly NamedTrace[]): Diagnosis | undefined {
+    if (this.cause === undefined) return this.suspicion(traces);
+    const own = diagnosisOf(this.cause);
+    const { keys = [], transactions: culprits = [] } = own.evidence;
+    const { transactions = [], rows } = this.evidence;
+    const isOther = ({ name }: { readonly name: string }): boolean => name !== culprits[0]?.name;
+    const evidence = {
+      ...own.evidence,
+      keys: keys.length > 0 ? keys : (this.evidence.keys ?? []),
+      transactions: [...culprits, ...transactions.filter(isOther)],
+      ...(rows && { rows }),
+    };
+    return { ...own, evidence, traces: [...own.traces, ...traces.filter(isOther)] };
+  }
+
+  /** The operations of the symptom need not be connected with a suspect, so they are left out. */
+  private suspicion(traces: readonly NamedTrace[]): Diagnosis | undefined {
+    const touched = new Set(traces.flatMap(keysIn));
+    const near = this.suspects.findLast(({ violation }) =>
+      violation.evidence.keys?.some((key) => touched.has(key)),
+    );
+    const found = near ?? this.suspects[0];
+    if (found === undefined) return undefined;
+    const { evidence, ...rest } = diagnosisOf(found);
+    const transactions = [involved(found.op, found === near ? SAME_KEY : UNLINKED)];
+    return { ...rest, evidence: { ...evidence, kind: 'suspect', transactions } };
+  }
+}
+
+function diagnosisOf({ violation, trace }: Found): Diagnosis {
+  const { rule, message, evidence } = violation;
+  const { keys = [], transactions = [] } = evidence;
+  return {
+    sentence: render(message, evidence),
+    evidence: { ...evidence, subRule: rule, keys: keys.slice(0, KEYS_SHOWN) },
+    traces: transactions.map(({ name }) => ({ ...trace, name })),
+  };
+}
+
+function keysIn({ statements }: Trace): string[] {
+  return statements.flatMap(({ requests }) => requests.flatMap(keysOf)).map(nameOfKey);
+}
