@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { RunReport } from './model/run-report.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
-import { type ShrunkRun, type StorePageData, toPageData } from './page-data.ts';
+import { type RunFiles, type ShrunkRun, type StorePageData, toPageData } from './page-data.ts';
 import { standingOf } from './standing.ts';
 import { escapeHtml, fillPage, readTemplate, simulationPath } from './template.ts';
 import { renderText } from './text/text.ts';
@@ -15,12 +15,13 @@ export function renderHtml(
   report: RunReport,
   template = readTemplate('report'),
   shrunk?: ShrunkRun,
+  files?: RunFiles,
 ): string {
   const { summary } = report;
   return fillPage(template, {
     title: `${standingOf(report).verdict} · ${summary.case} · seed ${summary.seed} · Wavetank`,
     plain: renderText(report, { colour: false, verbose: true }),
-    data: toPageData(report, shrunk),
+    data: { ...toPageData(report, shrunk), files },
     ...(report.options === undefined ? {} : { simulation: readFileSync(simulationPath(), 'utf8') }),
   });
 }

@@ -1,9 +1,11 @@
 import type { Op } from '../checker/history.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
+import { withSides, withSidesInDiagram } from './bridges.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './drawing/ledger-progress.ts';
 import type { Reproduction } from './model/reproduction.ts';
 import type { MemoryReport, OperationSeries, RunReport, Violation } from './model/run-report.ts';
+import type { ShownFault } from './model/shown-fault.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';
 import { isMoneyConserved, standingOf } from './standing.ts';
@@ -15,7 +17,9 @@ import { operationWords } from './text/operation-words.ts';
  * truncated with a note. The interval around the first violation keeps full resolution.
  */
 export interface PageData {
-  readonly report: Omit<RunReport, 'series' | 'keyOperations' | 'logSample'>;
+  readonly report: Omit<RunReport, 'series' | 'keyOperations' | 'logSample' | 'faults'> & {
+    readonly faults: readonly ShownFault[];
+  };
   /** The lines around the first violation, or else a sample of the whole run. */
   readonly log: Pick<Violation, 'logs' | 'logsOmitted'>;
   /** Present for a run of the ledger whose checks have found nothing. */
@@ -24,6 +28,16 @@ export interface PageData {
   readonly keyOperations: readonly PageOperation[];
   /** The smallest run with the same failure, if the run was shrunk. */
   readonly shrunk?: ShrunkRun;
+  readonly files?: RunFiles;
+}
+
+/** The files of a run, as paths relative to its page. */
+export interface RunFiles {
+  readonly logs: readonly string[];
+  /** The history, the plan and the results. */
+  readonly others: readonly string[];
+  /** The index page of its store, if there is one. */
+  readonly index?: string;
 }
 
 /** The result of shrinking a run, with its contributions formatted for a table. */
@@ -89,7 +103,10 @@ const TEXT_LIMIT = 4_000;
 const WORDS_LIMIT = 400;
 
 export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
-  const { series, keyOperations, logSample, ...rest } = report;
+  const { series, keyOperations, logSample, ...saved } = report;
+  const faults = withSides(report);
+  const sequence = saved.sequence && withSidesInDiagram(saved.sequence, faults);
+  const rest = { ...saved, faults, ...(sequence && { sequence }) };
   const first = report.firstViolation;
   const keep = first && {
     fromUs: first.fromUs - KEEP_AROUND_US,

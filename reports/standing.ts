@@ -1,8 +1,9 @@
-/** What a run has shown, also while it is in progress. The page and the terminal open with it. */
+/** The result of a run, also of one in progress. The page and the terminal open with it. */
 import type { VerdictKind } from '../checker/checker.ts';
 import { hasPassed } from './check-counts.ts';
 import { describeCoverage } from './coverage.ts';
 import type { RunReport } from './model/run-report.ts';
+import { asSentence } from './wording.ts';
 
 type Facts = Pick<RunReport, 'summary' | 'running' | 'headline' | 'checks'>;
 
@@ -21,14 +22,47 @@ export function standingOf(report: Facts): Standing {
     const sentence = `no violation so far${evidenceOf(report)}`;
     return { verdict: 'running', sentence, isFinding: false };
   }
+  if (hasPassedUntilItsEnd(report)) {
+    return {
+      verdict: summary.verdict,
+      sentence: summary.cause + evidenceOf(report),
+      isFinding: false,
+    };
+  }
   const sentence = headline?.sentence ?? summary.cause;
   return { verdict: summary.verdict, sentence, isFinding: headline !== undefined };
 }
 
+const COMPLETE = 'run.complete';
+
+/** Whether a run is unknown only because its workload was ended sooner than planned. */
+function hasPassedUntilItsEnd({ summary, checks }: Facts): boolean {
+  if (summary.endedEarly === undefined || summary.verdict !== 'unknown') return false;
+  return checks.every(({ name, verdict }) => verdict === 'valid' || name === COMPLETE);
+}
+
+/** Why a run ended early, as a sentence; empty if it did not, or if its cause already says so. */
+export function earlyEndOf({ summary, running, checks }: Facts): string {
+  const complete = checks.find(({ name }) => name === COMPLETE);
+  // A violated invariant always ends its run.
+  const isImplied = checks.some(
+    ({ name, verdict }) => name === 'cluster.invariants' && verdict === 'invalid',
+  );
+  if (complete === undefined || running !== undefined || isImplied) return '';
+  const why = complete.verdict === 'valid' ? summary.endedEarly && complete.note : complete.cause;
+  return !why || why === summary.cause ? '' : `${asSentence(why)}.`;
+}
+
 /** Whether every verification of the ledger found the right total. */
-export function isMoneyConserved({ checks }: Pick<RunReport, 'checks'>): boolean {
+export function isMoneyConserved({
+  checks,
+  running,
+}: Pick<RunReport, 'checks' | 'running'>): boolean {
   // A user's case can have the name "ledger" too, so the check decides.
-  return checks.some((check) => check.name === 'ledger.total-zero' && hasPassed(check));
+  const check = checks.find(({ name }) => name === 'ledger.total-zero');
+  if (check === undefined || running === undefined) return check !== undefined && hasPassed(check);
+  // No check is decided before the end, but this one examines each verification at once.
+  return check.verdict !== 'invalid' && (check.examined ?? 0) > 0;
 }
 
 /** `: 12,832 transfers under 31 faults; …`. Verifications count only once they were checked. */

@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { markPanics } from '../runner/report/mark-panics.ts';
 import { readStoredReport } from '../runner/report/stored-report.ts';
 import { SAMPLE_ROWS, SAMPLE_WAIT, sampleFailure } from '../testing/samples/sample-failure.ts';
+import { samplePanic } from '../testing/samples/sample-panic.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
 import { buildPage } from '../tools/build/build-page.ts';
@@ -55,7 +57,7 @@ const textOf = (page: Page, selector: string) =>
 
 async function isOnScreen(page: Page, selector: string): Promise<boolean> {
   const box = await page.locator(selector).first().boundingBox();
-  return box !== null && box.y >= 0 && box.y + box.height <= SCREEN.height;
+  return box !== null && box.y >= 0 && box.y + box.height <= (page.viewportSize() ?? SCREEN).height;
 }
 
 describe('the first screen of a failure', () => {
@@ -80,6 +82,52 @@ describe('the first screen of a failure', () => {
       await textOf(page, '#wait').toContain('(36 s), 12 attempts; latest: not leader');
       await textOf(page, '#finding h2').toBe('Symptom');
       expect(await isOnScreen(page, '#wait')).toBe(true);
+    });
+  });
+});
+
+describe('the first screen of a session panic', () => {
+  it('has the count, the growth into the quota, the steps and the known issue', async () => {
+    await viewing(markPanics(samplePanic()), async (page) => {
+      await page.setViewportSize({ width: 1280, height: 800 });
+      await textOf(page, '#panics h2').toBe('131 session panics');
+      await textOf(page, '#panics > p').toBe(
+        'first throttled at 0:30:00 → first spilled at 0:35:00 → first panicked at 0:37:12',
+      );
+      await textOf(page, '#known-issue').toMatch(/TiDB issue 32624.*v7\.6/);
+      for (const part of ['#panics canvas', '.drawing text.panic:not(.symbol)']) {
+        await eventually(() => isOnScreen(page, part)).toBe(true);
+      }
+      await textOf(page, '[aria-label="Quota actions"] .current').toContain('panic');
+      await textOf(page, '.action').not.toContain('cancel');
+    });
+  });
+});
+
+describe('a run in progress', () => {
+  const updated = (agoMs: number): RunReport => ({
+    ...sampleReport({ verdict: 'unknown', hours: 0.2 }),
+    running: { updatedAt: new Date(Date.now() - agoMs).toISOString() },
+  });
+
+  it('reloads in place until it is paused, and says when its data is old', async () => {
+    await viewing(updated(0), async (page) => {
+      await textOf(page, '#verdict').toBe('… running');
+      await textOf(page, '#checks').not.toContain('unknown');
+      await page.clock.install();
+      await page.reload();
+      await page.locator('#timeline canvas').first().waitFor();
+      await page.evaluate('scrollTo(0, 500)');
+      writeFileSync(new URL(page.url()), renderHtml(updated(600_000), template));
+      await page.clock.fastForward(6000);
+      await textOf(page, '#running').toContain('has not been updated since');
+      await eventually(() => page.evaluate('scrollY')).toBe(500);
+
+      await page.getByRole('button', { name: 'Pause reloading' }).click();
+      await page.locator('#running [aria-pressed=true]').waitFor();
+      await page.evaluate('window.isSamePage = true');
+      await page.clock.runFor(11_000);
+      expect(await page.evaluate('window.isSamePage')).toBe(true);
     });
   });
 });

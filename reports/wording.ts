@@ -31,7 +31,7 @@ export function short(text: string): string {
 
 /** Capitalizes the first word, unless it is a name such as `tikv-0` or `bank(1)`. */
 export function asSentence(text: string): string {
-  return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
+  return text.replace(/^[a-z](?=[a-z]*[ ,;])/, (letter) => letter.toUpperCase());
 }
 
 /** Whether a text contains all of these words, ignoring case. */

@@ -4,14 +4,14 @@ import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import type { InitialValue } from '../../checker/linear/register-checker.ts';
 import type { Anomaly } from '../../checker/recorded/anomaly.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
-import { oneLine, painted } from '../../reports/text/terminal.ts';
+import { fitted, oneLine, painted } from '../../reports/text/terminal.ts';
 import { count, counted, signed } from '../../reports/wording.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { namesRun } from '../../runner/store/run-folder.ts';
 import { readEach, reportUnreadable } from '../shared/each-file.ts';
-import { hasColour } from '../shared/output.ts';
+import { terminal } from '../shared/output.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
 import type { CheckFlags } from './check-options.ts';
 import { historyChunks, isSegment } from './history-files.ts';
@@ -22,11 +22,13 @@ import { historyChunks, isSegment } from './history-files.ts';
  */
 export async function checkCommand(files: readonly string[], flags: CheckFlags): Promise<number> {
   const request = requestOf(flags);
+  const look = terminal();
   const histories: CheckedHistory[] = [];
   const unreadable = await readEach(files, async (file) => {
     const history = await checkFile(file, request);
     histories.push(history);
-    if (flags.json !== true) process.stdout.write(renderHistory(history, hasColour()));
+    if (flags.json !== true)
+      process.stdout.write(fitted(look, renderHistory(history, look.colour)));
   });
   reportUnreadable(unreadable, histories.length);
   const atBest = unreadable.length > 0 ? 'unknown' : 'valid';

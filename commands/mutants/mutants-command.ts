@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BUGS } from '../../cluster/shared/bugs.ts';
+import { counted } from '../../reports/wording.ts';
 import { readText } from '../../runner/settings/read-text.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
@@ -41,11 +42,13 @@ export async function mutantsCommand(
   const startedMs = performance.now();
   let ended = 0;
   const work = new LongWork(flags, () => ({
-    parts: [`${ended} of ${recipes.length} recipes`],
+    parts: [`${ended} of ${counted(recipes.length, 'recipe')}`],
     done: ended / recipes.length,
   }));
   const { say, stop } = work;
-  say(`${recipes.length} recipes, ${jobs} at a time, in ${folder}`);
+  say(
+    `${counted(recipes.length, 'recipe')}, ${Math.min(jobs, recipes.length)} at a time, in ${folder}`,
+  );
   const results = await runMutants({
     recipes,
     jobs,

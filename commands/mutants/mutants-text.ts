@@ -75,6 +75,7 @@ function unexpectedVerdicts(result: MutantResult): string[] {
 
 function described(finding: string, { check, cause, command }: MutantRun): string {
   const short = shortened(oneLine(cause));
-  const why = check === '' ? short : `${check}: ${short}`;
+  // The cause of an invariant begins with its name.
+  const why = check === '' || short.startsWith(check) ? short : `${check}: ${short}`;
   return `${finding}${why === '' ? '' : `, ${why}`}\n  ${command}`;
 }

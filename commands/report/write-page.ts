@@ -1,10 +1,9 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { renderHtml } from '../../reports/html.ts';
 import type { Running } from '../../reports/model/run-report.ts';
 import { span } from '../../reports/virtual-time.ts';
-import { shrunkRun } from '../../runner/report/render.ts';
+import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
@@ -49,7 +48,7 @@ function runPage(folder: string, notify: Notify): string {
     // The run rewrites its page, and its last version must not be replaced by an older one.
     if (existsSync(summary.report)) return summary.report;
   }
-  const html = renderHtml(report, undefined, shrunkRun(new RunFolder(folder)));
+  const html = pageOf(new RunFolder(folder), report);
   // The original page contains the only simulator that can repeat such a run.
   const isKept = !isRepeatable(report) && existsSync(summary.report);
   return save(isKept ? join(folder, RENDERED_AGAIN) : summary.report, html, notify);

@@ -4,6 +4,7 @@ import type { Reproduction } from '../../reports/model/reproduction.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import type { ReproductionPicture } from '../../reports/page-data.ts';
 import { renderReproductionHtml } from '../../reports/reproduction-html.ts';
+import { markPanics } from '../../runner/report/mark-panics.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
@@ -43,7 +44,7 @@ function pictureOf(folder: string, summary: RunSummary | undefined): Reproductio
   const runDir = join(folder, '..', '..', summary.case, basename(summary.runDir));
   const run = reportOf({ runDir });
   if (run === undefined) return null;
-  const { memory, firstViolation } = run;
+  const { memory, firstViolation } = markPanics(run);
   return {
     link: relative(folder, summary.report === '' ? runDir : join(runDir, FILES.html)),
     untilUs: Math.max(0, ...run.phases.map((phase) => phase.untilUs)),

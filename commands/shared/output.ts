@@ -13,10 +13,16 @@ export function printResult(
   result: unknown,
   render: (options: TextOptions) => string,
 ): void {
-  const { columns } = process.stdout;
-  const look = { colour: hasColour(), verbose: verbose === true, ...(columns > 0 && { columns }) };
-  const text = json ? `${JSON.stringify(result)}\n` : pasteable(render(look));
+  const text = json
+    ? `${JSON.stringify(result)}\n`
+    : pasteable(render({ ...terminal(), verbose: verbose === true }));
   process.stdout.write(text);
+}
+
+/** The colours and the width of standard output. */
+export function terminal(): TextOptions {
+  const { columns } = process.stdout;
+  return { colour: hasColour(), ...(columns > 0 && { columns }) };
 }
 
 /** Whether standard output is a terminal and `NO_COLOR` is unset. */

@@ -1,6 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Headline, RunReport } from '../model/run-report.ts';
 import { panicLine } from '../panics.ts';
+import { earlyEndOf } from '../standing.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { printable } from '../text/printable.ts';
 import { oneLine } from '../text/terminal.ts';
@@ -18,12 +19,16 @@ export function githubNoteOfRun(report: RunReport): GithubNote {
   const { summary, headline } = report;
   const { verdict } = summary;
   const title = `${summary.case} on ${summary.profile}, seed ${summary.seed}`;
+  const ending = earlyEndOf(report);
   if (headline === undefined) {
-    return { summary: jobSummary(verdict, title, [markdown(summary.cause)]), annotations: '' };
+    const blocks = [summary.cause, ending].filter((line) => line !== '').map(markdown);
+    return { summary: jobSummary(verdict, title, blocks), annotations: '' };
   }
   const { sentence, violated, rule } = headline;
   const broken = rule && `${violatedOrNot(verdict)}: ${violated}, ${rule}.`;
-  const details = [broken, panicLine(report), seededDefects(summary)].filter((line) => line !== '');
+  const details = [broken, panicLine(report), ending, seededDefects(summary)].filter(
+    (line) => line !== '',
+  );
   const blocks = [
     `**${markdown(sentence)}**`,
     ...details.map(markdown),

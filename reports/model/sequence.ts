@@ -6,6 +6,8 @@ export interface Sequence {
   readonly events: readonly SequenceEvent[];
   /** Number of related events that were left out to keep the diagram short. */
   readonly omitted: number;
+  /** The same diagram with those events, up to several hundred; absent if none were left out. */
+  readonly whole?: Sequence;
 }
 
 /** A client or node that takes part in at least one event. */

@@ -11,6 +11,7 @@ import { Finding } from './evidence/finding.tsx';
 import { Pictures } from './evidence/pictures.tsx';
 import { hasMemorySection, Memory } from './memory/memory.tsx';
 import { mount } from './parts/mount.tsx';
+import { useObserved } from './parts/observable.ts';
 import { RunningNote } from './parts/running-note.tsx';
 import type { SectionLink } from './parts/sections.ts';
 import { TopBar } from './parts/top-bar.tsx';
@@ -21,7 +22,7 @@ import { Faults } from './run/faults.tsx';
 import { LedgerResults } from './run/ledger-results.tsx';
 import { Logs } from './run/logs.tsx';
 import { Reproduce } from './run/reproduce.tsx';
-import { goToFailure, openRun, type Run } from './run/run.ts';
+import { goToFailure, openRun, type Run, withAllEvents } from './run/run.ts';
 import { shortcutsOf } from './run/run-shortcuts.ts';
 import { RunTimeline } from './run/run-timeline.tsx';
 import { Verdict } from './run/verdict.tsx';
@@ -29,7 +30,11 @@ import { followAddress } from './time/address.ts';
 import { TimeBar } from './time/time-bar.tsx';
 
 function Page(data: PageData): JSX.Element {
-  const run = useMemo(() => openRun(data), []);
+  const opened = useMemo(() => openRun(data), []);
+  const showsAll = useObserved(opened.showsAllEvents);
+  const run = useMemo(() => (showsAll ? withAllEvents(opened) : opened), [showsAll]);
+  // The rows have changed, so the cursor returns to the failure among them.
+  useLayoutEffect(() => (showsAll ? goToFailure(run) : undefined), [run]);
   const { report, view, operations, ledger } = run;
   useLayoutEffect(() => followAddress(view), []);
   const series = operations[busiest(operations, report.phases)];

@@ -1,5 +1,6 @@
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { groupPoints } from '../group-points.ts';
+import type { ShownFault } from '../model/shown-fault.ts';
 import { clock, span } from '../virtual-time.ts';
 
 /**
@@ -88,8 +89,14 @@ export function faultsAround(faults: readonly FaultRecord[], atUs: number, began
   );
 }
 
-function since(fault: FaultRecord): string {
-  return `${fault.fault} ${fault.hit} (since ${clock(fault.atUs)})`;
+function since(fault: ShownFault): string {
+  const sides = describeSides(fault);
+  return `${fault.fault} ${fault.hit} (${sides && `${sides}; `}since ${clock(fault.atUs)})`;
+}
+
+/** `separates tikv-1 from tidb-0, tikv-0`; empty for any fault but a bridge. */
+export function describeSides({ sides }: ShownFault): string {
+  return sides === undefined ? '' : `separates ${sides[0].join(', ')} from ${sides[1].join(', ')}`;
 }
 
 function belongs(record: FaultRecord, planned: PlannedFault): boolean {

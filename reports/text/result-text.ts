@@ -1,7 +1,8 @@
+import { withSides } from '../bridges.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
-import { standingOf } from '../standing.ts';
-import { clockMs } from '../virtual-time.ts';
+import { earlyEndOf, standingOf } from '../standing.ts';
+import { clock, clockMs, span } from '../virtual-time.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 import { faultsAround } from './plan-outcome.ts';
 import { fitted, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
@@ -23,7 +24,13 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     verdict === 'running'
       ? painted(options, 'plain', '… running')
       : painted(options, verdict, signed(verdict) + (isRunning ? ', still running' : ''));
-  const prose = [sentence, ...(isFinding ? findingLines(report) : []), seededDefects(summary)];
+  const prose = [
+    sentence,
+    ...(isFinding ? findingLines(report) : []),
+    earlyEndOf(report),
+    seededDefects(summary),
+    extentOf(report),
+  ];
   const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
   return joined([
     label,
@@ -33,9 +40,17 @@ export function resultLines(report: RunReport, options: TextOptions): string {
   ]);
 }
 
+/** `ledger on v8.5.0, seed 2: 0:21:22 of virtual time in 15 s.` */
+function extentOf({ summary }: RunReport): string {
+  const length = clock(summary.simulatedSeconds * 1e6);
+  const wall = summary.hash === '' ? '' : ` of virtual time in ${span(summary.wallSeconds * 1e6)}`;
+  return `${summary.case} on ${summary.profile}, seed ${summary.seed}: ${length}${wall}.`;
+}
+
 function findingLines(report: RunReport): string[] {
-  const { faults, firstViolation: first } = report;
-  const around = first && shortened(faultsAround(faults, first.atUs, first.beganUs), FAULTS_SHOWN);
+  const { firstViolation: first } = report;
+  const around =
+    first && shortened(faultsAround(withSides(report), first.atUs, first.beganUs), FAULTS_SHOWN);
   return [
     violatedLine(report),
     alsoViolated(report),

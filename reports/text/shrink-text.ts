@@ -31,7 +31,7 @@ export function describeNoReturn({
   ];
 }
 
-/** What a reader must know about a shrunk run besides its size, in sentences. */
+/** Sentences on a shrunk run: a lowered quota, and when its failure became inevitable. */
 export function explainShrunk(
   shrunk: Pick<ShrinkReport, 'after' | 'noReturn' | 'quota'>,
 ): string[] {

@@ -16,6 +16,7 @@ describe('the report on a terminal', () => {
         'but did not debit account 4.',
       'Violated: ledger.sum-is-zero, the balances of all accounts sum to 0.',
       expect.stringMatching(/^First seen at 0:37:12.123\. .*the last, kill tidb-1, had ended/),
+      expect.stringMatching(/^ledger on .*, seed \d+: 1:00:00 of virtual time in 3.2 s\.$/),
       'report: store/ledger/20261121T070000-7/report.html',
       "Run it again: npx wavetank replay 'store/ledger/20261121T070000-7'",
       '',
@@ -32,8 +33,32 @@ describe('the report on a terminal', () => {
 
   it('calls a run that is in progress running, and not unknown', () => {
     const report = { ...sampleReport({ verdict: 'unknown' }), running: { updatedAt: '' } };
-    expect(renderText(report, plain)).toMatch(/^… running\nno violation so far.*\nreport: .*\n$/);
+    expect(renderText(report, plain)).toMatch(
+      /^… running\nno violation so far.*\n.*\nreport: .*\n$/,
+    );
     expect(renderText(report, verbose)).not.toContain('unknown');
+  });
+
+  it('says why a run ended early, once', () => {
+    const endedEarly = { reason: 'interrupt', atSeconds: 30 } as const;
+    const textOf = (verdict: 'unknown' | 'invalid', cause: string): string => {
+      const { summary, checks, ...rest } = sampleReport({ verdict });
+      const complete = { name: 'run.complete', verdict: 'unknown', cause, ops: [] } as const;
+      const own = verdict === 'unknown' ? { cause } : {};
+      const others = checks.filter((check) => check.verdict !== 'unknown');
+      const report = {
+        ...rest,
+        summary: { ...summary, ...own, endedEarly },
+        checks: [complete, ...others],
+      };
+      return renderText(report, plain);
+    };
+    expect(textOf('unknown', 'interrupted; all checks passed')).toMatch(
+      /^\? unknown\ninterrupted; all checks passed\nledger on /,
+    );
+    expect(textOf('invalid', 'interrupted; it covered 30 s')).toContain(
+      '\nInterrupted; it covered 30 s.\n',
+    );
   });
 
   it('keeps the cause on one line, even if an error message has several', () => {

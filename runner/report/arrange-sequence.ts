@@ -2,8 +2,10 @@ import type { Sequence, SequenceEvent, SequenceLane } from '../../reports/model/
 
 /** Maximum number of events in a diagram. */
 const EVENTS_MAX = 48;
-/** Of those, the number that is reserved for events after the violating one. */
-const AFTER = 12;
+/** The same when the reader asks for all of them. */
+const WHOLE_MAX = 600;
+/** Of those, the part that is reserved for events after the violating one. */
+const AFTER = 1 / 4;
 
 const LANE_ORDER: readonly SequenceLane['kind'][] = ['client', 'server', 'tidb', 'tikv', 'pd'];
 
@@ -16,7 +18,16 @@ export function arrangeSequence(
   events: readonly SequenceEvent[],
 ): Sequence {
   const folded = foldRepeats(events.toSorted((a, b) => a.atUs - b.atUs));
-  const shown = aroundViolation(folded);
+  const short = diagramOf(lanes, folded, EVENTS_MAX);
+  return short.omitted === 0 ? short : { ...short, whole: diagramOf(lanes, folded, WHOLE_MAX) };
+}
+
+function diagramOf(
+  lanes: readonly SequenceLane[],
+  folded: readonly SequenceEvent[],
+  most: number,
+): Sequence {
+  const shown = aroundViolation(folded, most);
   const names = new Set(shown.flatMap((one) => ('to' in one ? [one.lane, one.to] : [one.lane])));
   const distinct = [...new Map(lanes.map((lane) => [lane.name, lane])).values()];
   return {
@@ -46,11 +57,11 @@ function identityOf(event: SequenceEvent): string {
 }
 
 /** Faults and leader changes explain the other events, so they are left out last. */
-function aroundViolation(events: readonly SequenceEvent[]): SequenceEvent[] {
+function aroundViolation(events: readonly SequenceEvent[], most: number): SequenceEvent[] {
   const at = events.findLastIndex(({ violating }) => violating);
-  const candidates = events.slice(0, Math.max(EVENTS_MAX, at + 1 + AFTER));
+  const candidates = events.slice(0, Math.max(most, at + 1 + most * AFTER));
   const context = candidates.filter(({ kind }) => kind === 'fault' || kind === 'leader');
-  const kept = new Set(context.slice(-EVENTS_MAX / 4));
-  for (const event of candidates.toReversed()) if (kept.size < EVENTS_MAX) kept.add(event);
+  const kept = new Set(context.slice(-most / 4));
+  for (const event of candidates.toReversed()) if (kept.size < most) kept.add(event);
   return candidates.filter((event) => kept.has(event));
 }

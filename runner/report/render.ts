@@ -7,6 +7,7 @@ import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
 import { contributionRow } from './contribution-row.ts';
+import { filesOf } from './run-files.ts';
 
 /**
  * Saves a report and renders it into its folder. A rendering error does not change the verdict: it
@@ -20,7 +21,7 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   const script = report.headline?.evidence?.script;
   if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
   const warnings = [
-    ...tryWrite(folder, FILES.html, () => renderHtml(report, undefined, shrunkRun(folder))),
+    ...tryWrite(folder, FILES.html, () => pageOf(folder, report)),
     ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),
   ];
   if (warnings.length === 0) return report;
@@ -48,8 +49,18 @@ function tryWrite(folder: RunFolder, file: string, toText: () => string): string
   }
 }
 
+/** The page of a report, with links to what is in its folder. */
+export function pageOf(folder: RunFolder, report: RunReport): string {
+  return renderHtml(
+    report,
+    undefined,
+    shrunkRun(folder),
+    filesOf(folder.path, report.running === undefined),
+  );
+}
+
 /** The smallest run with the same failure, if the run was shrunk. */
-export function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
+function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
   const found = readShrinkReport(path);
   return found && { ...found, words: found.contributions.map(contributionRow) };
 }

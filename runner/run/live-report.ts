@@ -1,5 +1,5 @@
-import { renderHtml } from '../../reports/html.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
+import { pageOf } from '../report/render.ts';
 import type { RunState, SimulationResult } from '../simulation/simulation.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 
@@ -33,7 +33,7 @@ export class LiveReport {
       const composed = await this.compose(state.resultSoFar());
       const report = { ...composed, running: { updatedAt: new Date().toISOString() } };
       this.folder.write(FILES.report, JSON.stringify(report));
-      this.folder.write(FILES.html, renderHtml(report));
+      this.folder.write(FILES.html, pageOf(this.folder, report));
       const ms = performance.now();
       const { leastMs, ofElapsed, mostMs } = INTERVAL;
       this.dueMs = ms + Math.min(mostMs, Math.max(leastMs, ofElapsed * (ms - this.beganMs)));

@@ -49,11 +49,12 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
   ]);
   const more = omitted > 0 ? `, ${count(omitted)} more omitted` : '';
   const hint = counted(sequence.events.length, 'event') + more;
-  const tools = rows.length > ROWS_THAT_FIT && (
+  const expander = (
     <button type="button" aria-pressed={isExpanded} onClick={() => expand(!isExpanded)}>
       Expand
     </button>
   );
+  const tools = [sequence.whole && showAllButton(run), rows.length > ROWS_THAT_FIT && expander];
   const look = isExpanded ? 'sequence expanded' : 'sequence';
   return (
     <Card id="sequence" title="Events that led to the failure" hint={hint} tools={tools}>
@@ -78,6 +79,14 @@ export function SequenceDiagram(run: Run & { sequence: Sequence }): JSX.Element 
         </div>
       </ScrollBox>
     </Card>
+  );
+}
+
+function showAllButton({ showsAllEvents }: Run): JSX.Element {
+  return (
+    <button type="button" onClick={() => showsAllEvents.set(true)}>
+      Show omitted events
+    </button>
   );
 }
 

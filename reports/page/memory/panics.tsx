@@ -12,6 +12,9 @@ import { View } from '../time/view.ts';
 import { ActionName } from './actions.tsx';
 import { growthChart } from './memory-charts.ts';
 
+/** A shorter run has too few measurements for a curve. */
+const LEAST_LEVELS = 6;
+
 /** How many statements panicked, and how memory approached the quota over the whole run. */
 export function Panics({ report, view, memory }: Run & { memory: MemoryReport }): JSX.Element {
   // The other charts open zoomed in on the failure.
@@ -37,7 +40,9 @@ export function Panics({ report, view, memory }: Run & { memory: MemoryReport })
   return (
     <Card id="panics" title={title} hint={hint}>
       <p>{stages}</p>
-      <Chart spec={spec} report={report} view={whole} />
+      {view.whole.toUs >= LEAST_LEVELS * memory.levelUs && (
+        <Chart spec={spec} report={report} view={whole} />
+      )}
     </Card>
   );
 }

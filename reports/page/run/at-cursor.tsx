@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { endOf } from '../../drawing/sequence-rows.ts';
 import { groupPoints } from '../../group-points.ts';
 import type { Moment } from '../../moment-link.ts';
+import { describeSides } from '../../text/plan-outcome.ts';
 import { clock, clockMs, span } from '../../virtual-time.ts';
 import { EventDetails } from '../evidence/event-details.tsx';
 import { RowStates } from '../evidence/row-states.tsx';
@@ -48,9 +49,10 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
   const row = rows[rowAt(rows, cursor)];
   const faults = groupPoints(report.faults)
     .filter((fault) => fault.tookEffect && fault.atUs <= atUs && atUs <= fault.untilUs)
-    .map(({ fault, hit, ...time }) => (
+    .map((one) => (
       <p>
-        {fault} {hit} <span class="soft">{`${clock(time.atUs)} to ${clock(time.untilUs)}`}</span>
+        {one.fault} {one.hit} {describeSides(one)}{' '}
+        <span class="soft">{`${clock(one.atUs)} to ${clock(one.untilUs)}`}</span>
       </p>
     ));
   const actions = (report.memory?.actions ?? [])

@@ -5,12 +5,13 @@ import { bytes, count, speedUp, verificationRows } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { Section } from '../parts/section.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
+import { Files } from './files.tsx';
 import type { Run } from './run.ts';
 
 type Report = Run['report'];
 
 /** The statistics and the settings of a run. */
-export function Details({ report }: Run): JSX.Element {
+export function Details({ report, files }: Run): JSX.Element {
   const { versions, summary, configuration } = report;
   const settings = configuration.map(({ name, value }): Term => [name, value]);
   return (
@@ -23,6 +24,11 @@ export function Details({ report }: Run): JSX.Element {
           <Terms class="facts" terms={clusterFacts(report)} />
         </Card>
       </div>
+      {files && (
+        <div class="screen-only">
+          <Files {...files} />
+        </div>
+      )}
       <details class="screen-only">
         <summary>Configuration</summary>
         <Terms class="settings" terms={settings} />

@@ -1,6 +1,12 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { faultOf, joinPlan, type PlanOutcome, rowsAround } from '../../text/plan-outcome.ts';
+import {
+  describeSides,
+  faultOf,
+  joinPlan,
+  type PlanOutcome,
+  rowsAround,
+} from '../../text/plan-outcome.ts';
 import { clock, span } from '../../virtual-time.ts';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
@@ -72,7 +78,10 @@ function columnsOn(view: View): Columns<PlanOutcome> {
     [
       'note',
       'wide',
-      ({ happened }) => [happened?.effect, happened?.note].filter(Boolean).join('; '),
+      ({ happened }) =>
+        [happened && describeSides(happened), happened?.effect, happened?.note]
+          .filter(Boolean)
+          .join('; '),
     ],
   ];
 }

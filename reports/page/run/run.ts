@@ -7,6 +7,7 @@ import {
 } from '../../drawing/sequence-rows.ts';
 import type { Moment } from '../../moment-link.ts';
 import type { PageData } from '../../page-data.ts';
+import { Observable } from '../parts/observable.ts';
 import { View } from '../time/view.ts';
 
 /** The data of a run's page, and the state that its parts share. */
@@ -14,6 +15,8 @@ export interface Run extends PageData {
   readonly view: View;
   /** Rows of the sequence diagram; empty if the report has none. */
   readonly rows: readonly SequenceRow[];
+  /** Whether the reader has asked for the events that the diagram omits. */
+  readonly showsAllEvents: Observable<boolean>;
   /** Names of the transactions involved. Their order decides their colours. */
   readonly transactions: readonly string[];
   /** The violating event, or else the time of the first violation. */
@@ -33,6 +36,7 @@ export function openRun(data: PageData): Run {
   const run = {
     ...data,
     rows,
+    showsAllEvents: new Observable(false),
     view: new View({ fromUs: 0, toUs }),
     transactions: transactionNames(involved, sequence?.events ?? []),
     failure:
@@ -40,6 +44,15 @@ export function openRun(data: PageData): Run {
   };
   goToFailure(run);
   return run;
+}
+
+/** The run with the events that its diagram omitted. */
+export function withAllEvents(run: Run): Run {
+  const sequence = run.report.sequence?.whole;
+  if (sequence === undefined) return run;
+  const rows = sequenceRows(sequence);
+  const failure = momentOf(rows, violatingRow(rows)) ?? run.failure;
+  return { ...run, report: { ...run.report, sequence }, rows, failure };
 }
 
 export function goToFailure({ view, failure }: Run): void {
@@ -57,6 +70,8 @@ export function momentOf(rows: readonly SequenceRow[], event: number): Moment | 
 /** Index of the row at the cursor: the selected one, or else the last that began by then. */
 export function rowAt(rows: readonly SequenceRow[], cursor: Moment | undefined): number {
   if (cursor === undefined) return -1;
-  if (cursor.event !== undefined && cursor.event < rows.length) return cursor.event;
+  // A link may have been copied from the diagram with all events, whose rows differ.
+  const { event = -1 } = cursor;
+  if (momentOf(rows, event)?.atUs === cursor.atUs) return event;
   return rows.findLastIndex(({ atUs }) => atUs <= cursor.atUs);
 }

@@ -6,6 +6,7 @@ import { explainShrunk, formatRunSize } from '../../text/shrink-text.ts';
 import { Timeline } from '../charts/timeline.tsx';
 import { Card } from '../parts/card.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
+import { FileLink } from '../parts/file-link.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 import { View } from '../time/view.ts';
 
@@ -35,6 +36,5 @@ export function Smallest(shrunk: ShrunkRun): JSX.Element {
 /** A link to the report of the shrunk run, if it has one. */
 export function ShrunkLink({ report }: ShrunkRun): JSX.Element | null {
   if (report === undefined) return null;
-  const href = report.split(/[\\/]/).map(encodeURIComponent).join('/');
-  return <a href={href}>Open the report of the shrunk run</a>;
+  return <FileLink path={report}>Open the report of the shrunk run</FileLink>;
 }

@@ -1,0 +1,44 @@
+import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunFiles } from '../../reports/page-data.ts';
+import { FILES } from '../store/run-folder.ts';
+
+const INDEX = 'index.html';
+/** A run is two folders below its store, and up to four more inside a soak or a shrunk run. */
+const DEPTHS = [2, 3, 4, 5, 6];
+/** The title of a page is within this many bytes of its start. */
+const HEAD_BYTES = 2048;
+
+/** The files that the page of a run links to, relative to its folder. */
+export function filesOf(folder: string, hasEnded: boolean): RunFiles {
+  const logs = join(folder, FILES.logs);
+  const listed = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
+  // The JUnit file is written after the page.
+  const names = new Set([...listed.map(({ name }) => name), ...(hasEnded ? [FILES.junit] : [])]);
+  const index = indexOf(folder);
+  return {
+    logs: (existsSync(logs) ? readdirSync(logs).sort() : []).map((name) => `${FILES.logs}/${name}`),
+    others: [...names].filter((name) => !/^\.|\.(?:html|new)$/.test(name)).sort(),
+    ...(index !== undefined && { index }),
+  };
+}
+
+/** The nearest index page above a run. The project around a store may have an index.html, too. */
+function indexOf(folder: string): string | undefined {
+  const paths = DEPTHS.map((depth) => '../'.repeat(depth) + INDEX);
+  return paths.find((path) => headOf(join(folder, path)).includes('Wavetank</title>'));
+}
+
+/** Empty if the file cannot be read. */
+function headOf(path: string): string {
+  let file: number | undefined;
+  try {
+    file = openSync(path, 'r');
+    const head = new Uint8Array(HEAD_BYTES);
+    return new TextDecoder().decode(head.subarray(0, readSync(file, head)));
+  } catch {
+    return '';
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
