@@ -14,6 +14,7 @@ import type { WorkerProgram } from '../runner/worker/worker-process.ts';
  * - `suicide`: SIGKILL, as from the kernel's OOM killer;
  * - `hang`: it ends on request, as a slow run does; `deaf`: it spins and ignores requests;
  * - `wait`: it is valid, but only after a file `go` has appeared beside the script;
+ * - `long`: it runs until it is asked to finish, and passes; `long-unknown` is inconclusive;
  * - `found-…`: its history shows a violation, and then it behaves as the rest of the name says.
  *   Only `found-hang` reports the violation itself, when it is stopped.
  */
@@ -32,6 +33,8 @@ export type FakeRun =
   | 'hang'
   | 'deaf'
   | 'wait'
+  | 'long'
+  | 'long-unknown'
   | 'found-hang'
   | 'found-deaf'
   | 'found-suicide'
@@ -74,7 +77,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {
 process.on('disconnect', () => process.exit());
 process.on('message', (message) => {
   if (message === 'leave') process.disconnect();
-  else if (message === 'stop') stop();
+  else if (typeof message === 'string') stop(message);
   else {
     const { task } = message;
     tasks++;
@@ -108,6 +111,14 @@ function run(seed, folder, options) {
     answer(value);
   };
   const valid = () => end('valid', 0, 'ledger.total-zero', '');
+  const finish = (reason, verdict) => {
+    const isPlanned = reason === 'wall-time';
+    const value = isPlanned && verdict === 'valid'
+      ? summary(seed, folder, 'valid', 0, 'run.complete', '')
+      : summary(seed, folder, 'unknown', 3, 'run.complete', isPlanned ? '' : 'interrupted');
+    value.checks.push({ name: 'ledger.total-zero', verdict, cause: '' });
+    answer({ ...value, simulatedSeconds: 50, endedEarly: { reason, atSeconds: 50 } });
+  };
   const crash = () => { throw new TypeError('x is not a function'); };
   const acts = {
     valid,
@@ -124,6 +135,8 @@ function run(seed, folder, options) {
     hang: () => {
       stop = () => end('unknown', 3, 'run.complete', 'interrupted in the safety phase');
     },
+    long: () => { stop = (reason) => finish(reason, 'valid'); },
+    'long-unknown': () => { stop = (reason) => finish(reason, 'unknown'); },
     'found-hang': () => {
       stop = acts.invalid;
     },

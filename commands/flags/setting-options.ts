@@ -67,9 +67,9 @@ export function jobsOption(usual: number | string = 'one per core'): Option {
   return new Option('--jobs <n>', `number of worker processes (default: ${usual})`);
 }
 
-export function timeoutOption(one: 'run' | 'seed', usualMs: number): Option {
+export function timeoutOption(usualMs: number): Option {
   const usual = formatDuration(usualMs * 1000);
-  return new Option('--timeout <duration>', `wall time limit for one ${one} (default: ${usual})`);
+  return new Option('--timeout <duration>', `wall time limit for one run (default: ${usual})`);
 }
 
 /** The flag of a setting; `otherwise` is its value when it is left out, if there is one. */

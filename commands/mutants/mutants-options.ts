@@ -14,7 +14,7 @@ export function withMutantsOptions(command: Command): Command {
   withOut(command)
     .description('run each seeded defect (default: all); its checks must detect it')
     .addOption(jobsOption(MUTANTS_DEFAULTS.jobs))
-    .addOption(timeoutOption('run', MUTANTS_DEFAULTS.timeoutMs))
+    .addOption(timeoutOption(MUTANTS_DEFAULTS.timeoutMs))
     .option('--blind', 'see which seeded defects a soak finds without their tuned recipes')
     .option(
       '--cpu <duration>',

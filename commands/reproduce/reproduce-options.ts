@@ -39,7 +39,7 @@ export function withReproduceOptions(command: Command): Command {
     )
     .option('--nemesis <a,b,…>', 'faults to inject (default: the six nemeses of the issue)')
     .addOption(jobsOption(REPRODUCE_DEFAULTS.jobs))
-    .addOption(timeoutOption('run', REPRODUCE_DEFAULTS.timeoutMs))
+    .addOption(timeoutOption(REPRODUCE_DEFAULTS.timeoutMs))
     .addOption(settingOption(SETTINGS.target))
     .addOption(settingOption(SETTINGS.passwordFile));
   return withVerbose(withOutput(command));

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { CASES } from '../../cases/index.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
@@ -6,15 +7,11 @@ import { NEMESES } from '../../nemesis/index.ts';
 import { trial } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
-import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
-import {
-  changedSettings,
-  replayCommand,
-  shownSettings,
-} from '../../runner/settings/replay-command.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
+import { replayCommand, shownSettings } from '../../runner/settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../../runner/settings/settings.ts';
-import { ALL_CASES, hasNemesis, optionsOfSeed } from './generate-run.ts';
-import { GENERATOR_VERSION, generateSettings, NOT_GENERATED } from './swarm.ts';
+import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { GENERATOR_VERSION, NOT_GENERATED } from './swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
 const SWARM = {
@@ -27,11 +24,10 @@ const ANY = {
   checkDeterminism: false,
   swarm: { ...SWARM, runTime: ANY_RUNS },
 };
-/** It never changes, so its seeds keep their settings. */
-const OF_VERSION_2 = {
-  ...ANY,
-  swarm: { ...ANY.swarm, nemeses: SWARM.nemeses.filter((name) => hasNemesis(2, name)), draws: 2 },
-} as const;
+/** Runs that an earlier generator made, in which a healthy cluster was once reported as invalid. */
+const FALSE_ALARMS = JSON.parse(
+  readFileSync(new URL('testdata/former-false-alarms.json', import.meta.url), 'utf8'),
+) as RunOptions[];
 const LEDGER = { ...ANY, case: 'ledger', swarm: { ...SWARM, runTime: SHORT_RUNS } };
 const SEEDS = Array.from({ length: 600 }, (_, i) => String(i + 1));
 
@@ -61,19 +57,12 @@ describe('a soak of all cases', () => {
     expect(fixed.sort()).toEqual(excused.sort());
   });
 
-  test.each(['1000254', '700786', '5380', '3004758'])(
-    'generates memory limits that a single query fits under (seed %s)',
-    async (seed) => {
-      const options = optionsOfSeed(seed, OF_VERSION_2);
-      expect(options.memory.serverMemoryLimit ?? options.memory.memQuotaBytes).toBeDefined();
-      expect(await trial(options, () => false)).toMatchObject({ verdict: 'valid' });
+  test.each(FALSE_ALARMS)(
+    'raises no false alarm on the memory limits of seed $seed',
+    async (run) => {
+      expect(await trial(run, () => false)).toMatchObject({ verdict: 'valid' });
     },
   );
-
-  test('does not blame an overshoot on a statement whose TopN can no longer spill', async () => {
-    const options = optionsOfSeed('3004751', OF_VERSION_2);
-    expect(await trial(options, () => false)).toMatchObject({ verdict: 'valid' });
-  });
 
   test('combines every case with every version, with a quota probe and with frequent GC', () => {
     const combinations = (feature: (options: RunOptions) => unknown): number =>
@@ -124,41 +113,18 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, 'd7a17e644acb27ef'],
-  ['ledger', '498f09ef3d62fd8d'],
-  ['bank', '8882f2d632326026'],
-])('a soak of 0.2.0 of the case %s resumes with its original generator', (name, digest) => {
-  const nemeses = ['random_kill', 'loss', 'pause', 'storm', 'region-shuffle'];
-  const runTime = { fromUs: 4_000_000, toUs: 900_000_000 };
-  const plan = { ...ANY, case: name, swarm: { ...OF_VERSION_2.swarm, nemeses, runTime } };
-  const commands = SEEDS.slice(0, 200).map((seed) => replayCommand(optionsOfSeed(seed, plan), ''));
-  expect(createHash('sha256').update(commands.join('\n')).digest('hex').slice(0, 16)).toBe(digest);
-});
-
-test('a soak of 0.1.0 resumes with its original generator', () => {
-  const nemeses = ['random_kill', 'loss', 'pause', 'kill_pd_nonleader_5min'];
-  const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
-  const options = optionsOfSeed('7', { ...LEDGER, swarm });
-  expect(options).toEqual(resolveOptions('ledger', generateSettings('7', swarm), () => ''));
-  expect(changedSettings(options).map(({ flag, value }) => `${flag} ${value}`)).toEqual([
-    'run-time 47s',
-    'nemesis pause',
-    'seed 7',
-    'preset hot',
-    'scale 1/64',
-    'tidb-replicas 1',
-    'pd-replicas 1',
-    'mem-quota 2062KB',
-    'oom-action log',
-    'executor-concurrency 5',
-    'tmp-storage off',
-    'tmp-storage-quota 4MB',
-    'server-memory-limit 40%',
-    'accounts 7',
-    'concurrency 1',
-    'interval 5s',
-    'txn-mode optimistic',
-    'verify-from leader',
-    'memory-mix sort=1,join=1,aggregate=1',
-  ]);
-});
+  [ALL_CASES, 'a0dd97b37474da73'],
+  ['ledger', '06e87a1e7880825d'],
+  ['bank', '554c496ed7318c98'],
+])(
+  'the seeds of %s have the runs of this generator version, also in an older soak',
+  (name, digest) => {
+    const nemeses = ['random_kill', 'loss', 'pause', 'storm', 'region-shuffle', 'fault_points'];
+    const runTime = { fromUs: 4_000_000, toUs: 900_000_000 };
+    for (const draws of [2, GENERATOR_VERSION] as const) {
+      const plan = { ...ANY, case: name, swarm: { pins: {}, nemeses, runTime, draws } };
+      const runs = SEEDS.slice(0, 200).map((seed) => replayCommand(optionsOfSeed(seed, plan), ''));
+      expect(createHash('sha256').update(runs.join('\n')).digest('hex').slice(0, 16)).toBe(digest);
+    }
+  },
+);

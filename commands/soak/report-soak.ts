@@ -30,6 +30,7 @@ export interface EndedSoak {
   readonly out: string;
   /** Percentage of inconclusive seeds that is tolerated. */
   readonly maxInconclusive: number | undefined;
+  readonly forMs?: number | undefined;
 }
 
 /**

@@ -16,7 +16,9 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { DEFAULT_CASE } from '../flags/common-flags.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';
-import { ALL_CASES, generatesLoad, hasNemesis } from './generate-run.ts';
+import { asOfRelease, defaultCase } from './earlier-soaks.ts';
+import { ALL_CASES, generatesLoad } from './generate-run.ts';
+import { forLongRuns } from './long-runs.ts';
 import { differenceOf, fromProject } from './plan-files.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
@@ -57,7 +59,7 @@ export async function resolveSoak(
   if (queue !== undefined && flags.jobs !== undefined) {
     throw new UsageError('--jobs does not work with --queue: pass it to each `wavetank worker`');
   }
-  const timeoutMs = wallMs('timeout', flags.timeout) ?? SOAK_DEFAULTS.timeoutMs;
+  const limitMs = wallMs('timeout', flags.timeout);
   const forMs = wallMs('for', flags.for);
   const maxInconclusive = parseFlag('max-inconclusive', MAX_INCONCLUSIVE, flags.maxInconclusive);
   const given = parseFlag('seeds', SEED_RANGE, flags.seeds);
@@ -71,7 +73,12 @@ export async function resolveSoak(
     : await resumed(flags.resume, caseName, flags);
   const range = flags.seeds ?? folder.record.seeds;
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
-  const { target } = folder.record.plan.swarm.pins;
+  const { pins, runTime } = folder.record.plan.swarm;
+  const { target } = pins;
+  // A simulation is far faster than wall time, and real servers need all of it.
+  const runMs = runTime.toUs / 1000;
+  const { timeoutMs: leastMs } = SOAK_DEFAULTS;
+  const timeoutMs = limitMs ?? Math.max(leastMs, target === undefined ? runMs : 2 * runMs);
   // Seeds on real servers would interfere with each other.
   const jobs = workers ?? (target === undefined ? SOAK_DEFAULTS.jobs : 1);
   return {
@@ -109,13 +116,12 @@ async function fromFlags(
   const { folder: path, seeds = usual } = flags;
   if (path !== undefined) folderAt('--folder', path);
   if (path === undefined || !SoakFolder.isOne(path)) {
-    const { plan, out, generated } = await planOf(caseName, flags, GENERATOR_VERSION, say);
+    const { plan, out, generated } = await planOf(caseName, flags, undefined, say);
     return { folder: SoakFolder.create(out, path, plan, seeds, shard), out, generated };
   }
   const folder = SoakFolder.open(path);
-  // A soak of an earlier release resumes with its original generator.
-  const { plan, out } = await planOf(caseName, flags, folder.record.plan.swarm.draws, say);
-  assertSamePlan(folder, plan);
+  const { plan, out } = await planOf(caseName, flags, folder.record.plan, say);
+  assertSamePlan(folder, asOfRelease(plan, folder.record.plan));
   return { folder, out };
 }
 
@@ -150,19 +156,20 @@ async function resumed(
 
 /**
  * Flags and `--config` pin settings; the default configuration file does not pin generated ones.
+ *
+ * @param stored the plan in `--folder`, if that has one
  */
 async function planOf(
   caseName: string | undefined,
   flags: SoakFlags,
-  draws: Swarm['draws'],
+  stored: SoakPlan | undefined,
   say: (text: string) => void,
 ): Promise<{ readonly plan: SoakPlan; readonly out: string; readonly generated: string[] }> {
   const { runTime, ...rest } = flags;
   const file = await readConfig(flags.config);
-  const anyCase = draws === undefined ? DEFAULT_CASE : ALL_CASES;
   // The default configuration file says `ledger` unless the user has changed it.
-  const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE || draws === undefined;
-  const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? anyCase);
+  const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE;
+  const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? defaultCase(stored));
   const { target: _, ...inFile } = file.settings;
   const ofFile = flags.config === undefined ? withoutGenerated(inFile, named) : inFile;
   const flagged = parseSettings(rest);
@@ -191,15 +198,20 @@ async function planOf(
   if (application !== undefined && flags.excludeNemesis !== undefined) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
   }
-  const all = eligibleNemeses(flags, pins).filter((name) => hasNemesis(draws, name));
+  const all = eligibleNemeses(flags, pins);
   const onServers = isReal ? await realServers(options, all, flags, say) : { nemeses: all };
-  const swarm = {
+  const generic: Swarm = {
     pins,
     ...onServers,
     runTime: range,
     ...(application && { application }),
-    ...(draws === undefined ? {} : { draws }),
+    draws: GENERATOR_VERSION,
   };
+  // In `--folder`, a soak that an earlier release began without the restriction resumes without it.
+  const wasUnrestricted =
+    stored !== undefined &&
+    differenceOf(stored, asOfRelease({ ...stored, swarm: generic }, stored)) === undefined;
+  const swarm = named === 'ledger' && !isReal && !wasUnrestricted ? forLongRuns(generic) : generic;
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   return {

@@ -35,6 +35,10 @@ export interface SeedResult {
   readonly headline?: Headline;
   /** Signatures of the other failed checks; absent if there are none, and in soaks of 0.1.0. */
   readonly also?: readonly string[];
+  /** Present if the soak cut the run short. A resumed soak runs such a seed again if it passed. */
+  readonly endedEarly?: true;
+  /** Present if a soak of an earlier release ran this seed with a newer generator. */
+  readonly newerGenerator?: true;
   /** Shell command that runs this seed again. */
   readonly command: string;
   /** Run folder, relative to the soak folder; empty if the run was not saved. */
@@ -130,14 +134,23 @@ export function elapsedSeconds(results: readonly SeedResult[]): number {
   return results.reduce((latest, { soakSeconds }) => Math.max(latest, soakSeconds), 0);
 }
 
-/** Keeps the worst result of each seed, at the position of its first. */
+/** Whether a seed needs no further run: it was not cut short, or has failed already. */
+export function isFinal({ endedEarly, outcome }: SeedResult): boolean {
+  return endedEarly === undefined || outcome !== 'valid';
+}
+
+/** Keeps the worst result of each seed, or else its longest, at the position of its first. */
 export function worstPerSeed(results: readonly SeedResult[]): SeedResult[] {
   const bySeed = new Map<string, SeedResult>();
   for (const result of results) {
     const known = bySeed.get(result.seed);
     const isWorse =
       known === undefined || worseOutcome(known.outcome, result.outcome) !== known.outcome;
-    if (isWorse) bySeed.set(result.seed, result);
+    const isLonger =
+      !isWorse &&
+      !isFinal(known) &&
+      (isFinal(result) || result.simulatedSeconds > known.simulatedSeconds);
+    if (isWorse || isLonger) bySeed.set(result.seed, result);
   }
   return [...bySeed.values()];
 }

@@ -1,10 +1,16 @@
 import type { RunSummary } from '../../reports/model/run-report.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { findingOnDisk } from '../../runner/worker/finding-on-disk.ts';
-import { keepStderr, type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
+import {
+  keepStderr,
+  passedUntilInterrupt,
+  type RunEnd,
+  runInWorker,
+} from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { warn } from '../shared/output.ts';
@@ -73,12 +79,15 @@ export async function runSeed(
   const summary = end.kind === 'verdict' ? end.summary : undefined;
   if (first.outcome !== 'valid')
     for (const text of summary?.warnings ?? []) warn(`seed ${seed}: ${text}`);
-  if (!plan.checkDeterminism || summary === undefined || summary.hash === '') {
+  if (
+    !plan.checkDeterminism ||
+    summary === undefined ||
+    summary.hash === '' ||
+    limits.finish?.aborted
+  ) {
     return result(options, first, summary, out, false);
   }
   const second = await replayed(summary, request);
-  // A failure is recorded even if its replay was interrupted.
-  if (second === undefined && first.outcome === 'valid') return undefined;
   const worse =
     second !== undefined && worseOutcome(first.outcome, second.outcome) !== first.outcome;
   return result(options, worse ? second : first, summary, out, second?.compared ?? false);
@@ -111,11 +120,15 @@ function result(
   out: string,
   compared: boolean,
 ): SeedEnd {
+  const { reason, atSeconds } = summary?.endedEarly ?? {};
+  const isStopped = atSeconds !== undefined && reason !== 'panic' && options.target === undefined;
+  const ran = isStopped ? { ...options, stopAtUs: Math.round(atSeconds * SECOND_US) } : options;
   return {
     ...finding,
+    ...((reason === 'wall-time' || reason === 'interrupt') && { endedEarly: true }),
     seed: options.seed,
     verdict: verdictOfOutcome(finding.outcome),
-    command: replayCommand(options, ''),
+    command: replayCommand(ran, ''),
     runDir: summary?.runDir ?? runsIn(out).at(-1) ?? out,
     hash: summary?.hash ?? '',
     compared,
@@ -166,10 +179,9 @@ async function replayed(
     throw new Error(`unexpected response to a replay: ${answer.schema}`);
   }
   const { same, difference, interrupted } = answer;
-  if (interrupted && !late) return undefined;
   if (interrupted) {
-    const cause = `no result within ${limits.timeoutMs / 1000} s of wall time`;
-    return { outcome: 'hung', check: 'replay', cause, compared: false };
+    if (late === undefined) return undefined;
+    return { outcome: 'hung', check: 'replay', cause: late, compared: false };
   }
   if (same) return { outcome: 'valid', check: '', cause: '', compared: true };
   const cause = `run twice: ${difference}`;
@@ -179,7 +191,7 @@ async function replayed(
 function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Finding {
   if (end.kind !== 'verdict') return { outcome: end.kind, check: 'worker', cause: end.cause };
   const { cause, checks, headline } = end.summary;
-  const outcome = outcomeOfRun(end.summary);
+  const outcome = passedUntilInterrupt(end.summary) ? 'valid' : outcomeOfRun(end.summary);
   if (outcome === 'valid') return { outcome, check: '', cause };
   const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
   const { also } = signaturesOf(end.summary);

@@ -104,6 +104,22 @@ describe('the plan of a soak', () => {
     expect(soak.path.startsWith(join(folder, 'soak'))).toBe(true);
   });
 
+  test.each(['--for 2h', '--until-failure'])('with %s has no limit of 100 seeds', async (flag) => {
+    expect((await here(flag)).range).toBe('1..1000000');
+  });
+
+  test('of six-hour ledger runs has a paced load, no storms, and time for each seed', async () => {
+    const { folder: soak, timeoutMs } = await here('ledger --run-time 6h');
+    const runs = Array.from({ length: 30 }, (_, i) => optionsOfSeed(String(i), soak.plan));
+    for (const run of runs)
+      expect(run).toMatchObject({ preset: 'oom', nemesisMode: 'round-robin' });
+    expect(runs.flatMap(({ nemeses }) => nemeses)).not.toContain('storm');
+    expect(timeoutMs).toBe(6 * 3_600_000);
+    expect((await here(`ledger --run-time 6h --folder ${soak.path}`)).folder.path).toBe(soak.path);
+    const chosen = await here('ledger --run-time 6h --preset hot');
+    expect(chosen.folder.plan.swarm.pins.preset).toBe('hot');
+  });
+
   test('pins what flags set, and omits the nemeses they exclude', async () => {
     const line = 'ledger --seeds 3..4 --tikv-replicas 4 --txn-mode optimistic --run-time 5m..10m';
     const [first] = NEMESES;
@@ -244,8 +260,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     rmSync(join(folder, 'shard-1'), { recursive: true });
     const [{ report = '', smallest } = {}] = (JSON.parse(merge.stdout) as SoakReport).failures;
     const page = readFileSync(join(folder, report), 'utf8');
-    const packed = Buffer.from(/id="data">([^<]*)/.exec(page)?.[1] ?? '', 'base64');
-    const data = gunzipSync(new Uint8Array(packed)).toString('utf8');
+    const data = dataOf(join(folder, report));
     expect(`${page}${data}${merge.stdout}`).not.toContain('shard-1');
     const replay = JSON.parse(/"npx wavetank replay [^"]*"/.exec(data)?.[0] ?? '') as string;
     const inShell = (command = '') => {
@@ -264,28 +279,30 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     const { exitCode, stdout } = await worker;
     expect(JSON.parse(stdout)).toMatchObject({
       verdict: 'unknown',
-      cause: expect.stringMatching(/^interrupted in/),
+      cause: expect.stringMatching(/^interrupted/),
     });
     expect(exitCode).toBe(3);
   });
 
-  test('on Ctrl-C stops its workers, keeps the results log and says how to resume', async () => {
-    const args = ['--seeds', '1..9', '--jobs', '1', '--run-time', '300h', ...SHORT.slice(2)];
-    const running = wavetank('soak', ...args, ...SMALL.slice(0, -2));
-    const runs = (): string[] => {
-      const soaks = join(folder, 'store', 'soak');
-      if (!existsSync(soaks)) return [];
-      const [name = ''] = readdirSync(soaks);
-      const kept = join(soaks, name, 'runs', '1', 'ledger');
-      return existsSync(kept) ? readdirSync(kept) : [];
-    };
-    while (runs().length === 0) await pause();
+  test('has a page while it runs; Ctrl-C checks its seeds and says how to resume', async () => {
+    const args = ['ledger', '--seeds=1..9', '--jobs=1', '--run-time=300h', '--folder=night'];
+    const running = wavetank('soak', ...args, ...SHORT.slice(2), ...SMALL.slice(0, -2));
+    const page = join(folder, 'night', 'report.html');
+    while (!existsSync(page) || !/"part":0\.\d*[1-9]/.test(dataOf(page))) await pause();
+    expect(readFileSync(page, 'utf8')).toContain('<title>running · soak of ledger');
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;
-    expect(stderr).toMatch(/stopping the workers; results are kept/);
-    expect(stdout).toMatch(/\? unknown\nno seed finished; the soak was interrupted\n/);
-    expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/store\/soak\/\w+$/);
+    expect(stderr).toMatch(/healing and checking the running seeds/);
+    expect(stdout).toMatch(/^\? unknown\n1 passed, .*; the soak was interrupted\n1 seed \(1 ended/);
+    expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/night$/);
     expect(exitCode).toBe(3);
-    expect(runs()).toEqual([]);
+    expect(JSON.parse(dataOf(page))).not.toHaveProperty('running');
+    expect(readdirSync(join(folder, 'night', 'runs'))).toEqual([]);
   });
 });
+
+/** The JSON that a page embeds. */
+function dataOf(page: string): string {
+  const packed = /id="data">([^<]*)/.exec(readFileSync(page, 'utf8'))?.[1] ?? '';
+  return gunzipSync(new Uint8Array(Buffer.from(packed, 'base64'))).toString('utf8');
+}

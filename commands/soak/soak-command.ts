@@ -1,19 +1,25 @@
+import { quoted } from '../../runner/settings/replay-command.ts';
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { withPasteable } from '../flags/pasteable.ts';
 import { DEFAULT_CONFIG } from '../flags/resolve.ts';
 import { Interrupt } from '../shared/interrupt.ts';
-import { sayFor } from '../shared/output.ts';
+import { sayFor, warn } from '../shared/output.ts';
+import { isEarlier } from './earlier-soaks.ts';
 import { ALL_CASES } from './generate-run.ts';
+import { keepPageUpdated } from './live-page.ts';
 import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import { localSeeds, type SeedRunner } from './run-seed.ts';
 import { soak } from './soak.ts';
 import type { SoakFlags } from './soak-options.ts';
 import { SILENT_SOAK, type SoakProgress, soakProgressOn } from './soak-progress.ts';
+import { ENDLESS_SEEDS } from './soak-seeds.ts';
 
 /** Time for a stopped run to heal its faults on real servers. */
 const HEAL_MS = 60_000;
+/** A seed on real servers is not cut short before this wall time (ms); a usual one ends sooner. */
+const LEAST_REAL_SEED_MS = 600_000;
 
 /** `wavetank soak`: runs many seeds in worker processes. The worst outcome sets the exit code. */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
@@ -26,7 +32,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   const { runner, jobs } = await runnerOf(resolved, progress);
   const [stop, kill] = [new AbortController(), new AbortController()];
   const notify = (): void => {
-    progress.say('stopping the workers; results are kept (press Ctrl-C again to stop at once)');
+    progress.say('healing and checking the running seeds (press Ctrl-C again to stop at once)');
     stop.abort();
   };
   // Workers can be killed at once, because their findings are already on disk.
@@ -42,10 +48,11 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     progress,
     now,
     runner,
+    watch: (soFar) => keepPageUpdated(resolved, soFar, warn),
     stop: stop.signal,
     kill: kill.signal,
     untilFailure: flags.untilFailure === true,
-    ...(target === undefined ? {} : { graceMs: HEAL_MS }),
+    ...(target === undefined ? {} : { graceMs: HEAL_MS, leastSeedMs: LEAST_REAL_SEED_MS }),
   });
   if (target !== undefined) {
     const { undoLeftovers } = await import('../../runner/target/existing/undo-journal.ts');
@@ -83,7 +90,12 @@ function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
   const { plan, versions: then } = folder.record;
   const place = queue === undefined ? `${jobs} at a time` : 'on other machines';
   const name = plan.case === ALL_CASES ? 'all cases' : plan.case;
-  progress.say(`${name}, seeds ${range}, ${place}, in ${folder.path}`);
+  const seeds = range === ENDLESS_SEEDS ? 'from 1' : range;
+  progress.say(
+    `${name}, seeds ${seeds}, ${place}; to watch: npx wavetank report ${quoted(folder.path)}`,
+  );
+  if (isEarlier(plan))
+    progress.say("the remaining seeds use today's generator, not the soak's own");
   if (generated.length > 0) {
     progress.say(
       `each seed generates its own ${generated.join(', ')}; to use your values instead, add ` +

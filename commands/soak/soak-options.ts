@@ -7,7 +7,6 @@ import {
   defaultOf,
   jobsOption,
   settingOption,
-  timeoutOption,
   withConfig,
   withOutput,
   withVerbose,
@@ -58,14 +57,17 @@ export function withSoakOptions(command: Command): Command {
       'distribute the seeds through this Redis to `wavetank worker` processes',
     )
     .addOption(jobsOption())
-    .option('--for <duration>', 'start no new seed after this wall time')
-    .option('--until-failure', 'start no new seed after the first failure')
+    .option('--for <duration>', 'end after this wall time; long runs then heal and check')
+    .option('--until-failure', 'end after the first failure')
     .option(
       '--max-inconclusive <percent>',
       'exit 0 if at most this share of the seeds is unknown, such as 0.1%, and none failed (default: 0%)',
     )
     .option('--check-determinism', 'run each seed twice and compare the traces')
-    .addOption(timeoutOption('seed', SOAK_DEFAULTS.timeoutMs))
+    .option(
+      '--timeout <duration>',
+      'wall time limit for one seed (default: its longest run time, at least 15m)',
+    )
     .option('--keep-passing', 'also save valid runs')
     .option('--no-shrink', 'do not shrink failures (shrinking takes at most 10m)')
     .option('--folder <folder>', 'results folder; resumes an unfinished soak')

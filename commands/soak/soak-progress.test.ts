@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
+import { describeSeed } from './running-seeds.ts';
 import { type SoakProgress, soakProgressOn } from './soak-progress.ts';
 
 beforeEach(() => {
@@ -22,13 +23,28 @@ function printed(isTTY: boolean, act: (progress: SoakProgress) => void, forMs?: 
 
 function fewSeeds(progress: SoakProgress): void {
   for (const seed of ['2', '3']) {
-    progress.started();
+    progress.started(seed);
     vi.advanceTimersByTime(10_000);
-    progress.ended(sampleResult(seed));
+    progress.ended(seed, sampleResult(seed));
   }
-  progress.started();
-  progress.started();
+  progress.started('4');
+  progress.started('5');
   vi.advanceTimersByTime(10_000);
+}
+
+function longSeed(progress: SoakProgress): void {
+  const hourUs = 3_600_000_000;
+  const state = describeSeed('2', 0.5, {
+    phase: 'safety',
+    runTimeUs: 6 * hourUs,
+    breaches: { spilled: 7, cancelled: 2, panicked: 1, other: 0 },
+    violations: [{ check: 'quota.no-panic', cause: 'a session panicked', atUs: 3 * hourUs }],
+  });
+  progress.started('2');
+  for (let i = 0; i < 3; i++) {
+    vi.advanceTimersByTime(10_000);
+    progress.reached(state);
+  }
 }
 
 describe('the progress of a soak', () => {
@@ -48,8 +64,8 @@ describe('the progress of a soak', () => {
 
   test('reports a failure immediately, with the command that reproduces it', () => {
     const lines = printed(false, (progress) => {
-      progress.started();
-      progress.ended(sampleResult('7', { outcome: 'invalid', check: 'x', cause: 'one\ntwo' }));
+      progress.started('7');
+      progress.ended('7', sampleResult('7', { outcome: 'invalid', check: 'x', cause: 'one\ntwo' }));
     });
     expect(lines).toEqual([
       'seed 7 invalid: x: one two\n  run it again: npx wavetank run ledger --seed=7\n',
@@ -59,6 +75,22 @@ describe('the progress of a soak', () => {
   test('uses the time limit if that comes before the last seed', () => {
     const [line] = printed(false, fewSeeds, 60_000);
     expect(line).toMatch(/ · 30 s left\n$/);
+  });
+
+  test('says that it is finishing once its time is up', () => {
+    expect(printed(false, fewSeeds, 20_000)[0]).toMatch(/ · finishing\n$/);
+  });
+
+  test('shows how far a long seed has come, and each violation once, when it happens', () => {
+    expect(printed(false, longSeed).join('')).toBe(
+      '✗ seed 2: quota.no-panic violated at 3:00:00.000: a session panicked\n' +
+        'seeds 1/10 · 1 valid · 1 min 30 s tested · 1 running · time left unknown\n' +
+        '  seed 2 · 3:00:00 of 6:00:00 50 % · ✗ invalid · 7 spilled, 2 cancelled, 1 panic\n',
+    );
+  });
+
+  test('on a terminal erases the lines of long seeds too', () => {
+    expect(printed(true, longSeed).at(-1)).toBe('\r\u001b[2K\u001b[A\u001b[2K');
   });
 
   test('says so while the remaining time is unknown', () => {

@@ -7,6 +7,7 @@ import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { count, counted } from '../../reports/wording.ts';
 import { labelOf } from '../../runner/settings/case-name.ts';
+import { formatDuration } from '../../runner/settings/duration.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
@@ -159,6 +160,8 @@ export interface SoakReportInput {
   readonly index: string;
   /** Percentage of inconclusive seeds that is tolerated. */
   readonly maxInconclusive?: number | undefined;
+  /** The wall time limit of this session, in ms. */
+  readonly forMs?: number | undefined;
 }
 
 /** Summarises the results log. */
@@ -171,6 +174,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     maxInconclusive === undefined ? undefined : toleranceOf(results, maxInconclusive);
   const coverage = coverageOfSoak(results);
   const reachability = reachabilityOfSoak(results);
+  const endedEarly = results.filter((result) => result.endedEarly).length;
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
   const failures = failuresOf(results, plan).map((group) => failureGroup(group, folder));
@@ -181,7 +185,13 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     case: labelOf(plan.case),
     startedAt,
     ending,
-    seeds: { range: input.range, asked: askedSeeds(input), done: results.length, outcomes },
+    seeds: {
+      range: input.range,
+      asked: askedSeeds(input),
+      done: results.length,
+      ...(endedEarly > 0 && { endedEarly }),
+      outcomes,
+    },
     simulatedSeconds: sum(results.map(({ simulatedSeconds }) => simulatedSeconds)),
     wallSeconds: end.wallSeconds,
     speedMedian: median(results.flatMap(speedOf)),
@@ -201,9 +211,10 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
 }
 
 /** Resumes the soak from any working directory. */
-function resumeCommand({ folder, maxInconclusive }: SoakReportInput): string {
+function resumeCommand({ folder, maxInconclusive, forMs }: SoakReportInput): string {
+  const time = forMs === undefined ? '' : ` --for ${formatDuration(forMs * 1000)}`;
   const limit = maxInconclusive === undefined ? '' : ` --max-inconclusive ${maxInconclusive}%`;
-  return `npx wavetank soak --resume ${quoted(resolve(folder.path))}${limit}`;
+  return `npx wavetank soak --resume ${quoted(resolve(folder.path))}${time}${limit}`;
 }
 
 /** The worst outcome decides; a soak that did not finish is at best unknown. */
@@ -239,7 +250,11 @@ function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefi
     tolerance !== undefined &&
     unknown > 0 &&
     `${tolerance.exceeded ? 'above' : 'within'} the limit of ${tolerance.percent}% inconclusive`;
-  return joined([joined(counts, ''), limit, whyIncomplete(end)], '; ');
+  const newer = results.filter(({ newerGenerator }) => newerGenerator).length;
+  const mixed =
+    newer > 0 &&
+    `an earlier release began this soak, and ${counted(newer, 'seed')} used today's generator`;
+  return joined([joined(counts, ''), limit, whyIncomplete(end), mixed], '; ');
 }
 
 function whyIncomplete({ ending, error, missing = [] }: SoakEnd): string {

@@ -10,18 +10,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { resolveOptions } from '../../runner/settings/options.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { type Call, callsIn, type FakeRun, fakeWorker } from '../../testing/fake-worker.ts';
+import { sampleSoakReport } from '../../testing/samples/sample-soak.ts';
+import { optionsOfSeed } from './generate-run.ts';
 import type { SeedResult } from './results-log.ts';
 import { localSeeds } from './run-seed.ts';
 import { type SoakEnd, type SoakRequest, soak } from './soak.ts';
 import { SoakFolder, type SoakPlan } from './soak-folder.ts';
 import { SILENT_SOAK } from './soak-progress.ts';
-import { generateSettings } from './swarm.ts';
 import { SHORT_RUNS } from './swarm-run-time.ts';
 
-const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS };
+const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS, draws: 3 } as const;
 const FOUND = ['found-suicide', 'found-memory', 'found-deaf', 'found-hang'] as const;
 const PLAN: SoakPlan = { case: 'ledger', swarm: SWARM, checkDeterminism: false };
 
@@ -157,9 +157,9 @@ describe('a soak', () => {
   test('gives a worker the generated and the pinned settings of a seed', async () => {
     const folder = newFolder({ swarm: { ...SWARM, pins: { tikv: 4 } } });
     await soakOf(folder, { 7: 'valid' });
-    const generated = generateSettings('7', folder.record.plan.swarm);
+    const generated = optionsOfSeed('7', folder.plan);
     expect(generated.tikv).toBe(4);
-    expect(calls().map(({ run }) => run)).toEqual([resolveOptions('ledger', generated, () => '7')]);
+    expect(calls().map(({ run }) => run)).toEqual([generated]);
   });
 
   test('reuses its worker processes', async () => {
@@ -231,6 +231,45 @@ test('a soak until the first failure starts no seed after it', async () => {
   const end = await soakOf(newFolder(), runs, { jobs: 1, untilFailure: true });
   expect(end.ending).toBe('failure');
   expect(end.results.map(({ seed }) => seed)).toEqual(['1', '2']);
+});
+
+describe('a long seed heals, checks and counts for the time that it covered', () => {
+  const cut = {
+    outcome: 'valid',
+    endedEarly: true,
+    command: expect.stringMatching(/--stop-at=50s/),
+  };
+
+  test('when the time is up; a resumed soak runs it in full', async () => {
+    const folder = newFolder();
+    const end = await soakOf(
+      folder,
+      { 1: 'long', 2: 'long-unknown' },
+      { forMs: 50, leastSeedMs: 0 },
+    );
+    expect(end).toMatchObject({ ending: 'time', results: [{ seed: '1', ...cut }] });
+    const again = await soakOf(folder, { 1: 'valid', 2: 'valid' });
+    expect(again).toMatchObject({ ending: 'complete', results: [{ simulatedSeconds: 100 }, {}] });
+  });
+
+  test('when another seed ends the soak with its failure', async () => {
+    const limits = { untilFailure: true, leastSeedMs: 0 };
+    const end = await soakOf(newFolder(), { 1: 'long', 2: 'invalid' }, limits);
+    expect(end).toMatchObject({ ending: 'failure', results: [cut, { outcome: 'invalid' }] });
+  });
+
+  test('on an interrupt', async () => {
+    const stop = new AbortController();
+    const running = soakOf(newFolder(), { 1: 'long' }, { stop: stop.signal });
+    await until(() => calls().length === 1);
+    stop.abort();
+    expect(await running).toMatchObject({ ending: 'stopped', results: [cut] });
+  });
+});
+
+test("a soak of an earlier release marks the seeds that used today's generator", async () => {
+  const { results } = await soakOf(newFolder({ swarm: { ...SWARM, draws: 2 } }), { 1: 'valid' });
+  expect(sampleSoakReport(results).cause).toMatch(/and 1 seed used today's generator$/);
 });
 
 describe('a soak that checks determinism', () => {

@@ -1,8 +1,23 @@
 import { setMaxListeners } from 'node:events';
+import type { RunningSeed } from '../../reports/model/soak-page.ts';
+import { SECOND_US } from '../../runner/settings/duration.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
+import { setLongTimeout } from '../../runner/worker/long-timer.ts';
+import type { FinishReason } from '../../runner/worker/task.ts';
+import type { TaskLimits } from '../../runner/worker/worker-process.ts';
+import { isEarlier } from './earlier-soaks.ts';
 import { lockFolder } from './folder-lock.ts';
-import { elapsedSeconds, ResultsLog, type SeedResult, sortBySeed } from './results-log.ts';
+import { LONG_RUN_US } from './long-runs.ts';
+import {
+  elapsedSeconds,
+  isFinal,
+  ResultsLog,
+  type SeedResult,
+  sortBySeed,
+  worstPerSeed,
+} from './results-log.ts';
 import { recoverFinding, type SeedEnd, type SeedRunner } from './run-seed.ts';
+import { describeSeed } from './running-seeds.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import type { SoakProgress } from './soak-progress.ts';
 import { signatureOf } from './soak-signature.ts';
@@ -20,12 +35,16 @@ import { signatureOf } from './soak-signature.ts';
  * 2. A result is on disk before the next seed starts (`results-log.ts`), so an interrupted soak can
  *    resume with the remaining seeds.
  * 3. Runs that pass are counted and deleted; the others are saved.
- * 4. `soak-report.ts` summarises the log: the failures grouped by signature (`soak-signature.ts`),
+ * 4. When the time is up, or on the first interrupt, running seeds end their workload, heal and
+ *    check. They count for the time that they covered, so hours of work are not lost.
+ * 5. `soak-report.ts` summarises the log: the failures grouped by signature (`soak-signature.ts`),
  *    or a bound on the failure rate if there are none.
  */
 
 /** Time for a stopped worker to check and save its run; wall ms. */
 const GRACE_MS = 10_000;
+/** Wall time (ms) before which a seed is not cut short, so that short seeds always run in full. */
+export const LEAST_SEED_MS = 30_000;
 
 /** The seeds to run, the folder for them, and the limits. */
 export interface SoakRequest {
@@ -37,16 +56,20 @@ export interface SoakRequest {
   readonly timeoutMs: number;
   /** Wall time between asking a worker to stop and killing it, in ms. */
   readonly graceMs?: number;
-  /** Wall time after which no new seed starts, in ms; undefined: no limit. */
+  /** Wall time that a seed gets even if the soak's time is up, in ms. */
+  readonly leastSeedMs?: number;
+  /** Wall time after which the soak ends, in ms; undefined: no limit. */
   readonly forMs: number | undefined;
-  /** Whether to start no new seed after the first failure. */
+  /** Whether the soak ends with its first failure. */
   readonly untilFailure?: boolean;
   /** Whether to also save runs that pass. */
   readonly keepPassing: boolean;
   /** Closed at the end. */
   readonly runner: SeedRunner;
   readonly progress: SoakProgress;
-  /** Aborted on the first interrupt. */
+  /** Called once the soak has its folder; returns a function that is called at its end. */
+  readonly watch?: (soFar: () => SoakSoFar) => () => void;
+  /** Aborted on the first interrupt, which lets the running seeds heal and check. */
   readonly stop: AbortSignal;
   /** Aborted on the second interrupt, which kills the workers. */
   readonly kill?: AbortSignal;
@@ -75,6 +98,18 @@ export interface SoakEnd {
   readonly wallSeconds: number;
 }
 
+/** The state of a soak that is running. */
+export interface SoakSoFar extends Pick<SoakEnd, 'results' | 'wallSeconds'> {
+  readonly running: readonly RunningSeed[];
+}
+
+interface SeedInProgress {
+  readonly startedMs: number;
+  readonly finish: AbortController;
+  state: RunningSeed;
+  timer?: NodeJS.Timeout;
+}
+
 /**
  * Runs every seed that has no result yet. A worker failure is recorded as a result, and a write
  * error ends the soak. Throws a `StoreError` if the folder is not writable at the start.
@@ -95,10 +130,13 @@ class Soak {
   private readonly startedMs: number;
   /** Wall time of earlier sessions. */
   private readonly earlierSeconds: number;
-  /** Stops the workers, on an interrupt or an error of the soak itself. */
+  /** Stops the workers, on the second interrupt or an error of the soak itself. */
   private readonly end = new AbortController();
   /** Number of failed runs in this session, by signature. */
   private readonly savedRuns = new Map<string, number>();
+  private readonly running = new Map<string, SeedInProgress>();
+  private isTimeUp = false;
+  private hasFirstFailure = false;
   private failure: { readonly error: unknown } | undefined = undefined;
 
   /** @param taken aborted if another soak took the folder while this process was suspended */
@@ -111,22 +149,35 @@ class Soak {
     this.earlierSeconds = elapsedSeconds(log.results);
     // Every worker adds a listener.
     setMaxListeners(0, this.end.signal, ...(request.kill === undefined ? [] : [request.kill]));
-    if (request.stop.aborted) this.end.abort();
-    request.stop.addEventListener('abort', () => this.end.abort(), { once: true });
+    request.stop.addEventListener('abort', () => {
+      for (const { finish } of this.running.values())
+        finish.abort('interrupt' satisfies FinishReason);
+    });
+    request.kill?.addEventListener('abort', () => this.end.abort());
     taken.addEventListener('abort', () => {
       this.fail(new StoreError(request.folder.path, new Error('another soak took the folder')));
     });
   }
 
   async run(): Promise<SoakEnd> {
-    const { seeds, jobs, progress } = this.request;
+    const { seeds, jobs, progress, forMs = Number.POSITIVE_INFINITY, watch } = this.request;
     await this.recoverResults().catch((error: unknown) => this.fail(error));
-    const done = new Set(this.log.results.map(({ seed }) => seed));
+    const before = this.log.results.filter(isFinal);
+    const done = new Set(before.map(({ seed }) => seed));
     const left = seeds.filter((seed) => !done.has(seed));
-    progress.begin(this.log.results, left.length);
+    for (const result of before) this.noteFailure(result);
+    progress.begin(before, left.length);
+    const running = (): RunningSeed[] => [...this.running.values()].map(({ state }) => state);
+    const unwatch = watch?.(() => ({ ...this.totals(), running: running() }));
+    const cancelDeadline = setLongTimeout(() => {
+      this.isTimeUp = true;
+      this.finishRunningSeeds();
+    }, forMs);
     // One shared iterator: a promise for each of a million seeds would take a gigabyte.
     const queue = left.values();
     await Promise.all(Array.from({ length: jobs }, () => this.runQueue(queue)));
+    cancelDeadline();
+    unwatch?.();
     await this.request.runner.close();
     progress.done();
     const closed = this.close();
@@ -136,13 +187,13 @@ class Soak {
   /** Recovers results that earlier sessions did not log, and deletes their unfinished runs. */
   private async recoverResults(): Promise<void> {
     const { folder } = this.request;
-    const done = new Map(this.log.results.map(({ seed, runDir }) => [seed, runDir]));
+    const done = new Map(this.log.results.map((result) => [result.seed, result]));
     for (const seed of folder.savedSeeds()) {
-      if (done.get(seed) === '') folder.removeRuns(seed);
-      if (done.has(seed)) continue;
-      const found = await recoverFinding(folder.runsOf(seed));
-      if (found === undefined) folder.removeRuns(seed);
-      else this.log.add(this.kept(found));
+      const logged = done.get(seed);
+      const isOpen = logged === undefined || !isFinal(logged);
+      const found = isOpen ? await recoverFinding(folder.runsOf(seed)) : undefined;
+      if (found !== undefined) this.log.add(this.kept(found));
+      else if (!logged?.runDir) folder.removeRuns(seed);
     }
   }
 
@@ -153,7 +204,11 @@ class Soak {
     } catch (error) {
       this.fail(error);
     }
-    return { results: sortBySeed(this.log.results), wallSeconds: this.soakSeconds() };
+    return this.totals();
+  }
+
+  private totals(): Pick<SoakEnd, 'results' | 'wallSeconds'> {
+    return { results: sortBySeed(worstPerSeed(this.log.results)), wallSeconds: this.soakSeconds() };
   }
 
   private ending(seeds: number): Pick<SoakEnd, 'ending' | 'error'> {
@@ -162,9 +217,9 @@ class Soak {
       return { ending: 'failed', error: failure.error.message };
     }
     if (failure !== undefined) throw failure.error;
-    if (this.log.results.length >= seeds) return { ending: 'complete' };
+    if (this.log.results.filter(isFinal).length >= seeds) return { ending: 'complete' };
     if (this.request.stop.aborted) return { ending: 'stopped' };
-    return { ending: this.hasFirstFailure() ? 'failure' : 'time' };
+    return { ending: this.hasFirstFailure ? 'failure' : 'time' };
   }
 
   /** Records the first error and stops the workers. */
@@ -175,32 +230,67 @@ class Soak {
 
   private async runQueue(queue: Iterable<string>): Promise<void> {
     for (const seed of queue) {
-      if (this.end.signal.aborted || this.isPastDeadline() || this.hasFirstFailure()) return;
+      const isStopped = this.end.signal.aborted || this.request.stop.aborted;
+      if (isStopped || this.isPastDeadline() || this.hasFirstFailure) return;
       await this.oneSeed(seed);
     }
   }
 
   private async oneSeed(seed: string): Promise<void> {
-    const { progress } = this.request;
-    progress.started();
+    const { progress, now } = this.request;
+    const running: SeedInProgress = {
+      startedMs: now(),
+      finish: new AbortController(),
+      state: describeSeed(seed),
+    };
+    this.running.set(seed, running);
+    progress.started(seed);
     try {
-      const result = await this.resultOf(seed);
+      const result = await this.resultOf(seed, this.limitsOf(seed, running));
       if (result !== undefined) this.log.add(result);
       if (result?.runDir === '') this.request.folder.removeRuns(seed);
-      progress.ended(result);
+      if (result !== undefined) this.noteFailure(result);
+      progress.ended(seed, result);
     } catch (error) {
       this.fail(error);
+    } finally {
+      clearTimeout(running.timer);
+      this.running.delete(seed);
     }
   }
 
-  private hasFirstFailure(): boolean {
-    const { untilFailure = false } = this.request;
-    return untilFailure && this.log.results.some(({ verdict }) => verdict === 'invalid');
+  private limitsOf(seed: string, running: SeedInProgress): TaskLimits {
+    const { timeoutMs, graceMs = GRACE_MS, kill, progress } = this.request;
+    return {
+      timeoutMs,
+      graceMs,
+      finish: running.finish.signal,
+      stop: this.end.signal,
+      ...(kill === undefined ? {} : { kill }),
+      reached: (part, run) => {
+        running.state = describeSeed(seed, part, run);
+        progress.reached(running.state);
+      },
+    };
+  }
+
+  private noteFailure({ verdict }: SeedResult): void {
+    if (verdict !== 'invalid' || this.request.untilFailure !== true) return;
+    this.hasFirstFailure = true;
+    this.finishRunningSeeds();
+  }
+
+  private finishRunningSeeds(): void {
+    const { leastSeedMs = LEAST_SEED_MS, now } = this.request;
+    for (const running of this.running.values()) {
+      const finish = (): void => running.finish.abort('wall-time' satisfies FinishReason);
+      running.timer ??= setTimeout(finish, Math.max(0, running.startedMs + leastSeedMs - now()));
+    }
   }
 
   private isPastDeadline(): boolean {
     const { forMs, now } = this.request;
-    return forMs !== undefined && now() - this.startedMs >= forMs;
+    return this.isTimeUp || (forMs !== undefined && now() - this.startedMs >= forMs);
   }
 
   private soakSeconds(): number {
@@ -208,17 +298,15 @@ class Soak {
   }
 
   /** Undefined if the seed was interrupted. */
-  private async resultOf(seed: string): Promise<SeedResult | undefined> {
-    const { folder, keepPassing, timeoutMs, graceMs = GRACE_MS, kill, runner } = this.request;
-    const stop = this.end.signal;
-    const limits = { timeoutMs, graceMs, stop, ...(kill === undefined ? {} : { kill }) };
+  private async resultOf(seed: string, limits: TaskLimits): Promise<SeedResult | undefined> {
+    const { folder, keepPassing, runner } = this.request;
     const { plan } = folder;
     const end = await runner.run(seed, { plan, limits, keepPassing, out: folder.runsOf(seed) });
-    if (end === undefined) {
+    if (end === undefined || wasCutTooShort(end)) {
       folder.removeRuns(seed);
       return undefined;
     }
-    const result = this.kept(end);
+    const result = this.kept(isEarlier(plan) ? { ...end, newerGenerator: true } : end);
     return keepPassing || this.shouldSave(result) ? result : { ...result, runDir: '' };
   }
 
@@ -235,4 +323,9 @@ class Soak {
     const runDir = this.request.folder.relative(end.runDir);
     return { ...end, runDir, soakSeconds: this.soakSeconds() };
   }
+}
+
+/** An inconclusive run that was given only minutes says nothing about its seed. */
+function wasCutTooShort({ endedEarly, outcome, simulatedSeconds }: SeedEnd): boolean {
+  return endedEarly === true && outcome === 'unknown' && simulatedSeconds * SECOND_US < LONG_RUN_US;
 }

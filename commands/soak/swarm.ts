@@ -42,7 +42,7 @@ export function isGenerated(name: SettingName): boolean {
   return NOT_GENERATED[name] === undefined;
 }
 
-/** Input of the generator. Plain JSON, stored with the soak so that it resumes unchanged. */
+/** Input of the generator. Plain JSON, stored with the soak so that it can resume. */
 export interface Swarm {
   /** Settings that are the same for every seed. */
   readonly pins: Settings;
@@ -53,7 +53,7 @@ export interface Swarm {
   readonly product?: ServerVersion['product'];
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
-  /** Generator version (see `generate-run.ts`); absent in soaks of 0.1.0. */
+  /** Version of the generator that began the soak; absent in soaks of 0.1.0. */
   readonly draws?: 2 | typeof GENERATOR_VERSION;
 }
 

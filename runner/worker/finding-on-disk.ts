@@ -7,16 +7,21 @@ export async function findingOnDisk(
   out: string,
   { since = '', options }: { readonly since?: string; readonly options?: RunOptions } = {},
 ): Promise<{ options: RunOptions; summary: RunSummary } | undefined> {
-  const wanted = options === undefined ? undefined : JSON.stringify(options);
+  const wanted = options === undefined ? undefined : textOf(options);
   for (const path of runsIn(out).reverse()) {
     const folder = new RunFolder(path);
     const record = recordOf(folder);
     if (record === undefined || record.startedAt < since) continue;
-    if (wanted !== undefined && JSON.stringify(record.options) !== wanted) continue;
+    if (wanted !== undefined && textOf(record.options) !== wanted) continue;
     const summary = record.summary ?? (await checkHistory(folder));
     if (summary?.verdict === 'invalid') return { options: record.options, summary };
   }
   return undefined;
+}
+
+/** A run that ended early has added its end to its options. */
+function textOf({ stopAtUs: _, ...options }: RunOptions): string {
+  return JSON.stringify(options);
 }
 
 /** Imported lazily: workers rarely die, and the checkers are large. */

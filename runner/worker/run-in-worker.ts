@@ -32,7 +32,7 @@ export async function runInWorker(
   const since = new Date().toISOString();
   const attempt = async (alone: boolean): Promise<[RunEnd, warm: boolean]> => {
     const end = await pool.perform(task, limits, alone);
-    if (end.kind === 'answered') return [settle(end, limits), end.warm];
+    if (end.kind === 'answered') return [settle(end), end.warm];
     const finding = await findingOnDisk(out, { since, options });
     if (finding !== undefined) return [{ kind: 'verdict', summary: finding.summary }, end.warm];
     if (end.kind === 'unwritable') throw new StoreError(end.path, new Error(end.why));
@@ -41,16 +41,24 @@ export async function runInWorker(
   const [end, warm] = await attempt(false);
   if (!warm || (end.kind !== 'crashed' && end.kind !== 'killed')) return end;
   const [again] = await attempt(true);
-  return again;
+  // A run that was cut short may not have reached the point of the crash.
+  const isCut = again.kind === 'verdict' && again.summary.endedEarly !== undefined;
+  return isCut && again.summary.verdict !== 'invalid' ? end : again;
 }
 
-function settle(end: Extract<TaskEnd, { readonly kind: 'answered' }>, limits: TaskLimits): RunEnd {
+function settle(end: Extract<TaskEnd, { readonly kind: 'answered' }>): RunEnd {
   const { answer, late } = end;
   if (!isRunSummary(answer)) throw new Error(`unexpected response to a run: ${answer.schema}`);
-  if (!wasInterrupted(answer)) return { kind: 'verdict', summary: answer };
-  if (limits.stop.aborted && !late) return { kind: 'stopped' };
-  const cause = `no result within ${limits.timeoutMs / 1000} s of wall time`;
-  return { kind: 'hung', cause, stderr: '' };
+  if (!wasInterrupted(answer) || passedUntilInterrupt(answer)) {
+    return { kind: 'verdict', summary: answer };
+  }
+  return late === undefined ? { kind: 'stopped' } : { kind: 'hung', cause: late, stderr: '' };
+}
+
+/** Whether a run that was asked to finish passed every check for the time that it covered. */
+export function passedUntilInterrupt({ endedEarly, checks }: RunSummary): boolean {
+  if (endedEarly?.reason !== 'interrupt') return false;
+  return checks.every(({ name, verdict }) => verdict === 'valid' || name === 'run.complete');
 }
 
 /** Whether a run was interrupted before it found a violation. */

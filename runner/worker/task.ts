@@ -1,8 +1,9 @@
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { EarlyEndReason, RunSummary } from '../../reports/model/run-report.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
 import type { RunRequest } from '../run/run.ts';
 import type { Branch, TrialAnswer } from '../run/trial.ts';
 import type { RunOptions } from '../settings/options.ts';
+import type { RunState } from '../simulation/simulation.ts';
 
 /** How much of its report a run writes. */
 export type Reporting = Pick<RunRequest, 'isBrief' | 'discardsValid'>;
@@ -19,15 +20,25 @@ export type WorkerTask =
 /** A worker's response: a summary for `run`, a comparison for `replay`, failures for `trial`. */
 export type WorkerAnswer = RunSummary | ReplayAnswer | TrialAnswer;
 
-/** Messages to a worker: start a task (one at a time), interrupt it, or exit. */
-export type ToWorker = { readonly task: WorkerTask } | 'stop' | 'leave';
+/** Messages to a worker: start a task (one at a time), finish it early, interrupt it, or exit. */
+export type ToWorker = { readonly task: WorkerTask } | FinishReason | 'stop' | 'leave';
+
+/** Why a run should end its workload now, and then heal and check. Other tasks just stop. */
+export type FinishReason = Extract<EarlyEndReason, 'wall-time' | 'interrupt'>;
 
 /** Messages from a worker: progress during a task, and its result. */
 export type FromWorker = Reached | Answered | Unwritable;
 
-/** Completed fraction of the safety phase, 0 to 1. */
 export interface Reached {
+  /** Completed fraction of the safety phase, 0 to 1. */
   readonly reached: number;
+  readonly run?: RunSoFar;
+}
+
+/** The findings of a run in progress. */
+export interface RunSoFar extends Pick<RunState, 'phase' | 'breaches' | 'violations'> {
+  /** Planned length of the safety phase. */
+  readonly runTimeUs: number;
 }
 
 interface Answered {

@@ -3,11 +3,12 @@ import { optimiseLate } from '../run/compiler.ts';
 import { type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
 import { run } from '../run/run.ts';
+import type { RunControl } from '../run/run-observer.ts';
 import { trial } from '../run/trial.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { endWithParent } from './end-with-parent.ts';
-import type { FromWorker, ToWorker, WorkerAnswer, WorkerTask } from './task.ts';
+import type { FinishReason, FromWorker, ToWorker, WorkerAnswer, WorkerTask } from './task.ts';
 
 /** Time to check and save the run after the parent has died; wall ms. */
 const GRACE_MS = 10_000;
@@ -28,11 +29,16 @@ const PROGRESS_MS = 500;
  */
 export function workForParent(): void {
   let stopping = false;
+  let finishing: FinishReason | undefined;
   let tasks = 0;
   const work = async (task: WorkerTask): Promise<void> => {
     stopping = false;
+    finishing = undefined;
     if (++tasks === 2) optimiseLate();
-    const message = await perform(task, () => stopping || !process.connected);
+    const message = await perform(task, {
+      stopping: () => stopping || !process.connected,
+      finishing: () => finishing,
+    });
     if (process.connected) process.send?.(message);
   };
   endWithParent(GRACE_MS);
@@ -40,13 +46,17 @@ export function workForParent(): void {
   process.on('message', (message: ToWorker) => {
     if (message === 'stop') stopping = true;
     else if (message === 'leave') process.disconnect();
+    else if (typeof message === 'string') finishing = message;
     else void work(message.task);
   });
 }
 
-async function perform(task: WorkerTask, stopping: () => boolean): Promise<FromWorker> {
+/** The parent's requests to end the current task. */
+type Requests = Required<Pick<RunControl, 'stopping' | 'finishing'>>;
+
+async function perform(task: WorkerTask, requests: Requests): Promise<FromWorker> {
   try {
-    const answer = await runTask(task, stopping);
+    const answer = await runTask(task, requests);
     return { answer, residentBytes: process.memoryUsage.rss() };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
@@ -54,26 +64,32 @@ async function perform(task: WorkerTask, stopping: () => boolean): Promise<FromW
   }
 }
 
-async function runTask(task: WorkerTask, stopping: () => boolean): Promise<WorkerAnswer> {
+async function runTask(task: WorkerTask, requests: Requests): Promise<WorkerAnswer> {
   if ('run' in task) {
     const { run: options, out, reporting } = task;
-    const how = { progress: progressToParent(), stopping, isUnattended: true, ...reporting };
+    const how = { progress: progressToParent(), ...requests, isUnattended: true, ...reporting };
     return (await run({ options, out, ...how })).summary;
   }
+  const stopping = (): boolean => requests.stopping() || requests.finishing() !== undefined;
   if ('trial' in task) return trial(task.trial, stopping, task.branch, progressToParent().update);
   return replayAnswer(await replay(new RunFolder(task.replay), SILENT, stopping), stopping());
 }
 
+/** A new violation is sent at once. */
 function progressToParent(): Progress {
-  let sentMs = 0;
+  let sent = { ms: 0, violations: 0 };
   return {
     ...SILENT,
-    update({ safety, nowUs }) {
+    update(state) {
+      const { safety, nowUs, phase, violations } = state;
       const ms = performance.now();
-      if (safety === undefined || ms - sentMs < PROGRESS_MS || !process.connected) return;
-      sentMs = ms;
-      const part = (nowUs - safety.fromUs) / Math.max(1, safety.untilUs - safety.fromUs);
-      process.send?.({ reached: Math.min(1, part) });
+      const isDue = ms - sent.ms >= PROGRESS_MS || violations.length > sent.violations;
+      if (safety === undefined || !isDue || !process.connected) return;
+      sent = { ms, violations: violations.length };
+      const runTimeUs = Math.max(1, safety.untilUs - safety.fromUs);
+      const reached = Math.min(1, (nowUs - safety.fromUs) / runTimeUs);
+      const run = { phase, runTimeUs, breaches: state.breaches, violations };
+      process.send?.({ reached, run } satisfies FromWorker);
     },
   };
 }

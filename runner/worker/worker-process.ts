@@ -1,6 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setLongTimeout } from './long-timer.ts';
-import type { FromWorker, ToWorker, Unwritable, WorkerAnswer, WorkerTask } from './task.ts';
+import type {
+  FinishReason,
+  FromWorker,
+  RunSoFar,
+  ToWorker,
+  Unwritable,
+  WorkerAnswer,
+  WorkerTask,
+} from './task.ts';
 
 /** The command that starts a worker: the executable, and the arguments before `worker`. */
 export interface WorkerProgram {
@@ -25,17 +33,19 @@ export interface TaskLimits {
   readonly timeoutMs: number;
   /** Wall time between asking the worker to stop and killing it, in ms. */
   readonly graceMs: number;
+  /** When aborted, with a {@link FinishReason}, a run ends its workload, heals and checks. */
+  readonly finish?: AbortSignal;
   /** When aborted, the worker is asked to stop. */
   readonly stop: AbortSignal;
   /** When aborted, the worker is killed. */
   readonly kill?: AbortSignal;
   /** Called repeatedly with the progress of the run, 0 to 1. */
-  readonly reached?: (part: number) => void;
+  readonly reached?: (part: number, run?: RunSoFar) => void;
 }
 
 export type TaskEnd =
-  /** `late`: the worker responded only after the timeout. */
-  | { readonly kind: 'answered'; readonly answer: WorkerAnswer; readonly late: boolean }
+  /** `late`: why the task was stopped, if the worker responded only after a time limit. */
+  | { readonly kind: 'answered'; readonly answer: WorkerAnswer; readonly late: string | undefined }
   | Unwritable
   /** The process was killed by an external signal, killed after the timeout, or crashed. */
   | {
@@ -45,6 +55,9 @@ export type TaskEnd =
     }
   /** The process was killed because of an interrupt. */
   | { readonly kind: 'stopped' };
+
+/** Wall time that a run may take to heal and check once it was asked to finish, in ms. */
+const FINISH_MS = 15 * 60 * 1000;
 
 /** How much of the end of a worker's standard error is kept. */
 const STDERR_CHARS = 100_000;
@@ -77,40 +90,52 @@ export class WorkerProcess {
 
   /** Never rejects: a worker failure is a result. The process may have exited by then. */
   async perform(task: WorkerTask, limits: TaskLimits): Promise<TaskEnd> {
-    const { timeoutMs, graceMs, stop, kill, reached } = limits;
+    const { timeoutMs, graceMs, finish, stop, kill, reached } = limits;
     this.tasks++;
     this.stderr = '';
-    let late = false;
+    let late: string | undefined;
     let killer: NodeJS.Timeout | undefined;
     const end = (): void => {
       this.send('stop');
       killer ??= setTimeout(this.kill, graceMs);
     };
     this.stopTask = end;
-    const cancelTimeout = setLongTimeout(() => {
-      late = true;
-      end();
-    }, timeoutMs);
+    const limitTo = (ms: number, cause: string): (() => void) =>
+      setLongTimeout(() => {
+        late ??= cause;
+        end();
+      }, ms);
+    const timeouts = [limitTo(timeoutMs, `no result within ${timeoutMs / 1000} s of wall time`)];
+    const finishEarly = (): void => {
+      this.send(finish?.reason as FinishReason);
+      timeouts.push(limitTo(FINISH_MS, `no result ${FINISH_MS / 1000} s after the workload's end`));
+    };
     const answer = new Promise<TaskEnd>((resolve) => {
       this.answered = (message) => {
-        if ('reached' in message) return reached?.(message.reached);
+        if ('reached' in message) return reached?.(message.reached, message.run);
         if ('kind' in message) return resolve(message);
         this.residentBytes = message.residentBytes;
         resolve({ kind: 'answered', answer: message.answer, late });
       };
     });
+    finish?.addEventListener('abort', finishEarly, { once: true });
     stop.addEventListener('abort', end, { once: true });
     kill?.addEventListener('abort', this.kill, { once: true });
     this.send({ task });
+    if (finish?.aborted) finishEarly();
     if (stop.aborted) end();
     if (kill?.aborted) this.kill();
     const result = await Promise.race([answer, this.gone]);
-    cancelTimeout();
+    for (const cancel of timeouts) cancel();
     clearTimeout(killer);
+    finish?.removeEventListener('abort', finishEarly);
     stop.removeEventListener('abort', end);
     kill?.removeEventListener('abort', this.kill);
     if (result.kind === 'answered' || result.kind === 'unwritable') return result;
-    if (late) return { kind: 'hung', cause: timeoutCause(timeoutMs), stderr: this.stderr };
+    if (late !== undefined) {
+      const cause = `${late}, and the worker ignored the request to stop`;
+      return { kind: 'hung', cause, stderr: this.stderr };
+    }
     return stop.aborted ? { kind: 'stopped' } : result;
   }
 
@@ -150,10 +175,6 @@ export class WorkerProcess {
   private crashed(cause: string): TaskEnd {
     return { kind: 'crashed', cause, stderr: this.stderr };
   }
-}
-
-function timeoutCause(timeoutMs: number): string {
-  return `no result within ${timeoutMs / 1000} s of wall time, and the worker ignored the request to stop`;
 }
 
 /** The most informative line of standard error: an error message, or else the last line. */

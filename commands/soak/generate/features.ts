@@ -50,7 +50,7 @@ export function generateFeatures(
   { pins }: Swarm,
   named?: CaseName,
 ): Features {
-  const name = named ?? turnOf(seed, ROTATION);
+  const name = named ?? (ROTATION[Number(BigInt(seed) % BigInt(ROTATION.length))] as CaseName);
   const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
   const mayBreach = cancelsWithoutPanic(profile) || !pinsBreaches(pins);
   const hasReaders = name === 'ledger' && mayBreach && stream('readers').chance(3, 7);
@@ -60,35 +60,4 @@ export function generateFeatures(
   const longest = stream('stretch').chance(1, 4) ? Number.POSITIVE_INFINITY : 63;
   const maxStretch = hasReaders ? 3 : longest;
   return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe, work: [64, 511], maxStretch };
-}
-
-/** `readers` is the ledger with readers. */
-// biome-ignore format: a word list is easier to scan in rows
-const ROTATION_OF_VERSION_2: readonly (CaseName | 'readers')[] = [
-  'bank', 'ledger', 'list-append', 'readers', 'register', 'ledger',
-  'rw-register', 'long-fork', 'readers', 'bank2', 'ledger', 'monotonic',
-  'readers', 'pbank', 'ledger', 'sequential', 'readers',
-];
-
-/** For a soak started by 0.2.0, in which only the ledger on v8.5.0 exceeds a quota. */
-export const featuresOfVersion2: typeof generateFeatures = (seed, stream, { pins }, named) => {
-  const turn = named ?? turnOf(seed, ROTATION_OF_VERSION_2);
-  const profile =
-    pins.profile ?? (turn === 'readers' ? 'v8.5.0' : pick(stream('profile'), WEIGHTED_PROFILES));
-  const name = turn === 'readers' ? 'ledger' : turn;
-  const mayBreach = cancelsWithoutPanic(profile);
-  const hasReaders = turn === 'readers' && mayBreach;
-  return {
-    case: name,
-    profile,
-    hasReaders,
-    mayBreach,
-    hasQuotaProbe: mayBreach && name === 'ledger',
-    work: [100, 900],
-    maxStretch: hasReaders ? 4 : Number.POSITIVE_INFINITY,
-  };
-};
-
-function turnOf<T>(seed: string, rotation: readonly T[]): T {
-  return rotation[Number(BigInt(seed) % BigInt(rotation.length))] as T;
 }

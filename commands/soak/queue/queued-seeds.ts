@@ -85,12 +85,23 @@ export class QueuedSeeds implements SeedRunner {
   async run(seed: string, request: SeedRequest): Promise<SeedEnd | undefined> {
     const { plan } = this;
     const { limits, keepPassing } = request;
-    const { timeoutMs, stop } = limits;
+    const { timeoutMs, stop, finish } = limits;
     const jobId = `${this.soak}-${seed}`;
     this.stopped ??= once(stop, 'abort').then(() => undefined);
-    while (!stop.aborted) {
-      const data = { seed, plan, timeoutMs, keepPassing };
-      const job = await Promise.race([this.poll(jobId, data), this.stopped]);
+    // Remote workers do not see an interrupt. They finish the seed, for a resumed soak to collect.
+    const isInterrupted = (): boolean => finish?.reason === 'interrupt';
+    const finishing = finish && once(finish, 'abort').then(() => undefined);
+    const endsAtMs = Date.now() + this.untilMs - performance.now();
+    const data = {
+      seed,
+      plan,
+      timeoutMs,
+      keepPassing,
+      ...(Number.isFinite(endsAtMs) && { endsAtMs }),
+    };
+    while (!stop.aborted && !isInterrupted()) {
+      const ends = finishing === undefined || finish?.aborted ? [] : [finishing];
+      const job = await Promise.race([this.poll(jobId, data), this.stopped, ...ends]);
       if (job !== undefined) return this.take(job, request);
       if (performance.now() > this.untilMs && (await this.withdraw(jobId))) return undefined;
     }

@@ -33,6 +33,8 @@ export interface SeedJob {
   readonly plan: SoakPlan;
   /** Wall time limit for one run, in ms. */
   readonly timeoutMs: number;
+  /** When the soak's `--for` expires, in ms since 1970; absent without a limit. */
+  readonly endsAtMs?: number;
   /** Whether to also return the files of a run that passes. */
   readonly keepPassing: boolean;
 }

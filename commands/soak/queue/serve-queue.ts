@@ -6,10 +6,13 @@ import { setTimeout } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { isThere } from '../../../runner/settings/read-text.ts';
 import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { setLongTimeout } from '../../../runner/worker/long-timer.ts';
+import type { FinishReason } from '../../../runner/worker/task.ts';
 import { WorkerPool } from '../../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../../runner/worker/worker-process.ts';
 import { filesOf, inProject } from '../plan-files.ts';
 import { runSeed } from '../run-seed.ts';
+import { LEAST_SEED_MS } from '../soak.ts';
 import { connect, packFiles, ping, QUEUE, type SeedJob, type SeedResponse } from './seed-job.ts';
 
 /** A worker that does not renew its lock for this long loses the seed to another; wall ms. */
@@ -68,7 +71,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
 
   /** Undefined if the seed is left to another worker. */
   async function runJob(job: SeedJob): Promise<SeedResponse | undefined> {
-    const { seed, timeoutMs, keepPassing } = job;
+    const { seed, timeoutMs, keepPassing, endsAtMs = Number.POSITIVE_INFINITY } = job;
     const plan = inProject(job.plan, project);
     const missing = filesOf(plan).find((file) => !isThere(file));
     if (missing !== undefined) {
@@ -76,8 +79,14 @@ export async function serveQueue(service: QueueService): Promise<void> {
       return undefined;
     }
     const out = mkdtempSync(join(tmpdir(), 'wavetank-seed-'));
+    const finish = new AbortController();
+    const leftMs = Math.max(LEAST_SEED_MS, endsAtMs - Date.now());
+    const cancelDeadline = setLongTimeout(
+      () => finish.abort('wall-time' satisfies FinishReason),
+      leftMs,
+    );
     try {
-      const limits = { timeoutMs, graceMs: GRACE_MS, stop };
+      const limits = { timeoutMs, graceMs: GRACE_MS, stop, finish: finish.signal };
       const end = await runSeed(seed, { plan, pool, limits, out, keepPassing });
       if (end === undefined) return undefined;
       service.done(seed, end.outcome);
@@ -85,6 +94,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
       const files = kept && existsSync(out) ? packFiles(out) : [];
       return { end: { ...end, runDir: relative(out, end.runDir) }, files, project };
     } finally {
+      cancelDeadline();
       rmSync(out, { recursive: true, force: true });
     }
   }

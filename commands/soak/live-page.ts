@@ -1,0 +1,52 @@
+import { join } from 'node:path';
+import type { SoakSoFar } from './soak.ts';
+import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
+import { historyBefore, type SoakHistory, withHistory } from './soak-history.ts';
+import { renderSoakPage } from './soak-page.ts';
+import { composeSoakReport } from './soak-report.ts';
+import { INDEX } from './write-index.ts';
+
+/** Time between two updates; wall ms. The page looks abandoned after two minutes. */
+const INTERVAL = { leastMs: 5000, mostMs: 60_000 };
+/** With many results an update takes long, so the pause is at least this many times as long. */
+const PAUSE_FACTOR = 50;
+
+/** The soak whose page is kept up to date. */
+export interface LiveSoak {
+  readonly folder: SoakFolder;
+  readonly out: string;
+  readonly seeds: readonly string[];
+  readonly range: string;
+  readonly maxInconclusive: number | undefined;
+}
+
+/** Rewrites the page of a running soak until the returned function is called. */
+export function keepPageUpdated(
+  soak: LiveSoak,
+  soFar: () => SoakSoFar,
+  warn: (text: string) => void,
+): () => void {
+  const history = historyBefore(soak.out, soak.folder);
+  let timer: NodeJS.Timeout | undefined;
+  let hasWarned = false;
+  const update = (): void => {
+    const startedMs = performance.now();
+    try {
+      writePage(soak, soFar(), history);
+    } catch (error) {
+      // The results do not depend on the page.
+      if (!hasWarned) warn(error instanceof Error ? error.message : String(error));
+      hasWarned = true;
+    }
+    const pauseMs = Math.min(INTERVAL.mostMs, PAUSE_FACTOR * (performance.now() - startedMs));
+    timer = setTimeout(update, Math.max(INTERVAL.leastMs, pauseMs)).unref();
+  };
+  update();
+  return () => clearTimeout(timer);
+}
+
+function writePage(soak: LiveSoak, { running, ...end }: SoakSoFar, history: SoakHistory): void {
+  const index = join(soak.out, INDEX);
+  const report = composeSoakReport({ ...soak, end: { ...end, ending: 'time' }, index });
+  soak.folder.write(SOAK_FILES.page, renderSoakPage(withHistory(report, history), running));
+}

@@ -1,0 +1,19 @@
+import { SECOND_US } from '../../runner/settings/duration.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
+import type { Swarm } from './swarm.ts';
+
+/** A ledger run that is longer than this must verify the ledger while faults are injected. */
+export const LONG_RUN_US = 15 * 60 * SECOND_US;
+
+const PINS = { preset: 'oom', nemesisMode: 'round-robin' } as const satisfies Settings;
+
+/**
+ * Restricts a soak of the ledger to settings that work for hours, unless the user chose others.
+ * The generator suits runs of minutes: storms and overlapping nemeses keep a cluster down almost
+ * throughout a long run, and the unpaced preset makes millions of transfers in each virtual hour.
+ */
+export function forLongRuns(swarm: Swarm): Swarm {
+  if (swarm.runTime.toUs <= LONG_RUN_US) return swarm;
+  const nemeses = swarm.nemeses.filter((name) => name !== 'storm');
+  return { ...swarm, nemeses, pins: { ...PINS, ...swarm.pins } };
+}
