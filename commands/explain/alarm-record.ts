@@ -12,17 +12,28 @@ const FIELD = /^([a-z][\w ]*):(?: (.*))?$/;
 /** A statement may span lines, so only these fields end it. */
 const AFTER_SQL = /^(?:session_alias|affected rows|tidb_\w+|current_analyze_plan):/;
 
+/** The fields before the SQL, at any of which a copy of one record may start. */
+const BEFORE_SQL =
+  /^(?:\w+_(?:time|addr|keys)|(?:request|backoff)_count|num_cop_tasks|stats|conn|conn_id|user|database|table_ids|index_names|txn_start_ts|mem_max): \S/;
+
+/** Whether a file may be one; it is if `hasStatement` holds too. */
 export function isAlarmRecord(firstLine: string): boolean {
-  return BY_MEMORY.test(firstLine) || STATEMENT.test(firstLine);
+  return [BY_MEMORY, BY_TIME, STATEMENT, BEFORE_SQL].some((start) => start.test(firstLine.trim()));
+}
+
+export function hasStatement(lines: readonly string[]): boolean {
+  return lines.some((line) => BY_MEMORY.test(line) || /^\s*(?:SQL \d+:|mem_max: \d)/.test(line));
 }
 
 /** The record as one incident, with a line for each statement. */
 export function alarmRecordIncident(lines: readonly string[]): Incident {
   const statements: Map<string, string>[] = [];
   let isInSql = false;
-  for (const line of lines) {
+  for (const line of lines.map((each) => each.trim())) {
     // The second half lists the statements again, by running time.
-    if (BY_TIME.test(line)) break;
+    if (BY_TIME.test(line) && statements.length > 0) break;
+    if (line.startsWith('```')) continue;
+    if (statements.length === 0 && BEFORE_SQL.test(line)) statements.push(new Map());
     const fields = statements.at(-1);
     const [, name, value = ''] = FIELD.exec(line) ?? [];
     if (STATEMENT.test(line)) {

@@ -76,6 +76,7 @@ const CAUSES: Readonly<Record<Limit, string>> = {
 function causeOf(breach: Breach): string {
   if (breach.isOnlyLarge) return `held ${bytes(breach.peak)}`;
   const limit = limitOf(breach);
+  if (limit === 'spill' && breach.runtimeError !== undefined) return 'was spilling to disk';
   const tiflash = /(?:maximum|data computing) ?: (.*)/.exec(breach.error?.text ?? '')?.[1];
   const sizes: Partial<Record<Limit, number | undefined>> = {
     quota: breach.quota,

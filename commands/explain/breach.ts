@@ -82,7 +82,9 @@ export class Breach {
   /** Whether the log shows only that it was large, and no limit. */
   get isOnlyLarge(): boolean {
     const kinds = [...this.steps.keys()];
-    return this.error === undefined && kinds.every((kind) => kind === 'failed');
+    return (
+      (this.error ?? this.runtimeError) === undefined && kinds.every((kind) => kind === 'failed')
+    );
   }
 
   /** When the server first tried to stop it. */
@@ -146,6 +148,7 @@ export class Breach {
     this.peak = Math.max(this.peak, part.peak);
     this.sql ||= part.sql;
     this.error ??= part.error;
+    this.runtimeError ??= part.runtimeError;
     this.throttles.push(...part.throttles);
     this.hasInferredEntries = this.connection !== '';
   }

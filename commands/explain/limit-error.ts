@@ -129,6 +129,12 @@ export function runtimeErrorIn(entry: LogEntry): string | undefined {
   return errors.map((error) => /runtime error: .*/.exec(error)?.[0]).find(Boolean);
 }
 
+/** Whether the message or the stack of a runtime error shows that it happened in a spill. */
+export function isInSpill(entry: LogEntry): boolean {
+  const texts = [entry.message, entry.text('stack', 'stack trace', 'errorVerbose', 'err') ?? ''];
+  return texts.some((text) => /spill|InDisk/i.test(text));
+}
+
 function firstLine(error: string): string {
   const [first = ''] = error.replace(/^"|"$/g, '').split(/\n|\\n/);
   return first.trim();

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../runner/settings/usage-error.ts';
-import { alarmRecordIncident, isAlarmRecord } from './alarm-record.ts';
+import { alarmRecordIncident, hasStatement, isAlarmRecord } from './alarm-record.ts';
 import type { Incident } from './incident.ts';
 import { jsonOf, recordsOf } from './json-records.ts';
 import type { LogEntry } from './log-entry.ts';
@@ -11,6 +11,8 @@ import { SlowLog, type SlowQuery } from './slow-log.ts';
 export const MAX_RECORD_BYTES = 64 * 2 ** 20;
 /** An alarm record lists ten statements; only their plans make it long. */
 const MAX_ALARM_LINES = 100_000;
+/** A record has its memory within this many lines. */
+const ALARM_FIELDS = 50;
 const MAX_PARSE_ATTEMPTS = 100;
 
 /** Excludes a bracketed message such as `["killed"]`, which happens to be valid JSON. */
@@ -59,6 +61,7 @@ export class LogReader {
   }
 
   end(): ReadLog {
+    this.giveUpAlarmRecord();
     const { slow, alarmRecord } = this;
     this.giveUpJson();
     slow.flush();
@@ -72,12 +75,13 @@ export class LogReader {
   }
 
   private read(line: string): void {
-    if (!this.hasContent && /\w/.test(line)) {
+    if (!this.hasContent && /\w/.test(line) && !line.startsWith('```')) {
       this.hasContent = true;
       if (isAlarmRecord(line)) this.alarmRecord = [];
     }
     if (this.alarmRecord !== undefined) {
       if (this.alarmRecord.length < MAX_ALARM_LINES) this.alarmRecord.push(line);
+      if (this.alarmRecord.length === ALARM_FIELDS) this.giveUpAlarmRecord();
       return;
     }
     if (this.json.length === 0 && this.slow.take(line, this.node)) return;
@@ -151,6 +155,18 @@ export class LogReader {
     this.jsonLength = 0;
     this.attempts = 0;
     return lines;
+  }
+
+  /** Reads a file that only began like an alarm record as any other. */
+  private giveUpAlarmRecord(): void {
+    const lines = this.alarmRecord;
+    if (lines === undefined || hasStatement(lines)) return;
+    this.alarmRecord = undefined;
+    this.text.number -= lines.length;
+    for (const line of lines) {
+      this.text.number++;
+      this.read(line);
+    }
   }
 
   /** Reads an unterminated JSON value as plain text. */

@@ -1,7 +1,13 @@
 import { Breach, LARGE_STATEMENT_BYTES, reportsBreach, startOf, survivedMsIn } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
-import { fileErrorIn, type LimitError, limitErrorIn, runtimeErrorIn } from './limit-error.ts';
+import {
+  fileErrorIn,
+  isInSpill,
+  type LimitError,
+  limitErrorIn,
+  runtimeErrorIn,
+} from './limit-error.ts';
 import type { LogEntry } from './log-entry.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
@@ -176,10 +182,22 @@ export class ServerLog {
     const { runtimeErrors } = this;
     const isFull = runtimeErrors.length >= MAX_REMEMBERED;
     while (runtimeErrors[0] !== undefined && (isFull || runtimeErrors[0].ms < untilMs)) {
-      const { entry } = runtimeErrors[0];
-      if (isAboutMemory(entry) || entry.has(/spill/i)) this.findings.unrecognized(entry);
+      const { entry, ms } = runtimeErrors[0];
+      if (isInSpill(entry)) this.reportSpillBug(entry, ms);
+      else if (isAboutMemory(entry)) this.findings.unrecognized(entry);
       runtimeErrors.shift();
     }
+  }
+
+  /** A worker's panic whose statement is not in the log. Its other workers often repeat it. */
+  private reportSpillBug(entry: LogEntry, ms: number): void {
+    const breach = new Breach(connectionOf(entry) ?? '', entry, ms);
+    breach.runtimeError = runtimeErrorIn(entry);
+    breach.record('spill failed', entry, ms);
+    const key = `${breach.connection} ${breach.runtimeError}`;
+    if (ms - (this.endedMs.get(key) ?? Number.NaN) < AFTERMATH_MS) return;
+    remember(this.endedMs, key, ms);
+    this.findings.breach(breach, this.node);
   }
 
   private readExpensive(kind: EntryKind, entry: LogEntry, ms: number): void {
@@ -231,7 +249,7 @@ export class ServerLog {
     // A file error or a runtime error right after a spill is taken to be the end of that spill.
     const isAfterSpill = this.unattributed.hasSpillSince(ms - AFTERMATH_MS);
     const error = limitErrorIn(entry) ?? (isAfterSpill ? fileErrorIn(entry) : undefined);
-    const isSpillBug = isAfterSpill && runtimeErrorIn(entry) !== undefined;
+    const isSpillBug = runtimeErrorIn(entry) !== undefined && (isAfterSpill || isInSpill(entry));
     const connection = connectionOf(entry) ?? error?.connection ?? '';
     const known = this.open.get(connection);
     // A limit error ends the statement that reached the limit, however its SQL is spelled.

@@ -1,6 +1,6 @@
 import { Breach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
-import type { LimitError } from './limit-error.ts';
+import { type LimitError, runtimeErrorIn } from './limit-error.ts';
 import type { LogEntry } from './log-entry.ts';
 
 /** Entries further apart than this belong to different statements, unless a start time is known. */
@@ -48,6 +48,7 @@ export class UnattributedEntries {
       this.release(ms - CLAIM_MS);
       part = new Breach('', entry, ms);
       part.error = error;
+      part.runtimeError = runtimeErrorIn(entry);
       this.groups.push({ part, previous: this.lastClaimant, isOther });
     }
     part.record(kind, entry, ms);
