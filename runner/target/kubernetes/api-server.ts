@@ -11,6 +11,7 @@ import {
   PortForward,
   type V1ResourceAttributes,
   type V1SelfSubjectAccessReview,
+  VersionApi,
 } from '@kubernetes/client-node';
 import { UsageError } from '../../settings/usage-error.ts';
 import { withTimeout } from '../timeout.ts';
@@ -76,6 +77,12 @@ export class ApiServer {
   async delete(resource: Resource, graceSeconds?: number): Promise<void> {
     const named = this.inNamespace(resource);
     await ifFound(this.send(() => this.objects.delete(named, undefined, undefined, graceSeconds)));
+  }
+
+  /** 35 for Kubernetes 1.35, which a provider may report as `35+`. */
+  async minorVersion(): Promise<number> {
+    const { minor } = await this.send(() => this.config.makeApiClient(VersionApi).getCode());
+    return Number.parseInt(minor, 10);
   }
 
   /** As `kubectl auth can-i`. */

@@ -28,7 +28,7 @@ export async function listChaos(api: ApiServer, cluster: string): Promise<Chaos[
 /**
  * Wavetank ends a fault by deleting its object; `duration` ends it if Wavetank is killed. Chaos
  * Mesh counts that from the creation time, in whole seconds, so without a margin a short fault
- * could expire before it is injected.
+ * could expire before it is injected. A `container-kill` runs once, and ignores its duration.
  */
 export function chaosFor(experiment: Experiment, planned: PlannedFault, cluster: string): Chaos {
   const { fault, atUs, untilUs } = planned;

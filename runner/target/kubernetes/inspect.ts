@@ -17,6 +17,9 @@ const TO_RUN: readonly Permission[] = [
   ['', 'pods/log', ['get']],
   ['', 'pods/portforward', ['get']],
 ];
+/** From Kubernetes 1.35, a port-forward over WebSocket needs this too. */
+const TO_FORWARD: Permission = ['', 'pods/portforward', ['create']];
+const FORWARD_CREATES_FROM = 35;
 const TO_INJECT: Permission = [
   'coordination.k8s.io',
   'leases',
@@ -33,7 +36,10 @@ export interface Inspected {
 
 export async function inspectPermissions(inspected: Inspected, plan: Plan): Promise<Diagnosis> {
   const { api } = inspected;
-  const checks = permissionsFor(inspected, plan).flatMap(([group, name, verbs]) =>
+  const permissions = permissionsFor(inspected, plan);
+  const minor = await api.minorVersion().catch(() => FORWARD_CREATES_FROM);
+  if (minor >= FORWARD_CREATES_FROM) permissions.push(TO_FORWARD);
+  const checks = permissions.flatMap(([group, name, verbs]) =>
     verbs.map(async (verb) => {
       const [resource = '', subresource = ''] = name.split('/');
       return (await api.isAllowed({ group, resource, subresource, verb })) ? [] : `${verb} ${name}`;

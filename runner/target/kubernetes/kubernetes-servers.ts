@@ -278,6 +278,7 @@ export class KubernetesServers implements Servers {
 
   private addLine({ name }: Member, line: string): void {
     this.lines.push([name, line]);
+    this.states.observeLog(name, line);
     if (!this.crashLines.has(name) && isCrashLine(line)) this.crashLines.set(name, line);
   }
 

@@ -50,6 +50,16 @@ test.each([
   expect((await statesAfter(pod({}), pod({ lastState: exit(reason, code) }))).crashes).toEqual([]);
 });
 
+test("a timeout of the operator's start script explains one exit with code 1", async () => {
+  const first = exit('Error', 1);
+  const second = { terminated: { ...first.terminated, containerID: 'containerd://b' } };
+  const states = await statesAfter(pod({}), pod({ lastState: first, state: second }));
+  states.observeLog('pd-0', 'waiting for pd cluster ready timeout');
+  expect(states.crashes).toHaveLength(2);
+  states.observeLog('tikv-0', 'waiting for cluster ready timeout');
+  expect(states.crashes).toHaveLength(1);
+});
+
 test('a crash from before the run is not a finding', async () => {
   const earlier = pod({ lastState: exit('Error', 1) });
   expect((await statesAfter(earlier, earlier)).crashes).toEqual([]);

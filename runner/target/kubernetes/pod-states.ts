@@ -8,6 +8,17 @@ const STOPPED_FROM_OUTSIDE: readonly number[] = [0, 137, 143];
  */
 const NOT_THE_SERVER: readonly string[] = ['Unknown', 'ContainerStatusUnknown', 'StartError'];
 
+/**
+ * The start scripts of Operator v1 print this and exit with 1 if the pod's DNS name is late. The
+ * server has not run then. Source: tidb-operator `pkg/manager/member/startscript`.
+ */
+const START_SCRIPT_TIMEOUT = /^waiting for (?:pd )?cluster ready timeout\s*$/;
+
+interface Exit {
+  readonly node: string;
+  readonly how: string;
+}
+
 /** Every other exit is a crash: TiKV exits with 1 on a panic, Go programs with 2. */
 function isCrash({ reason = '', exitCode }: V1ContainerStateTerminated): boolean {
   if (reason === 'OOMKilled') return true;
@@ -16,12 +27,28 @@ function isCrash({ reason = '', exitCode }: V1ContainerStateTerminated): boolean
 
 /** The states of a cluster's pods at the latest poll. */
 export class PodStates {
-  /** The crashes since the first poll. */
-  readonly crashes: { readonly node: string; readonly how: string }[] = [];
+  private readonly exits: (Exit & { readonly exitCode: number })[] = [];
+  /** A node for each timeout of a start script. Its line and its exit may arrive in any order. */
+  private readonly failedStarts: string[] = [];
   private pods: readonly Pod[] | undefined = undefined;
   private readonly knownExits = new Set<string>();
 
   constructor(private readonly cluster: FoundCluster) {}
+
+  /** The crashes since the first poll. */
+  get crashes(): Exit[] {
+    const unmatched = [...this.failedStarts];
+    return this.exits.flatMap(({ node, how, exitCode }) => {
+      const at = exitCode === 1 ? unmatched.indexOf(node) : -1;
+      if (at < 0) return { node, how };
+      unmatched.splice(at, 1);
+      return [];
+    });
+  }
+
+  observeLog(node: string, line: string): void {
+    if (START_SCRIPT_TIMEOUT.test(line)) this.failedStarts.push(node);
+  }
 
   async poll(): Promise<void> {
     const pods = await this.cluster.listPods();
@@ -37,7 +64,7 @@ export class PodStates {
         this.knownExits.add(id);
         if (isFirst || !isCrash(exit)) continue;
         const how = `${exit.reason}, exit code ${exit.exitCode}`;
-        this.crashes.push({ node: member.name, how });
+        this.exits.push({ node: member.name, how, exitCode: exit.exitCode });
       }
     }
   }
