@@ -5,6 +5,7 @@ const TIMER_MAX_MS = 2 ** 31 - 1;
 export class WallClock {
   private readonly startMs = performance.now();
   private readonly timers = new Set<NodeJS.Timeout>();
+  private isStopped = false;
   private failure: { readonly error: unknown } | undefined = undefined;
 
   nowUs(): number {
@@ -23,6 +24,8 @@ export class WallClock {
 
   /** Schedules an action; `advanceTo` rethrows its errors. */
   at(timeUs: number, action: () => void): void {
+    // A client that retries after the run would keep the process alive with its timer.
+    if (this.isStopped) return;
     const remainingMs = Math.max(0, (timeUs - this.nowUs()) / 1000);
     const fire = (): void => {
       this.timers.delete(timer);
@@ -42,8 +45,9 @@ export class WallClock {
     if (this.failure !== undefined) throw this.failure.error;
   }
 
-  /** Cancels all pending actions. */
+  /** Cancels all pending actions, and those that are scheduled later. */
   stop(): void {
+    this.isStopped = true;
     for (const timer of this.timers) clearTimeout(timer);
     this.timers.clear();
   }
