@@ -115,10 +115,10 @@ const CLAUSES: readonly (readonly [RegExp, string])[] = [
   [/\bmember\s+of\b/gi, 'MEMBER OF: write JSON_CONTAINS'],
   [/\bilike\b/gi, 'ILIKE'],
   [/\btablesample\b/gi, 'TABLESAMPLE'],
-  [
-    /\bauto_random_base\b|\bttl\b(?:\s*=.*)?|\bshard_row_id_bits\b|\bpre_split_regions\b/gi,
-    'this table option',
-  ],
+  [/\bttl(?:_enable|_job_interval)?\b(?:\s*=.*)?/gi, 'the table option TTL'],
+  [/\bauto_random_base\b/gi, 'the table option AUTO_RANDOM_BASE'],
+  [/\bshard_row_id_bits\b/gi, 'the table option SHARD_ROW_ID_BITS'],
+  [/\bpre_split_regions\b/gi, 'the table option PRE_SPLIT_REGIONS'],
 ];
 
 /** Statements that TiDB parses only to reject them with a specific error. */
