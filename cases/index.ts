@@ -114,6 +114,7 @@ export function kindNamed(name: string): CaseKind | undefined {
 export const OPTIONS_OF_DEFINED: readonly (keyof TransactionOptions)[] = [
   'concurrency',
   'isolation',
+  'followerRead',
   'txnMode',
   'transfersPerSecond',
   'thinkUs',

@@ -5,6 +5,7 @@ import { Interrupted } from '../runner/simulation/interrupted.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
 import { readArguments } from './flags/arguments.ts';
+import { withoutOptionValue } from './flags/passwords.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { buildProgram } from './program.ts';
 import { planCommand, replayCommand, runCommand } from './run-command.ts';
@@ -58,17 +59,17 @@ export async function commandLine(given: readonly string[]): Promise<number> {
     await program.parseAsync(known ? args : args.slice(0, 1), { from: 'user' });
     return exitCode;
   } catch (error) {
-    return reportError(error);
+    return reportError(error, given);
   }
 }
 
 /** Prints an error, with a stack only if it is internal, and returns its exit code. */
-function reportError(error: unknown): number {
+function reportError(error: unknown, given: readonly string[]): number {
   if (error instanceof CommanderError) {
     // Help and version arrive as errors too, with code 0.
     if (error.exitCode === 0) return EXIT.valid;
     const line = error.message.replace(/^error: /, '').replaceAll('\n', ' ');
-    if (error.code !== 'commander.help') warn(line);
+    if (error.code !== 'commander.help') warn(withoutOptionValue(line, given));
     return EXIT.usage;
   }
   if (error instanceof UsageError || error instanceof StoreError) {

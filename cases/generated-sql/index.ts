@@ -28,7 +28,8 @@ import { ScriptReducer } from './reduce-script.ts';
 import { featuresOf, type Server, sessionSettings } from './server.ts';
 import { type Failure, SqlClient } from './sql-client.ts';
 
-export interface GeneratedSqlOptions extends Omit<TransactionOptions, 'isolation' | 'readLock'> {
+export interface GeneratedSqlOptions
+  extends Omit<TransactionOptions, 'isolation' | 'readLock' | 'followerRead'> {
   /** Maximum number of reads and writes in a transaction. A savepoint's writes count as one. */
   readonly maxTxnLength: number;
 }

@@ -21,6 +21,8 @@ export interface TransactionOptions {
   readonly concurrency: number;
   readonly isolation: (typeof ISOLATION_LEVELS)[number];
   readonly readLock: ReadLock;
+  /** Whether sessions set `tidb_replica_read` to `follower`. */
+  readonly followerRead: 'on' | 'off';
   /** TiDB's transaction mode: whether conflicts block on locks, or are detected at commit. */
   readonly txnMode: 'pessimistic' | 'optimistic';
   /** Transactions started per second over all clients; undefined: unpaced. */
@@ -36,6 +38,7 @@ export const TRANSACTION_DEFAULTS: TransactionOptions = {
   concurrency: 20,
   isolation: 'repeatable-read',
   readLock: 'for-update',
+  followerRead: 'off',
   txnMode: 'pessimistic',
   transfersPerSecond: undefined,
   thinkUs: 0,

@@ -1,3 +1,4 @@
+import { assertNoPasswords } from './passwords.ts';
 import {
   type Translated,
   translateTipocketValues,
@@ -10,6 +11,8 @@ const TIPOCKET_COMMANDS = ['run', 'plan', 'soak'];
 /** Normalizes the arguments for the parser: Go-style flags, tipocket's flags, and `help run`. */
 export function readArguments(given: readonly string[]): Translated {
   const [command = '', ...rest] = given;
+  // `serve` has a password of its own to set.
+  if (command !== 'serve') assertNoPasswords(given);
   if (command === 'help' && rest.length > 0) return readArguments([...rest, '--help']);
   if (!TIPOCKET_COMMANDS.includes(command)) return { args: withDoubleDashes(given), ignored: [] };
   const values = translateTipocketValues(given);

@@ -1,4 +1,5 @@
 import { durationOf, readScalar, type Scalar } from '../../runner/settings/scalar.ts';
+import { hasPassword } from '../../runner/settings/secrets.ts';
 import { type Settings, settingsFrom, splitList } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 
@@ -10,7 +11,8 @@ export function parseFlag<T>(flag: string, scalar: Scalar<T>, text?: string): T 
   if (text === undefined) return undefined;
   const value = readScalar(scalar, text);
   if (value !== undefined) return value;
-  throw new UsageError(`--${flag}: expected ${scalar.expected}, got "${text}"`);
+  const given = hasPassword(text) ? '' : `, got "${text}"`;
+  throw new UsageError(`--${flag}: expected ${scalar.expected}${given}`);
 }
 
 /** Wall time of at least `leastMs`, in ms. */

@@ -51,6 +51,11 @@ describe('a command line of tipocket', () => {
       'bank --isolation=read-committed',
       '-update_in_place',
     ],
+    ['--follower-read list-append', '--follower-read=on list-append', ''],
+    ['bank --follower-read false', 'bank --follower-read false', ''],
+    ['bank -tidb-replica-read follower', 'bank --follower-read=on', ''],
+    ['ledger -replica-read=follower', 'ledger --verify-from=follower', ''],
+    ['bank -replica-read=leader-and-follower', 'bank', '-replica-read'],
     ['-cdc.enable-kafka bank', 'bank', '-cdc.enable-kafka'],
   ])('follows or reports the flags of a case: %s', (line, args, ignored) => {
     const found = understood(`run ${line}`);

@@ -1,4 +1,5 @@
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
+import { SWITCH } from '../../runner/settings/scalar.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 
 /**
@@ -102,6 +103,8 @@ const IGNORED = new Set([...SWITCHES, ...CLUSTER_FLAGS, ...CASE_FLAGS]);
 /** `failpoint.tidb`, `cdc.log-file`, `dm.mysql.version`: components that Wavetank lacks. */
 const COMPONENT_FLAG = /^[a-z]+\.[a-z.-]+$/;
 
+const CASES_WITH_REPLICA_READS = ['ledger', 'bank', 'bank2', 'pbank', 'list-append', 'rw-register'];
+
 /** Flags that select the TiDB version, if it is one that can be simulated. */
 const VERSION_FLAGS = ['image-version', 'tidb-image'];
 
@@ -109,12 +112,20 @@ const VERSION_FLAGS = ['image-version', 'tidb-image'];
 export function withoutTipocketFlags(given: readonly string[]): Translated {
   const args: string[] = [];
   const ignored: string[] = [];
+  const hasReplicaReads = given.some((arg) => CASES_WITH_REPLICA_READS.includes(arg));
+  const isFollower = (value?: string): boolean => hasReplicaReads && value === 'follower';
   for (let i = 0; i < given.length; i++) {
     const arg = given[i] ?? '';
     const [, name = '', inline] = /^--([\w.-]+)(?:=(.*))?$/s.exec(arg) ?? [];
     if (arg === '--') return { args: [...args, ...given.slice(i)], ignored };
     if (name === 'pessimistic') {
       args.push(`--txn-mode=${goBoolean(name, inline) ? 'pessimistic' : 'optimistic'}`);
+    } else if (name === 'follower-read' && inline === undefined) {
+      // Jepsen's flag has no value.
+      args.push(SWITCH.parse(given[i + 1] ?? '') === undefined ? `${arg}=on` : arg);
+    } else if (/^(?:tidb-)?replica-read$/.test(name) && isFollower(inline ?? given[i + 1])) {
+      args.push(given.includes('ledger') ? '--verify-from=follower' : '--follower-read=on');
+      if (inline === undefined) i++;
     } else if (name === 'read_committed') {
       if (goBoolean(name, inline)) args.push('--isolation=read-committed');
     } else if (IGNORED.has(name) || COMPONENT_FLAG.test(name)) {

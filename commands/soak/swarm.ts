@@ -34,6 +34,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   passwordFile: 'it only applies to real servers',
   onPanic: 'it only shortens a run that has already failed',
   out: 'it is a folder on this machine',
+  followerRead: 'the ledger covers follower reads, with verifyFrom',
   isolation: 'below repeatable read a healthy TiDB fails the checks of these cases',
 };
 

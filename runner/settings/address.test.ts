@@ -47,3 +47,27 @@ test('a cluster on Kubernetes is named by its namespace, and reached as root by 
     'can see a password',
   );
 });
+
+test.each([
+  ['"mysql://app@db:4000/shop"', 'mysql://app@db:4000/shop'],
+  ['mysql://app:@db:4000/shop', 'mysql://app@db:4000/shop'],
+  ['mysql2://app@db/shop', 'mysql://app@db:3306/shop'],
+  ['mysql+pymysql://app@db:4000/shop?charset=utf8mb4', 'mysql://app@db:4000/shop'],
+  ['mysql+pymysql://app@db:4000/shop?ssl_ca=a@b.pem', 'mysql://app@db:4000/shop?ca=a@b.pem'],
+  ['jdbc:mysql://db:4000/shop?user=app&useSSL=false&password=', 'mysql://app@db:4000/shop'],
+  ['jdbc:mysql://db:4000?user=app&sslMode=VERIFY_IDENTITY', 'mysql://app@db:4000?tls=verify'],
+  ['app:@tcp(db:4000)/shop?parseTime=true&tls=true', 'mysql://app@db:4000/shop?tls=verify'],
+  ['app@tcp([::1]:4000)/?tls=skip-verify', 'mysql://app@[::1]:4000?tls=on'],
+])('%s is the same as %s', (text, own) => {
+  expect(parseAddress(text)).toEqual(parseAddress(own));
+});
+
+test.each([
+  ['jdbc:mysql://db:4000/shop', 'names no user'],
+  ['jdbc:mysql://db/shop?user=app&sslMode=PREFERRED', 'sslMode has no equivalent'],
+  ['app@tcp(db:4000)/shop?tls=custom', 'tls has no equivalent'],
+  ['app@tcp(db:4000)/shop?autocommit=0', 'autocommit has no equivalent'],
+  ['jdbc:mysql://a:4000,b:4000/shop?user=app', 'expected mysql://'],
+])('%s is ambiguous, and is refused', (text, message) => {
+  expect(() => parseAddress(text)).toThrow(message);
+});

@@ -1,3 +1,5 @@
+import { fromDriverAddress } from './driver-address.ts';
+import { hasPassword, passwordRefusal } from './secrets.ts';
 import { UsageError } from './usage-error.ts';
 
 /** How a connection is encrypted: not at all, with any certificate, or with a verified one. */
@@ -33,11 +35,24 @@ const DEFAULT_PORT = 4000;
 const PORT_MAX = 65_535;
 const FORM = 'mysql://user@host:port,host2:port/database?tls=off|on|verify&ca=<file>';
 
-/** Reads `mysql://…`. Throws a `UsageError` that says what to type. */
-export function parseAddress(text: string): Address {
+/**
+ * The address of existing servers as `mysql://…`, from any form that is accepted. Throws a
+ * `UsageError` that does not repeat the text, because a password may hide in any part of it.
+ */
+export function ownAddress(given: string): string {
+  const text = given.trim().replace(/^(['"])(.*)\1$/s, '$2');
+  if (hasPassword(text)) throw passwordRefusal('--target');
+  const address = fromDriverAddress(text) ?? text.replace(/^(mysql:\/\/[^:@]*):@/, '$1@');
+  if (!address.startsWith('mysql://')) throw refusal(`expected ${FORM}`);
+  return address;
+}
+
+/** Reads the address of existing servers. Throws a `UsageError` that says what to type. */
+export function parseAddress(given: string): Address {
+  const text = ownAddress(given);
   const [, login = '', hosts = '', database = '', query = ''] =
     /^mysql:\/\/([^@/\s]+)@([^/?\s]+)(?:\/([^?\s]*))?(?:\?(\S*))?$/.exec(text) ?? [];
-  if (hosts === '') throw malformed(FORM, text);
+  if (hosts === '') throw refusal(`expected ${FORM}`);
   return { ...accountOf(login, database, query), servers: hosts.split(',').map(parseServer) };
 }
 
@@ -53,25 +68,17 @@ export function isOnKubernetes(target: string | undefined): target is string {
 
 /** Reads `kubernetes:…`; the user is root unless it is named. */
 export function parseClusterAddress(text: string): ClusterAddress {
+  if (hasPassword(text)) throw passwordRefusal('--target');
   const [, login = 'root', namespace, cluster, database = '', query = ''] =
     CLUSTER.exec(text) ?? [];
-  if (namespace === undefined || cluster === undefined) throw malformed(CLUSTER_FORM, text);
+  if (namespace === undefined || cluster === undefined) throw refusal(`expected ${CLUSTER_FORM}`);
   return { ...accountOf(login, database, query), namespace, cluster };
-}
-
-function malformed(form: string, text: string): UsageError {
-  const withoutPassword = text.replace(/^(mysql:\/\/|kubernetes:)([^:@/\s]*):[^@/\s]*@/, '$1$2@');
-  return refusal(`expected ${form}, got ${withoutPassword}`);
 }
 
 const refusal = (why: string) => new UsageError(`--target: ${why}`);
 
 function accountOf(login: string, database: string, query: string): Omit<Address, 'servers'> {
-  if (login.includes(':')) {
-    throw refusal(
-      'other users can see a password here: set WAVETANK_PASSWORD or use --password-file',
-    );
-  }
+  if (login.includes(':')) throw passwordRefusal('--target');
   if (!/^[\w$-]{0,64}$/.test(database)) throw refusal(`"${database}" is not a valid database name`);
   const parameters = new URLSearchParams(query);
   const odd = [...parameters.keys()].find((name) => name !== 'tls' && name !== 'ca');

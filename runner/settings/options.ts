@@ -32,6 +32,7 @@ export const CASE_SETTINGS = [
   'quotaProbe',
   'isolation',
   'readLock',
+  'followerRead',
   'keyCount',
   'maxTxnLength',
   'maxWritesPerKey',

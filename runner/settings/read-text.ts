@@ -28,13 +28,16 @@ export function readText(flag: string, file: string, maxBytes?: number): string 
 
 /** Reads a file in UTF-8 or UTF-16 without changing any character. Throws a `UsageError`. */
 export function readExactly(flag: string, file: string, maxBytes = FILE_LIMITS.settings): string {
-  let bytes: Uint8Array;
+  return decodeAtMost(flag, file, readBytes(flag, file, maxBytes), maxBytes);
+}
+
+/** Reads up to one byte more than `maxBytes`, for `decodeAtMost`. Throws a `UsageError`. */
+export function readBytes(flag: string, file: string, maxBytes: number): Uint8Array {
   try {
-    bytes = readAtMost(file, maxBytes + 1);
+    return readAtMost(file, maxBytes + 1);
   } catch (error) {
     throw new UsageError(`${flag}: ${whyUnread(file, error)}`);
   }
-  return decodeAtMost(flag, file, bytes, maxBytes);
 }
 
 /** Decodes the content of a file. Throws a `UsageError` if it is larger than `maxBytes`. */

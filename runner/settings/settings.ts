@@ -1,6 +1,7 @@
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
+import { ownAddress } from './address.ts';
 import { SECOND_US } from './duration.ts';
 import {
   BYTES,
@@ -17,13 +18,18 @@ import {
   wholeNumber,
 } from './scalar.ts';
 
-const REAL = /^(?:mysql:\/\/|kubernetes:|processes:)./;
+const NOT_AN_ADDRESS = /^(?:kubernetes:|processes:)./;
+const MAY_BE_ADDRESS = /[@=\s]|:(?!\d*$)/;
 
 /** Target of a run: the simulation, existing servers, or processes started here. */
 export const TARGET: Scalar<string> = {
   expected: 'sim, mysql://user@host:port, kubernetes:<namespace>/<cluster> or processes:<file>',
   placeholder: '<where>',
-  parse: (text) => (text === 'sim' || REAL.test(text) ? text : undefined),
+  parse(text) {
+    if (text === 'sim' || NOT_AN_ADDRESS.test(text)) return text;
+    // The message for an invalid value would repeat a password.
+    return MAY_BE_ADDRESS.test(text) ? ownAddress(text) : undefined;
+  },
 };
 
 /**
@@ -258,6 +264,11 @@ export const SETTINGS = {
     'transactions.read-lock',
     oneOf(READ_LOCKS),
     'for-update: transactions lock the rows they read before a write; none: plain SELECT',
+  ),
+  followerRead: one(
+    'transactions.follower-read',
+    SWITCH,
+    'followers serve the reads that take no lock, in the transaction cases',
   ),
   keyCount: one(
     'transactions.key-count',

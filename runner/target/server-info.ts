@@ -11,6 +11,7 @@ export const TIDB_ONLY = [
   'txnMode',
   'primaryKey',
   'verifyFrom',
+  'followerRead',
   'memoryMix',
   'quotaProbe',
   'memQuotaBytes',

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { Target } from '../../../nemesis/targets.ts';
-import { type HostAndPort, hostAndPort } from '../../settings/address.ts';
+import { type HostAndPort, hostAndPort, ownAddress } from '../../settings/address.ts';
 import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
 import { formatDuration, SECOND_US } from '../../settings/duration.ts';
 import { readText } from '../../settings/read-text.ts';
@@ -81,7 +81,7 @@ const SERVERS_FILE = z.strictObject({
   /** Where clients connect, in the form of `--target`: `mysql://root@127.0.0.1:4000`. */
   address: scalarSchema({
     expected: 'an address such as mysql://root@127.0.0.1:4000',
-    parse: (text) => (text.startsWith('mysql://') ? text : undefined),
+    parse: (text) => (/^[\w.-]*(?::\d+)?$/.test(text) ? undefined : ownAddress(text)),
   }),
   /** No fault leaves fewer servers up than this. */
   'keep-up': scalarSchema(wholeNumber(0, MAX_SERVERS)).default(0),
