@@ -110,6 +110,7 @@ function remarksOn(executions: readonly Execution[]): string[] {
 /** The answer to "which quota does it need, and what helps?", in sentences. */
 export function conclusionsOf(target: TargetSweep): string[] {
   const { executions, sufficientQuotaBytes: sufficient, remedies } = target;
+  const { inMemoryQuotaBytes: inMemory, spillSwitchesOff = [] } = target;
   const plain = executions.filter(({ remedy }) => remedy === undefined);
   const largest = (...endings: readonly string[]): number =>
     Math.max(
@@ -125,10 +126,14 @@ export function conclusionsOf(target: TargetSweep): string[] {
   return [
     sufficient !== undefined &&
       `The query completed in every round with a quota of ${bytes(sufficient)} or more.${returns}`,
+    inMemory !== undefined && `It needed no spill with ${bytes(inMemory)} or more.`,
     needsMore &&
       `No quota that was tried is enough: add --up-to=${bytes(8 * cancelled).replace(' ', '')} to try larger ones.`,
-    spilled > 0 && `It first spilled to disk at ${bytes(spilled)}.`,
+    inMemory === undefined && spilled > 0 && `It spilled to disk even at ${bytes(spilled)}.`,
     cancelled > 0 && `It first ran out of memory at ${bytes(cancelled)}.`,
+    ...(cancelled > 0 ? spillSwitchesOff : []).map(
+      (setting) => `${setting} is off: turn it on, so that the query can spill to disk.`,
+    ),
     ...remedies.map(
       ({ setting, quotaBytes }) => `With ${setting}, ${bytes(quotaBytes)} was enough.`,
     ),

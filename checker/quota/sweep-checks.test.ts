@@ -25,6 +25,7 @@ function failures(executions: readonly Execution[], more: Partial<SweepEvidence>
     sql: 'SELECT 1',
     executions: [FIRST, ...executions],
     nondeterminism: { constructs: [], affectsRowCount: false },
+    onlyLogs: false,
     log: { state: 'examined' },
     tmpStorage: { state: 'examined' },
     ...more,
@@ -80,4 +81,13 @@ test('a log or folder that may be of another server confirms nothing and proves 
   expect(
     failures([{ ...CANCEL, leakedFiles: 1 }], { log: DOUBTFUL, tmpStorage: DOUBTFUL }),
   ).toEqual(['quota.no-panic unknown', 'quota.no-leak unknown']);
+});
+
+test('a result far above its quota is invalid, unless the server only logs', () => {
+  const unstopped = { ...SPILL, quotaBytes: 1024, memoryBytes: 16 * MIB };
+  expect(failures([unstopped])).toEqual(['quota.enforced invalid']);
+  expect(failures([unstopped], { onlyLogs: true })).toEqual([]);
+  // The largest excesses of a real v8.5.0.
+  const sort = { ...SPILL, quotaBytes: 16 * MIB, memoryBytes: 23 * MIB };
+  expect(failures([sort, { ...CANCEL, memoryBytes: 5.7 * MIB }])).toEqual([]);
 });

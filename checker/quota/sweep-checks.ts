@@ -7,6 +7,7 @@ import { SUSPICIOUS_LOSSES } from './quota-errors.ts';
 import { amount } from './quota-evidence.ts';
 import {
   type Execution,
+  hasComparedSpill,
   hasKillError,
   hasResult,
   isBreaching,
@@ -27,6 +28,12 @@ export const SWEEP_CHECKS: readonly Check<SweepEvidence>[] = [
     unit: 'result',
     run: checkSameAnswer,
   },
+  {
+    name: 'quota.enforced',
+    rule: 'a statement that grows far beyond its quota is cancelled',
+    unit: 'result',
+    run: checkEnforced,
+  },
   { ...NO_PANIC, run: checkNoPanic },
   { ...CLEAN_CANCEL, run: checkCleanCancel },
   {
@@ -46,6 +53,10 @@ export const SWEEP_CHECKS: readonly Check<SweepEvidence>[] = [
 const KILL_ERROR =
   'the query exceeded its quota but received error 1317 instead of 8175: ' +
   'either the server misreported the cancellation, or another session sent KILL';
+
+export const NO_SPILL_COMPARED = 'no spilled result was compared';
+
+const MIB = 2 ** 20;
 
 type Facts = Pick<Evidence, 'expected' | 'observed'>;
 
@@ -97,13 +108,18 @@ function checkSameAnswer(findings: Findings, sweep: SweepEvidence): number {
       : whyMayDiffer(execution, reference, sweep);
     const rows = counted(execution.rows ?? 0, 'row');
     const expected = `the ${counted(reference.rows ?? 0, 'row')} that it returned first`;
-    const observed = `returned a different result: ${rows} instead of ${expected}`;
+    const difference =
+      execution.rows === reference.rows
+        ? `the same number of rows (${execution.rows}), with other values`
+        : `${rows} instead of ${expected}`;
+    const observed = `returned a different result: ${difference}`;
     if (doubt === undefined) blame(findings, sweep, execution, { expected, observed });
     else findings.inconclusive(`${circumstances(execution)} the result differs, but ${doubt}`);
   }
   const compared = others.filter((execution) => !isRepeat(execution));
   const remarks = [
     compared.length === 0 && 'the query completed under only one quota',
+    compared.length > 0 && !hasComparedSpill(sweep.executions) && NO_SPILL_COMPARED,
     reference.ending === 'spilled' && 'the first result also came from a spill',
     others.some(({ result }) => result === 'reordered') &&
       'the order of the rows varied, which is correct only if ORDER BY has ties',
@@ -122,6 +138,36 @@ function whyMayDiffer(execution: Execution, reference: Execution, sweep: SweepEv
   if (execution.rows !== reference.rows && !affectsRowCount) return undefined;
   const remedy = 'add --deterministic if the query has only one correct result';
   return `that can be correct with ${constructs.join(', ')}: ${remedy}`;
+}
+
+/** A cancelled statement has no such bound: its peak includes all responses that were in flight. */
+function checkEnforced(findings: Findings, sweep: SweepEvidence): number {
+  if (sweep.onlyLogs) {
+    findings.note = 'the OOM action of the server is LOG, so it cancels nothing';
+    return 0;
+  }
+  let examined = 0;
+  for (const execution of sweep.executions.filter(hasResult)) {
+    const { quotaBytes, memoryBytes } = execution;
+    if (quotaBytes === 0 || memoryBytes === undefined) continue;
+    examined++;
+    const allowed = allowedPeak(quotaBytes);
+    if (memoryBytes <= allowed) continue;
+    const expected = `a cancellation, or a peak of at most ${amount(allowed)}`;
+    const observed = `held ${amount(memoryBytes)} and was not cancelled`;
+    blame(findings, sweep, execution, { expected, observed });
+  }
+  if (examined === 0) findings.note = 'no result under a quota came with its peak memory';
+  return examined;
+}
+
+/**
+ * On a real v8.5.0, under quotas of 1 MiB and more, a statement that completed held at most 1.45
+ * times its quota, and at most 7 MiB more than it. A smaller quota may be less than one chunk of
+ * rows, so only the second figure applies.
+ */
+function allowedPeak(quotaBytes: number): number {
+  return quotaBytes < MIB ? 8 * MIB : 2 * quotaBytes + MIB;
 }
 
 function checkNoPanic(findings: Findings, sweep: SweepEvidence): number {

@@ -72,6 +72,8 @@ export interface SweepEvidence {
   /** In the order in which they ran. */
   readonly executions: readonly Execution[];
   readonly nondeterminism: Nondeterminism;
+  /** Whether the server's OOM action is LOG, which enforces no quota. */
+  readonly onlyLogs: boolean;
   readonly log: Source;
   readonly tmpStorage: Source;
   /** Why the sweep ended early, if it did. */
@@ -79,7 +81,7 @@ export interface SweepEvidence {
 }
 
 /** Whether it received the error of KILL. */
-export function hasKillError({ error = '' }: Execution): boolean {
+export function hasKillError({ error = '' }: Pick<Execution, 'error'>): boolean {
   return error.startsWith('1317 ');
 }
 
@@ -90,7 +92,8 @@ export function hasKillError({ error = '' }: Execution): boolean {
 export function endingByUsage(execution: Execution): Ending {
   const { ending, diskBytes = 0 } = execution;
   if (ending === 'completed' && diskBytes > 0) return 'spilled';
-  return hasKillError(execution) && isBreaching(execution) ? 'cancelled' : ending;
+  const isMisreported = ending === 'failed' && hasKillError(execution) && isBreaching(execution);
+  return isMisreported ? 'cancelled' : ending;
 }
 
 export function hasResult({ ending }: Execution): boolean {
@@ -101,4 +104,11 @@ export function hasResult({ ending }: Execution): boolean {
 export function isBreaching({ ending, quotaBytes, memoryBytes = 0 }: Execution): boolean {
   if (ending === 'spilled' || ending === 'cancelled' || ending === 'panicked') return true;
   return quotaBytes > 0 && memoryBytes > quotaBytes;
+}
+
+/** Whether the result of a spill was compared with one under another quota or setting. */
+export function hasComparedSpill(executions: readonly Execution[]): boolean {
+  const results = executions.filter(({ result }) => result !== undefined);
+  const conditions = new Set(results.map(({ quotaBytes, remedy }) => `${quotaBytes} ${remedy}`));
+  return conditions.size > 1 && results.some(({ ending }) => ending === 'spilled');
 }

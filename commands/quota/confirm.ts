@@ -18,7 +18,10 @@ const RISKS =
  */
 export async function confirm(targets: readonly Target[], file: QueryFile, flags: QuotaFlags) {
   const lines = targets.map((target) => describe(target, file));
-  const notice = printable(wrap([`${file.name} will run on:`, ...lines, RISKS].join('\n')));
+  const ignored = file.ignored.map((text) => `ignored: ${text}`);
+  const notice = printable(
+    wrap([`${file.name} will run on:`, ...lines, ...ignored, RISKS].join('\n')),
+  );
   if (flags.yes !== true || flags.quiet !== true) process.stderr.write(`${notice}\n`);
   if (flags.yes === true) return;
   if (!process.stdin.isTTY || !process.stderr.isTTY || process.stdin.readableEnded) {

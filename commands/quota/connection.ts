@@ -11,7 +11,7 @@ import {
 } from '../../runner/target/mysql-session.ts';
 
 /** A load balancer may send a new connection to another TiDB instance. */
-const CONNECT_ATTEMPTS = 8;
+const CONNECT_ATTEMPTS = 32;
 /** An interrupted user is waiting. */
 const INTERRUPT_WAIT_MS = 5_000;
 /** Time limit of the statements that find and kill another one. */
@@ -58,10 +58,11 @@ export class Connection {
     }
   }
 
-  /** Lets the server end a query if this process dies before it can send KILL. */
-  async limitOnServer({ timeoutMs, killTimeoutMs }: Limits): Promise<void> {
+  /** Lets the server end a query if this process dies before its KILL; returns when, in ms. */
+  async limitOnServer({ timeoutMs, killTimeoutMs }: Limits): Promise<number> {
     const ms = Math.min(Math.ceil(timeoutMs + killTimeoutMs), this.serverLimitMs || Infinity);
     await this.session.execute(`SET SESSION max_execution_time = ${ms}`);
+    return ms;
   }
 
   /** Runs a statement. If it has to be killed, the connection is closed afterwards. */
@@ -109,27 +110,29 @@ export class Connection {
 
   /**
    * Runs a command on the instance that lists our statement as running; false if none is found. On
-   * another instance the same id may belong to somebody else.
+   * another instance the same id may belong to somebody else. Connections that miss stay open until
+   * then: a balancer that prefers the fewest connections would otherwise never choose our instance.
    */
   private async onOwnInstance(command: string): Promise<boolean> {
     const { database: _, ...server } = this.options;
     const listed = `SELECT 1 FROM information_schema.processlist
       WHERE id = ${this.id} AND info LIKE '/* ${this.tag} %'`;
-    for (let attempt = 0; attempt < CONNECT_ATTEMPTS; attempt++) {
-      let other: Session | undefined;
-      try {
-        other = await MysqlSession.open({ ...server, statementTimeout: KILL_STATEMENT_MS });
+    const opened: Session[] = [];
+    try {
+      while (opened.length < CONNECT_ATTEMPTS) {
+        const other = await MysqlSession.open({ ...server, statementTimeout: KILL_STATEMENT_MS });
+        opened.push(other);
         if ((await other.execute(listed)).rows.length === 0) continue;
         await other.execute(command);
         return true;
-      } catch (error) {
-        if (isServerFailure(error)) return false;
-        throw error;
-      } finally {
-        other?.close();
       }
+      return false;
+    } catch (error) {
+      if (isServerFailure(error)) return false;
+      throw error;
+    } finally {
+      for (const other of opened) other.close();
     }
-    return false;
   }
 }
 
@@ -145,6 +148,11 @@ export async function rowsOrNone(session: Session, sql: string) {
     if (error instanceof SqlError) return [];
     throw error;
   }
+}
+
+/** The value of a system variable; empty if the server lacks or hides it. */
+export async function variableOf(session: Session, name: string): Promise<string> {
+  return String((await rowsOrNone(session, `SELECT @@${name}`))[0]?.[0] ?? '');
 }
 
 /** The value of a promise; undefined if the time passes or the signal fires first. */

@@ -5,7 +5,7 @@ import { SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { MysqlSession } from '../../runner/target/mysql-session.ts';
 import { isServerFailure } from './connection.ts';
-import { sufficientQuota } from './quota-steps.ts';
+import { quotaWithoutSpill, sufficientQuota } from './quota-steps.ts';
 import type { Sweep } from './sweep.ts';
 import type { Target } from './target.ts';
 
@@ -34,6 +34,7 @@ export async function judgeSweep(sweep: Sweep): Promise<TargetSweep> {
     nondeterminism: request.settings.isDeterministic
       ? { constructs: [], affectsRowCount: false }
       : target.nondeterminism,
+    onlyLogs: target.onlyLogs,
     log,
     tmpStorage,
     abortReason,
@@ -46,12 +47,15 @@ export async function judgeSweep(sweep: Sweep): Promise<TargetSweep> {
     target.onlyLogs && 'cancellation: the OOM action of the server is LOG, so it cancels nothing',
   ].filter((text) => text !== false);
   const sufficientQuotaBytes = sufficientQuota(sweep.steps);
+  const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps);
   return {
     server: target.name,
     version: target.version,
     verdict: compose(checks).verdict,
     executions,
     ...(sufficientQuotaBytes !== undefined && { sufficientQuotaBytes }),
+    ...(inMemoryQuotaBytes !== undefined && { inMemoryQuotaBytes }),
+    spillSwitchesOff: sweep.spillSwitchesOff,
     remedies,
     checks,
     notExamined,

@@ -8,13 +8,18 @@ import {
 } from '../../cases/ledger/session-quota.ts';
 import { failureText } from '../../cases/responses.ts';
 import { quotaEnding } from '../../checker/quota/quota-errors.ts';
-import { type Ending, type Execution, endingByUsage } from '../../checker/quota/sweep.ts';
+import {
+  type Ending,
+  type Execution,
+  endingByUsage,
+  hasKillError,
+} from '../../checker/quota/sweep.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { Connection, type Limits, rowsOrNone } from './connection.ts';
+import { span } from '../../reports/virtual-time.ts';
+import { Connection, type Limits, rowsOrNone, variableOf } from './connection.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
-import { hasKeywords } from './guard/tokens.ts';
 import { ResultChecksum } from './observe/result-checksum.ts';
 import { StatementUsage } from './observe/statement-usage.ts';
 import { runAll } from './setup.ts';
@@ -26,6 +31,10 @@ const TIME_LIMIT_EXCEEDED = 3024;
 const ERROR_CHARACTERS = 300;
 /** Workers may still log or spill when the client already has their error. */
 const WORKERS_MS = 100;
+const SPILL_SWITCHES = [
+  'tidb_enable_tmp_storage_on_oom',
+  'tidb_enable_parallel_hashagg_spill',
+] as const;
 
 /** A session variable with a value. */
 export type Remedy = readonly [variable: string, value: string];
@@ -54,10 +63,8 @@ export class QueryRunner {
     const connection = await Connection.open(target.options);
     const { session } = connection;
     try {
-      // The query may use the variables of its setup.
-      const assignments = file.setup.filter(({ tokens }) => hasKeywords(tokens, 0, 'set'));
       const limits = { ...settings, timeoutMs: timeLimitMs(settings), stop };
-      await runAll(target, connection, assignments, limits);
+      await runAll(target, connection, file.assignments, limits);
       const usage = await StatementUsage.of(session, file.query.sql);
       await session.execute('BEGIN OPTIMISTIC');
       const startTs = await currentTs(session);
@@ -67,6 +74,19 @@ export class QueryRunner {
       session.close();
       throw error;
     }
+  }
+
+  /** The settings that keep operators from spilling in this session. */
+  async spillSwitchesOff(): Promise<string[]> {
+    const { session } = this.connection;
+    const off: string[] = [];
+    for (const name of SPILL_SWITCHES) {
+      if (/^(?:0|off)$/i.test(await variableOf(session, name))) off.push(name);
+    }
+    // Before v6.3 it is in the configuration file only.
+    const isConfigured = (await variableOf(session, SPILL_SWITCHES[0])) === '';
+    const config = isConfigured ? await variableOf(session, 'tidb_config') : '';
+    return /"oom-use-tmp-storage": ?false/.test(config) ? ['oom-use-tmp-storage'] : off;
   }
 
   /** Runs `work` with a remedy in effect, unless the server lacks it or already has that value. */
@@ -89,12 +109,12 @@ export class QueryRunner {
     const { connection, settings, stop, target } = this;
     const { session } = connection;
     const limits = { ...settings, timeoutMs: timeLimitMs(settings, this.reference?.ms), stop };
-    await connection.limitOnServer(limits);
+    const serverLimitMs = await connection.limitOnServer(limits);
     await inspect(session, () => this.usage.before(session));
     await setQuota(session, quotaBytes || NO_QUOTA);
     target.spills?.beforeExecution();
     const startedMs = performance.now();
-    const observed = await this.observe(limits, startedMs);
+    const observed = await this.observe(limits, startedMs, serverLimitMs);
     const seconds = Math.round(performance.now() - startedMs) / 1000;
     const usage = await inspect(session, () => this.usage.after(session));
     if (observed.error !== undefined && (target.log ?? target.spills)) await sleep(WORKERS_MS);
@@ -116,7 +136,11 @@ export class QueryRunner {
     this.connection.session.close();
   }
 
-  private async observe(limits: Limits, startedMs: number): Promise<Observed> {
+  private async observe(
+    limits: Limits,
+    startedMs: number,
+    serverLimitMs: number,
+  ): Promise<Observed> {
     const { sql, tokens } = this.file.query;
     const checksum = new ResultChecksum();
     const outcome = await this.connection.run(sql, limits, checksum);
@@ -127,6 +151,13 @@ export class QueryRunner {
       return { ending: 'completed', rows: checksum.rows, result };
     }
     const error = shortened(failureText(outcome.error), ERROR_CHARACTERS);
+    // Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL.
+    const isKilledOnTime =
+      hasKillError({ error }) && performance.now() - startedMs >= serverLimitMs;
+    if (isKilledOnTime || error.startsWith(`${TIME_LIMIT_EXCEEDED} `)) {
+      const limit = `the server's max_execution_time of ${span(serverLimitMs * 1000)}`;
+      return { ending: 'timed out', error: `${error}: raise ${limit}` };
+    }
     return { ending: endingOf(outcome.error), error };
   }
 
@@ -139,6 +170,5 @@ export class QueryRunner {
 
 function endingOf(error: SqlError | ConnectionLost): Ending {
   if (error instanceof ConnectionLost) return 'disconnected';
-  if (error.code === TIME_LIMIT_EXCEEDED) return 'timed out';
   return quotaEnding(failureText(error), true) ?? 'failed';
 }

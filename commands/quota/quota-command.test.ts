@@ -10,6 +10,7 @@ import { MysqlSession } from '../../runner/target/mysql-session.ts';
 import { withPage } from '../../testing/browser.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { startExistingMariaDb } from '../../testing/servers/existing-mariadb.ts';
+import { startHaproxy } from '../../testing/servers/haproxy.ts';
 import { DataFolder } from '../serve/data-folder.ts';
 import { HURRY_US } from '../serve/hurry.ts';
 import { liveWorld, serve } from '../serve/serve.ts';
@@ -28,12 +29,14 @@ const SETUP = `
   INSERT INTO visit SELECT id, MD5(id) FROM (
     SELECT a.d + 10 * b.d + 100 * c.d + 1000 * d.d AS id
     FROM digit a, digit b, digit c, digit d WHERE d.d < 6) ids;`;
+const GROUPS = 'SELECT /*+ HASH_AGG() */ device, MAX(device), COUNT(*) FROM visit GROUP BY device';
 const SORT = 'SELECT device FROM visit ORDER BY device';
+const ENDLESS = 'SELECT COUNT(*) FROM visit a, visit b, visit c WHERE a.id + b.id > c.id';
 /** MD5(0), a value in the result. */
 const DEVICE = 'cfcd208495d565ef66e7dff9f98764da';
 
 /** A server whose database `test` has the tables of `SETUP`. */
-async function server(bugs: string[] = [], profile: ProfileName = 'v8.5.0') {
+async function server(bugs: string[] = [], profile: ProfileName = 'v8.5.0', setup = SETUP) {
   const data = new DataFolder(expect.unreachable);
   data.open(folder, '1');
   const cluster = { seed: '1', tidb: 1, tikv: 1, pd: 1, scaleDenominator: 1, onBroken() {} };
@@ -58,14 +61,14 @@ async function server(bugs: string[] = [], profile: ProfileName = 'v8.5.0') {
     () => session.close(),
     () => serving.stop(),
   );
-  await session.execute(SETUP);
+  await session.execute(setup);
   const target = `--target=mysql://root@127.0.0.1:${port}/test`;
   const files = [
     `--log=${data.path}/tidb-0/tidb.log`,
     `--tmp-storage-path=${data.path}/tidb-0/tmp-storage`,
   ];
   const valuesOf = async (sql: string) => (await session.execute(sql)).rows.flat();
-  return { target, flags: [target, ...files, '--yes'], valuesOf };
+  return { port, target, flags: [target, ...files, '--yes'], valuesOf };
 }
 
 function quota(sql: string, ...flags: readonly string[]) {
@@ -129,6 +132,7 @@ test.each([
   ['mem.tmpFileKept', 'quota.no-leak'],
   ['mem.cancelEndsTransaction', 'quota.clean-cancel'],
   ['mem.quotaDropsConnection', 'quota.clean-cancel'],
+  ['mem.cancelUntyped', 'quota.no-panic'],
 ])('the seeded defect %s violates %s', async (bug, check) => {
   const { invalid } = await sweep(
     SORT,
@@ -137,6 +141,66 @@ test.each([
     '--no-remedies',
   );
   expect(invalid).toEqual([check]);
+});
+
+test('the search between two quotas finds the spill that returns wrong values', async () => {
+  const { flags } = await server(['mem.hashAggSpill.wrongResult']);
+  const sql = 'SELECT /*+ HASH_AGG() */ LEFT(device, 3), COUNT(*) FROM visit GROUP BY 1';
+  const { cause, executions } = await sweep(sql, ...flags, '--rounds=1', '--no-remedies');
+  expect(cause).toMatch(/the same number of rows \(\d+\), with other values/);
+  const spills = executions.filter(({ ending }) => ending === 'spilled');
+  expect(spills.filter(({ quotaBytes }) => Number.isInteger(Math.log2(quotaBytes)))).toEqual([]);
+});
+
+test('the seeded defect mem.cancelTooLate violates quota.enforced', async () => {
+  const { flags } = await server(['mem.cancelTooLate']);
+  const sql = 'SELECT COUNT(DISTINCT REPEAT(device, 30)) FROM visit';
+  expect((await sweep(sql, ...flags, '--rounds=1', '--no-remedies')).invalid).toEqual([
+    'quota.enforced',
+  ]);
+});
+
+test('the result says that spilling is off, and that no spill was compared', async () => {
+  const { flags, valuesOf } = await server();
+  await valuesOf('SET GLOBAL tidb_enable_tmp_storage_on_oom = OFF');
+  const { stdout } = await quota(`USE test; ${SORT}`, ...flags, '--rounds=1', '--no-remedies');
+  expect(stdout).toContain('tidb_enable_tmp_storage_on_oom is off: turn it on');
+  expect(stdout).toMatch(/✓ valid\n.*, but no spilled result was compared/);
+});
+
+test("the time limit of an old server is not taken for another session's KILL", async () => {
+  const { target, valuesOf } = await server([], 'v6.5.0');
+  await valuesOf('SET GLOBAL max_execution_time = 100');
+  const { executions, cause } = await sweep(ENDLESS, target, '--yes');
+  expect(executions).toMatchObject([
+    { ending: 'timed out', error: expect.stringMatching(/^1317 /) },
+  ]);
+  expect(cause).toContain("raise the server's max_execution_time");
+});
+
+test('behind HAProxy with three servers, KILL reaches the statement', async () => {
+  const setup = 'CREATE TABLE visit (device INT); INSERT INTO visit VALUES (1), (2)';
+  const servers = await Promise.all(
+    [1, 2, 3].map(() => server(['mem.cancelHangs'], 'v8.5.0', setup)),
+  );
+  const proxy = await startHaproxy(
+    folder,
+    servers.map(({ port }) => port),
+  );
+  stops.push(proxy.stop);
+  const flags = [`--target=mysql://root@127.0.0.1:${proxy.port}/test`, '--yes'];
+  const limits = ['--from=1KB', '--timeout=1s', '--kill-timeout=200ms'];
+  expect((await sweep(GROUPS, ...flags, ...limits)).invalid).toEqual(['quota.ends']);
+});
+
+test('tables with a foreign key are dropped at once, and what was ignored is named', async () => {
+  const { target, valuesOf } = await server([], 'v8.5.0', 'SELECT 1');
+  const file = `USE test; CREATE TABLE a (id INT PRIMARY KEY);
+    CREATE TABLE b (id INT, FOREIGN KEY (id) REFERENCES a (id)); SELECT * FROM b`;
+  const { ignored } = await sweep(file, target, '--yes', '--rounds=1', '--no-remedies');
+  expect(ignored).toEqual([expect.stringMatching(/^line 1: USE/)]);
+  expect(await valuesOf('SHOW DATABASES')).not.toContain('wavetank_quota');
+  expect(await valuesOf('SHOW TABLES')).toEqual([]);
 });
 
 test('the seeded defect mem.cancelHangs violates quota.ends, and ends the sweep', async () => {
@@ -149,8 +213,7 @@ test('the seeded defect mem.cancelHangs violates quota.ends, and ends the sweep'
 
 test('a remedy is named only if every round completed with it', async () => {
   const { flags } = await server();
-  const sql = 'SELECT /*+ HASH_AGG() */ device, MAX(device), COUNT(*) FROM visit GROUP BY device';
-  const { targets, executions } = await sweep(sql, ...flags);
+  const { targets, executions } = await sweep(GROUPS, ...flags, '--rounds=1');
   const tried = executions.filter(({ remedy }) => remedy !== undefined);
   const failed = tried.filter(({ ending }) => ending === 'cancelled').map(({ remedy }) => remedy);
   expect(targets[0]?.remedies.map(({ setting }) => setting)).toEqual([
@@ -163,9 +226,8 @@ test('Ctrl-C kills the running statement, and the result is still printed', asyn
   const { flags, valuesOf } = await server();
   const running = () =>
     valuesOf("SELECT id FROM information_schema.processlist WHERE info LIKE '/* wavetank%'");
-  const endless = 'SELECT COUNT(*) FROM visit a, visit b, visit c WHERE a.id + b.id > c.id';
   const others = process.listeners('SIGINT');
-  const swept = sweep(endless, ...flags);
+  const swept = sweep(ENDLESS, ...flags);
   await vi.waitUntil(async () => (await running()).length > 0, { timeout: 60_000 });
   for (const listener of process.listeners('SIGINT'))
     if (!others.includes(listener)) listener('SIGINT');

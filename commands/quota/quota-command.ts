@@ -2,7 +2,6 @@ import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { labelOf, summaryOf } from '../../reports/quota-table.ts';
 import { renderQuotaText } from '../../reports/text/quota-text.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
-import { decodeAtMost, readExactly } from '../../runner/settings/read-text.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
 import { UsageError } from '../../runner/settings/usage-error.ts';
 import { Interrupted } from '../../runner/simulation/interrupted.ts';
@@ -13,17 +12,15 @@ import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
 import { confirm } from './confirm.ts';
 import { isServerFailure } from './connection.ts';
-import { QueryFile } from './guard/query-file.ts';
+import type { QueryFile } from './guard/query-file.ts';
 import { judgeSweep } from './judge-sweep.ts';
 import type { QuotaFlags } from './quota-options.ts';
 import { composeQuotaReport, saveQuotaReport } from './quota-report.ts';
+import { readQueryFile } from './read-query-file.ts';
 import { withSetup } from './setup.ts';
 import { Sweep, type SweepRequest } from './sweep.ts';
 import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settings.ts';
 import { inspectTarget, type Target, targetRequests } from './target.ts';
-
-/** The guards hold a token for each value of an INSERT. */
-const MAX_FILE_BYTES = 2 ** 20;
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
 export async function quotaCommand(name: string, flags: QuotaFlags): Promise<number> {
@@ -35,23 +32,11 @@ export async function quotaCommand(name: string, flags: QuotaFlags): Promise<num
   const startedAt = new Date().toISOString();
   const isEstimate = flags.target === undefined;
   const result = await (isEstimate ? estimate : measure)(file, settings, flags);
-  const facts = { isEstimate, file: file.name, sql: file.query.sql, startedAt, ...result };
+  const { ignored, query } = file;
+  const facts = { isEstimate, file: file.name, sql: query.sql, ignored, startedAt, ...result };
   const report = saveQuotaReport(out, composeQuotaReport(facts));
   printResult(flags, report, (look) => renderQuotaText(report, look));
   return report.exitCode;
-}
-
-async function readQueryFile(name: string): Promise<QueryFile> {
-  if (name !== '-') return new QueryFile(name, readExactly('quota', name, MAX_FILE_BYTES));
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of process.stdin) {
-    chunks.push(chunk);
-    length += chunk.length;
-    if (length > MAX_FILE_BYTES) break;
-  }
-  const text = decodeAtMost('quota', 'standard input', Buffer.concat(chunks), MAX_FILE_BYTES);
-  return new QueryFile('stdin', text);
 }
 
 async function measure(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { compose } from '../../checker/checker.ts';
-import { isBreaching } from '../../checker/quota/sweep.ts';
-import { SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
+import { hasComparedSpill, isBreaching } from '../../checker/quota/sweep.ts';
+import { NO_SPILL_COMPARED, SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { counted } from '../../reports/wording.ts';
@@ -23,11 +23,15 @@ export function composeQuotaReport(facts: Facts): QuotaReport {
   );
   const { verdict, cause } = compose(checks);
   const breaches = targets.flatMap(({ executions }) => executions).filter(isBreaching);
+  const without = targets.filter(({ executions }) => !hasComparedSpill(executions));
+  const where =
+    without.length < targets.length ? ` on ${without.map((one) => one.server).join(', ')}` : '';
+  const gap = without.length === 0 ? '' : `, but ${NO_SPILL_COMPARED}${where}`;
   return {
     schema: 'wavetank.quota/1',
     verdict,
     exitCode: EXIT[verdict],
-    cause: cause || `no violation was found in ${counted(breaches.length, 'quota breach')}`,
+    cause: cause || `no violation was found in ${counted(breaches.length, 'quota breach')}${gap}`,
     ...facts,
     rules: Object.fromEntries(SWEEP_CHECKS.map(({ name, rule }) => [name, rule])),
     report: '',

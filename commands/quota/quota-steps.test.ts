@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Ending } from '../../checker/quota/sweep.ts';
 import {
+  nextBetween,
   nextHigher,
   nextLower,
   quotaForRemedies,
+  quotaWithoutSpill,
   type Step,
   sufficientQuota,
 } from './quota-steps.ts';
@@ -13,7 +15,7 @@ const DEFAULTS = { from: undefined, upTo: undefined, downTo: undefined };
 
 /** Two rounds of a query that needs 20 MiB. */
 function step(quotaMib: number, first: Ending, second = first): Step {
-  const execution = { quotaBytes: quotaMib * MIB, seconds: 1, memoryBytes: 20 * MIB };
+  const execution = { quotaBytes: quotaMib * MIB, seconds: 1, memoryBytes: 20 * MIB, diskBytes: 0 };
   return [
     { ...execution, ending: first },
     { ...execution, ending: second },
@@ -51,4 +53,22 @@ test('a quota is sufficient above every failure; remedies are tried where all fa
   expect(sufficientQuota(steps)).toBe(32 * MIB);
   expect(quotaForRemedies(steps)).toBe(4 * MIB);
   expect(sufficientQuota([mixed])).toBeUndefined();
+});
+
+test.each([
+  [19, 25],
+  [20.5, 21.5],
+  [20, 20],
+])('the search finds that a query fails below %d MiB, and spills below %d', (fails, spills) => {
+  const at = (mib: number) =>
+    step(mib, mib < fails ? 'cancelled' : mib < spills ? 'spilled' : 'completed');
+  const steps = [at(0.5), at(16), at(1024)];
+  for (let next = nextBetween(steps); next; next = nextBetween(steps)) steps.push(at(next / MIB));
+  const found = [sufficientQuota(steps), quotaWithoutSpill(steps)].map((size = 0) => size / MIB);
+  for (const [i, boundary] of [fails, spills].entries()) {
+    expect(found[i]).toBeGreaterThanOrEqual(boundary);
+    expect(found[i]).toBeLessThanOrEqual(boundary * 1.125);
+  }
+  expect(steps.flat().some(({ ending }) => ending === 'spilled')).toBe(fails < spills);
+  expect(steps.length).toBeLessThanOrEqual(3 + 6);
 });

@@ -13,6 +13,11 @@ const FAILING_STEPS = 2;
 /** A server that only logs never cancels, so the sweep ends at this fraction of the peak. */
 const LOGGED_FRACTION = 1 / 8;
 
+/** The search ends when a boundary is known to this fraction of its quota. */
+const PRECISION = 1 / 8;
+/** A spill may complete only in a narrow range, so the search looks closer until it has one. */
+const PRECISION_WITHOUT_SPILL = 1 / 32;
+
 /** The executions under one quota. */
 export type Step = readonly [Execution, ...Execution[]];
 
@@ -55,12 +60,47 @@ export function nextLower(
   return failing.length === FAILING_STEPS || !first.some(hasResult) ? undefined : quota;
 }
 
+/**
+ * The next quota of a binary search for two boundaries: where the query starts to fail, and where
+ * it starts to spill. Halving can jump over all quotas between them. Undefined if both are known.
+ */
+export function nextBetween(steps: readonly Step[]): number | undefined {
+  const hasSpill = steps.flat().some(({ ending }) => ending === 'spilled');
+  const precision = hasSpill ? PRECISION : PRECISION_WITHOUT_SPILL;
+  for (const passes of [hasResult, isPlain]) {
+    const { below, above } = boundaryOf(steps, passes);
+    if (below === 0 || above === undefined) continue;
+    if (above - below > Math.max(1, precision * below)) {
+      return Math.min(2 * below, Math.floor((below + above) / 2));
+    }
+  }
+  return undefined;
+}
+
 /** The smallest quota at and above which every execution completed. */
 export function sufficientQuota(steps: readonly Step[]): number | undefined {
-  const failed = steps.filter((step) => !step.every(hasResult)).map(quotaOf);
-  const largestFailed = failed.includes(0) ? Infinity : Math.max(0, ...failed);
-  const sufficient = steps.map(quotaOf).filter((quota) => quota > largestFailed);
-  return sufficient.length === 0 ? undefined : Math.min(...sufficient);
+  return finite(boundaryOf(steps, hasResult).above);
+}
+
+/** The smallest quota at and above which every execution is known to have completed in memory. */
+export function quotaWithoutSpill(steps: readonly Step[]): number | undefined {
+  return finite(boundaryOf(steps, (one) => isPlain(one) && one.diskBytes !== undefined).above);
+}
+
+/** The largest quota at which a round did not pass (0 if none), and the next larger one. */
+function boundaryOf(steps: readonly Step[], passes: (execution: Execution) => boolean) {
+  const size = (step: Step): number => quotaOf(step) || Infinity;
+  const below = Math.max(0, ...steps.filter((step) => !step.every(passes)).map(size));
+  const larger = steps.map(size).filter((quota) => quota > below);
+  return { below, above: larger.length === 0 ? undefined : Math.min(...larger) };
+}
+
+function isPlain({ ending }: Execution): boolean {
+  return ending === 'completed';
+}
+
+function finite(quota: number | undefined): number | undefined {
+  return quota === Infinity ? undefined : quota;
 }
 
 /** The largest quota under which no execution completed: a success there is not chance. */

@@ -1,14 +1,14 @@
 /**
  * The sweep of one server: the first quota, higher ones if that fails, lower ones until the query
- * is cancelled, and then the remedies. It ends at once when a statement hangs, times out or loses
- * its session.
+ * is cancelled, a search between those, and then the remedies. It ends at once when a statement
+ * hangs, times out or loses its session.
  */
 import { type Execution, hasKillError, hasResult } from '../../checker/quota/sweep.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { isServerFailure } from './connection.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { QueryRunner, type Remedy } from './query-runner.ts';
-import { nextHigher, nextLower, quotaForRemedies, type Step } from './quota-steps.ts';
+import { nextBetween, nextHigher, nextLower, quotaForRemedies, type Step } from './quota-steps.ts';
 import { failureOf } from './setup.ts';
 import type { SweepSettings } from './sweep-settings.ts';
 import type { Target } from './target.ts';
@@ -20,6 +20,9 @@ const REMEDIES: readonly Remedy[] = [
   ['tidb_max_paging_size', '1024'],
   ['tidb_max_chunk_size', '128'],
 ];
+
+/** Endings vary near a boundary, which could make the search long. */
+const MAX_SEARCH_STEPS = 10;
 
 export interface SweepRequest {
   readonly file: QueryFile;
@@ -37,6 +40,7 @@ export class Sweep {
   /** The quotas whose rounds all ran, without remedies. */
   readonly steps: Step[] = [];
   readonly remedies: TargetSweep['remedies'][number][] = [];
+  spillSwitchesOff: readonly string[] = [];
   abortReason: string | undefined = undefined;
 
   constructor(
@@ -52,8 +56,12 @@ export class Sweep {
   async run(): Promise<void> {
     const runner = await this.connect();
     try {
+      this.spillSwitchesOff = await runner.spillSwitchesOff();
       await this.sweepQuotas(runner);
-      if (this.request.settings.triesRemedies) await this.tryRemedies(runner);
+      // Just below the boundary, a query may complete by chance.
+      const failing = quotaForRemedies(this.steps);
+      await this.searchBoundaries(runner);
+      if (this.request.settings.triesRemedies && failing) await this.tryRemedies(runner, failing);
     } catch (error) {
       if (error instanceof SweepEnded) this.abortReason = error.message;
       else if (isServerFailure(error)) this.abortReason = `the server failed: ${error.message}`;
@@ -84,6 +92,14 @@ export class Sweep {
     }
   }
 
+  private async searchBoundaries(runner: QueryRunner): Promise<void> {
+    for (let tried = 0; tried < MAX_SEARCH_STEPS; tried++) {
+      const quota = nextBetween(this.steps);
+      if (quota === undefined) return;
+      await this.step(runner, quota);
+    }
+  }
+
   private async step(runner: QueryRunner, quotaBytes: number, minRounds = 1): Promise<Step> {
     const step: [Execution, ...Execution[]] = [await this.execute(runner, quotaBytes)];
     const rounds = Math.max(minRounds, this.request.settings.rounds);
@@ -92,9 +108,7 @@ export class Sweep {
     return step;
   }
 
-  private async tryRemedies(runner: QueryRunner): Promise<void> {
-    const quotaBytes = quotaForRemedies(this.steps);
-    if (quotaBytes === undefined) return;
+  private async tryRemedies(runner: QueryRunner, quotaBytes: number): Promise<void> {
     for (const remedy of REMEDIES) {
       const setting = remedy.join('=');
       await runner.withRemedy(remedy, async () => {

@@ -7,7 +7,7 @@ import { MysqlSource } from '../../runner/target/mysql-source.ts';
 import { nameOf } from '../../runner/target/open-servers.ts';
 import { readServerVersion } from '../../runner/target/server-info.ts';
 import { DEFAULT_DATABASE } from '../../runner/target/test-database.ts';
-import { isServerFailure, rowsOrNone } from './connection.ts';
+import { isServerFailure, variableOf } from './connection.ts';
 import { nondeterminismOf } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { guardedViews } from './guard/views.ts';
@@ -17,6 +17,9 @@ import type { QuotaFlags } from './quota-options.ts';
 
 /** The database of setup statements, unless the address names another of Wavetank's. */
 const SETUP_DATABASE = `${DEFAULT_DATABASE}_quota`;
+
+/** A comma also separates the hosts of one address. */
+const NEXT_ADDRESS = /,(?=[\w+]+:\D|[^,/]*tcp\()/;
 
 /** A server to sweep, as the command line describes it. */
 export interface TargetRequest {
@@ -35,7 +38,7 @@ export type Target = Awaited<ReturnType<typeof inspectTarget>>;
 /** The servers of `--target`, each with its log and folder. Throws a `UsageError`. */
 export function targetRequests(flags: QuotaFlags, password: string): TargetRequest[] {
   const addresses = (flags.target ?? '')
-    .split(/,(?=\w+:(?:\/\/|[^\d]))/)
+    .split(NEXT_ADDRESS)
     .map(parseAddress)
     .flatMap((address) => address.servers.map((server) => ({ ...address, servers: [server] })));
   const oneEach = (flag: string, text: string | undefined): string[] => {
@@ -59,7 +62,7 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
   const [server] = address.servers.map(source.optionsFor) as [SessionOptions];
   const hasSetup = file.setup.length > 0;
   const isOwn = address.database?.startsWith(DEFAULT_DATABASE) === true;
-  const database = hasSetup && !isOwn ? SETUP_DATABASE : address.database;
+  const database = hasSetup && !isOwn ? SETUP_DATABASE : (file.database ?? address.database);
   const options = database === undefined ? server : { ...server, database };
   let session: Session | undefined;
   try {
@@ -84,10 +87,12 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
 /** The guards that depend on the server. */
 async function applyGuards(session: Session, file: QueryFile, database: string | undefined) {
   const { tokens } = file.query;
-  const sqlMode = String((await session.execute('SELECT @@sql_mode')).rows[0]?.[0]);
-  file.assertReadableIn(sqlMode);
+  const serverMode = String((await session.execute('SELECT @@sql_mode')).rows[0]?.[0]);
+  file.assertReadableIn(serverMode);
+  const sqlMode = file.sqlModeOn(serverMode);
   if (file.setup.length === 0) {
-    return nondeterminismOf(tokens, await guardedViews(session, tokens, database), sqlMode);
+    const sent = [...file.assignments.flatMap((statement) => statement.tokens), ...tokens];
+    return nondeterminismOf(tokens, await guardedViews(session, sent, database), sqlMode);
   }
   const { rows } = await session.execute('SELECT schema_name FROM information_schema.schemata');
   const others = rows.map(([name]) => String(name)).filter((name) => name !== database);
@@ -96,8 +101,7 @@ async function applyGuards(session: Session, file: QueryFile, database: string |
 }
 
 async function readSettings(session: Session) {
-  const variable = async (name: string): Promise<string> =>
-    String((await rowsOrNone(session, `SELECT @@${name}`))[0]?.[0] ?? '');
+  const variable = (name: string): Promise<string> => variableOf(session, name);
   const config = await variable('tidb_config');
   const configured = (key: string) => new RegExp(`"${key}": ?"([^"]+)"`).exec(config)?.[1];
   const action = (await variable('tidb_mem_oom_action')) || configured('oom-action');

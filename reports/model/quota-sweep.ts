@@ -19,6 +19,8 @@ export interface QuotaReport {
   readonly file: string;
   /** The query. */
   readonly sql: string;
+  /** The parts of the file that were not sent to the server, each with its line. */
+  readonly ignored?: readonly string[];
   /** When it started, in ISO 8601. */
   readonly startedAt: string;
   /** One sweep for each server. */
@@ -41,6 +43,10 @@ export interface TargetSweep {
   readonly executions: readonly Execution[];
   /** The smallest quota at and above which every execution completed; absent if none did. */
   readonly sufficientQuotaBytes?: number;
+  /** The smallest quota at and above which no execution spilled or failed; absent if unknown. */
+  readonly inMemoryQuotaBytes?: number;
+  /** The settings that were off and kept operators from spilling. */
+  readonly spillSwitchesOff?: readonly string[];
   /** The remedies under which every execution completed, at a quota where the query had failed. */
   readonly remedies: readonly { readonly setting: string; readonly quotaBytes: number }[];
   /** The results of its checks. */

@@ -39,6 +39,9 @@ function Page(report: QuotaReport): JSX.Element {
         </Section>
         <Section id="query" title="Query">
           <pre class="framed">{sql}</pre>
+          {report.ignored?.map((text) => (
+            <p key={text}>Ignored: {text}</p>
+          ))}
         </Section>
       </main>
     </>

@@ -23,6 +23,7 @@ export function renderQuotaText(report: QuotaReport, options: TextOptions): stri
   ];
   const parts = [
     isEstimate && wrap(ESTIMATE_NOTICE),
+    wrap((report.ignored ?? []).map((text) => `ignored: ${oneLine(text)}`).join('\n')),
     table(report),
     ...targets.map((target) => findings(target, options)),
     joined(last),

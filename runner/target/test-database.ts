@@ -107,10 +107,14 @@ export class TestDatabase {
   /** Drops the tables that earlier runs have left. */
   async dropTables(session: Session): Promise<void> {
     const { name } = this;
-    for (const table of (await tablesIn(session, name)).ours) {
-      if (table === OWNER_TABLE) continue;
+    const tables = (await tablesIn(session, name)).ours.filter((table) => table !== OWNER_TABLE);
+    if (tables.length === 0) return;
+    // Foreign keys among them may form a cycle, so no order would do.
+    await session.execute('SET SESSION foreign_key_checks = 0');
+    for (const table of tables) {
       await session.execute(`DROP TABLE \`${name}\`.\`${table.replaceAll('`', '``')}\``);
     }
+    await session.execute('SET SESSION foreign_key_checks = DEFAULT');
   }
 
   /** Resolves to whether the cleanup succeeded within its time limit. */

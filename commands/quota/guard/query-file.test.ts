@@ -19,6 +19,7 @@ describe("on the user's tables", () => {
     "SELECT 'it''s', 'it\\'s; DROP TABLE t'",
     "SELECT REPLACE(a, 'x', 'y'), INSERT(a, 1, 2, 'z'), sleep, 1.5e-3, 0xff FROM t",
     'SELECT /*+ HASH_AGG() READ_FROM_STORAGE(TIKV[t]) */ 1 /* ; DROP TABLE t */ -- ;\n + 1',
+    'SELECT /*+ USE_INDEX(t, idx_resource_group, memory_quota) HASH_JOIN(asset_variant) */ 1',
     'SELECT größe FROM `2024_売上`',
   ])('%s is sent as it is', (sql) => {
     expect(read(`-- A comment.\n${sql};\n`).query.sql).toBe(sql);
@@ -30,13 +31,19 @@ describe("on the user's tables", () => {
     ['DO SLEEP(1)', 'not a query'],
     ['SELECT 1; DROP TABLE t', 'another statement follows'],
     ['SELECT 1; SELECT 2', 'another statement follows'],
-    ['DELETE FROM t; SELECT 1', 'one SELECT and nothing else'],
-    ['SET @a = 1; SELECT 1', 'one SELECT and nothing else'],
+    ['DELETE FROM t; SELECT 1', 'only SET, USE and one SELECT'],
+    ['SET @a = (SELECT a FROM t FOR UPDATE); SELECT 1', 'FOR UPDATE locks'],
+    ["SET sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'; SELECT 1", 'moves the end of strings'],
+    ['SET sql_mode = 1048576; SELECT 1', 'moves the end of strings'],
+    ['SET sql_mode = @mode; SELECT 1', 'moves the end of strings'],
+    ['/*!40101 SET GLOBAL time_zone = 0 */; SELECT 1', 'changes the server'],
+    ['/*!40000 DROP TABLE t */; SELECT 1', 'DROP is not a query'],
+    ['EXPLAIN ANALYZE WITH c AS (SELECT 1) DELETE FROM t', 'DELETE changes data'],
+    ['USE a; USE b; SELECT 1', 'a second database'],
     ['SELECT 1 --1; DROP TABLE t', 'another statement follows'],
     ['SELECT 1 # comment\r; DROP TABLE t', 'another statement follows'],
     ["SELECT '\\\\'; DROP TABLE t; -- '", 'another statement follows'],
-    ['EXPLAIN ANALYZE DELETE FROM t', 'remove EXPLAIN'],
-    ['USE shop; SELECT 1', 'at the end of --target'],
+    ['EXPLAIN ANALYZE DELETE FROM t', 'EXPLAIN is not a query'],
     ['WITH c AS (SELECT 1) DELETE FROM t', 'DELETE changes data'],
     ['WITH c AS (SELECT 1) UPDATE t SET a = 1', 'UPDATE changes data'],
     ['SELECT * FROM (SELECT * FROM t FOR/**/UPDATE) x', 'FOR UPDATE locks'],
@@ -68,6 +75,12 @@ describe("on the user's tables", () => {
   ])('%j is refused: %s', (sql, reason) => {
     expect(() => read(sql)).toThrow(UsageError);
     expect(() => read(sql)).toThrow(reason);
+  });
+
+  test('all refused statements are listed at once', () => {
+    expect(() => read('DELETE FROM t;\nSET GLOBAL a = 1;\nSELECT SLEEP(1)')).toThrow(
+      /^q\.sql:1: DELETE .*\nq\.sql:2: SET .*\nq\.sql:3: SLEEP/,
+    );
   });
 
   test('a long string that is not closed is refused in linear time', () => {
@@ -116,12 +129,10 @@ describe('setup statements', () => {
 
   test.each([
     ['DROP DATABASE shop', 'may precede the query'],
-    ['USE shop', 'remove USE'],
     ["PREPARE p FROM 'DROP TABLE shop.t'", 'may precede the query'],
-    ['SET GLOBAL tidb_mem_quota_query = 1', 'SET may assign only'],
-    ['SET @a = 1, @@global.autocommit = 0', 'SET may assign only'],
-    ['SET tidb_slow_log_threshold = 0', 'SET may assign only'],
-    ["SET PASSWORD = 'x'", 'SET may assign only'],
+    ['SET GLOBAL tidb_mem_quota_query = 1', 'changes the server'],
+    ['SET @a = 1, @@global.autocommit = 0', 'changes the server'],
+    ["SET PASSWORD = 'x'", 'may change more than the session'],
     ['SET @a = NEXTVAL(s)', 'advances a sequence'],
     ['CREATE TABLE u LIKE t', 'list the columns'],
     ['DELETE FROM wavetank_owner', "Wavetank's own table"],

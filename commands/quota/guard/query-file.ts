@@ -1,38 +1,35 @@
 import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { readScript } from '../script/index.ts';
+import { assignmentsOf } from './assignments.ts';
 import { assertReadOnly, isQuery } from './read-only.ts';
-import { assertNamesNone, assertSetupStatement } from './setup-statement.ts';
-import {
-  hasKeywords,
-  isSymbol,
-  Refusal,
-  type Token,
-  tokensOf,
-  withPlainWhitespace,
-} from './tokens.ts';
+import { assertNamesNone, assertSessionSet, assertSetupStatement } from './setup-statement.ts';
+import { type Statement as Parsed, statementsOf } from './statements.ts';
+import { hasKeywords, Refusal, withoutHints } from './tokens.ts';
 
-export interface Statement {
-  /** Exactly the text from its first token to its last. */
-  readonly sql: string;
-  readonly tokens: readonly Token[];
+export interface Statement extends Parsed {
   /** Where it starts: `report.sql:3`. */
   readonly place: string;
 }
 
-/** Advice for a statement that users often save together with their query. */
-const ADVICE: readonly (readonly [keyword: string, advice: string])[] = [
-  ['explain', 'remove EXPLAIN: the sweep runs the statement itself'],
-  ['use', 'remove USE, and name the database at the end of --target'],
-];
-
-const ONE_QUERY = 'on your own tables, the file must contain one SELECT and nothing else';
+const ONE_QUERY = 'on your own tables, the file may contain only SET, USE and one SELECT';
+const MAX_REFUSALS = 10;
 
 /**
- * The input of `wavetank quota`: one read-only query. If the file creates tables, it may also have
- * setup statements before the query. No statement reaches a server except through this class.
+ * The input of `wavetank quota`: one read-only query, and the SET statements before it. If the file
+ * creates tables, it may also have setup statements. No statement reaches a server except through
+ * this class.
  */
 export class QueryFile {
+  /** Everything before the query, if the file creates tables; otherwise empty. */
   readonly setup: readonly Statement[];
+  /** The SET statements, which the query's session runs first. */
+  readonly assignments: readonly Statement[];
   readonly query: Statement;
+  /** The database of USE, for a query on the user's tables. */
+  readonly database: string | undefined;
+  /** The parts of the file that are not sent. */
+  readonly ignored: readonly string[];
+  private readonly statements: readonly Statement[];
   private readonly text: string;
 
   /** Throws a `UsageError` that names the line of anything that the guards refuse. */
@@ -40,84 +37,90 @@ export class QueryFile {
     readonly name: string,
     text: string,
   ) {
-    this.text = withPlainWhitespace(text);
-    const statements = this.guarded(() => this.split());
-    const query = statements.at(-1);
+    const { sql, database, ignored } = readScript(name, text);
+    this.text = sql;
+    this.database = database;
+    this.ignored = ignored;
+    this.statements = this.split();
+    const query = this.statements.at(-1);
     if (query === undefined) throw new UsageError(`${name}: no statement: expected one SELECT`);
     this.query = query;
-    this.setup = statements.slice(0, -1);
-    this.assertShape(statements);
-    this.guarded(() => {
-      for (const { tokens } of this.setup) assertSetupStatement(tokens);
-      assertReadOnly(query.tokens);
-    });
+    const createsTables = this.statements.some((one) => startsWith(one, 'create table'));
+    this.setup = createsTables ? this.statements.slice(0, -1) : [];
+    this.assignments = this.statements.filter((one) => startsWith(one, 'set'));
+    this.assertEach((statement) => this.assertAdmitted(statement, createsTables));
+  }
+
+  /** The `sql_mode` under which the query runs, given that of the server. */
+  sqlModeOn(serverMode: string): string {
+    const last = this.assignments
+      .flatMap(({ tokens }) => assignmentsOf(withoutHints(tokens)))
+      .findLast(({ name }) => name === 'sql_mode')?.value[0];
+    return last === undefined || last.text === 'default' ? serverMode : last.text.toUpperCase();
   }
 
   /** Throws a `UsageError` if any statement names one of these databases. */
   assertAvoids(databases: readonly string[]): void {
-    this.guarded(() => {
-      for (const { tokens } of [...this.setup, this.query]) assertNamesNone(tokens, databases);
-    });
+    this.assertEach(({ tokens }) => assertNamesNone(tokens, databases));
   }
 
   /** Throws a `UsageError` if a server in this mode would see other tokens than the guards. */
   assertReadableIn(sqlMode: string): void {
     if (!/NO_BACKSLASH_ESCAPES/i.test(sqlMode)) return;
-    const escaped = [...this.setup, this.query]
-      .flatMap(({ tokens }) => tokens)
-      .find(({ text }) => /\\['"]/.test(text) || /\\$/.test(text));
-    if (escaped === undefined) return;
-    throw new UsageError(
-      `${this.name}:${this.lineOf(escaped.start)}: the server has the sql_mode ` +
-        "NO_BACKSLASH_ESCAPES, in which this string ends elsewhere: write '' instead of \\'",
-    );
-  }
-
-  private assertShape(statements: readonly Statement[]): void {
-    const createsTables = this.setup.some(({ tokens }) => hasKeywords(tokens, 0, 'create table'));
-    for (const statement of statements) {
-      const { tokens, place } = statement;
-      const [, advice] = ADVICE.find(([keyword]) => hasKeywords(tokens, 0, keyword)) ?? [];
-      if (advice !== undefined) throw new UsageError(`${place}: ${advice}`);
-      if (statement === this.query ? isQuery(tokens) : createsTables) continue;
-      const problem = isQuery(tokens) ? 'another statement follows this query' : 'not a query';
-      const rule = createsTables ? 'the file must end with one SELECT' : ONE_QUERY;
-      throw new UsageError(`${place}: ${problem}: ${rule}`);
-    }
-  }
-
-  private split(): Statement[] {
-    const groups: Token[][] = [[]];
-    for (const token of tokensOf(this.text)) {
-      if (isSymbol(token, ';')) groups.push([]);
-      else groups.at(-1)?.push(token);
-    }
-    let line = 1;
-    let counted = 0;
-    return groups.flatMap((tokens) => {
-      const [first] = tokens;
-      if (first === undefined) return [];
-      line += lineFeedsIn(this.text.slice(counted, first.start));
-      counted = first.start;
-      const sql = this.text.slice(first.start, tokens.at(-1)?.end);
-      return { sql, tokens, place: `${this.name}:${line}` };
+    this.assertEach(({ tokens }) => {
+      const escaped = tokens.find(({ text }) => /\\['"]/.test(text) || /\\$/.test(text));
+      if (escaped === undefined) return;
+      throw new Refusal(
+        escaped.start,
+        'the server has the sql_mode NO_BACKSLASH_ESCAPES, in which this string ends elsewhere: ' +
+          "write '' instead of \\'",
+      );
     });
   }
 
-  private guarded<T>(judge: () => T): T {
+  private assertAdmitted(statement: Statement, createsTables: boolean): void {
+    const { tokens } = statement;
+    const refusal = (why: string): Refusal => new Refusal(tokens[0]?.start ?? 0, why);
+    const rule = createsTables ? 'the file must end with one SELECT' : ONE_QUERY;
+    if (isQuery(tokens)) {
+      if (statement !== this.query) throw refusal(`another statement follows this query: ${rule}`);
+      assertReadOnly(tokens);
+    } else if (statement !== this.query && createsTables) assertSetupStatement(tokens);
+    else if (statement !== this.query && startsWith(statement, 'set')) assertSessionSet(tokens);
+    else throw refusal(`${firstWord(statement)} is not a query: ${rule}`);
+  }
+
+  private split(): Statement[] {
     try {
-      return judge();
+      return statementsOf(this.text).map((one) => ({ ...one, place: `${this.name}:${one.line}` }));
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      throw new UsageError(`${this.name}:${this.lineOf(error.offset)}: ${error.message}`);
+      throw new UsageError(this.located(error));
     }
   }
 
-  private lineOf(offset: number): number {
-    return 1 + lineFeedsIn(this.text.slice(0, offset));
+  /** Lists the refusals of all statements, so that one edit can resolve them. */
+  private assertEach(judge: (statement: Statement) => void): void {
+    const refusals: string[] = [];
+    for (const statement of this.statements) {
+      try {
+        judge(statement);
+      } catch (error) {
+        if (refusals.push(this.located(error)) === MAX_REFUSALS) break;
+      }
+    }
+    if (refusals.length > 0) throw new UsageError(refusals.join('\n'));
+  }
+
+  private located(error: unknown): string {
+    if (error instanceof Refusal) return error.locatedIn(this.name, this.text);
+    throw error;
   }
 }
 
-function lineFeedsIn(text: string): number {
-  return text.split('\n').length - 1;
+function startsWith({ tokens }: Statement, keywords: string): boolean {
+  return hasKeywords(tokens, 0, keywords);
+}
+
+function firstWord({ tokens: [first] }: Statement): string {
+  return first?.kind === 'word' ? first.text.slice(0, 30).toUpperCase() : 'this';
 }

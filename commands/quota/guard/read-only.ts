@@ -47,8 +47,12 @@ const SIDE_EFFECTS: ReadonlyMap<string, string> = new Map([
   ['benchmark', 'only consumes CPU time'],
 ]);
 
-/** Hints that would override the sweep's quota or time limit, or set any other variable. */
-const FORBIDDEN_HINT = /set_var|memory_quota|max_execution_time|resource_group/;
+/**
+ * Hints that would override the sweep's quota or time limit, or set any other variable.
+ * Such a word before a comma, a dot or a closing parenthesis is the argument of another hint.
+ */
+const FORBIDDEN_HINT =
+  /(?<![\w$])(?:set_var|memory_quota|max_execution_time|resource_group)(?![\w$])(?!\s*[,).])/;
 
 /** Whether a statement begins as a query does. */
 export function isQuery(tokens: readonly Token[]): boolean {

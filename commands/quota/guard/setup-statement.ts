@@ -3,7 +3,8 @@
  * so it is confined if it is of a kind that acts only on tables, and names no other database.
  */
 import { OWNER_TABLE } from '../../../runner/target/test-database.ts';
-import { assertNoSideEffects } from './read-only.ts';
+import { assertConfined, assignmentsOf } from './assignments.ts';
+import { assertNoSideEffects, assertReadOnly } from './read-only.ts';
 import {
   depthsOf,
   executableComment,
@@ -33,9 +34,6 @@ const ACCEPTED =
   'CREATE TABLE, CREATE INDEX, DROP TABLE, INSERT, REPLACE, UPDATE, DELETE, ANALYZE TABLE, ' +
   'SPLIT TABLE and SET';
 
-/** The only system variable that setup may set. Others can be global even without GLOBAL. */
-const RECURSION_DEPTH = 'cte_max_recursion_depth';
-
 /** Throws a `Refusal` for a statement that could act outside the tables that it names. */
 export function assertSetupStatement(statement: readonly Token[]): void {
   assertNoSideEffects(statement);
@@ -45,11 +43,11 @@ export function assertSetupStatement(statement: readonly Token[]): void {
   if (kind === undefined) {
     throw new Refusal(start, `only ${ACCEPTED} may precede the query: remove this statement`);
   }
-  if (kind === 'set') assertSetsUserVariables(tokens);
+  if (kind === 'set') for (const one of assignmentsOf(tokens)) assertConfined(one);
   const depths = depthsOf(tokens);
   for (const [at, token] of tokens.entries()) {
     const mayQualify = isSymbol(tokens[at + 1], '.');
-    if (token.kind === 'table option' && (kind !== 'create table' || mayQualify)) {
+    if (token.kind === 'table option' && (!kind.startsWith('create') || mayQualify)) {
       throw executableComment(token.start);
     }
     if (isName(token) && token.text === OWNER_TABLE) {
@@ -66,16 +64,16 @@ export function assertSetupStatement(statement: readonly Token[]): void {
   }
 }
 
-function assertSetsUserVariables(tokens: readonly Token[]): void {
-  const depths = depthsOf(tokens);
-  for (const [at, token] of tokens.entries()) {
-    if (at > 0 && !(depths[at] === 0 && isSymbol(token, ','))) continue;
-    const { kind, text = '' } =
-      tokens[hasKeywords(tokens, at + 1, 'session') ? at + 2 : at + 1] ?? {};
-    if (kind === 'variable' && !text.startsWith('@@')) continue;
-    if (text.replace(/^@@(session\.)?/, '') === RECURSION_DEPTH) continue;
-    const accepted = `user variables such as @rows, and ${RECURSION_DEPTH}`;
-    throw new Refusal(token.start, `SET may assign only ${accepted}: remove the assignment`);
+/** Throws a `Refusal` unless a SET only reads, and assigns only variables of the session. */
+export function assertSessionSet(statement: readonly Token[]): void {
+  assertNoSideEffects(statement);
+  for (const assignment of assignmentsOf(withoutHints(statement))) {
+    assertConfined(assignment);
+    // The name of a user variable may be a second token, in quotes.
+    const at = assignment.tokens.findIndex(
+      (token) => isSymbol(token, '=') || isSymbol(token, ':='),
+    );
+    assertReadOnly(assignment.tokens.slice(at + 1));
   }
 }
 

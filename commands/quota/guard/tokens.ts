@@ -24,9 +24,13 @@ export class Refusal extends Error {
   ) {
     super(message);
   }
+
+  /** The message after the place: `report.sql:3: …`. */
+  locatedIn(file: string, text: string): string {
+    return `${file}:${1 + lineFeedsIn(text.slice(0, this.offset))}: ${this.message}`;
+  }
 }
 
-const NO_BREAK_SPACE = '\u00a0';
 const WORD_CHARACTER = String.raw`\w$\u0080-\u009f\u00a1-\uffff`;
 
 /** Matches at every offset, so no character is skipped. The one group is an unclosed quote. */
@@ -54,15 +58,17 @@ const EXECUTABLE_COMMENT = /^\/\*[tm]?!/;
 
 /** The executable comments that SHOW CREATE TABLE prints for the keys of a table. */
 const TABLE_OPTION = new RegExp(
-  String.raw`^/\*t!(?:\[\w+\])? (?:(?:non)?clustered |auto_random\([\d, ]+\) |` +
+  String.raw`^/\*t!(?:\[\w+\])? (?:(?:non)?clustered |global |auto_random\([\d, ]+\) |` +
     String.raw`(?:shard_row_id_bits|pre_split_regions|auto_id_cache|auto_random_base)=\d+ )+\*/$`,
 );
 
-/** Replaces the line endings of other systems, and the no-break spaces of a web page. */
-export function withPlainWhitespace(text: string): string {
-  return text
-    .replaceAll(/\r\n?/g, '\n')
-    .replaceAll(LEXEME, (lexeme) => (lexeme === NO_BREAK_SPACE ? ' ' : lexeme));
+/** A text in pieces, with its whitespace and comments. It refuses nothing. */
+export function lexemesOf(text: string): string[] {
+  return text.match(LEXEME) ?? [];
+}
+
+export function lineFeedsIn(text: string): number {
+  return text.split('\n').length - 1;
 }
 
 /** The tokens of a text, without whitespace and plain comments. Throws a `Refusal`. */

@@ -1,0 +1,44 @@
+/**
+ * Turns a file as users have it into plain statements: a dump, the output of SHOW CREATE TABLE, or
+ * the script of a bug report. Each step edits text and keeps its line numbers. None of them is a
+ * guard: `guard/` reads the result again, and judges exactly what the server will receive.
+ */
+import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { lexemesOf, Refusal } from '../guard/tokens.ts';
+import { type Script, withoutDirectives } from './directives.ts';
+import { withoutExecutableComments } from './executable-comments.ts';
+import { Ignored } from './ignored.ts';
+import { sqlOfTranscript } from './transcript.ts';
+
+const WIDE_SPACE = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
+const ZERO_WIDTH = /\u200b|\u2060|\ufeff/g;
+
+export interface ReadScript extends Script {
+  /** The parts that were left out, with their lines. */
+  readonly ignored: readonly string[];
+}
+
+/** Throws a `UsageError` that names the line. */
+export function readScript(name: string, file: string): ReadScript {
+  const ignored = new Ignored();
+  const sql = sqlOfTranscript(file.replaceAll(/\r\n?/g, '\n'), ignored);
+  const text = withoutExecutableComments(withPlainSeparators(sql), ignored);
+  try {
+    return { ...withoutDirectives(text, ignored), ignored: ignored.texts() };
+  } catch (error) {
+    throw error instanceof Refusal ? new UsageError(error.locatedIn(name, text)) : error;
+  }
+}
+
+/** Replaces `\G`, and the spaces and semicolons of web pages and input methods, outside quotes. */
+function withPlainSeparators(text: string): string {
+  const lexemes = lexemesOf(text);
+  return lexemes
+    .map((lexeme, i) => {
+      if (lexeme === '\\' && /^g$/i.test(lexemes[i + 1] ?? '')) return ';';
+      if (/^g$/i.test(lexeme) && lexemes[i - 1] === '\\') return '';
+      if (/^(?:['"`#]|--|\/\*)/.test(lexeme)) return lexeme;
+      return lexeme.replaceAll(WIDE_SPACE, ' ').replaceAll(ZERO_WIDTH, '').replaceAll('；', ';');
+    })
+    .join('');
+}
