@@ -138,5 +138,10 @@ export function conclusionsOf(target: TargetSweep): string[] {
       ({ setting, quotaBytes }) => `With ${setting}, ${bytes(quotaBytes)} was enough.`,
     ),
     tried > 0 && remedies.length === 0 && `No remedy helped (${tried} tried).`,
+    ...(target.untriedRemedies ?? []).map(
+      ({ setting, why }) => `${setting} was not tried: ${why}.`,
+    ),
+    target.isServed === true &&
+      'This server is a simulation: its times and remedies say nothing about a real TiDB.',
   ].filter((sentence) => sentence !== false);
 }

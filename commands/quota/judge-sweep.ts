@@ -16,7 +16,7 @@ const NO_USAGE =
 
 /** Gathers the evidence from outside the connection, and runs the checks. */
 export async function judgeSweep(sweep: Sweep): Promise<TargetSweep> {
-  const { target, request, remedies, abortReason } = sweep;
+  const { target, request, remedies, untriedRemedies, abortReason } = sweep;
   const leaks = (await target.spills?.leaks()) ?? [];
   const executions = sweep.executions.map((execution, i): Execution => {
     const leakedFiles = leaks[i] ?? 0;
@@ -46,17 +46,20 @@ export async function judgeSweep(sweep: Sweep): Promise<TargetSweep> {
     lacksUsage && `memory and disk usage of some executions: ${NO_USAGE}`,
     target.onlyLogs && 'cancellation: the OOM action of the server is LOG, so it cancels nothing',
   ].filter((text) => text !== false);
+  const isServed = target.isServed && target.isSimulated !== true;
   const sufficientQuotaBytes = sufficientQuota(sweep.steps);
   const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps);
   return {
     server: target.name,
-    version: target.version,
+    version: isServed ? `simulated ${target.version}` : target.version,
+    ...(isServed && { isServed }),
     verdict: compose(checks).verdict,
     executions,
     ...(sufficientQuotaBytes !== undefined && { sufficientQuotaBytes }),
     ...(inMemoryQuotaBytes !== undefined && { inMemoryQuotaBytes }),
     spillSwitchesOff: sweep.spillSwitchesOff,
     remedies,
+    ...(untriedRemedies.length > 0 && { untriedRemedies }),
     checks,
     notExamined,
   };

@@ -89,19 +89,24 @@ export class QueryRunner {
     return /"oom-use-tmp-storage": ?false/.test(config) ? ['oom-use-tmp-storage'] : off;
   }
 
-  /** Runs `work` with a remedy in effect, unless the server lacks it or already has that value. */
-  async withRemedy([variable, value]: Remedy, work: () => Promise<void>): Promise<void> {
+  /** Runs `work` with a remedy in effect, or else returns why the remedy cannot be tried. */
+  async withRemedy(
+    [variable, value]: Remedy,
+    work: () => Promise<void>,
+  ): Promise<string | undefined> {
     const { session } = this.connection;
     const [[before] = []] = await rowsOrNone(session, `SELECT @@SESSION.${variable}`);
-    if (before === undefined || String(before) === value) return;
+    if (before === undefined) return 'the server has no such variable';
+    if (String(before) === value) return 'it is already set';
     try {
       await session.execute(`SET SESSION ${variable} = ${value}`);
     } catch (error) {
-      if (error instanceof SqlError) return;
+      if (error instanceof SqlError) return `the server refused it: ${error.message}`;
       throw error;
     }
     await work();
     await session.execute(`SET SESSION ${variable} = ${Number(before)}`);
+    return undefined;
   }
 
   /** Rejects only if the server fails before the query is sent. */

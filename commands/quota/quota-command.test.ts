@@ -99,7 +99,9 @@ test('on v8.5.0 the query spills, is cancelled, and passes every check', async (
     new Set(['completed', 'spilled', 'cancelled']),
   );
   expect(checks.filter(({ examined }) => examined === 0)).toEqual([]);
-  expect(targets[0]?.notExamined).toEqual([]);
+  expect(targets[0]).toMatchObject({ notExamined: [], version: 'simulated TiDB v8.5.0' });
+  const tried = new Set(executions.flatMap(({ remedy }) => remedy ?? []));
+  expect(tried.size + (targets[0]?.untriedRemedies?.length ?? 0)).toBe(4);
   expect(stdout).not.toContain(DEVICE);
   expect(await valuesOf('SELECT @@global.tidb_mem_quota_query')).toEqual([String(2 ** 30)]);
 });
@@ -116,7 +118,7 @@ test('each target has a column, and v5.5.0-nightly is invalid for its panic', as
   );
   expect(exitCode).toBe(1);
   expect(stderr).toContain('Use a staging server');
-  expect(stdout).toMatch(/│ TiDB v5\.5\.0-nightly +│ TiDB v8\.5\.0 +│/);
+  expect(stdout).toMatch(/│ simulated TiDB v5\.5\.0-nightly +│ simulated TiDB v8\.5\.0 +│/);
   expect(stdout).toMatch(/│ panicked \(1105\) +│ spilled; result: same +│/);
   expect(stdout).toContain('not examined: runtime errors in the log: add --log');
   await withPage(async (page) => {

@@ -41,6 +41,7 @@ export class Sweep {
   readonly steps: Step[] = [];
   readonly remedies: TargetSweep['remedies'][number][] = [];
   spillSwitchesOff: readonly string[] = [];
+  readonly untriedRemedies: { setting: string; why: string }[] = [];
   abortReason: string | undefined = undefined;
 
   constructor(
@@ -111,13 +112,14 @@ export class Sweep {
   private async tryRemedies(runner: QueryRunner, quotaBytes: number): Promise<void> {
     for (const remedy of REMEDIES) {
       const setting = remedy.join('=');
-      await runner.withRemedy(remedy, async () => {
+      const why = await runner.withRemedy(remedy, async () => {
         for (let round = 0; round < Math.max(2, this.request.settings.rounds); round++) {
           const execution = await this.execute(runner, quotaBytes, setting);
           if (!hasResult(execution) || this.isSuspect(execution)) return;
         }
         this.remedies.push({ setting, quotaBytes });
       });
+      if (why !== undefined) this.untriedRemedies.push({ setting, why });
     }
   }
 

@@ -111,5 +111,7 @@ async function readSettings(session: Session) {
     /** Whether a breach is only logged, so that no statement is ever cancelled. */
     onlyLogs: action?.toLowerCase() === 'log',
     tmpStoragePath: configured('tmp-storage-path'),
+    /** Whether it is Wavetank's simulation, also if it was reached through `--target`. */
+    isServed: (await variable('version_comment')).includes('simulated by Wavetank'),
   };
 }

@@ -37,6 +37,8 @@ export interface TargetSweep {
   readonly server: string;
   /** Its product and version, such as `TiDB v8.5.0`. */
   readonly version: string;
+  /** Present if `--target` named a `wavetank serve`, and not a real server. */
+  readonly isServed?: true;
   /** The worst verdict of its checks. */
   readonly verdict: VerdictKind;
   /** Every execution of the query, in order. */
@@ -49,6 +51,8 @@ export interface TargetSweep {
   readonly spillSwitchesOff?: readonly string[];
   /** The remedies under which every execution completed, at a quota where the query had failed. */
   readonly remedies: readonly { readonly setting: string; readonly quotaBytes: number }[];
+  /** The remedies that could not be set on this server, each with the reason. */
+  readonly untriedRemedies?: readonly { readonly setting: string; readonly why: string }[];
   /** The results of its checks. */
   readonly checks: readonly CheckResult[];
   /** Each kind of evidence that could not be examined, with the reason. */
