@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SoakSoFar } from './soak.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
@@ -15,7 +16,6 @@ const PAUSE_FACTOR = 50;
 export interface LiveSoak {
   readonly folder: SoakFolder;
   readonly out: string;
-  readonly seeds: readonly string[];
   readonly range: string;
   readonly maxInconclusive: number | undefined;
 }
@@ -46,7 +46,8 @@ export function keepPageUpdated(
 }
 
 function writePage(soak: LiveSoak, { running, ...end }: SoakSoFar, history: SoakHistory): void {
-  const index = join(soak.out, INDEX);
-  const report = composeSoakReport({ ...soak, end: { ...end, ending: 'time' }, index });
+  const index = existsSync(join(soak.out, INDEX)) ? join(soak.out, INDEX) : '';
+  // The page does not show how many seeds are left, and counting a million takes long.
+  const report = composeSoakReport({ ...soak, seeds: [], end: { ...end, ending: 'time' }, index });
   soak.folder.write(SOAK_FILES.page, renderSoakPage(withHistory(report, history), running));
 }

@@ -5,6 +5,7 @@ import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model
 import { fillPage, readTemplate } from '../../reports/template.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { SOAK_FILES } from './soak-folder.ts';
@@ -12,6 +13,9 @@ import { noveltyOf } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { renderSoakText } from './soak-text.ts';
 import { caseOf, extentOf, notCoveredBy, seedsOf, shownBy, summaryRows } from './soak-totals.ts';
+
+/** With a queue, hundreds of seeds wait for a worker. */
+const RUNNING_SHOWN = 128;
 
 /**
  * Renders the page of the soak in `report.folder`.
@@ -52,7 +56,7 @@ function pageOf(report: SoakReport): SoakPageData {
     shown: shownBy(report),
     notCovered: notCoveredBy(report),
     failures: report.failures.map((group) => failureOf(report, group)),
-    totals: summaryRows(report),
+    totals: report.seeds.done === 0 ? [] : summaryRows(report),
     resume,
     files: files
       // The index is written after this page.
@@ -74,8 +78,10 @@ function whileRunning(
     ...page,
     verdict: failing > 0 ? 'invalid' : page.verdict,
     cause: finished + found,
+    extent: report.seeds.done === 0 ? `running for ${span(report.wallSeconds * 1e6)}` : page.extent,
+    totals: page.totals.filter(([name]) => name !== 'seeds'),
     resume: '',
-    running: { updatedAt: new Date().toISOString(), seeds },
+    running: { updatedAt: new Date().toISOString(), seeds: seeds.slice(0, RUNNING_SHOWN) },
   };
 }
 

@@ -163,12 +163,12 @@ class Lines implements SoakProgress {
     const all = done - this.finishedNow + this.left;
     const isEndless = Number.isFinite(this.forMs) && all >= SEEDS_ENDLESS;
     return [
-      isEndless ? counted(done, 'seed') : `seeds ${count(done)}/${count(all)}`,
+      isEndless ? `${counted(done, 'seed')} finished` : `seeds ${count(done)}/${count(all)}`,
       counts
         .filter(({ n }) => n > 0)
         .map(({ name, n }) => `${count(n)} ${name}`)
         .join(', ') || 'no result yet',
-      `${span(this.simulatedSeconds * 1e6)} tested`,
+      ...(this.simulatedSeconds > 0 ? [`${span(this.simulatedSeconds * 1e6)} tested`] : []),
       `${this.running.size} running`,
       this.remaining(),
     ];

@@ -28,6 +28,7 @@ export function seedsOf({ seeds: { range } }: SoakReport): string {
 /** `12 seeds, 70 h 10 min of virtual time in 8 h 00 min`. */
 export function extentOf({ seeds, simulatedSeconds, wallSeconds }: SoakReport): string {
   const { done, endedEarly = 0 } = seeds;
+  if (done === 0) return 'nothing was tested';
   const early = endedEarly > 0 ? ` (${count(endedEarly)} ended early, with all checks)` : '';
   const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
   return `${counted(done, 'seed')}${early}, ${times}`;

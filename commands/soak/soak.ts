@@ -67,7 +67,7 @@ export interface SoakRequest {
   /** Closed at the end. */
   readonly runner: SeedRunner;
   readonly progress: SoakProgress;
-  /** Called once the soak has its folder; returns a function that is called at its end. */
+  /** Called when the first seeds have started; returns a function that is called at its end. */
   readonly watch?: (soFar: () => SoakSoFar) => () => void;
   /** Aborted on the first interrupt, which lets the running seeds heal and check. */
   readonly stop: AbortSignal;
@@ -168,14 +168,15 @@ class Soak {
     for (const result of before) this.noteFailure(result);
     progress.begin(before, left.length);
     const running = (): RunningSeed[] => [...this.running.values()].map(({ state }) => state);
-    const unwatch = watch?.(() => ({ ...this.totals(), running: running() }));
     const cancelDeadline = setLongTimeout(() => {
       this.isTimeUp = true;
       this.finishRunningSeeds();
     }, forMs);
     // One shared iterator: a promise for each of a million seeds would take a gigabyte.
     const queue = left.values();
-    await Promise.all(Array.from({ length: jobs }, () => this.runQueue(queue)));
+    const lanes = Array.from({ length: jobs }, () => this.runQueue(queue));
+    const unwatch = watch?.(() => ({ ...this.totals(), running: running() }));
+    await Promise.all(lanes);
     cancelDeadline();
     unwatch?.();
     await this.request.runner.close();

@@ -32,7 +32,7 @@ function Page(soak: SoakPageData): JSX.Element {
             context={`soak of ${soak.case} · ${soak.seeds} · ${started}`}
             headline={cause}
           >
-            <p class="soft">{extent}.</p>
+            <p class="soft">{asSentence(extent)}.</p>
           </Banner>
         </section>
         {failures.length > 0 && (
@@ -46,6 +46,7 @@ function Page(soak: SoakPageData): JSX.Element {
           </Section>
         )}
         <Section id="coverage" title="Coverage">
+          {soak.totals.length === 0 && <p class="soft">A seed counts once it has finished.</p>}
           {shown && <p id="shown">{asSentence(shown)}.</p>}
           {notCovered && <p id="not-covered">Not covered: {notCovered}.</p>}
           <dl class="facts totals">
