@@ -10,7 +10,7 @@ import { INDEX } from './write-index.ts';
 /** Time between two updates; wall ms. The page looks abandoned after two minutes. */
 const INTERVAL = { leastMs: 5000, mostMs: 60_000 };
 /** With many results an update takes long, so the pause is at least this many times as long. */
-const PAUSE_FACTOR = 50;
+const PAUSE_FACTOR = 20;
 
 /** The soak whose page is kept up to date. */
 export interface LiveSoak {

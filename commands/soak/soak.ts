@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { RunningSeed } from '../../reports/model/soak-page.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { setLongTimeout } from '../../runner/worker/long-timer.ts';
@@ -300,10 +301,11 @@ class Soak {
 
   /** Undefined if the seed was interrupted. */
   private async resultOf(seed: string, limits: TaskLimits): Promise<SeedResult | undefined> {
-    const { folder, keepPassing, runner } = this.request;
+    const { folder, keepPassing, runner, progress } = this.request;
     const { plan } = folder;
     const end = await runner.run(seed, { plan, limits, keepPassing, out: folder.runsOf(seed) });
     if (end === undefined || wasCutTooShort(end)) {
+      if (end !== undefined) progress.say(`seed ${seed} was cut too short to count: ${oneLine(end.cause)}`);
       folder.removeRuns(seed);
       return undefined;
     }
