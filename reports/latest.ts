@@ -47,8 +47,8 @@ export function titleOf(result: Result): string {
 function headlineOf(worst: Result, results: readonly Result[]): string {
   const { verdict } = worst;
   if (results.length === 1) return `The latest ${'seeds' in worst ? 'soak' : 'run'} is ${verdict}`;
-  if (verdict === 'valid') return `The ${count(results.length)} latest results are valid`;
   const alike = results.filter((result) => result.verdict === verdict).length;
+  if (alike === results.length) return `The ${count(alike)} latest results are ${verdict}`;
   const verb = alike === 1 ? 'is' : 'are';
   return `${count(alike)} of the ${count(results.length)} latest results ${verb} ${verdict}`;
 }

@@ -41,7 +41,7 @@ function hasReport(folder: string): boolean {
 function resultIn(folder: string): SavedResult {
   if (!hasReport(folder)) {
     throw new UsageError(
-      `${folder} has no ${FILES.report}: the run has only just begun, or was killed\n` +
+      `${folder} has no ${FILES.report}: the run is still in progress, or was killed\n` +
         `to check the history that it has written: npx wavetank check ${folder}`,
     );
   }

@@ -8,6 +8,7 @@ import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { span } from '../../reports/virtual-time.ts';
 import { counted } from '../../reports/wording.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
+import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import { SOAK_FILES } from './soak-folder.ts';
 import { noveltyOf } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
@@ -56,7 +57,8 @@ function pageOf(report: SoakReport): SoakPageData {
     shown: shownBy(report),
     notCovered: notCoveredBy(report),
     failures: report.failures.map((group) => failureOf(report, group)),
-    totals: report.seeds.done === 0 ? [] : summaryRows(report),
+    totals:
+      report.seeds.done === 0 ? [] : summaryRows(report).filter(([name]) => name !== 'coverage'),
     resume,
     files: files
       // The index is written after this page.
@@ -87,7 +89,16 @@ function whileRunning(
 
 function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
   const { verdict, outcome, check, cause, count, seeds, command, runDir, smallest } = group;
-  const page = join(report.folder, runDir, FILES.html);
+  const run = join(report.folder, runDir);
+  const linkInRun = (file: string | undefined): string =>
+    runDir !== '' && file !== undefined && existsSync(join(run, file))
+      ? linkTo(join(run, file), report.folder)
+      : '';
+  const shrunk = smallest && {
+    size: formatRunSize(smallest.after),
+    command: smallest.command,
+    report: linkInRun(readShrinkReport(run)?.report),
+  };
   return {
     verdict,
     outcome,
@@ -100,7 +111,7 @@ function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
     seededDefects: group.seededDefects ?? [],
     also: group.also ?? [],
     command,
-    report: runDir !== '' && existsSync(page) ? linkTo(page, report.folder) : '',
-    ...(smallest && { shrunk: { size: formatRunSize(smallest.after), command: smallest.command } }),
+    report: linkInRun(FILES.html),
+    ...(shrunk && { shrunk }),
   };
 }

@@ -354,7 +354,9 @@ function failureGroup(
 function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
   const shrunk = readShrinkReport(runDir);
   if (shrunk === undefined) return {};
-  const { after, command, contributions, noReturn } = shrunk;
+  const { after, contributions, noReturn } = shrunk;
+  // With the folder as it was given, the command also works in a download from CI.
+  const command = shrunk.command.replaceAll(resolve(runDir), () => runDir);
   return {
     smallest: { after, command, contributions, ...(noReturn === undefined ? {} : { noReturn }) },
   };

@@ -42,7 +42,7 @@ export interface PageFailure {
   readonly also: readonly string[];
   readonly command: string;
   readonly report: string;
-  readonly shrunk?: { readonly size: string; readonly command: string };
+  readonly shrunk?: { readonly size: string; readonly command: string; readonly report: string };
 }
 
 /** How far a seed has come, and what it has found so far. */

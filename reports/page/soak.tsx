@@ -83,6 +83,7 @@ function failureCard(failure: PageFailure): JSX.Element {
       {evidence.length > 0 && <pre>{evidence.join('\n')}</pre>}
       <p>
         {report ? <a href={report}>Open the report of seed {first}</a> : `Seed ${first}: no report`}
+        {shrunk?.report && [' · ', <a href={shrunk.report}>the report of its shrunk run</a>]}
         {others.length > 0 && (
           <span class="soft">{` · also seeds ${others.join(', ')}${more}`}</span>
         )}
