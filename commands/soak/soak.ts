@@ -305,7 +305,8 @@ class Soak {
     const { plan } = folder;
     const end = await runner.run(seed, { plan, limits, keepPassing, out: folder.runsOf(seed) });
     if (end === undefined || wasCutTooShort(end)) {
-      if (end !== undefined) progress.say(`seed ${seed} was cut too short to count: ${oneLine(end.cause)}`);
+      if (end !== undefined)
+        progress.say(`seed ${seed} was cut too short to count: ${oneLine(end.cause)}`);
       folder.removeRuns(seed);
       return undefined;
     }
