@@ -60,6 +60,11 @@ export class Tso {
     return { saveMs, physicalMs: next };
   }
 
+  /** How long the ticks will need no new window, at most one window's length. */
+  untilSaveMs(nowMs: number): number {
+    return Math.min(SAVE_INTERVAL_MS, this.savedMs - GUARD_MS - Math.max(nowMs, this.physicalMs));
+  }
+
   /** A step's window has been saved (or needed no saving): its physical part may be used. */
   publish(step: TsoStep): void {
     if (step.saveMs !== undefined) this.savedMs = step.saveMs;
