@@ -7,8 +7,6 @@ import { keySpace, makeKey } from '../../shared/key.ts';
 import { collectGarbage } from '../gc.ts';
 import { clearRange, installSnapshot, takeSnapshot } from '../region/snapshot.ts';
 import { Engine } from './engine.ts';
-import { LeafRows } from './leaf-rows.ts';
-import { sharedLeavesOf } from './shared-leaves.ts';
 
 const space = keySpace({
   tableId: 7,
@@ -162,19 +160,23 @@ test('a replica reuses the rows that a faster one has written, and keeps its own
   expect(records(slow)).not.toEqual(records(fast));
 });
 
-test('split and GC results are cached for as many rows as a few full regions hold', () => {
-  const forgottenOf = (regionRows: number): number[] => {
-    const dictionary = new Dictionary();
-    sharedLeavesOf(dictionary).regionsHold(regionRows);
-    const forgotten: number[] = [];
-    for (let i = 0; i < 4; i++) {
-      const rows = new LeafRows(space, dictionary);
-      rows.rows = 100_000;
-      rows.forget = () => void forgotten.push(i);
-      sharedLeavesOf(dictionary).remember(rows);
-    }
-    return forgotten;
+test.each([
+  [3, true],
+  [4, false],
+])('a replica that lags by %i rounds of GC shares its leaves: %s', (rounds, isShared) => {
+  const dictionary = new Dictionary();
+  const [fast, slow] = [new Engine(dictionary), new Engine(dictionary)];
+  const write = (engine: Engine, ts: number): void => {
+    for (let key = 0; key < 20; key++) apply(engine, { kind: 'put', key, ts, type: 0 });
   };
-  expect(forgottenOf(10_000)).toEqual([0, 1]);
-  expect(forgottenOf(150_000)).toEqual([]);
+  write(fast, 1);
+  write(slow, 1);
+  for (const engine of [fast, slow]) {
+    for (let round = 1; round <= rounds; round++) {
+      write(engine, 10 * round);
+      collectGarbage(engine, WHOLE, 10 * round + 5);
+    }
+  }
+  expect(records(slow)).toEqual(records(fast));
+  expect(sharedLeaves(fast, slow) > 0).toBe(isShared);
 });

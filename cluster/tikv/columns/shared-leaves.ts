@@ -1,73 +1,58 @@
 import { cached } from '../../shared/cached.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { KeySpace } from '../../shared/key.ts';
-import type { LeafRows } from './leaf-rows.ts';
+import type { LeafRows, Successors } from './leaf-rows.ts';
 
-/** Minimum number of rows whose split and GC results are cached. */
-const REMEMBERED_ROWS = 1 << 18;
-/** Or as many rows as this number of full regions have, if that is more. */
-const REMEMBERED_REGIONS = 3;
+/** A replica that lags by fewer rounds of garbage collection than this still shares its leaves. */
+const ROUNDS_KEPT = 3;
 
-/** Evicted entries are removed from the queue in batches of this size. */
-const BATCH = 1024;
-
-interface Remembered {
-  readonly rows: LeafRows;
-  /** Their number at that time. */
-  readonly count: number;
+/** What happened to leaves since a round of garbage collection began. */
+interface Round {
+  readonly safePoint: number;
+  /** Weak, so that old rows are freed as soon as the last replica has left them. */
+  readonly successors: WeakMap<LeafRows, Successors>;
+  /** The empty rows with which the trees of a space start, by its id. */
+  readonly beginnings: Map<number, LeafRows>;
 }
 
 /**
- * Lets the replicas of a cluster keep sharing leaves: holds the empty rows that all stores start
- * with, and the rows that were recently split or garbage-collected.
+ * Lets the replicas of a cluster keep sharing leaves: a replica that splits or collects a leaf gets
+ * the rows that an earlier one has made. Only recent results are kept, because a dead store would
+ * otherwise retain every state that its leaves have had since. A store that lags further continues
+ * with its own copies.
  */
 class SharedLeaves {
-  /**
-   * Number of rows whose split and GC results are cached: enough for a region's GC to reach all its
-   * replicas. Rows refer to all their successors, so caching them until every store has followed
-   * would retain every state that a leaf ever had. A store that lags further continues with its own
-   * copies.
-   */
-  private reach = REMEMBERED_ROWS;
-  private readonly beginnings = new Map<number, LeafRows>();
-  /** Oldest first, from `passed` on. */
-  private remembered: Remembered[] = [];
   /** Counter for the ids of `LeafRows`. */
   made = 0;
-  private passed = 0;
-  private total = 0;
-
-  /** @param rows the number of rows in a full region */
-  regionsHold(rows: number): void {
-    this.reach = Math.max(REMEMBERED_ROWS, REMEMBERED_REGIONS * rows);
-  }
+  /** Newest first. */
+  private rounds: [Round, ...Round[]] = [newRound(0)];
 
   /** The empty rows with which every store's tree of a space starts. */
   beginning({ id }: KeySpace, none: () => LeafRows): LeafRows {
-    const known = this.beginnings.get(id) ?? none();
-    this.beginnings.set(id, known);
-    return known;
+    const round = this.rounds.find(({ beginnings }) => beginnings.has(id)) ?? this.rounds[0];
+    return cached(round.beginnings, id, none);
   }
 
-  /** Records that rows were split or garbage-collected. */
-  remember(rows: LeafRows): void {
-    this.remembered.push({ rows, count: rows.rows });
-    this.total += rows.rows;
-    while (this.total > this.reach && this.passed < this.remembered.length - 1) {
-      const oldest = this.remembered[this.passed++] as Remembered;
-      this.total -= oldest.count;
-      this.forget(oldest.rows);
-    }
-    if (this.passed < BATCH) return;
-    this.remembered = this.remembered.slice(this.passed);
-    this.passed = 0;
+  /** The results of splitting and collecting these rows, if a replica has done that recently. */
+  successorsOf(rows: LeafRows): Successors | undefined {
+    return this.rounds.find(({ successors }) => successors.has(rows))?.successors.get(rows);
   }
 
-  private forget(rows: LeafRows): void {
-    rows.forget();
-    const { id } = rows.space;
-    if (this.beginnings.get(id) === rows) this.beginnings.delete(id);
+  /** Adds to the successors of these rows. */
+  remember(rows: LeafRows, more: Partial<Successors>): void {
+    const known = this.successorsOf(rows) ?? { divisions: [], collection: undefined };
+    this.rounds[0].successors.set(rows, { ...known, ...more });
   }
+
+  /** Called before every garbage collection. */
+  collectsAt(safePoint: number): void {
+    if (safePoint <= this.rounds[0].safePoint) return;
+    this.rounds = [newRound(safePoint), ...this.rounds.slice(0, ROUNDS_KEPT - 1)];
+  }
+}
+
+function newRound(safePoint: number): Round {
+  return { safePoint, successors: new WeakMap(), beginnings: new Map() };
 }
 
 const byCluster = new WeakMap<Dictionary, SharedLeaves>();
