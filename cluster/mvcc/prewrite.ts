@@ -1,7 +1,7 @@
 import { composeTs, physicalMs } from '../shared/timestamp.ts';
 import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 import { conflict, existsAt, isOwnRollback } from './reader.ts';
-import { type Lock, WRITE_ROLLBACK } from './records.ts';
+import { changedLock, type Lock, WRITE_ROLLBACK } from './records.ts';
 import type { KeyError, Mutation, PrewriteRequest } from './request.ts';
 import { type CommandResult, findCommitRecord, MvccTxn, NONE, type Rules, SOUND } from './txn.ts';
 
@@ -176,7 +176,7 @@ function checkMutation(
       if (pessimisticLock) return { kind: 'PessimisticLockNotFound', key, startTs };
       // A pessimistic transaction does not wait here: a TTL of 0 makes its client resolve the other
       // transaction at once (TiKV `PrewriteMutation::lock_info`).
-      const lock = request.forUpdateTs === 0 ? existing : { ...existing, ttlMs: 0 };
+      const lock = request.forUpdateTs === 0 ? existing : changedLock(existing, { ttlMs: 0 });
       return { kind: 'KeyIsLocked', lock };
     }
     if (existing.type !== 'pessimistic') return undefined;

@@ -37,6 +37,32 @@ export interface Lock {
   readonly rollbackTs?: readonly number[] | undefined;
 }
 
+/** A copy with changes. A spread would give it another shape, and slow down every use of a lock. */
+export function changedLock(
+  lock: Lock,
+  changes: Partial<Pick<Lock, 'ttlMs' | 'minCommitTs' | 'rollbackTs'>>,
+): Lock {
+  const { key, type, primary, startTs, forUpdateTs, txnSize, value, secondaries } = lock;
+  const {
+    ttlMs = lock.ttlMs,
+    minCommitTs = lock.minCommitTs,
+    rollbackTs = lock.rollbackTs,
+  } = changes;
+  return {
+    key,
+    type,
+    primary,
+    startTs,
+    ttlMs,
+    forUpdateTs,
+    minCommitTs,
+    txnSize,
+    value,
+    secondaries,
+    rollbackTs,
+  };
+}
+
 /** Kinds of write record, small integers because leaves store them in a byte. */
 export const WRITE_PUT = 0;
 /** The key was removed. */

@@ -1,6 +1,7 @@
 import { physicalMs } from '../shared/timestamp.ts';
 import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 import type { Lock } from './records.ts';
+import { changedLock } from './records.ts';
 import type {
   CheckSecondaryLocksRequest,
   CheckTxnStatusRequest,
@@ -79,7 +80,7 @@ function pushMinCommitTs(request: CheckTxnStatusRequest, lock: Lock): CheckTxnSt
   const canPush = lock.minCommitTs > 0 && lock.secondaries === undefined && caller !== MAX_TS;
   if (canPush && caller >= lock.minCommitTs) {
     const minCommitTs = Math.max(caller + 1, request.currentTs);
-    const pushed: Lock = { ...lock, minCommitTs };
+    const pushed = changedLock(lock, { minCommitTs });
     const modifies: Modify[] = [{ kind: 'put-lock', lock: pushed }];
     return { modifies, status: alive(pushed, 'MinCommitTSPushed') };
   }
@@ -151,6 +152,6 @@ export function txnHeartBeat(reader: MvccReader, request: TxnHeartBeatRequest): 
     return { modifies: NONE, ttlMs: 0, error };
   }
   if (lock.ttlMs >= adviseTtlMs) return { modifies: NONE, ttlMs: lock.ttlMs };
-  const raised: Modify = { kind: 'put-lock', lock: { ...lock, ttlMs: adviseTtlMs } };
+  const raised: Modify = { kind: 'put-lock', lock: changedLock(lock, { ttlMs: adviseTtlMs }) };
   return { modifies: [raised], ttlMs: adviseTtlMs };
 }

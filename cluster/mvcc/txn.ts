@@ -2,6 +2,7 @@ import { type Bugs, NO_BUGS } from '../shared/bugs.ts';
 import type { Key, Stored } from '../shared/key.ts';
 import { MAX_TS, type Modify, type MvccReader, PutWrite } from './engine.ts';
 import {
+  changedLock,
   type Lock,
   type LockType,
   WRITE_DELETE,
@@ -143,7 +144,7 @@ export class MvccTxn {
   rollbackMissingLock(key: Key, existing: Lock | undefined, overlapped?: OverlappedWrite): void {
     if (existing && overlapped === undefined && existing.minCommitTs <= this.startTs) {
       const rollbackTs = [...(existing.rollbackTs ?? []), this.startTs];
-      this.modifies.push({ kind: 'put-lock', lock: { ...existing, rollbackTs } });
+      this.modifies.push({ kind: 'put-lock', lock: changedLock(existing, { rollbackTs }) });
     }
     this.putRollback(key, true, overlapped);
   }

@@ -41,7 +41,21 @@ export function bootTidb(context: BootContext): void {
   const { process, pdNodes, shared, bugs, log } = context;
   const client = new TxnClient(process, pdNodes, bugs, log, shared.gc);
   const storage = new TxnStorage(client);
-  const node = new TidbNode({ ...context, storage }, systemTable);
+  // Listed, because a spread would give each incarnation another shape, and V8 would recompile.
+  const { profile, memoryObserver, costs, configuration, files } = context;
+  const parts = {
+    process,
+    profile,
+    log,
+    bugs,
+    memoryObserver,
+    costs,
+    configuration,
+    files,
+    storage,
+    shared,
+  };
+  const node = new TidbNode(parts, systemTable);
   client.onDeadlock = (waits) => node.deadlocked(waits);
   shared.instances.set(process.node, node);
   process.handle(new Server(node));

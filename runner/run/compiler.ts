@@ -2,6 +2,10 @@ import { setFlagsFromString } from 'node:v8';
 
 /** An older V8 prints a warning on standard error for each unknown flag. */
 const KNOWS_ALL_FLAGS = Number.parseInt(process.versions.v8, 10) >= 13;
+const IS_NODE_20 = process.versions.node.startsWith('20.');
+
+/** V8's default for `--interrupt-budget` there. */
+const NODE_20_BUDGET = 67_584;
 
 /**
  * Tunes V8 for a program with many functions and no hot spot. By default V8 inlines so much of the
@@ -14,6 +18,12 @@ export function tuneCompiler(): void {
   // Raft log entries survive a collection, so V8 would allocate all of them in the old generation,
   // where dead ones retain whole transactions.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // Few objects survive a scavenge, so waking the helper threads costs more than they do.
+  setFlagsFromString('--no-parallel-scavenge');
+  // An inlined `map` returns another kind of array than the built-in, which deoptimizes its users.
+  setFlagsFromString('--no-turbo-inline-array-builtins');
+  // Node 20 has no middle tier, and a run spends less time in baseline code if it optimizes sooner.
+  if (IS_NODE_20) setFlagsFromString('--interrupt-budget=25000');
   if (!KNOWS_ALL_FLAGS) return;
   // Events, requests and messages each come in more than four shapes.
   setFlagsFromString('--max-valid-polymorphic-map-count=20');
@@ -27,6 +37,7 @@ export function tuneCompiler(): void {
  * take longer to optimize than they ever run.
  */
 export function optimiseLate(): void {
+  if (IS_NODE_20) setFlagsFromString(`--interrupt-budget=${NODE_20_BUDGET}`);
   if (!KNOWS_ALL_FLAGS) return;
   setFlagsFromString('--invocation-count-for-maglev=1000');
   setFlagsFromString('--invocation-count-for-turbofan=20000');

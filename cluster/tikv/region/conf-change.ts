@@ -6,6 +6,7 @@ import type { Peer } from '../peer.ts';
 import { confStateOf } from '../peer-storage.ts';
 import type { Proposer } from '../proposer.ts';
 import type { PeerInfo, RegionError, RegionInfo } from '../request.ts';
+import { changedPeer, changedRegion } from './region-info.ts';
 
 /**
  * Membership changes of a region (TiKV `ChangePeer`, `ChangePeerV2`). A single requested change is
@@ -55,11 +56,8 @@ export function applyMembers(
   const before = storage.region;
   if (store.bugs.has('raft.confNotSaved')) storage.conf = confStateOf(before);
   const { confVer, version } = before.epoch;
-  storage.region = {
-    ...before,
-    peers: command.peers,
-    epoch: { version, confVer: confVer + command.changes },
-  };
+  const epoch = { version, confVer: confVer + command.changes };
+  storage.region = changedRegion(before, epoch, { peers: command.peers });
   store.observer.membersChanged(before, storage.region, peer.isLeader);
   store.observer.raft.changedMembers(peer);
   if (peer.isLeader) store.pd.reportRegion(peer);
@@ -91,8 +89,8 @@ function checkNoOp({ peers }: RegionInfo, next: readonly PeerInfo[]): RegionErro
 /** The peers after leaving the joint state. */
 function settled({ peers }: RegionInfo): PeerInfo[] {
   return peers.map((peer) => {
-    if (peer.role === 'incoming-voter') return { ...peer, role: 'voter' };
-    return peer.role === 'demoting-voter' ? { ...peer, role: 'learner' } : peer;
+    if (peer.role === 'incoming-voter') return changedPeer(peer, { role: 'voter' });
+    return peer.role === 'demoting-voter' ? changedPeer(peer, { role: 'learner' }) : peer;
   });
 }
 
@@ -108,7 +106,8 @@ function changed(region: RegionInfo, requests: readonly PeerChangeRequest[]): Pe
     }
     const voter = joint && !wasVoter ? 'incoming-voter' : 'voter';
     const learner = joint && wasVoter ? 'demoting-voter' : 'learner';
-    const next: PeerInfo = { ...peer, role: kind === 'add-voter' ? voter : learner };
+    const role = kind === 'add-voter' ? voter : learner;
+    const next: PeerInfo = { id: peer.id, store: peer.store, role };
     if (at >= 0) peers[at] = next;
     else peers.push(next);
   }

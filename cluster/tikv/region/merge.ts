@@ -24,6 +24,7 @@ import type { Peer } from '../peer.ts';
 import { IGNORE_OUTCOME } from '../proposer.ts';
 import type { RegionEpoch, RegionError, RegionInfo } from '../request.ts';
 import { isOlder } from './epoch.ts';
+import { changedRegion } from './region-info.ts';
 
 type PrepareMerge = Extract<RaftCommand, { kind: 'prepare-merge' }>;
 type CommitMerge = Extract<RaftCommand, { kind: 'commit-merge' }>;
@@ -68,7 +69,7 @@ export function applyPrepareMerge(source: Peer, command: PrepareMerge, index: nu
   const { storage, store } = source;
   const { version, confVer } = storage.region.epoch;
   const epoch = { version: version + 1, confVer: confVer + 1 };
-  storage.region = { ...storage.region, epoch };
+  storage.region = changedRegion(storage.region, epoch);
   storage.merging = { target: command.target, commit: index, minIndex: command.minIndex };
   source.lease.suspect(store.nowUs);
   if (source.isLeader) store.pd.reportRegion(source);
@@ -143,12 +144,11 @@ export function applyCommitMerge(target: Peer, command: CommitMerge): Outcome {
   const left = region.startKey === command.source.endKey && region.startKey !== '';
   const before = region.epoch;
   const version = Math.max(before.version, command.source.epoch.version) + 1;
-  storage.region = {
-    ...region,
+  const epoch = { version, confVer: before.confVer };
+  storage.region = changedRegion(region, epoch, {
     startKey: left ? command.source.startKey : region.startKey,
     endKey: left ? region.endKey : command.source.endKey,
-    epoch: { version, confVer: before.confVer },
-  };
+  });
   target.approximateRecords = 0;
   reach(store.world, 'tikv.merge');
   store.destroy(source, storage.region);
@@ -182,7 +182,7 @@ export function applyRollbackMerge(source: Peer, command: RollbackMerge): void {
   reach(store.world, 'tikv.merge-rollback');
   storage.merging = undefined;
   const { version, confVer } = storage.region.epoch;
-  storage.region = { ...storage.region, epoch: { version: version + 1, confVer } };
+  storage.region = changedRegion(storage.region, { version: version + 1, confVer });
   if (source.isLeader) store.pd.reportRegion(source);
 }
 

@@ -3,6 +3,7 @@ import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
 import { PeerStorage } from '../peer-storage.ts';
 import type { RegionInfo } from '../request.ts';
+import { changedPeer, changedRegion } from './region-info.ts';
 
 type BatchSplit = Extract<RaftCommand, { kind: 'batch-split' }>;
 
@@ -22,7 +23,7 @@ export function applySplit(peer: Peer, command: BatchSplit): void {
   const parts = newRegions(before, command, epoch);
   const keepsKeys = store.bugs.has('split.keepsItsKeys');
   const startKey = keepsKeys ? before.startKey : (command.keys.at(-1) as string);
-  storage.region = { ...before, startKey, epoch };
+  storage.region = changedRegion(before, epoch, { startKey });
   // The sizes are not known yet, so the parts are assumed to be equal.
   peer.approximateRecords = Math.floor(peer.approximateRecords / (parts.length + 1));
   for (const region of parts) {
@@ -38,19 +39,18 @@ export function applySplit(peer: Peer, command: BatchSplit): void {
 }
 
 function newRegions(
-  { startKey, peers }: RegionInfo,
+  parent: RegionInfo,
   { keys, ids }: BatchSplit,
   epoch: RegionInfo['epoch'],
 ): RegionInfo[] {
   return keys.map((endKey, at) => {
     const id = ids[at] as (typeof ids)[number];
-    return {
+    return changedRegion(parent, epoch, {
       id: id.region,
-      startKey: at === 0 ? startKey : (keys[at - 1] as string),
+      startKey: at === 0 ? parent.startKey : (keys[at - 1] as string),
       endKey,
-      epoch,
-      peers: peers.map((parent, i) => ({ ...parent, id: id.peers[i] as number })),
-    };
+      peers: parent.peers.map((peer, i) => changedPeer(peer, { id: id.peers[i] as number })),
+    });
   });
 }
 
