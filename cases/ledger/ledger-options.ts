@@ -45,7 +45,10 @@ export interface LedgerOptions {
   readonly connect: 'first' | 'spread';
   /** After the heal every client must succeed within this virtual time, in µs. */
   readonly livenessBoundUs: number;
-  /** A run in which no verification succeeds for longer than this is `unknown`; in µs. */
+  /**
+   * A run in which no verification succeeds for longer than this is `unknown`; in µs. The checker
+   * extends it for a large table.
+   */
   readonly verificationBoundUs: number;
 }
 

@@ -12,7 +12,8 @@ import { isCancellation } from './session-quota.ts';
 
 /** Wait after loading before the first stale read; one extra second, because PD's clock lags. */
 const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
-const MAX_PARTS = 16;
+/** The table grows with time, and so does the number of ranges that a query may be split into. */
+const MAX_PARTS = { each: 16, everyUs: 6 * 3600 * SECOND_US };
 
 /**
  * Repeatedly queries the sum of all latest balances, which must be 0 in every snapshot. The first
@@ -79,7 +80,8 @@ export class LedgerVerifier extends CaseClient {
     }
     // Stale reads do not share a snapshot, so they cannot be split.
     this.wasCancelled = this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown);
-    if (this.wasCancelled && parts === this.parts) this.parts = Math.min(MAX_PARTS, 2 * parts);
+    const maxParts = MAX_PARTS.each * Math.ceil(this.ctx.nowUs() / MAX_PARTS.everyUs);
+    if (this.wasCancelled && parts === this.parts) this.parts = Math.min(maxParts, 2 * parts);
     return failed === undefined;
   }
 

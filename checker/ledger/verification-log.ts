@@ -4,6 +4,11 @@ import type { VerifyValue } from './ledger-ops.ts';
 /** Maximum number of failed verifications cited; later ones usually fail like the first. */
 const OPS_SHOWN = 5;
 
+/** A verification may take this share of the bound before the bound grows. */
+const SHARE_OF_BOUND = 1 / 20;
+/** The fastest of this many successes shows what the table costs; the others may have waited. */
+const RECENT = 8;
+
 /** A series of failed verifications: the first few, and the latest error. */
 export class Failures {
   readonly ops: number[] = [];
@@ -27,9 +32,21 @@ export class VerificationLog {
   succeededAtUs = 0;
   failures = new Failures();
   private hasGap = false;
+  private recentUs: number[] = [];
 
-  /** @param boundUs the longest allowed time without a success */
-  constructor(private readonly boundUs: number) {}
+  /** @param leastBoundUs the bound while the table is small */
+  constructor(private readonly leastBoundUs: number) {}
+
+  /**
+   * The longest allowed time without a success. A verification of a larger table takes longer, and
+   * a fault is more likely to end it, so the bound grows with the square of its duration.
+   */
+  get boundUs(): number {
+    const { leastBoundUs, recentUs } = this;
+    if (recentUs.length < RECENT) return leastBoundUs;
+    const ratio = Math.min(...recentUs) / (SHARE_OF_BOUND * leastBoundUs);
+    return leastBoundUs * Math.ceil(Math.max(1, ratio * ratio));
+  }
 
   add(op: OpWith<VerifyValue>): void {
     const isOk = op.outcome === 'ok';
@@ -45,5 +62,6 @@ export class VerificationLog {
     if (!isOk || this.hasGap) return;
     this.succeededAtUs = op.completedAtUs;
     this.failures = new Failures();
+    this.recentUs = [...this.recentUs.slice(1 - RECENT), op.completedAtUs - op.invokedAtUs];
   }
 }

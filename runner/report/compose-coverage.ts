@@ -1,4 +1,5 @@
 import type { QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
 
@@ -11,9 +12,6 @@ export function composeCoverage(
   const effective = faults.filter(({ tookEffect, fault }) => tookEffect && fault !== 'point');
   const ended = (outcome: QuotaBreach['outcome']): number =>
     breaches.filter((breach) => breach.outcome === outcome).length;
-  const duringFaults = breaches.filter(({ fromUs, untilUs }) =>
-    effective.some((fault) => fault.atUs <= untilUs && fromUs <= fault.untilUs),
-  );
   const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
   return {
     transfers: tally.transfers,
@@ -26,7 +24,25 @@ export function composeCoverage(
       cancelled: ended('cancelled'),
       ...(late.length > 0 && { cancelledAfterSpill: late.length }),
       panicked: ended('panicked'),
-      duringFaults: duringFaults.length,
+      duringFaults: countOverlapping(breaches, effective),
     },
   };
+}
+
+/** Breaches during which a fault was active. One pass over both, since a long run has many. */
+function countOverlapping(
+  breaches: readonly QuotaBreach[],
+  faults: readonly FaultRecord[],
+): number {
+  const byStart = faults.toSorted((a, b) => b.atUs - a.atUs);
+  let latestEndUs = Number.NEGATIVE_INFINITY;
+  let count = 0;
+  for (const { fromUs, untilUs } of breaches.toSorted((a, b) => a.untilUs - b.untilUs)) {
+    for (let next = byStart.at(-1); next && next.atUs <= untilUs; next = byStart.at(-1)) {
+      latestEndUs = Math.max(latestEndUs, next.untilUs);
+      byStart.pop();
+    }
+    if (fromUs <= latestEndUs) count++;
+  }
+  return count;
 }

@@ -43,7 +43,8 @@ export function composeMemory(
     consumed,
     ...('quota' in event && { quota: event.quota }),
   }));
-  const report = { quota, levelUs: LEVEL_US, levels, actions, actionsMeasured: all.length };
+  const actionsMeasured = Object.values(usage.counts).reduce((sum, count) => sum + count, 0);
+  const report = { quota, levelUs: LEVEL_US, levels, actions, actionsMeasured };
   if (worst === undefined) return report;
   const blame = { isCulprit: suspect !== undefined, isLeft, ...(answers && { answers }) };
   return { ...report, worst: { ...worstOf(worst, usage, logs), ...blame } };

@@ -3,7 +3,7 @@
  * and the range. Absolute figures depend on the machine, so compare their ratio to the bare loop of
  * the same run.
  *
- *     npm run bench                 everything
+ *     npm run bench                 everything but `long-100h`
  *     npm run bench -- verify-1m    one scenario
  *
  * The scenarios `verify-…` compare with other databases. `npm install --prefix tools/bench/peers`
@@ -17,8 +17,10 @@ import { unknownName } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { type EngineName, runEngine } from './analytic.ts';
 import { median } from './engine.ts';
+import type { Figures } from './figures.ts';
+import { describeGrowth } from './long-run.ts';
 import { inOwnProcess } from './own-process.ts';
-import { type Figures, SCENARIOS, type ScenarioName } from './scenarios.ts';
+import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 
 /** Measurements of each scenario. */
 const REPEATS = 3;
@@ -34,7 +36,7 @@ async function main(wanted: readonly string[]): Promise<void> {
     console.error(unknownName('scenario', odd, known).message);
     process.exit(EXIT.usage);
   }
-  const names = wanted.length === 0 ? known : wanted;
+  const names = wanted.length === 0 ? known.filter((name) => name !== 'long-100h') : wanted;
   const all: Record<string, Record<string, number>> = {};
   const table = new Table({
     head: ['scenario', 'figure', 'median', 'min', 'max'],
@@ -43,8 +45,8 @@ async function main(wanted: readonly string[]): Promise<void> {
   });
   for (const name of names) {
     const runs: Figures[] = [];
-    // These scenarios take minutes, and repeat their query or their run themselves.
-    const repeats = /^(?:verify|app)-/.test(name) ? 1 : REPEATS;
+    // These scenarios take minutes, and average over many queries, seeds or hours.
+    const repeats = /^(?:verify|app|long)-/.test(name) ? 1 : REPEATS;
     for (let i = 0; i < repeats; i++) runs.push(await measure(name));
     all[name] = {};
     for (const figure of Object.keys(runs[0] as Figures)) {
@@ -62,6 +64,8 @@ async function main(wanted: readonly string[]): Promise<void> {
       `an event of the unpaced ledger costs ${show(bare / ledger)} events of the bare loop`,
     );
   }
+  const { 'long-3h': short, 'long-30h': long } = all;
+  if (short && long) console.log(`30 h against 3 h: ${describeGrowth(short, long)}`);
   writeFileSync('bench.json', `${JSON.stringify(all, null, 2)}\n`);
   console.log('written to bench.json');
 }

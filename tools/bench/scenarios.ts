@@ -12,8 +12,8 @@ import { simulate } from '../../runner/simulation/simulate.ts';
 import { type Observer, type RunState, UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
-
-export type Figures = Readonly<Record<string, number>>;
+import type { Figures } from './figures.ts';
+import { longRun } from './long-run.ts';
 
 /** Unpaced transfers without faults. */
 const POSTINGS: Settings = { runTimeUs: 3 * SECOND_US, preset: 'hot', nemeses: [] };
@@ -52,9 +52,10 @@ export const SCENARIOS = {
   'verify-1m': () => analytic(1_000_000),
   'verify-11m': () => analytic(10_900_000),
   'ledger-default': () => ledger({ runTimeUs: 3600 * SECOND_US, nemeses: ['random_kill'] }),
-  // Ten times as long as the default.
-  'ledger-10h': () => ledger({ runTimeUs: 10 * 3600 * SECOND_US, nemeses: ['random_kill'] }),
-  'ledger-6h': () => ledger({ runTimeUs: 6 * 3600 * SECOND_US, nemeses: ['random_kill'] }),
+  // Whole runs, to show that their cost grows no faster than their length.
+  'long-3h': () => longRun(3),
+  'long-30h': () => longRun(30),
+  'long-100h': () => longRun(100),
 } as const;
 
 export type ScenarioName = keyof typeof SCENARIOS;

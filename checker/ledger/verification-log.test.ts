@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { VerificationLog } from './verification-log.ts';
+
+const SECOND_US = 1_000_000;
+
+/** The bound in seconds after successful verifications of these durations. */
+function boundAfter(seconds: readonly number[]): number {
+  const log = new VerificationLog(900 * SECOND_US);
+  let nowUs = 0;
+  for (const [index, duration] of seconds.entries()) {
+    const invokedAtUs = nowUs;
+    nowUs += duration * SECOND_US;
+    const op = { index, process: 0, f: 'verify', invokedAtUs, completedAtUs: nowUs };
+    log.add({ ...op, outcome: 'ok', value: { total: '0' } });
+  }
+  return log.boundUs / SECOND_US;
+}
+
+test('the verification bound grows once every recent verification is slow', () => {
+  expect(boundAfter(Array(20).fill(45))).toBe(900);
+  expect(boundAfter(Array(20).fill(90))).toBe(4 * 900);
+  expect(boundAfter(Array(20).fill(450))).toBe(100 * 900);
+});
+
+test('verifications that waited for an outage do not extend it', () => {
+  expect(boundAfter([600])).toBe(900);
+  expect(boundAfter([600, 600, 600, 20, 600, 600, 600, 600])).toBe(900);
+});

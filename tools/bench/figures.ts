@@ -1,0 +1,2 @@
+/** The measurements of one scenario, by name. */
+export type Figures = Readonly<Record<string, number>>;

@@ -1,0 +1,49 @@
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { SECOND_US } from '../../base/time-units.ts';
+import { progressOn } from '../../runner/run/progress.ts';
+import { run } from '../../runner/run/run.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import type { Figures } from './figures.ts';
+
+const MIB = 2 ** 20;
+const SEED = '770004';
+const CPU = 'CPU seconds';
+const MEMORY = 'peak memory, MiB';
+
+/** The default ledger as `wavetank run` runs it: with its files, live report and final checks. */
+export async function longRun(hours: number): Promise<Figures> {
+  const out = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
+  try {
+    const options = resolveOptions('ledger', { runTimeUs: hours * 3600 * SECOND_US }, () => SEED);
+    const progress = progressOn(process.stderr);
+    const { summary } = await run({ options, out, progress, isLive: true, stopping: () => false });
+    progress.done();
+    if (summary.verdict !== 'valid') throw new Error(`the run is not valid: ${summary.cause}`);
+    const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
+    const transfers = summary.coverage?.transfers ?? 0;
+    return {
+      transfers,
+      'events per transfer': summary.events / transfers,
+      [CPU]: (userCPUTime + systemCPUTime) / 1e6,
+      [MEMORY]: maxRSS / 1024,
+      'disk, MiB': bytesIn(summary.runDir) / MIB,
+    };
+  } finally {
+    rmSync(out, { recursive: true, force: true });
+  }
+}
+
+/** How the cost of a long run compares with that of a short one. */
+export function describeGrowth(short: Figures, long: Figures): string {
+  const more = (figure: string): number => (long[figure] ?? 0) - (short[figure] ?? 0);
+  const cpu = (long[CPU] ?? 0) / (short[CPU] ?? 0);
+  const bytes = Math.round((more(MEMORY) * MIB) / more('transfers'));
+  return `${cpu.toFixed(1)} times the CPU time, and ${bytes} bytes for each additional transfer`;
+}
+
+function bytesIn(folder: string): number {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0);
+}
