@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
-import { standingOf } from '../../standing.ts';
+import { earlyEndOf, standingOf } from '../../standing.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
 import { clock } from '../../virtual-time.ts';
@@ -49,6 +49,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
         ) : (
           isFinding && !panickedStatement(report) && <p>{panicLine(report)}</p>
         )}
+        <p id="early-end">{earlyEndOf(report)}</p>
         {shrunk?.report !== undefined && (
           <p id="shrunk">
             It also fails with only {formatRunSize(shrunk.after)}. <ShrunkLink {...shrunk} />

@@ -26,6 +26,9 @@ test('a wrong total is traced to the lost update, and that to the missing lock',
   expect(headline?.symptom).toBe(checked.headline?.sentence);
   expect(headline?.sentence).toMatch(/^tidb-\d did not lock bank\(\d\) for the SELECT/);
   expect(sequence?.events.find(({ violating }) => violating)?.text).toMatch(/FOR UPDATE$/);
+  const { events = [], omitted = 0, whole } = sequence ?? {};
+  expect(omitted).toBeGreaterThan(0);
+  expect([whole?.events.length, whole?.omitted]).toEqual([events.length + omitted, 0]);
   // The row that the statement did not lock is shown before and after the commits.
   const row = retraced?.rows.indexOf(headline?.evidence?.keys?.[0] ?? '') ?? -1;
   const values = new Set(retraced?.steps.map(({ data }) => data[row]?.row));

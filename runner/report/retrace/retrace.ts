@@ -11,6 +11,7 @@ import { RequestAudit } from '../../../cluster/checks/index.ts';
 import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { LoadableCluster } from '../../../cluster/surface.ts';
 import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
+import type { Sequence, SequenceEvent } from '../../../reports/model/sequence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
 import type { RunOptions } from '../../settings/options.ts';
@@ -27,6 +28,9 @@ import { followWait } from './follow-wait.ts';
 import { leaderEvents, nodeEvents } from './node-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
 import { transactionEvents } from './transaction-events.ts';
+
+/** More omitted events than this are the retries of a long wait, which nobody reads. */
+const OMITTED_MAX = 5000;
 
 /** Extra time to simulate, because a commit is acknowledged before all stores apply it; µs. */
 const AFTER_US = 200_000;
@@ -145,16 +149,17 @@ class Tracer {
       truth: cluster.truth,
       endUs: cluster.nowUs(),
     };
-    const { events: own, omitted } = transactionEvents(recording, evidence);
+    const { events: own, omitted, all } = transactionEvents(recording, evidence);
     const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs));
-    const events = [
-      ...leaderEvents(cluster, evidence, fromUs, failure.atUs),
-      ...own,
-      ...nodeEvents(recorder, evidence, failure.atUs),
-    ];
-    const sequence = composeSequence({ ...failure, evidence, events });
-    const retraced = composeSteps(recording);
-    return { headline, retraced, sequence: { ...sequence, omitted: sequence.omitted + omitted } };
+    const leaders = leaderEvents(cluster, evidence, fromUs, failure.atUs);
+    const nodes = nodeEvents(recorder, evidence, failure.atUs);
+    const diagramOf = (events: readonly SequenceEvent[]): Sequence =>
+      composeSequence({ ...failure, evidence, events: [...leaders, ...events, ...nodes] });
+    const short = diagramOf(own);
+    const long = omitted > 0 && omitted <= OMITTED_MAX ? diagramOf(all()) : undefined;
+    const whole = long && { whole: long.whole ?? long };
+    const sequence = { ...short, omitted: short.omitted + omitted, ...whole };
+    return { headline, retraced: composeSteps(recording), sequence };
   }
 }
 

@@ -46,7 +46,23 @@ export function transactionEvents(recording: Recording, evidence: Evidence) {
   };
   const events = traces.flatMap((trace) => eventsOf(trace, evidence, truth));
   const omitted = statements.length + own.size - events.filter((event) => 'to' in event).length;
-  return { events: [...events, ...foreign.map(foreignArrow)], omitted };
+  const others = [...events.filter((event) => !('to' in event)), ...foreign.map(foreignArrow)];
+  return {
+    events: [...events, ...foreign.map(foreignArrow)],
+    omitted,
+    /** The same with every statement and request of the transactions. */
+    all: (): SequenceEvent[] => [
+      ...traces.flatMap((trace) => allArrows(trace, evidence)),
+      ...others,
+    ],
+  };
+}
+
+function allArrows(trace: NamedTrace, evidence: Evidence): SequenceArrow[] {
+  return trace.statements.flatMap((statement) => [
+    statementArrow(statement, trace, evidence),
+    ...statement.requests.map((one) => requestArrow(one, trace.name)),
+  ]);
 }
 
 function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): SequenceEvent[] {
